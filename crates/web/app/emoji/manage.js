@@ -2,10 +2,10 @@
 
 import { call, pause, reasonOf } from "../api/client.js";
 import { h } from "../lib/dom.js";
+import { plural, rich, showNumber, t } from "../lib/language.js";
 import { signal } from "../lib/signal.js";
 import { confirmed, openDialog } from "../views/ui/dialog.js";
 import { Field, Form } from "../views/ui/form.js";
-import { counted } from "../views/ui/pages.js";
 import { attempt, toast } from "../views/ui/toast.js";
 import { customs, unaliased } from "./custom.js";
 import { reloadCustom } from "./follow.js";
@@ -14,7 +14,7 @@ import { NAME_MAX, nameOfFile, pictureOf, toName } from "./prepare.js";
 /** @typedef {{ added: number, refused: [string, string][], isOver: boolean }} Progress */
 
 const SLOW_DOWN_MS = 3_000;
-const NO_NAME = "A name needs at least one of a-z, 0-9, _, -, + and '.";
+const NO_NAME = t("A name needs at least one of a-z, 0-9, _, -, + and '.");
 
 /** @param {string} name */
 const pathOf = (name) => `/v1/emoji/${encodeURIComponent(name)}`;
@@ -31,16 +31,16 @@ const nameField = (label, name, more) =>
 
 /** @param {File} file */
 const addOne = (file) =>
-  openDialog({ title: "Add an emoji", class: "narrow" }, (close) => {
+  openDialog({ title: t("Add an emoji"), class: "narrow" }, (close) => {
     const send = async (/** @type {Record<string, string>} */ { name }) => {
       await put(toName(name), file);
       await reloadCustom();
       close();
-      toast(`:${toName(name)}: is added.`);
+      toast(t(":{name}: is added.", { name: toName(name) }));
     };
-    const hint = ["For ", h("bdi", null, file.name), ". People type the name between colons."];
-    const field = nameField("Name", "name", { value: nameOfFile(file), hint });
-    return h(Form, { testid: "new-emoji", action: "Add", cancel: close, send }, field);
+    const hint = rich("For {file}. People type the name between colons.", { file: h("bdi", null, file.name) });
+    const field = nameField(t("Name"), "name", { value: nameOfFile(file), hint });
+    return h(Form, { testid: "new-emoji", action: t("Add"), cancel: close, send }, field);
   });
 
 /** A large folder can meet the limit of requests. @param {File} file @param {() => boolean} isWanted */
@@ -58,21 +58,21 @@ async function putPatiently(file, isWanted) {
 /** @param {Progress} progress @param {number} total @param {() => void} close */
 function report({ added, refused, isOver }, total, close) {
   const words = isOver
-    ? `${added.toLocaleString()} of ${counted(total, "file")} added.`
-    : `Adding ${counted(total, "file")}. Keep this page open.`;
+    ? plural(total, "{added} of {count} file added.", "{added} of {count} files added.", { added: showNumber(added) })
+    : plural(total, "Adding {count} file. Keep this page open.", "Adding {count} files. Keep this page open.");
   const line = (/** @type {[string, string]} */ [name, reason]) =>
     h("li", null, h("b", null, h("bdi", null, name)), h("span", { class: "meta" }, reason));
   return [
     h("p", { role: "status" }, words),
-    !isOver && h("progress", { max: total, value: added + refused.length, "aria-label": "Files" }),
+    !isOver && h("progress", { max: total, value: added + refused.length, "aria-label": t("Files") }),
     refused.length > 0 && [
-      h("h3", null, "Not added"),
-      h("ul", { class: "refused-files", tabindex: 0, "aria-label": "Not added" }, refused.map(line)),
+      h("h3", null, t("Not added")),
+      h("ul", { class: "refused-files", tabindex: 0, "aria-label": t("Not added") }, refused.map(line)),
     ],
     h(
       "div",
       { class: "buttons" },
-      h("button", { type: "button", class: "button", onClick: close }, isOver ? "Done" : "Stop"),
+      h("button", { type: "button", class: "button", onClick: close }, isOver ? t("Done") : t("Stop")),
     ),
   ];
 }
@@ -80,7 +80,7 @@ function report({ added, refused, isOver }, total, close) {
 /** Each file's name becomes its emoji's name. Closing the dialog stops the work. @param {File[]} files */
 async function addMany(files) {
   const progress = signal(/** @type {Progress} */ ({ added: 0, refused: [], isOver: false }));
-  const options = { title: "Add emoji", testid: "emoji-report", class: "emoji-report" };
+  const options = { title: t("Add emoji"), testid: "emoji-report", class: "emoji-report" };
   const { element } = openDialog(options, (close) => report(progress.value, files.length, close));
   for (const file of files) {
     if (!element.isConnected) break;
@@ -92,7 +92,9 @@ async function addMany(files) {
   }
   await reloadCustom();
   progress.value = { ...progress.value, isOver: true };
-  if (!element.isConnected) toast(`Stopped after ${counted(progress.value.added, "new emoji", "new emoji")}.`);
+  if (!element.isConnected) {
+    toast(plural(progress.value.added, "Stopped after {count} new emoji.", "Stopped after {count} new emoji."));
+  }
 }
 
 /** A folder's hidden files, such as `.DS_Store`, are left out. @param {File[]} chosen */
@@ -100,34 +102,41 @@ export function addFiles(chosen) {
   const files = chosen.filter(({ name }) => !name.startsWith(".")).sort((a, b) => a.name.localeCompare(b.name));
   if (files.length === 1) addOne(files[0]);
   else if (files.length) addMany(files);
-  else toast("The folder has no pictures.", { bad: true });
+  else toast(t("The folder has no pictures."), { bad: true });
 }
 
 /** @param {string} [original] */
 export const addAlias = (original) =>
-  openDialog({ title: original ? `Add an alias of :${original}:` : "Add an alias", class: "narrow" }, (close) => {
+  openDialog({
+    title: original ? t("Add an alias of :{name}:", { name: original }) : t("Add an alias"),
+    class: "narrow",
+  }, (close) => {
     const send = async (/** @type {Record<string, string>} */ fields) => {
       const [name, of] = [toName(fields.name), unaliased(original ?? toName(fields.of))];
       if (!name || !of) throw new Error(NO_NAME);
       await call("PUT", `${pathOf(name)}/alias`, { of });
       await reloadCustom();
       close();
-      toast(`:${name}: now shows :${of}:.`);
+      toast(t(":{alias}: now shows :{original}:.", { alias: name, original: of }));
     };
     return h(
       Form,
-      { testid: "new-alias", action: "Add", cancel: close, send, blame: { emoji_taken: "name" } },
-      !original && nameField("Emoji", "of", { hint: "The name of a standard emoji, or of one of the team." }),
-      nameField("Further name", "name", {}),
+      { testid: "new-alias", action: t("Add"), cancel: close, send, blame: { emoji_taken: "name" } },
+      !original &&
+        nameField(t("Emoji|a single one"), "of", { hint: t("The name of a standard emoji, or of one of the team.") }),
+      nameField(t("Further name"), "name", {}),
     );
   });
 
 /** @param {string} name */
 export async function removeEmoji(name) {
   const aliases = [...customs.peek()?.values() ?? []].filter(({ alias_of }) => alias_of === name);
-  const also = aliases.length ? ` Its aliases go, too: ${aliases.map((one) => `:${one.name}:`).join(", ")}.` : "";
-  const text = `Messages and reactions then show its name as text.${also}`;
-  if (!await confirmed({ title: `Remove :${name}:?`, text, action: "Remove", danger: true })) return;
+  const text = aliases.length
+    ? t("Messages and reactions then show its name as text. Its aliases go, too: {aliases}.", {
+      aliases: aliases.map((one) => `:${one.name}:`).join(", "),
+    })
+    : t("Messages and reactions then show its name as text.");
+  if (!await confirmed({ title: t("Remove :{name}:?", { name }), text, action: t("Remove"), danger: true })) return;
   await attempt(call("DELETE", pathOf(name)));
   await reloadCustom();
 }

@@ -1,5 +1,6 @@
 // Opens the emoji picker, which loads on demand.
 
+import { t } from "../lib/language.js";
 import { loadSheet } from "../lib/lazy.js";
 import { notify } from "../store/notice.js";
 import { loadEmoji } from "./emoji.js";
@@ -13,6 +14,6 @@ import { loadEmoji } from "./emoji.js";
 export async function pickEmoji(anchor, { anyName = false } = {}) {
   loadEmoji();
   const [picker] = await Promise.all([import("./picker.js").catch(() => undefined), loadSheet("emoji/picker.css")]);
-  if (!picker) notify("The emoji did not load. Check your connection, and reload the page.");
+  if (!picker) notify(t("The emoji did not load. Check your connection, and reload the page."));
   return picker?.openPicker(anchor, anyName);
 }

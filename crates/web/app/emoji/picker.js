@@ -3,6 +3,7 @@
 import { h, memo } from "../lib/dom.js";
 import { useMemo, useRef, useState } from "../lib/hooks.js";
 import { icon } from "../lib/icons.js";
+import { t } from "../lib/language.js";
 import { isGuest } from "../store/session.js";
 import { openPopover } from "../views/ui/popover.js";
 import { customs, loadCustom } from "./custom.js";
@@ -15,7 +16,14 @@ import { Emoji, isEmoji } from "./view.js";
 
 /** @type {Record<string, number>} */
 const STEPS = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -COLUMNS, ArrowDown: COLUMNS };
-const TONES = ["Yellow", "Light", "Medium-light", "Medium", "Medium-dark", "Dark"];
+const TONES = [
+  t("Yellow|skin tone"),
+  t("Light|skin tone"),
+  t("Medium-light|skin tone"),
+  t("Medium|skin tone"),
+  t("Medium-dark|skin tone"),
+  t("Dark|skin tone"),
+];
 const LIST = "emoji-list";
 /** @type {Spot} */
 const FIRST = [0, 0];
@@ -41,7 +49,7 @@ const Group = memo((/** @type {{ section: Section, index: number, marked: number
       "aria-label": one.title,
       "aria-selected": cell === marked,
       "data-name": one.name,
-    }, one.isUnknown ? `React with :${one.name}:` : drawn(one));
+    }, one.isUnknown ? t("React with :{name}:", { name: one.name }) : drawn(one));
   const rows = String(Math.ceil(section.cells.length / COLUMNS));
   return h(
     "div",
@@ -65,7 +73,7 @@ function Footer({ cell }) {
     const marks = { title, "aria-label": title, "aria-pressed": skinTone.value === index + 1 };
     return h("button", { type: "button", class: "tool", onclick, ...marks }, hand(index + 1));
   };
-  const marks = { title: "Skin tone", "aria-label": "Skin tone", "aria-expanded": isOpen };
+  const marks = { title: t("Skin tone"), "aria-label": t("Skin tone"), "aria-expanded": isOpen };
   return h(
     "div",
     { class: "row chosen" },
@@ -75,14 +83,14 @@ function Footer({ cell }) {
     ],
     h("span", { class: "end" }),
     !isOpen && customs.value && !isGuest() &&
-      h("a", { class: "tool", href: "/emoji", title: "Add emoji", "aria-label": "Add emoji" }, icon("plus")),
+      h("a", { class: "tool", href: "/emoji", title: t("Add emoji"), "aria-label": t("Add emoji") }, icon("plus")),
     emojiTable.value &&
       h(
         "button",
         { type: "button", class: "tool", ref: toggle, onclick: () => setOpen(!isOpen), ...marks },
         hand(skinTone.value),
       ),
-    isOpen && h("div", { class: "tones", role: "group", "aria-label": "Skin tones" }, TONES.map(choice)),
+    isOpen && h("div", { class: "tones", role: "group", "aria-label": t("Skin tones") }, TONES.map(choice)),
   );
 }
 
@@ -92,7 +100,7 @@ function Kinds({ sections, current, onChoose }) {
     const marks = { title, "aria-label": title, "aria-pressed": index === current };
     return h("button", { type: "button", class: "tool", onclick: () => onChoose(index), ...marks }, icon(name));
   };
-  return h("div", { class: "kinds", role: "group", "aria-label": "Categories" }, sections.map(button));
+  return h("div", { class: "kinds", role: "group", "aria-label": t("Categories") }, sections.map(button));
 }
 
 /** The sections, the marked spot, and what changes them. @param {boolean} anyName */
@@ -153,11 +161,11 @@ function Picker({ anyName, choose }) {
   const input = h("input", {
     ref: field,
     role: "combobox",
-    "aria-label": "Find an emoji",
+    "aria-label": t("Find an emoji"),
     "aria-expanded": true,
     "aria-controls": LIST,
     "aria-activedescendant": spot && cellAt(spot) && idOf(spot),
-    placeholder: "Find an emoji",
+    placeholder: t("Find an emoji"),
     autocapitalize: "none",
     autocomplete: "off",
     spellcheck: false,
@@ -184,7 +192,7 @@ function Picker({ anyName, choose }) {
       {
         id: LIST,
         role: "listbox",
-        "aria-label": "Emoji",
+        "aria-label": t("Emoji"),
         tabindex: -1,
         autofocus: isTouch,
         ref: list,
@@ -193,7 +201,7 @@ function Picker({ anyName, choose }) {
       },
       groups,
     ),
-    h("p", { class: "nothing muted", role: "status" }, !sections.length && "No emoji found"),
+    h("p", { class: "nothing muted", role: "status" }, !sections.length && t("No emoji found")),
     h(Footer, { cell: cellAt(spot) }),
   ];
 }
@@ -203,7 +211,7 @@ export async function openPicker(anchor, anyName) {
   /** @type {string | undefined} */
   let chosen;
   loadCustom();
-  const options = { label: "Emoji", testid: "picker", class: "picker" };
+  const options = { label: t("Emoji"), testid: "picker", class: "picker" };
   await openPopover(anchor, options, (close) => {
     const choose = (/** @type {string} */ name) => {
       chosen = name;

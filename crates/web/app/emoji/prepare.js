@@ -1,5 +1,6 @@
 // Makes the name and the picture of a new emoji out of a file.
 
+import { t } from "../lib/language.js";
 import { fit, showSize } from "../views/files/describe.js";
 
 // The gateway's limits.
@@ -38,23 +39,26 @@ function shrunk(image) {
   pen.imageSmoothingQuality = "high";
   pen.drawImage(image, 0, 0, canvas.width, canvas.height);
   return new Promise((done, fail) =>
-    canvas.toBlob((blob) => blob ? done(blob) : fail(new Error("It cannot be shrunk.")))
+    canvas.toBlob((blob) => blob ? done(blob) : fail(new Error(t("It cannot be shrunk."))))
   );
 }
 
 /** A large still picture is shrunk. An animation stays as it is, or is refused with a sentence. @param {File} file */
 export async function pictureOf(file) {
-  if (file.size > FILE_BYTES_MAX) throw new Error(`It is larger than ${showSize(FILE_BYTES_MAX)}.`);
+  if (file.size > FILE_BYTES_MAX) throw new Error(t("It is larger than {size}.", { size: showSize(FILE_BYTES_MAX) }));
   const image = await createImageBitmap(file).catch(() => null);
-  if (!image) throw new Error("It is no picture. Choose a PNG, JPEG, GIF or WebP file.");
+  if (!image) throw new Error(t("It is no picture. Choose a PNG, JPEG, GIF or WebP file."));
   try {
     const side = Math.max(image.width, image.height);
     const isSmall = file.size <= BYTES_MAX;
     if (!isAnimated(new Uint8Array(await file.arrayBuffer()))) {
       return isSmall && side <= 2 * BOX.width && STORED_TYPES.test(file.type) ? file : await shrunk(image);
     }
-    if (!isSmall) throw new Error(`An animation may have 128 KiB. This one has ${Math.ceil(file.size / 1024)} KiB.`);
-    if (side > SIDE_MAX) throw new Error(`An animation may have 1,024 pixels a side. This one has ${side}.`);
+    const size = Math.ceil(file.size / 1024);
+    if (!isSmall) throw new Error(t("An animation may have 128 KiB. This one has {size} KiB.", { size }));
+    if (side > SIDE_MAX) {
+      throw new Error(t("An animation may have 1,024 pixels a side. This one has {pixels}.", { pixels: side }));
+    }
     return file;
   } finally {
     image.close();

@@ -3,12 +3,12 @@
 import { h } from "../lib/dom.js";
 import { useEffect, useState } from "../lib/hooks.js";
 import { icon } from "../lib/icons.js";
+import { plural, t } from "../lib/language.js";
 import { loadSheet } from "../lib/lazy.js";
 import { nameOf } from "../store/people.js";
 import { isAdmin, isGuest, me } from "../store/session.js";
 import { Filter } from "../views/ui/form.js";
 import { openMenu } from "../views/ui/menu.js";
-import { counted } from "../views/ui/pages.js";
 import { Empty, Screen } from "../views/ui/screen.js";
 import { findCustom } from "./custom-search.js";
 import { customNames, customs, loadCustom } from "./custom.js";
@@ -35,30 +35,30 @@ function chooseFiles(kind) {
 /** @param {any} event */
 const openAdding = (event) =>
   openMenu(event.currentTarget, {
-    label: "Add emoji",
+    label: t("Add emoji"),
     align: "end",
     items: [
-      { label: "Choose pictures", icon: "image", run: () => chooseFiles({ multiple: true, accept: "image/*" }) },
-      { label: "Choose a folder", icon: "folder", run: () => chooseFiles({ webkitdirectory: true }) },
-      { label: "Add an alias", icon: "link", run: () => addAlias() },
+      { label: t("Choose pictures"), icon: "image", run: () => chooseFiles({ multiple: true, accept: "image/*" }) },
+      { label: t("Choose a folder"), icon: "folder", run: () => chooseFiles({ webkitdirectory: true }) },
+      { label: t("Add an alias"), icon: "link", run: () => addAlias() },
     ],
   });
 
 /** @param {{ emoji: CustomEmoji }} props */
 function Entry({ emoji: { name, alias_of, added_by } }) {
-  const label = `Actions for :${name}:`;
+  const label = t("Actions for :{name}:", { name });
   const onClick = (/** @type {any} */ event) =>
     openMenu(event.currentTarget, {
       label,
       align: "end",
       items: [
-        { label: "Add an alias", icon: "link", run: () => addAlias(alias_of ?? name) },
+        { label: t("Add an alias"), icon: "link", run: () => addAlias(alias_of ?? name) },
         (isAdmin() || added_by === me()) &&
-        { label: "Remove", icon: "delete", danger: true, run: () => removeEmoji(name) },
+        { label: t("Remove"), icon: "delete", danger: true, run: () => removeEmoji(name) },
       ],
     });
   const about = [
-    alias_of && `Alias of :${alias_of}:`,
+    alias_of && t("Alias of :{name}:", { name: alias_of }),
     alias_of && added_by && " · ",
     added_by && h("bdi", null, nameOf(added_by)),
   ];
@@ -81,10 +81,10 @@ function List({ all }) {
   const entry = (/** @type {string} */ name) =>
     h(Entry, { key: name, emoji: /** @type {CustomEmoji} */ (all.get(name)) });
   return [
-    h(Filter, { label: "Find an emoji", value: typed, onInput }),
-    h("p", { class: "meta", role: "status" }, counted(names.length, "emoji", "emoji")),
+    h(Filter, { label: t("Find an emoji"), value: typed, onInput }),
+    h("p", { class: "meta", role: "status" }, plural(names.length, "{count} emoji", "{count} emoji")),
     h("ul", { class: "custom-emojis" }, names.slice(0, count).map(entry)),
-    names.length > count && h("div", { class: "more-rows" }, h("button", more, "Show more")),
+    names.length > count && h("div", { class: "more-rows" }, h("button", more, t("Show more"))),
   ];
 }
 
@@ -92,9 +92,9 @@ function List({ all }) {
 function content(all) {
   if (all?.size) return h(List, { all });
   const text = all
-    ? "Add pictures, one by one or a whole folder. Everybody can then use them in messages and reactions."
-    : "They are not available yet. The servers may be in the middle of an upgrade.";
-  return h(Empty, { icon: "smile", title: "No custom emoji", text: all && isGuest() ? null : text });
+    ? t("Add pictures, one by one or a whole folder. Everybody can then use them in messages and reactions.")
+    : t("They are not available yet. The servers may be in the middle of an upgrade.");
+  return h(Empty, { icon: "smile", title: t("No custom emoji"), text: all && isGuest() ? null : text });
 }
 
 export function EmojiScreen() {
@@ -102,6 +102,6 @@ export function EmojiScreen() {
   useEffect(() => void Promise.all([loadCustom(), loadSheet("emoji/screen.css")]).then(() => setReady(true)), []);
   const all = customs.value;
   const add = { type: "button", class: "button primary", "aria-haspopup": "menu", onClick: openAdding };
-  const tools = all && !isGuest() && h("button", add, icon("plus"), "Add emoji");
-  return h(Screen, { name: "emoji", title: "Custom emoji", tools, wide: true }, isReady && content(all));
+  const tools = all && !isGuest() && h("button", add, icon("plus"), t("Add emoji"));
+  return h(Screen, { name: "emoji", title: t("Custom emoji"), tools, wide: true }, isReady && content(all));
 }

@@ -47,6 +47,7 @@ export function findEmoji(table, text, favourites = []) {
   const liked = new Set(favourites.map((name) => table.byName.get(name.split("::")[0])));
   const hits = [];
   for (const emoji of table.all) {
+    // deno-lint-ignore texts/untranslated
     if (emoji.category === "Component") continue;
     const ranks = emoji.names.map((name) => rankOf(spaced(name), typed));
     let rank = Math.min(...ranks);

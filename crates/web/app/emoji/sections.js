@@ -1,5 +1,6 @@
 // The content of the emoji picker: its sections, and the way of the arrow keys through them.
 
+import { plural, t } from "../lib/language.js";
 import { COMMON } from "./emoji.js";
 import { bestFirst, findEmoji, findNames } from "./search.js";
 import { pictureIn, withTone } from "./table.js";
@@ -18,18 +19,18 @@ const HITS_MAX = 200;
 const TEAM_MAX = 400;
 const REACTION = /^[a-z0-9_+'-]+(::[a-z0-9_+'-]+)?$/;
 
-/** @type {[string, string, IconName][]} */
-const CATEGORIES = [
-  ["Smileys & Emotion", "Smileys", "smile"],
-  ["People & Body", "People", "person"],
-  ["Animals & Nature", "Nature", "leaf"],
-  ["Food & Drink", "Food", "cup"],
-  ["Travel & Places", "Places", "globe"],
-  ["Activities", "Activities", "star"],
-  ["Objects", "Objects", "bulb"],
-  ["Symbols", "Symbols", "hash"],
-  ["Flags", "Flags", "flag"],
-];
+/** By their names in the table. @type {Record<string, [string, IconName]>} */
+const CATEGORIES = {
+  "Smileys & Emotion": [t("Smileys|emoji category"), "smile"],
+  "People & Body": [t("People|emoji category"), "person"],
+  "Animals & Nature": [t("Nature|emoji category"), "leaf"],
+  "Food & Drink": [t("Food|emoji category"), "cup"],
+  "Travel & Places": [t("Places|emoji category"), "globe"],
+  Activities: [t("Activities|emoji category"), "star"],
+  Objects: [t("Objects|emoji category"), "bulb"],
+  Symbols: [t("Symbols|emoji category"), "hash"],
+  Flags: [t("Flags|emoji category"), "flag"],
+};
 
 /** @param {Table} table @param {Emoji} emoji @param {number} tone @returns {Cell} */
 function cellOf(table, emoji, tone) {
@@ -52,14 +53,20 @@ export function allSections(table, habits) {
   const { often, tone, custom } = habits;
   const cellsOf = (/** @type {string[]} */ names) => names.flatMap((name) => cellsNamed(table, habits, name));
   const own = [...custom?.values() ?? []].filter(({ picture }) => picture).map(({ name }) => name).sort();
-  const title = own.length > TEAM_MAX ? `Your team: the first ${TEAM_MAX}. Type to find more` : "Your team";
+  const title = own.length > TEAM_MAX
+    ? plural(
+      TEAM_MAX,
+      "Your team: the first {count}. Type to find more",
+      "Your team: the first {count}. Type to find more",
+    )
+    : t("Your team");
   /** @type {Section[]} */
   const team = own.length ? [{ title, icon: "company", cells: cellsOf(own.slice(0, TEAM_MAX)) }] : [];
-  const categories = !table ? [] : CATEGORIES.map(([category, title, icon]) => {
+  const categories = !table ? [] : Object.entries(CATEGORIES).map(([category, [title, icon]]) => {
     const cells = table.all.filter((one) => one.category === category).map((one) => cellOf(table, one, tone));
     return { title, icon, cells };
   });
-  return [{ title: "Often used", icon: "clock", cells: cellsOf(often.slice(0, COLUMNS)) }, ...team, ...categories];
+  return [{ title: t("Often used"), icon: "clock", cells: cellsOf(often.slice(0, COLUMNS)) }, ...team, ...categories];
 }
 
 /**
@@ -78,7 +85,7 @@ export function foundSections(table, habits, text, anyName) {
   const picture = table ? pictureIn(table, name) : COMMON.get(name);
   const isOffered = !cells.length && (picture || anyName && REACTION.test(name));
   if (isOffered) cells.push({ name, title: name, picture, isUnknown: !picture });
-  return cells.length ? [{ title: "Results", icon: "search", cells }] : [];
+  return cells.length ? [{ title: t("Results"), icon: "search", cells }] : [];
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import { askOverHttp, link } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { openDialog } from "../ui/dialog.js";
 import { Field, Form, Secret } from "../ui/form.js";
 /** @import { Answer } from "../../api/client.js" */
@@ -12,7 +13,7 @@ import { Field, Form, Secret } from "../ui/form.js";
 
 /** Scanners need this many light modules around the code. */
 const MARGIN = 4;
-const CANCELLED = { code: "cancelled", detail: "Nothing was done, because this needs a one-time code." };
+const CANCELLED = { code: "cancelled", detail: t("Nothing was done, because this needs a one-time code.") };
 const CODE = { name: "one_time_code", autocomplete: "one-time-code", required: true, spellcheck: false, maxlength: 40 };
 
 /** Black on white in both themes, because not every scanner reads an inverted code. @param {string[]} rows */
@@ -23,7 +24,7 @@ function qrCode(rows) {
   );
   return h(
     "svg",
-    { class: "qr", viewBox: `0 0 ${size} ${size}`, role: "img", "aria-label": "QR code for your authenticator app" },
+    { class: "qr", viewBox: `0 0 ${size} ${size}`, role: "img", "aria-label": t("QR code for your authenticator app") },
     h("rect", { width: size, height: size, fill: "#fff" }),
     h("path", { d: dark.join(""), fill: "#000" }),
   );
@@ -42,7 +43,7 @@ async function askUntilRight(title, repeat, fields) {
       return answer && isFinal(answer) ? close() : answer;
     };
     const blame = { wrong_code: CODE.name, wrong_password: "password" };
-    return h(Form, { testid: "one-time-code", action: "Confirm", cancel: close, blame, send }, fields);
+    return h(Form, { testid: "one-time-code", action: t("Confirm"), cancel: close, blame, send }, fields);
   }).closed;
   // A request that is under way counts even if the dialog was closed. Its answer may have the recovery codes.
   const answer = /** @type {Answer | null} */ (await last);
@@ -52,10 +53,10 @@ async function askUntilRight(title, repeat, fields) {
 /** @param {Answer} answer */
 export async function showRecoveryCodes({ body: { recovery_codes } }) {
   if (!recovery_codes) return;
-  const label = "Each signs you in once without your app. Keep them in a safe place: you cannot see them again.";
-  await openDialog({ title: "Your recovery codes", class: "narrow recovery" }, (close) => [
+  const label = t("Each signs you in once without your app. Keep them in a safe place: you cannot see them again.");
+  await openDialog({ title: t("Your recovery codes"), class: "narrow recovery" }, (close) => [
     h(Secret, { label, secret: recovery_codes.join("\n") }),
-    h("div", { class: "buttons" }, h("button", { type: "button", class: "button primary", onClick: close }, "Done")),
+    h("div", { class: "buttons" }, h("button", { type: "button", class: "button primary", onClick: close }, t("Done"))),
   ]).closed;
 }
 
@@ -74,10 +75,16 @@ export async function setUpFactor({ handle, secret }, repeat, { reason = "", mor
     { class: "link", href: uri, "data-testid": "factor-secret" },
     factor_secret.replace(/.{4}\B/g, "$& "),
   );
-  const answer = await askUntilRight("Set up a second factor", (typed) => repeat({ ...typed, factor_secret }), [
-    h("p", { class: "muted" }, reason, "Scan this with an authenticator app, or type the key into the app."),
+  const answer = await askUntilRight(t("Set up a second factor"), (typed) => repeat({ ...typed, factor_secret }), [
+    h(
+      "p",
+      { class: "muted" },
+      reason,
+      reason && " ",
+      t("Scan this with an authenticator app, or type the key into the app."),
+    ),
     h("div", { class: "factor" }, qrCode(qr), key),
-    h(Field, { ...CODE, label: "Code from the app", inputmode: "numeric" }),
+    h(Field, { ...CODE, label: t("Code from the app"), inputmode: "numeric" }),
     more,
   ]);
   await showRecoveryCodes(answer);
@@ -94,9 +101,9 @@ export async function askWithCode(method, path, body) {
   /** @type {Repeat} */
   const repeat = (fields) => askOverHttp(method, path, { body: { ...body, ...fields } });
   if (first.body.code === "second_factor_needed") {
-    return setUpFactor({ handle: link.user, ...body }, repeat, { reason: "Your team requires it. " });
+    return setUpFactor({ handle: link.user, ...body }, repeat, { reason: t("Your team requires it.") });
   }
   if (first.body.code !== "code_needed") return first;
-  const hint = "From your authenticator app. A recovery code works, too.";
-  return askUntilRight("Enter your code", repeat, [h(Field, { ...CODE, label: "One-time code", hint })]);
+  const hint = t("From your authenticator app. A recovery code works, too.");
+  return askUntilRight(t("Enter your code"), repeat, [h(Field, { ...CODE, label: t("One-time code"), hint })]);
 }

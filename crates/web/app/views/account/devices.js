@@ -5,6 +5,7 @@ import { device, subscribe } from "../../install/push.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { showDate } from "../../lib/time.js";
 import { wantsNotifications } from "../../store/preferences.js";
 import { Problem } from "../ui/form.js";
@@ -14,33 +15,34 @@ import { attempt, toast } from "../ui/toast.js";
 
 /** @type {Record<string, string>} */
 const STEPS = {
-  address: "The server cannot use the address of the push service.",
-  connection: "The server cannot reach the push service.",
-  tls: "The server has no secure connection to the push service.",
-  sign_in: "The push service does not accept the server.",
-  answer: "The push service did not take the test.",
+  address: t("The server cannot use the address of the push service."),
+  connection: t("The server cannot reach the push service."),
+  tls: t("The server has no secure connection to the push service."),
+  sign_in: t("The push service does not accept the server."),
+  answer: t("The push service did not take the test."),
 };
-const SENT =
-  "The push service has taken the test. If nothing appears, allow notifications in the device's own settings.";
+const SENT = t(
+  "The push service has taken the test. If nothing appears, allow notifications in the device's own settings.",
+);
 
 /** @param {{ one: Device, reload: () => void }} props */
 function Row({ one: { id, name, added_at }, reload }) {
   const [result, setResult] = useState({ text: "", isBad: false });
   const isHere = device.value?.id === id;
   const test = async () => {
-    setResult({ text: "Sending…", isBad: false });
+    setResult({ text: t("Sending…"), isBad: false });
     /** @type {PushTest} */
     const { sent, step, cause } = await call("POST", `/v1/me/devices/${id}/test`, undefined, 1)
       .catch((error) => ({ sent: false, cause: reasonOf(error) }));
     setResult({ text: sent ? SENT : `${STEPS[step ?? ""] ?? ""} ${cause}`, isBad: !sent });
     if (!sent && isHere) await subscribe();
-    if (isHere && device.value?.id !== id) toast("This browser had to subscribe again. Send another test.");
+    if (isHere && device.value?.id !== id) toast(t("This browser had to subscribe again. Send another test."));
   };
   const remove = () =>
     isHere ? wantsNotifications.value = false : attempt(call("DELETE", `/v1/me/devices/${id}`)).then(reload);
-  /** @param {string} label @param {string} classes @param {() => unknown} onClick */
-  const button = (label, classes, onClick) =>
-    h("button", { type: "button", class: classes, "aria-label": `${label}: ${name}`, onClick }, label);
+  /** @param {string} text @param {string} label @param {() => unknown} onClick */
+  const button = (text, label, onClick, { danger = false } = {}) =>
+    h("button", { type: "button", class: danger ? "button s danger" : "button s", "aria-label": label, onClick }, text);
   return h(
     "li",
     { "data-testid": "device" },
@@ -49,11 +51,16 @@ function Row({ one: { id, name, added_at }, reload }) {
       "div",
       { class: "grow" },
       h("b", null, h("bdi", null, name)),
-      h("span", { class: "meta" }, isHere && "This device · ", `Since ${showDate(added_at)}`),
+      h(
+        "span",
+        { class: "meta" },
+        isHere && [t("This device"), " · "],
+        t("Since {date}", { date: showDate(added_at) }),
+      ),
       result.isBad ? h(Problem, null, result.text) : h("span", { class: "meta", role: "status" }, result.text),
     ),
-    button("Send a test", "button s", test),
-    button("Remove", "button s danger", remove),
+    button(t("Send a test"), t("Send a test: {name}", { name }), test),
+    button(t("Remove"), t("Remove: {name}", { name }), remove, { danger: true }),
   );
 }
 
@@ -65,7 +72,7 @@ export function Devices() {
   return [
     rows.length > 0 && h("ul", { class: "rows box" }, rows),
     list.isEmpty &&
-    h("p", { class: "muted" }, "None yet. Turn notifications on in each browser and phone that you use."),
+    h("p", { class: "muted" }, t("None yet. Turn notifications on in each browser and phone that you use.")),
     h(More, { list }),
   ];
 }

@@ -3,6 +3,7 @@
 import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { replace, route } from "../../store/router.js";
 import { loadSession, session } from "../../store/session.js";
 import { Check, Field, Form } from "../ui/form.js";
@@ -14,12 +15,12 @@ import { setPreference } from "./pause.js";
 async function confirm(code) {
   replace(location.pathname);
   const confirmed = call("POST", "/v1/me/email/confirm", { code }).finally(loadSession);
-  if (await attempt(confirmed)) toast("Your address is confirmed.");
+  if (await attempt(confirmed)) toast(t("Your address is confirmed."));
 }
 
 /** @param {Record<string, string>} fields */
 async function send({ email }) {
-  if (email.trim() === session.value?.email) return toast("This address is confirmed already.");
+  if (email.trim() === session.value?.email) return toast(t("This address is confirmed already."));
   const answer = await askWithPassword("PUT", "/v1/me/email", { email });
   await loadSession();
   return answer;
@@ -31,27 +32,38 @@ export function Email() {
   useEffect(() => void (hash && confirm(hash)), [hash]);
   const remove = () => attempt(call("DELETE", "/v1/me/email")).then(loadSession);
   const removeButton = (email || new_email) &&
-    h("p", null, h("button", { type: "button", class: "link", onClick: remove }, "Remove your address"));
+    h("p", null, h("button", { type: "button", class: "link", onClick: remove }, t("Remove your address")));
   if (!mail) {
-    return [h("p", { class: "muted" }, "This server sends no mail. Its operator can turn that on."), removeButton];
+    return [h("p", { class: "muted" }, t("This server sends no mail. Its operator can turn that on.")), removeButton];
   }
   const hint = new_email
-    ? `Open the link in the mail to ${new_email}.${email ? ` Until then, mails go to ${email}.` : ""}`
+    ? email
+      ? t("Open the link in the mail to {newAddress}. Until then, mails go to {oldAddress}.", {
+        newAddress: new_email,
+        oldAddress: email,
+      })
+      : t("Open the link in the mail to {address}.", { address: new_email })
     : email
-    ? "Confirmed. Only you and your team's bots see it."
-    : "You get a mail with a link that confirms it.";
-  const field = { label: "E-mail address", name: "email", inputmode: "email", autocomplete: "email", required: true };
+    ? t("Confirmed. Only you and your team's bots see it.")
+    : t("You get a mail with a link that confirms it.");
+  const field = {
+    label: t("E-mail address"),
+    name: "email",
+    inputmode: "email",
+    autocomplete: "email",
+    required: true,
+  };
   const onChange = () => setPreference({ missed_mail: !missed_mail });
   return [
     h(
       Form,
-      { key: email ?? "", testid: "email", action: "Save address", quiet: true, send },
+      { key: email ?? "", testid: "email", action: t("Save address"), quiet: true, send },
       h(Field, { ...field, value: new_email ?? email ?? "", hint }),
     ),
     email && h(Check, {
       name: "missed_mail",
-      label: "Mail me what I have missed",
-      hint: "One mail for all messages that stay new in your inbox for a while.",
+      label: t("Mail me what I have missed"),
+      hint: t("One mail for all messages that stay new in your inbox for a while."),
       checked: missed_mail,
       onChange,
     }),

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { searchChannels, titleOf } from "../../store/channels.js";
 import { isJoined, leave } from "../../store/joined.js";
 import { isGuest } from "../../store/session.js";
@@ -30,14 +31,18 @@ export async function offerChannels() {
   const all = (await searchChannels({ limit: 200 }).catch(() => null))?.channels ?? [];
   const offered = all.sort((a, b) => (b.member_count ?? 0) - (a.member_count ?? 0)).slice(0, OFFERED_MAX);
   if (offered.every(({ joined }) => joined)) return;
-  openDialog({ title: "Channels to start with", testid: "first-channels" }, (close) => [
-    h("p", { class: "muted" }, "The channels that you join appear in your sidebar. You can change this at any time."),
+  openDialog({ title: t("Channels to start with"), testid: "first-channels" }, (close) => [
+    h(
+      "p",
+      { class: "muted" },
+      t("The channels that you join appear in your sidebar. You can change this at any time."),
+    ),
     h("div", { class: "chips" }, offered.map(({ name }) => chip(name))),
     h(
       "div",
       { class: "buttons" },
-      h("a", { class: "button", href: "/channels" }, "Browse all channels"),
-      h("button", { type: "button", class: "button primary", autofocus: true, onClick: close }, "Done"),
+      h("a", { class: "button", href: "/channels" }, t("Browse all channels")),
+      h("button", { type: "button", class: "button primary", autofocus: true, onClick: close }, t("Done")),
     ),
   ]);
 }

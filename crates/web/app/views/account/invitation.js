@@ -5,6 +5,7 @@ import { askOverHttp } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { rich, t } from "../../lib/language.js";
 import { replace, route } from "../../store/router.js";
 import { me, teamName } from "../../store/session.js";
 import { useFocus } from "../ui/focus.js";
@@ -20,6 +21,7 @@ import { Portrait } from "./portrait.js";
 import { offerToRevoke } from "./revoke.js";
 import { ProviderFirst } from "./single-sign-on.js";
 import { Welcome } from "./welcome.js";
+/** @import { Child } from "../../lib/dom.js" */
 
 export function Invitation() {
   const { hash, screen } = route.value;
@@ -27,10 +29,14 @@ export function Invitation() {
   const [handle, secret] = hash.split("/");
   if (secret) {
     const form = h(Join, { key: hash, handle: new URLSearchParams(`is=${handle}`).get("is") ?? "", secret });
-    return h(ProviderFirst, { title: `Welcome to ${teamName()}`, secret }, form);
+    return h(ProviderFirst, { title: t("Welcome to {team}", { team: teamName() }), secret }, form);
   }
-  const text = "Copy all of it, or ask an admin for a new one.";
-  return h(Welcome, { title: "This link is not complete", text }, h("a", { class: "button l", href: "/" }, "Sign in"));
+  const text = t("Copy all of it, or ask an admin for a new one.");
+  return h(
+    Welcome,
+    { title: t("This link is not complete"), text },
+    h("a", { class: "button l", href: "/" }, t("Sign in")),
+  );
 }
 
 /** The page has started again after the form, or a user has opened a link without its secret. */
@@ -39,14 +45,14 @@ function Arrived() {
   useEffect(() => {
     if (!note) return;
     replace("/");
-    if (note.trouble) toast(`Your profile was not saved. ${note.trouble}`, { bad: true });
+    if (note.trouble) toast(t("Your profile was not saved. {reason}", { reason: note.trouble }), { bad: true });
     offerToRevoke().then(() => note.isNewcomer ? offerChannels() : undefined);
   }, []);
-  const button = h("a", { class: "button primary", href: "/" }, `Open ${teamName()}`);
+  const button = h("a", { class: "button primary", href: "/" }, t("Open {team}", { team: teamName() }));
   return h(
     Screen,
-    { name: "invite", title: "Invitation" },
-    !note && h(Empty, { icon: "ok", title: "You are signed in" }, button),
+    { name: "invite", title: t("Invitation") },
+    !note && h(Empty, { icon: "ok", title: t("You are signed in") }, button),
   );
 }
 
@@ -77,6 +83,14 @@ function useKnownName(secret) {
   return name;
 }
 
+/** @param {boolean} isJoinLink @param {string} name that the account has already, or "" */
+function greeting(isJoinLink, name) {
+  if (isJoinLink) return t("Say who you are, and choose a password.");
+  return name
+    ? t("Hello, {name}. Choose a password.", { name })
+    : t("Choose a password. If you are new here, also say who you are.");
+}
+
 /** With the `code` of a join link, the person chooses a username. @param {{ handle?: string, secret?: string, code?: string }} props */
 export function Join({ handle: given, secret, code }) {
   const [typed, setName] = useState(/** @type {string | null} */ (null));
@@ -91,12 +105,12 @@ export function Join({ handle: given, secret, code }) {
     setPassword(code ? { code, handle, password } : { secret, password }, () => saveProfile(newName, picture))
       .catch((error) => {
         if (error.code !== "user_exists") throw error;
-        const taken = "This username is taken. If it is yours, sign in, or ask an admin for your own link.";
+        const taken = t("This username is taken. If it is yours, sign in, or ask an admin for your own link.");
         throw Object.assign(new Error(taken), { body: { field: "handle" } });
       });
   const portrait = {
     hasPicture: Boolean(picture),
-    hint: "Or keep your initials. You can change this later.",
+    hint: t("Or keep your initials. You can change this later."),
     save: (/** @type {Blob | null} */ chosen) => Promise.resolve(setPicture(chosen)),
   };
   const avatar = {
@@ -108,24 +122,21 @@ export function Join({ handle: given, secret, code }) {
   return h(
     Welcome,
     {
-      title: `Welcome to ${teamName()}`,
-      note: code && ["Do you have an account? ", h("a", { class: "link", href: "/" }, "Sign in")],
-      text: code
-        ? "Say who you are, and choose a password."
-        : known
-        ? `Hello, ${known}. Choose a password.`
-        : "Choose a password. If you are new here, also say who you are.",
+      title: t("Welcome to {team}", { team: teamName() }),
+      note: code &&
+        rich("Do you have an account? <a>Sign in</a>", { a: (text) => h("a", { class: "link", href: "/" }, text) }),
+      text: greeting(Boolean(code), known),
       wide: true,
     },
     h(
       Form,
-      { testid: "signin", action: `Join ${teamName()}`, large: true, send },
+      { testid: "signin", action: t("Join {team}", { team: teamName() }), large: true, send },
       h(Portrait, portrait, h("span", avatar, picture && h(Preview, { picture }))),
       h(
         "div",
         { class: "pair" },
         h(Field, {
-          label: "Full name",
+          label: t("Full name"),
           name: "display_name",
           autocomplete: "name",
           maxlength: 80,
@@ -134,7 +145,7 @@ export function Join({ handle: given, secret, code }) {
           onInput,
         }),
         h(Field, {
-          label: "Username",
+          label: t("Username"),
           name: "handle",
           icon: "at",
           autocomplete: "username",
@@ -145,7 +156,7 @@ export function Join({ handle: given, secret, code }) {
           value: handle,
         }),
       ),
-      passwordField("Password", "new-password", { hint: PASSWORD_RULE }),
+      passwordField(t("Password"), "new-password", { hint: PASSWORD_RULE }),
       h(Offer, null),
     ),
   );
@@ -160,6 +171,9 @@ function Preview({ picture }) {
   return h("canvas", { ref: canvas, width: 256, height: 256 });
 }
 
+/** Only screen readers get this part of a label. @param {Child} text */
+const unseen = (text) => h("span", { class: "unseen" }, text);
+
 function Offer() {
   const { isOn, isPossible, refusal, toggle } = useNotifications();
   return isPossible && h(
@@ -169,14 +183,15 @@ function Offer() {
     h(
       "span",
       { class: "grow" },
-      h("b", null, isOn ? "Notifications are on" : "Get notifications"),
-      h("span", { class: "meta", role: "status" }, refusal || "Only for mentions, replies and direct messages."),
+      h("b", null, isOn ? t("Notifications are on") : t("Get notifications")),
+      h("span", { class: "meta", role: "status" }, refusal || t("Only for mentions, replies and direct messages.")),
     ),
     h(
       "button",
       { type: "button", class: "button", onClick: toggle },
-      isOn ? "Turn off" : "Turn on",
-      h("span", { class: "unseen" }, " notifications"),
+      isOn
+        ? rich("Turn off<unseen> notifications</unseen>", { unseen })
+        : rich("Turn on<unseen> notifications</unseen>", { unseen }),
     ),
   );
 }

@@ -3,6 +3,7 @@
 import { askOverHttp } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { route } from "../../store/router.js";
 import { Join } from "./invitation.js";
 import { SignIn } from "./sign-in.js";
@@ -19,6 +20,10 @@ export function JoinTeam() {
   }, [code]);
   if (rules().passwords !== "on") return h(SignIn, null);
   if (code && code !== dead) return h(Join, { code });
-  const text = "It has ended, is used up, or was not copied whole. Ask an admin for a new one.";
-  return h(Welcome, { title: "This link does not work", text }, h("a", { class: "button l", href: "/" }, "Sign in"));
+  const text = t("It has ended, is used up, or was not copied whole. Ask an admin for a new one.");
+  return h(
+    Welcome,
+    { title: t("This link does not work"), text },
+    h("a", { class: "button l", href: "/" }, t("Sign in")),
+  );
 }

@@ -1,6 +1,7 @@
 // The words that count like a mention of the user.
 
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { session } from "../../store/session.js";
 import { Field, Form } from "../ui/form.js";
 import { toast } from "../ui/toast.js";
@@ -10,15 +11,17 @@ import { savePreference } from "./pause.js";
 async function send(fields) {
   const words = fields.keywords.split(/[,，、]/).map((word) => word.trim()).filter(Boolean);
   await savePreference({ keywords: [...new Set(words)] });
-  toast("Your keywords are saved.");
+  toast(t("Your keywords are saved."));
 }
 
 export function Keywords() {
   const value = session.value?.keywords?.join(", ") ?? "";
-  const hint = "Separate them with commas. Whole words count, in any case, but not in threads or muted conversations.";
+  const hint = t(
+    "Separate them with commas. Whole words count, in any case, but not in threads or muted conversations.",
+  );
   return h(
     Form,
-    { testid: "keywords", action: "Save keywords", quiet: true, send },
-    h(Field, { label: "Keywords", name: "keywords", value, autocapitalize: "none", hint }),
+    { testid: "keywords", action: t("Save keywords"), quiet: true, send },
+    h(Field, { label: t("Keywords"), name: "keywords", value, autocapitalize: "none", hint }),
   );
 }

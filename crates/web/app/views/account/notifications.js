@@ -3,6 +3,7 @@
 import { pushProblem } from "../../install/push.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { wantsNotifications } from "../../store/preferences.js";
 import { isShared } from "../../store/session.js";
 import { Check, Problem } from "../ui/form.js";
@@ -13,9 +14,10 @@ import { setting } from "./parts.js";
 import { Pause, QuietHours } from "./pause.js";
 import { QuietDays } from "./quiet-days.js";
 
-const WHAT = "For direct messages, mentions and replies in your threads.";
-const IPHONE = "On an iPhone or iPad, first add this page to the Home Screen: tap Share, then Add to Home Screen.";
+const WHAT = t("For direct messages, mentions and replies in your threads.");
+const IPHONE = t("On an iPhone or iPad, first add this page to the Home Screen: tap Share, then Add to Home Screen.");
 
+// deno-lint-ignore texts/untranslated
 const isPossible = () => "Notification" in window && isSecureContext;
 
 export function useNotifications() {
@@ -23,8 +25,8 @@ export function useNotifications() {
     isPossible()
       ? ""
       : isSecureContext
-      ? `This browser has no notifications. ${IPHONE}`
-      : "Your browser allows this only for addresses with https://.",
+      ? `${t("This browser has no notifications.")} ${IPHONE}`
+      : t("Your browser allows this only for addresses with https://."),
   );
   const [isAsking, setAsking] = useState(false);
   const isOn = wantsNotifications.value && isPossible() && Notification.permission === "granted";
@@ -35,7 +37,9 @@ export function useNotifications() {
     wantsNotifications.value = false;
     wantsNotifications.value = isGranted;
     setAsking(false);
-    setRefusal(isOn || isGranted ? "" : "Your browser blocks notifications. Allow them in its settings for this site.");
+    setRefusal(
+      isOn || isGranted ? "" : t("Your browser blocks notifications. Allow them in its settings for this site."),
+    );
   };
   return { isOn: isOn || isAsking, isPossible: isPossible(), refusal, toggle };
 }
@@ -45,7 +49,7 @@ function NotificationChoice() {
   return [
     h(Check, {
       name: "notices",
-      label: "Show notifications",
+      label: t("Show notifications"),
       hint: WHAT,
       checked: isOn,
       disabled: !isPossible,
@@ -53,17 +57,21 @@ function NotificationChoice() {
     }),
     h("p", { class: refusal ? "muted" : "unseen", role: "status" }, refusal),
     isOn && pushProblem.value &&
-    h(Problem, null, `Notifications come only while this page is open. ${pushProblem.value}`),
+    h(Problem, null, t("Notifications come only while this page is open. {reason}", { reason: pushProblem.value })),
   ];
 }
 
 export const NotificationSettings = () => [
-  setting("Notifications", "For this browser.", h(NotificationChoice, null)),
+  setting(t("Notifications"), t("For this browser."), h(NotificationChoice, null)),
   isShared() && [
-    setting("Devices", "They get a notification while you are away, also with the page closed.", h(Devices, null)),
-    setting("Keywords", "A message with one of these counts like a mention of you.", h(Keywords, null)),
-    setting("Pause", "No notifications and no mails. Your inbox keeps everything.", h(Pause, null)),
-    setting("Quiet hours", "A pause that comes back each day.", h(QuietHours, null), h(QuietDays, null)),
-    setting("E-mail", "For missed messages, and for a lost password.", h(Email, null)),
+    setting(
+      t("Devices"),
+      t("They get a notification while you are away, also with the page closed."),
+      h(Devices, null),
+    ),
+    setting(t("Keywords"), t("A message with one of these counts like a mention of you."), h(Keywords, null)),
+    setting(t("Pause|noun"), t("No notifications and no mails. Your inbox keeps everything."), h(Pause, null)),
+    setting(t("Quiet hours"), t("A pause that comes back each day."), h(QuietHours, null), h(QuietDays, null)),
+    setting(t("E-mail"), t("For missed messages, and for a lost password."), h(Email, null)),
   ],
 ];

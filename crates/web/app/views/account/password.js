@@ -2,6 +2,7 @@
 
 import { askOverHttp } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { me } from "../../store/session.js";
 import { openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
@@ -12,7 +13,7 @@ import { offerNewSignIn } from "./single-sign-on.js";
 
 /** Sends the request again, with this password. @typedef {(password: string) => Promise<Answer>} Repeat */
 
-const CANCELLED = { code: "cancelled", detail: "Nothing was done, because this needs your password." };
+const CANCELLED = { code: "cancelled", detail: t("Nothing was done, because this needs your password.") };
 
 /** Password managers store the password under this name. @param {string} handle */
 export const username = (handle) =>
@@ -31,7 +32,7 @@ export const passwordField = (label, autocomplete, more) =>
     ...more,
   });
 
-export const PASSWORD_RULE = "At least 10 characters. Several words are easy to remember.";
+export const PASSWORD_RULE = t("At least 10 characters. Several words are easy to remember.");
 
 /** The time for which `askAsAdmin` reuses a typed password. Using it does not extend the time. */
 const REMEMBER_MS = 5 * 60_000;
@@ -54,15 +55,15 @@ const isRefused = ({ body }) => ["wrong_password", "too_many_tries"].includes(bo
 /** Stays open after a wrong password. Null if the user cancels. @param {Repeat} repeat */
 async function askInDialog(repeat) {
   let last = /** @type {Answer | null} */ (null);
-  await openDialog({ title: "Confirm your password", testid: "password-needed", class: "narrow" }, (close) => {
+  await openDialog({ title: t("Confirm your password"), testid: "password-needed", class: "narrow" }, (close) => {
     const send = async (/** @type {Record<string, string>} */ { password }) => {
       const answer = await repeat(password).catch(() => null);
       if (!answer || isRefused(answer)) return answer;
       last = answer;
       close();
     };
-    const fields = [username(me()), passwordField("Password", "current-password")];
-    return h(Form, { testid: "own-password", action: "Confirm", cancel: close, send }, fields);
+    const fields = [username(me()), passwordField(t("Password"), "current-password")];
+    return h(Form, { testid: "own-password", action: t("Confirm"), cancel: close, send }, fields);
   }).closed;
   return last;
 }

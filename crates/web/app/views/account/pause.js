@@ -2,6 +2,7 @@
 
 import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { isSameDay, showClock, showDay } from "../../lib/time.js";
 import { isPaused } from "../../store/quiet.js";
 import { loadSession, session } from "../../store/session.js";
@@ -27,7 +28,9 @@ function morning(days) {
 
 /** @param {string} until */
 const pausedText = (until) =>
-  `Notifications are paused until ${showClock(until)}${isSameDay(until, Date.now()) ? "" : ` on ${showDay(until)}`}.`;
+  isSameDay(until, Date.now())
+    ? t("Notifications are paused until {time}.", { time: showClock(until) })
+    : t("Notifications are paused until {time} on {day}.", { time: showClock(until), day: showDay(until) });
 
 /** @param {number} time */
 async function pauseUntil(time) {
@@ -35,18 +38,19 @@ async function pauseUntil(time) {
   if (await setPreference({ paused_until })) toast(pausedText(paused_until));
 }
 
-export const resume = async () => await setPreference({ paused_until: null }) && toast("Notifications are on again.");
+export const resume = async () =>
+  await setPreference({ paused_until: null }) && toast(t("Notifications are on again."));
 
 /** @param {Element} anchor */
 export const openPauseMenu = (anchor) =>
   openMenu(anchor, {
-    label: "Pause notifications",
+    label: t("Pause notifications"),
     items: [
-      { label: "For 30 minutes", run: () => pauseUntil(Date.now() + 30 * MINUTE_MS) },
-      { label: "For 1 hour", run: () => pauseUntil(Date.now() + 60 * MINUTE_MS) },
-      { label: "For 2 hours", run: () => pauseUntil(Date.now() + 120 * MINUTE_MS) },
-      { label: "Until tomorrow", run: () => pauseUntil(morning(1)) },
-      { label: "Until next week", run: () => pauseUntil(morning((8 - new Date().getDay()) % 7 || 7)) },
+      { label: t("For 30 minutes"), run: () => pauseUntil(Date.now() + 30 * MINUTE_MS) },
+      { label: t("For 1 hour"), run: () => pauseUntil(Date.now() + 60 * MINUTE_MS) },
+      { label: t("For 2 hours"), run: () => pauseUntil(Date.now() + 120 * MINUTE_MS) },
+      { label: t("Until tomorrow"), run: () => pauseUntil(morning(1)) },
+      { label: t("Until next week"), run: () => pauseUntil(morning((8 - new Date().getDay()) % 7 || 7)) },
     ],
   });
 
@@ -56,7 +60,7 @@ export function Pause() {
   const button = { type: "button", class: "button", "aria-haspopup": isOn ? null : "menu", onClick };
   return [
     isOn && h("p", null, pausedText(session.value?.paused_until ?? "")),
-    h("div", { class: "buttons" }, h("button", button, isOn ? "Resume notifications" : "Pause notifications")),
+    h("div", { class: "buttons" }, h("button", button, isOn ? t("Resume notifications") : t("Pause notifications"))),
   ];
 }
 
@@ -65,8 +69,8 @@ export const zoneNote = (saved) =>
   h(
     "p",
     { class: "meta" },
-    `Time zone: ${saved}.`,
-    saved !== browserZone() && ` Saving changes it to ${browserZone()}.`,
+    t("Time zone: {zone}.", { zone: saved }),
+    saved !== browserZone() && [" ", t("Saving changes it to {zone}.", { zone: browserZone() })],
   );
 
 export function QuietHours() {
@@ -75,16 +79,16 @@ export function QuietHours() {
   const onChange = () => setPreference({ quiet_hours: hours ? null : { from: "22:00", to: "08:00", time_zone } });
   const send = async (/** @type {Record<string, string>} */ { from, to }) => {
     await savePreference({ quiet_hours: { from, to, time_zone } });
-    toast("Your quiet hours are saved.");
+    toast(t("Your quiet hours are saved."));
   };
   /** @param {string} label @param {"from" | "to"} name */
   const time = (label, name) => h(Field, { label, name, type: "time", required: true, value: hours?.[name] });
   return [
-    h(Check, { name: "quiet", label: "Be quiet at the same hours each day", checked: Boolean(hours), onChange }),
+    h(Check, { name: "quiet", label: t("Be quiet at the same hours each day"), checked: Boolean(hours), onChange }),
     hours && h(
       Form,
-      { testid: "quiet-hours", action: "Save hours", quiet: true, send },
-      h("div", { class: "hours" }, time("From", "from"), time("To", "to")),
+      { testid: "quiet-hours", action: t("Save hours"), quiet: true, send },
+      h("div", { class: "hours" }, time(t("From|time of day"), "from"), time(t("To|time of day"), "to")),
       zoneNote(hours.time_zone),
     ),
   ];

@@ -4,6 +4,7 @@ import { reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { Problem } from "../ui/form.js";
 import { square } from "./square.js";
 /** @import { Child } from "../../lib/dom.js" */
@@ -40,8 +41,8 @@ export function Portrait({ hasPicture, hint, save, children }) {
       h(
         "div",
         { class: "row" },
-        h("button", choose, icon("camera"), hasPicture ? "Change" : "Add a picture"),
-        hasPicture && h("button", { type: "button", class: "button", onClick: () => change(null) }, "Remove"),
+        h("button", choose, icon("camera"), hasPicture ? t("Change") : t("Add a picture")),
+        hasPicture && h("button", { type: "button", class: "button", onClick: () => change(null) }, t("Remove")),
       ),
       error ? h(Problem, null, error) : h("span", { class: "meta" }, hint),
       h("input", { ref: input, type: "file", accept: "image/*", hidden: true, onChange: chosen }),

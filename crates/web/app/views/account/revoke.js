@@ -2,6 +2,7 @@
 
 import { ApiError, askOverHttp } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { openDialog } from "../ui/dialog.js";
 import { Form } from "../ui/form.js";
 /** @import { Token } from "../../api/types.js" */
@@ -10,9 +11,10 @@ import { Form } from "../ui/form.js";
 const ROUNDS_MAX = 5;
 
 /** @param {Token} token */
-export const tokenName = ({ kind, name }) =>
-  ({ program: name, assistant: name, webhook: `Webhook for #${name}`, browser: "Browser" })[kind] ??
-    "Link for a new password";
+export function tokenName({ kind, name }) {
+  const webhook = t("Webhook for #{channel}", { channel: name ?? "" });
+  return { program: name, assistant: name, webhook, browser: t("Browser") }[kind] ?? t("Link for a new password");
+}
 
 /** @returns {Promise<Token[]>} */
 export async function ownTokens() {
@@ -30,29 +32,29 @@ async function revokeAll() {
     if (!tokens.length) return;
     await Promise.allSettled(tokens.map(({ id }) => askOverHttp("DELETE", `/v1/tokens/${id}`)));
   }
-  throw new Error("Some tokens are left. Try again.");
+  throw new Error(t("Some tokens are left. Try again."));
 }
 
 /** Resolves when the user has decided. */
 export async function offerToRevoke() {
   const tokens = await lastingTokens().catch(() => []);
   if (!tokens.length) return;
-  await openDialog({ title: "These programs still act in your name", testid: "lasting-tokens" }, (close) =>
+  await openDialog({ title: t("These programs still act in your name"), testid: "lasting-tokens" }, (close) =>
     h(
       Form,
       {
         testid: "revoke-all",
-        action: "Revoke all",
+        action: t("Revoke all"),
         danger: true,
         cancel: close,
-        cancelLabel: "Keep them",
+        cancelLabel: t("Keep them"),
         send: () => revokeAll().then(close),
       },
       h("ul", { class: "rows box" }, tokens.map((token) => h("li", null, h("bdi", null, tokenName(token))))),
       h(
         "p",
         null,
-        "A new password does not end their tokens. If somebody else had your password or your browser, revoke them all.",
+        t("A new password does not end their tokens. If somebody else had your password or your browser, revoke them all."),
       ),
     )).closed;
 }

@@ -3,6 +3,7 @@
 import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { rich, t } from "../../lib/language.js";
 import { lazy } from "../../lib/lazy.js";
 import { learnPerson, person } from "../../store/people.js";
 import { enterKey, plainField, theme } from "../../store/preferences.js";
@@ -54,7 +55,7 @@ async function saveName(fields) {
   const display_name = fields.display_name.trim() || null;
   await call("PATCH", "/v1/me", { display_name });
   learnPerson({ handle: me(), display_name });
-  toast("Your name is saved.");
+  toast(t("Your name is saved."));
 }
 
 /** @param {Record<string, string>} fields */
@@ -62,7 +63,7 @@ async function saveTitle(fields) {
   const title = fields.title.trim() || null;
   await call("PATCH", "/v1/me", { title });
   learnPerson({ handle: me(), title });
-  toast("Your title is saved.");
+  toast(t("Your title is saved."));
 }
 
 /** @param {string} saved */
@@ -71,16 +72,17 @@ function zoneLine(saved) {
   return h(
     "p",
     { class: "muted", "data-testid": "zone" },
-    `Your card shows the time of ${saved}. `,
-    saved !== browserZone() && h("button", change, `Change it to ${browserZone()}`),
+    t("Your card shows the time of {zone}.", { zone: saved }),
+    " ",
+    saved !== browserZone() && h("button", change, t("Change it to {zone}", { zone: browserZone() })),
   );
 }
 
 function Profile() {
   const { display_name, picture, title, time_zone } = person(me());
-  const hint = "The page cuts out the square in the middle.";
+  const hint = t("The page cuts out the square in the middle.");
   const name = {
-    label: "Full name",
+    label: t("Full name"),
     name: "display_name",
     autocomplete: "name",
     maxlength: 80,
@@ -88,11 +90,17 @@ function Profile() {
   };
   return [
     h(Portrait, { hasPicture: Boolean(picture), hint, save: savePicture }, h(Avatar, { handle: me(), size: "l" })),
-    h(Form, { testid: "display-name", action: "Save name", quiet: true, send: saveName }, h(Field, name)),
+    h(Form, { testid: "display-name", action: t("Save name"), quiet: true, send: saveName }, h(Field, name)),
     h(
       Form,
-      { testid: "title", action: "Save title", quiet: true, send: saveTitle },
-      h(Field, { label: "Title", name: "title", maxlength: 80, value: title ?? "", hint: "What you do in the team." }),
+      { testid: "title", action: t("Save title"), quiet: true, send: saveTitle },
+      h(Field, {
+        label: t("Title|job"),
+        name: "title",
+        maxlength: 80,
+        value: title ?? "",
+        hint: t("What you do in the team."),
+      }),
     ),
     time_zone && zoneLine(time_zone),
   ];
@@ -103,57 +111,59 @@ const passwordForm = () =>
     Form,
     {
       testid: "password",
-      action: "Change password",
+      action: t("Change password"),
       quiet: true,
       blame: { wrong_password: "old" },
       send: ({ old, password }) => setPassword({ old, password }),
     },
     username(me()),
-    passwordField("Current password", "current-password", { name: "old" }),
-    passwordField("New password", "new-password", { hint: PASSWORD_RULE }),
+    passwordField(t("Current password"), "current-password", { name: "old" }),
+    passwordField(t("New password"), "new-password", { hint: PASSWORD_RULE }),
   );
 
 function Account() {
   const hasAccount = session.value?.account;
-  const you = ["You are signed in as ", h("b", null, h("bdi", null, me())), "."];
+  const you = rich("You are signed in as {username}.", { username: h("b", null, h("bdi", null, me())) });
   return [
     setting(
-      "Profile",
+      t("Profile"),
       you,
       hasAccount
         ? h(Profile, null)
-        : h("p", null, "A full name and a picture need an account. An admin can create one."),
+        : h("p", null, t("A full name and a picture need an account. An admin can create one.")),
     ),
     h(LanguageSetting, null),
     setting(
-      "Theme",
-      "For this browser.",
-      choices({ name: "theme", label: "Theme", class: "choices across" }, theme, [["auto", "System"], [
-        "light",
-        "Light",
-      ], ["dark", "Dark"]]),
-    ),
-    setting(
-      "Enter key",
-      "While you write a message.",
-      choices({ name: "enter", label: "Enter key", class: "choices" }, enterKey, [
-        ["sends", "Sends the message", "Shift+Enter starts a new line."],
-        ["adds", "Starts a new line", "Ctrl+Enter sends the message."],
+      t("Theme"),
+      t("For this browser."),
+      choices({ name: "theme", label: t("Theme"), class: "choices across" }, theme, [
+        ["auto", t("System|theme")],
+        ["light", t("Light|theme")],
+        ["dark", t("Dark|theme")],
       ]),
     ),
     setting(
-      "Composer",
-      "For this browser.",
+      t("Enter key"),
+      t("While you write a message."),
+      choices({ name: "enter", label: t("Enter key"), class: "choices" }, enterKey, [
+        ["sends", t("Sends the message"), t("Shift+Enter starts a new line.")],
+        ["adds", t("Starts a new line"), t("Ctrl+Enter sends the message.")],
+      ]),
+    ),
+    setting(
+      t("Composer"),
+      t("For this browser."),
       h(Check, {
         name: "plain-field",
-        label: "Write in a plain field",
-        hint: "The composer shows signs such as *bold* instead of formats.",
+        label: t("Write in a plain field"),
+        hint: t("The composer shows signs such as *bold* instead of formats."),
         checked: plainField.value,
         onChange: () => plainField.value = !plainField.value,
       }),
     ),
-    hasAccount && h(WaysIn, null, setting("Password", "A new password signs your other browsers out.", passwordForm())),
-    hasAccount && setting("Browsers and programs", "Each has a token, and acts in your name.", h(Tokens, null)),
+    hasAccount &&
+    h(WaysIn, null, setting(t("Password"), t("A new password signs your other browsers out."), passwordForm())),
+    hasAccount && setting(t("Browsers and programs"), t("Each has a token, and acts in your name."), h(Tokens, null)),
   ];
 }
 
@@ -164,10 +174,11 @@ function Assistants() {
   return code && h(code.AssistantSettings, null);
 }
 
-const TABS = [["/settings", "Account"], ["/settings/notifications", "Notifications"], [
-  "/settings/assistants",
-  "Assistants",
-]];
+const TABS = [
+  ["/settings", t("Account")],
+  ["/settings/notifications", t("Notifications")],
+  ["/settings/assistants", t("Assistants")],
+];
 
 /** @param {{ route: Route }} props */
 export function Settings({ route: { parts: [tab] } }) {
@@ -176,11 +187,11 @@ export function Settings({ route: { parts: [tab] } }) {
   const links = TABS.slice(0, session.value?.account ? 3 : 2).map(([href, label], at) =>
     h("a", { href, "aria-current": at === current ? "page" : null }, label)
   );
-  const tabs = h("nav", { class: "tabs", "aria-label": "Settings" }, links);
-  const tools = h("button", { type: "button", class: "button", onClick: askToSignOut }, icon("leave"), "Sign out");
+  const tabs = h("nav", { class: "tabs", "aria-label": t("Settings") }, links);
+  const tools = h("button", { type: "button", class: "button", onClick: askToSignOut }, icon("leave"), t("Sign out"));
   return h(
     Screen,
-    { name: "settings", title: "Settings", tabs, tools },
+    { name: "settings", title: t("Settings"), tabs, tools },
     h([Account, NotificationSettings, Assistants][current], null),
   );
 }

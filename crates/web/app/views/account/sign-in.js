@@ -3,6 +3,7 @@
 import { ApiError, call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { loadSession, session, teamName } from "../../store/session.js";
 import { useFocus } from "../ui/focus.js";
 import { Field, Form } from "../ui/form.js";
@@ -14,8 +15,12 @@ import { Welcome } from "./welcome.js";
 /** The server's sentence says "handle", which the page calls a username. @param {Record<string, string>} fields */
 async function send(fields) {
   const answer = await askWithCode("POST", "/v1/session", fields).catch(() => null);
-  const typed = fields.handle.indexOf("@") > 0 ? "address" : "username";
-  if (answer?.body.code === "wrong_password") throw new Error(`The ${typed} or the password is wrong.`);
+  if (answer?.body.code === "wrong_password") {
+    const isAddress = fields.handle.indexOf("@") > 0;
+    throw new Error(
+      isAddress ? t("The address or the password is wrong.") : t("The username or the password is wrong."),
+    );
+  }
   if (answer?.status !== 200) throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
   await loadSession();
 }
@@ -26,16 +31,24 @@ function Forgotten({ back }) {
   useFocus("[name=email]");
   const send = (/** @type {Record<string, string>} */ { email }) =>
     call("POST", "/v1/password/forgotten", { email }).then(() => setAddress(email));
-  const note = h("button", { type: "button", class: "link", onClick: back }, "Back to the sign-in");
-  const sent =
-    `If an account has the address ${address}, a link is on its way. If nothing comes, ask an admin for one.`;
-  return address ? h(Welcome, { title: "Check your mail", text: sent, note }) : h(
+  const note = h("button", { type: "button", class: "link", onClick: back }, t("Back to the sign-in"));
+  const sent = t(
+    "If an account has the address {address}, a link is on its way. If nothing comes, ask an admin for one.",
+    { address },
+  );
+  return address ? h(Welcome, { title: t("Check your mail"), text: sent, note }) : h(
     Welcome,
-    { title: "Forgot your password?", text: "You get a link with which you choose a new one.", note },
+    { title: t("Forgot your password?"), text: t("You get a link with which you choose a new one."), note },
     h(
       Form,
-      { testid: "forgotten", action: "Send the link", large: true, send },
-      h(Field, { label: "E-mail address", name: "email", inputmode: "email", autocomplete: "email", required: true }),
+      { testid: "forgotten", action: t("Send the link"), large: true, send },
+      h(Field, {
+        label: t("E-mail address"),
+        name: "email",
+        inputmode: "email",
+        autocomplete: "email",
+        required: true,
+      }),
     ),
   );
 }
@@ -45,7 +58,7 @@ export function SignIn() {
   const screen = hasForgotten
     ? h(Forgotten, { back: () => setForgotten(false) })
     : h(Credentials, { forget: () => setForgotten(true) });
-  return h(ProviderFirst, { title: `Sign in to ${teamName()}` }, screen);
+  return h(ProviderFirst, { title: t("Sign in to {team}", { team: teamName() }) }, screen);
 }
 
 /** @param {{ forget: () => void }} props */
@@ -53,27 +66,27 @@ function Credentials({ forget }) {
   const isClosed = session.value?.cluster === "closed";
   useFocus("[name=handle]");
   const note = isClosed && session.value?.mail
-    ? h("button", { type: "button", class: "link", onClick: forget }, "Forgot your password?")
+    ? h("button", { type: "button", class: "link", onClick: forget }, t("Forgot your password?"))
     : isClosed
-    ? "New here, or forgot your password? Ask an admin for a link."
-    : "This cluster is open: nobody checks who you are.";
+    ? t("New here, or forgot your password? Ask an admin for a link.")
+    : t("This cluster is open: nobody checks who you are.");
   return h(
     Welcome,
-    { title: `Sign in to ${teamName()}`, text: location.host, note },
+    { title: t("Sign in to {team}", { team: teamName() }), text: location.host, note },
     h(
       Form,
-      { testid: "signin", action: "Sign in", large: true, send },
+      { testid: "signin", action: t("Sign in"), large: true, send },
       h(Field, {
-        label: isClosed ? "Username or e-mail address" : "Username",
+        label: isClosed ? t("Username or e-mail address") : t("Username"),
         name: "handle",
-        hint: !isClosed && "Others see this name beside your messages.",
+        hint: !isClosed && t("Others see this name beside your messages."),
         required: true,
         maxlength: 80,
         autocomplete: "username",
         autocapitalize: "none",
         spellcheck: false,
       }),
-      isClosed && passwordField("Password", "current-password"),
+      isClosed && passwordField(t("Password"), "current-password"),
     ),
   );
 }

@@ -3,6 +3,7 @@
 import { askOverHttp } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { seal, SNAPSHOT, write } from "../../store/keep.js";
 import { route } from "../../store/router.js";
 import { session } from "../../store/session.js";
@@ -43,7 +44,12 @@ export function leaveForProvider(answer) {
 export function ProviderButton({ secret }) {
   const body = () => secret ? { secret } : { next: nextAddress() };
   const send = () => askWithCode("POST", "/v1/sso", body()).then(leaveForProvider, () => null);
-  return h(Form, { testid: "sso", action: `Continue with ${rules().provider}`, large: true, send });
+  return h(Form, {
+    testid: "sso",
+    action: t("Continue with {provider}", { provider: rules().provider ?? "" }),
+    large: true,
+    send,
+  });
 }
 
 /**
@@ -54,15 +60,15 @@ export function ProviderFirst({ title, secret, children }) {
   const [wantsPassword, setWanted] = useState(false);
   const { provider, passwords } = rules();
   if (!provider || wantsPassword) return children;
-  const label = passwords === "on" ? "Use a password instead" : "Admins: use a password";
+  const label = passwords === "on" ? t("Use a password instead") : t("Admins: use a password");
   const note = passwords !== "off" &&
     h("button", { type: "button", class: "link", onClick: () => setWanted(true) }, label);
   return h(Welcome, { title, text: location.host, note }, h(ProviderButton, { secret }));
 }
 
 export const offerNewSignIn = () =>
-  openDialog({ title: "Sign in again", class: "narrow" }, () => [
-    h("p", { class: "muted" }, "This needs a recent sign-in. You come back here, and have 10 minutes to repeat it."),
+  openDialog({ title: t("Sign in again"), class: "narrow" }, () => [
+    h("p", { class: "muted" }, t("This needs a recent sign-in. You come back here, and have 10 minutes to repeat it.")),
     h(ProviderButton, {}),
   ]).closed;
 
@@ -72,8 +78,10 @@ async function finish(query) {
   history.replaceState(history.state, "", location.pathname);
   if (!code || !state) {
     // Anybody can write such an address, so the page shows no free text from it.
-    const error = query.get("error")?.match(/^[a-z_]{1,40}$/)?.[0] ?? "no code";
-    return `The provider did not confirm the sign-in (${error}). Try again, or tell your admin.`;
+    const error = query.get("error")?.match(/^[a-z_]{1,40}$/)?.[0];
+    return error
+      ? t("The provider did not confirm the sign-in ({error}). Try again, or tell your admin.", { error })
+      : t("The provider did not confirm the sign-in (no code). Try again, or tell your admin.");
   }
   const answer = await askOverHttp("POST", "/v1/sso/finish", { body: { code, state } }).catch(() => null);
   if (answer?.status !== 200) return problem(answer);
@@ -87,7 +95,7 @@ async function finish(query) {
 export function Callback() {
   const [failure, setFailure] = useState("");
   useEffect(() => void finish(route.value.query).then(setFailure), []);
-  if (!failure) return h(Welcome, { title: "Signing you in…", text: location.host });
+  if (!failure) return h(Welcome, { title: t("Signing you in…"), text: location.host });
   const text = h("span", { role: "alert", "data-testid": "sso-failure" }, failure);
-  return h(Welcome, { title: "The sign-in failed", text }, h("a", { class: "button l", href: "/" }, "Back"));
+  return h(Welcome, { title: t("The sign-in failed"), text }, h("a", { class: "button l", href: "/" }, t("Back")));
 }

@@ -1,5 +1,7 @@
 // Cuts a photo to the square in its middle, and scales it down to a profile picture.
 
+import { t } from "../../lib/language.js";
+
 const SIDE = 256;
 const BYTES_MAX = 128 * 1024;
 const FILE_BYTES_MAX = 50 * 1024 * 1024;
@@ -9,10 +11,14 @@ const encode = (canvas, type) => new Promise((done) => canvas.toBlob(done, type,
 
 /** The result has none of the photo's metadata, such as the place where it was taken. @param {File} file */
 export async function square(file) {
-  if (file.size > FILE_BYTES_MAX) throw new Error(`${file.name} is larger than 50 MB. Choose a smaller picture.`);
+  if (file.size > FILE_BYTES_MAX) {
+    throw new Error(t("{file} is larger than 50 MB. Choose a smaller picture.", { file: file.name }));
+  }
   const photo = await createImageBitmap(file).catch(() => null);
   if (!photo) {
-    throw new Error(`Your browser cannot read ${file.name} as a picture. Choose a PNG, JPEG, WebP or GIF file.`);
+    throw new Error(
+      t("Your browser cannot read {file} as a picture. Choose a PNG, JPEG, WebP or GIF file.", { file: file.name }),
+    );
   }
   const canvas = Object.assign(document.createElement("canvas"), { width: SIDE, height: SIDE });
   const pen = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
@@ -23,7 +29,7 @@ export async function square(file) {
   photo.close();
   const picture = await encode(canvas, "image/jpeg");
   if (!picture || picture.size > BYTES_MAX) {
-    throw new Error(`${file.name} could not be scaled down. Choose another picture.`);
+    throw new Error(t("{file} could not be scaled down. Choose another picture.", { file: file.name }));
   }
   return picture;
 }

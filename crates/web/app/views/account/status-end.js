@@ -1,5 +1,7 @@
 // The choices for the end of a status.
 
+import { t } from "../../lib/language.js";
+
 const HOUR_MS = 3_600_000;
 
 /** The midnight after this many days. @param {number} now @param {number} days */
@@ -11,8 +13,8 @@ function midnight(now, days) {
 
 /** @type {Record<string, { label: string, at: (now: number) => number }>} */
 export const ENDS = {
-  hour: { label: "In 1 hour", at: (now) => now + HOUR_MS },
-  hours: { label: "In 4 hours", at: (now) => now + 4 * HOUR_MS },
-  day: { label: "Tonight", at: (now) => midnight(now, 0) },
-  week: { label: "On Sunday night", at: (now) => midnight(now, (7 - new Date(now).getDay()) % 7) },
+  hour: { label: t("In 1 hour"), at: (now) => now + HOUR_MS },
+  hours: { label: t("In 4 hours"), at: (now) => now + 4 * HOUR_MS },
+  day: { label: t("Tonight"), at: (now) => midnight(now, 0) },
+  week: { label: t("On Sunday night"), at: (now) => midnight(now, (7 - new Date(now).getDay()) % 7) },
 };

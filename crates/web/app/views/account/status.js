@@ -4,6 +4,7 @@ import { call } from "../../api/client.js";
 import { emojiOf, loadEmoji } from "../../emoji/emoji.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { learnPerson, person } from "../../store/people.js";
 import { me } from "../../store/session.js";
 import { showUntil } from "../people/status.js";
@@ -13,12 +14,12 @@ import { attempt } from "../ui/toast.js";
 import { ENDS } from "./status-end.js";
 
 /** Each has the end that suits it. */
-const USUAL = {
-  "📅 In a meeting": "hour",
-  "🏠 Working remotely": "day",
-  "🤒 Out sick": "day",
-  "🌴 On holiday": "never",
-};
+const USUAL = [
+  [`📅 ${t("In a meeting")}`, "hour"],
+  [`🏠 ${t("Working remotely")}`, "day"],
+  [`🤒 ${t("Out sick")}`, "day"],
+  [`🌴 ${t("On holiday")}`, "never"],
+];
 
 /** @param {string} typed @param {string | null | undefined} end */
 async function save(typed, end) {
@@ -33,7 +34,7 @@ async function save(typed, end) {
 function endOf({ end, at }, saved) {
   if (end === "never") return null;
   const time = ENDS[end]?.at(Date.now()) ?? Date.parse(end === "saved" ? saved ?? "" : at);
-  if (!(time > Date.now())) throw new Error("This time has passed. Choose a later one.");
+  if (!(time > Date.now())) throw new Error(t("This time has passed. Choose a later one."));
   return new Date(time).toISOString();
 }
 
@@ -54,33 +55,33 @@ function Status({ value, saved, close }) {
   const onInput = (/** @type {any} */ event) => setText(event.target.value);
   return h(
     Form,
-    { action: "Save", cancel: close, send },
-    h(Field, { label: "Status", name: "status", value: text, onInput, maxlength: 80 }),
+    { action: t("Save"), cancel: close, send },
+    h(Field, { label: t("Status"), name: "status", value: text, onInput, maxlength: 80 }),
     h(
       "div",
       { class: "chips" },
-      Object.entries(USUAL).map(([status, end]) => chip(status, () => [setText(status), setEnd(end)])),
-      value && chip("Clear status", () => attempt(save("", null).then(close))),
+      USUAL.map(([status, end]) => chip(status, () => [setText(status), setEnd(end)])),
+      value && chip(t("Clear status"), () => attempt(save("", null).then(close))),
     ),
     h(
       "label",
       { class: "field" },
-      h("span", { class: "label" }, "Clear it"),
+      h("span", { class: "label" }, t("Clear it|when the status ends")),
       h(
         "select",
         select,
-        saved && option("saved", `As set: ${showUntil(saved)}`),
-        option("never", "Never"),
+        saved && option("saved", t("As set: {until}", { until: showUntil(saved) })),
+        option("never", t("Never")),
         Object.entries(ENDS).map(([name, { label }]) => option(name, label)),
-        option("chosen", "Choose a time…"),
+        option("chosen", t("Choose a time…")),
       ),
     ),
-    end === "chosen" && h(Field, { label: "Day and time", name: "at", type: "datetime-local", required: true }),
+    end === "chosen" && h(Field, { label: t("Day and time"), name: "at", type: "datetime-local", required: true }),
   );
 }
 
 export function openStatus() {
   const { status, status_until: saved } = person(me());
-  const options = { title: "Set a status", testid: "status", class: "narrow" };
+  const options = { title: t("Set a status"), testid: "status", class: "narrow" };
   openDialog(options, (close) => h(Status, { value: status ?? "", saved, close }));
 }

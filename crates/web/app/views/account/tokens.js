@@ -4,6 +4,7 @@ import { ask } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { showDate, showDay } from "../../lib/time.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Field, Form, Secret } from "../ui/form.js";
@@ -17,17 +18,21 @@ import { offerToRevoke, ownTokens, tokenName } from "./revoke.js";
 /** @param {Token} token */
 async function revoke(token) {
   const question = token.kind === "browser"
-    ? { title: "Sign this browser out?", text: "It must then sign in again." }
-    : { title: `Revoke “${tokenName(token)}”?`, text: "It stops working at once." };
-  if (!await confirmed({ ...question, action: "Revoke", danger: true })) return;
+    ? { title: t("Sign this browser out?"), text: t("It must then sign in again.") }
+    : { title: t("Revoke “{name}”?", { name: tokenName(token) }), text: t("It stops working at once.") };
+  if (!await confirmed({ ...question, action: t("Revoke"), danger: true })) return;
   isDone(await ask("DELETE", `/v1/tokens/${token.id}`).catch(() => null));
 }
 
 /** @param {Token} token @param {() => void} reload */
 function row(token, reload) {
-  const scope = { read: "Only reads", post: "Only posts" }[token.scope ?? ""];
+  const scope = { read: t("Only reads"), post: t("Only posts") }[token.scope ?? ""];
   // The cluster notes the last use to about an hour, so the page shows only its day.
-  const facts = [scope, `Since ${showDate(token.created_at)}`, token.used_at && `Last used: ${showDay(token.used_at)}`];
+  const facts = [
+    scope,
+    t("Since {date}", { date: showDate(token.created_at) }),
+    token.used_at && t("Last used: {day}", { day: showDay(token.used_at) }),
+  ];
   return h(
     "li",
     { key: token.id, "data-testid": "own-token" },
@@ -38,21 +43,25 @@ function row(token, reload) {
       h("b", null, h("bdi", null, tokenName(token))),
       h("span", { class: "meta" }, facts.filter(Boolean).join(" · ")),
     ),
-    h("button", { type: "button", class: "button s danger", onClick: () => revoke(token).then(reload) }, "Revoke"),
+    h("button", { type: "button", class: "button s danger", onClick: () => revoke(token).then(reload) }, t("Revoke")),
   );
 }
 
 /** @param {string} token */
 function showToken(token) {
+  // deno-lint-ignore texts/untranslated
   const secret = `curl ${location.origin}/v1/channels -H 'Authorization: Bearer ${token}'`;
-  openDialog({ title: "Your new token" }, () => h(Secret, { label: "The token is shown only now. Try it:", secret }));
+  openDialog(
+    { title: t("Your new token") },
+    () => h(Secret, { label: t("The token is shown only now. Try it:"), secret }),
+  );
 }
 
 export function Tokens() {
   const list = usePages("", async () => ({ items: (await ownTokens()).filter(({ kind }) => kind !== "assistant") }));
   useEffect(() => {
     if (!takeNote()) return;
-    toast("Your password is changed. Your other browsers are signed out.");
+    toast(t("Your password is changed. Your other browsers are signed out."));
     offerToRevoke().then(list.reload);
   }, []);
   const send = async (/** @type {object} */ body, /** @type {HTMLFormElement} */ form) => {
@@ -67,11 +76,11 @@ export function Tokens() {
     h(More, { list }),
     h(
       Form,
-      { testid: "token", action: "Create a token", quiet: true, send },
+      { testid: "token", action: t("Create a token"), quiet: true, send },
       h(Field, {
-        label: "Name of a program",
+        label: t("Name of a program"),
         name: "name",
-        placeholder: "backup",
+        placeholder: t("backup|example of a name"),
         required: true,
         maxlength: 80,
         autocapitalize: "none",

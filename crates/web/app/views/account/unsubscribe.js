@@ -3,6 +3,7 @@
 import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { teamName } from "../../store/session.js";
 import { Form } from "../ui/form.js";
 import { Welcome } from "./welcome.js";
@@ -12,12 +13,16 @@ import { Welcome } from "./welcome.js";
 export function Unsubscribe({ route: { hash } }) {
   const [isDone, setDone] = useState(false);
   const send = () => call("POST", `/v1/mail/unsubscribe/${encodeURIComponent(hash) || "-"}`).then(() => setDone(true));
-  const note = h("a", { href: "/settings/notifications" }, "Open your notification settings");
+  const note = h("a", { href: "/settings/notifications" }, t("Open your notification settings"));
   return isDone
-    ? h(Welcome, { title: "You are unsubscribed", text: "Your inbox still keeps what is meant for you.", note })
+    ? h(Welcome, { title: t("You are unsubscribed"), text: t("Your inbox still keeps what is meant for you."), note })
     : h(
       Welcome,
-      { title: "Unsubscribe", text: `${teamName()} will no longer mail you about missed messages.`, note },
-      h(Form, { testid: "unsubscribe", action: "Unsubscribe", large: true, send }),
+      {
+        title: t("Unsubscribe"),
+        text: t("{team} will no longer mail you about missed messages.", { team: teamName() }),
+        note,
+      },
+      h(Form, { testid: "unsubscribe", action: t("Unsubscribe"), large: true, send }),
     );
 }

@@ -3,9 +3,9 @@
 import { askOverHttp, getOrNull } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
+import { plural, t } from "../../lib/language.js";
 import { me } from "../../store/session.js";
 import { confirmed } from "../ui/dialog.js";
-import { counted } from "../ui/pages.js";
 import { isDone } from "../ui/toast.js";
 import { setUpFactor, showRecoveryCodes } from "./codes.js";
 import { setting } from "./parts.js";
@@ -16,7 +16,7 @@ import { leaveForProvider, rules } from "./single-sign-on.js";
 /** @import { Child } from "../../lib/dom.js" */
 
 function setUp() {
-  const more = [username(me()), passwordField("Your password", "current-password")];
+  const more = [username(me()), passwordField(t("Your password"), "current-password")];
   return setUpFactor({ handle: me() }, (body) => askOverHttp("PUT", "/v1/me/second-factor", { body }), { more });
 }
 
@@ -28,9 +28,9 @@ async function renew() {
 
 async function turnOff() {
   const text = rules().second_factor_required
-    ? "Your team requires one. So you are signed out, and set up a new one at your next sign-in."
-    : "Your password alone then opens your account.";
-  if (!await confirmed({ title: "Turn off your second factor?", text, action: "Turn off", danger: true })) return;
+    ? t("Your team requires one. So you are signed out, and set up a new one at your next sign-in.")
+    : t("Your password alone then opens your account.");
+  if (!await confirmed({ title: t("Turn off your second factor?"), text, action: t("Turn off"), danger: true })) return;
   return askWithPassword("POST", "/v1/me/second-factor/remove", {});
 }
 
@@ -52,25 +52,29 @@ export function WaysIn({ children }) {
   };
   const { provider } = rules();
   const status = own?.second_factor
-    ? `On. You have ${counted(own.recovery_codes_left, "recovery code")} left.`
-    : "Off.";
+    ? plural(
+      own.recovery_codes_left,
+      "On. You have {count} recovery code left.",
+      "On. You have {count} recovery codes left.",
+    )
+    : t("Off.");
   const buttons = own?.second_factor
-    ? [button("New recovery codes", renew), button("Turn off", turnOff)]
-    : button("Set up", setUp);
+    ? [button(t("New recovery codes"), renew), button(t("Turn off"), turnOff)]
+    : button(t("Set up"), setUp);
   return [
     (!provider || own?.password) && children,
     own?.password && setting(
-      "Second factor",
-      "Your password also needs a code from an app on your phone.",
+      t("Second factor"),
+      t("Your password also needs a code from an app on your phone."),
       h("p", { "data-testid": "second-factor" }, status),
       h("div", { class: "buttons" }, buttons),
     ),
     own && provider && setting(
-      "Single sign-on",
-      `Sign in with ${provider}.`,
-      h("p", { "data-testid": "connected" }, own.sso ? "Your account is connected." : "Not connected yet."),
+      t("Single sign-on"),
+      t("Sign in with {provider}.", { provider }),
+      h("p", { "data-testid": "connected" }, own.sso ? t("Your account is connected.") : t("Not connected yet.")),
       (own.password || !own.sso) &&
-        h("div", { class: "buttons" }, button(own.sso ? "Connect again" : "Connect", connect)),
+        h("div", { class: "buttons" }, button(own.sso ? t("Connect again") : t("Connect"), connect)),
     ),
   ];
 }

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon, logo } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 /** @import { Child } from "../../lib/dom.js" */
 
 /** @param {number} number */
@@ -10,8 +11,8 @@ const copy = (number) =>
     "div",
     null,
     h("span", { class: "avatar hue-8", "data-letters": "PR" }),
-    h("span", { class: "grow" }, "We ship at 2 PM 🚀"),
-    h("small", null, `Copy ${number}`),
+    h("span", { class: "grow" }, t("We ship at 2 PM 🚀")),
+    h("small", null, t("Copy {number}|noun", { number })),
     icon("check"),
   );
 
@@ -24,8 +25,8 @@ const poster = () =>
     h(
       "div",
       null,
-      h("p", { class: "motto" }, "Say it once.", h("br"), "It stays said."),
-      h("p", null, "Team chat on your own servers. With three, it keeps every message even when one fails."),
+      h("p", { class: "motto" }, t("Say it once."), h("br"), t("It stays said.")),
+      h("p", null, t("Team chat on your own servers. With three, it keeps every message even when one fails.")),
     ),
   );
 

@@ -3,10 +3,10 @@
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural } from "../../lib/language.js";
 import { onEvent } from "../../store/events.js";
 import { me } from "../../store/session.js";
 import { focusComposer } from "../composer/composer.js";
-import { counted } from "../conversation/words.js";
 /** @import { Place } from "../../store/drafts.js" */
 
 /** @param {{ place: Place, isWriting: boolean, onShow: (id: string) => void }} props */
@@ -25,7 +25,11 @@ export function Meanwhile({ place, isWriting, onShow }) {
     setIds([]);
     focusComposer(place);
   };
-  const words = `${counted(ids.length, "new reply", "new replies")} came while you wrote`;
+  const words = plural(
+    ids.length,
+    "{count} new reply came while you wrote",
+    "{count} new replies came while you wrote",
+  );
   return h(
     "div",
     { class: "meanwhile", "aria-live": "polite", "aria-atomic": true },

@@ -5,6 +5,7 @@ import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { rich, t } from "../../lib/language.js";
 import { statusesIn } from "../../store/agents.js";
 import { reread } from "../../store/messages.js";
 import { nameOf } from "../../store/people.js";
@@ -31,21 +32,21 @@ function Stop({ id }) {
     await reread(id);
     setBusy(false);
   };
-  return h("button", { type: "button", class: "button s", "aria-busy": isBusy, onClick }, icon("stop"), "Stop");
+  return h("button", { type: "button", class: "button s", "aria-busy": isBusy, onClick }, icon("stop"), t("Stop"));
 }
 
 /** It stands under a streamed message that grows, or that has ended early. @param {{ message: Message }} props */
 export function StreamLine({ message }) {
   const { status, stopped_by: stopper } = message.stream ?? {};
   if (!isGrowing(message)) {
-    const words = stopper ? ["Stopped by ", h("bdi", null, nameOf(stopper))] : "Interrupted";
+    const words = stopper ? rich("Stopped by {name}", { name: h("bdi", null, nameOf(stopper)) }) : t("Interrupted");
     return h("p", { class: "meta", "data-testid": "stream-end" }, words);
   }
   return h(
     "div",
     { class: "working", "data-testid": "working" },
     spinner(),
-    h("bdi", { class: "cut" }, status || "Writing…"),
+    h("bdi", { class: "cut" }, status || t("Writing…")),
     !closureOf(message.channel) && h(Stop, { id: message.id }),
   );
 }
@@ -77,6 +78,6 @@ export function AboveComposer({ place }) {
     { class: "agent-offers" },
     statusLines(key),
     prompts.length > 0 &&
-      h("div", { class: "chips", role: "group", "aria-label": "Suggested prompts" }, prompts.map(prompt)),
+      h("div", { class: "chips", role: "group", "aria-label": t("Suggested prompts") }, prompts.map(prompt)),
   );
 }

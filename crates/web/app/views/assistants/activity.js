@@ -2,10 +2,11 @@
 
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { showSince, showWhole } from "../../lib/time.js";
 import { labelOf } from "../../store/channels.js";
 import { channelPath } from "../../store/router.js";
-import { deedOf } from "./words.js";
+import { deedOf } from "./deeds.js";
 /** @import { Assistant, AssistantActivity } from "../../api/types.js" */
 
 const FOLDED_MAX = 6;
@@ -13,19 +14,17 @@ const FOLDED_MAX = 6;
 /** @param {AssistantActivity & { name: string }} one */
 function row(one) {
   const { at, name, tool, channel, message } = one;
-  const [verb, object] = deedOf(one, channel ? labelOf(channel) : "");
+
   const href = tool === "schedule_message" ? "/later/scheduled" : channel && message && channelPath(channel, message);
+  const deed = deedOf(one, channel ? labelOf(channel) : "", {
+    assistant: h("b", null, h("bdi", null, name)),
+    a: (text) => href ? h("a", { class: "link", href }, text) : text,
+  });
   return h(
     "li",
     null,
     h("time", { class: "meta", datetime: at, title: showWhole(at) }, showSince(at)),
-    h(
-      "span",
-      null,
-      h("b", null, h("bdi", null, name)),
-      ` ${verb} `,
-      href ? h("a", { class: "link", href }, object) : object,
-    ),
+    h("span", null, deed),
   );
 }
 
@@ -34,7 +33,7 @@ export function Activity({ assistants }) {
   const [isOpen, setOpen] = useState(false);
   const all = assistants.flatMap(({ name, activity }) => activity.map((one) => ({ ...one, name })))
     .sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
-  if (!all.length) return h("p", { class: "muted" }, "Nothing yet.");
+  if (!all.length) return h("p", { class: "muted" }, t("Nothing yet."));
   const toggle = { type: "button", class: "link", "aria-expanded": isOpen, onClick: () => setOpen(!isOpen) };
   return [
     h(
@@ -42,6 +41,6 @@ export function Activity({ assistants }) {
       { class: "doings", "data-testid": "assistant-activity" },
       (isOpen ? all : all.slice(0, FOLDED_MAX)).map(row),
     ),
-    all.length > FOLDED_MAX && h("p", null, h("button", toggle, isOpen ? "Show less" : "Show all")),
+    all.length > FOLDED_MAX && h("p", null, h("button", toggle, isOpen ? t("Show less") : t("Show all"))),
   ];
 }

@@ -5,6 +5,7 @@ import { call, reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { icon, logo } from "../../lib/icons.js";
+import { rich, t } from "../../lib/language.js";
 import { nameOf } from "../../store/people.js";
 import { confirmed, me, teamName } from "../../store/session.js";
 import { askToSignOut } from "../account/sign-out.js";
@@ -12,7 +13,6 @@ import { Form } from "../ui/form.js";
 import { useAttention } from "./attention.js";
 import { assistantAvatar, TermsFields } from "./fields.js";
 import { FIRST_CHOICE, termsOf } from "./terms.js";
-import { originOf } from "./words.js";
 /** @import { AssistantRequest } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
 
@@ -20,8 +20,24 @@ import { originOf } from "./words.js";
 const heading = (title, text, props) =>
   h("div", null, h("h1", null, title), h("p", { class: "muted", ...props }, text));
 
-/** @param {string} host */
-const origin = (host) => h("b", null, h("bdi", null, originOf(host)));
+/** @param {string} host of the assistant @param {string} receiver of the access */
+function origin(host, receiver) {
+  const b = (/** @type {Child} */ text) => h("b", null, h("bdi", null, text));
+  const values = { host, receiver, b };
+  if (host === "localhost") {
+    return receiver === host ? rich("This AI assistant is <b>a program on your computer</b>.", values) : rich(
+      "This AI assistant is <b>a program on your computer</b>, but the access goes to <b>{receiver}</b>.",
+      values,
+    );
+  }
+  if (receiver === host) return rich("This AI assistant comes from <b>{host}</b>.", values);
+  return receiver === "localhost"
+    ? rich(
+      "This AI assistant comes from <b>{host}</b>, but the access goes to <b>a program on your computer</b>.",
+      values,
+    )
+    : rich("This AI assistant comes from <b>{host}</b>, but the access goes to <b>{receiver}</b>.", values);
+}
 
 /** @param {{ request: AssistantRequest, leave: (url: string, isAllowed: boolean) => void }} props */
 function Question({ request: { request, name, host, receiver, cancel_url }, leave }) {
@@ -31,13 +47,12 @@ function Question({ request: { request, name, host, receiver, cancel_url }, leav
     if (!isMeant()) return;
     leave((await call("POST", "/v1/assistants/consents", { request, terms: termsOf(choice) })).url, true);
   };
-  const action = choice.write ? "Allow reading and writing" : "Allow reading";
+  const action = choice.write ? t("Allow reading and writing") : t("Allow reading");
   return [
-    heading(["Let ", h("bdi", null, name), ` act for you in ${teamName()}?`], [
-      host === "localhost" ? "This AI assistant is " : "This AI assistant comes from ",
-      origin(host),
-      receiver !== host && [", but the access goes to ", origin(receiver)],
-      ". What it reads leaves your team’s server. Go on only if you just asked for this.",
+    heading(rich("Let {assistant} act for you in {team}?", { assistant: h("bdi", null, name), team: teamName() }), [
+      origin(host, receiver),
+      " ",
+      t("What it reads leaves your team’s server. Go on only if you just asked for this."),
     ]),
     h(
       Form,
@@ -50,15 +65,17 @@ function Question({ request: { request, name, host, receiver, cancel_url }, leav
 /** The address may open a program and leave this page as it is. @param {string} name @param {boolean} isAllowed */
 const farewell = (name, isAllowed) =>
   heading(
-    [h("bdi", null, name), isAllowed ? " may now connect" : " got no access"],
-    "You can close this page.",
+    isAllowed
+      ? rich("{assistant} may now connect", { assistant: h("bdi", null, name) })
+      : rich("{assistant} got no access", { assistant: h("bdi", null, name) }),
+    t("You can close this page."),
     { role: "status", "data-testid": "consent-done" },
   );
 
 /** @param {string} reason */
 const refusal = (reason) => [
-  heading("This assistant cannot connect", reason, { role: "alert", "data-testid": "consent-refusal" }),
-  h("a", { class: "button l", href: "/" }, `Open ${teamName()}`),
+  heading(t("This assistant cannot connect"), reason, { role: "alert", "data-testid": "consent-refusal" }),
+  h("a", { class: "button l", href: "/" }, t("Open {team}", { team: teamName() })),
 ];
 
 export function Consent() {
@@ -74,7 +91,7 @@ export function Consent() {
     location.assign(url);
   };
   const content = () => {
-    if (!request) return reason ? refusal(reason) : heading("Connect an assistant", "Checking its request…");
+    if (!request) return reason ? refusal(reason) : heading(t("Connect an assistant"), t("Checking its request…"));
     return isAllowed === null ? h(Question, { request, leave }) : farewell(request.name, isAllowed);
   };
   return h(
@@ -84,8 +101,9 @@ export function Consent() {
     h(
       "p",
       { class: "meta" },
-      ["Signed in as ", h("bdi", null, nameOf(me())), ". "],
-      h("button", { type: "button", class: "link", onClick: askToSignOut }, "Not you?"),
+      rich("Signed in as {name}.", { name: h("bdi", null, nameOf(me())) }),
+      " ",
+      h("button", { type: "button", class: "link", onClick: askToSignOut }, t("Not you?")),
     ),
   );
 }

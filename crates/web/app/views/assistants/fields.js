@@ -2,8 +2,8 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { plural, rich, richPlural, t } from "../../lib/language.js";
 import { showDate } from "../../lib/time.js";
-import { counted } from "../conversation/words.js";
 import { Field } from "../ui/form.js";
 import { ConversationPicker } from "./picker.js";
 import { DAY_MS, dayOf, DAYS_MAX, endOf } from "./terms.js";
@@ -33,7 +33,7 @@ function duration(choice, set) {
     return h("button", { type: "button", class: "chip", "aria-pressed": choice.days === days, onClick }, content);
   };
   const date = {
-    label: "Last day",
+    label: t("Last day"),
     name: "ends_at",
     type: "date",
     value: choice.date,
@@ -42,24 +42,71 @@ function duration(choice, set) {
     required: true,
     onInput: (/** @type {any} */ event) => set({ date: event.target.value }),
   };
-  const chips = DAYS.map((days) => chip(days, [choice.days === days && icon("check"), counted(days, "day")]));
+  const chips = DAYS.map((days) =>
+    chip(days, [choice.days === days && icon("check"), plural(days, "{count} day", "{count} days")])
+  );
   return [
-    h("div", { class: "chips" }, chips, chip(null, [icon("date"), "Choose a date"])),
+    h("div", { class: "chips" }, chips, chip(null, [icon("date"), t("Choose a date")])),
     !choice.days && h(Field, date),
   ];
 }
 
 /** @param {string} name @param {Choice} choice */
+function rights(name, choice) {
+  const { write, isAll, channels: { length } } = choice;
+  const end = endOf(choice);
+  const values = { assistant: h("bdi", null, name), date: end ? showDate(end) : "" };
+  if (isAll && write) {
+    return end
+      ? rich("{assistant} may read and write in all your conversations until {date}", values)
+      : rich("{assistant} may read and write in all your conversations", values);
+  }
+  if (isAll) {
+    return end
+      ? rich("{assistant} may read all your conversations until {date}", values)
+      : rich("{assistant} may read all your conversations", values);
+  }
+  if (write) {
+    return end
+      ? richPlural(
+        length,
+        "{assistant} may read and write in {count} conversation until {date}",
+        "{assistant} may read and write in {count} conversations until {date}",
+        values,
+      )
+      : richPlural(
+        length,
+        "{assistant} may read and write in {count} conversation",
+        "{assistant} may read and write in {count} conversations",
+        values,
+      );
+  }
+  return end
+    ? richPlural(
+      length,
+      "{assistant} may read {count} conversation until {date}",
+      "{assistant} may read {count} conversations until {date}",
+      values,
+    )
+    : richPlural(
+      length,
+      "{assistant} may read {count} conversation",
+      "{assistant} may read {count} conversations",
+      values,
+    );
+}
+
+/** @param {string} name @param {Choice} choice */
 function summary(name, choice) {
-  const { write, isAll, channels } = choice;
-  const where = isAll ? "all your conversations" : counted(channels.length, "conversation");
-  const until = endOf(choice) ? ` until ${showDate(endOf(choice))}` : "";
   return h(
     "p",
     { class: "offer", "data-testid": "terms-summary" },
-    h("b", null, h("bdi", null, name), ` may ${write ? "read and write in" : "read"} ${where}${until}`),
-    `It cannot ${write ? "change your settings" : "write, change your settings,"} or use Admin. `,
-    "You can end this at any time in Settings.",
+    h("b", null, rights(name, choice)),
+    choice.write
+      ? t("It cannot change your settings or use Admin.")
+      : t("It cannot write, change your settings, or use Admin."),
+    " ",
+    t("You can end this at any time in Settings."),
   );
 }
 
@@ -86,21 +133,21 @@ export function TermsFields({ name, choice, onChange }) {
     "div",
     { class: "terms", onKeyDown },
     group(
-      "What it may do",
+      t("What it may do"),
       h("div", { class: "options" }, [
-        option(may(false), "Only read", "Messages, files and search"),
-        option(may(true), "Read and write", "As you, marked “via Assistant”"),
+        option(may(false), t("Only read"), t("Messages, files and search")),
+        option(may(true), t("Read and write"), t("As you, marked “via Assistant”")),
       ]),
     ),
     group(
-      "Where",
+      t("Where"),
       h("div", { class: "options" }, [
-        option(where(false), "Chosen conversations", "No others are visible to it"),
-        option(where(true), "All my conversations", "Also private and direct ones"),
+        option(where(false), t("Chosen conversations"), t("No others are visible to it")),
+        option(where(true), t("All my conversations"), t("Also private and direct ones")),
       ]),
       !choice.isAll && h(ConversationPicker, { chosen: choice.channels, onChange: (channels) => set({ channels }) }),
     ),
-    group("For how long", duration(choice, set)),
+    group(t("For how long"), duration(choice, set)),
     summary(name, choice),
   );
 }

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { iconOf, labelOf, partnersOf, searchChannels, titleOf } from "../../store/channels.js";
 import { joined } from "../../store/joined.js";
 import { loadPeople } from "../../store/people.js";
@@ -35,13 +36,19 @@ export function ConversationPicker({ chosen, onChange }) {
       event.currentTarget.parentElement.querySelector("input").focus();
       onChange(chosen.filter((other) => other !== key));
     };
-    const button = { key, type: "button", class: "pick", "aria-label": `Remove ${labelOf(key)}`, onClick };
+    const button = {
+      key,
+      type: "button",
+      class: "pick",
+      "aria-label": t("Remove {name}", { name: labelOf(key) }),
+      onClick,
+    };
     return h("button", button, line(key), icon("close", "s"));
   };
   return h(Combobox, {
-    label: "Conversations",
+    label: t("Conversations"),
     name: "channel",
-    placeholder: chosen.length ? "Add…" : "Type the name of a channel or a person",
+    placeholder: chosen.length ? t("Add…") : t("Type the name of a channel or a person"),
     quiet: true,
     hidden: chosen,
     find,

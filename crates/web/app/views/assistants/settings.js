@@ -1,9 +1,10 @@
 // The tab of the settings that lists the user's assistants, changes what they may do, and disconnects them.
 
-import { call, get, sentence } from "../../api/client.js";
+import { call, get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { showDate } from "../../lib/time.js";
 import { labelOf } from "../../store/channels.js";
 import { onEvent } from "../../store/events.js";
@@ -26,48 +27,62 @@ function Change({ assistant, close }) {
   const send = () => call("PUT", `/v1/assistants/${assistant.id}`, termsOf(choice)).then(close);
   return h(
     Form,
-    { testid: "assistant-terms", action: "Save", cancel: close, send },
+    { testid: "assistant-terms", action: t("Save"), cancel: close, send },
     h(TermsFields, { name: assistant.name, choice, onChange: setChoice }),
   );
 }
 
 /** @param {Assistant} assistant */
 const change = (assistant) =>
-  openDialog({ title: `Change what ${assistant.name} may do` }, (close) => h(Change, { assistant, close })).closed;
+  openDialog(
+    { title: t("Change what {name} may do", { name: assistant.name }) },
+    (close) => h(Change, { assistant, close }),
+  ).closed;
 
 /** @param {Assistant} assistant */
 async function disconnect({ id, name, ended }) {
-  const action = ended ? "Remove" : "Disconnect";
-  const text = `${
-    ended ? "It leaves this list" : "It loses its access at once"
-  }. Messages that it has scheduled stay under Later.`;
-  if (await confirmed({ title: `${action} ${name}?`, text, action, danger: true })) {
+  const question = ended
+    ? {
+      title: t("Remove {name}?", { name }),
+      text: t("It leaves this list. Messages that it has scheduled stay under Later."),
+      action: t("Remove"),
+    }
+    : {
+      title: t("Disconnect {name}?", { name }),
+      text: t("It loses its access at once. Messages that it has scheduled stay under Later."),
+      action: t("Disconnect"),
+    };
+  if (await confirmed({ ...question, danger: true })) {
     await attempt(call("DELETE", `/v1/tokens/${id}`));
   }
 }
 
 /** @param {Assistant} assistant */
 function facts({ write, channels, ends_at }) {
-  const all = {
-    Access: write ? "Read and write" : "Only read",
-    Where: channels?.map(labelOf).join(", ") ?? "All your conversations",
-    Ends: showEnd(ends_at),
-  };
+  const all = [
+    [t("Access|noun"), write ? t("Read and write") : t("Only read")],
+    [t("Where"), channels?.map(labelOf).join(", ") ?? t("All your conversations")],
+    [t("Ends|before a date"), showEnd(ends_at)],
+  ];
   return h(
     "dl",
     null,
-    Object.entries(all).map(([term, text]) => h("div", null, h("dt", null, term), h("dd", null, text))),
+    all.map(([term, text]) => h("div", null, h("dt", null, term), h("dd", null, text))),
   );
 }
 
 /** @param {Listed} assistant @param {() => void} reload */
 function grant(assistant, reload) {
   const { id, name, host, ended, ends_at, activity, isForbidden } = assistant;
-  const use = ended ? `Its access ended on ${showDate(ends_at)}` : showUse(activity[0]?.at);
-  const button = (/** @type {string} */ label, /** @type {(one: Assistant) => Promise<unknown>} */ run) => {
+  const use = ended ? t("Its access ended on {date}", { date: showDate(ends_at) }) : showUse(activity[0]?.at);
+  /** @param {string} text @param {string} label @param {(one: Assistant) => Promise<unknown>} run */
+  const button = (text, label, run, isPlain = true) => {
     const onClick = () => run(assistant).then(reload);
-    const look = label === "Disconnect" ? "button s" : "button s plain";
-    return h("button", { type: "button", class: look, "aria-label": `${label} ${name}`, onClick }, label);
+    return h(
+      "button",
+      { type: "button", class: isPlain ? "button s plain" : "button s", "aria-label": label, onClick },
+      text,
+    );
   };
   return h(
     "li",
@@ -77,14 +92,17 @@ function grant(assistant, reload) {
       "div",
       null,
       h("b", null, h("bdi", null, name)),
-      h("p", { class: "meta" }, `${host === "localhost" ? sentence(originOf(host)) : host} · ${use}`),
+      h("p", { class: "meta" }, `${host === "localhost" ? t("A program on your computer") : host} · ${use}`),
       isForbidden && !ended &&
-        h("p", { class: "meta forbidden" }, "Your team does not allow it, so it cannot act now."),
+        h("p", { class: "meta forbidden" }, t("Your team does not allow it, so it cannot act now.")),
     ),
     h(
       "div",
       { class: "row" },
-      ended ? button("Remove", disconnect) : [button("Change", change), button("Disconnect", disconnect)],
+      ended ? button(t("Remove"), t("Remove {name}", { name }), disconnect) : [
+        button(t("Change"), t("Change {name}", { name }), change),
+        button(t("Disconnect"), t("Disconnect {name}", { name }), disconnect, false),
+      ],
     ),
     !ended && facts(assistant),
   );
@@ -93,7 +111,7 @@ function grant(assistant, reload) {
 /** @param {string} policy */
 function address(policy) {
   if (policy === "off") {
-    const text = "Your team has turned assistants off. An admin can allow them under Admin, Team, Assistants.";
+    const text = t("Your team has turned assistants off. An admin can allow them under Admin, Team, Assistants.");
     return h("p", { "data-testid": "assistants-off" }, text);
   }
   const value = `${location.origin}/mcp`;
@@ -104,15 +122,16 @@ function address(policy) {
       h(
         "div",
         { class: "input s grow address" },
-        h("input", { readonly: true, "aria-label": "Address for assistants", value }),
+        h("input", { readonly: true, "aria-label": t("Address for assistants"), value }),
       ),
-      h("button", { type: "button", class: "button", onClick: () => copy(value) }, icon("copy"), "Copy"),
+      h("button", { type: "button", class: "button", onClick: () => copy(value) }, icon("copy"), t("Copy")),
     ),
     h(
       "p",
       { class: "muted" },
-      "Paste this address into the assistant. It sends you back here to choose what it may do.",
-      policy !== "all" && ` Your team allows only these: ${policy.split(", ").map(originOf).join(", ")}.`,
+      t("Paste this address into the assistant. It sends you back here to choose what it may do."),
+      policy !== "all" &&
+        [" ", t("Your team allows only these: {hosts}.", { hosts: policy.split(", ").map(originOf).join(", ") })],
     ),
   ];
 }
@@ -139,14 +158,16 @@ export function AssistantSettings() {
   const rows = items.toSorted((a, b) => Number(a.ended) - Number(b.ended)).map((one) => grant(one, list.reload));
   return [
     setting(
-      "Connected",
-      "They act for you, and never see more than you do.",
-      items.length ? h("ul", { class: "box grants" }, rows) : h("p", { class: "muted" }, "No assistant is connected."),
+      t("Connected|assistants"),
+      t("They act for you, and never see more than you do."),
+      items.length
+        ? h("ul", { class: "box grants" }, rows)
+        : h("p", { class: "muted" }, t("No assistant is connected.")),
     ),
-    items.length > 0 && setting("What they did", "Only you see this list.", h(Activity, { assistants: items })),
+    items.length > 0 && setting(t("What they did"), t("Only you see this list."), h(Activity, { assistants: items })),
     setting(
-      items.length ? "Connect another" : "Connect one",
-      "Any assistant that speaks MCP.",
+      items.length ? t("Connect another|assistant") : t("Connect one|assistant"),
+      t("Any assistant that speaks MCP."),
       h("div", { class: "connect" }, address(policy)),
     ),
   ];

@@ -1,5 +1,6 @@
 // The rights of an assistant: the state of the form, and the terms that the server gets.
 
+import { plural, t } from "../../lib/language.js";
 /** @import { Assistant, AssistantTerms } from "../../api/types.js" */
 
 /**
@@ -40,9 +41,13 @@ export function endOf({ days, date, kept }, now = Date.now()) {
 export function termsOf(choice, now = Date.now()) {
   const { write, isAll, channels } = choice;
   const end = endOf(choice, now);
-  if (!isAll && !channels.length) throw new Error("Choose at least one conversation.");
-  if (!isAll && channels.length > CHANNELS_MAX) throw new Error(`Choose at most ${CHANNELS_MAX} conversations.`);
-  if (!(end > now && end <= now + (DAYS_MAX + 1.5) * DAY_MS)) throw new Error("Choose a date within the next year.");
+  if (!isAll && !channels.length) throw new Error(t("Choose at least one conversation."));
+  if (!isAll && channels.length > CHANNELS_MAX) {
+    throw new Error(
+      plural(CHANNELS_MAX, "Choose at most {count} conversation.", "Choose at most {count} conversations."),
+    );
+  }
+  if (!(end > now && end <= now + (DAYS_MAX + 1.5) * DAY_MS)) throw new Error(t("Choose a date within the next year."));
   return { write, channels: isAll ? null : channels, ends_at: new Date(end).toISOString() };
 }
 

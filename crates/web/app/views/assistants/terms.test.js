@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
+import { deedOf } from "./deeds.js";
 import { allows, choiceOf, DAY_MS, dayOf, FIRST_CHOICE, termsOf } from "./terms.js";
-import { deedOf, showEnd, showUse } from "./words.js";
+import { showEnd, showUse } from "./words.js";
 
 const NOW = Date.parse("2027-03-09T12:00:00Z");
 const at = (ms) => new Date(NOW + ms).toISOString();
@@ -33,5 +34,9 @@ test("a team allows whole hosts", () => {
 test("times and actions have words", () => {
   assert.equal(showEnd(at(3 * DAY_MS), NOW), "In 3 days");
   assert.equal(showUse(at(-240_000), NOW), "Used 4 min ago");
-  assert.deepEqual(deedOf({ tool: "read_channel", count: 48 }, "#checkout"), ["read", "48 messages in #checkout"]);
+  const deed = deedOf({ tool: "read_channel", count: 48 }, "#checkout", {
+    assistant: "Scout",
+    a: (text) => `[${text.join("")}]`,
+  });
+  assert.equal(deed.join(""), "Scout read [48 messages in #checkout]");
 });

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { openConversation } from "../../store/joined.js";
 import { channelPath, go } from "../../store/router.js";
 import { openDialog } from "../ui/dialog.js";
@@ -16,17 +17,17 @@ const open = async (handles) => go(channelPath(await openConversation(handles)))
 export const openDirect = (handles) => attempt(open(handles));
 
 export const openNewMessage = () =>
-  openDialog({ title: "New message", testid: "new-message" }, (close) => {
+  openDialog({ title: t("New message"), testid: "new-message" }, (close) => {
     const [chosen, onChange] = useState(/** @type {string[]} */ ([]));
     return h(
       Form,
       {
         testid: "direct",
-        action: "Start conversation",
+        action: t("Start conversation"),
         cancel: close,
         disabled: !chosen.length,
         send: () => open(chosen),
       },
-      h(PeoplePicker, { label: "To", chosen, onChange, autofocus: true }),
+      h(PeoplePicker, { label: t("To|recipients"), chosen, onChange, autofocus: true }),
     );
   });

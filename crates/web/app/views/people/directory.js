@@ -3,12 +3,13 @@
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { nameOf, person, searchPeople } from "../../store/people.js";
 import { isAdmin, isShared, me } from "../../store/session.js";
 import { useFocus } from "../ui/focus.js";
 import { Filter } from "../ui/form.js";
 import { isPhone } from "../ui/layer.js";
-import { counted, More, usePages } from "../ui/pages.js";
+import { More, usePages } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { openNewMessage } from "./direct.js";
 import { Face } from "./presence.js";
@@ -17,12 +18,12 @@ import { statusText } from "./status.js";
 /** @import { Route } from "../../store/router.js" */
 
 const PAGE = 60;
-const KINDS = { active: "Everybody", admins: "Admins", bots: "Apps" };
+const KINDS = { active: t("Everybody"), admins: t("Admins"), bots: t("Apps") };
 
 /** @param {{ handle: string }} props */
 function Entry({ handle }) {
   const user = person(handle);
-  const facts = [handle === me() && "You", user.title, roleOf(user), user.status && statusText(user.status)];
+  const facts = [handle === me() && t("You"), user.title, roleOf(user), user.status && statusText(user.status)];
   const about = facts.filter(Boolean).map((fact) => [" · ", h("bdi", null, fact)]);
   const onClick = (/** @type {any} */ event) => openProfile(event.currentTarget, handle);
   return h(
@@ -45,11 +46,11 @@ function Entry({ handle }) {
 /** @param {boolean} isNarrowed */
 const nobody = (isNarrowed) =>
   isNarrowed
-    ? h(Empty, { icon: "search", title: "No results", text: "Check the spelling, or type less of the name." })
+    ? h(Empty, { icon: "search", title: t("No results"), text: t("Check the spelling, or type less of the name.") })
     : h(Empty, {
       icon: "people",
-      title: "No accounts yet",
-      text: "This cluster is open, so people write without an account.",
+      title: t("No accounts yet"),
+      text: t("This cluster is open, so people write without an account."),
     });
 
 /** @param {{ route: Route }} props */
@@ -66,19 +67,23 @@ export function Directory({ route }) {
     h("button", { type: "button", class: "chip", "aria-pressed": show === kind, onClick: () => setShow(kind) }, label);
   const tools = [
     isShared() &&
-    h("button", { type: "button", class: "button wide-only", onClick: openNewMessage }, icon("edit"), "New message"),
-    isAdmin() && h("a", { class: "button primary", href: "/admin/people" }, icon("plus"), "Invite people"),
+    h("button", { type: "button", class: "button wide-only", onClick: openNewMessage }, icon("edit"), t("New message")),
+    isAdmin() && h("a", { class: "button primary", href: "/admin/people" }, icon("plus"), t("Invite people")),
   ];
   return h(
     Screen,
-    { name: "people", title: "People", tools, wide: true },
+    { name: "people", title: t("People"), tools, wide: true },
     h(
       "div",
       { class: "narrowing" },
-      h(Filter, { label: "Find people", value: typed, onInput }),
+      h(Filter, { label: t("Find people"), value: typed, onInput }),
       h("div", { class: "chips" }, Object.entries(KINDS).map(chip)),
     ),
-    h("p", { class: "meta", role: "status" }, Boolean(list.total) && counted(list.total ?? 0, "account")),
+    h(
+      "p",
+      { class: "meta", role: "status" },
+      Boolean(list.total) && plural(list.total ?? 0, "{count} account", "{count} accounts"),
+    ),
     list.isEmpty
       ? nobody(Boolean(q) || show !== "active")
       : h("ul", { class: "directory" }, list.items.map((handle) => h(Entry, { key: handle, handle }))),

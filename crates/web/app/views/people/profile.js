@@ -3,7 +3,8 @@
 import { withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { lastMoment, showDate } from "../../lib/time.js";
+import { t } from "../../lib/language.js";
+import { clockLocale, lastMoment, showDate } from "../../lib/time.js";
 import { absenceOf, nameOf, person } from "../../store/people.js";
 import { isShared, me, teamName } from "../../store/session.js";
 import { openPopover } from "../ui/popover.js";
@@ -15,15 +16,15 @@ import { showUntil, statusText } from "./status.js";
 /** Nothing for an ordinary member. @param {Person} user */
 export function roleOf(user) {
   const { kind, admin, reach } = user;
-  const role = kind === "bot" ? "App" : admin ? "Admin" : reach === "guest" ? "Guest" : "";
+  const role = kind === "bot" ? t("App") : admin ? t("Admin|role") : reach === "guest" ? t("Guest") : "";
   return [role, absenceOf(user)].filter(Boolean).join(" · ");
 }
 
 /** Nothing for a zone that this browser does not know. @param {string} timeZone */
 function localTime(timeZone) {
   try {
-    const time = new Date().toLocaleTimeString(undefined, { timeZone, hour: "numeric", minute: "2-digit" });
-    return h("li", { class: "row", title: timeZone }, icon("clock"), `${time} local time`);
+    const time = new Date().toLocaleTimeString(clockLocale, { timeZone, hour: "numeric", minute: "2-digit" });
+    return h("li", { class: "row", title: timeZone }, icon("clock"), t("{time} local time", { time }));
   } catch {
     return null;
   }
@@ -38,7 +39,7 @@ function statusLine({ status, status_until }) {
 /** @param {string} handle */
 function card(handle) {
   const user = person(handle);
-  const role = [user.title, roleOf(user)].filter(Boolean).join(" · ") || (user.added_at ? "Member" : "");
+  const role = [user.title, roleOf(user)].filter(Boolean).join(" · ") || (user.added_at ? t("Member") : "");
   const mayWrite = isShared() && user.added_at && !user.disabled;
   const write = { type: "button", class: "button primary", onClick: () => openDirect([handle]) };
   return h(
@@ -56,20 +57,36 @@ function card(handle) {
       statusLine(user),
       user.time_zone && localTime(user.time_zone),
       h("li", { class: "row" }, icon("at"), h("bdi", null, handle)),
-      user.ends_at && h("li", { class: "row" }, icon("clock"), `Access until ${showDate(lastMoment(user.ends_at))}`),
-      user.added_at && h("li", { class: "row" }, icon("date"), `In ${teamName()} since ${showDate(user.added_at)}`),
+      user.ends_at &&
+        h(
+          "li",
+          { class: "row" },
+          icon("clock"),
+          t("Access until {date}", { date: showDate(lastMoment(user.ends_at)) }),
+        ),
+      user.added_at &&
+        h(
+          "li",
+          { class: "row" },
+          icon("date"),
+          t("In {team} since {date}", { team: teamName(), date: showDate(user.added_at) }),
+        ),
     ),
     h(
       "div",
       { class: "row" },
       handle === me()
-        ? h("a", { class: "button primary", href: "/settings" }, icon("edit"), "Edit profile")
-        : mayWrite && h("button", write, icon("thread"), "Message"),
-      h("a", { class: "button", href: withQuery("/search", { q: `from:${handle}` }) }, icon("search"), "Search"),
+        ? h("a", { class: "button primary", href: "/settings" }, icon("edit"), t("Edit profile"))
+        : mayWrite && h("button", write, icon("thread"), t("Message|write to this person")),
+      h("a", { class: "button", href: withQuery("/search", { q: `from:${handle}` }) }, icon("search"), t("Search")),
     ),
   );
 }
 
 /** @param {Element | null} anchor @param {string} handle */
 export const openProfile = (anchor, handle) =>
-  openPopover(anchor, { label: `Profile of ${nameOf(handle)}`, testid: "profile" }, () => card(handle));
+  openPopover(
+    anchor,
+    { label: t("Profile of {name}", { name: nameOf(handle) }), testid: "profile" },
+    () => card(handle),
+  );

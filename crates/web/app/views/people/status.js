@@ -2,6 +2,7 @@
 
 import { Emoji, isEmoji } from "../../emoji/view.js";
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { isSameDay, lastMoment, showClock, showWeekday } from "../../lib/time.js";
 import { person } from "../../store/people.js";
 
@@ -11,8 +12,9 @@ const FIRST_EMOJI =
 /** "until 3:00 PM". An end at midnight names the day before. @param {string} end */
 export function showUntil(end) {
   const isMidnight = !isSameDay(end, lastMoment(end));
-  if (isSameDay(lastMoment(end), Date.now())) return `until ${isMidnight ? "midnight" : showClock(end)}`;
-  return `until ${showWeekday(lastMoment(end))}${isMidnight ? "" : `, ${showClock(end)}`}`;
+  const [day, time] = [showWeekday(lastMoment(end)), showClock(end)];
+  if (isSameDay(lastMoment(end), Date.now())) return isMidnight ? t("until midnight") : t("until {time}", { time });
+  return isMidnight ? t("until {day}", { day }) : t("until {day}, {time}", { day, time });
 }
 
 /** The text, with pictures for the names of emoji. @param {string} status */
@@ -25,6 +27,11 @@ export function StatusMark({ handle }) {
   if (!status) return null;
   const [first = "💬", name] = FIRST_EMOJI.exec(status) ?? [];
   const title = status_until ? `${status} (${showUntil(status_until)})` : status;
-  const marks = { role: "img", title, "aria-label": `Status: ${title}`, "data-testid": "status-mark" };
+  const marks = {
+    role: "img",
+    title,
+    "aria-label": t("Status: {status}", { status: title }),
+    "data-testid": "status-mark",
+  };
   return h("span", { class: "status-mark", ...marks }, !name ? first : isEmoji(name) ? h(Emoji, { name }) : "💬");
 }

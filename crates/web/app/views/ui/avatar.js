@@ -4,6 +4,7 @@ import { urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { isGuestAccount, person } from "../../store/people.js";
 import { hue, initials } from "./initials.js";
 /** @import { Child } from "../../lib/dom.js" */
@@ -30,4 +31,4 @@ export function Avatar({ handle, size, app, name, children }) {
 
 /** @param {string} handle */
 export const guestMark = (handle) =>
-  isGuestAccount(handle) && h("span", { class: "tag guest", "data-testid": "guest" }, "Guest");
+  isGuestAccount(handle) && h("span", { class: "tag guest", "data-testid": "guest" }, t("Guest"));

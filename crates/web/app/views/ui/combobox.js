@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useEffect, useId, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { Problem } from "./form.js";
 import { usePages } from "./pages.js";
 /** @import { Child } from "../../lib/dom.js" */
@@ -76,7 +77,7 @@ export function Combobox(
     onInput: (/** @type {any} */ event) => type(event.target.value),
     onKeyDown: press,
   });
-  const missed = list.isCurrent ? advise?.(wanted) || wanted && `No matches for “${wanted}”` : "";
+  const missed = list.isCurrent ? advise?.(wanted) || wanted && t("No matches for “{text}”", { text: wanted }) : "";
   return h(
     "div",
     { class: quiet ? "field quiet" : "field" },

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { openLayer } from "./layer.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Body } from "./layer.js" */
@@ -12,7 +13,7 @@ export const DialogHead = ({ close, children }) =>
     "div",
     { class: "dialog-head" },
     h("h2", null, children),
-    h("button", { type: "button", class: "tool", "aria-label": "Close", onClick: close }, icon("close")),
+    h("button", { type: "button", class: "tool", "aria-label": t("Close"), onClick: close }, icon("close")),
   );
 
 /**
@@ -34,7 +35,7 @@ export function openDialog({ title, testid, class: classes = "", bare }, body) {
  * The button has the name of the action, and the focus. With `isCautious`, a second Enter cancels instead.
  * @param {{ title: string, text?: Child, action: string, cancel?: string, danger?: boolean, isCautious?: boolean }} question
  */
-export async function confirmed({ title, text, action, cancel = "Cancel", danger, isCautious }) {
+export async function confirmed({ title, text, action, cancel = t("Cancel"), danger, isCautious }) {
   let isConfirmed = false;
   await openDialog({ title, testid: "confirm", class: "narrow" }, (close) => {
     const confirm = () => {

@@ -4,6 +4,7 @@ import { ApiError, reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useId, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { Table } from "../../lib/signal.js";
 import { toast } from "./toast.js";
 /** @import { Child, Props } from "../../lib/dom.js" */
@@ -73,7 +74,7 @@ export function Form({ action, send, testid, class: classes, cancel, cancelLabel
     h(
       "div",
       { class: "buttons" },
-      cancel && h("button", { type: "button", class: "button", onClick: cancel }, cancelLabel ?? "Cancel"),
+      cancel && h("button", { type: "button", class: "button", onClick: cancel }, cancelLabel ?? t("Cancel")),
       // A disabled button would lose the focus, so a busy one only ignores presses.
       h("button", { type: "submit", class: look, disabled, "aria-busy": isBusy }, action),
     ),
@@ -89,7 +90,7 @@ export function Field({ label, hint, error, icon: sign, type, value, onInput, ..
   const [isRevealed, setRevealed] = useState(false);
   const refusal = error || refusals.get(id);
   const reveal = {
-    "aria-label": "Show the password",
+    "aria-label": t("Show the password"),
     "aria-pressed": isRevealed,
     onClick: () => setRevealed(!isRevealed),
   };
@@ -161,7 +162,9 @@ export async function copy(text) {
     return isCopied;
   };
   const isCopied = await (navigator.clipboard?.writeText(text).then(() => true, copyByCommand) ?? copyByCommand());
-  toast(isCopied ? "Copied" : "Your browser does not allow copying. Select the text, and copy it.", { bad: !isCopied });
+  toast(isCopied ? t("Copied") : t("Your browser does not allow copying. Select the text, and copy it."), {
+    bad: !isCopied,
+  });
 }
 
 /** A link or a token that is shown once. @param {{ label: Child, secret: string }} props */
@@ -183,7 +186,7 @@ export const Secret = ({ label, secret }) =>
           onClick: () => copy(secret),
         },
         icon("copy"),
-        "Copy",
+        t("Copy"),
       ),
     ),
   );

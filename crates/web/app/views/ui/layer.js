@@ -55,6 +55,7 @@ function keepFocus() {
 export function openLayer({ label, class: classes, testid, anchor, dismiss }, body) {
   const restoreFocus = keepFocus();
   const element = document.createElement("dialog");
+  // deno-lint-ignore texts/untranslated
   element.className = `layer ${classes}`;
   element.setAttribute("aria-label", label);
   if (testid) element.dataset.testid = testid;

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { openPopover } from "./popover.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
@@ -10,7 +11,7 @@ import { openPopover } from "./popover.js";
 /** @typedef {{ label: string, icon?: IconName, run?: () => unknown, href?: string, danger?: boolean, hint?: Child }} Action */
 /** @typedef {Action | "-" | false | null | undefined | ""} Item */
 
-export const chosenMark = () => h("span", { role: "img", "aria-label": "(chosen)" }, icon("check", "s"));
+export const chosenMark = () => h("span", { role: "img", "aria-label": t("(chosen)") }, icon("check", "s"));
 
 /** Drops absent items, and the rules that would then separate nothing. @param {Item[]} items */
 function shown(items) {

@@ -3,6 +3,7 @@
 import { reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { Problem } from "./form.js";
 
 /** Typing in a filter causes one request, and not one for each letter. */
@@ -70,12 +71,9 @@ export function usePages(key, read) {
  * The end of a list: its error, or the button for the next page.
  * @param {{ list: Omit<State<unknown>, "items"> & { more: () => void }, label?: string }} props
  */
-export function More({ list, label = "Show more" }) {
+export function More({ list, label = t("Show more") }) {
   if (list.error) return h(Problem, null, list.error);
-  if (list.key === null) return h("p", { class: "muted more-rows late" }, "Loading…");
+  if (list.key === null) return h("p", { class: "muted more-rows late" }, t("Loading…"));
   const button = { type: "button", class: "button", "aria-busy": list.isLoading, onClick: list.more };
   return Boolean(list.next) && h("div", { class: "more-rows" }, h("button", button, label));
 }
-
-/** "1 member", "2 members". @param {number} count @param {string} one @param {string} [many] */
-export const counted = (count, one, many = `${one}s`) => `${count.toLocaleString()} ${count === 1 ? one : many}`;

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { absenceOf, nameOf, person, searchPeople } from "../../store/people.js";
 import { Avatar, guestMark } from "./avatar.js";
 import { Combobox } from "./combobox.js";
@@ -27,7 +28,7 @@ export const personLine = (handle) => [
  */
 export async function matchPeople(typed, signal, channel) {
   const { users } = await searchPeople({ q: typed, channel, limit: channel ? 100 : MATCHES_MAX }, signal);
-  const note = h("span", { class: "meta end" }, "Already in");
+  const note = h("span", { class: "meta end" }, t("Already in|a member of the channel"));
   const ordered = [...users.filter(({ member }) => !member), ...users.filter(({ member }) => member)];
   return ordered.map(({ handle, member }) => ({ value: handle, content: [personLine(handle), member && note] }));
 }
@@ -47,7 +48,13 @@ export function PeoplePicker(props) {
     };
     return h(
       "button",
-      { key: handle, type: "button", class: "pick", "aria-label": `Remove ${nameOf(handle)}`, onClick: remove },
+      {
+        key: handle,
+        type: "button",
+        class: "pick",
+        "aria-label": t("Remove {name}", { name: nameOf(handle) }),
+        onClick: remove,
+      },
       h(Avatar, { handle, size: "xs" }),
       h("bdi", { class: "cut" }, nameOf(handle)),
       icon("close", "s"),
@@ -56,7 +63,7 @@ export function PeoplePicker(props) {
   return h(Combobox, {
     label,
     name: "person",
-    placeholder: chosen.length ? (quiet ? "Add…" : "") : "Type a name",
+    placeholder: chosen.length ? (quiet ? t("Add…") : "") : t("Type a name"),
     autofocus,
     quiet,
     hidden: [...chosen, ...exclude],

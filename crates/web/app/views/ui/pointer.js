@@ -51,6 +51,7 @@ export function watchFocus() {
 export function isTyping({ key = "", code, ctrlKey, metaKey, altKey, shiftKey }) {
   // Windows reports AltGr as Ctrl and Alt.
   if (metaKey || (ctrlKey && !altKey)) return key.toLowerCase() === "v" || (code === "KeyV" && !/[a-z]/i.test(key));
+  // deno-lint-ignore texts/untranslated
   if (key === "Insert") return Boolean(shiftKey);
   return [...key].length === 1 || key === "Dead" || key === "Process";
 }
