@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useId, useLayoutEffect, useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { plain } from "../cards/blocks.js";
 import { listOf } from "../cards/extras.js";
 import { addressOf, stringOf } from "../cards/markup.js";
@@ -16,7 +17,7 @@ import { keyOf, nounOf } from "./values.js";
 /** @import { ControlProps } from "./surface.js" */
 
 /** @param {any} face a button or an option */
-const labelOf = ({ text, url }) => (plain(text) || "Button") + hostWarning(plain(text), addressOf(url));
+const labelOf = ({ text, url }) => (plain(text) || t("Button")) + hostWarning(plain(text), addressOf(url));
 
 /** `face` is one of the two buttons of a `feedback_buttons`. @param {ControlProps & { face?: any }} props */
 function Button({ part, surface, face }) {
@@ -48,7 +49,7 @@ function Feedback(props) {
 
 /** @param {ControlProps} props */
 function Overflow({ part, surface }) {
-  const label = "More options";
+  const label = t("More options");
   const item = (/** @type {any} */ option) => (
     { label: labelOf(option), run: () => surface.press(part, { selected_option: option }, addressOf(option.url)) }
   );
@@ -58,7 +59,7 @@ function Overflow({ part, surface }) {
   return h("button", { ...marks, type: "button", class: "button s", onClick }, icon("more"));
 }
 
-const Unknown = () => h("span", { class: "meta" }, "This control cannot be shown.");
+const Unknown = () => h("span", { class: "meta" }, t("This control cannot be shown."));
 
 /** @type {Map<unknown, Component<ControlProps>>} */
 const CONTROLS = new Map(Object.entries({
@@ -78,6 +79,7 @@ export function Control(props) {
   const { element } = props.part;
   const ref = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => () => {
+    // deno-lint-ignore texts/untranslated
     const around = /** @type {HTMLElement | null | undefined} */ (ref.current?.closest("article, form"));
     if (ref.current?.contains(document.activeElement)) around?.focus({ preventScroll: true });
   }, []);
@@ -92,7 +94,7 @@ export function InputBlock({ part, surface }) {
   const id = useId();
   const { block } = part;
   const error = surface.errors.get(block.block_id);
-  const hints = [plain(block.hint), zoneNote(part), sendsOn(part, "on_enter_pressed") && "Press Enter to send."];
+  const hints = [plain(block.hint), zoneNote(part), sendsOn(part, "on_enter_pressed") && t("Press Enter to send.")];
   const hint = hints.filter(Boolean).join(" ");
   const marks = {
     id,
@@ -100,7 +102,7 @@ export function InputBlock({ part, surface }) {
     "aria-describedby": error || hint ? `${id}-note` : null,
     "aria-invalid": Boolean(error) || null,
   };
-  const optional = block.optional === true && h("span", { class: "meta" }, " (optional)");
+  const optional = block.optional === true && h("span", { class: "meta" }, ` ${t("(optional)")}`);
   return h(
     "div",
     { class: "field", "data-block": stringOf(block.block_id) },

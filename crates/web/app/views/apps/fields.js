@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { useEffect, useId, useRef } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { showClock, showDate } from "../../lib/time.js";
 import { plain } from "../cards/blocks.js";
 import { listOf } from "../cards/extras.js";
@@ -38,7 +39,7 @@ export function TextInput({ part, surface, marks }) {
   useEffect(() => () => clearTimeout(timer.current), []);
   const send = () => surface.act(part, reported(element, surface.values.get(part)));
   const field = {
-    ...marks ?? { "aria-label": plain(element.placeholder) || "Text" },
+    ...marks ?? { "aria-label": plain(element.placeholder) || t("Text") },
     required: Boolean(marks) && surface.isForm && !part.block.optional,
     placeholder: plain(element.placeholder),
     value: surface.values.get(part),
@@ -88,11 +89,11 @@ export function Moment(props) {
       const field = { label, name: "moment", type, value, required: !part.block.optional, autofocus: true };
       return h(
         Form,
-        { testid: "moment", action: "Choose", cancel: close, send },
+        { testid: "moment", action: t("Choose"), cancel: close, send },
         h(Field, { ...field, hint: zoneNote(part) }),
       );
     });
-  const prompt = { date: "Choose a date", time: "Choose a time" }[type] ?? "Choose a date and time";
+  const prompt = { date: t("Choose a date"), time: t("Choose a time") }[type] ?? t("Choose a date and time");
   return h(Opener, {
     ...props,
     shown: showMoment(type, value),
@@ -103,7 +104,8 @@ export function Moment(props) {
 }
 
 /** @param {Part} part */
-export const zoneNote = ({ element }) => stringOf(element.timezone) && `Time zone: ${element.timezone}`;
+export const zoneNote = ({ element }) =>
+  stringOf(element.timezone) && t("Time zone: {zone}", { zone: element.timezone });
 
 /** @param {ControlProps} props */
 export function Choices({ part, surface, marks }) {
@@ -120,6 +122,6 @@ export function Choices({ part, surface, marks }) {
       checked: chosen.includes(option),
       onChange: () => surface.choose(part, isMany ? toggled(option) : option),
     });
-  const group = marks ?? { "aria-label": plain(part.block.text) || "Options" };
+  const group = marks ?? { "aria-label": plain(part.block.text) || t("Options") };
   return h("div", { ...group, class: "app-choices", role: isMany ? "group" : "radiogroup" }, all.map(box));
 }

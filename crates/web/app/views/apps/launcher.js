@@ -2,6 +2,7 @@
 
 import { ApiError } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { apps, loadApps } from "../../store/apps.js";
 import { apply } from "../composer/apply.js";
 import { commandChoices, commandOf } from "../composer/commands.js";
@@ -10,7 +11,7 @@ import { Combobox } from "../ui/combobox.js";
 import { openPopover } from "../ui/popover.js";
 /** @import { FieldRef } from "../composer/formats.js" */
 
-const NONE = "No app has commands or shortcuts yet. An admin can add apps.";
+const NONE = t("No app has commands or shortcuts yet. An admin can add apps.");
 
 /** @param {string} typed */
 async function find(typed) {
@@ -20,7 +21,7 @@ async function find(typed) {
 
 /** A chosen command goes before the draft, which becomes its arguments. @param {HTMLElement} button @param {FieldRef} field */
 export function openLauncher(button, field) {
-  const [label, restore] = ["Commands and shortcuts", keepSelection(field)];
+  const [label, restore] = [t("Commands and shortcuts"), keepSelection(field)];
   const { closed } = openPopover(button, { label, testid: "launcher", class: "app-options wide" }, (close) => {
     const onPick = async (/** @type {string} */ name) => {
       const { text, onTake } = commandChoices("").find((one) => one.name === name) ?? {};
@@ -31,7 +32,7 @@ export function openLauncher(button, field) {
       onTake?.();
     };
     const advise = (/** @type {string} */ typed) => typed ? "" : NONE;
-    return h(Combobox, { label, name: "command", placeholder: "Search", autofocus: true, find, onPick, advise });
+    return h(Combobox, { label, name: "command", placeholder: t("Search"), autofocus: true, find, onPick, advise });
   });
   closed.then(restore);
 }

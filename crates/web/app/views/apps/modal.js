@@ -2,6 +2,7 @@
 
 import { flush, h } from "../../lib/dom.js";
 import { useEffect, useRef, useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { signal } from "../../lib/signal.js";
 import { interact } from "../../store/apps.js";
 import { nameOf } from "../../store/people.js";
@@ -15,6 +16,7 @@ import { Surface } from "./surface.js";
 /** @import { Layer } from "../ui/layer.js" */
 /** @import { ViewNews } from "./stack.js" */
 
+// deno-lint-ignore texts/untranslated
 const FOCUSABLE = ":is(input, textarea, button)";
 
 const stack = signal(/** @type {ViewNews[]} */ ([]));
@@ -55,7 +57,7 @@ function leave(all) {
 
 async function dismiss() {
   const isChanged = [...surfaces.values()].some(({ values }) => values.isChanged);
-  const question = { title: "Discard your entries?", action: "Discard", cancel: "Keep editing", danger: true };
+  const question = { title: t("Discard your entries?"), action: t("Discard"), cancel: t("Keep editing"), danger: true };
   if (!isChanged || await confirmed(question)) leave(true);
 }
 
@@ -68,7 +70,7 @@ function ownErrors(form, { values }) {
     !validity.valid && (value || validity.badInput)
   );
   return [
-    ...missing.map(({ block }) => [block.block_id, "This field is required."]),
+    ...missing.map(({ block }) => [block.block_id, t("This field is required.")]),
     ...wrong.map((field) => [field.closest("[data-block]")?.getAttribute("data-block"), field.validationMessage]),
   ];
 }
@@ -112,7 +114,8 @@ function View({ news: { app, view }, surface, isPushed }) {
   };
   const onKeyDown = (/** @type {KeyboardEvent} */ event) =>
     event.key === "Enter" && (event.ctrlKey || event.metaKey) && onSubmit(event);
-  const back = plain(view.close) || (isPushed && !view.clear_on_close ? "Back" : view.submit ? "Cancel" : "Close");
+  const back = plain(view.close) ||
+    (isPushed && !view.clear_on_close ? t("Back") : view.submit ? t("Cancel") : t("Close"));
   const blocks = listOf(view.blocks).map((block) => h(Block, { key: block.block_id, block, surface }));
   // Without a field, the keyboard needs another way to scroll.
   const tabindex = surface.values.parts.length ? null : 0;
@@ -125,7 +128,7 @@ function View({ news: { app, view }, surface, isPushed }) {
       { class: "row meta app-from" },
       h(Avatar, { handle: app, size: "xs", app: true }),
       h("bdi", null, nameOf(app)),
-      h("span", { class: "tag" }, "App"),
+      h("span", { class: "tag" }, t("App")),
     ),
     h("div", { class: "cards scroll", tabindex }, h("div", { class: "card dialog-body" }, blocks)),
     h(

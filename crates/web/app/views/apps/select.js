@@ -3,12 +3,12 @@
 import { h } from "../../lib/dom.js";
 import { useId } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { signal } from "../../lib/signal.js";
 import { plain } from "../cards/blocks.js";
 import { listOf } from "../cards/extras.js";
 import { Combobox } from "../ui/combobox.js";
 import { chosenMark, openMenu } from "../ui/menu.js";
-import { counted } from "../ui/pages.js";
 import { openPopover } from "../ui/popover.js";
 import { findItems, idOf, lettersNeeded, nameOfItem } from "./sources.js";
 import { isMultiple, keyOf, optionsOf } from "./values.js";
@@ -58,7 +58,7 @@ function openList(button, label, props) {
     hint: chosenOf(props).includes(option) && chosenMark(),
     run: () => surface.choose(part, option),
   }));
-  const clear = canClear(props) && { label: "Clear", run: () => surface.choose(part, null) };
+  const clear = canClear(props) && { label: t("Clear"), run: () => surface.choose(part, null) };
   openMenu(button, { label, class: "app-menu", items: [...items, "-", clear] });
 }
 
@@ -69,7 +69,13 @@ function chip(chosen, item) {
     event.currentTarget.parentElement.querySelector("input").focus();
   };
   const name = nameOfItem(item);
-  const button = { key: idOf(item), type: "button", class: "pick", "aria-label": `Remove ${name}`, onClick };
+  const button = {
+    key: idOf(item),
+    type: "button",
+    class: "pick",
+    "aria-label": t("Remove {name}", { name }),
+    onClick,
+  };
   return h("button", button, h("bdi", { class: "cut" }, name), icon("close", "s"));
 }
 
@@ -94,10 +100,13 @@ async function openSearch(button, label, props) {
       h(Combobox, {
         label,
         name: "option",
-        placeholder: "Search",
+        placeholder: t("Search"),
         autofocus: true,
         hidden: chips.map(idOf),
-        advise: (typed) => typed.length < letters ? `Type at least ${counted(letters, "character")}.` : "",
+        advise: (typed) =>
+          typed.length < letters
+            ? plural(letters, "Type at least {count} character.", "Type at least {count} characters.")
+            : "",
         find,
         onPick: (id) => take([...chips.slice(0, max - 1), seen.get(id)]),
         onErase: () => chips.length && take(chips.slice(0, -1)),
@@ -105,10 +114,11 @@ async function openSearch(button, label, props) {
       isMany && h(
         "div",
         { class: "row" },
-        max < Infinity && h("span", { class: "meta" }, `Choose up to ${max}.`),
-        h("button", { type: "button", class: "button primary end", onClick: close }, "Done"),
+        max < Infinity && h("span", { class: "meta" }, t("Choose up to {max}.", { max })),
+        h("button", { type: "button", class: "button primary end", onClick: close }, t("Done")),
       ),
-      !isMany && canClear(props) && h("button", { type: "button", class: "button", onClick: () => take([]) }, "Clear"),
+      !isMany && canClear(props) &&
+      h("button", { type: "button", class: "button", onClick: () => take([]) }, t("Clear")),
     ];
   }).closed;
   if (chosen.value !== before) surface.choose(part, isMany ? chosen.value : chosen.value[0]);
@@ -122,7 +132,7 @@ export function Select(props) {
   return h(Opener, {
     ...props,
     shown: chosenOf(props).map(nameOfItem).join(", "),
-    prompt: "Choose",
+    prompt: t("Choose"),
     sign: "down",
     open: (button, label) => (isShort ? openList : openSearch)(button, label, props),
   });

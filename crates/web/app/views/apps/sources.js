@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import {
   findChannel,
   iconOf,
@@ -44,7 +45,7 @@ export const idOf = (item) => stringOf(item.value ?? item);
 export function nameOfItem(item) {
   if (typeof item !== "string") return plain(item.text);
   const key = item.startsWith("U") ? findPerson(item)?.handle : findChannel(item)?.name;
-  return !key ? "Unknown" : item.startsWith("U") ? nameOf(key) : labelOf(key);
+  return !key ? t("Unknown") : item.startsWith("U") ? nameOf(key) : labelOf(key);
 }
 
 /** The number of letters that the app wants before it is asked. @param {any} element */

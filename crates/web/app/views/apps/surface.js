@@ -2,6 +2,7 @@
 
 import { reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { signal, Table } from "../../lib/signal.js";
 import { interact } from "../../store/apps.js";
 import { openChannel } from "../../store/router.js";
@@ -22,9 +23,9 @@ const idsOf = ({ block, element }) => ({ block_id: block.block_id, action_id: el
 /** @param {Part} part */
 const isAgreed = ({ element: { confirm } }) =>
   confirmed({
-    title: plain(confirm.title) || "Are you sure?",
+    title: plain(confirm.title) || t("Are you sure?"),
     text: wordsOf(confirm.text),
-    action: plain(confirm.confirm) || "Yes",
+    action: plain(confirm.confirm) || t("Yes"),
     cancel: plain(confirm.deny) || undefined,
     danger: confirm.style === "danger",
   });

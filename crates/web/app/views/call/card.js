@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { callHere, callService, isStageOpen } from "../../store/calls.js";
 import { isDirect } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
@@ -37,11 +38,11 @@ function Running({ message: { channel, id, text, posted_at: postedAt }, call }) 
       "div",
       { class: "grow" },
       h("b", { class: "cut" }, h(Line, { text })),
-      h("p", { class: "meta" }, `Call · ${useLength(Date.parse(postedAt))}`),
+      h("p", { class: "meta" }, t("Call · {length}", { length: useLength(Date.parse(postedAt)) })),
     ),
     faces(call.people),
     callService.value !== "off" &&
-      h("button", { type: "button", class: "button primary", onClick }, isIn ? "Open" : "Join"),
+      h("button", { type: "button", class: "button primary", onClick }, isIn ? t("Open") : t("Join|a call")),
   );
 }
 
@@ -51,10 +52,10 @@ function Ended({ message: { channel, user, text, posted_at: postedAt }, call }) 
   const isUnanswered = isDirect(channel) && call.people.length < 2;
   const length = showLength(Date.parse(call.ended_at ?? "") - Date.parse(postedAt));
   const words = isMissed
-    ? `Missed call from ${firstName(user)}`
+    ? t("Missed call from {name}", { name: firstName(user) })
     : isUnanswered
-    ? "No answer"
-    : `Call ended · ${length}`;
+    ? t("No answer")
+    : t("Call ended · {length}", { length });
   return h(
     "p",
     { class: "call-ended", "data-testid": "call", "data-state": isMissed ? "missed" : "ended" },
@@ -63,7 +64,7 @@ function Ended({ message: { channel, user, text, posted_at: postedAt }, call }) 
     words,
     !isUnanswered && faces(call.people),
     isMissed && callService.value !== "off" &&
-      h("button", { type: "button", class: "link", onClick: () => joinCall(channel) }, "Call back"),
+      h("button", { type: "button", class: "link", onClick: () => joinCall(channel) }, t("Call back")),
   );
 }
 

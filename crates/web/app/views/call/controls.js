@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { callHere, isStageOpen } from "../../store/calls.js";
 import { channelPath, go, openChannel } from "../../store/router.js";
 import { isOn, toggle } from "./devices.js";
@@ -15,12 +16,13 @@ const control = (word, picture, classes, onClick) =>
 
 export const MuteButton = () =>
   isOn("microphone")
-    ? control("Mute", icon("microphone"), "mute", () => toggle("microphone"))
-    : control("Unmute", sign("muted"), "mute off", () => toggle("microphone"));
+    ? control(t("Mute|microphone"), icon("microphone"), "mute", () => toggle("microphone"))
+    // deno-lint-ignore texts/untranslated
+    : control(t("Unmute|microphone"), sign("muted"), "mute off", () => toggle("microphone"));
 
 export const CameraButton = () =>
   control(
-    isOn("camera") ? "Stop camera" : "Start camera",
+    isOn("camera") ? t("Stop camera") : t("Start camera"),
     sign("video"),
     isOn("camera") ? "on" : "",
     () => toggle("camera"),
@@ -30,8 +32,9 @@ export const CameraButton = () =>
 export const ShareButton = () =>
   "getDisplayMedia" in (navigator.mediaDevices ?? {}) &&
   control(
-    isOn("screen") ? "Stop sharing" : "Share",
+    isOn("screen") ? t("Stop sharing") : t("Share|the screen"),
     sign("screen"),
+    // deno-lint-ignore texts/untranslated
     isOn("screen") ? "share on" : "share",
     () => toggle("screen"),
   );
@@ -45,7 +48,7 @@ function leaveAndFocus() {
   focusCallButton();
 }
 
-export const LeaveButton = () => control("Leave", sign("hangUp"), "leave", leaveAndFocus);
+export const LeaveButton = () => control(t("Leave|a call"), sign("hangUp"), "leave", leaveAndFocus);
 
 export function openStage() {
   if (openChannel() !== callHere.peek() || isStageOpen.peek() || document.querySelector(".app.home")) {

@@ -2,15 +2,16 @@
 
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { Check } from "../ui/form.js";
 import { openPopover } from "../ui/popover.js";
 import { choose, chosen, tracks } from "./devices.js";
 import { chime, watchLevel } from "./sounds.js";
 
 const KINDS = /** @type {const} */ ([
-  ["microphone", "audioinput", "Microphone"],
-  ["speaker", "audiooutput", "Speaker"],
-  ["camera", "videoinput", "Camera"],
+  ["microphone", "audioinput", t("Microphone")],
+  ["speaker", "audiooutput", t("Speaker|device")],
+  ["camera", "videoinput", t("Camera")],
 ]);
 const BARS = 7;
 
@@ -36,13 +37,13 @@ function Devices() {
     const track = name === "speaker" ? null : tracks.value[name];
     const wanted = track?.getSettings().deviceId ?? chosen.value[name];
     const current = devices.find(({ deviceId }) => deviceId === wanted) ?? devices[0];
-    const none = name === "speaker" ? "The system chooses the speaker." : "Turn it on once, to choose one.";
+    const none = name === "speaker" ? t("The system chooses the speaker.") : t("Turn it on once, to choose one.");
     return h(
       "fieldset",
       null,
       h("legend", { class: "label" }, title),
       name === "microphone" && track && h(Level, { track }),
-      name === "speaker" && h("button", { type: "button", class: "link", onClick: chime }, "Play a sound"),
+      name === "speaker" && h("button", { type: "button", class: "link", onClick: chime }, t("Play a sound")),
       devices.map((device) =>
         h(Check, {
           type: "radio",
@@ -60,7 +61,7 @@ function Devices() {
 /** @param {Event} event */
 export const openDeviceMenu = ({ currentTarget }) =>
   openPopover(/** @type {Element} */ (currentTarget), {
-    label: "Devices",
+    label: t("Devices"),
     class: "call-devices",
     testid: "call-devices",
   }, () => h(Devices));

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { callHere, calls } from "../../store/calls.js";
 import { labelOf } from "../../store/channels.js";
 import { me } from "../../store/session.js";
@@ -13,16 +14,18 @@ import { firstName } from "./words.js";
 
 /** One line about what is going on. */
 export function statusText() {
-  if (phase.value !== "connected") return phase.value === "connecting" ? "Connecting…" : "Nobody hears you now";
+  if (phase.value !== "connected") return phase.value === "connecting" ? t("Connecting…") : t("Nobody hears you now");
   const [speaker] = speaking.value.filter((user) => user !== me());
   const rings = calls.get(callHere.value)?.call.ringing ?? [];
   if (sharing.value) {
-    return sharing.value === me() ? "You share your screen" : `${firstName(sharing.value)} shares a screen`;
+    return sharing.value === me()
+      ? t("You share your screen")
+      : t("{name} shares a screen", { name: firstName(sharing.value) });
   }
-  if (speaker) return `${firstName(speaker)} is speaking`;
-  if (people.value.length > 1) return `${people.value.length} people`;
-  if (rings.length) return `Calling ${rings.map(({ user }) => firstName(user)).join(", ")}…`;
-  return isUnanswered.value ? "No answer" : "Only you are here";
+  if (speaker) return t("{name} is speaking", { name: firstName(speaker) });
+  if (people.value.length > 1) return plural(people.value.length, "{count} person", "{count} people");
+  if (rings.length) return t("Calling {names}…", { names: rings.map(({ user }) => firstName(user)).join(", ") });
+  return isUnanswered.value ? t("No answer") : t("Only you are here");
 }
 
 export function CallDock() {
@@ -32,7 +35,7 @@ export function CallDock() {
     "section",
     {
       class: isLost ? "call-dock waiting" : "call-dock",
-      "aria-label": "Call",
+      "aria-label": t("Call|noun"),
       "data-testid": "call-dock",
       "data-state": phase.value,
     },
@@ -43,14 +46,14 @@ export function CallDock() {
       h(
         "div",
         { class: "grow" },
-        h("b", { class: "cut" }, isLost ? "Reconnecting…" : labelOf(callHere.value)),
+        h("b", { class: "cut" }, isLost ? t("Reconnecting…") : labelOf(callHere.value)),
         h("p", { class: "meta cut" }, statusText()),
       ),
       h("button", {
         type: "button",
         class: "tool",
-        title: "Expand",
-        "aria-label": "Expand the call",
+        title: t("Expand"),
+        "aria-label": t("Expand the call"),
         onClick: openStage,
       }, sign("expand")),
     ),

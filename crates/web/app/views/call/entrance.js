@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { lazy } from "../../lib/lazy.js";
 import { callHere, calls, callService, isCallNear, isStageOpen } from "../../store/calls.js";
 import { channel, isDirect, partnersOf } from "../../store/channels.js";
@@ -20,11 +21,11 @@ export function CallButton({ channel: key }) {
   if (callService.value === "off" || archived || (isReadOnly && !isAdmin()) || isAlone) return null;
   const running = calls.get(key);
   const isIn = callHere.value === key;
-  const word = isIn ? "Open" : running ? "Join" : "Call";
+  const word = isIn ? t("Open") : running ? t("Join|a call") : t("Call");
   const props = {
     type: "button",
     class: isIn || running ? "tool worded call live" : "tool worded call",
-    "aria-label": isIn || running ? `${word} the call` : "Start a call",
+    "aria-label": isIn ? t("Open the call") : running ? t("Join the call") : t("Start a call"),
     // The code is then there at the click.
     onPointerEnter: callViews,
     onClick: () => isIn ? isStageOpen.value = true : joinCall(key, running?.id),

@@ -3,6 +3,7 @@
 import { call, channelApi } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { isDirect, partnersOf } from "../../store/channels.js";
 import { searchPeople } from "../../store/people.js";
 import { openDialog } from "../ui/dialog.js";
@@ -17,7 +18,7 @@ export const ringPath = (key, user) => `${channelApi(key)}/call/rings/${encodeUR
 /** @param {string} key @param {string[]} users */
 async function ring(key, users) {
   await Promise.all(users.map((user) => call("PUT", ringPath(key, user))));
-  toast(users.length ? "It rings for them now." : "Everybody is here.");
+  toast(users.length ? t("It rings for them now.") : t("Everybody is here."));
 }
 
 /** @param {string} typed @param {AbortSignal} signal @param {string} [channel] */
@@ -33,9 +34,9 @@ function Invitation({ channel: key, close }) {
   const [chosen, setChosen] = useState(/** @type {string[]} */ ([]));
   return h(
     Form,
-    { action: "Ring", cancel: close, disabled: !chosen.length, send: () => ring(key, chosen).then(close) },
+    { action: t("Ring"), cancel: close, disabled: !chosen.length, send: () => ring(key, chosen).then(close) },
     h(PeoplePicker, {
-      label: "Members of this channel",
+      label: t("Members of this channel"),
       chosen,
       onChange: setChosen,
       exclude: present(),
@@ -50,7 +51,7 @@ function Invitation({ channel: key, close }) {
 export function openInvitation(key) {
   if (isDirect(key)) return attempt(ring(key, partnersOf(key).filter((user) => !present().includes(user))));
   return openDialog(
-    { title: "Invite to the call", testid: "call-invitation" },
+    { title: t("Invite to the call"), testid: "call-invitation" },
     (close) => h(Invitation, { channel: key, close }),
   );
 }

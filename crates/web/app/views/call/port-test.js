@@ -1,6 +1,7 @@
 // Tests a gateway's port for calls from this browser, over UDP or over TCP.
 
 import { call } from "../../api/client.js";
+import { t } from "../../lib/language.js";
 /** @import { TestAnswer } from "../../api/types.js" */
 
 /** @typedef {"udp" | "tcp"} Protocol */
@@ -35,46 +36,54 @@ export async function probe(server, protocol) {
 const isPrivate = (address) =>
   /^(10|127|192\.168|172\.(1[6-9]|2\d|3[01])|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7]))\.|^\[(::1\]|f[cde])/.test(address);
 
+/** @param {...(string | boolean)} all */
+const sentences = (...all) => all.filter(Boolean).join(" ");
+
 /** @typedef {{ title: string, result: string, isGood: boolean, text: string }} Finding */
 
 /** The verdict, and one line each for the address, UDP and TCP. @param {Probe} udp @param {Probe} tcp */
 export function judge(udp, tcp) {
   const { addresses, in_container: isInContainer } = udp;
-  const port = addresses[0].split(":").at(-1);
+  const port = addresses[0].split(":").at(-1) ?? "";
   const isReached = udp.ms !== null || tcp.ms !== null;
   const doubt = addresses.every(isPrivate)
-    ? " That works only inside the server's own network. For people outside it, put the public address into the setting calls.addresses."
+    ? t(
+      "That works only inside the server's own network. For people outside it, put the public address into the setting calls.addresses.",
+    )
     : isReached
     ? ""
-    : " If that is not this machine, as behind a proxy, put the right address into the setting calls.addresses.";
+    : t("If that is not this machine, as behind a proxy, put the right address into the setting calls.addresses.");
   /** @type {(title: string, probe: Probe, protocol: Protocol, good: string) => Finding} */
   const line = (title, { ms }, protocol, good) => ({
     title,
     isGood: ms !== null,
-    result: ms === null ? "No answer" : `Reached in ${ms} ms`,
-    text: ms !== null ? good : `Nothing came back in ${WAIT_S} s. Open this port in the firewall.` +
-      (isInContainer ? ` The server runs in a container: with Docker, add -p ${port}:${port}/${protocol}.` : ""),
+    result: ms === null ? t("No answer") : t("Reached in {ms} ms", { ms }),
+    text: ms !== null ? good : sentences(
+      t("Nothing came back in {seconds} s. Open this port in the firewall.", { seconds: WAIT_S }),
+      isInContainer &&
+        t("The server runs in a container: with Docker, add {option}.", { option: `-p ${port}:${port}/${protocol}` }),
+    ),
   });
   const address = {
-    title: "The address for calls",
+    title: t("The address for calls"),
     isGood: isReached,
-    result: isReached ? "Reached" : "Not reached",
-    text: `Browsers are told to call ${addresses.join(", ")}.${doubt}`,
+    result: isReached ? t("Reached") : t("Not reached"),
+    text: sentences(t("Browsers are told to call {addresses}.", { addresses: addresses.join(", ") }), doubt),
   };
   return {
     verdict: udp.ms !== null
-      ? "Calls work"
+      ? t("Calls work")
       : isReached
-      ? "Calls work, but only over the fallback"
-      : "Calls do not work",
+      ? t("Calls work, but only over the fallback")
+      : t("Calls do not work"),
     findings: [
       address,
-      line(`UDP port ${port}: the best sound`, udp, "udp", ""),
+      line(t("UDP port {port}: the best sound", { port }), udp, "udp", ""),
       line(
-        `TCP port ${port}: the fallback`,
+        t("TCP port {port}: the fallback", { port }),
         tcp,
         "tcp",
-        "For networks that block UDP. Sound may stutter on a busy one.",
+        t("For networks that block UDP. Sound may stutter on a busy one."),
       ),
     ],
   };

@@ -4,6 +4,7 @@ import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { callHere, calls } from "../../store/calls.js";
 import { isDirect, labelOf, partnersOf } from "../../store/channels.js";
 import { levelOf } from "../../store/inbox.js";
@@ -34,9 +35,11 @@ function Ring({ channel: key, id, by, join }) {
   }, []);
   const others = isDirect(key) ? partnersOf(key).filter((user) => user !== by).map(firstName) : [];
   const title = !isDirect(key)
-    ? `${nameOf(by)} invites you to a call in ${labelOf(key)}`
-    : `${nameOf(by)} is calling${others.length ? ` you and ${others.join(", ")}` : ""}`;
-  const note = callHere.value ? "You leave your present call" : "You join with the camera off";
+    ? t("{name} invites you to a call in {channel}", { name: nameOf(by), channel: labelOf(key) })
+    : others.length
+    ? t("{name} is calling you and {others}", { name: nameOf(by), others: others.join(", ") })
+    : t("{name} is calling", { name: nameOf(by) });
+  const note = callHere.value ? t("You leave your present call") : t("You join with the camera off");
   const accept = () => {
     go(channelPath(key));
     attempt(join(key, id));
@@ -57,9 +60,9 @@ function Ring({ channel: key, id, by, join }) {
       h(
         "button",
         { type: "button", class: "button", onClick: () => attempt(call("DELETE", ringPath(key, me()))) },
-        "Not now",
+        t("Not now"),
       ),
-      h("button", { type: "button", class: "button primary", onClick: accept }, icon("call"), "Join"),
+      h("button", { type: "button", class: "button primary", onClick: accept }, icon("call"), t("Join|a call")),
     ),
   );
 }

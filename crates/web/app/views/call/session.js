@@ -1,6 +1,7 @@
 // The page's part in a call: connects, connects again after any trouble, and holds what the server tells.
 
 import { ApiError } from "../../api/client.js";
+import { t } from "../../lib/language.js";
 import { effect, signal } from "../../lib/signal.js";
 import { sleep } from "../../lib/time.js";
 import { callHere, calls, isCallNear, isStageOpen, loadCalls } from "../../store/calls.js";
@@ -23,10 +24,10 @@ const TALKING_MIN = 2;
 const NO_SLOTS = { screen: false, cameras: [], paused: false };
 /** @type {Record<string, string>} */
 const ENDINGS = {
-  removed: "You are out of the call, because you can no longer write in its conversation.",
-  elsewhere: "You have joined a call on another device.",
-  call_elsewhere: "You have joined a call on another device.",
-  call_ended: "The call has ended.",
+  removed: t("You are out of the call, because you can no longer write in its conversation."),
+  elsewhere: t("You have joined a call on another device."),
+  call_elsewhere: t("You have joined a call on another device."),
+  call_ended: t("The call has ended."),
 };
 
 export const phase = signal(/** @type {"connecting" | "connected" | "reconnecting"} */ ("connecting"));
@@ -134,7 +135,7 @@ async function keepConnected(own) {
 
 /** Resolves when the page has left the call. It throws if the server refuses. @param {string} key @param {string} [id] */
 export async function enter(key, id) {
-  if (!("RTCPeerConnection" in window)) throw new Error("This browser has calls turned off. Use another one.");
+  if (!("RTCPeerConnection" in window)) throw new Error(t("This browser has calls turned off. Use another one."));
   leave();
   /** @type {Stay} */
   const own = stay = { key, id, givesUpAt: Date.now() + GIVE_UP_MS, wasConnected: false };

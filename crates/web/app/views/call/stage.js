@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useEffect, useMemo, useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { calls, isStageOpen } from "../../store/calls.js";
 import { isDirect } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
@@ -39,7 +40,7 @@ function Tile({ person: { user, microphone, weak } }) {
   const ownStream = useMemo(() => ownTrack && new MediaStream([ownTrack]), [ownTrack]);
   const stream = ownStream ?? connection.value?.cameras[slots.value.cameras.indexOf(user)];
   const speaks = speaking.value.includes(user);
-  const notes = [isOwn ? "You" : nameOf(user), !microphone && "muted", weak && "weak connection"];
+  const notes = [isOwn ? t("You") : nameOf(user), !microphone && t("muted|microphone"), weak && t("weak connection")];
   return h(
     "figure",
     {
@@ -48,25 +49,25 @@ function Tile({ person: { user, microphone, weak } }) {
       "data-testid": "tile",
       "data-user": user,
     },
-    stream ? h(Video, { stream, label: "Camera", isMirror: isOwn }) : h(Avatar, { handle: user }),
+    stream ? h(Video, { stream, label: t("Camera"), isMirror: isOwn }) : h(Avatar, { handle: user }),
     h(
       "figcaption",
       null,
       weak && sign("weak"),
       !microphone ? sign("muted") : speaks && sign("speaks"),
-      h("bdi", { class: "cut" }, isOwn ? "You" : firstName(user)),
+      h("bdi", { class: "cut" }, isOwn ? t("You") : firstName(user)),
     ),
   );
 }
 
 /** @param {{ user: string }} props */
 function Screen({ user }) {
-  const title = user === me() ? "Your screen" : `${firstName(user)}’s screen`;
+  const title = user === me() ? t("Your screen") : t("{name}’s screen", { name: firstName(user) });
   const stream = slots.value.screen && connection.value?.screen;
   const enlarge = (/** @type {Event} */ { currentTarget }) =>
     /** @type {Element} */ (currentTarget).closest("figure")?.querySelector("video")?.requestFullscreen?.();
   // One's own screen would show itself without end.
-  const note = user === me() ? "The others see your screen." : "The screen is on its way.";
+  const note = user === me() ? t("The others see your screen.") : t("The screen is on its way.");
   return h(
     "figure",
     { class: "shared", "data-testid": "shared-screen" },
@@ -79,8 +80,8 @@ function Screen({ user }) {
         h("button", {
           type: "button",
           class: "tool",
-          title: "Full screen",
-          "aria-label": "Full screen",
+          title: t("Full screen"),
+          "aria-label": t("Full screen"),
           onClick: enlarge,
         }, sign("expand")),
     ),
@@ -90,9 +91,9 @@ function Screen({ user }) {
 
 function Trouble() {
   const [title, text] = phase.value === "reconnecting"
-    ? ["Reconnecting…", "Nobody hears you now."]
+    ? [t("Reconnecting…"), t("Nobody hears you now.")]
     : slots.value.paused
-    ? ["Your connection is weak", "Cameras are paused to keep the sound clear. They come back by themselves."]
+    ? [t("Your connection is weak"), t("Cameras are paused to keep the sound clear. They come back by themselves.")]
     : [];
   return title && h("p", { class: "call-trouble" }, h("b", null, title), " ", text);
 }
@@ -155,11 +156,15 @@ function Bar({ channel: key }) {
       "div",
       { class: "names" },
       h("h1", { class: "cut" }, icon("call"), callTitle(key)),
-      h("p", { class: "topic cut" }, count > 1 ? `${count} people · ${length}` : statusText()),
+      h(
+        "p",
+        { class: "topic cut" },
+        count > 1 ? `${plural(count, "{count} person", "{count} people")} · ${length}` : statusText(),
+      ),
     ),
-    id && tool(isDirect(key) ? "Ring again" : "Invite", icon("people"), () => openInvitation(key)),
-    id && tool("Thread", icon("thread"), () => go(channelPath(key, null, hasThread ? null : id)), hasThread),
-    tool("Minimise", sign("shrink"), minimise),
+    id && tool(isDirect(key) ? t("Ring again") : t("Invite"), icon("people"), () => openInvitation(key)),
+    id && tool(t("Thread"), icon("thread"), () => go(channelPath(key, null, hasThread ? null : id)), hasThread),
+    tool(t("Minimise"), sign("shrink"), minimise),
   );
 }
 
@@ -174,8 +179,8 @@ export function CallStage({ channel: key }) {
   const devices = {
     type: "button",
     class: "button round",
-    title: "Devices",
-    "aria-label": "Devices",
+    title: t("Devices"),
+    "aria-label": t("Devices"),
     "aria-haspopup": "menu",
   };
   return h(
@@ -199,7 +204,7 @@ export function CallStage({ channel: key }) {
           class: sharing.value ? "cameras strip" : `cameras columns-${columns}`,
           tabindex: sharing.value ? 0 : null,
           role: "group",
-          "aria-label": "People",
+          "aria-label": t("People"),
         },
         all.map((person) => h(Tile, { key: person.user, person })),
       ),

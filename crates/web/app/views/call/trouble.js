@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { callHere } from "../../store/calls.js";
 import { labelOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
@@ -16,22 +17,35 @@ import { dropped, isUnanswered, people, phase, sharing } from "./session.js";
 /** @import { Join } from "./ring.js" */
 
 const TITLES = {
-  microphone: "You can listen, but not speak",
-  camera: "Your camera stays off",
-  screen: "Your screen is not shared",
+  microphone: t("You can listen, but not speak"),
+  camera: t("Your camera stays off"),
+  screen: t("Your screen is not shared"),
+};
+
+/** By the name of the browser's error. @type {Record<"microphone" | "camera", Record<string, string>>} */
+const ADVICE = {
+  microphone: {
+    InsecureError: t("Browsers allow the microphone only with https://. Ask your admin for such an address."),
+    NotAllowedError: t(
+      "Your browser blocks the microphone. Press the icon left of the address, and allow the microphone.",
+    ),
+    NotFoundError: t("No microphone is connected. Plug one in, or choose another one under Devices."),
+    other: t("The microphone does not start. Close other programs that use it."),
+  },
+  camera: {
+    InsecureError: t("Browsers allow the camera only with https://. Ask your admin for such an address."),
+    NotAllowedError: t("Your browser blocks the camera. Press the icon left of the address, and allow the camera."),
+    NotFoundError: t("No camera is connected. Plug one in, or choose another one under Devices."),
+    other: t("The camera does not start. Close other programs that use it."),
+  },
 };
 
 /** @param {Source} source @param {string} name of the browser's error */
 export function adviceFor(source, name) {
-  if (name === "InsecureError") {
-    return `Browsers allow the ${source} only with https://. Ask your admin for such an address.`;
-  }
-  if (source === "screen") return "Allow your browser to record the screen, in the settings of your system.";
-  if (name === "NotAllowedError") {
-    return `Your browser blocks the ${source}. Press the icon left of the address, and allow the ${source}.`;
-  }
-  if (name === "NotFoundError") return `No ${source} is connected. Plug one in, or choose another one under Devices.`;
-  return `The ${source} does not start. Close other programs that use it.`;
+  if (source !== "screen") return ADVICE[source][name] ?? ADVICE[source].other;
+  return name === "InsecureError"
+    ? t("Browsers allow the screen only with https://. Ask your admin for such an address.")
+    : t("Allow your browser to record the screen, in the settings of your system.");
 }
 
 /** @param {string} title @param {string} text @param {[string, () => unknown][]} choices the first one is the main one @returns {Child} */
@@ -59,17 +73,20 @@ export function Troubles({ join }) {
   if (failure.value) {
     const { source, name } = failure.value;
     return notice(TITLES[source], adviceFor(source, name), [
-      ["Try again", () => turnOn(source)],
-      [source === "microphone" ? "Only listen" : "Close", () => failure.value = null],
+      [t("Try again"), () => turnOn(source)],
+      [source === "microphone" ? t("Only listen") : t("Close"), () => failure.value = null],
     ]);
   }
   if (!dropped.value) return null;
   const { key, id, wasConnected } = dropped.value;
-  const title = wasConnected ? "You dropped out of the call" : "Your browser cannot reach the call";
+  const title = wasConnected ? t("You dropped out of the call") : t("Your browser cannot reach the call");
   const text = wasConnected
-    ? `It may go on in ${labelOf(key)}.`
-    : "A firewall may block its port. Try another network, or ask an admin to test calls in the team's settings.";
-  return notice(title, text, [["Join again", () => attempt(join(key, id))], ["Close", () => dropped.value = null]]);
+    ? t("It may go on in {conversation}.", { conversation: labelOf(key) })
+    : t("A firewall may block its port. Try another network, or ask an admin to test calls in the team's settings.");
+  return notice(title, text, [[t("Join again"), () => attempt(join(key, id))], [
+    t("Close"),
+    () => dropped.value = null,
+  ]]);
 }
 
 export function Announcements() {
@@ -77,18 +94,22 @@ export function Announcements() {
   const last = useRef({ users: now, text: "" });
   const { users: before } = last.current;
   const changes = [
-    ...now.filter((user) => !before.includes(user)).map((user) => `${nameOf(user)} is in the call.`),
-    ...before.filter((user) => !now.includes(user)).map((user) => `${nameOf(user)} has left.`),
+    ...now.filter((user) => !before.includes(user)).map((user) => t("{name} is in the call.", { name: nameOf(user) })),
+    ...before.filter((user) => !now.includes(user)).map((user) => t("{name} has left.", { name: nameOf(user) })),
   ];
   last.current = { users: now, text: callHere.value && (changes.join(" ") || last.current.text) };
   const lines = [
-    { connecting: "Connecting.", connected: "You are in the call.", reconnecting: "Reconnecting." }[phase.value],
+    {
+      connecting: t("Connecting."),
+      connected: t("You are in the call."),
+      reconnecting: t("Reconnecting."),
+    }[phase.value],
     tracks.value.microphone
-      ? "Your microphone is on."
+      ? t("Your microphone is on.")
       : isOn("microphone")
-      ? "Your microphone starts."
-      : "You are muted.",
-    sharing.value && `${nameOf(sharing.value)} shares a screen.`,
+      ? t("Your microphone starts.")
+      : t("You are muted."),
+    sharing.value && t("{name} shares a screen.", { name: nameOf(sharing.value) }),
     isUnanswered.value && statusText(),
     last.current.text,
   ];

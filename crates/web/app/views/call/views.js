@@ -2,6 +2,7 @@
 
 import { call, channelApi } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { callService, isStageOpen } from "../../store/calls.js";
 import { isPhone } from "../ui/layer.js";
 import { CallCard } from "./card.js";
@@ -17,7 +18,7 @@ export const Stage = CallStage;
 export const Notices = () =>
   h(
     "aside",
-    { class: "call-notices", "aria-label": "Calls" },
+    { class: "call-notices", "aria-label": t("Calls") },
     h(Rings, { join }),
     h(Troubles, { join }),
     h(Announcements),

@@ -1,23 +1,28 @@
 // The words and the times that several views of a call share.
 
 import { useEffect, useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
 
 /** The text that the server gives a call's message. An edit makes it a title. */
+// deno-lint-ignore texts/untranslated
 export const PLAIN_TEXT = "Started a call";
 
 /** @param {string} handle */
 export const firstName = (handle) => nameOf(handle).split(" ")[0];
 
 /** @param {string} key */
-export const callTitle = (key) => `Call ${isDirect(key) ? "with" : "in"} ${labelOf(key)}`;
+export const callTitle = (key) =>
+  isDirect(key) ? t("Call with {names}", { names: labelOf(key) }) : t("Call in {channel}", { channel: labelOf(key) });
 
 /** "18 min", or "1 h 5 min". @param {number} ms */
 export function showLength(ms) {
-  const minutes = Math.max(1, Math.round(ms / 60_000));
-  const parts = [minutes >= 60 && `${Math.floor(minutes / 60)} h`, minutes % 60 > 0 && `${minutes % 60} min`];
-  return parts.filter(Boolean).join(" ");
+  const all = Math.max(1, Math.round(ms / 60_000));
+  const [hours, minutes] = [Math.floor(all / 60), all % 60];
+  if (Number.isNaN(all)) return "";
+  if (!hours) return t("{minutes} min", { minutes });
+  return minutes ? t("{hours} h {minutes} min", { hours, minutes }) : t("{hours} h", { hours });
 }
 
 /** The length of a running call. @param {number} since */

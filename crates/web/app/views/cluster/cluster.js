@@ -4,6 +4,7 @@ import { sentence } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useMemo, useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { showSince } from "../../lib/time.js";
 import { isAdmin, session } from "../../store/session.js";
 import { Screen } from "../ui/screen.js";
@@ -21,11 +22,12 @@ const HOP_MS = 150;
 
 /** @param {{ cluster: Cluster | null, problem: string }} props */
 function Summary({ cluster, problem }) {
-  if (!cluster && !problem) return h("p", { class: "muted late", "data-testid": "outlook" }, "Asking the gateway …");
+  if (!cluster && !problem) return h("p", { class: "muted late", "data-testid": "outlook" }, t("Asking the gateway …"));
   const { level, headline } = cluster && !problem
     ? health(cluster)
-    : { level: "bad", headline: "The state is not known." };
-  const outlook = problem || `${sentence(cluster?.outlook?.text ?? "no data node answers this gateway")}.`;
+    : { level: "bad", headline: t("The state is not known.") };
+  const outlook = problem ||
+    (cluster?.outlook ? `${sentence(cluster.outlook.text)}.` : t("No data node answers this gateway."));
   return h(
     "div",
     { class: "row health", "data-level": level, role: "status" },
@@ -44,12 +46,16 @@ function Figures({ cluster, changes, writes }) {
   return h(
     "dl",
     { class: "figures" },
-    figure("Time of a test write", median === undefined ? "–" : showMs(median), times.length ? "median" : "none sent"),
-    figure("Last backup", backup ? showSince(backup) : "–", backup ? "" : "none known"),
     figure(
-      "Recorded failovers",
+      t("Time of a test write"),
+      median === undefined ? "–" : showMs(median),
+      times.length ? t("median") : t("none sent|test writes"),
+    ),
+    figure(t("Last backup"), backup ? showSince(backup) : "–", backup ? "" : t("none known|backup")),
+    figure(
+      t("Recorded failovers"),
       changes.length ? `${failovers.length}` : "–",
-      failovers.length ? `last: ${showSince(failovers[0].at)}` : "",
+      failovers.length ? t("last: {when}", { when: showSince(failovers[0].at) }) : "",
     ),
   );
 }
@@ -101,23 +107,24 @@ export function Details() {
     Screen,
     {
       name: "cluster",
-      title: isAdmin() ? "Technical details" : "Cluster",
+      title: isAdmin() ? t("Technical details") : t("Cluster"),
       wide: true,
       tabs: h(
         "p",
         { class: "view-number cut", ...hooks },
-        number > 0 && `${problem ? "Last seen" : "Live"} · view ${number}`,
+        number > 0 &&
+          (problem ? t("Last seen · view {view}", { view: number }) : t("Live · view {view}", { view: number })),
       ),
       tools: (isAdmin() || session.value?.cluster === "open") && h(
         "button",
         {
           type: "button",
           class: "button s",
-          title: "Posts to #cluster-test once a second, for a minute",
+          title: t("Posts to {channel} once a second, for a minute", { channel: "#cluster-test" }),
           onClick: toggle,
         },
         icon("pulse"),
-        isRunning ? "Stop" : "Send test writes",
+        isRunning ? t("Stop") : t("Send test writes"),
       ),
     },
     h(Summary, { cluster, problem }),

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { shapes } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
 
@@ -108,9 +109,9 @@ export function Drawing({ scene, markers, hasBrowser }) {
   const label = [...scene.nodes, ...scene.gateways].map(({ title, note }) => `${title}: ${note}.`).join(" ");
   return h(
     Figure,
-    { box: `${hasBrowser ? 0 : 66} 0 800 ${height}`, label: label || "No process is known." },
+    { box: `${hasBrowser ? 0 : 66} 0 800 ${height}`, label: label || t("No process is known.") },
     h("g", null, wires(scene, places)),
-    hasBrowser && box({ voter: YOU, title: "You", state: "browser", note: "" }, "person", places.get(YOU)),
+    hasBrowser && box({ voter: YOU, title: t("You"), state: "browser", note: "" }, "person", places.get(YOU)),
     h("g", null, scene.gateways.map((part) => box(part, "gateway", places.get(part.voter)))),
     h("g", null, scene.nodes.map((part) => box(part, "node", places.get(part.voter)))),
     h("g", { ref: markers }),

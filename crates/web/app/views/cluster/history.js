@@ -2,6 +2,7 @@
 
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { showWhole } from "../../lib/time.js";
 import { causeOf, isFailure, pauseOf } from "./record.js";
 /** @import { ViewChange } from "../../api/types.js" */
@@ -17,7 +18,7 @@ function Changes({ changes, onPlay }) {
     const replay = {
       type: "button",
       class: "tool worded",
-      "aria-label": `Replay view ${view}`,
+      "aria-label": t("Replay view {view}", { view }),
       onClick: () => onPlay(view),
     };
     return h(
@@ -32,14 +33,14 @@ function Changes({ changes, onPlay }) {
           "p",
           { class: "meta" },
           h("time", { datetime: at }, showWhole(at)),
-          ` · View ${view}, primary node ${primary} · ${pauseOf(change)}`,
+          ` · ${t("View {view}, primary node {number}", { view, number: primary })} · ${pauseOf(change)}`,
           ms ? h("span", { class: "stall", style: { width: `${Math.ceil(BAR_WIDTH * ms / longest)}px` } }) : null,
         ),
       ),
-      h("button", replay, icon("play"), h("span", { class: "wide-only" }, "Replay")),
+      h("button", replay, icon("play"), h("span", { class: "wide-only" }, t("Replay"))),
     );
   });
-  return h("section", { class: "box changes" }, h("h2", null, "What happened"), h("ol", null, rows));
+  return h("section", { class: "box changes" }, h("h2", null, t("What happened")), h("ol", null, rows));
 }
 
 export const History = memo(Changes, (old, next) => old.changes === next.changes);

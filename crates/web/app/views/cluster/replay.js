@@ -4,6 +4,7 @@ import { sentence } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { showWhole } from "../../lib/time.js";
 import { Drawing, isStill, travel } from "./drawing.js";
 import { headline, lostPrimary, stepsOf } from "./record.js";
@@ -37,17 +38,17 @@ export function Replay({ change, before, run, onPlay }) {
     const timer = setTimeout(() => setShown({ run, index: index + 1 }), ms);
     return () => clearTimeout(timer);
   }, [run, index]);
-  const about = [run ? `Replay of view ${change.view}` : "Last failover", showWhole(change.at)];
+  const about = [run ? t("Replay of view {view}", { view: change.view }) : t("Last failover"), showWhole(change.at)];
   if (lostPrimary(change)) about.push(sentence(change.cause.text));
   const hooks = run ? { "data-testid": "replay", "data-view": change.view, "data-step": step.name } : {};
   return h(
     "section",
-    { class: "box failover", "aria-label": `View ${change.view}`, ...hooks },
+    { class: "box failover", "aria-label": t("View {view}", { view: change.view }), ...hooks },
     h(
       "header",
       { class: "row" },
       h("div", { class: "grow" }, h("h2", null, headline(change)), h("p", { class: "meta" }, about.join(" · "))),
-      h("button", { type: "button", class: "button s", onClick: onPlay }, icon("play"), "Replay"),
+      h("button", { type: "button", class: "button s", onClick: onPlay }, icon("play"), t("Replay")),
     ),
     run > 0 && h("div", { class: "dotted" }, h(Drawing, { scene, markers })),
     h(Timeline, { change, before, steps, reached: index }),
@@ -59,7 +60,7 @@ export function Replay({ change, before, run, onPlay }) {
           "li",
           { "data-name": name, "aria-current": isMoving && name === step.name ? "step" : null },
           h("b", null, title),
-          ms !== null && `${ms} ms`,
+          ms !== null && t("{ms} ms", { ms }),
           h("p", null, text),
         )
       ),

@@ -1,9 +1,30 @@
 // Chooses the boxes of a drawing: for the cluster as it is, and for each step of a replay.
 
 import { sentence } from "../../api/client.js";
-import { isNode, leavers, lostPrimary } from "./record.js";
+import { plural, t } from "../../lib/language.js";
+import { isNode, leavers, lostPrimary, titleOf } from "./record.js";
 /** @import { Cluster, ViewChange } from "../../api/types.js" */
 /** @import { Part, Scene } from "./drawing.js" */
+
+/** @type {Record<string, string>} */
+const NODE_STATES = {
+  primary: t("Primary|node"),
+  replica: t("Replica"),
+  syncing: t("Syncing"),
+  drained: t("Drained|node"),
+  offline: t("Offline"),
+};
+/** @type {Record<string, string>} */
+const WITNESS_STATES = { voting: t("Witness · voting"), waiting: t("Witness · waiting") };
+/** @type {Record<string, string>} */
+const DEEDS = {
+  noticed: t("noticed|step of a failover"),
+  promised: t("promised|step of a failover"),
+  accepted: t("accepted|step of a failover"),
+};
+
+/** @param {string} state */
+const showState = (state) => NODE_STATES[state] ?? sentence(state);
 
 /** @param {string[]} voters */
 const sorted = (voters) => [...new Set(voters)].sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
@@ -23,7 +44,7 @@ export function liveScene(cluster) {
   const gateways = names.map((name) => {
     const witness = witnesses.find((known) => known.name === name)?.state;
     const state = witness ?? (silent.some((known) => known.name === name) ? "offline" : "none");
-    const note = state === "offline" ? "Offline" : witness ? `Witness · ${witness}` : "Does not vote";
+    const note = state === "offline" ? t("Offline") : witness ? WITNESS_STATES[witness] ?? witness : t("Does not vote");
     const hooks = { "data-testid": "witness", "data-name": name, "data-state": witness ?? "none" };
     return { voter: name, title: name, state, note, hooks };
   });
@@ -34,16 +55,16 @@ export function liveScene(cluster) {
     const more = typeof percent === "number"
       ? ` · ${percent}%`
       : lag
-      ? ` · ${lag} behind`
+      ? ` · ${plural(lag, "{count} behind", "{count} behind|changes", { count: lag })}`
       : lag === 0 && state === "replica"
-      ? " · up to date"
+      ? ` · ${t("up to date")}`
       : "";
     const hooks = { "data-testid": "node", "data-id": id, "data-state": state, "data-lag": lag ?? "" };
     return {
       voter: String(id ?? address),
-      title: id ? `Node ${id}` : address,
+      title: id ? t("Node {number}", { number: id }) : address,
       state,
-      note: sentence(state) + more,
+      note: showState(state) + more,
       lag,
       hooks,
     };
@@ -73,13 +94,13 @@ export function replayScene(change, before, step) {
     const isLost = gone.includes(voter) || (!isOver && voter === lostPrimary(change));
     const state = isLost ? "offline" : voter === middle ? "primary" : isNode(voter) ? "replica" : "voting";
     const role = state === "primary" && voter !== old
-      ? "New primary"
+      ? t("New primary")
       : state === "voting"
-      ? "Witness"
-      : sentence(state);
+      ? t("Witness")
+      : showState(state);
     const isMarked = acting.includes(voter);
-    const note = isMarked ? `${role} · ${step}` : role;
-    return { voter, title: isNode(voter) ? `Node ${voter}` : voter, state, note, isMarked };
+    const note = isMarked ? `${role} · ${DEEDS[step]}` : role;
+    return { voter, title: titleOf(voter), state, note, isMarked };
   };
   const parts = sorted([...members, ...gone]).map(part);
   return {

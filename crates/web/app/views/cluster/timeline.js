@@ -1,8 +1,9 @@
 // Draws the recorded phases of a view change on an axis of milliseconds.
 
 import { h } from "../../lib/dom.js";
+import { plural, t } from "../../lib/language.js";
 import { Figure } from "./drawing.js";
-import { leavers, lostPrimary, named, pauseOf } from "./record.js";
+import { leavers, lostPrimary, pauseOf, titleOf } from "./record.js";
 /** @import { ViewChange } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Step } from "./record.js" */
@@ -12,9 +13,12 @@ const [LEFT, BEGIN, END, RIGHT] = [100, 230, 850, 994];
 const [TOP, ROW] = [46, 40];
 const LETTER_WIDTH = 6.8;
 
+/** Japanese signs are twice as wide as letters. @param {string} text */
+const widthOf = (text) => (text.length + (text.match(/[\u3000-\u9fff\uff00-\uff60]/g)?.length ?? 0)) * LETTER_WIDTH;
+
 /** The first title that fits is shown. @param {string} kind @param {number} from @param {number} to @param {string[]} titles */
 function bar(kind, from, to, ...titles) {
-  const title = titles.find((title) => title.length * LETTER_WIDTH + 14 < to - from);
+  const title = titles.find((title) => widthOf(title) + 14 < to - from);
   return [
     h("rect", {
       class: kind,
@@ -44,7 +48,7 @@ function ticks(total) {
 /** @param {ViewChange} change @param {number} from where the pause begins */
 function writes(change, from) {
   const text = pauseOf(change);
-  const width = text.length * LETTER_WIDTH + 8;
+  const width = widthOf(text) + 8;
   return [
     h("path", { class: "wire live", d: `M${LEFT} 12H${from}M${END} 12H${RIGHT}` }),
     h("path", { class: "wire", "stroke-dasharray": "2 4", d: `M${from} 12H${END}` }),
@@ -61,16 +65,16 @@ function rowsOf(change, before, election) {
   const rows = [];
   if (old && old !== next) {
     const after = lostPrimary(change)
-      ? lost("Lost")
+      ? lost(t("Lost|node"))
       : gone.includes(old)
-      ? lost("Left")
-      : bar("part", BEGIN, RIGHT + 3, "Replica");
-    rows.push([named(old), [bar("solid", LEFT, BEGIN + 3, "Primary"), after]]);
+      ? lost(t("Left|the cluster"))
+      : bar("part", BEGIN, RIGHT + 3, t("Replica"));
+    rows.push([titleOf(old), [bar("solid", LEFT, BEGIN + 3, t("Primary|node")), after]]);
   }
-  rows.push(["Election", election]);
+  rows.push([t("Election"), election]);
   const stays = old === next && !lostPrimary(change);
-  const rise = [bar("part", LEFT, END, "Replica"), bar("solid", END, RIGHT + 3, "New primary")];
-  rows.push([named(next), stays ? bar("solid", LEFT, RIGHT + 3, "Primary") : rise]);
+  const rise = [bar("part", LEFT, END, t("Replica")), bar("solid", END, RIGHT + 3, t("New primary"))];
+  rows.push([titleOf(next), stays ? bar("solid", LEFT, RIGHT + 3, t("Primary|node")) : rise]);
   return rows;
 }
 
@@ -83,7 +87,12 @@ export function Timeline({ change, before, steps, reached }) {
   const total = Math.max(change.stall_ms ?? 0, steps.reduce((sum, { ms }) => sum + (ms ?? 0), 0));
   if (!change.decision || !total) return null;
   const x = (/** @type {number} */ ms) => BEGIN + (END - BEGIN) * ms / total;
-  const votes = `Promised by ${change.decision.promised.length} of ${change.decision.votes} voters`;
+  const votes = plural(
+    change.decision.votes,
+    "Promised by {got} of {count} voters",
+    "Promised by {got} of {count} voters",
+    { got: change.decision.promised.length },
+  );
   let at = 0;
   const election = steps.map(({ name, title, ms }, index) => {
     if (name === "serving") at = total - (ms ?? 0);
@@ -92,22 +101,25 @@ export function Timeline({ change, before, steps, reached }) {
   });
   const rows = rowsOf(change, before, election);
   if (typeof change.stall_ms === "number") {
-    rows.push(["Writes", writes(change, x(total - change.stall_ms))]);
+    rows.push([t("Writes|noun"), writes(change, x(total - change.stall_ms))]);
   }
   const height = rows.length * ROW + 8;
   return h(
     Figure,
-    { box: `0 0 1014 ${height + TOP}`, label: `${steps.map(({ title, ms }) => `${title}: ${ms} ms`).join(", ")}.` },
+    {
+      box: `0 0 1014 ${height + TOP}`,
+      label: `${steps.map(({ title, ms }) => t("{step}: {ms} ms", { step: title, ms: `${ms}` })).join(", ")}.`,
+    },
     h("rect", { class: "pause", x: BEGIN, y: 34, width: END - BEGIN, height }),
     ticks(total).map((ms) => [
       h("path", { class: "grid", d: `M${x(ms)} 34v${height}` }),
-      h("text", { class: "note", x: x(ms), y: 26, "text-anchor": "middle" }, `${ms} ms`),
+      h("text", { class: "note", x: x(ms), y: 26, "text-anchor": "middle" }, t("{ms} ms", { ms })),
     ]),
     rows.map(([title, parts], index) =>
       h(
         "g",
         { transform: `translate(0 ${TOP + index * ROW})` },
-        h("text", { class: "note", x: 20, y: 16 }, title.replace(/^node/, "Node")),
+        h("text", { class: "note", x: 20, y: 16 }, title),
         parts,
       )
     ),

@@ -1,6 +1,7 @@
 // Asks the gateway for the state of the cluster while the screen is visible. This needs no primary and no socket.
 
-import { askOverHttp } from "../../api/client.js";
+import { askOverHttp, explain } from "../../api/client.js";
+import { t } from "../../lib/language.js";
 import { signal } from "../../lib/signal.js";
 import { sleep } from "../../lib/time.js";
 import { hearCluster } from "../../store/connection.js";
@@ -30,9 +31,8 @@ export class Watch {
       if (document.visibilityState !== "visible") continue;
       const answer = await askOverHttp("GET", "/v1/cluster", { signal }).catch(() => null);
       if (signal.aborted) return;
-      const refusal = answer?.body.detail
-        ? `This gateway refuses: ${answer.body.detail}`
-        : "This gateway does not answer.";
+      const reason = answer && explain(answer.body);
+      const refusal = reason ? t("This gateway refuses: {reason}", { reason }) : t("This gateway does not answer.");
       this.problem.value = answer?.status === 200 ? "" : refusal;
       if (answer?.status !== 200) continue;
       this.cluster.value = answer.body;

@@ -2,6 +2,7 @@
 
 import { ApiError, ask, isPassing, newKey } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
+import { plural, showNumber, t } from "../../lib/language.js";
 import { signal } from "../../lib/signal.js";
 import { sleep } from "../../lib/time.js";
 
@@ -51,7 +52,7 @@ export class TestWrites {
   /** @param {AbortSignal} signal */
   async #write(signal) {
     const [index, begun] = [this.all.peek().length, performance.now()];
-    const body = { text: `Test write at ${new Date().toISOString()}` };
+    const body = { text: t("Test write at {time}", { time: new Date().toISOString() }) };
     this.all.value = [...this.all.peek(), { ms: 0, isDone: false }];
     for (let key = newKey(), isCreated = false; !signal.aborted; await sleep(RETRY_MS)) {
       const answer = await ask("POST", `${CHANNEL}/messages`, { key, body }).catch(() => null);
@@ -72,7 +73,11 @@ export class TestWrites {
 }
 
 /** @param {number} ms */
-export const showMs = (ms) => `${ms.toFixed(ms < 10 ? 1 : 0)} ms`;
+export function showMs(ms) {
+  const digits = ms < 10 ? 1 : 0;
+  const options = { minimumFractionDigits: digits, maximumFractionDigits: digits, useGrouping: false };
+  return t("{ms} ms", { ms: showNumber(ms, options) });
+}
 
 /** The durations of the stored writes, the shortest first. @param {Write[]} all */
 export const durations = (all) => all.filter(({ isDone }) => isDone).map(({ ms }) => ms).sort((a, b) => a - b);
@@ -82,7 +87,9 @@ export function WriteBars({ writes }) {
   const all = writes.all.value;
   if (!all.length) return null;
   const stored = durations(all);
-  const slowest = stored.length ? ` The slowest took ${showMs(stored[stored.length - 1])}.` : "";
+  const slowest = stored.length
+    ? ` ${t("The slowest took {duration}.", { duration: showMs(stored[stored.length - 1]) })}`
+    : "";
   const bars = all.map(({ ms, copies, isDone }) =>
     h("span", {
       class: isDone ? null : "under-way",
@@ -96,13 +103,18 @@ export function WriteBars({ writes }) {
   return h(
     "section",
     { class: "box test-writes" },
-    h("h2", null, "Test writes"),
+    h("h2", null, t("Test writes")),
     h(
       "p",
       { class: "meta" },
-      `One message a second to #cluster-test. ${stored.length} of ${all.length} are stored.${slowest}`,
+      plural(
+        stored.length,
+        "One message a second to {channel}. {count} of {all} are stored.",
+        "One message a second to {channel}. {count} of {all} are stored.",
+        { channel: "#cluster-test", all: all.length },
+      ) + slowest,
     ),
     writes.refusal.value && h("p", { class: "problem", role: "alert" }, writes.refusal.value),
-    h("div", { class: "bars", role: "img", "aria-label": "Durations of test writes" }, bars),
+    h("div", { class: "bars", role: "img", "aria-label": t("Durations of test writes") }, bars),
   );
 }

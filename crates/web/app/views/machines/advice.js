@@ -3,24 +3,26 @@
 import { sentence } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { showNumber, t } from "../../lib/language.js";
 import { showClock, showDay } from "../../lib/time.js";
 import { openDialog } from "../ui/dialog.js";
 import { copy } from "../ui/form.js";
 import { FLUSH_US_MAX } from "./cards.js";
+import { COMMANDS } from "./commands.js";
 /** @import { ClusterProblem, Machine, MachineList, ViewChange } from "../../api/types.js" */
 
 /** @type {Record<string, string>} */
 const TITLES = {
-  no_quorum: "About the cluster",
-  disk: "About the disks",
-  bucket: "About the bucket for files",
-  backup: "About the backups",
-  certificate: "About a certificate",
-  mail: "About mail",
-  app: "About an app",
-  dns: "About the DNS",
-  upgrade: "About the upgrade",
-  settings: "About the settings",
+  no_quorum: t("About the cluster"),
+  disk: t("About the disks"),
+  bucket: t("About the bucket for files"),
+  backup: t("About the backups"),
+  certificate: t("About a certificate"),
+  mail: t("About mail"),
+  app: t("About an app"),
+  dns: t("About the DNS"),
+  upgrade: t("About the upgrade"),
+  settings: t("About the settings"),
 };
 
 /** A text between backticks is a command. @param {string} text */
@@ -31,17 +33,17 @@ export const showSteps = (title, steps) =>
   openDialog({ title }, () => h("ol", { class: "operator-steps" }, steps.map((step) => h("li", null, withCode(step)))));
 
 export const ADDING = [
-  "Install the same release of Lockstep on the new machine.",
-  "On a machine that runs, type `sudo lockstep join-code`.",
-  "On the new machine, type the command that this prints.",
-  "Add the new machine's address to the team's name in the DNS.",
+  t("Install the same release of Lockstep on the new machine."),
+  t("On a machine that runs, type {command}.", { command: COMMANDS.joinCode }),
+  t("On the new machine, type the command that this prints."),
+  t("Add the new machine's address to the team's name in the DNS."),
 ];
 
 /** @param {Machine} machine */
 const showReplacement = ({ name, host }) =>
-  showSteps(`Replace ${name}`, [
-    `On another machine, type \`sudo lockstep remove --machine ${host}\`.`,
-    `Delete the address of ${name} from the DNS.`,
+  showSteps(t("Replace {machine}", { machine: name }), [
+    t("On another machine, type {command}.", { command: COMMANDS.remove(host) }),
+    t("Delete the address of {machine} from the DNS.", { machine: name }),
     ...ADDING,
   ]);
 
@@ -51,7 +53,7 @@ const PERIOD_MS = 120_000;
 /** The times of a machine's writes to its disk, if any was slow. @param {Machine} machine */
 function chart({ flush_history_us: times }) {
   const longest = Math.max(...times);
-  const label = `Time to write to disk: up to ${Math.ceil(longest / 1_000).toLocaleString()} ms`;
+  const label = t("Time to write to disk: up to {ms} ms", { ms: showNumber(Math.ceil(longest / 1_000)) });
   const bar = (/** @type {number} */ us) =>
     h("i", { class: us > FLUSH_US_MAX ? "warn" : us ? "measured" : null, style: { height: `${100 * us / longest}%` } });
   const begin = new Date(Date.now() - times.length * PERIOD_MS).toISOString();
@@ -59,16 +61,16 @@ function chart({ flush_history_us: times }) {
     "figure",
     { class: "flushes" },
     h("div", { role: "img", "aria-label": label, title: label }, times.map(bar)),
-    h("figcaption", { class: "meta" }, h("span", null, showClock(begin)), h("span", null, "Now")),
+    h("figcaption", { class: "meta" }, h("span", null, showClock(begin)), h("span", null, t("Now"))),
   );
 }
 
 /** @param {{ problem: ClusterProblem, list: MachineList, changes: ViewChange[] }} props */
 export function Advice({ problem, list, changes }) {
   const machine = list.machines.find(({ host }) => host === problem.machine);
-  const title = !machine
-    ? TITLES[problem.kind] ?? "About the files"
-    : `About ${machine.name}${machine.name === machine.host ? "" : ` (${machine.host})`}`;
+  const title = !machine ? TITLES[problem.kind] ?? t("About the files") : t("About {machine}", {
+    machine: machine.name === machine.host ? machine.name : `${machine.name} (${machine.host})`,
+  });
   const isOut = (/** @type {ViewChange} */ { replicas }) => machine?.nodes.some((node) => !replicas.includes(node));
   // The changes are the newest first, so this is the one that took the machine out.
   const since = changes[changes.findIndex((change) => !isOut(change)) - 1]?.at;
@@ -80,11 +82,11 @@ export function Advice({ problem, list, changes }) {
     "section",
     { class: "box advice", "data-testid": "problem", "data-kind": problem.kind, "aria-label": title },
     h("h3", null, title),
-    part("Why", h("p", null, withCode(`${sentence(problem.cause)}.`))),
+    part(t("Why"), h("p", null, withCode(`${sentence(problem.cause)}.`))),
     (since || flushes) &&
-      part("Since when", since && h("p", null, `${showDay(since)}, ${showClock(since)}.`), flushes),
+      part(t("Since when"), since && h("p", null, `${showDay(since)}, ${showClock(since)}.`), flushes),
     part(
-      "What to do",
+      t("What to do"),
       h("p", null, withCode(problem.remedy.replace(/[^`]$/, "$&."))),
       h(
         "div",
@@ -93,9 +95,9 @@ export function Advice({ problem, list, changes }) {
           h(
             "button",
             { type: "button", class: "button s", onClick: () => showReplacement(machine) },
-            `Replace ${machine.name}…`,
+            t("Replace {machine}…", { machine: machine.name }),
           ),
-        h("button", { type: "button", class: "tool worded", onClick: report }, icon("copy"), "Copy a report"),
+        h("button", { type: "button", class: "tool worded", onClick: report }, icon("copy"), t("Copy a report")),
       ),
     ),
   );

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { plural, rich, showNumber, t } from "../../lib/language.js";
 import { showSize } from "../files/describe.js";
 import { showSpan } from "./words.js";
 /** @import { Machine } from "../../api/types.js" */
@@ -9,12 +10,12 @@ import { showSpan } from "./words.js";
 
 /** The tag of each state, and the line below the name. @type {Record<string, string[]>} */
 const STATES = {
-  healthy: ["Healthy", "Ready to take over"],
-  slow: ["Slow", "Holds the others up"],
-  set_aside: ["Set aside", "Catching up"],
-  joining: ["Joining", "Copying the data"],
-  drained: ["Paused", "Out for maintenance"],
-  down: ["Down", "Does not answer"],
+  healthy: [t("Healthy"), t("Ready to take over")],
+  slow: [t("Slow"), t("Holds the others up")],
+  set_aside: [t("Set aside|state"), t("Catching up")],
+  joining: [t("Joining"), t("Copying the data")],
+  drained: [t("Paused"), t("Out for maintenance")],
+  down: [t("Down|machine"), t("Does not answer")],
 };
 /** A slower disk is marked. */
 export const FLUSH_US_MAX = 100_000;
@@ -44,7 +45,11 @@ const head = ({ name }, note, tag) =>
 function Card({ machine }) {
   const { state, leads, people, is_here: isHere, lag, lacking_files: lacking, flush_us: flushUs } = machine;
   const [word, note] = STATES[state] ?? [state, ""];
-  const role = leads ? "Leads the others" : state === "healthy" && !machine.nodes.length ? "Only serves people" : note;
+  const role = leads
+    ? t("Leads the others")
+    : state === "healthy" && !machine.nodes.length
+    ? t("Only serves people")
+    : note;
   const isWell = state === "healthy";
   return h(
     "section",
@@ -62,12 +67,35 @@ function Card({ machine }) {
     h(
       "dl",
       null,
-      fact("People connected", people, (count) => `${count || "None"}${count && isHere ? ", including you" : ""}`),
+      fact(
+        t("People connected"),
+        people,
+        (count) =>
+          !count
+            ? t("None|people")
+            : isHere
+            ? plural(count, "{count}, including you", "{count}, including you", { count })
+            : `${count}`,
+      ),
       // A replica is some entries behind while people write, but has stored them all.
-      fact("Messages", lag, (count) => isWell || !count ? "Up to date" : `${count.toLocaleString()} changes behind`),
-      fact("Files", lacking, (count) => count ? `${count.toLocaleString()} to copy` : "All"),
-      fact("Time to write to disk", flushUs, (us) => `${Math.ceil(us / 1_000)} ms`, (flushUs ?? 0) > FLUSH_US_MAX),
-      fact("Address", state === "down" ? machine.host : null, (host) => host),
+      fact(
+        t("Messages"),
+        lag,
+        (count) =>
+          isWell || !count ? t("Up to date") : plural(count, "{count} changes behind", "{count} changes behind"),
+      ),
+      fact(
+        t("Files"),
+        lacking,
+        (count) => count ? plural(count, "{count} to copy", "{count} to copy|files") : t("All|files"),
+      ),
+      fact(
+        t("Time to write to disk"),
+        flushUs,
+        (us) => t("{ms} ms", { ms: Math.ceil(us / 1_000) }),
+        (flushUs ?? 0) > FLUSH_US_MAX,
+      ),
+      fact(t("Address"), state === "down" ? machine.host : null, (host) => host),
     ),
   );
 }
@@ -75,21 +103,25 @@ function Card({ machine }) {
 /** @param {{ machine: Machine }} props */
 function Single({ machine }) {
   const { running_s: runningS, disk_bytes: diskBytes } = machine;
-  const free = (/** @type {number} */ bytes) => [
-    showSize(bytes),
-    diskBytes ? h("span", { class: "meta" }, ` of ${showSize(diskBytes)}`) : null,
-  ];
+  const free = (/** @type {number} */ bytes) =>
+    diskBytes
+      ? rich("{free} <small>of {total}</small>", {
+        free: showSize(bytes),
+        total: showSize(diskBytes),
+        small: (text) => h("span", { class: "meta" }, text),
+      })
+      : showSize(bytes);
   return h(
     "section",
     { class: "machine single", "data-testid": "machine", "data-state": machine.state, "aria-label": machine.name },
-    head(machine, typeof runningS === "number" ? `Running for ${showSpan(runningS)}` : ""),
+    head(machine, typeof runningS === "number" ? t("Running for {duration}", { duration: showSpan(runningS) }) : ""),
     h(
       "dl",
       null,
-      fact("People connected", machine.people, (count) => count.toLocaleString()),
-      fact("Messages", machine.messages_bytes, showSize),
-      fact("Files", machine.files_bytes, showSize),
-      fact("Free on the disk", machine.free_bytes, free),
+      fact(t("People connected"), machine.people, (count) => showNumber(count)),
+      fact(t("Messages"), machine.messages_bytes, showSize),
+      fact(t("Files"), machine.files_bytes, showSize),
+      fact(t("Free on the disk"), machine.free_bytes, free),
     ),
   );
 }

@@ -1,14 +1,14 @@
-// The screen "Cluster": for admins the machines and their problems, and for all others the technical details.
+// The screen t("Cluster"): for admins the machines and their problems, and for all others the technical details.
 
 import { askOverHttp } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { showClock, showDay, sleep } from "../../lib/time.js";
 import { loadCluster } from "../../store/connection.js";
 import { isAdmin } from "../../store/session.js";
 import { Details } from "../cluster/cluster.js";
-import { counted } from "../ui/pages.js";
 import { Screen } from "../ui/screen.js";
 import { Advice } from "./advice.js";
 import { take } from "./attention.js";
@@ -43,7 +43,7 @@ function Events({ list, changes }) {
   const rows = events.slice(0, EVENTS_MAX).map(({ view, at, text }) =>
     h("li", { key: view }, h("time", { class: "meta", datetime: at }, `${showDay(at)}, ${showClock(at)}`), text)
   );
-  return rows.length > 0 && h("section", { class: "events" }, h("h3", null, "Recent events"), h("ul", null, rows));
+  return rows.length > 0 && h("section", { class: "events" }, h("h3", null, t("Recent events")), h("ul", null, rows));
 }
 
 /** @param {Seen} props */
@@ -82,13 +82,17 @@ function Machines() {
     Screen,
     {
       name: "machines",
-      title: "Cluster",
+      title: t("Cluster"),
       wide: true,
       tabs: seen &&
-        h("p", { class: "view-number machine-count cut" }, `${counted(seen.list.machines.length, "machine")} · Live`),
-      tools: h("a", { class: "tool worded", href: "/cluster?details" }, "Technical details", icon("forward")),
+        h(
+          "p",
+          { class: "view-number machine-count cut" },
+          plural(seen.list.machines.length, "{count} machine · Live", "{count} machines · Live"),
+        ),
+      tools: h("a", { class: "tool worded", href: "/cluster?details" }, t("Technical details"), icon("forward")),
     },
-    seen ? h(Overview, seen) : h("p", { class: "muted late" }, "Asking the machines …"),
+    seen ? h(Overview, seen) : h("p", { class: "muted late" }, t("Asking the machines …")),
   );
 }
 

@@ -4,12 +4,14 @@ import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { showClock, showDay } from "../../lib/time.js";
 import { read, write } from "../../store/keep.js";
 import { session } from "../../store/session.js";
 import { showSize } from "../files/describe.js";
 import { attempt, toast } from "../ui/toast.js";
 import { ADDING, showSteps, withCode } from "./advice.js";
+import { COMMANDS } from "./commands.js";
 import { fileCopies } from "./words.js";
 /** @import { MachineList, MailTest } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
@@ -18,16 +20,16 @@ import { fileCopies } from "./words.js";
 const HIDDEN = "backup-hint-hidden";
 
 const showBackupSteps = () =>
-  showSteps("Set up a backup", [
-    "Create a bucket at any provider of S3 storage, and an access key for it. A mounted share works, too.",
-    "On the server, type `sudo lockstep set backups https://HOST/BUCKET --access-key ID`.",
-    "Put the recovery key that it prints into your password manager. No backup can be opened without it.",
+  showSteps(t("Set up a backup"), [
+    t("Create a bucket at any provider of S3 storage, and an access key for it. A mounted share works, too."),
+    t("On the server, type {command}.", { command: COMMANDS.setBackups }),
+    t("Put the recovery key that it prints into your password manager. No backup can be opened without it."),
   ]);
 
 const showMailSteps = () =>
-  showSteps("Set up mail", [
-    "Look up the SMTP server and the password at your mail provider.",
-    "On the server, type `sudo lockstep set mail HOST --from ADDRESS --user NAME`.",
+  showSteps(t("Set up mail"), [
+    t("Look up the SMTP server and the password at your mail provider."),
+    t("On the server, type {command}.", { command: COMMANDS.setMail }),
   ]);
 
 /** @type {(label: string, onClick: () => unknown, classes?: string) => Child} */
@@ -45,27 +47,33 @@ const service = (name, label, title, text, action) =>
   );
 
 /** @param {string} at */
-const showMoment = (at) => `${showDay(at)} at ${showClock(at)}`;
+const momentOf = (at) => ({ day: showDay(at), time: showClock(at) });
 
 /** @param {MachineList} list */
 function backup({ settings: { backups }, last_backup_at: lastAt }) {
   if (!backups) {
-    const title = lastAt ? showMoment(lastAt) : "None";
+    const title = lastAt ? t("{day} at {time}", momentOf(lastAt)) : t("None|backup");
     return service(
       "archive",
-      "Last backup",
+      t("Last backup"),
       title,
-      "No backup is sent to another place.",
-      button("Set up", showBackupSteps),
+      t("No backup is sent to another place."),
+      button(t("Set up"), showBackupSteps),
     );
   }
   const [last] = backups.made;
-  const title = last ? `${showMoment(last.at)}, ${last.is_damaged ? "damaged" : "complete and checked"}` : "None yet";
-  const text = `${last ? `${showSize(last.bytes)} at` : "To"} ${backups.place}. It runs ${
-    backups.is_running ? "now" : "each night"
-  }.`;
-  const action = !backups.is_running && button("Back up now", () => attempt(call("POST", "/v1/backups")));
-  return service("archive", "Last backup", title, text, action);
+  const title = !last
+    ? t("None yet|backup")
+    : last.is_damaged
+    ? t("{day} at {time}, damaged", momentOf(last.at))
+    : t("{day} at {time}, complete and checked", momentOf(last.at));
+  const { place } = backups;
+  const text = [
+    last ? t("{size} at {place}.", { size: showSize(last.bytes), place }) : t("To {place}.|backup", { place }),
+    backups.is_running ? t("It runs now.|backup") : t("It runs each night.|backup"),
+  ].join(" ");
+  const action = !backups.is_running && button(t("Back up now"), () => attempt(call("POST", "/v1/backups")));
+  return service("archive", t("Last backup"), title, text, action);
 }
 
 async function testMail() {
@@ -74,22 +82,30 @@ async function testMail() {
   if (fault) toast(fault, { bad: true });
   else {toast(
       sentTo
-        ? `A test mail is on its way to ${sentTo}.`
-        : "The mail server answers. Add your address to get a test mail.",
+        ? t("A test mail is on its way to {address}.", { address: sentTo })
+        : t("The mail server answers. Add your address to get a test mail."),
     );}
 }
 
 /** @param {MachineList} list */
 function mail({ settings: { mail_host: host, mail_from: from } }) {
-  const test = button("Test", () => attempt(testMail()));
-  if (host) return service("send", "Mail", `Sent through ${host}`, `From ${from}.`, test);
-  if (session.value?.mail) return service("send", "Mail", "Set in this machine's file", "", test);
+  const test = button(t("Test"), () => attempt(testMail()));
+  if (host) {
+    return service(
+      "send",
+      t("Mail"),
+      t("Sent through {host}", { host }),
+      t("From {address}.", { address: from ?? "" }),
+      test,
+    );
+  }
+  if (session.value?.mail) return service("send", t("Mail"), t("Set in this machine's file"), "", test);
   return service(
     "send",
-    "Mail",
-    "Off",
-    "Without mail, you hear nothing of an outage.",
-    button("Set up", showMailSteps),
+    t("Mail"),
+    t("Off"),
+    t("Without mail, you hear nothing of an outage."),
+    button(t("Set up"), showMailSteps),
   );
 }
 
@@ -97,14 +113,14 @@ function mail({ settings: { mail_host: host, mail_from: from } }) {
 function files({ settings: { bucket: address, is_leaving_bucket: isLeaving }, problems, machines }) {
   if (!address) {
     const copies = fileCopies(machines);
-    return copies && service("file", "Files", copies.title, copies.text, null);
+    return copies && service("file", t("Files"), copies.title, copies.text, null);
   }
   const title = problems.some(({ kind }) => kind === "bucket")
-    ? "The bucket fails"
+    ? t("The bucket fails")
     : isLeaving
-    ? "Moving back to the machines"
-    : "In a bucket";
-  return service("file", "Files", title, address, null);
+    ? t("Moving back to the machines")
+    : t("In a bucket");
+  return service("file", t("Files"), title, address, null);
 }
 
 /** @param {{ name: string }} props */
@@ -122,20 +138,25 @@ function Hint({ name }) {
     h(
       "header",
       { class: "row" },
-      h("h3", { class: "grow" }, isHidden ? "This server has no backup yet." : "Keep a second copy"),
-      button(isHidden ? "Show" : "Hide", toggle, "tool worded"),
+      h("h3", { class: "grow" }, isHidden ? t("This server has no backup yet.") : t("Keep a second copy")),
+      // deno-lint-ignore texts/untranslated
+      button(isHidden ? t("Show") : t("Hide"), toggle, "tool worded"),
     ),
     !isHidden && [
-      h("p", null, "This disk has the only copy of your messages and files. Only admins see this hint."),
+      h("p", null, t("This disk has the only copy of your messages and files. Only admins see this hint.")),
       column(
-        "First, a backup",
-        "Lockstep sends a copy to another place each night. If this disk breaks, you lose at most a day.",
-        button("Set up a backup", showBackupSteps, "button primary"),
+        t("First, a backup"),
+        t("Lockstep sends a copy to another place each night. If this disk breaks, you lose at most a day."),
+        // deno-lint-ignore texts/untranslated
+        button(t("Set up a backup"), showBackupSteps, "button primary"),
       ),
       column(
-        "Then, two more machines",
-        `With three, one can fail while your team keeps talking. Run \`lockstep join-code\` on ${name} to begin.`,
-        button("How to add machines", () => showSteps("Add a machine", ADDING), "button"),
+        t("Then, two more machines"),
+        t("With three, one can fail while your team keeps talking. Run {command} on {machine} to begin.", {
+          command: COMMANDS.shortJoinCode,
+          machine: name,
+        }),
+        button(t("How to add machines"), () => showSteps(t("Add a machine"), ADDING), "button"),
       ),
     ],
   );

@@ -1,57 +1,83 @@
 // Puts the state of the machines, and their past, into an admin's words.
 
+import { plural, t } from "../../lib/language.js";
 import { listed } from "../cluster/health.js";
 /** @import { Machine, MachineList, ViewChange } from "../../api/types.js" */
-
-/** @param {number} count @param {string} noun */
-const counted = (count, noun) => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 /** A machine that only has a gateway holds no copy. @param {Machine} machine */
 const storesMessages = ({ nodes, state }) => nodes.length > 0 && (state === "healthy" || state === "slow");
 
-/** @type {Record<string, string>} */
+/** @type {Record<string, (name: string) => string>} */
 const STATES = {
-  down: "does not answer",
-  set_aside: "was set aside",
-  slow: "is slow",
-  joining: "is joining",
-  drained: "is out for maintenance",
+  down: (name) => t("{name} does not answer.", { name }),
+  set_aside: (name) => t("{name} was set aside.", { name }),
+  slow: (name) => t("{name} is slow.", { name }),
+  joining: (name) => t("{name} is joining.", { name }),
+  drained: (name) => t("{name} is out for maintenance.", { name }),
 };
+
+/** @param {Machine[]} machines @param {Machine[]} troubled */
+function storageOf(machines, troubled) {
+  const all = machines.filter(({ nodes }) => nodes.length).length;
+  const storing = machines.filter(storesMessages).length;
+  if (all === 1) return t("Each message is written to its disk before it counts as sent.");
+  if (storing === all) {
+    return plural(
+      all,
+      "Each message is stored on {count} machine before it counts as sent.",
+      "Each message is stored on {count} machines before it counts as sent.",
+    );
+  }
+  const count = Math.max(storing, 1);
+  return troubled.length === 1
+    ? plural(
+      count,
+      "Until {name} is back, new messages are stored on {count} machine instead of {all}.",
+      "Until {name} is back, new messages are stored on {count} machines instead of {all}.",
+      { name: troubled[0].name, all },
+    )
+    : plural(
+      count,
+      "Until they are back, new messages are stored on {count} machine instead of {all}.",
+      "Until they are back, new messages are stored on {count} machines instead of {all}.",
+      { all },
+    );
+}
 
 /** @param {MachineList} list */
 export function summary({ machines, problems }) {
   const real = problems.filter(({ kind }) => kind !== "no_backup");
   const troubled = machines.filter(({ state }) => state !== "healthy");
-  const all = machines.filter(({ nodes }) => nodes.length).length;
-  const storing = machines.filter(storesMessages).length;
+  // deno-lint-ignore texts/untranslated
   const stops = real.some(({ kind, id }) => kind === "no_quorum" || id === "disk no_texts");
-  const stored = all === 1
-    ? "Each message is written to its disk before it counts as sent."
-    : storing === all
-    ? `Each message is stored on ${all} machines before it counts as sent.`
-    : `Until ${troubled.length === 1 ? `${troubled[0].name} is` : "they are"} back, new messages are stored on ${
-      counted(Math.max(storing, 1), "machine")
-    } instead of ${all}.`;
+  const stored = storageOf(machines, troubled);
   if (stops) {
-    return { level: "bad", headline: "Your team cannot send messages.", note: "Nothing that was sent is lost." };
+    return { level: "bad", headline: t("Your team cannot send messages."), note: t("Nothing that was sent is lost.") };
   }
   if (troubled.length) {
     const [{ name, state, host }] = troubled;
     const wasSlow = state === "set_aside" && real.some(({ kind, machine }) => kind === "slow" && machine === host);
-    const what = troubled.length > 1
-      ? `${listed(troubled.map(({ name }) => name))} need attention`
-      : `${name} ${wasSlow ? "is slow, and " : ""}${STATES[state]}`;
+    const names = listed(troubled.map(({ name }) => name));
+    const what = troubled.length === 1 && wasSlow
+      ? t("{name} is slow, and was set aside.", { name })
+      : troubled.length === 1 && STATES[state]
+      ? STATES[state](name)
+      : plural(troubled.length, "{names} needs attention.", "{names} need attention.", { names });
     const effect = troubled.some(({ state }) => state === "slow")
-      ? "Sending takes longer"
-      : "Your team can work as usual";
-    return { level: "warn", headline: `${what}. ${effect}.`, note: stored };
+      ? t("Sending takes longer.")
+      : t("Your team can work as usual.");
+    return { level: "warn", headline: `${what} ${effect}`, note: stored };
   }
   if (real.length) {
-    const headline = `${real.length === 1 ? "One problem needs" : `${real.length} problems need`} your attention.`;
+    const headline = plural(real.length, "One problem needs your attention.", "{count} problems need your attention.");
     return { level: "warn", headline, note: stored };
   }
-  const count = machines.length === 1 ? "one machine" : `${machines.length} machines`;
-  return { level: "ok", headline: `All is well. Lockstep runs on ${count}.`, note: stored };
+  const headline = plural(
+    machines.length,
+    "All is well. Lockstep runs on one machine.",
+    "All is well. Lockstep runs on {count} machines.",
+  );
+  return { level: "ok", headline, note: stored };
 }
 
 /**
@@ -63,22 +89,33 @@ export function fileCopies(machines) {
   const measured = stores.filter(({ lacking_files: count }) => typeof count === "number");
   const whole = measured.filter(({ lacking_files: count }) => !count).length;
   if (stores.length < 2 || !measured.length) return null;
-  if (whole === stores.length) return { title: `Every file has ${whole} copies`, text: "Each machine has them all." };
+  if (whole === stores.length) {
+    return {
+      title: plural(whole, "Every file has {count} copy", "Every file has {count} copies"),
+      text: t("Each machine has them all."),
+    };
+  }
   const lack = (/** @type {Machine} */ { name, lacking_files: count }) =>
-    count ? `${name} lacks ${counted(count, "file")}.` : count === 0 ? "" : `Nothing is known of ${name}.`;
+    count
+      ? plural(count, "{name} lacks {count} file.", "{name} lacks {count} files.", { name, count })
+      : count === 0
+      ? ""
+      : t("Nothing is known of {name}.", { name });
   return {
     title: whole
-      ? `Every file has at least ${whole === 1 ? "one copy" : `${whole} copies`}`
-      : "No machine has all files",
+      ? plural(whole, "Every file has at least one copy", "Every file has at least {count} copies")
+      : t("No machine has all files"),
     text: stores.map(lack).filter(Boolean).join(" "),
   };
 }
 
 /** @param {number} seconds */
 export function showSpan(seconds) {
-  if (seconds >= 2 * 86_400) return counted(Math.floor(seconds / 86_400), "day");
-  if (seconds >= 2 * 3_600) return counted(Math.floor(seconds / 3_600), "hour");
-  return seconds >= 60 ? counted(Math.floor(seconds / 60), "minute") : counted(Math.round(seconds), "second");
+  if (seconds >= 2 * 86_400) return plural(Math.floor(seconds / 86_400), "{count} day", "{count} days");
+  if (seconds >= 2 * 3_600) return plural(Math.floor(seconds / 3_600), "{count} hour", "{count} hours");
+  return seconds >= 60
+    ? plural(Math.floor(seconds / 60), "{count} minute", "{count} minutes")
+    : plural(Math.round(seconds), "{count} second", "{count} seconds");
 }
 
 /**
@@ -88,23 +125,30 @@ export function showSpan(seconds) {
  */
 export function eventOf({ cause, primary, replicas }, machines) {
   const nameOf = (/** @type {number} */ node) =>
-    machines.find(({ nodes }) => nodes.length === 1 && nodes[0] === node)?.name ?? `Node ${node}`;
+    machines.find(({ nodes }) => nodes.length === 1 && nodes[0] === node)?.name ?? t("Node {number}", { number: node });
   const texts = cause.reasons.map(({ kind, who }) => {
     const node = Number(who ?? primary);
     if (Number.isNaN(node)) return "";
     /** @type {Record<string, string>} */
     const words = {
-      founded: `The ${replicas.length === 1 ? "server" : "cluster"} started for the first time.`,
-      restored: "A backup was restored.",
-      recovered: "An operator recovered the cluster from one machine.",
+      founded: replicas.length === 1
+        ? t("The server started for the first time.")
+        : t("The cluster started for the first time."),
+      restored: t("A backup was restored."),
+      recovered: t("An operator recovered the cluster from one machine."),
       primary_lost: node !== primary
-        ? `${nameOf(node)} stopped answering, and ${nameOf(primary)} took over. No message was lost.`
-        : `${machines.length === 1 ? "The server" : nameOf(node)} restarted.`,
-      set_offline: `${nameOf(node)} was set aside.`,
-      node_joined: `${nameOf(node)} has all messages, and takes part.`,
-      stopped: `${nameOf(node)} was stopped.`,
-      removed: `${nameOf(node)} was removed.`,
-      drained: `${nameOf(node)} was taken out for maintenance.`,
+        ? t("{name} stopped answering, and {successor} took over. No message was lost.", {
+          name: nameOf(node),
+          successor: nameOf(primary),
+        })
+        : machines.length === 1
+        ? t("The server restarted.")
+        : t("{name} restarted.", { name: nameOf(node) }),
+      set_offline: t("{name} was set aside.", { name: nameOf(node) }),
+      node_joined: t("{name} has all messages, and takes part.", { name: nameOf(node) }),
+      stopped: t("{name} was stopped.", { name: nameOf(node) }),
+      removed: t("{name} was removed.", { name: nameOf(node) }),
+      drained: t("{name} was taken out for maintenance.", { name: nameOf(node) }),
     };
     return words[kind] ?? "";
   });
