@@ -1,4 +1,5 @@
 // The languages that are highlighted, and the words that name them after three backticks.
+// deno-lint-ignore-file texts/untranslated
 
 /**
  * The title, Prism's grammars with the language's own as the last, and further words for the language.

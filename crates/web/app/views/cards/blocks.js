@@ -6,6 +6,7 @@
 import { emojiOf } from "../../emoji/emoji.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { hostWarning } from "../text/link.js";
 import { Line, Text } from "../text/text.js";
 import { listOf } from "./extras.js";
@@ -16,7 +17,7 @@ import { addressOf, linked, markupOf, richText, stringOf } from "./markup.js";
 
 /** Null without an app, and undefined while that is unknown. @typedef {Surface | null | undefined} Live */
 
-const NO_APP = "This control needs an app, and does not work here.";
+const NO_APP = t("This control needs an app, and does not work here.");
 
 /** @param {string} text */
 export const paragraphs = (text) => text.trim() ? h(Text, { text, testid: null }) : null;
@@ -31,7 +32,7 @@ const textOf = (value) =>
 
 /** @param {unknown} address @param {string} label @param {"image" | "play"} kind */
 export function media(address, label, kind = "image") {
-  const text = linked(address, label || (kind === "image" ? "Image" : "Video"));
+  const text = linked(address, label || (kind === "image" ? t("Image") : t("Video")));
   return (label || addressOf(address)) && h("p", { class: "media" }, icon(kind, "s"), h(Line, { text }));
 }
 
@@ -42,7 +43,7 @@ const picture = (image) => media(image.image_url, markupOf(image.title) || strin
 function control(element) {
   const words = [element.text, element.initial_option?.text, element.placeholder].map(plain).find(Boolean);
   const isButton = element.type === "button";
-  const [href, label] = [addressOf(element.url), words ?? (isButton ? "Button" : "Options")];
+  const [href, label] = [addressOf(element.url), words ?? (isButton ? t("Button") : t("Options"))];
   if (!href) {
     return h(
       "button",
@@ -59,7 +60,7 @@ function control(element) {
 export function controls(elements, surface, block) {
   const draw = (/** @type {any} */ element) => surface?.control({ block, element }) ?? control(element);
   const isIdle = surface === null && elements.some((element) => !addressOf(element.url));
-  const note = isIdle && h("span", { class: "meta" }, "Gray buttons need an app");
+  const note = isIdle && h("span", { class: "meta" }, t("Gray buttons need an app"));
   return elements.length > 0 && h("div", { class: "row" }, elements.map(draw), note);
 }
 
@@ -131,5 +132,5 @@ const BLOCKS = new Map(Object.entries(
 /** @param {{ block: any, surface: Live }} props */
 export function Block({ block, surface }) {
   const draw = BLOCKS.get(block.type);
-  return draw ? draw(block, surface) : h("p", { class: "meta" }, "This part cannot be shown.");
+  return draw ? draw(block, surface) : h("p", { class: "meta" }, t("This part cannot be shown."));
 }

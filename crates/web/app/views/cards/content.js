@@ -14,6 +14,7 @@ import { holdsText, isPreview, isSmall, partsOf } from "./extras.js";
 /** @import { Carrier } from "./extras.js" */
 
 /** The text of a forward without a comment. Programs and notifications show it. */
+// deno-lint-ignore texts/untranslated
 export const NO_COMMENT = "Forwarded message";
 
 /** @type {WeakMap<Carrier, boolean>} */

@@ -4,6 +4,7 @@ import { urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { isSameDay, showClock, showDate, showDay, showWhole } from "../../lib/time.js";
 import { canDelete, removePreview } from "../../store/actions.js";
 import { labelOf } from "../../store/channels.js";
@@ -14,7 +15,6 @@ import { channelPath } from "../../store/router.js";
 import { linkedId } from "../../text/own-links.js";
 import { partsOf } from "../../text/parse.js";
 import { authorOf, viaMark } from "../conversation/author.js";
-import { counted } from "../conversation/words.js";
 import { pathOf } from "../text/known.js";
 import { Line, Text } from "../text/text.js";
 import { Avatar } from "../ui/avatar.js";
@@ -41,7 +41,13 @@ export function copyCard(message, files, source) {
     { class: "forwarded", "data-testid": "forwarded" },
     h("div", { class: "byline" }, byline(message), h("time", { datetime: at, title: showWhole(at) }, time), source),
     h(Text, { text: message.text, testid: null }),
-    files > 0 && h("p", { class: "byline" }, icon("attach"), `${counted(files, "file")}, not forwarded`),
+    files > 0 &&
+      h(
+        "p",
+        { class: "byline" },
+        icon("attach"),
+        plural(files, "{count} file, not forwarded", "{count} files, not forwarded"),
+      ),
   );
 }
 
@@ -49,8 +55,13 @@ export function copyCard(message, files, source) {
 function forwardCard(copy) {
   const { id, channel: key } = copy;
   const source = key
-    ? h("a", { class: "end", href: channelPath(key, id) }, icon("share"), `Forwarded from ${labelOf(key)}`)
-    : h("span", { class: "end" }, icon("share"), "Forwarded");
+    ? h(
+      "a",
+      { class: "end", href: channelPath(key, id) },
+      icon("share"),
+      t("Forwarded from {conversation}", { conversation: labelOf(key) }),
+    )
+    : h("span", { class: "end" }, icon("share"), t("Forwarded"));
   return copyCard(copy, copy.file_count, source);
 }
 
@@ -59,7 +70,12 @@ function Preview({ message, preview: { url, title, description, picture } }) {
   const [isBroken, setBroken] = useState(false);
   // A site can give itself any name, so the card shows the host to which it leads.
   const host = /^https?:\/\//i.test(url) && Object.assign(document.createElement("a"), { href: url }).hostname;
-  const remove = { type: "button", class: "tool", title: "Remove the preview", "aria-label": "Remove the preview" };
+  const remove = {
+    type: "button",
+    class: "tool",
+    title: t("Remove the preview"),
+    "aria-label": t("Remove the preview"),
+  };
   return host && h(
     "div",
     { class: "link-preview", "data-testid": "preview" },

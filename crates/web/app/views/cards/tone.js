@@ -1,5 +1,7 @@
 // Reads the state of an attachment from its title and its colour. A state has an icon, so colour never stands alone.
 
+import { plural, t } from "../../lib/language.js";
+
 /** @import { IconName } from "../../lib/icons.js" */
 /** `hint` names the icon where no word stands beside it. @typedef {{ name: string, icon: IconName, hint: string }} Tone */
 
@@ -8,9 +10,9 @@ const ALERT = /^\s*\[(?:(FIRING)(?::(\d+))?|RESOLVED(?::\d+)?)\]\s*/i;
 
 /** @type {Map<unknown, Tone>} */
 const TONES = new Map([
-  ["danger", { name: "firing", icon: "alert", hint: "Problem" }],
-  ["warning", { name: "warning", icon: "info", hint: "Warning" }],
-  ["good", { name: "resolved", icon: "ok", hint: "Good" }],
+  ["danger", { name: "firing", icon: "alert", hint: t("Problem") }],
+  ["warning", { name: "warning", icon: "info", hint: t("Warning") }],
+  ["good", { name: "resolved", icon: "ok", hint: t("Good|state") }],
 ]);
 
 /**
@@ -22,7 +24,11 @@ export function stateOf(title, color) {
   const [prefix, firing, count] = title.match(ALERT) ?? [];
   if (prefix) {
     const tone = TONES.get(!firing ? "good" : color === "warning" ? color : "danger");
-    const word = !firing ? "Resolved" : Number(count) > 1 ? `${count} firing` : "Firing";
+    const word = !firing
+      ? t("Resolved|alert")
+      : Number(count) > 1
+      ? plural(Number(count), "{count} firing", "{count} firing|alerts", { count })
+      : t("Firing|alert");
     return { title: title.slice(prefix.length), tone, word };
   }
   const hex = typeof color === "string" ? color.match(/^#?([\da-f]{6}|[\da-f]{3})$/i)?.[1] : undefined;

@@ -8,6 +8,7 @@ import { pictureIn, withTone } from "../../emoji/table.js";
 import { Emoji } from "../../emoji/view.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { Table } from "../../lib/signal.js";
 import { apps, loadApps } from "../../store/apps.js";
 import { channels, isDirect, isPrivate, searchChannels } from "../../store/channels.js";
@@ -77,10 +78,18 @@ function personChoices(typed, channel) {
     candidates.push({ name: handle, title: title ?? "", isMember: undefined, nearness: 0 });
   }
   return ranked(candidates, typed).slice(0, SHOWN_MAX).map(({ name, title, match, isMember }) => {
-    const note = isMember === false && (isShared() || members) && h("span", { class: "meta" }, "Not in channel");
+    const note = isMember === false && (isShared() || members) && h("span", { class: "meta" }, t("Not in channel"));
     const group = findGroup(name);
     const content = group
-      ? [icon("people"), words(`@${name}`, title), h("span", { class: "meta" }, `Group of ${group.member_count}`)]
+      ? [
+        icon("people"),
+        words(`@${name}`, title),
+        h(
+          "span",
+          { class: "meta" },
+          plural(group.member_count, "Group of {count}", "Group of {count}|people", { count: group.member_count }),
+        ),
+      ]
       : [h(Avatar, { handle: name, size: "xs" }), words(title || name, title && `@${name}`), guestMark(name), note];
     return { name, text: `@${name}`, match, content };
   });

@@ -3,6 +3,7 @@
 import { ApiError, reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { Table } from "../../lib/signal.js";
 import { allCommands, interact, isOfApp, loadApps, runShortcut, shortcutsOf } from "../../store/apps.js";
 import { draft, dropText } from "../../store/drafts.js";
@@ -18,11 +19,18 @@ import { MATCH, ranked } from "./rank.js";
 /** @import { Place } from "../../store/drafts.js" */
 /** @import { Choice } from "./choices.js" */
 
+// deno-lint-ignore texts/untranslated
+const REMIND_WORDS = "me to";
+
 /** The page's own commands. An app's command of the same name replaces one, so that the app keeps working. */
 const OWN = [
-  { command: "/me", usage_hint: "[text]", description: "Say what you do, in italics" },
-  { command: "/remind", usage_hint: "me to [what] [when]", description: "Set a reminder" },
-  { command: "/shrug", usage_hint: "[text]", description: "Add ¯\\_(ツ)_/¯" },
+  { command: "/me", usage_hint: t("[text]"), description: t("Say what you do, in italics") },
+  {
+    command: "/remind",
+    usage_hint: t("{keywords} [what] [when]", { keywords: REMIND_WORDS }),
+    description: t("Set a reminder"),
+  },
+  { command: "/shrug", usage_hint: t("[text]"), description: t("Add {shrug}", { shrug: "¯\\_(ツ)_/¯" }) },
 ].map((one) => ({ ...one, app: { name: "Lockstep", title: "" } }));
 
 const offered = () => [
@@ -83,10 +91,10 @@ export function commandChoices(typed) {
 async function isMeantAsMessage(text) {
   const { confirmed } = await import("../ui/dialog.js");
   return confirmed({
-    title: `${commandOf(text)?.slice(0, 40)} is not a command`,
-    text: "No app offers it. If you send it as a message, everybody in this conversation can read it.",
-    action: "Send as message",
-    cancel: "Keep editing",
+    title: t("{command} is not a command", { command: commandOf(text)?.slice(0, 40) ?? "" }),
+    text: t("No app offers it. If you send it as a message, everybody in this conversation can read it."),
+    action: t("Send as message"),
+    cancel: t("Keep editing"),
     isCautious: true,
   });
 }
@@ -95,7 +103,7 @@ async function isMeantAsMessage(text) {
 async function carryOut(place, text) {
   const command = commandOf(text)?.toLowerCase();
   const own = command && !isOfApp(command) ? command : undefined;
-  if (own === "/me") throw new Error('Write what you do, such as "/me is at lunch".');
+  if (own === "/me") throw new Error(t('Write what you do, such as "/me is at lunch".'));
   if (own === "/remind") await (await import("./later.js")).remind(text.slice(own.length));
   else await interact("command", { ...place, text: (await resolveNamesNow(escape(text))).text });
   dropText(place, text);
@@ -134,10 +142,10 @@ export function forgetFailure(place) {
 /** Names the app that gets the draft, and the command's arguments. @param {{ place: Place }} props */
 export function CommandLine({ place }) {
   const [known, run] = [knownIn(draft(place).text), runs.get(keyOf(place))];
-  const app = known?.app.title || known?.app.name;
+  const app = known?.app.title || known?.app.name || "";
   const words = known &&
     (run && !run.failure
-      ? `Waiting for ${app}…`
+      ? t("Waiting for {app}…", { app })
       : [h("b", null, known.command), ` ${known.usage_hint ?? ""} · ${app}`]);
   return h("p", { class: "command-line meta cut", role: "status", "data-testid": "command" }, words);
 }

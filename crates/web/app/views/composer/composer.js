@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { lazy, loadSheet } from "../../lib/lazy.js";
 import { statusesIn } from "../../store/agents.js";
 import { callHere } from "../../store/calls.js";
@@ -41,11 +42,11 @@ import { emojiButton, insert } from "./tools.js";
 /** Why the user cannot write in a conversation, or nothing. @param {string} key */
 export function closureOf(key) {
   const { archived, read_only } = channelOf(key);
-  if (archived) return "This channel is archived. Nobody can write here.";
-  if (read_only && !isAdmin()) return "This channel is read-only. Only admins can write here.";
+  if (archived) return t("This channel is archived. Nobody can write here.");
+  if (read_only && !isAdmin()) return t("This channel is read-only. Only admins can write here.");
   const [partner, other] = isDirect(key) ? partnersOf(key) : [];
   if (partner && !other && person(partner).disabled) {
-    return `${nameOf(partner)} was removed, and reads no new messages.`;
+    return t("{name} was removed, and reads no new messages.", { name: nameOf(partner) });
   }
 }
 
@@ -116,20 +117,20 @@ function buttons(place, field, sendLater) {
     (await import("./more.js")).openMore(currentTarget, field, actions);
   };
   return [
-    tool("Attach or format", "plus", more, { class: "tool more phone-only" }),
+    tool(t("Attach or format"), "plus", more, { class: "tool more phone-only" }),
     h(AttachButton, { place, ...wide }),
-    tool("Format", "format", toggleFormats, { ...wide, "aria-expanded": showsFormats.value }),
+    tool(t("Format"), "format", toggleFormats, { ...wide, "aria-expanded": showsFormats.value }),
     emojiButton(field),
-    tool("Mention somebody", "at", () => insert(field, "@"), wide),
+    tool(t("Mention somebody"), "at", () => insert(field, "@"), wide),
     !place.thread && !isGuest() &&
-    tool("Commands and shortcuts", "slash", (event) => showCommands(event.currentTarget, field), wide),
+    tool(t("Commands and shortcuts"), "slash", (event) => showCommands(event.currentTarget, field), wide),
   ];
 }
 
 /** @param {string} channel @param {boolean} checked @param {(is: boolean) => void} set */
 function alsoBox(channel, checked, set) {
   const onchange = (/** @type {any} */ event) => set(event.target.checked);
-  const words = isDirect(channel) ? "Also as direct message" : `Also in ${labelOf(channel)}`;
+  const words = isDirect(channel) ? t("Also as direct message") : t("Also in {channel}", { channel: labelOf(channel) });
   const box = h("input", { type: "checkbox", name: "broadcast", checked, onchange });
   return [
     h("span", { class: "divider wide-only" }),
@@ -194,6 +195,10 @@ function scheduledLine(place) {
 const closedLine = (channel, closure) =>
   h("p", { class: "row", "data-testid": "archived" }, icon(channelOf(channel).archived ? "archive" : "lock"), closure);
 
+/** @param {{ channel: string, thread?: string }} place */
+const fieldLabel = ({ channel, thread }) =>
+  thread ? t("Reply") : t("Message {conversation}|write to", { conversation: labelOf(channel) });
+
 /** `Recorder` is set during a recording. @param {FieldRef} field */
 function useVoice(field) {
   const [code, setCode] = useState(/** @type {typeof import("./voice/recorder.js") | null} */ (null));
@@ -218,14 +223,13 @@ function Box(props) {
     if (!isTouch()) focusSoon(field);
     return () => fields.delete(keyOf(place));
   }, []);
-  const { text } = draft(place);
-  const closure = closureOf(channel);
+  const [{ text }, closure] = [draft(place), closureOf(channel)];
   const isClosed = Boolean(closure);
   const [files, problem] = [filesOf(place), lengthProblem(text)];
   const canSend = !isClosed && !problem && files.isReady && Boolean(text.trim() || !files.isEmpty);
   const submit = () => canSend && sending.submit();
   const sendLater = canSend && later.value && !isCommand(text) ? sending.sendLater : undefined;
-  const label = thread ? "Reply" : `Message ${labelOf(channel)}`;
+  const label = fieldLabel(place);
   const input = h(TextField, {
     field,
     channel,
@@ -250,10 +254,10 @@ function Box(props) {
       { class: "tools" },
       buttons(place, field, sendLater),
       canRecord() &&
-        tool("Record a voice message", "microphone", record, { class: canSend ? "tool wide-only" : "tool" }),
+        tool(t("Record a voice message"), "microphone", record, { class: canSend ? "tool wide-only" : "tool" }),
       thread && alsoBox(channel, broadcast, setBroadcast),
-      tool("Send", "send", submit, { class: "tool send", disabled: !canSend }),
-      sendLater && tool("Send later", "down", (event) => sendLater(event.currentTarget), LATER_BUTTON),
+      tool(t("Send"), "send", submit, { class: "tool send", disabled: !canSend }),
+      sendLater && tool(t("Send later"), "down", (event) => sendLater(event.currentTarget), LATER_BUTTON),
     ),
     thread && agent && onShow && h(agent.Meanwhile, { place, isWriting: Boolean(text), onShow }),
     showsFormats.value && h(Formats, { field }),

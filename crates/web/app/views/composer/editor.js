@@ -3,6 +3,7 @@
 import { ApiError, reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { editMessage } from "../../store/actions.js";
 import { labelOf } from "../../store/channels.js";
 import { keepEdit, unsavedEdit } from "../../store/edits.js";
@@ -17,7 +18,7 @@ import { emojiButton } from "./tools.js";
 
 /** @import { Message } from "../../store/messages.js" */
 
-const MEANWHILE = "The message was changed in another window. Save again to replace that text.";
+const MEANWHILE = t("The message was changed in another window. Save again to replace that text.");
 
 /** The text of an edit, and the way to save it. @param {Message} message @param {() => void} onClose */
 function useEdit(message, onClose) {
@@ -58,7 +59,10 @@ function useEdit(message, onClose) {
       }
       setError(isOvertaken ? MEANWHILE : reasonOf(failure));
       setSaving(false);
-      if (!isOpen.current) notify(`Your edit in ${labelOf(message.channel)} was not saved. Go there to try again.`);
+      const conversation = labelOf(message.channel);
+      if (!isOpen.current) {
+        notify(t("Your edit in {conversation} was not saved. Go there to try again.", { conversation }));
+      }
     }
   };
   const setText = (/** @type {string} */ text) => change({ ...edit, text });
@@ -87,7 +91,7 @@ export function Editor({ message, onClose }) {
     h(TextField, {
       field,
       channel: message.channel,
-      label: "Edit message",
+      label: t("Edit message"),
       value: text,
       attributes: { "data-testid": "editor", readonly: isSaving },
       onText: setText,
@@ -97,10 +101,10 @@ export function Editor({ message, onClose }) {
     h(
       "div",
       { class: "tools" },
-      tool("Format", "format", () => setShowsFormats(!showsFormats), { "aria-expanded": showsFormats }),
+      tool(t("Format"), "format", () => setShowsFormats(!showsFormats), { "aria-expanded": showsFormats }),
       emojiButton(field),
-      h("button", { type: "button", class: "button s end", onclick: end }, "Cancel"),
-      h("button", { type: "button", class: "button s primary", disabled: !canSave, onclick: save }, "Save"),
+      h("button", { type: "button", class: "button s end", onclick: end }, t("Cancel")),
+      h("button", { type: "button", class: "button s primary", disabled: !canSave, onclick: save }, t("Save")),
     ),
     showsFormats && h(Formats, { field }),
   );

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { useId, useLayoutEffect, useRef } from "../../lib/hooks.js";
+import { plural, showNumber } from "../../lib/language.js";
 import { lazy } from "../../lib/lazy.js";
 import { signal } from "../../lib/signal.js";
 import { enterKey, plainField } from "../../store/preferences.js";
@@ -29,7 +30,13 @@ export const isTouch = () => matchMedia("(pointer: coarse)").matches;
 export function lengthProblem(text) {
   const sent = escape(text);
   const excess = sent.length > CHARACTERS_MAX ? [...sent].length - CHARACTERS_MAX : 0;
-  return excess > 0 ? `A message has at most 40,000 characters. Remove ${excess.toLocaleString("en")}.` : "";
+  if (excess <= 0) return "";
+  return plural(
+    excess,
+    "A message has at most {max} characters. Remove {count}.",
+    "A message has at most {max} characters. Remove {count}.",
+    { max: showNumber(CHARACTERS_MAX) },
+  );
 }
 
 /** @param {Field} field */

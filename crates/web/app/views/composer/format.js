@@ -1,5 +1,7 @@
 // The edits behind the format buttons and keys. Each takes the text with its selection, and returns one replacement.
 
+import { t } from "../../lib/language.js";
+
 /** @typedef {{ value: string, selectionStart: number, selectionEnd: number }} Field */
 /**
  * `text` replaces the range from `from` to `to`. `select` is the selection afterwards; without it, the caret follows
@@ -65,11 +67,13 @@ export function codeBlock({ value, selectionStart: from, selectionEnd: to }) {
 /** Selects the part that is still missing: the label or the address. @param {Field} field @returns {Edit} */
 export function link({ value, selectionStart: from, selectionEnd: to }) {
   const selected = value.slice(from, to);
+  const sample = t("text|sample label of a link");
+  const sampleEnd = from + 1 + sample.length;
   if (/^https?:\/\/\S+$/.test(selected)) {
-    return { from, to, text: `[text](${selected})`, select: [from + 1, from + 5] };
+    return { from, to, text: `[${sample}](${selected})`, select: [from + 1, sampleEnd] };
   }
-  const text = `[${selected || "text"}](https://)`;
-  return { from, to, text, select: selected ? [to + 3, to + 11] : [from + 1, from + 5] };
+  const text = `[${selected || sample}](https://)`;
+  return { from, to, text, select: selected ? [to + 3, to + 11] : [from + 1, sampleEnd] };
 }
 
 /**

@@ -2,13 +2,14 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { apply } from "./apply.js";
 import { codeBlock, link, markLines, wrap } from "./format.js";
 
 /** @import { IconName } from "../../lib/icons.js" */
 /** @import { Edit } from "./format.js" */
 /**
- * `keys` come after Ctrl. The formatted field sets a `mark` instead of the `edit`.
+ * `keys` come after Ctrl, with ⇧ for Shift. The formatted field sets a `mark` instead of the `edit`.
  * @typedef {{ label: string, icon: IconName, keys?: string, mark?: string, edit: (field: Field) => Edit }} Format
  */
 /**
@@ -23,15 +24,15 @@ const IS_MAC = /Mac|iPhone|iPad/.test(navigator.userAgent);
 
 /** @type {Format[]} */
 export const FORMATS = [
-  { label: "Bold", icon: "bold", keys: "B", mark: "bold", edit: (field) => wrap(field, "*") },
-  { label: "Italic", icon: "italic", keys: "I", mark: "italic", edit: (field) => wrap(field, "_") },
-  { label: "Strikethrough", icon: "strike", keys: "Shift+X", mark: "struck", edit: (field) => wrap(field, "~") },
-  { label: "Link", icon: "link", keys: "Shift+U", edit: link },
-  { label: "Numbered list", icon: "numbers", keys: "Shift+7", edit: (field) => markLines(field, "numbers") },
-  { label: "Bulleted list", icon: "list", keys: "Shift+8", edit: (field) => markLines(field, "bullets") },
-  { label: "Blockquote", icon: "quote", keys: "Shift+9", edit: (field) => markLines(field, "quote") },
-  { label: "Code", icon: "code", keys: "Shift+C", mark: "code", edit: (field) => wrap(field, "`") },
-  { label: "Code block", icon: "block", edit: codeBlock },
+  { label: t("Bold"), icon: "bold", keys: "B", mark: "bold", edit: (field) => wrap(field, "*") },
+  { label: t("Italic"), icon: "italic", keys: "I", mark: "italic", edit: (field) => wrap(field, "_") },
+  { label: t("Strikethrough"), icon: "strike", keys: "⇧X", mark: "struck", edit: (field) => wrap(field, "~") },
+  { label: t("Link|noun"), icon: "link", keys: "⇧U", edit: link },
+  { label: t("Numbered list"), icon: "numbers", keys: "⇧7", edit: (field) => markLines(field, "numbers") },
+  { label: t("Bulleted list"), icon: "list", keys: "⇧8", edit: (field) => markLines(field, "bullets") },
+  { label: t("Blockquote"), icon: "quote", keys: "⇧9", edit: (field) => markLines(field, "quote") },
+  { label: t("Code"), icon: "code", keys: "⇧C", mark: "code", edit: (field) => wrap(field, "`") },
+  { label: t("Code block"), icon: "block", edit: codeBlock },
 ];
 
 /** @param {Field | null} field @param {Format} format */
@@ -43,7 +44,7 @@ export function applyFormat(field, format) {
 export function formatOf(event) {
   if (!(IS_MAC ? event.metaKey : event.ctrlKey) || event.altKey) return undefined;
   const key = event.code.match(/^Digit(\d)$/)?.[1] ?? event.key.toUpperCase();
-  return FORMATS.find(({ keys }) => keys === (event.shiftKey ? `Shift+${key}` : key));
+  return FORMATS.find(({ keys }) => keys === (event.shiftKey ? `⇧${key}` : key));
 }
 
 /**
@@ -59,15 +60,18 @@ export function tool(label, name, onclick, more) {
   return h("button", { ...marks, onclick, onmousedown, ...more }, icon(name));
 }
 
+/** Keyboards name these keys differently by language. @param {string} keys */
+const showKeys = (keys) => `${IS_MAC ? "⌘" : t("Ctrl|key")}+${keys.replace("⇧", `${t("Shift|key")}+`)}`;
+
 /** @param {{ field: FieldRef }} props */
 export function Formats({ field }) {
   const button = (/** @type {Format} */ format) => {
     const { label, icon, keys, mark } = format;
-    const title = keys ? `${label} (${IS_MAC ? "⌘" : "Ctrl"}+${keys})` : label;
+    const title = keys ? `${label} (${showKeys(keys)})` : label;
     return tool(label, icon, () => applyFormat(field.current, format), {
       title,
       "aria-pressed": mark && field.current?.rich?.has(mark),
     });
   };
-  return h("div", { class: "formats", role: "group", "aria-label": "Formats" }, FORMATS.map(button));
+  return h("div", { class: "formats", role: "group", "aria-label": t("Formats") }, FORMATS.map(button));
 }

@@ -2,7 +2,8 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { showClock } from "../../lib/time.js";
+import { language, locale, plural, t } from "../../lib/language.js";
+import { daysAgo, showClock } from "../../lib/time.js";
 import { draft, dropText, setDraft } from "../../store/drafts.js";
 import { later, remindOf, schedule } from "../../store/later.js";
 import { go } from "../../store/router.js";
@@ -15,15 +16,60 @@ import { mayNotifyAll, messageOf } from "./outgoing.js";
 import { readReminder } from "./remind.js";
 /** @import { Place } from "../../store/drafts.js" */
 
-/** The day is part of an English sentence, so it does not follow the browser's language. @param {Date | string} at */
-function inWords(at) {
-  const date = new Date(at);
-  const days = Math.round((new Date(at).setHours(12, 0, 0, 0) - new Date().setHours(12, 0, 0, 0)) / 86_400_000);
-  const named = date.toLocaleDateString(
-    "en",
-    days > 0 && days < 7 ? { weekday: "long" } : { month: "long", day: "numeric" },
+/** The coming week's days go by their names. @param {Date | string} at */
+function partsOf(at) {
+  const ahead = -daysAgo(at);
+  const isNear = ahead > 0 && ahead < 7;
+  const day = new Date(at).toLocaleDateString(
+    language === "en" ? "en" : locale,
+    isNear ? { weekday: "long" } : { month: "long", day: "numeric" },
   );
-  return `${["today", "tomorrow"][days] ?? `on ${named}`} at ${showClock(at)}`;
+  return { ahead, isNear, day, time: showClock(at) };
+}
+
+/** @param {Date | string} at */
+function reminderText(at) {
+  const { ahead, isNear, day, time } = partsOf(at);
+  if (ahead === 0) return t("You will be reminded today at {time}.", { time });
+  if (ahead === 1) return t("You will be reminded tomorrow at {time}.", { time });
+  return isNear
+    ? t("You will be reminded on {weekday} at {time}.", { weekday: day, time })
+    : t("You will be reminded on {date} at {time}.", { date: day, time });
+}
+
+/** @param {number} count @param {Date | string} at of the first message */
+function scheduledText(count, at) {
+  const { ahead, isNear, day, time } = partsOf(at);
+  if (ahead === 0) {
+    return plural(
+      count,
+      "{count} message goes out today at {time}.",
+      "{count} messages go out later, the first today at {time}.",
+      { time },
+    );
+  }
+  if (ahead === 1) {
+    return plural(
+      count,
+      "{count} message goes out tomorrow at {time}.",
+      "{count} messages go out later, the first tomorrow at {time}.",
+      { time },
+    );
+  }
+  if (isNear) {
+    return plural(
+      count,
+      "{count} message goes out on {weekday} at {time}.",
+      "{count} messages go out later, the first on {weekday} at {time}.",
+      { weekday: day, time },
+    );
+  }
+  return plural(
+    count,
+    "{count} message goes out on {date} at {time}.",
+    "{count} messages go out later, the first on {date} at {time}.",
+    { date: day, time },
+  );
 }
 
 /** The draft stays until the cluster has the message. Tells whether it has. @param {Element} anchor @param {Place} place @param {boolean} broadcast */
@@ -41,20 +87,20 @@ export async function sendLater(anchor, place, broadcast) {
 
 /** @param {string} words behind `/remind` */
 export async function remind(words) {
-  if (!later.peek()) throw new Error("Reminders need an account, and a server whose upgrade is finished.");
+  if (!later.peek()) throw new Error(t("Reminders need an account, and a server whose upgrade is finished."));
   if (words.trim() === "list") return go("/later/reminders");
   const { text, at } = readReminder(words, new Date());
   await remindOf(escape(text), at);
-  toast(`You will be reminded ${inWords(at)}.`);
+  toast(reminderText(at));
 }
 
 /** @param {{ waiting: { at: string }[] }} props soonest first */
 export function ScheduledLine({ waiting: [first, ...others] }) {
-  const start = others.length ? `${others.length + 1} messages go out later, the first` : "1 message goes out";
+  const text = scheduledText(others.length + 1, first.at);
   return h(
     "p",
     { class: "scheduled-line row meta", role: "status", "data-testid": "scheduled-line" },
     icon("clock", "s"),
-    h("span", null, `${start} ${inWords(first.at)}. `, h("a", { class: "link", href: "/later/scheduled" }, "Show")),
+    h("span", null, text, " ", h("a", { class: "link", href: "/later/scheduled" }, t("Show"))),
   );
 }

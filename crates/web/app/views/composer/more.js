@@ -1,5 +1,6 @@
 // The composer's menu on a phone, which has no room for the row of buttons.
 
+import { t } from "../../lib/language.js";
 import { isGuest } from "../../store/session.js";
 import { openMenu } from "../ui/menu.js";
 import { insert, keepSelection } from "./tools.js";
@@ -18,13 +19,17 @@ export function openMore(button, field, { showsFormats, toggleFormats, showComma
   };
   const files = /** @type {HTMLElement | null | undefined} */ (button.parentElement?.querySelector("[type=file]"));
   openMenu(button, {
-    label: "Attach or format",
+    label: t("Attach or format"),
     items: [
-      { label: "Attach files", icon: "attach", run: () => files?.click() },
-      { label: "Mention somebody", icon: "at", run: atCaret(() => insert(field, "@")) },
-      { label: showsFormats ? "Hide formatting" : "Show formatting", icon: "format", run: atCaret(toggleFormats) },
-      !isGuest() && { label: "Commands and shortcuts", icon: "slash", run: () => showCommands(button, field) },
-      sendLater && { label: "Send later", icon: "clock", run: () => sendLater(button) },
+      { label: t("Attach files"), icon: "attach", run: () => files?.click() },
+      { label: t("Mention somebody"), icon: "at", run: atCaret(() => insert(field, "@")) },
+      {
+        label: showsFormats ? t("Hide formatting") : t("Show formatting"),
+        icon: "format",
+        run: atCaret(toggleFormats),
+      },
+      !isGuest() && { label: t("Commands and shortcuts"), icon: "slash", run: () => showCommands(button, field) },
+      sendLater && { label: t("Send later"), icon: "clock", run: () => sendLater(button) },
     ],
   });
 }

@@ -1,5 +1,6 @@
 // The steps before a typed text is sent: `/me` and `/shrug`, and the question before a whole channel is notified.
 
+import { plural, t } from "../../lib/language.js";
 import { isOfApp } from "../../store/apps.js";
 import { channel as channelOf, isDirect, labelOf } from "../../store/channels.js";
 import { escape } from "../../text/escape.js";
@@ -23,10 +24,15 @@ export function mayNotifyAll({ channel, thread }, text, broadcast) {
   const group = isLarge && partsOf(escape(text)).flatMap(({ spans }) => spans).find(({ kind }) => kind === "group");
   return !group || import("../ui/dialog.js").then(({ confirmed }) =>
     confirmed({
-      title: `Notify everybody in ${labelOf(channel)}?`,
-      text: `The channel has ${count.toLocaleString("en")} members, and @${group.target} reaches all of them.`,
-      action: "Notify everybody",
-      cancel: "Keep editing",
+      title: t("Notify everybody in {channel}?", { channel: labelOf(channel) }),
+      text: plural(
+        count,
+        "The channel has {count} member, and {mention} reaches all of them.",
+        "The channel has {count} members, and {mention} reaches all of them.",
+        { mention: `@${group.target}` },
+      ),
+      action: t("Notify everybody"),
+      cancel: t("Keep editing"),
       isCautious: true,
     })
   );

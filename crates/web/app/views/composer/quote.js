@@ -1,5 +1,6 @@
 // The lines that quote a message. A quoted name notifies nobody.
 
+import { t } from "../../lib/language.js";
 import { nameOf, people } from "../../store/people.js";
 import { channelPath } from "../../store/router.js";
 import { editable } from "../../text/escape.js";
@@ -24,9 +25,8 @@ function withoutMentions(text) {
 export function quoted(message) {
   const address = location.origin + channelPath(message.channel, message.id);
   const name = typeof message.extras?.username === "string" ? message.extras.username : nameOf(message.user);
-  const lines = [`[${name.replace(/[[\]\s]+/g, " ").trim()} wrote](${address}):`, editable(ownText(message))].join(
-    "\n",
-  );
+  const label = t("{name} wrote", { name: name.replace(/[[\]\s]+/g, " ").trim() });
+  const lines = `[${label}](${address}):\n${editable(ownText(message))}`;
   // The markup has one level of quotes.
   return `${withoutMentions(lines.replace(/^(> ?)?/gm, "> "))}\n`;
 }

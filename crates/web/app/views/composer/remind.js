@@ -1,7 +1,15 @@
 // Reads the words behind `/remind`, in Slack's English forms and the browser's time zone.
+// deno-lint-ignore-file texts/untranslated
 
-const USAGE =
-  'Write, for example, "/remind me to call Ada in 20 minutes", "… at 3pm", "… tomorrow" or "… on Friday at 9".';
+import { t } from "../../lib/language.js";
+
+// The command understands only English, so its examples stay English.
+const USAGE = t('Write, for example, "{full}", "{time}", "{day}" or "{both}".', {
+  full: "/remind me to call Ada in 20 minutes",
+  time: "… at 3pm",
+  day: "… tomorrow",
+  both: "… on Friday at 9",
+});
 const AHEAD_MAX_MS = 365 * 86_400_000;
 const MORNING = 9;
 const WEEKDAYS = ["sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"];
@@ -31,7 +39,9 @@ const ONLY_TIME = new RegExp(`^(?:${FORMS.join("|").replace(/\?<\w+>/g, "?:")})$
 function clockOf({ noon, hour, minute = "0", half }) {
   if (!hour) return [noon ? 12 : MORNING, 0];
   const hours = Number(hour);
-  if (Number(minute) > 59 || hours > (half ? 12 : 23)) throw new Error(`There is no such time of day. ${USAGE}`);
+  if (Number(minute) > 59 || hours > (half ? 12 : 23)) {
+    throw new Error(`${t("There is no such time of day.")} ${USAGE}`);
+  }
   const isAfternoon = half ? half === "pm" : /^[1-6]$/.test(hour);
   return [half || isAfternoon ? hours % 12 + (isAfternoon ? 12 : 0) : hours, Number(minute)];
 }
@@ -77,16 +87,16 @@ function timeOf(parts, now) {
 export function readReminder(words, now) {
   const [, who = "", rest = ""] = words.trim().match(/^(\S+)\s+(.*)$/s) ?? [];
   if (/^[@#]/.test(who)) {
-    throw new Error('You can remind only yourself. For others, write a message and choose "Send later".');
+    throw new Error(t('You can remind only yourself. For others, write a message and choose "Send later".'));
   }
   const groups = who.toLowerCase() === "me" && PATTERNS.map((pattern) => pattern.exec(rest)?.groups).find(Boolean);
   if (/\bevery (other |week)?(day|week|month|year|\w+day|\d)/i.test(rest)) {
-    throw new Error("A reminder comes once. Name one day or time.");
+    throw new Error(t("A reminder comes once. Name one day or time."));
   }
-  if (!groups || ONLY_TIME.test(rest)) throw new Error(`A reminder needs a text and a time. ${USAGE}`);
+  if (!groups || ONLY_TIME.test(rest)) throw new Error(`${t("A reminder needs a text and a time.")} ${USAGE}`);
   const at = timeOf(Object.fromEntries(Object.entries(groups).map(([name, part]) => [name, part?.toLowerCase()])), now);
-  if (Number.isNaN(at.getTime())) throw new Error(`There is no such time. ${USAGE}`);
-  if (at <= now) throw new Error("That time has passed. Name a later one.");
-  if (at.getTime() - now.getTime() > AHEAD_MAX_MS) throw new Error("A reminder can be at most a year ahead.");
+  if (Number.isNaN(at.getTime())) throw new Error(`${t("There is no such time.")} ${USAGE}`);
+  if (at <= now) throw new Error(t("That time has passed. Name a later one."));
+  if (at.getTime() - now.getTime() > AHEAD_MAX_MS) throw new Error(t("A reminder can be at most a year ahead."));
   return { text: groups.text.replace(/^(to|that|about) /i, "").replace(/^["“](.+)["”]$/s, "$1"), at };
 }

@@ -4,6 +4,7 @@
 
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { apply } from "./apply.js";
 import { askServer, choicesFor } from "./choices.js";
 import { MATCH, tokenAtEnd } from "./rank.js";
@@ -12,7 +13,7 @@ import { MATCH, tokenAtEnd } from "./rank.js";
 /** @import { FieldRef } from "./formats.js" */
 /** @import { Token } from "./rank.js" */
 
-const LABELS = { "@": "People", "#": "Channels", ":": "Emoji", "/": "Commands and shortcuts" };
+const LABELS = { "@": t("People"), "#": t("Channels"), ":": t("Emoji"), "/": t("Commands and shortcuts") };
 
 /** @param {FieldRef} field @param {string} channel @param {boolean} [hasCommands] */
 export function useSuggestions(field, channel, hasCommands) {

@@ -1,6 +1,7 @@
 // The buttons that the composer and the editor share.
 
 import { pickEmoji } from "../../emoji/pick.js";
+import { t } from "../../lib/language.js";
 import { apply } from "./apply.js";
 import { insertWord } from "./format.js";
 import { tool } from "./formats.js";
@@ -21,7 +22,7 @@ export function keepSelection({ current }) {
 
 /** @param {FieldRef} field */
 export const emojiButton = (field) =>
-  tool("Emoji", "smile", async ({ currentTarget }) => {
+  tool(t("Emoji"), "smile", async ({ currentTarget }) => {
     const restore = keepSelection(field);
     const name = await pickEmoji(currentTarget);
     restore();

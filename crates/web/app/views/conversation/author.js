@@ -5,6 +5,7 @@ import { icon } from "../../lib/icons.js";
 import { lazy } from "../../lib/lazy.js";
 import { showClock, showWhole } from "../../lib/time.js";
 import { Emoji, isEmoji } from "../../emoji/view.js";
+import { t } from "../../lib/language.js";
 import { nameOf, person } from "../../store/people.js";
 import { Avatar, guestMark } from "../ui/avatar.js";
 /** @import { Child } from "../../lib/dom.js" */
@@ -34,7 +35,7 @@ export const viaOf = ({ user, via }) => via && person(user).kind !== "bot" ? via
 export function viaMark(message) {
   const name = viaOf(message);
   const props = { class: "tag via", title: name, "data-testid": "via" };
-  return name && h("span", props, icon("assistant"), "via Assistant", h("span", { class: "unseen" }, ` ${name}`));
+  return name && h("span", props, icon("assistant"), t("via Assistant"), h("span", { class: "unseen" }, ` ${name}`));
 }
 
 /** @param {MouseEvent} event @param {string} handle */
@@ -78,7 +79,7 @@ export function MessageHead({ message, children }) {
     "header",
     null,
     alias ? h("bdi", { class: "author cut", "data-testid": "alias" }, alias) : account,
-    isApp(message) && h("span", { class: "tag", "data-testid": "bot" }, message.stream ? "Agent" : "App"),
+    isApp(message) && h("span", { class: "tag", "data-testid": "bot" }, message.stream ? t("Agent") : t("App")),
     viaMark(message),
     status && h(status.StatusMark, { handle: user }),
     guestMark(user),

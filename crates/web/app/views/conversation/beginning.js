@@ -2,6 +2,7 @@
 
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { listed, plural, rich, t } from "../../lib/language.js";
 import { isSameDay, showDate } from "../../lib/time.js";
 import { channel, iconOf, isDirect, isPrivate, labelOf, partnersOf, titleOf } from "../../store/channels.js";
 import { isJoined } from "../../store/joined.js";
@@ -11,31 +12,48 @@ import { mayAddPeople, maySetTopic } from "../channels/rights.js";
 import { Line } from "../text/text.js";
 import { Avatar } from "../ui/avatar.js";
 import { addPeople, showDetails } from "./ways.js";
-import { counted, listed } from "./words.js";
 
 /** @param {string} key */
 function ofDirect(key) {
   const partners = partnersOf(key);
   const isAlone = partners[0] === me();
+  const names = listed(partners.map(nameOf));
   const text = isAlone
-    ? "Keep notes, links and drafts here. Only you can read them."
-    : `This is the start of your conversation with ${listed(partners.map(nameOf)) || "them"}.`;
+    ? t("Keep notes, links and drafts here. Only you can read them.")
+    : names
+    ? t("This is the start of your conversation with {names}.", { names })
+    : t("This is the start of your conversation with them.");
   return [
     h("span", { class: "faces" }, partners.slice(0, 4).map((handle) => h(Avatar, { key: handle, handle, size: "l" }))),
-    h("h2", null, h("bdi", null, isAlone ? "Notes to yourself" : titleOf(key))),
+    h("h2", null, h("bdi", null, isAlone ? t("Notes to yourself") : titleOf(key))),
     h("p", { class: "muted" }, text),
   ];
+}
+
+/** @param {string} creator @param {string} at */
+function creationOf(creator, at) {
+  const [isToday, date] = [isSameDay(at, Date.now()), showDate(at)];
+  if (creator === me()) {
+    return isToday ? t("You created this channel today.") : t("You created this channel on {date}.", { date });
+  }
+  const name = nameOf(creator);
+  return isToday
+    ? t("{name} created this channel today.", { name })
+    : t("{name} created this channel on {date}.", { name, date });
 }
 
 /** @param {string} key */
 function storyOf(key) {
   const { created_by: creator, created_at: at, retention_days: days } = channel(key);
-  const when = at && (isSameDay(at, Date.now()) ? "today" : `on ${showDate(at)}`);
   const team = session.value?.team;
   return [
-    creator && when && `${creator === me() ? "You" : nameOf(creator)} created this channel ${when}.`,
-    isPrivate(key) ? "Only its members can see it." : `Everybody${team ? ` at ${team}` : ""} can find and join it.`,
-    days && `Messages are kept for ${counted(days, "day")}.`,
+    creator && at && creationOf(creator, at),
+    isPrivate(key)
+      ? t("Only its members can see it.|channel")
+      : team
+      ? t("Everybody at {team} can find and join it.|channel", { team })
+      : t("Everybody can find and join it.|channel"),
+    days && plural(days, "Messages are kept for {count} day.", "Messages are kept for {count} days."),
   ].filter(Boolean).join(" ");
 }
 
@@ -52,15 +70,15 @@ function ofChannel(key) {
         onClick: () => addPeople(key),
       },
       icon("people"),
-      "Add people",
+      t("Add people"),
     ),
     !topic && maySetTopic(key) &&
-    h("button", { type: "button", class: "button", onClick: () => showDetails(key) }, icon("edit"), "Set a topic"),
-    isShared() && isAdmin() && h("a", { class: "button", href: "/admin/apps" }, icon("pulse"), "Connect an app"),
+    h("button", { type: "button", class: "button", onClick: () => showDetails(key) }, icon("edit"), t("Set a topic")),
+    isShared() && isAdmin() && h("a", { class: "button", href: "/admin/apps" }, icon("pulse"), t("Connect an app")),
   ];
   return [
     h("span", { class: "tile" }, icon(iconOf(key))),
-    h("h2", null, "This is the start of ", h("bdi", null, labelOf(key))),
+    h("h2", null, rich("This is the start of {channel}", { channel: h("bdi", null, labelOf(key)) })),
     purpose && h("p", null, h(Line, { text: purpose })),
     h("p", { class: "muted" }, storyOf(key)),
     steps.some(Boolean) && h("div", { class: "row" }, steps),

@@ -2,6 +2,7 @@
 
 import { pickEmoji } from "../../emoji/pick.js";
 import { noteUse } from "../../emoji/recent.js";
+import { t } from "../../lib/language.js";
 import { loadSheet } from "../../lib/lazy.js";
 import { sleep } from "../../lib/time.js";
 import { deleteMessage, react, toggleReaction } from "../../store/actions.js";
@@ -66,8 +67,8 @@ export const copyLink = (message) => copyText(new URL(linkOf(message), location.
 /** @param {Message} message @param {Reader} reader */
 export async function askToDelete(message, reader) {
   const { confirmed } = await import("../ui/dialog.js");
-  const text = "Nobody can read it afterwards. This cannot be undone.";
-  if (!await confirmed({ title: "Delete this message?", text, action: "Delete", danger: true })) return;
+  const text = t("Nobody can read it afterwards. This cannot be undone.");
+  if (!await confirmed({ title: t("Delete this message?"), text, action: t("Delete"), danger: true })) return;
   // The focus would go with the row.
   if (!isTouch()) focusComposer(reader.place);
   deleteMessage(message);

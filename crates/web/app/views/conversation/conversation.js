@@ -3,6 +3,7 @@
 import { Fragment, h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { lazy } from "../../lib/lazy.js";
 import { effect } from "../../lib/signal.js";
 import { canEdit } from "../../store/actions.js";
@@ -79,21 +80,26 @@ function Thread({ channel: key, thread, reply }) {
   const follow = summary.value && first && following();
   const close = {
     type: "button",
-    title: "Close (Esc)",
-    "aria-label": "Close the thread",
+    title: t("Close (Esc)"),
+    "aria-label": t("Close the thread"),
     onClick: () => openThread(null),
   };
   return h(
     "aside",
-    { class: "pane thread", "aria-label": "Thread", "data-testid": "thread", ...dropsOf(reader) },
+    { class: "pane thread", "aria-label": t("Thread"), "data-testid": "thread", ...dropsOf(reader) },
     h("header", { class: "bar" }, [
       h("button", { ...close, class: "tool back phone-only" }, icon("back")),
-      h("div", { class: "names" }, h("h2", null, "Thread"), h("p", { class: "topic cut" }, `in ${labelOf(key)}`)),
+      h(
+        "div",
+        { class: "names" },
+        h("h2", null, t("Thread")),
+        h("p", { class: "topic cut" }, t("in {conversation}", { conversation: labelOf(key) })),
+      ),
       follow && h(follow.Follow, { thread }),
       h("button", { ...close, class: "tool wide-only" }, icon("close")),
     ]),
     isMissing
-      ? h("p", { class: "no-thread muted" }, "This thread does not exist, or was deleted.")
+      ? h("p", { class: "no-thread muted" }, t("This thread does not exist, or was deleted."))
       : parts(reader, true),
   );
 }

@@ -1,6 +1,7 @@
 // The menu and the dialog that jump to a date. A jump only scrolls: `Marker` decides what has been read.
 
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import { showDate } from "../../lib/time.js";
 import { addDays, DAY_FIELD, dayOf, monthBefore, startOf, today } from "../search/days.js";
 import { openDialog } from "../ui/dialog.js";
@@ -20,10 +21,10 @@ async function find(key, day, isWanted) {
   if (!day) return { message: await firstOf(key, {}, isWanted) };
   const [message, date] = [await firstSince(key, day, isWanted), showDate(startOf(day))];
   if (message) {
-    const note = `No messages on ${date}. These came next.`;
+    const note = t("No messages on {date}. These came next.", { date });
     return { message, note: dayOf(message.posted_at) !== day && note };
   }
-  const note = day === today() ? "No messages today." : `No messages since ${date}.`;
+  const note = day === today() ? t("No messages today.") : t("No messages since {date}.", { date });
   return { message: await firstOf(key, { order: "desc" }, isWanted), note };
 }
 
@@ -31,10 +32,10 @@ async function find(key, day, isWanted) {
 async function jump(reader, day) {
   const own = ++jumps;
   const isWanted = () => own === jumps && Boolean(reader.anchor);
-  const slow = setTimeout(() => isWanted() && toast("Looking for that day…"), SLOW_MS);
+  const slow = setTimeout(() => isWanted() && toast(t("Looking for that day…")), SLOW_MS);
   const { message, note } = await find(reader.place.channel, day, isWanted).finally(() => clearTimeout(slow));
   if (!isWanted()) return;
-  if (!message) return toast("This conversation has no messages.");
+  if (!message) return toast(t("This conversation has no messages."));
   const focused = document.activeElement;
   await reader.toDay(message.id);
   if (note) toast(note);
@@ -45,13 +46,13 @@ async function jump(reader, day) {
 
 /** @param {Reader} reader @param {string} value */
 const askForDay = (reader, value) =>
-  openDialog({ title: "Jump to date", class: "narrow" }, (close) => {
+  openDialog({ title: t("Jump to date"), class: "narrow" }, (close) => {
     const send = (/** @type {Record<string, string>} */ { day }) => {
       close();
       return attempt(jump(reader, day));
     };
-    const field = h(Field, { ...DAY_FIELD, label: "Date", name: "day", value, required: true });
-    return h(Form, { action: "Jump", testid: "jump-date", send, cancel: close }, field);
+    const field = h(Field, { ...DAY_FIELD, label: t("Date"), name: "day", value, required: true });
+    return h(Form, { action: t("Jump"), testid: "jump-date", send, cancel: close }, field);
   });
 
 /** @param {Element} anchor @param {Reader} reader @param {number} [at] the time of the divider that was clicked */
@@ -59,18 +60,18 @@ export function openDateMenu(anchor, reader, at) {
   /** @param {string} label @param {string | null} day */
   const item = (label, day) => ({ label, run: () => attempt(jump(reader, day)) });
   openMenu(anchor, {
-    label: "Jump to date",
+    label: t("Jump to date"),
     testid: "dates",
     align: at ? "start" : "end",
-    head: () => h("p", { class: "meta menu-title" }, "Jump to"),
+    head: () => h("p", { class: "meta menu-title" }, t("Jump to")),
     items: [
-      item("Today", today()),
-      item("Yesterday", addDays(today(), -1)),
-      item("Last week", addDays(today(), -7)),
-      item("Last month", monthBefore(today())),
-      item("The beginning", null),
+      item(t("Today"), today()),
+      item(t("Yesterday"), addDays(today(), -1)),
+      item(t("Last week"), addDays(today(), -7)),
+      item(t("Last month"), monthBefore(today())),
+      item(t("The beginning"), null),
       "-",
-      { label: "Choose a date", run: () => askForDay(reader, dayOf(at ?? Date.now())) },
+      { label: t("Choose a date"), run: () => askForDay(reader, dayOf(at ?? Date.now())) },
     ],
   });
 }

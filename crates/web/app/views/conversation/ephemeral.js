@@ -3,6 +3,7 @@
 import { h, memo } from "../../lib/dom.js";
 import { useLayoutEffect, useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { dropEphemeral } from "../../store/apps.js";
 import { Cards, hasCards } from "../cards/content.js";
 import { focusComposer } from "../composer/composer.js";
@@ -18,8 +19,8 @@ export const EphemeralRow = memo((/** @type {{ message: Ephemeral }} */ { messag
     () => () => ref.current?.contains(document.activeElement) && !isTouch() && focusComposer(message),
     [],
   );
-  const dismiss = h("button", { type: "button", class: "link", onClick: () => dropEphemeral(message) }, "Dismiss");
-  const label = `${senderOf(message)}, only for you, ${gistOf(message)}`;
+  const dismiss = h("button", { type: "button", class: "link", onClick: () => dropEphemeral(message) }, t("Dismiss"));
+  const label = t("{sender}, only for you, {text}", { sender: senderOf(message), text: gistOf(message) });
   return h(
     "article",
     { ref, class: "message ephemeral", tabindex: -1, "aria-label": label, "data-testid": "ephemeral" },
@@ -29,7 +30,7 @@ export const EphemeralRow = memo((/** @type {{ message: Ephemeral }} */ { messag
       { class: "body" },
       h(MessageHead, { message }),
       hasCards(message) ? h(Cards, { message }) : h(Text, { text: message.text }),
-      h("p", { class: "status" }, icon("eye"), h("span", null, "Only you can see this. ", dismiss)),
+      h("p", { class: "status" }, icon("eye"), h("span", null, t("Only you can see this."), " ", dismiss)),
     ),
   );
 });

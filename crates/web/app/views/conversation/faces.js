@@ -1,4 +1,5 @@
 // The few people whose pictures stand for a thread or a channel. They are asked for when they come onto the screen.
+// deno-lint-ignore-file texts/untranslated
 
 import { channelApi, getOrNull } from "../../api/client.js";
 import { Table } from "../../lib/signal.js";

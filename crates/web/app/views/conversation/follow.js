@@ -4,6 +4,7 @@ import { call, getOrNull } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { attempt } from "../ui/toast.js";
 import { useWatch } from "../ui/watch.js";
 
@@ -20,11 +21,11 @@ export function Follow({ thread }) {
   useEffect(() => void load(), []);
   useWatch(({ type, message }) => type === "inbox_changed" || message?.thread === thread, load);
   const onClick = async () => await follow(thread, !isOn) && setOn(!isOn);
-  const title = isOn ? "Replies come to your inbox. Click to stop." : "Get the replies in your inbox";
+  const title = isOn ? t("Replies come to your inbox. Click to stop.") : t("Get the replies in your inbox");
   return isOn !== undefined && h(
     "button",
     { type: "button", class: "tool worded", title, onClick, "data-testid": "follow" },
     icon(isOn ? "check" : "bell"),
-    isOn ? "Following" : "Follow",
+    isOn ? t("Following|state") : t("Follow"),
   );
 }

@@ -4,6 +4,7 @@ import { ask, channelApi, newKey } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useMemo, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { isDirect, isPrivate, labelOf, partnersOf, searchChannels, titleOf } from "../../store/channels.js";
 import { join, joined, openConversation } from "../../store/joined.js";
 import { isGuestAccount, nameOf, searchPeople } from "../../store/people.js";
@@ -70,14 +71,19 @@ const nameOfTarget = ({ key, title }) => key ? labelOf(key) : title;
 /** @param {Message} message @param {Target} target */
 function mayForward({ channel }, target) {
   if (!isPrivate(channel) || channel === target.key) return true;
-  const source = isDirect(channel) ? `your conversation with ${titleOf(channel)}` : labelOf(channel);
+  const source = isDirect(channel)
+    ? t("This message is from your conversation with {names}.", { names: titleOf(channel) })
+    : t("This message is from {channel}.", { channel: labelOf(channel) });
+  const count = target.handle ? 1 : partnersOf(target.key ?? "").length;
   const readers = target.handle || isDirect(target.key ?? "")
-    ? target.title
-    : `Everybody who can read ${nameOfTarget(target)}`;
+    ? plural(count, "{names} will see its text and its author.", "{names} will see its text and its author.", {
+      names: target.title,
+    })
+    : t("Everybody who can read {channel} will see its text and its author.", { channel: nameOfTarget(target) });
   return confirmed({
-    title: "Forward from a private conversation?",
-    text: `This message is from ${source}. ${readers} will see its text and its author.`,
-    action: "Forward",
+    title: t("Forward from a private conversation?"),
+    text: `${source} ${readers}`,
+    action: t("Forward"),
     isCautious: true,
   });
 }
@@ -113,7 +119,7 @@ function option(target, isChosen, choose) {
     key ? signOf(key) : h(Avatar, { handle, size: "xs" }),
     h("bdi", { class: "cut" }, title),
     handle && handle !== title && h("span", { class: "meta cut" }, handle),
-    handle && isGuestAccount(handle) && h("span", { class: "meta" }, "Guest"),
+    handle && isGuestAccount(handle) && h("span", { class: "meta" }, t("Guest")),
     isChosen && icon("check", "end"),
   );
 }
@@ -133,12 +139,12 @@ function Targets({ source, chosen, choose, onEnter }) {
     onEnter();
   };
   return [
-    h(Filter, { label: "Find a channel or a person", name: "find", value: text, onInput: setText, onKeyDown }),
+    h(Filter, { label: t("Find a channel or a person"), name: "find", value: text, onInput: setText, onKeyDown }),
     h(
       "div",
-      { class: "targets", role: "radiogroup", "aria-label": "Forward to" },
+      { class: "targets", role: "radiogroup", "aria-label": t("Forward to") },
       targets.map((target) => option(target, target.id === chosen?.id, choose)),
-      !targets.length && found.isCurrent && h("p", { class: "muted", role: "status" }, "No matches"),
+      !targets.length && found.isCurrent && h("p", { class: "muted", role: "status" }, t("No matches")),
     ),
   ];
 }
@@ -153,18 +159,25 @@ function Forward({ message, close }) {
     const answer = await post(message, chosen, comment, keys);
     if (!answer?.body.message) return answer;
     close();
-    toast(`Forwarded to ${nameOfTarget(chosen)}`);
+    toast(t("Forwarded to {conversation}", { conversation: nameOfTarget(chosen) }));
   };
-  const label = "Add a comment";
+  const label = t("Add a comment");
   const copy = message.text === NO_COMMENT && message.forwarded || message;
   const source = h(
     "span",
     { class: "cut" },
-    `${isDirect(message.channel) ? "with" : "in"} ${labelOf(message.channel)}`,
+    isDirect(message.channel)
+      ? t("with {names}", { names: labelOf(message.channel) })
+      : t("in {conversation}", { conversation: labelOf(message.channel) }),
   );
   return h(
     Form,
-    { action: chosen ? `Forward to ${nameOfTarget(chosen)}` : "Forward", send, large: true, disabled: !chosen },
+    {
+      action: chosen ? t("Forward to {conversation}", { conversation: nameOfTarget(chosen) }) : t("Forward"),
+      send,
+      large: true,
+      disabled: !chosen,
+    },
     h(Targets, { source: message.channel, chosen, choose, onEnter: () => field.current?.focus() }),
     h("div", { class: "copy", inert: true }, copyCard(copy, message.files?.length ?? 0, source)),
     h(
@@ -178,4 +191,4 @@ function Forward({ message, close }) {
 
 /** @param {Message} message */
 export const openForward = (message) =>
-  openDialog({ title: "Forward", testid: "forward", class: "forward" }, (close) => h(Forward, { message, close }));
+  openDialog({ title: t("Forward"), testid: "forward", class: "forward" }, (close) => h(Forward, { message, close }));

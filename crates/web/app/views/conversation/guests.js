@@ -4,13 +4,13 @@ import { getOrNull, withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { listed, richPlural } from "../../lib/language.js";
 import { Table } from "../../lib/signal.js";
 import { channel, isDirect } from "../../store/channels.js";
 import { resets } from "../../store/connection.js";
 import { onEvent } from "../../store/events.js";
 import { isGuestAccount, nameOf, person } from "../../store/people.js";
 import { isShared, me } from "../../store/session.js";
-import { counted, listed } from "./words.js";
 
 const NAMED_MAX = 3;
 
@@ -34,19 +34,46 @@ function follow(key) {
   });
 }
 
+/** @param {string} key @param {string[]} guests */
+function sentenceOf(key, guests) {
+  const count = guests.length;
+  const b = (/** @type {import("../../lib/dom.js").Child[]} */ text) => h("b", null, h("bdi", null, text));
+  if (count > NAMED_MAX) {
+    return isDirect(key)
+      ? richPlural(
+        count,
+        "<b>{count} guest</b> reads this conversation",
+        "<b>{count} guests</b> read this conversation",
+        { b },
+      )
+      : richPlural(count, "<b>{count} guest</b> reads this channel", "<b>{count} guests</b> read this channel", { b });
+  }
+  const values = { b, names: listed(guests.map(nameOf)) };
+  return isDirect(key)
+    ? richPlural(
+      count,
+      "<b>{names}</b>, a guest, reads this conversation",
+      "<b>{names}</b>, guests, read this conversation",
+      values,
+    )
+    : richPlural(
+      count,
+      "<b>{names}</b>, a guest, reads this channel",
+      "<b>{names}</b>, guests, read this channel",
+      values,
+    );
+}
+
 /** @param {{ channel: string }} props */
 export function GuestLine({ channel: key }) {
   const isFollowed = isShared() && !isDirect(key);
   useEffect(() => isFollowed && follow(key), [key, isFollowed, resets.value]);
   const all = (isDirect(key) ? channel(key).members : candidates.get(key)) ?? [];
   const guests = all.filter((handle) => handle !== me() && isGuestAccount(handle) && !person(handle).disabled);
-  const place = isDirect(key) ? "conversation" : "channel";
-  const names = guests.length > NAMED_MAX ? counted(guests.length, "guest") : listed(guests.map(nameOf));
-  const verb = guests.length > NAMED_MAX ? " read" : guests.length > 1 ? ", guests, read" : ", a guest, reads";
   return guests.length > 0 && h(
     "p",
     { class: "guest-line row meta", "data-testid": "guest-line" },
     icon("eye", "s"),
-    h("span", null, h("b", null, h("bdi", null, names)), `${verb} this ${place}`),
+    h("span", null, sentenceOf(key, guests)),
   );
 }

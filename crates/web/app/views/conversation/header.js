@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, showNumber, t } from "../../lib/language.js";
 import { channel, iconOf, isDirect, isPrivate, partnersOf, titleOf } from "../../store/channels.js";
 import { absenceOf, person, refreshPerson } from "../../store/people.js";
 import { isShared } from "../../store/session.js";
@@ -15,7 +16,6 @@ import { Avatar, guestMark } from "../ui/avatar.js";
 import { statuses } from "./author.js";
 import { findMembers, membersOf } from "./faces.js";
 import { showDetails, starsPath } from "./ways.js";
-import { counted } from "./words.js";
 /** @import { Reader } from "./reader.js" */
 
 /** @param {{ channel: string }} props */
@@ -23,12 +23,16 @@ function Members({ channel: key }) {
   const { member_count: known, members } = channel(key);
   const count = isShared() ? known ?? members?.length ?? 0 : 0;
   useEffect(() => void (count && findMembers(key, count)), [key, count]);
-  const props = { type: "button", class: "tool worded wide-only", title: "Members", "data-testid": "members" };
+  const props = { type: "button", class: "tool worded wide-only", title: t("Members"), "data-testid": "members" };
   return count > 0 && h(
     "button",
-    { ...props, "aria-label": counted(count, "member"), onClick: () => showDetails(key, "members") },
+    {
+      ...props,
+      "aria-label": plural(count, "{count} member", "{count} members"),
+      onClick: () => showDetails(key, "members"),
+    },
     h("span", { class: "faces" }, membersOf(key).map((handle) => h(Avatar, { key: handle, handle, size: "xs" }))),
-    count.toLocaleString(),
+    showNumber(count),
   );
 }
 
@@ -43,7 +47,8 @@ function Names({ channel: key }) {
   // No event tells that a person has joined, or was removed.
   useEffect(() => void (partner && refreshPerson(partner.handle)), [partners[0], unread.get(key)?.newest]);
   const status = partner && (absenceOf(partner) || partner.status && statuses()?.statusText(partner.status));
-  const notes = [address, days && `Messages are kept for ${counted(days, "day")}`].filter(Boolean).join(" · ");
+  const retention = days && plural(days, "Messages are kept for {count} day", "Messages are kept for {count} days");
+  const notes = [address, retention].filter(Boolean).join(" · ");
   return h(
     "div",
     { class: "names" },
@@ -52,7 +57,7 @@ function Names({ channel: key }) {
       { class: "cut" },
       sign,
       h("bdi", null, titleOf(key)),
-      archived && h("span", { class: "tag" }, "Archived"),
+      archived && h("span", { class: "tag" }, t("Archived")),
       partner && guestMark(partner.handle),
     ),
     topic && h("p", { class: "topic cut", title: topic, "data-testid": "topic" }, h(Line, { text: topic })),
@@ -66,7 +71,7 @@ export function Header({ reader }) {
   const key = reader.place.channel;
   const openMenu = async (/** @type {Event} */ { currentTarget }) =>
     (await import("./menus.js")).openConversationMenu(/** @type {HTMLElement} */ (currentTarget), reader);
-  const menu = isDirect(key) ? "Conversation actions" : "Channel actions";
+  const menu = isDirect(key) ? t("Conversation actions") : t("Channel actions");
   return h(
     "header",
     { class: "bar" },
@@ -74,10 +79,15 @@ export function Header({ reader }) {
     h(Names, { channel: key }),
     h(
       "a",
-      { class: "tool wide-only", href: starsPath(key), title: "Starred messages", "aria-label": "Starred messages" },
+      {
+        class: "tool wide-only",
+        href: starsPath(key),
+        title: t("Starred messages"),
+        "aria-label": t("Starred messages"),
+      },
       icon("star"),
     ),
-    h("a", { class: "tool phone-only", href: "/search", "aria-label": "Search" }, icon("search")),
+    h("a", { class: "tool phone-only", href: "/search", "aria-label": t("Search") }, icon("search")),
     !isDirect(key) && h(Members, { channel: key }),
     h("span", { class: "divider wide-only" }),
     h(CallButton, { channel: key }),

@@ -3,8 +3,9 @@
 import { Fragment, h, memo } from "../../lib/dom.js";
 import { useEffect, useLayoutEffect, useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { lazy } from "../../lib/lazy.js";
-import { showDay, showWeekday } from "../../lib/time.js";
+import { daysAgo, showDay, showWeekday } from "../../lib/time.js";
 import { ephemeralsIn } from "../../store/apps.js";
 import { labelOf } from "../../store/channels.js";
 import { message as messageOf, peekMessage } from "../../store/messages.js";
@@ -19,7 +20,6 @@ import { MessageRow } from "./message.js";
 import { PendingRow } from "./pending.js";
 import { onLongPress } from "./press.js";
 import { showDates } from "./ways.js";
-import { counted } from "./words.js";
 /** @import { Ephemeral } from "../../store/apps.js" */
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Entry } from "../../store/outbox.js" */
@@ -50,14 +50,18 @@ async function press(target, reader) {
 /** @param {Reader} reader */
 function newLine({ marker }) {
   const { count, words } = marker.countFrom(marker.newFrom.value);
-  return h("div", { key: "new", class: "rule new", "data-testid": "unread-line" }, count < COUNTED_MIN ? "New" : words);
+  return h(
+    "div",
+    { key: "new", class: "rule new", "data-testid": "unread-line" },
+    count < COUNTED_MIN ? t("New|unread messages") : words,
+  );
 }
 
 /** A feed may hold no button between its articles. Keyboards and screen readers jump from the conversation's menu. */
 const Day = memo((/** @type {{ at: number, name: string, reader: Reader }} */ { at, name, reader }) => {
-  const words = [name, (name === "Today" || name === "Yesterday") && h("span", null, showWeekday(at))];
+  const words = [name, [0, 1].includes(daysAgo(at)) && h("span", null, showWeekday(at))];
   const onClick = (/** @type {any} */ event) => showDates(event.currentTarget, reader, at);
-  const props = reader.place.thread ? null : { title: "Jump to date", "data-testid": "day", onClick };
+  const props = reader.place.thread ? null : { title: t("Jump to date"), "data-testid": "day", onClick };
   return h("div", { class: "rule day" }, h("div", props, words, props && icon("down", "s")));
 });
 
@@ -83,7 +87,7 @@ function idsOf({ timeline, target }) {
 function rows(reader, messages, ephemerals, entries, first) {
   const items = messages.map((message) => itemOf(message, Boolean(reader.timeline.thread)));
   for (const ephemeral of ephemerals) {
-    const id = `${ephemeral.id} ephemeral`;
+    const id = `${ephemeral.id}-ephemeral`;
     const item = { id, at: Date.parse(ephemeral.posted_at), author: id, ephemeral };
     items.splice(items.findLastIndex((other) => other.id < id) + 1, 0, item);
   }
@@ -92,7 +96,7 @@ function rows(reader, messages, ephemerals, entries, first) {
   const editing = reader.editing.value;
   const laid = layOut(items, reader.marker.firstNew(), first ? Date.parse(first.posted_at) : undefined);
   return laid.flatMap(({ item: { id, at, entry, ephemeral }, startsDay, isFirstNew, isContinued }) => [
-    ...startsDay ? [h(Day, { key: `day ${id}`, at, name: showDay(at), reader })] : [],
+    ...startsDay ? [h(Day, { key: `day-${id}`, at, name: showDay(at), reader })] : [],
     ...isFirstNew ? [newLine(reader)] : [],
     ephemeral
       ? h(EphemeralRow, { key: id, message: ephemeral })
@@ -104,9 +108,9 @@ function rows(reader, messages, ephemerals, entries, first) {
 
 /** The first message of a thread, and the rule below it. @param {Reader} reader @param {Message} first */
 const threadStart = (reader, { id, reply_count: count, posted_at }) => [
-  showDay(posted_at) !== "Today" && h(Day, { at: Date.parse(posted_at), name: showDay(posted_at), reader }),
+  daysAgo(posted_at) !== 0 && h(Day, { at: Date.parse(posted_at), name: showDay(posted_at), reader }),
   h(MessageRow, { id, reader, isContinued: false, isLastOwn: false, isEdited: id === reader.editing.value }),
-  h("div", { class: "rule" }, count ? counted(count, "reply", "replies") : "No replies yet"),
+  h("div", { class: "rule" }, count ? plural(count, "{count} reply", "{count} replies") : t("No replies yet")),
 ];
 
 /** @param {{ reader: Reader }} props */
@@ -134,7 +138,9 @@ function Rows({ reader }) {
       "div",
       {
         role: "feed",
-        "aria-label": thread ? "Messages in the thread" : `Messages in ${labelOf(channel)}`,
+        "aria-label": thread
+          ? t("Messages in the thread")
+          : t("Messages in {conversation}", { conversation: labelOf(channel) }),
         "aria-busy": !isPlaced,
         onKeyDown: (/** @type {KeyboardEvent} */ event) => keys()?.onListKey(event, reader),
       },
@@ -156,7 +162,7 @@ function Jump({ reader }) {
   };
   const button = h("button", { ...props, class: missed ? "button s primary" : "button s" }, [
     icon("down"),
-    missed ? `${missed} new` : "Jump to latest",
+    missed ? plural(missed, "{count} new", "{count} new|messages", { count: missed }) : t("Jump to latest"),
   ]);
   const code = leftAt !== null && reader.marker.items.length > 0 && news();
   return h("div", { class: "over-end" }, code && h(code.NextMention, { reader }), button);

@@ -1,5 +1,6 @@
 // The read position of an open conversation or thread, and its line "New". A visitor who has not joined has neither.
 
+import { plural } from "../../lib/language.js";
 import { signal } from "../../lib/signal.js";
 import { markDone, markThreadRead, mayBeCut, newItems, skipUnread, undoDone } from "../../store/inbox.js";
 import { isJoined } from "../../store/joined.js";
@@ -20,7 +21,6 @@ import {
 } from "../../store/unread.js";
 import { Seen } from "./seen.js";
 import { isWatching } from "./watching.js";
-import { counted } from "./words.js";
 /** @import { Timeline } from "../../store/timeline.js" */
 
 /** Own and deleted messages are never new. @param {string} id */
@@ -85,7 +85,10 @@ export class Marker {
     const { ids, isAtStart, isAtEnd } = this.timeline.window.value;
     const count = ids.filter((id) => id > (from ?? id) && !isOld(id)).length;
     const isAll = isAtEnd && (isAtStart || ids[0] <= (from ?? ""));
-    return { count, words: isAll ? counted(count, "new message") : `${count}+ new messages` };
+    const words = isAll
+      ? plural(count, "{count} new message", "{count} new messages")
+      : plural(count, "{count}+ new messages", "{count}+ new messages", { count });
+    return { count, words };
   }
 
   /** The user has scrolled to the end. That reads all up to the first item of the inbox that was not seen. */

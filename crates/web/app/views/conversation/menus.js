@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { canDelete, canEdit, removePreview } from "../../store/actions.js";
 import { runShortcut, shortcutsOf } from "../../store/apps.js";
 import { channel, isDirect, partnersOf } from "../../store/channels.js";
@@ -65,7 +66,7 @@ function head(message, close) {
     ]),
     h("div", { class: "quick" }, [
       quickNames(QUICK_MAX).map((name) => quickReaction(message, name, close)),
-      h("button", { type: "button", "aria-label": "React", onClick: pick }, icon("react")),
+      h("button", { type: "button", "aria-label": t("React"), onClick: pick }, icon("react")),
     ]),
   ];
 }
@@ -81,7 +82,7 @@ const shortcuts = ({ id }) =>
 
 /** @param {HTMLElement | null} button @param {Message} message */
 async function askForReminder(button, { id }) {
-  const remove = reminderOf(id) && { label: "Remove the reminder", run: () => attempt(remind(id, null)) };
+  const remove = reminderOf(id) && { label: t("Remove the reminder"), run: () => attempt(remind(id, null)) };
   const at = await chooseTime(button, "remind", [remove]);
   if (at) attempt(remind(id, at));
 }
@@ -89,9 +90,14 @@ async function askForReminder(button, { id }) {
 /** A star is public, unlike Slack's, so its item says so. @param {Message} message @returns {Item} */
 function starItem(message) {
   const run = () => toggleStar(message);
-  if (message.starred_by.includes(me())) return { label: "Remove your star", icon: "star", run };
-  const label = `Star for the ${isDirect(message.channel) ? "conversation" : "channel"}`;
-  return { label, icon: "star", hint: h("span", { class: "meta below", "data-note": "Everybody here sees it" }), run };
+  if (message.starred_by.includes(me())) return { label: t("Remove your star"), icon: "star", run };
+  const label = isDirect(message.channel) ? t("Star for the conversation") : t("Star for the channel");
+  return {
+    label,
+    icon: "star",
+    hint: h("span", { class: "meta below", "data-note": t("Everybody here sees it|star") }),
+    run,
+  };
 }
 
 /** @param {HTMLElement | null} button @param {Message} message @param {Reader} reader */
@@ -101,35 +107,45 @@ export function openMessageMenu(button, message, reader) {
   const isWhole = isPhone() || matchMedia("(pointer: coarse)").matches || !button;
   const hint = (/** @type {string} */ key) => !isWhole && h("kbd", { "aria-hidden": true, "data-key": key });
   openMenu(button, {
-    label: "Message actions",
+    label: t("Message actions"),
     testid: "actions",
     align: "end",
     head: isWhole ? (close) => head(message, close) : undefined,
     items: () => [
       isWhole && canReply(message, reader) &&
-      { label: "Reply in thread", icon: "thread", run: () => openThread(message.thread ?? id) },
-      canEdit(message) && { label: "Edit", icon: "edit", hint: hint("E"), run: () => edit(message, reader) },
-      canForward() && { label: "Forward", icon: "share", hint: hint("F"), run: () => forward(message) },
-      !channel(place.channel).archived && { label: "Quote", icon: "quote", run: () => quote(place, message) },
-      { label: "Copy text", icon: "copy", run: () => copyText(typed(gistOf(message))) },
-      { label: "Copy link", icon: "link", hint: hint("C"), run: () => copyLink(message) },
+      { label: t("Reply in thread"), icon: "thread", run: () => openThread(message.thread ?? id) },
+      canEdit(message) && { label: t("Edit"), icon: "edit", hint: hint("E"), run: () => edit(message, reader) },
+      canForward() && { label: t("Forward"), icon: "share", hint: hint("F"), run: () => forward(message) },
+      !channel(place.channel).archived && { label: t("Quote"), icon: "quote", run: () => quote(place, message) },
+      { label: t("Copy text"), icon: "copy", run: () => copyText(typed(gistOf(message))) },
+      { label: t("Copy link"), icon: "link", hint: hint("C"), run: () => copyLink(message) },
       "-",
       isWhole && summary.value &&
-      { label: isSaved(id) ? "Remove from Later" : "Save for later", icon: "later", run: () => toggleSaved(message) },
+      {
+        label: isSaved(id) ? t("Remove from Later") : t("Save for later"),
+        icon: "later",
+        run: () => toggleSaved(message),
+      },
       later.value &&
-      { label: "Remind me", icon: "clock", hint: icon("forward"), run: () => askForReminder(button, message) },
+      { label: t("Remind me"), icon: "clock", hint: icon("forward"), run: () => askForReminder(button, message) },
       canMarkUnread(message, reader) &&
-      { label: "Mark as unread", icon: "unread", hint: hint("U"), run: () => marker.markUnread(id) },
+      { label: t("Mark as unread"), icon: "unread", hint: hint("U"), run: () => marker.markUnread(id) },
       "-",
       starItem(message),
-      message.reactions.length > 0 && { label: "Who reacted", icon: "smile", run: () => showReactors(message) },
+      message.reactions.length > 0 && { label: t("Who reacted"), icon: "smile", run: () => showReactors(message) },
       "-",
       ...shortcuts(message),
       "-",
       message.preview && canDelete(message) &&
-      { label: "Remove the preview", icon: "close", run: () => removePreview(message) },
+      { label: t("Remove the preview"), icon: "close", run: () => removePreview(message) },
       canDelete(message) &&
-      { label: "Delete", icon: "delete", danger: true, hint: hint("Del"), run: () => askToDelete(message, reader) },
+      {
+        label: t("Delete"),
+        icon: "delete",
+        danger: true,
+        hint: hint(t("Del|key")),
+        run: () => askToDelete(message, reader),
+      },
     ],
   });
 }
@@ -147,12 +163,12 @@ function levels(key) {
     run: () => setLevel(key, level),
   });
   if (isDirect(key)) {
-    return [levelOf(key) === "mute" ? item("mentions", "Unmute", "bell") : item("mute", "Mute", "mute")];
+    return [levelOf(key) === "mute" ? item("mentions", t("Unmute"), "bell") : item("mute", t("Mute"), "mute")];
   }
   return [
-    item("all", "Notify of all messages", "bell"),
-    item("mentions", "Notify of mentions", "at"),
-    item("mute", "Mute", "mute"),
+    item("all", t("Notify of all messages"), "bell"),
+    item("mentions", t("Notify of mentions"), "at"),
+    item("mute", t("Mute"), "mute"),
   ];
 }
 
@@ -164,27 +180,28 @@ export function openConversationMenu(button, reader) {
 
   const close = async () => await attempt(setClosed(key, true)) && go("/");
   openMenu(button, {
-    label: isChannel ? "Channel actions" : "Conversation actions",
+    label: isChannel ? t("Channel actions") : t("Conversation actions"),
     align: "end",
     items: [
-      isChannel && { label: "Details", icon: mayChange(key) ? "settings" : "eye", run: () => showDetails(key) },
-      isChannel && isShared() && { label: "Members", icon: "people", run: () => showDetails(key, "members") },
-      mayAddPeople(key) && { label: "Add people", icon: "plus", run: () => addPeople(key) },
-      partners.length === 1 && { label: "View profile", icon: "person", run: () => showProfile(button, partners[0]) },
+      isChannel && { label: t("Details"), icon: mayChange(key) ? "settings" : "eye", run: () => showDetails(key) },
+      isChannel && isShared() && { label: t("Members"), icon: "people", run: () => showDetails(key, "members") },
+      mayAddPeople(key) && { label: t("Add people"), icon: "plus", run: () => addPeople(key) },
+      partners.length === 1 &&
+      { label: t("View profile"), icon: "person", run: () => showProfile(button, partners[0]) },
       "-",
       ...summary.value && isJoined(key) ? levels(key) : [],
       "-",
       ...sectionItems(button, key),
       "-",
-      { label: "Jump to date", icon: "date", run: () => showDates(button, reader) },
-      { label: "Files", icon: "folder", href: `/files/${encodeURIComponent(key)}` },
-      { label: "Starred messages", icon: "star", href: starsPath(key) },
-      marker.isKept && hasUnread(key) && { label: "Mark as read", icon: "check", run: () => marker.markAllRead() },
-      { label: "Copy link", icon: "link", run: () => copyText(new URL(channelPath(key), location.href).href) },
+      { label: t("Jump to date"), icon: "date", run: () => showDates(button, reader) },
+      { label: t("Files"), icon: "folder", href: `/files/${encodeURIComponent(key)}` },
+      { label: t("Starred messages"), icon: "star", href: starsPath(key) },
+      marker.isKept && hasUnread(key) && { label: t("Mark as read"), icon: "check", run: () => marker.markAllRead() },
+      { label: t("Copy link"), icon: "link", run: () => copyText(new URL(channelPath(key), location.href).href) },
       "-",
       isChannel && isJoined(key) &&
-      { label: "Leave channel", icon: "leave", danger: true, run: () => leaveChannel(key) },
-      !isChannel && { label: "Close conversation", icon: "close", run: close },
+      { label: t("Leave channel"), icon: "leave", danger: true, run: () => leaveChannel(key) },
+      !isChannel && { label: t("Close conversation"), icon: "close", run: close },
     ],
   });
 }

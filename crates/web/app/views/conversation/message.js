@@ -3,6 +3,7 @@
 import { h, memo } from "../../lib/dom.js";
 import { useEffect, useErrorBoundary, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { plural, rich, t } from "../../lib/language.js";
 import { lazy } from "../../lib/lazy.js";
 import { showClock, showWhole } from "../../lib/time.js";
 import { statusesIn } from "../../store/agents.js";
@@ -23,7 +24,6 @@ import { Attachments } from "../files/attachments.js";
 import { Line, spokenText, Text } from "../text/text.js";
 import { authorOf, Clock, MessageAvatar, MessageHead, viaOf } from "./author.js";
 import { Under } from "./under.js";
-import { counted } from "./words.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Reader } from "./reader.js" */
@@ -39,7 +39,11 @@ const lacksCopy = (copies) => copies === 1 && (cluster.peek()?.nodes.length ?? 0
 
 /** @param {number} copies */
 export const storedOn = (copies) =>
-  copies > 1 ? `Stored on ${copies} copies` : lacksCopy(copies) ? "Stored on only 1 copy" : "Stored";
+  copies > 1
+    ? plural(copies, "Stored on {count} copy", "Stored on {count} copies")
+    : lacksCopy(copies)
+    ? t("Stored on only 1 copy")
+    : t("Stored");
 
 /** The number of copies shows for a moment. After that only the user's last message has a receipt. */
 function Receipt(/** @type {{ copies: number, storedAt: number, isLast: boolean }} */ { copies, storedAt, isLast }) {
@@ -60,22 +64,22 @@ function Receipt(/** @type {{ copies: number, storedAt: number, isLast: boolean 
     "span",
     props,
     icon(lacksCopy(copies) ? "alert" : "copies"),
-    left > 0 || lacksCopy(copies) ? storedOn(copies) : "Stored",
+    left > 0 || lacksCopy(copies) ? storedOn(copies) : t("Stored"),
   );
 }
 
 /** A reply that the channel shows, too, leads to its thread. @param {{ message: Message }} props */
 function Origin({ message }) {
   const first = messageOf(message.thread ?? "");
-  if (first === null) return h("p", { class: "origin cut" }, "Replied to a thread that no longer exists");
-  const excerpt = first?.deleted_at
-    ? "a deleted message"
-    : h(Line, { text: first?.text.slice(0, 300) ?? "", inert: true });
+  if (first === null) return h("p", { class: "origin cut" }, t("Replied to a thread that no longer exists"));
+  const excerpt = !first?.deleted_at && h(Line, { text: first?.text.slice(0, 300) ?? "", inert: true });
+  const b = (/** @type {import("../../lib/dom.js").Child[]} */ text) => h("b", null, text);
   return h(
     "a",
     { class: "origin cut", href: `${channelPath(message.channel, null, message.thread)}&reply=${message.id}` },
-    "Replied to a thread: ",
-    h("b", null, excerpt),
+    first?.deleted_at
+      ? rich("Replied to a thread: <b>a deleted message</b>", { b })
+      : rich("Replied to a thread: <b>{excerpt}</b>", { b, excerpt }),
   );
 }
 
@@ -84,28 +88,28 @@ function labelOf(message) {
   const reactions = message.reactions.reduce((sum, { count }) => sum + count, 0);
   return [
     authorOf(message),
-    viaOf(message) && `via Assistant ${message.via}`,
+    viaOf(message) && t("via Assistant {name}", { name: viaOf(message) }),
     showClock(message.posted_at),
     message.deleted_at
-      ? "deleted"
+      ? t("deleted|message")
       : isGrowing(message)
-      ? "still writing"
+      ? t("still writing")
       : spokenText(gistOf(message).slice(0, 10 * LABEL_MAX)).slice(0, LABEL_MAX),
-    reactions && counted(reactions, "reaction"),
-    message.reply_count && counted(message.reply_count, "reply", "replies"),
+    reactions && plural(reactions, "{count} reaction", "{count} reactions"),
+    message.reply_count && plural(message.reply_count, "{count} reply", "{count} replies"),
   ].filter(Boolean).join(", ");
 }
 
 /** "edited" and the receipt. @param {Message} message @param {boolean} isLast */
 function notesOf({ edited_at: editedAt, copies, storedAt = 0 }, isLast) {
   const edited = editedAt &&
-    h("span", { class: "edited", title: showWhole(editedAt), "data-testid": "edited" }, "edited");
+    h("span", { class: "edited", title: showWhole(editedAt), "data-testid": "edited" }, t("edited"));
   return (edited || copies) ? [edited, copies ? h(Receipt, { copies, storedAt, isLast }) : null] : null;
 }
 
 /** @param {Message} message @param {Child} editor @param {boolean} isLastOwn */
 function content(message, editor, isLastOwn) {
-  if (message.deleted_at) return h("p", { class: "gone" }, icon("delete", "s"), "This message was deleted");
+  if (message.deleted_at) return h("p", { class: "gone" }, icon("delete", "s"), t("This message was deleted"));
   const views = message.call && !editor && callViews();
   if (views && message.call) return h(views.Card, { message, call: message.call });
   const [text, after] = [shownText(message), notesOf(message, isLastOwn)];
@@ -131,13 +135,23 @@ function content(message, editor, isLastOwn) {
 function savedMark(id) {
   const at = reminderOf(id);
   const when = at && times()?.showWhen(at);
-  return h("p", { class: "saved-mark", "data-testid": "saved" }, icon("later"), "Saved", when && ` · ${when}`);
+  return h(
+    "p",
+    { class: "saved-mark", "data-testid": "saved" },
+    icon("later"),
+    t("Saved|for later"),
+    when && ` · ${when}`,
+  );
 }
 
 /** @param {Message} message @param {Reader} reader */
 function unsavedNote({ id }, reader) {
-  const open = h("button", { type: "button", class: "link", onClick: () => reader.editing.value = id }, "Continue");
-  return h("p", { class: "status" }, icon("edit"), h("span", null, "Your edit is not saved. ", open));
+  const open = h(
+    "button",
+    { type: "button", class: "link", onClick: () => reader.editing.value = id },
+    t("Continue|editing"),
+  );
+  return h("p", { class: "status" }, icon("edit"), h("span", null, t("Your edit is not saved."), " ", open));
 }
 
 /** @typedef {{ id: string, reader: Reader, isContinued: boolean, isLastOwn: boolean, isEdited: boolean }} Props */

@@ -2,9 +2,9 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
 import { isCounted } from "../../store/inbox.js";
 import { channelPath } from "../../store/router.js";
-import { counted } from "./words.js";
 /** @import { NewItem } from "../../api/types.js" */
 /** @import { Reader } from "./reader.js" */
 
@@ -24,15 +24,21 @@ const shownMentions = (reader) => countedItems(reader).filter((item) => isMentio
 export function UnreadAbove({ reader }) {
   const { marker } = reader;
   const mentions = shownMentions(reader).filter(({ id }) => id < marker.firstVisible.value);
-  const words = mentions.length ? counted(mentions.length, "mention") : marker.countFrom(marker.position).words;
+  const words = mentions.length
+    ? plural(mentions.length, "{count} mention above", "{count} mentions above")
+    : marker.countFrom(marker.position).words;
   const goThere = () => mentions.length ? reader.toDay(mentions[mentions.length - 1].id) : reader.toUnread();
   return h(
     "div",
     { class: "over-start" },
     h("div", { class: "unread-above" }, [
-      h("span", { class: "cut" }, words, mentions.length > 0 && " above"),
-      h("button", { type: "button", onClick: goThere }, "Go there"),
-      h("button", { type: "button", title: "Shift+Esc", onClick: () => marker.markAllRead() }, "Mark as read"),
+      h("span", { class: "cut" }, words),
+      h("button", { type: "button", onClick: goThere }, t("Go there")),
+      h(
+        "button",
+        { type: "button", title: `${t("Shift|key")}+${t("Esc|key")}`, onClick: () => marker.markAllRead() },
+        t("Mark as read"),
+      ),
     ]),
   );
 }
@@ -45,8 +51,22 @@ export function NextMention({ reader }) {
       "button",
       { type: "button", class: "button s", onClick: () => reader.toDay(next.id) },
       icon("at"),
-      "Next mention",
+      t("Next mention"),
     );
+}
+
+/** @param {number} count @param {number} threads @param {boolean} areMentions */
+function threadNews(count, threads, areMentions) {
+  if (threads > 1) {
+    return areMentions
+      ? plural(count, "{count} mention in {threads} threads", "{count} mentions in {threads} threads", { threads })
+      : plural(count, "{count} new reply in {threads} threads", "{count} new replies in {threads} threads", {
+        threads,
+      });
+  }
+  return areMentions
+    ? plural(count, "{count} mention in a thread", "{count} mentions in a thread")
+    : plural(count, "{count} new reply in a thread", "{count} new replies in a thread");
 }
 
 /** It does not float, because a covered message could never be read. @param {{ reader: Reader }} props */
@@ -55,14 +75,11 @@ export function InThreads({ reader }) {
   const oldest = items.at(-1);
   if (!oldest) return null;
   const threads = new Set(items.map(({ thread }) => thread)).size;
-  const count = items.every(isMention)
-    ? counted(items.length, "mention")
-    : counted(items.length, "new reply", "new replies");
   return h(
     "div",
     { class: "offer-bar", "data-testid": "in-threads" },
     icon("thread"),
-    h("span", { class: "grow" }, `${count} in ${threads > 1 ? `${threads} threads` : "a thread"}`),
-    h("a", { class: "button s", href: channelPath(oldest.channel, oldest.id) }, "Open the thread"),
+    h("span", { class: "grow" }, threadNews(items.length, threads, items.every(isMention))),
+    h("a", { class: "button s", href: channelPath(oldest.channel, oldest.id) }, t("Open the thread")),
   );
 }

@@ -4,6 +4,7 @@ import { call, channelApi, getOrNull, withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { listed, plural, rich, richPlural, t } from "../../lib/language.js";
 import { channel, isPrivate, labelOf } from "../../store/channels.js";
 import { onEvent } from "../../store/events.js";
 import { isJoined, isJoinedKnown, join } from "../../store/joined.js";
@@ -14,7 +15,6 @@ import { mentioned } from "../../text/plain.js";
 import { mayAddPeople } from "../channels/rights.js";
 import { focusComposer } from "../composer/composer.js";
 import { attempt, toast } from "../ui/toast.js";
-import { listed } from "./words.js";
 /** @import { PeoplePage } from "../../store/people.js" */
 
 /** @typedef {{ channel: string, thread?: string }} Place */
@@ -35,12 +35,10 @@ export function JoinOffer({ place }) {
     h(
       "p",
       { class: "grow" },
-      "You are viewing ",
-      h("b", null, labelOf(key)),
-      ".",
-      h("span", { class: "wide-only" }, " Join to keep it in your sidebar."),
+      rich("You are viewing {channel}.", { channel: h("b", null, labelOf(key)) }),
+      h("span", { class: "wide-only" }, " ", t("Join to keep it in your sidebar.|channel")),
     ),
-    h("button", { type: "button", class: "button s primary", onClick: accept }, "Join"),
+    h("button", { type: "button", class: "button s primary", onClick: accept }, t("Join")),
   );
 }
 
@@ -72,9 +70,22 @@ export function AddOffer({ place }) {
   const add = async () => {
     close();
     const added = Promise.all(absent.map((handle) => call("POST", `${channelApi(key)}/members`, { handle })));
-    if (await attempt(added)) toast(`Added ${names} to ${labelOf(key)}`);
+    if (await attempt(added)) {
+      toast(
+        plural(absent.length, "Added {names} to {channel}", "Added {names} to {channel}", {
+          names,
+          channel: labelOf(key),
+        }),
+      );
+    }
   };
-  const question = ` ${absent.length > 1 ? "are" : "is"} not in this channel. Add them?`;
+  const question = richPlural(
+    absent.length,
+    "{names} is not in this channel. Add them?",
+    "{names} are not in this channel. Add them?",
+    { names: h("b", null, names) },
+  );
+  const warning = plural(absent.length, "They will see all earlier messages.", "They will see all earlier messages.");
   return h(
     "div",
     { class: "offer-bar", "data-testid": "absent" },
@@ -82,11 +93,10 @@ export function AddOffer({ place }) {
     h(
       "p",
       { class: "grow", role: "alert" },
-      h("b", null, names),
       question,
-      isPrivate(key) && " They will see all earlier messages.",
+      isPrivate(key) && ` ${warning}`,
     ),
-    h("button", { type: "button", class: "button s primary", onClick: add }, "Add"),
-    h("button", { type: "button", class: "button s", onClick: close }, "Not now"),
+    h("button", { type: "button", class: "button s primary", onClick: add }, t("Add")),
+    h("button", { type: "button", class: "button s", onClick: close }, t("Not now")),
   );
 }

@@ -2,6 +2,7 @@
 
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { showClock } from "../../lib/time.js";
 import { channel as channelOf } from "../../store/channels.js";
 import { draft, setDraft } from "../../store/drafts.js";
@@ -26,12 +27,18 @@ function edit(entry) {
 
 /** @param {Entry} entry */
 function waiting(entry) {
-  const stop = h("button", { type: "button", class: "link", onClick: () => stopTrying(entry) }, "Stop trying");
+  const stop = h("button", { type: "button", class: "link", onClick: () => stopTrying(entry) }, t("Stop trying"));
   return h(
     "p",
     { class: "status" },
     icon("clock"),
-    h("span", { class: "grow" }, `${entry.reason}. It is safe on this device. `, entry.canStop && stop),
+    h(
+      "span",
+      { class: "grow" },
+      t("{reason}. It is safe on this device.|unsent message", { reason: entry.reason ?? "" }),
+      " ",
+      entry.canStop && stop,
+    ),
   );
 }
 
@@ -39,10 +46,10 @@ function waiting(entry) {
 const failed = (entry, canEdit) => [
   h("p", { class: "status", role: "alert" }, icon("alert"), h("span", { class: "grow" }, entry.reason)),
   h("div", { class: "row" }, [
-    h("button", { type: "button", class: "button s", onClick: () => tryAgain(entry) }, icon("retry"), "Try again"),
-    canEdit && h("button", { type: "button", class: "button s", onClick: () => edit(entry) }, "Edit"),
-    h("button", { type: "button", class: "button s", onClick: () => copyText(typed(entry.text)) }, "Copy text"),
-    h("button", { type: "button", class: "button s", onClick: () => discard(entry) }, "Discard"),
+    h("button", { type: "button", class: "button s", onClick: () => tryAgain(entry) }, icon("retry"), t("Try again")),
+    canEdit && h("button", { type: "button", class: "button s", onClick: () => edit(entry) }, t("Edit")),
+    h("button", { type: "button", class: "button s", onClick: () => copyText(typed(entry.text)) }, t("Copy text")),
+    h("button", { type: "button", class: "button s", onClick: () => discard(entry) }, t("Discard")),
   ]),
 ];
 
@@ -55,7 +62,7 @@ function content({ text, hasNames, state }) {
   if (preview && (state === "failed" || preview.ambiguous.length)) {
     return h("div", { class: "text plain", "data-testid": "text", dir: "auto" }, typed(text));
   }
-  const after = state === "sending" && h("span", { class: "receipt late" }, "Sending");
+  const after = state === "sending" && h("span", { class: "receipt late" }, t("Sending|state"));
   return h(Text, { text: preview?.text ?? text, after });
 }
 
@@ -65,7 +72,7 @@ export const PendingRow = memo((/** @type {Props} */ { entry, isContinued, isAwa
   const { user, text, state, at } = entry;
   const message = { user, posted_at: new Date(at).toISOString() };
   const hasHead = !isContinued || state === "failed";
-  const note = state === "failed" ? "failed" : "not sent yet";
+  const note = state === "failed" ? t("failed|message") : t("not sent yet");
   return h(
     "article",
     {

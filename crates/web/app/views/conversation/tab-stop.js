@@ -3,6 +3,7 @@
 // Other views draw most of these controls, some of them late. So this module watches the list and sets their `tabindex`.
 
 const CONTROLS =
+  // deno-lint-ignore texts/untranslated
   "a[href], button, .cards :is(input, textarea), .voice input, summary, audio, video, [tabindex='0']:not(article)";
 
 /** @type {WeakSet<Element>} */

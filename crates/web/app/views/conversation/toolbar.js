@@ -5,6 +5,7 @@ import { useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { oftenUsed } from "../../emoji/recent.js";
 import { Emoji, isEmoji } from "../../emoji/view.js";
+import { t } from "../../lib/language.js";
 import { isSaved } from "../../store/later.js";
 import { isShared, me } from "../../store/session.js";
 import { openThread, toggleStar } from "./actions.js";
@@ -26,7 +27,7 @@ export function quickReaction(message, name, before) {
     type: "button",
     class: "tool emoji",
     title: `:${name}:`,
-    "aria-label": `React with ${name}`,
+    "aria-label": t("React with {emoji}", { emoji: name }),
   };
   return h("button", { ...props, tabindex: before ? undefined : -1, onClick }, h(Emoji, { name }));
 }
@@ -65,15 +66,15 @@ export function Toolbar({ message, reader, isMet }) {
   const thread = message.thread ?? message.id;
   return h(
     "div",
-    { class: "toolbar", role: "toolbar", "aria-label": "Message actions", onKeyDown: moveFocus },
+    { class: "toolbar", role: "toolbar", "aria-label": t("Message actions"), onKeyDown: moveFocus },
     quick.current.map((name) => quickReaction(message, name)),
     isMet && h("span", { class: "divider" }),
-    tool("react", "React", "R", (button) => pickReaction(button, message)),
-    canReply(message, reader) && tool("thread", "Reply in thread", "T", () => openThread(thread)),
+    tool("react", t("React"), "R", (button) => pickReaction(button, message)),
+    canReply(message, reader) && tool("thread", t("Reply in thread"), "T", () => openThread(thread)),
     // An open cluster has no saved messages.
     isShared()
-      ? tool("later", "Save for later", "L", () => toggleSaved(message), { "aria-pressed": isSaved(message.id) })
-      : tool("star", "Star for the channel", "S", () => toggleStar(message), { "aria-pressed": isStarred }),
-    tool("more", "More actions", "", (button) => openActions(button, message, reader), { "aria-haspopup": "menu" }),
+      ? tool("later", t("Save for later"), "L", () => toggleSaved(message), { "aria-pressed": isSaved(message.id) })
+      : tool("star", t("Star for the channel"), "S", () => toggleStar(message), { "aria-pressed": isStarred }),
+    tool("more", t("More actions"), "", (button) => openActions(button, message, reader), { "aria-haspopup": "menu" }),
   );
 }

@@ -3,8 +3,9 @@
 import { h } from "../../lib/dom.js";
 import { useEffect, useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
-import { showSince } from "../../lib/time.js";
+import { daysAgo, showClock, showDay } from "../../lib/time.js";
 import { Emoji, isEmoji } from "../../emoji/view.js";
+import { listed, plural, t } from "../../lib/language.js";
 import { toggleReaction } from "../../store/actions.js";
 import { hasDraftReply } from "../../store/drafts.js";
 import { newItems } from "../../store/inbox.js";
@@ -13,15 +14,14 @@ import { me } from "../../store/session.js";
 import { Avatar } from "../ui/avatar.js";
 import { openThread, toggleStar } from "./actions.js";
 import { findRepliers, repliersOf } from "./faces.js";
-import { counted, listed } from "./words.js";
 /** @import { Reaction } from "../../api/types.js" */
 /** @import { Message } from "../../store/messages.js" */
 
 const NAMES_MAX = 12;
 
-/** @param {string[]} handles @param {number} count */
-export const namesOf = (handles, count, max = NAMES_MAX) =>
-  listed(handles.slice(0, max).map((one) => one === me() ? "you" : nameOf(one)), count);
+/** `you` changes its form after "by" in other languages. @param {string[]} handles @param {number} count */
+export const namesOf = (handles, count, max = NAMES_MAX, you = t("you|in a list of names after the word by")) =>
+  listed(handles.slice(0, max).map((one) => one === me() ? you : nameOf(one)), count);
 
 /** @param {Message} message @param {Reaction} reaction */
 function reaction(message, { name, count, users }) {
@@ -31,7 +31,7 @@ function reaction(message, { name, count, users }) {
       key: name,
       type: "button",
       class: "reaction",
-      title: `:${name}: by ${namesOf(users, count)}`,
+      title: t("{emoji} by {names}", { emoji: `:${name}:`, names: namesOf(users, count) }),
       "aria-pressed": users.includes(me()),
       "data-testid": "reaction",
       "data-name": name,
@@ -46,15 +46,22 @@ function reaction(message, { name, count, users }) {
 /** @param {Message} message */
 function stars(message) {
   const { starred_by: handles } = message;
-  const title = `Starred by ${namesOf(handles, handles.length)}`;
+  const title = t("Starred by {names}", { names: namesOf(handles, handles.length) });
   const props = { type: "button", class: "reaction stars", title, "aria-pressed": handles.includes(me()) };
-  const label = `${counted(handles.length, "star")}. ${title}`;
+  const label = `${plural(handles.length, "{count} star.", "{count} stars.")} ${title}`;
   return h(
     "button",
     { ...props, "aria-label": label, onClick: () => toggleStar(message) },
     icon("star"),
     handles.length,
   );
+}
+
+/** @param {string} at */
+function lastReply(at) {
+  const days = daysAgo(at);
+  if (days === 0) return t("Last reply {time}", { time: showClock(at) });
+  return days === 1 ? t("Last reply yesterday") : t("Last reply {date}", { date: showDay(at) });
 }
 
 /** @param {{ message: Message }} props */
@@ -68,7 +75,7 @@ function Replies({ message }) {
   }, [count, lastAt]);
   const faces = repliersOf(id).map((handle) => h(Avatar, { key: handle, handle, size: "xs" }));
   const fresh = newItems.value.filter(({ thread }) => thread === id).length;
-  const since = lastAt && showSince(lastAt).replace("Yesterday", "yesterday");
+  const freshText = plural(fresh, "{count} new", "{count} new|replies", { count: fresh > 99 ? "99+" : fresh });
   return h(
     "button",
     {
@@ -80,9 +87,9 @@ function Replies({ message }) {
       onClick: () => openThread(id),
     },
     faces.length > 0 && h("span", { class: "faces" }, faces),
-    h("b", null, counted(count ?? 0, "reply", "replies")),
-    fresh > 0 && h("span", { class: "fresh" }, `${fresh > 99 ? "99+" : fresh} new`),
-    since && h("span", { class: "meta wide-only" }, `Last reply ${since}`),
+    h("b", null, plural(count ?? 0, "{count} reply", "{count} replies")),
+    fresh > 0 && h("span", { class: "fresh" }, freshText),
+    lastAt && h("span", { class: "meta wide-only" }, lastReply(lastAt)),
   );
 }
 
@@ -104,6 +111,6 @@ export function Under({ message, isInThread }) {
     reactions.map((one) => reaction(message, one)),
     hasStars && stars(message),
     hasReplies && h(Replies, { message }),
-    isDrafted && h("button", draft, icon("edit", "s"), h("b", null, "Draft reply")),
+    isDrafted && h("button", draft, icon("edit", "s"), h("b", null, t("Draft reply"))),
   );
 }

@@ -1,6 +1,7 @@
 // Marks a thread as unread from one reply on. A thread's unread replies are its items in the inbox.
 
 import { call } from "../../api/client.js";
+import { t } from "../../lib/language.js";
 import { dismissing, mayBeCut, newItems } from "../../store/inbox.js";
 import { justBefore } from "../../store/unread.js";
 import { toast } from "../ui/toast.js";
@@ -17,5 +18,5 @@ export async function markReplyUnread(id, marker) {
   marker.begin();
   if (!isStored || newItems.value.some((item) => item.id === id) || mayBeCut((item) => item.thread === thread)) return;
   // The read position of the conversation covers a reply that was also sent there.
-  toast("This reply cannot become unread again. You can save it for later.");
+  toast(t("This reply cannot become unread again. You can save it for later."));
 }

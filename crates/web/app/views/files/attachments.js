@@ -4,6 +4,7 @@ import { urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { lazy } from "../../lib/lazy.js";
 import {
   BOX,
@@ -86,7 +87,7 @@ function keepKeys(event) {
 function Player({ file }) {
   const [hasFailed, setFailed] = useState(false);
   const [kind, onError] = [kindOf(file), () => setFailed(true)];
-  const card = h(Card, { file, note: hasFailed ? "Cannot be played here. Download it." : undefined });
+  const card = h(Card, { file, note: hasFailed ? t("Cannot be played here. Download it.") : undefined });
   if (kind === "voice") {
     const Voice = voiceCode()?.Voice;
     return hasFailed ? card : Voice && h("div", { onKeyDown: keepKeys }, h(Voice, { file, onError }));

@@ -1,18 +1,20 @@
 // Turns a part of a text file into text, and comma-separated text into rows.
 
+import { t } from "../../lib/language.js";
+
 /** The choices of the viewer, by the browser's name for each. */
 export const ENCODINGS = {
   "utf-8": "UTF-8",
   "utf-16le": "UTF-16 LE",
   "utf-16be": "UTF-16 BE",
-  "windows-1252": "Western",
-  "windows-1250": "Central European",
-  "windows-1251": "Cyrillic",
-  "windows-1256": "Arabic",
-  shift_jis: "Japanese",
-  "euc-kr": "Korean",
-  gb18030: "Simplified Chinese",
-  big5: "Traditional Chinese",
+  "windows-1252": t("Western|encoding"),
+  "windows-1250": t("Central European|encoding"),
+  "windows-1251": t("Cyrillic|encoding"),
+  "windows-1256": t("Arabic|encoding"),
+  shift_jis: t("Japanese|encoding"),
+  "euc-kr": t("Korean|encoding"),
+  gb18030: t("Simplified Chinese|encoding"),
+  big5: t("Traditional Chinese|encoding"),
 };
 
 // deno-lint-ignore no-control-regex

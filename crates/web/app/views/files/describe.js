@@ -1,6 +1,7 @@
 // How the page presents a file: its kind, its size in words, and its box.
 
 import { urlOf } from "../../api/client.js";
+import { showNumber, t } from "../../lib/language.js";
 
 /** @typedef {{ id: string, name: string, type: string, size: number, width?: number | null, height?: number | null }} Attached */
 
@@ -8,7 +9,7 @@ import { urlOf } from "../../api/client.js";
 export const BOX = { width: 340, height: 300 };
 // Decoding a larger image can end the tab. Release 0.2.0 stored sizes of any magnitude.
 const PIXELS_MAX = 64_000_000;
-const UNITS = ["B", "kB", "MB", "GB"];
+const UNITS = [t("B|bytes"), t("kB"), t("MB"), t("GB")];
 // The gateway serves only these types as audio or video.
 const VIDEO = /^video\/(mp4|x-m4v|webm|ogg|quicktime)$/i;
 const AUDIO = /^audio\/(mpeg|mp[34]|(x-)?(m4a|wav|flac)|aac|ogg|opus|webm|(vnd\.)?wave|vnd\.dlna\.adts)$/i;
@@ -20,7 +21,9 @@ const VOICE = /^Voice message \((\d{1,3})m(\d\d)s\)\./;
 export function showSize(bytes) {
   const step = UNITS.findIndex((_, step) => bytes < 999.5 * 1_000 ** step || step === UNITS.length - 1);
   const count = bytes / 1_000 ** step;
-  return `${count.toFixed(step >= 2 && count < 9.95 ? 1 : 0)} ${UNITS[step]}`;
+  const digits = step >= 2 && count < 9.95 ? 1 : 0;
+  const number = showNumber(Number(count.toFixed(digits)), { minimumFractionDigits: digits, useGrouping: false });
+  return `${number} ${UNITS[step]}`;
 }
 
 /** "PDF · 184 kB" @param {{ name: string, size: number }} file */
@@ -33,6 +36,8 @@ export function showFacts({ name, size }) {
 export function voiceName(seconds, type) {
   const whole = Math.max(1, Math.round(seconds));
   const extension = type.includes("mp4") ? "m4a" : type.includes("ogg") ? "ogg" : "weba";
+  // Every reader's page recognizes a voice message by this name.
+  // deno-lint-ignore texts/untranslated
   return `Voice message (${Math.floor(whole / 60)}m${String(whole % 60).padStart(2, "0")}s).${extension}`;
 }
 

@@ -4,6 +4,7 @@ import { urlOf } from "../../api/client.js";
 import { Highlighted } from "../../highlight/code.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { encodingOf, ENCODINGS, rowsOf, textOf } from "./decode.js";
 import { contentPath, kindOf, pdfPath, showFacts, showSize } from "./describe.js";
 import { openFrame, ViewerBar } from "./frame.js";
@@ -19,7 +20,7 @@ const ROWS_MAX = 500;
 const COLUMNS_MAX = 40;
 /** Viewers look for a PDF's mark within this many bytes. */
 const PDF_HEAD_BYTES = 1_024;
-const UNREAD = "This file cannot be loaded. It may have been deleted.";
+const UNREAD = t("This file cannot be loaded. It may have been deleted.");
 
 /** Undefined while the part loads, and null after a failure. @param {string} path @param {number} start @param {number} end */
 function usePart(path, start, end) {
@@ -36,12 +37,12 @@ function usePart(path, start, end) {
 /** @param {Part | null | undefined} part @param {string} unfit the reason for a part that has loaded */
 const notice = (part, unfit) =>
   part === undefined
-    ? h("p", { class: "notice muted late" }, "Loading…")
+    ? h("p", { class: "notice muted late" }, t("Loading…"))
     : h("p", { class: "notice", role: "alert" }, part ? unfit : UNREAD);
 
 /** @param {Child} content */
 const paper = (content) =>
-  h("div", { class: "paper", role: "group", "aria-label": "Content", tabindex: 0, autofocus: true }, content);
+  h("div", { class: "paper", role: "group", "aria-label": t("Content"), tabindex: 0, autofocus: true }, content);
 
 /** @param {Props} props */
 function Pdf({ file, close }) {
@@ -50,7 +51,7 @@ function Pdf({ file, close }) {
   const frame = isPdf && h("iframe", { src: urlOf(pdfPath(file.id)), title: file.name });
   return [
     h(ViewerBar, { file, facts: showFacts(file), close }),
-    paper(frame || notice(part, "This file is no PDF. Download it to open it.")),
+    paper(frame || notice(part, t("This file is no PDF. Download it to open it."))),
   ];
 }
 
@@ -64,7 +65,12 @@ function Rows({ text }) {
   const body = rows.slice(0, ROWS_MAX).map((cells) => row(cells, "td"));
   return [
     h("table", null, h("thead", null, row(head, "th")), h("tbody", null, body)),
-    isCut && h("p", { class: "meta rest" }, `The table shows at most ${ROWS_MAX} rows and ${COLUMNS_MAX} columns.`),
+    isCut &&
+    h(
+      "p",
+      { class: "meta rest" },
+      t("The table shows at most {rows} rows and {columns} columns.", { rows: ROWS_MAX, columns: COLUMNS_MAX }),
+    ),
   ];
 }
 
@@ -74,7 +80,7 @@ const encodings = (value, choose) =>
     "select",
     {
       class: "button",
-      "aria-label": "Encoding",
+      "aria-label": t("Encoding"),
       value,
       onChange: (/** @type {any} */ event) => choose(event.target.value),
     },
@@ -109,19 +115,20 @@ function Plain({ file, close }) {
   };
   const ref = (/** @type {HTMLElement | null} */ end) => isAtEnd && queueMicrotask(() => end?.scrollIntoView(false));
   const content = text === null
-    ? notice(part, "This file is no text. Download it to open it.")
+    ? notice(part, t("This file is no text. Download it to open it."))
     : wantsTable && !isAtEnd
     ? h(Rows, { text })
-    : h("pre", { ref }, h("code", null, h(Highlighted, { code: text || "The file is empty.", language })));
-  const share = isLong ? ` · The ${isAtEnd ? "last" : "first"} ${showSize(TEXT_BYTES_MAX)}` : "";
+    : h("pre", { ref }, h("code", null, h(Highlighted, { code: text || t("The file is empty."), language })));
+  const size = showSize(TEXT_BYTES_MAX);
+  const share = isLong ? ` · ${isAtEnd ? t("The last {size}", { size }) : t("The first {size}", { size })}` : "";
   return [
     h(ViewerBar, { file, facts: showFacts(file) + share, close }),
     paper(content),
     h(
       "div",
       { class: "row viewer-foot" },
-      hasRows && !isAtEnd && toggle("Table", wantsTable, setTable),
-      isLong && toggle("Show the end", isAtEnd, showEnd),
+      hasRows && !isAtEnd && toggle(t("Table"), wantsTable, setTable),
+      isLong && toggle(t("Show the end"), isAtEnd, showEnd),
       encodings(encoding ?? "utf-8", choose),
     ),
   ];
@@ -130,6 +137,6 @@ function Plain({ file, close }) {
 /** @param {Attached} file */
 export const openDocument = (file) =>
   openFrame(
-    "File viewer",
+    t("File viewer"),
     (close) => h("div", { class: "viewer-frame" }, h(kindOf(file) === "pdf" ? Pdf : Plain, { file, close })),
   );

@@ -1,6 +1,7 @@
 // The files of a draft. Each is uploaded at once, also while its conversation is closed, and goes with the next message.
 
 import { newKey, reasonOf } from "../../api/client.js";
+import { plural, t } from "../../lib/language.js";
 import { Table } from "../../lib/signal.js";
 import { draft, setDraft } from "../../store/drafts.js";
 import { kindOf } from "./describe.js";
@@ -33,7 +34,9 @@ export const rowsOf = (place) =>
   kept(place).map((file) => {
     const transfer = transfers.get(file.key);
     if (transfer || file.reason || (file.id && Date.now() - file.at < AGE_MAX_MS)) return { ...file, transfer };
-    const reason = `The upload ${file.id ? "has expired" : "was interrupted"}. Attach the file again.`;
+    const reason = file.id
+      ? t("The upload has expired. Attach the file again.")
+      : t("The upload was interrupted. Attach the file again.");
     return { ...file, id: undefined, reason };
   });
 
@@ -77,7 +80,11 @@ async function transfer(place, file, key, previous) {
 export function attach(place, files) {
   for (const file of files) {
     const isFull = rowsOf(place).filter(({ reason }) => !reason).length >= FILES_MAX;
-    const reason = isFull ? `A message has at most ${FILES_MAX} files.` : file.size ? undefined : "This file is empty.";
+    const reason = isFull
+      ? plural(FILES_MAX, "A message has at most {count} file.", "A message has at most {count} files.")
+      : file.size
+      ? undefined
+      : t("This file is empty.");
     const key = newKey();
     setDraft(place, { files: [...kept(place), { key, name: file.name, size: file.size, at: Date.now(), reason }] });
     if (!reason) queues.set(place.channel, transfer(place, file, key, queues.get(place.channel)));
@@ -112,6 +119,7 @@ export function dropZone(place) {
   return {
     /** @param {DragEvent} event */
     ondragover(event) {
+      // deno-lint-ignore texts/untranslated
       if (mark(event, event.dataTransfer?.types.includes("Files") ?? false)) event.preventDefault();
     },
     ondragleave: (/** @type {DragEvent} */ event) => mark(event, false),

@@ -2,6 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { loadSheet } from "../../lib/lazy.js";
 import { openLayer } from "../ui/layer.js";
 import { downloadOf } from "./describe.js";
@@ -26,8 +27,8 @@ export const ViewerBar = ({ file, facts, close, children }) =>
       h("p", { class: "meta cut" }, facts),
     ),
     children,
-    h("a", { class: "tool", ...downloadOf(file), "aria-label": "Download", title: "Download" }, icon("download")),
-    tool("close", "Close", close),
+    h("a", { class: "tool", ...downloadOf(file), "aria-label": t("Download"), title: t("Download") }, icon("download")),
+    tool("close", t("Close"), close),
   );
 
 /** A double click opens one viewer. @param {string} label @param {Body} body */

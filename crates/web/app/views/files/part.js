@@ -16,7 +16,7 @@ export async function readPart(path, start, end, signal) {
   const answer = await fetchHere(path, { headers, signal: AbortSignal.any(signals) });
   const reader = answer.body?.getReader();
   try {
-    if (!reader || !(start ? answer.status === 206 : answer.ok)) throw new Error(`The answer is ${answer.status}.`);
+    if (!reader || !(start ? answer.status === 206 : answer.ok)) throw new Error(`HTTP ${answer.status}`);
     let length = 0;
     while (length < bytes.length) {
       const { value } = await reader.read();

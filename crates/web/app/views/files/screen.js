@@ -4,6 +4,7 @@ import { urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { showDay } from "../../lib/time.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { message } from "../../store/messages.js";
@@ -43,8 +44,8 @@ function row(file, { id, channel, user, posted_at }, all) {
       h("a", { class: "covers cut", ...PLAYED[kind] ? { href } : linkOf(file, all) }, h("bdi", null, file.name)),
       h("span", { class: "meta cut" }, h("bdi", null, nameOf(user)), ` · ${showDay(posted_at)} · ${showFacts(file)}`),
     ),
-    tool("thread", "Show the message", { href }),
-    tool("download", "Download", downloadOf(file)),
+    tool("thread", t("Show the message"), { href }),
+    tool("download", t("Download"), downloadOf(file)),
   );
 }
 
@@ -60,13 +61,13 @@ function Files({ channel }) {
   const all = posts.flatMap(({ files }) => files ?? []);
   const rows = posts.flatMap((post) => (post.files ?? []).map((file) => row(file, post, all)));
   const nothing = typed.trim()
-    ? { title: "No results", text: "Try a word of the file's name, or of its message." }
-    : { title: "No files yet", text: "Files that people send in this conversation are listed here." };
+    ? { title: t("No results"), text: t("Try a word of the file's name, or of its message.") }
+    : { title: t("No files yet"), text: t("Files that people send in this conversation are listed here.") };
   return [
-    h(Filter, { label: "Find a file", value: typed, onInput }),
+    h(Filter, { label: t("Find a file"), value: typed, onInput }),
     rows.length > 0 && h("ul", { class: "rows box shared-files" }, rows),
     list.isEmpty && h(Empty, { icon: "folder", ...nothing }),
-    h(More, { list, label: "Show older ones" }),
+    h(More, { list, label: t("Show older ones") }),
   ];
 }
 
@@ -74,8 +75,10 @@ function Files({ channel }) {
 function Shared({ route }) {
   const [channel] = route.parts;
   if (!channel) return h(Missing, null);
-  const tools = h("a", { class: "button", href: channelPath(channel) }, "Messages");
-  const title = `Files ${isDirect(channel) ? "with" : "in"} ${labelOf(channel)}`;
+  const tools = h("a", { class: "button", href: channelPath(channel) }, t("Messages"));
+  const title = isDirect(channel)
+    ? t("Files with {names}", { names: labelOf(channel) })
+    : t("Files in {channel}", { channel: labelOf(channel) });
   return h(Screen, { name: "shared-files", title, tools }, h(Files, { key: channel, channel }));
 }
 

@@ -4,6 +4,7 @@ import { urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { showFacts, thumbnailPath } from "./describe.js";
 import { attach, detach, rowsOf } from "./drafts.js";
 /** @import { Place } from "../../store/drafts.js" */
@@ -46,11 +47,15 @@ export function Tray({ place }) {
         h("b", { class: "cut", title: name }, h("bdi", null, name)),
         h("span", { class: "meta", role: reason ? "alert" : null, key: reason }, reason ?? showFacts(row)),
       ),
-      transfer && h("progress", { max: 1, value: transfer.share, "aria-label": `Upload of ${name}` }),
-      h("button", { type: "button", class: "tool", "aria-label": `Remove ${name}`, onClick: remove }, icon("close")),
+      transfer && h("progress", { max: 1, value: transfer.share, "aria-label": t("Upload of {name}", { name }) }),
+      h(
+        "button",
+        { type: "button", class: "tool", "aria-label": t("Remove {name}", { name }), onClick: remove },
+        icon("close"),
+      ),
     );
   };
-  return h("ul", { class: "tray", "aria-label": "Attached files" }, rows.map(item));
+  return h("ul", { class: "tray", "aria-label": t("Attached files") }, rows.map(item));
 }
 
 /** @param {{ place: Place, class?: string }} props */
@@ -61,7 +66,7 @@ export function AttachButton({ place, class: classes = "tool" }) {
     attach(place, field.current.files ?? []);
     field.current.value = "";
   };
-  const label = { "aria-label": "Attach files", title: "Attach files" };
+  const label = { "aria-label": t("Attach files"), title: t("Attach files") };
   return [
     h("button", { type: "button", class: classes, ...label, onClick: () => field.current?.click() }, icon("attach")),
     h("input", { ref: field, type: "file", multiple: true, hidden: true, "data-testid": "files", onChange: chosen }),

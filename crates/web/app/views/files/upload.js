@@ -13,6 +13,7 @@ import {
   pauseAfter,
   userHeaders,
 } from "../../api/client.js";
+import { showNumber, t } from "../../lib/language.js";
 import { thumbnailPath } from "./describe.js";
 /** @import { Answer } from "../../api/client.js" */
 /** @import { Attached } from "./describe.js" */
@@ -55,13 +56,14 @@ async function checkSize(file, signal) {
   const limits = await get("/v1/limits", { signal }).catch(() => null);
   if (!(file.size > limits?.file_bytes_max)) return;
   const mib = Math.floor(limits.file_bytes_max / 2 ** 20 * 1_000) / 1_000;
-  throw new Error(`A file has at most ${mib} MiB. Compress it, or post a link.`);
+  const size = showNumber(mib, { useGrouping: false });
+  throw new Error(t("A file has at most {size} MiB. Compress it, or post a link.", { size }));
 }
 
 /** Without this check, a file that was moved or changed would look like a lost connection. @param {File} file */
 const checkReadable = (file) =>
   file.slice(0, 1).arrayBuffer().catch(() => {
-    throw new Error("This file cannot be read. Attach it again.");
+    throw new Error(t("This file cannot be read. Attach it again."));
   });
 
 /**

@@ -3,6 +3,7 @@
 import { urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
 import { contentPath, isTall, kindOf, showSize, thumbnailPath } from "./describe.js";
 import { openFrame, tool, ViewerBar } from "./frame.js";
 import { useSwipe } from "./swipe.js";
@@ -11,7 +12,7 @@ import { useSwipe } from "./swipe.js";
 /** The thumbnail stands in until the image has loaded, unless it is cropped. @param {{ file: Attached, onClick: () => void }} props */
 function Shown({ file, onClick }) {
   const [state, setState] = useState("loading");
-  if (state === "failed") return h("p", { role: "alert" }, "This image cannot be loaded. It may have been deleted.");
+  if (state === "failed") return h("p", { role: "alert" }, t("This image cannot be loaded. It may have been deleted."));
   return h("img", {
     src: urlOf(contentPath(file.id)),
     alt: file.name,
@@ -45,29 +46,31 @@ function Viewer({ images, first, close }) {
     if (event.key === "ArrowLeft" && !isZoomed) step(-1);
     if (event.key === "ArrowRight" && !isZoomed) step(1);
   };
-  const place = images.length > 1 ? `${index + 1} of ${images.length} · ` : "";
+  const place = images.length > 1
+    ? `${t("{number} of {total}|images", { number: index + 1, total: images.length })} · `
+    : "";
   const facts = `${place}${file.width} × ${file.height} · ${showSize(file.size)}`;
   const swipe = useSwipe(images.length > 1 && !isZoomed && step);
   return h(
     "div",
     { class: "viewer-frame", onKeyDown },
-    h(ViewerBar, { file, facts, close }, tool("search", "Actual size", zoom, { "aria-pressed": isZoomed })),
+    h(ViewerBar, { file, facts, close }, tool("search", t("Actual size"), zoom, { "aria-pressed": isZoomed })),
     h("div", {
       class: isZoomed ? "stage zoomed" : "stage",
       role: "group",
-      "aria-label": "Image",
+      "aria-label": t("Image"),
       tabindex: 0,
       autofocus: true,
       ...swipe,
       onClick: (/** @type {Event} */ event) => event.target === event.currentTarget && close(),
     }, h(Shown, { key: file.id, file, onClick: zoom })),
-    images.length > 1 && tool("back", "Previous image", () => step(-1), { class: "tool turn" }),
-    images.length > 1 && tool("forward", "Next image", () => step(1), { class: "tool turn next" }),
+    images.length > 1 && tool("back", t("Previous image"), () => step(-1), { class: "tool turn" }),
+    images.length > 1 && tool("forward", t("Next image"), () => step(1), { class: "tool turn next" }),
   );
 }
 
 /** @param {Attached[]} files @param {Attached} first */
 export function openViewer(files, first) {
   const images = files.filter((file) => kindOf(file) === "image");
-  return openFrame("Image viewer", (close) => h(Viewer, { images, first, close }));
+  return openFrame(t("Image viewer"), (close) => h(Viewer, { images, first, close }));
 }

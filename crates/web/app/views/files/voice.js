@@ -4,6 +4,7 @@ import { urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { showNumber, t } from "../../lib/language.js";
 import { contentPath, voiceSeconds } from "./describe.js";
 import { BARS, barsPath, readLevels } from "./wave.js";
 /** @import { Attached } from "./describe.js" */
@@ -32,8 +33,8 @@ function Track({ levels, at, length, seek }) {
       type: "range",
       max: length,
       value: Math.min(length, Math.floor(at)),
-      "aria-label": "Position",
-      "aria-valuetext": `${showLength(at)} of ${showLength(length)}`,
+      "aria-label": t("Position|in a recording"),
+      "aria-valuetext": t("{elapsed} of {length}", { elapsed: showLength(at), length: showLength(length) }),
       onInput: (/** @type {any} */ event) => seek(event.target.valueAsNumber),
     }),
   );
@@ -61,10 +62,12 @@ export function Voice({ file, onError }) {
     const next = SPEEDS[(SPEEDS.indexOf(speed) + 1) % SPEEDS.length];
     setSpeed(audio.current.playbackRate = audio.current.defaultPlaybackRate = next);
   };
-  const [sign, label] = /** @type {["pause" | "play", string]} */ (isPlaying ? ["pause", "Pause"] : ["play", "Play"]);
+  const factor = `${showNumber(speed)}×`;
+  const [sign, label] =
+    /** @type {["pause" | "play", string]} */ (isPlaying ? ["pause", t("Pause")] : ["play", t("Play")]);
   return h(
     "div",
-    { class: "voice", role: "group", "aria-label": "Voice message" },
+    { class: "voice", role: "group", "aria-label": t("Voice message") },
     h("audio", {
       ref: audio,
       preload: "none",
@@ -78,6 +81,10 @@ export function Voice({ file, onError }) {
     h("button", { type: "button", class: "tool", "aria-label": label, onClick: toggle }, icon(sign)),
     h(Track, { levels: levels ?? [], at, length, seek }),
     h("span", { class: "length" }, showLength(isPlaying || at ? at : length)),
-    h("button", { type: "button", class: "tag", "aria-label": `Speed: ${speed}×`, onClick: hasten }, `${speed}×`),
+    h(
+      "button",
+      { type: "button", class: "tag", "aria-label": t("Speed: {factor}", { factor }), onClick: hasten },
+      factor,
+    ),
   );
 }

@@ -5,6 +5,7 @@ import { Highlighted, languageTitle } from "../../highlight/code.js";
 import { h, memo } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { useGrowing } from "./growing.js";
 import { slices } from "./portions.js";
 import { marked } from "./spans.js";
@@ -45,7 +46,7 @@ function CopyButton({ code }) {
   }, [isCopied]);
   /** @param {Event} event */
   const onClick = async (event) => setCopied(await copy(code, /** @type {Element} */ (event.currentTarget)));
-  const label = isCopied ? "Copied" : "Copy the code";
+  const label = isCopied ? t("Copied") : t("Copy the code");
   return h(
     "button",
     { type: "button", class: "tool", "aria-label": label, title: label, onClick },

@@ -3,6 +3,7 @@
 /** @import { Block, Span, Table } from "../../text/parts.js" */
 /** @import { Options } from "./spans.js" */
 import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
 import * as tables from "../../text/tables.js";
 import { drawSpans } from "./spans.js";
 
@@ -22,7 +23,7 @@ export function drawTable({ head, aligns }, rows, options) {
   const body = rows.map(({ cells = [] }) => cells).filter((cells) => cells !== head);
   return h(
     "div",
-    { class: "grid-table", ...!options.inert && { role: "group", "aria-label": "Table", tabindex: 0 } },
+    { class: "grid-table", ...!options.inert && { role: "group", "aria-label": t("Table"), tabindex: 0 } },
     h("table", null, h("thead", null, row(head)), h("tbody", null, body.map(row))),
   );
 }

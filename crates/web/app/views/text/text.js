@@ -6,6 +6,7 @@
 import { isEmoji } from "../../emoji/view.js";
 import { h, memo } from "../../lib/dom.js";
 import { useErrorBoundary, useMemo, useState } from "../../lib/hooks.js";
+import { plural, t } from "../../lib/language.js";
 import { meansMe } from "../../store/groups.js";
 import { partsOf } from "../../text/parse.js";
 import { isDelimiter, span } from "../../text/parts.js";
@@ -70,7 +71,11 @@ export function Text({ text, after, testid = "text", isGrowing = false, words, i
   const isFolded = isLong && !isOpen;
   const portions = useMemo(() => isOpen ? portionsOf(blocks) : [first], [first, isOpen]);
   const shown = portions.slice(0, useGrowing(portions.length));
-  const label = isOpen ? "Show less" : lines > LINES_MAX ? `Show all ${lines} lines` : "Show more";
+  const label = isOpen
+    ? t("Show less")
+    : lines > LINES_MAX
+    ? plural(lines, "Show all {count} line", "Show all {count} lines", { count: lines })
+    : t("Show more");
   const hidesMe = isFolded && !mentionsMe(first) && mentionsMe(blocks);
   const unfold = { type: "button", class: "link unfold", "aria-expanded": isOpen, onClick: () => setOpen(!isOpen) };
   return h(
@@ -90,7 +95,7 @@ export function Text({ text, after, testid = "text", isGrowing = false, words, i
         "div",
         null,
         inert ? "…" : h("button", unfold, label),
-        hidesMe && h("span", { class: "meta hides-you" }, " · You are mentioned further down"),
+        hidesMe && h("span", { class: "meta hides-you" }, ` · ${t("You are mentioned further down")}`),
       ),
     after,
   );

@@ -145,6 +145,7 @@ export class Editor {
     if (key === "Backspace") return (this.#hasFormatted && this.#run(unformat)) || this.#run((tr) => join(tr, true));
     if (key === "Delete") return !shiftKey && this.#run((tr) => join(tr, false));
     if (/^Arrow(Left|Right)$/.test(key)) return !shiftKey && this.#run((tr) => leaveMarks(tr, key === "ArrowLeft"));
+    // deno-lint-ignore texts/untranslated
     const letter = /^[a-z]$/i.test(key) ? key.toUpperCase() : code?.replace("Key", "");
     const isCommand = (event.ctrlKey || event.metaKey) && !altKey;
     return isCommand && (letter === "Z" || letter === "Y") && this.#travel(letter === "Z" && !shiftKey);

@@ -1,6 +1,7 @@
 // The dialog that adds, changes or removes the link at the caret of the formatted field.
 
 import { h } from "../../../lib/dom.js";
+import { t } from "../../../lib/language.js";
 import { labelledLinkAt } from "../../../text/links.js";
 import { openDialog } from "../../ui/dialog.js";
 import { Field, Form } from "../../ui/form.js";
@@ -33,7 +34,7 @@ function addressOf(typed) {
   if (/^[^\s/:@]+@[^\s/]+$/.test(typed)) return `mailto:${typed}`;
   const address = /^[a-z][a-z\d+-]*:(?!\d)/i.test(typed) ? typed : `https://${typed}`;
   if (/^(https?:\/\/|mailto:|tel:)[^\s<>]+$/i.test(address)) return address;
-  throw new Error("Enter a web address or a mail address, without blanks.");
+  throw new Error(t("Enter a web address or a mail address, without blanks."));
 }
 
 /** @param {TextField} field */
@@ -42,19 +43,19 @@ export async function editLink(field) {
   const { selectionStart, selectionEnd } = field;
   /** @type {string | undefined} */
   let text;
-  await openDialog({ title: address ? "Edit link" : "Add link", testid: "link", class: "narrow" }, (close) => {
+  await openDialog({ title: address ? t("Edit link") : t("Add link"), testid: "link", class: "narrow" }, (close) => {
     const send = (/** @type {Record<string, string>} */ given) => {
       const link = given.address.trim() && addressOf(given.address.trim());
       text = link && given.label.trim() ? labelled(given.label, link) : link || given.label;
       return Promise.resolve(close());
     };
-    const hint = address && "An empty address removes the link.";
+    const hint = address && t("An empty address removes the link.");
     return h(
       Form,
-      { action: "Save", send, cancel: close },
-      h(Field, { label: "Text", name: "label", value: label }),
+      { action: t("Save"), send, cancel: close },
+      h(Field, { label: t("Text"), name: "label", value: label }),
       h(Field, {
-        label: "Address",
+        label: t("Address|of a link"),
         name: "address",
         value: address,
         inputmode: "url",

@@ -4,6 +4,7 @@ import { reasonOf } from "../../../api/client.js";
 import { h } from "../../../lib/dom.js";
 import { useLayoutEffect, useRef, useState } from "../../../lib/hooks.js";
 import { icon } from "../../../lib/icons.js";
+import { t } from "../../../lib/language.js";
 import { notify } from "../../../store/notice.js";
 import { send } from "../../../store/outbox.js";
 import { attach } from "../../files/drafts.js";
@@ -46,7 +47,7 @@ function useRecording({ place, broadcast, onSent, onDone, onClose }) {
       const file = await recording.close();
       if (!file?.size || isDecided.current) return;
       attach(place, [file]);
-      toast("Your recording waits in the draft of its conversation.");
+      toast(t("Your recording waits in the draft of its conversation."));
     };
   }, []);
   const discard = () => {
@@ -67,7 +68,7 @@ function useRecording({ place, broadcast, onSent, onDone, onClose }) {
       onClose();
     } catch (error) {
       if (transfer.signal.aborted) return;
-      notify(`The voice message was not sent. ${reasonOf(error)}`);
+      notify(`${t("The voice message was not sent.")} ${reasonOf(error)}`);
       isDecided.current = false;
       setSending(false);
     }
@@ -81,19 +82,19 @@ export function Recorder(props) {
   const group = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => group.current?.focus(), []);
   const [state, seconds] = [recording.state.value, Math.floor(recording.seconds.value)];
-  const note = state === "asking" ? "Allow the microphone to begin." : isSending ? "Sending…" : "";
+  const note = state === "asking" ? t("Allow the microphone to begin.") : isSending ? t("Sending…") : "";
   return h(
     "div",
     {
       ref: group,
       class: "composer recorder",
       role: "group",
-      "aria-label": "Voice message",
+      "aria-label": t("Voice message"),
       tabindex: -1,
       "data-testid": "recorder",
       "data-state": state,
     },
-    tool("Discard the recording", "delete", discard),
+    tool(t("Discard the recording"), "delete", discard),
     state === "recording" && icon("microphone"),
     h(
       "span",
@@ -103,9 +104,9 @@ export function Recorder(props) {
     h("span", { class: "meta cut note", role: "status" }, note),
     !note && wave(recording),
     state === "stopped"
-      ? tool("Listen", "play", () => attempt(recording.play()))
-      : tool("Stop", "stop", () => recording.stop(), { disabled: state === "asking" }),
-    tool("Send the voice message", "send", submit, {
+      ? tool(t("Listen"), "play", () => attempt(recording.play()))
+      : tool(t("Stop"), "stop", () => recording.stop(), { disabled: state === "asking" }),
+    tool(t("Send the voice message"), "send", submit, {
       class: "tool send",
       disabled: state === "asking",
       "aria-busy": isSending,

@@ -1,5 +1,6 @@
 // One recording: the microphone, its loudness over time, and the playback before it is sent.
 
+import { t } from "../../../lib/language.js";
 import { signal } from "../../../lib/signal.js";
 import { voiceName } from "../../files/describe.js";
 
@@ -9,8 +10,8 @@ const TICK_MS = 100;
 const TYPES = ["audio/mp4;codecs=mp4a.40.2", "audio/webm;codecs=opus", "audio/ogg;codecs=opus", "audio/mp4"];
 /** @type {Record<string, string>} */
 const REASONS = {
-  NotAllowedError: "Your browser does not allow the microphone here. Allow it in the settings of this site.",
-  NotFoundError: "This device has no microphone.",
+  NotAllowedError: t("Your browser does not allow the microphone here. Allow it in the settings of this site."),
+  NotFoundError: t("This device has no microphone."),
 };
 
 export class Recording {
@@ -34,7 +35,7 @@ export class Recording {
   /** It throws a sentence for the user. */
   async start() {
     const stream = await navigator.mediaDevices.getUserMedia({ audio: true }).catch(({ name }) => {
-      throw new Error(REASONS[name] ?? "The microphone does not start. Another program may be using it.");
+      throw new Error(REASONS[name] ?? t("The microphone does not start. Another program may be using it."));
     });
     const release = () => stream.getTracks().forEach((track) => track.stop());
     if (this.#isClosed) return release();
@@ -42,7 +43,7 @@ export class Recording {
       this.#record(stream, release);
     } catch {
       release();
-      throw new Error("This browser cannot record sound.");
+      throw new Error(t("This browser cannot record sound."));
     }
   }
 
