@@ -1750,11 +1750,9 @@
  * @typedef {AccountAttributes & {
  *   account: boolean,
  *   admin: boolean,
- *   browser_language?: string | null,
  *   cluster: string,
  *   display_name?: string | null,
  *   edits: boolean,
- *   language?: string | null,
  *   machine_names?: boolean,
  *   mail?: boolean,
  *   sign_in?: SignInRules | null,

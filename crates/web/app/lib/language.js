@@ -27,7 +27,7 @@ async function load() {
   } catch {
     // The storage is disabled.
   }
-  if (tag === PSEUDO) stretch = (await import("./pseudo.worker.js")).stretch;
+  if (tag === PSEUDO) stretch = (await import("./pseudo.js")).stretch;
   else if (tag !== "en") {
     const address = new URL(`../languages/${tag}.json`, import.meta.url);
     const answer = await fetch(address, { signal: AbortSignal.timeout(PATIENCE_MS) });

@@ -1,7 +1,7 @@
 import assert from "node:assert";
 import { test } from "node:test";
 import { listed, plural, rich, richPlural, t } from "./language.js";
-import { stretch } from "./pseudo.worker.js";
+import { stretch } from "./pseudo.js";
 
 /** Loads the module anew, in a browser whose server gives `answer`. */
 async function inBrowser(languages, answer) {

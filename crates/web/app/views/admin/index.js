@@ -49,7 +49,7 @@ function Tabs({ current }) {
     );
   };
   const [lists, others] = [TABS.slice(0, LISTS).map(link), TABS.slice(LISTS).map(link)];
-  return h("nav", { class: "tabs", "aria-label": t("Admin") }, lists, h("span", { class: "divider" }), others);
+  return h("nav", { class: "tabs of-admin", "aria-label": t("Admin") }, lists, h("span", { class: "divider" }), others);
 }
 
 /** @param {{ route: Route }} props */

@@ -126,7 +126,7 @@ export function About({ name: key, close }) {
           [
             plural(
               retention_days,
-              "Messages are deleted after {count} days.",
+              "Messages are deleted after {count} day.",
               "Messages are deleted after {count} days.",
               { count: retention_days },
             ),

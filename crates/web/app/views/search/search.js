@@ -61,7 +61,7 @@ function Results({ query }) {
     h("a", { class: "button", href: withQuery("/search", { q: bare }) }, t("Search without filters"));
   const { length } = list.items;
   const count = list.next
-    ? plural(length, "The newest {count} results", "The newest {count} results", { count: length })
+    ? plural(length, "The newest result", "The newest {count} results", { count: length })
     : plural(length, "{count} result", "{count} results");
   const summary = list.items.length > 0 &&
     [

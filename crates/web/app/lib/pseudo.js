@@ -1,5 +1,5 @@
 // The pseudo-language. A text without brackets is untranslated, and a text without its last bracket is cut off.
-// The gateway serves a `.worker.js` unchanged. Any other module imports `main.js`, which waits for this one.
+// It must import nothing, because `main.js` waits for it.
 
 const PLAIN = "aceinouyACEINOUY";
 const ACCENTED = "áçéíñöüýÅÇÉÎÑÖÜÝ";
