@@ -71,7 +71,7 @@ function Status({ value, saved, close }) {
         "select",
         select,
         saved && option("saved", t("As set: {until}", { until: showUntil(saved) })),
-        option("never", t("Never")),
+        option("never", t("Never|status ends")),
         Object.entries(ENDS).map(([name, { label }]) => option(name, label)),
         option("chosen", t("Choose a time…")),
       ),

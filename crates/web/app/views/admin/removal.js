@@ -83,7 +83,7 @@ export async function remove(user) {
     return null;
   });
   const [rows, secrets] = [removal ? endings(removal, name) : [], distinct(removal?.secrets ?? [])];
-  const title = isBlock ? t("Block {name}?", { name }) : t("Remove {name}?", { name });
+  const title = isBlock ? t("Block {name}?", { name }) : t("Remove {name}?|person", { name });
   const action = isBlock ? t("Block person") : t("Remove person");
   let ticked = /** @type {KnownSecret[]} */ ([]);
   await openDialog({ title, testid: "confirm" }, (close) => {

@@ -132,6 +132,10 @@ export function Browse({ route }) {
     rows(active.keys, "active"),
     h(More, { list: active }),
     archive.keys.length > 0 &&
-      [h("h2", { class: "archive-title" }, t("Archived")), rows(archive.keys, "archive"), h(More, { list: archive })],
+      [
+        h("h2", { class: "archive-title" }, t("Archived|heading")),
+        rows(archive.keys, "archive"),
+        h(More, { list: archive }),
+      ],
   );
 }

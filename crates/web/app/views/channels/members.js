@@ -66,7 +66,7 @@ async function readMembers(key, q, cursor, signal) {
 /** @param {string} key @param {string} handle */
 async function remove(key, handle) {
   const question = {
-    title: t("Remove {name}?", { name: nameOf(handle) }),
+    title: t("Remove {name}?|person", { name: nameOf(handle) }),
     text: t("{name} can no longer read {channel}.", { name: handle, channel: labelOf(key) }),
   };
   if (!await confirmed({ ...question, action: t("Remove"), danger: true })) return;

@@ -82,7 +82,7 @@ function Card({ machine }) {
         t("Messages"),
         lag,
         (count) =>
-          isWell || !count ? t("Up to date") : plural(count, "{count} changes behind", "{count} changes behind"),
+          isWell || !count ? t("Up to date") : plural(count, "{count} change behind", "{count} changes behind"),
       ),
       fact(
         t("Files"),
