@@ -25,7 +25,6 @@ use lockstep_actors::gateway::GatewayHandle;
 use lockstep_chat::UserName;
 use lockstep_net::Connections;
 use lockstep_outgoing::options::OutgoingOptions;
-use std::pin::pin;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
@@ -155,7 +154,9 @@ impl ClientApi {
     /// Runs the task of a socket within its client's share of time. Needs an actix thread.
     pub fn spawn_for(&self, client: ClientKey, task: impl Future<Output = ()> + 'static) {
         let share = self.share_of(client);
-        actix_rt::spawn(async move { share.run(pin!(task)).await });
+        // Pinned within the block, the task would take its memory twice.
+        let mut task = Box::pin(task);
+        actix_rt::spawn(async move { share.run(task.as_mut()).await });
     }
 
     pub(crate) fn share_of(&self, client: ClientKey) -> CpuShare {

@@ -19,6 +19,7 @@ mod files;
 mod guests;
 mod import_export;
 mod journeys;
+mod languages;
 mod later;
 mod messages;
 mod offline;

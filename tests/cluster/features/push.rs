@@ -22,6 +22,25 @@ fn conversation(person: &Person<'_>, body: &Value) -> String {
 }
 
 #[test]
+fn a_push_has_the_chosen_language_or_else_that_of_the_browser() {
+    let service = PushService::start();
+    let (cluster, [ada, bob]) = small(&service, 1);
+    let (ada, bob) = (Person(&cluster, &ada), Person(&cluster, &bob));
+    service.subscribe(&bob, "phone");
+    let title_after = |patch: Value| {
+        bob.does("PATCH", "/v1/me/notifications", &patch);
+        let text = format!("@bob {}", fastrand::u64(..));
+        say(&ada, "general", &text);
+        service.wait_for("phone", &text, 201).notification["title"].take()
+    };
+    assert_eq!(title_after(json!({ "browser_language": "ja" })), "ada（#general）");
+    assert_eq!(title_after(json!({ "language": "en" })), "ada in #general");
+    assert_eq!(title_after(json!({ "language": null })), "ada（#general）");
+    let refused = bob.asks("PATCH", "/v1/me/notifications", &json!({ "language": "xx" })).json;
+    assert!(refused["detail"].as_str().is_some_and(|detail| detail.contains("en, de, es, fr, ja")), "{refused}");
+}
+
+#[test]
 fn each_reason_causes_a_push_and_nothing_else_does() {
     let service = PushService::start();
     let (cluster, [ada, bob]) = small(&service, 1);

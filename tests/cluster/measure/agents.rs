@@ -3,18 +3,25 @@
 
 use crate::support::accounts::{Person, add_user, closed};
 use crate::support::assistant::{Flow, allow, terms, tool_call};
-use crate::support::harness::{Cluster, DEMO, Plan};
+use crate::support::client_port::restart_with;
+use crate::support::harness::{Cluster, DEMO};
 use crate::support::http::{Client, Request};
 use crate::support::streams::events;
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-/// The limit on a client's requests would hide the costs.
-const PLAN: Plan = Plan { settings: "[gateway]\nrequests_per_second_max = 100000\n", ..DEMO };
 const STREAMS: u32 = 50;
 const PIECE_INTERVAL: Duration = Duration::from_millis(50);
+
+/// The limit on a client's requests would hide the costs.
+fn unlimited() -> (Cluster, BTreeMap<&'static str, String>) {
+    let (mut cluster, tokens) = closed(DEMO);
+    (0..2).for_each(|gateway| restart_with(&mut cluster, gateway, &[("requests_per_second_max", "100000")]));
+    (cluster, tokens)
+}
 
 fn timed(client: &mut Client, request: &Request<'_>) -> Duration {
     let begun = Instant::now();
@@ -32,7 +39,7 @@ fn median(mut times: Vec<Duration>) -> Duration {
 #[test]
 #[ignore = "measures; run by name"]
 fn bar_a_tool_beside_its_http_call() {
-    let (cluster, tokens) = closed(PLAN);
+    let (cluster, tokens) = unlimited();
     let ada = Person(&cluster, &tokens["admin"]);
     allow(&ada, "all");
     (0..100).for_each(|number| {
@@ -86,7 +93,7 @@ fn stream(cluster: &Cluster, bearer: &str, is_over: &AtomicBool) -> u32 {
 #[test]
 #[ignore = "measures; run by name"]
 fn bar_posts_beside_fifty_streamed_answers() {
-    let (cluster, tokens) = closed(PLAN);
+    let (cluster, tokens) = unlimited();
     let bearer = format!("Bearer {}", add_user(&cluster, "agent"));
     let mut client = cluster.client(0);
     let mut posts = || {

@@ -91,6 +91,17 @@ fn the_account_of_webhooks_gets_no_mail_about_its_private_channels() {
 
 #[test]
 #[ignore = "needs Mailpit"]
+fn an_invitation_has_the_language_of_the_admin() {
+    let (mailpit, cluster, [ada, _]) = with_mail("tls");
+    let ada = Person(&cluster, &ada);
+    ada.does("PATCH", "/v1/me/notifications", &json!({ "language": "ja" }));
+    ada.does("POST", "/v1/users", &json!({ "handle": "eve", "email": "eve@example.org" }));
+    let invitation = mailpit.wait_for("eve@example.org", "Lockstepに参加");
+    assert!(invitation["HTML"].as_str().is_some_and(|html| html.contains(r#"lang="ja""#)), "{invitation}");
+}
+
+#[test]
+#[ignore = "needs Mailpit"]
 fn an_invitation_and_a_lost_password_need_no_admin_to_pass_a_link_on() {
     let (mailpit, cluster, [ada, _]) = with_mail("tls");
     let set_password = |mail: &Value| {

@@ -1,8 +1,12 @@
 //! A queue whose limit is in bytes. A limit in items would let a few large items take much memory.
+//!
+//! An empty channel of tokio keeps room for 32 items or more, and this one keeps none. Each socket has a queue.
 
+use futures_channel::mpsc;
+use futures_util::StreamExt;
 use std::sync::Arc;
 use std::task::{Context, Poll};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 /// The bytes that each item counts in addition to its content, so that empty items fill the queue, too.
 const ITEM_BYTES: usize = 64;
@@ -21,7 +25,7 @@ pub struct Receiver<T>(mpsc::UnboundedReceiver<(T, OwnedSemaphorePermit)>);
 
 /// A queue that holds `bytes_max`, or one larger item.
 pub fn channel<T>(bytes_max: u32) -> (Sender<T>, Receiver<T>) {
-    let (items, receiver) = mpsc::unbounded_channel();
+    let (items, receiver) = mpsc::unbounded();
     (Sender { items, room: Arc::new(Semaphore::new(bytes_max as usize)), bytes_max }, Receiver(receiver))
 }
 
@@ -30,7 +34,7 @@ impl<T> Sender<T> {
     pub async fn send(&self, item: T, bytes: usize) -> Result<(), Closed> {
         let bytes = u32::try_from(bytes + ITEM_BYTES).unwrap_or(u32::MAX).min(self.bytes_max);
         let room = self.room.clone().acquire_many_owned(bytes).await.map_err(|_| Closed)?;
-        self.items.send((item, room)).map_err(|_| Closed)
+        self.items.unbounded_send((item, room)).map_err(|_| Closed)
     }
 }
 
@@ -43,10 +47,10 @@ impl<T> Clone for Sender<T> {
 impl<T> Receiver<T> {
     /// None after all senders are gone.
     pub async fn recv(&mut self) -> Option<T> {
-        self.0.recv().await.map(|(item, _room)| item)
+        self.0.next().await.map(|(item, _room)| item)
     }
 
     pub fn poll_recv(&mut self, context: &mut Context<'_>) -> Poll<Option<T>> {
-        self.0.poll_recv(context).map(|next| next.map(|(item, _room)| item))
+        self.0.poll_next_unpin(context).map(|next| next.map(|(item, _room)| item))
     }
 }

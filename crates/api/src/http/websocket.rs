@@ -24,7 +24,7 @@ use std::time::Instant;
 const FRAGMENTS_MAX: usize = 65_536;
 /// How many bytes may wait for a client that does not read. A larger message waits alone.
 const OUTGOING_BYTES_MAX: u32 = 64 * 1_024;
-/// After a message of this size, the read buffer is given back.
+/// After a message of this size, the read buffer is given back, also if it has the next message.
 const BUFFER_BYTES_KEPT: usize = 64 * 1_024;
 /// The longest payload of a ping, a pong or a close frame.
 const CONTROL_BYTES_MAX: usize = 125;
@@ -130,7 +130,7 @@ impl Assembler {
     fn finish(&mut self) -> Result<Incoming, CloseCode> {
         let message = take(&mut self.message);
         self.fragments = 0;
-        if message.len() > BUFFER_BYTES_KEPT {
+        if self.unread.is_empty() || message.len() > BUFFER_BYTES_KEPT {
             self.unread = BytesMut::from(&self.unread[..]);
         }
         match self.is_text {

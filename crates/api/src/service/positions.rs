@@ -79,9 +79,9 @@ impl ClientService {
         }
         let service = self.clone();
         let (sender, receiver) = oneshot::channel();
-        // The task continues if the client disconnects.
+        // The task continues if the client disconnects. It sleeps most of the time, so its writes are boxed.
         actix_rt::spawn(async move {
-            let stored = service.store_position(&reader, channel, id).await;
+            let stored = Box::pin(service.store_position(&reader, channel, id)).await;
             let is_stored = stored.is_ok();
             let _ = sender.send(stored);
             if is_stored {

@@ -2,6 +2,7 @@
 
 use super::AgentStatus;
 use bytestring::ByteString;
+use futures_channel::mpsc;
 use lockstep_chat::{ChannelName, UserName};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -9,7 +10,6 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
-use tokio::sync::mpsc;
 
 /// A further client of a user replaces the one that was silent for longest.
 const CLIENTS_MAX: usize = 20;
@@ -76,7 +76,7 @@ fn is_active(clients: &OfUser) -> bool {
 #[derive(Default)]
 struct Receivers {
     by_topic: BTreeSet<(Topic, u64)>,
-    streams: HashMap<u64, (UserName, mpsc::Sender<Notice>)>,
+    streams: HashMap<u64, (UserName, mpsc::UnboundedSender<Notice>)>,
 }
 
 impl Receivers {
@@ -137,8 +137,8 @@ impl Clients {
         self.by_user.get(key.0).is_some_and(is_active)
     }
 
-    pub(super) fn attach(&mut self, key: (&UserName, ClientId), now: Instant) -> mpsc::Receiver<Notice> {
-        let (sender, notices) = mpsc::channel(NOTICES_MAX);
+    pub(super) fn attach(&mut self, key: (&UserName, ClientId), now: Instant) -> mpsc::UnboundedReceiver<Notice> {
+        let (sender, notices) = mpsc::unbounded();
         let (client, receivers) = self.entry(key, now);
         receivers.streams.insert(client.number, (key.0.clone(), sender));
         notices
@@ -193,8 +193,8 @@ impl Clients {
 
     fn send<'a>(&self, numbers: impl Iterator<Item = &'a u64>, except: Option<&UserName>, notice: &Notice) {
         let all = numbers.filter_map(|number| self.receivers.streams.get(number));
-        for (_, stream) in all.filter(|(owner, _)| Some(owner) != except) {
-            let _ = stream.try_send(notice.clone()); // A signal may be lost.
+        for (_, stream) in all.filter(|(owner, stream)| Some(owner) != except && stream.len() < NOTICES_MAX) {
+            let _ = stream.unbounded_send(notice.clone()); // A signal may be lost.
         }
     }
 }

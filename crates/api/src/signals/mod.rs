@@ -16,6 +16,8 @@ pub use seal_records::{Serial, Step, Surface, Verdict};
 pub use statuses::{AgentStatus, Prompt, StatusPlace};
 
 use clients::Clients;
+use futures_channel::mpsc;
+use futures_util::StreamExt;
 use lockstep_actors::gateway::{GatewayHandle, SIGNAL_WAIT, SignalCursor};
 use lockstep_chat::{ChannelName, JobName, UserName};
 use lockstep_protocol::ids::Timestamp;
@@ -23,7 +25,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
-use tokio::sync::{Notify, mpsc};
+use tokio::sync::Notify;
 use tokio::time::sleep;
 
 /// A client repeats its state every 30 s.
@@ -249,13 +251,13 @@ impl Signals {
 pub struct Listener {
     signals: Signals,
     user: UserName,
-    notices: mpsc::Receiver<Notice>,
+    notices: mpsc::UnboundedReceiver<Notice>,
 }
 
 impl Listener {
     /// Cancel-safe. `None` if a newer stream of the client has replaced this one.
     pub async fn next(&mut self) -> Option<Notice> {
-        self.notices.recv().await
+        self.notices.next().await
     }
 }
 

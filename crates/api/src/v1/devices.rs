@@ -195,7 +195,8 @@ async fn test(context: &Context<'_>, Device { id, subscribed }: &Device) -> Resu
     let api = context.api;
     let tag = api.service.read_as_operator_if_supported(ReadLanguage { user: context.me()? }).await?;
     let language = api.outgoing.languages.get(tag.as_ref());
-    let (title, body) = (&language.text("Test", &[]), &language.text("Notifications reach this device.", &[]));
+    let (title, body) =
+        (&language.text("Test notification", &[]), &language.text("Notifications reach this device.", &[]));
     let test = Notification { title, body, tag: "@test", path: "/settings/notifications", data: json!({}) };
     let fault = test.send(&api.outgoing.pusher(&api.service, &api.url).await?, subscribed, &api.url).await.err();
     if fault.as_ref().is_some_and(|fault| fault.next == Next::Forget) {

@@ -45,6 +45,7 @@ use utoipa::openapi::Content;
 const WAITING_BYTES: usize = 6 << 10;
 /// How often a socket without events checks its caller. Each of its requests is checked anyway.
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
+const ITEMS_KEPT: usize = 4;
 
 type Api = web::Data<ClientApi>;
 
@@ -179,6 +180,8 @@ impl Socket {
         let mut items = Vec::new();
         loop {
             self.send_ready().await?;
+            // Most sockets are idle, and must not keep the room of their busiest moment.
+            items.shrink_to(ITEMS_KEPT);
             let has_room = self.in_flight.is_empty()
                 || self.in_flight.len() < SOCKET_REQUESTS_MAX
                     && self.request_bytes < SOCKET_REQUESTS_BYTES_MAX

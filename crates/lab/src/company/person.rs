@@ -149,15 +149,19 @@ impl Person {
             let url = format!("{gateway}/v1/socket?after={position}&signals=1&joined=true&channel={open}");
             let request = self.office.client.ws(url).max_frame_size(16 << 20).bearer_auth(&self.token);
             // Boxed, because the handshake needs much more memory than the rest.
-            if let Ok((_, socket)) = Box::pin(request.connect()).await {
-                self.socket.set(Some(number));
-                self.greet(lost_at.take());
-                self.line.serve(socket, |news| self.hear(&news, &mut position)).await;
-            }
+            let cause = match Box::pin(request.connect()).await {
+                Ok((_, socket)) => {
+                    self.socket.set(Some(number));
+                    self.greet(lost_at.take());
+                    self.line.serve(socket, |news| self.hear(&news, &mut position)).await;
+                    "a socket ended".to_owned()
+                }
+                Err(error) => format!("a socket was refused: {error}"),
+            };
             self.socket.set(None);
             match &*self.office.killed.borrow() {
                 Some((killed, at)) if *killed == gateway => lost_at = Some(*at),
-                Some(_) | None => self.fault("a socket ended or was refused"),
+                Some(_) | None => self.fault(cause),
             }
             sleep(Duration::from_millis(fastrand::u64(50..100))).await;
         }

@@ -98,6 +98,7 @@ impl Connection {
     /// the client.
     pub(super) fn spawn<T>(self: Rc<Self>, serve_connection: impl Future<Output = T> + 'static, silence_max: Duration) {
         let connection = self.clone();
+        let serve_connection = Box::pin(serve_connection); // The block below would have room for it twice.
         actix_rt::spawn(CONNECTION.scope(self, async move {
             tokio::select! {
                 _ = serve_connection => {}

@@ -12,6 +12,7 @@
 mod connection;
 mod pipelining;
 pub mod tls;
+mod upgraded;
 
 pub use connection::{Serving, count_activity, keep_alive, trust};
 
@@ -20,9 +21,10 @@ use actix_http::body::{BoxBody, MessageBody};
 use actix_http::{HttpService, Request, Response};
 use actix_rt::Arbiter;
 use actix_rt::net::{TcpListener, TcpStream};
-use actix_service::{IntoServiceFactory, Service, ServiceFactory, apply_fn_factory, map_config};
+use actix_service::{IntoServiceFactory, Service, ServiceFactory, fn_service};
 use actix_web::dev::{AppConfig, Extensions};
 use connection::{Connection, Open, begin_request};
+use futures_util::FutureExt;
 use pipelining::GatedStream;
 use std::cell::Cell;
 use std::convert::Infallible;
@@ -159,17 +161,28 @@ where
     B: MessageBody + 'static,
 {
     let Port { listener, limits, connections, tls, is_closed } = port;
-    let app = apply_fn_factory(app, |mut request: Request, app: &S::Service| {
+    let failed = || io::Error::other("cannot create the HTTP service");
+    let app = Rc::new(app.into_factory().new_service(AppConfig::default()).await.map_err(|_| failed())?);
+    let call = move |mut request: Request| {
         begin_request(&mut request);
         app.call(request)
-    });
+    };
+    let answer = call.clone();
+    let upgrade = move |(request, framed)| {
+        let answer = answer.clone();
+        let respond =
+            async move |request| answer(request).await.map_or_else(Into::into, |ok| ok.into().map_into_boxed_body());
+        // An error concerns only the client.
+        upgraded::serve(request, framed, respond).map(|_| Ok::<(), Infallible>(()))
+    };
     let service = HttpService::build()
         .keep_alive(limits.idle_timeout)
         .on_connect_ext(move |_: &GatedStream<Io>, data: &mut Extensions| connections.count(data))
         .client_request_timeout(limits.header_timeout)
         .client_disconnect_timeout(DISCONNECT_TIMEOUT)
-        .h1(map_config(app, |()| AppConfig::default()));
-    let service = service.new_service(()).await.map_err(|_| io::Error::other("cannot create the HTTP service"))?;
+        .upgrade(fn_service(upgrade))
+        .h1(fn_service(call));
+    let service = service.new_service(()).await.map_err(|()| failed())?;
     let acceptor = Acceptor { service: Rc::new(service), open: Rc::default(), limits, tls };
     acceptor.serve(TcpListener::from_std(listener)?, stop_requested, &is_closed).await
 }
@@ -268,7 +281,8 @@ impl<S: Service<(GatedStream<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
         let serve_connection = async move {
             let _ = stream.set_nodelay(true); // A client that has gone is noticed by the first read.
             let io = match tls {
-                Some(tls) => tls.accept(stream, timeout).await.ok()?,
+                // Boxed, because the handshake needs more memory than all that follows.
+                Some(tls) => Box::pin(tls.accept(stream, timeout)).await.ok()?,
                 None => Either::Left(stream),
             };
             Some(service.call((GatedStream::new(io, gate), address)).await)
