@@ -101,3 +101,9 @@ export function listed(names, count = names.length) {
   // British lists have no comma before "and".
   return (lists ??= new Intl.ListFormat(base === "en" ? "en-GB" : locale)).format([...names, ...more]);
 }
+
+/** @type {Intl.ListFormat | undefined} */
+let commas;
+
+/** "Ann, Tom, Maria". @param {string[]} names */
+export const enumerated = (names) => (commas ??= new Intl.ListFormat(base, { style: "narrow" })).format(names);

@@ -1,7 +1,7 @@
 // Channels and direct conversations by key, and their titles. Views ask for those that they show.
 
 import { channelApi, get, getOrNull, withQuery } from "../api/client.js";
-import { t } from "../lib/language.js";
+import { enumerated, t } from "../lib/language.js";
 import { Table } from "../lib/signal.js";
 import { batched } from "./batch.js";
 import { nameOf } from "./people.js";
@@ -84,7 +84,7 @@ export function partnersOf(key) {
 
 /** "general", or "Tom Becker, Maria". It is never the key of a private conversation. @param {string} key */
 export function titleOf(key) {
-  if (isDirect(key)) return partnersOf(key).map(nameOf).join(", ") || t("Direct message");
+  if (isDirect(key)) return enumerated(partnersOf(key).map(nameOf)) || t("Direct message");
   const { title, current_name } = channels.get(key) ?? channel(key);
   return isPrivate(key) ? title ?? t("Private channel") : title ?? current_name ?? key;
 }

@@ -1,7 +1,7 @@
 // Finds the people whose names a text has, before the text is sent. The page knows only some people, so the server searches.
 
 import { ANSWER_MS, ApiError } from "../api/client.js";
-import { plural, t } from "../lib/language.js";
+import { enumerated, plural, t } from "../lib/language.js";
 import { isOfWord, letterAt } from "../text/letters.js";
 import { typedNames, withUsernames } from "../text/typed-names.js";
 import { groups } from "./groups.js";
@@ -14,7 +14,7 @@ const NAMED_MAX = 5;
 
 /** @param {string[]} names */
 const signed = (names) =>
-  names.slice(0, NAMED_MAX).map((name) => `@${name}`).join(", ") + (names.length > NAMED_MAX ? ", …" : "");
+  enumerated(names.slice(0, NAMED_MAX + 1).map((name, at) => at < NAMED_MAX ? `@${name}` : "…"));
 
 /** @param {string} text @param {AbortSignal} [signal] */
 async function lookUp(text, signal) {

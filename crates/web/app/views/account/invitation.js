@@ -70,7 +70,7 @@ async function saveProfile(name, picture) {
 
 /** @param {string} name */
 const suggestedHandle = (name) =>
-  name.trim().split(/\s/)[0].normalize("NFD").toLowerCase().replace(/[^a-z0-9-]/g, "").slice(0, 40);
+  name.trim().split(/\s/)[0].normalize("NFKD").toLowerCase().replace(/[^a-z0-9-]/g, "").slice(0, 40);
 
 /** The name that the link's account has already, or "". @param {string} [secret] */
 function useKnownName(secret) {
@@ -102,7 +102,10 @@ export function Join({ handle: given, secret, code }) {
   const [picture, setPicture] = useState(/** @type {Blob | null} */ (null));
   useFocus("[name=display_name]");
   const send = (/** @type {Record<string, string>} */ { password }) =>
-    setPassword(code ? { code, handle, password } : { secret, password }, () => saveProfile(newName, picture))
+    setPassword(
+      code ? { code, handle: handle.normalize("NFKC"), password } : { secret, password },
+      () => saveProfile(newName, picture),
+    )
       .catch((error) => {
         if (error.code !== "user_exists") throw error;
         const taken = t("This username is taken. If it is yours, sign in, or ask an admin for your own link.");

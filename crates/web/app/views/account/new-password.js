@@ -1,20 +1,26 @@
 // Sets a password. This ends the session of the page's socket, so the page starts again with the new cookie.
 
 import { ApiError, link } from "../../api/client.js";
+import { t } from "../../lib/language.js";
 import { read, write } from "../../store/keep.js";
 import { restart } from "../../store/session.js";
 import { askWithCode } from "./codes.js";
 
 const NOTE = "new-password";
+/** The server has the same limit, and also counts the composed form. Its reason is English. */
+const CHARS_MIN = 10;
 
 /** For the page after its restart. @typedef {{ isNewcomer?: boolean, trouble?: string }} Note */
 
 /**
- * It throws an `ApiError`. `then` runs with the new cookie, before the restart.
+ * It throws a refusal. `then` runs with the new cookie, before the restart.
  * @param {{ password: string, old?: string, secret?: string, code?: string, handle?: string }} body
  * @param {() => Promise<Note>} [then]
  */
 export async function setPassword(body, then) {
+  if ([...body.password.normalize("NFC")].length < CHARS_MIN) {
+    throw Object.assign(new Error(t("A password has 10 to 200 characters.")), { body: { field: "password" } });
+  }
   const { onUnauthorized, user } = link;
   link.onUnauthorized = () => {};
   // A link may belong to another account than this page.

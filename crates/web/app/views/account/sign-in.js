@@ -14,9 +14,11 @@ import { Welcome } from "./welcome.js";
 
 /** The server's sentence says "handle", which the page calls a username. @param {Record<string, string>} fields */
 async function send(fields) {
-  const answer = await askWithCode("POST", "/v1/session", fields).catch(() => null);
+  // A Japanese keyboard may type full-width letters.
+  const handle = fields.handle.normalize("NFKC");
+  const answer = await askWithCode("POST", "/v1/session", { ...fields, handle }).catch(() => null);
   if (answer?.body.code === "wrong_password") {
-    const isAddress = fields.handle.indexOf("@") > 0;
+    const isAddress = handle.indexOf("@") > 0;
     throw new Error(
       isAddress ? t("The address or the password is wrong.") : t("The username or the password is wrong."),
     );

@@ -4,7 +4,7 @@ import { call, get, getOrNull, withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
-import { showNumber, t } from "../../lib/language.js";
+import { enumerated, showNumber, t } from "../../lib/language.js";
 import { labelOf } from "../../store/channels.js";
 import { loadGroups } from "../../store/groups.js";
 import { askAsAdmin } from "../account/password.js";
@@ -186,7 +186,7 @@ function row(group, at, run) {
       ),
     ),
     h("td", null, h(Faces, { group, isShown: at < PICTURED_MAX })),
-    h("td", { class: "wide-only cut" }, channels.map(labelOf).join(", ") || "–"),
+    h("td", { class: "wide-only cut" }, enumerated(channels.map(labelOf)) || "–"),
     h("td", { class: "wide-only" }, managerOf(source)),
     actionsCell(`@${handle}`, open),
   );

@@ -2,7 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { plural, t } from "../../lib/language.js";
+import { enumerated, plural, t } from "../../lib/language.js";
 import { lastMoment, showDate, showDay } from "../../lib/time.js";
 import { labelOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
@@ -56,7 +56,7 @@ function seenCell(user, onChange) {
 }
 
 /** @param {string[]} words */
-const listCell = (words) => h("td", { class: "wide-only cut", title: words.join(", ") }, words.join(", ") || "–");
+const listCell = (words) => h("td", { class: "wide-only cut", title: enumerated(words) }, enumerated(words) || "–");
 
 /** @param {FoundUser} user @param {() => void} onChange */
 function endCell(user, onChange) {

@@ -3,7 +3,7 @@
 import { call, get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { plural, t } from "../../lib/language.js";
+import { enumerated, plural, t } from "../../lib/language.js";
 import { nameOf } from "../../store/people.js";
 import { openDialog } from "../ui/dialog.js";
 import { Form } from "../ui/form.js";
@@ -18,7 +18,7 @@ const ending = (sign, title, text) =>
   h("li", null, icon(sign), h("div", null, h("b", null, title), h("p", { class: "meta" }, text)));
 
 /** @param {string[]} names */
-const quoted = (names) => names.map((name) => t("“{name}”", { name })).join(", ");
+const quoted = (names) => enumerated(names.map((name) => t("“{name}”", { name })));
 
 /** @param {Removal} removal @param {string} name */
 const endings = ({ admin, sessions, tokens, webhooks, devices, mail, invitations, join_link, scheduled }, name) =>
@@ -62,7 +62,7 @@ const endings = ({ admin, sessions, tokens, webhooks, devices, mail, invitations
         invitations.length,
         "{people} cannot join with the link from {name}.",
         "{people} cannot join with the link from {name}.",
-        { people: invitations.map(nameOf).join(", "), name },
+        { people: enumerated(invitations.map(nameOf)), name },
       ),
     ),
     join_link &&

@@ -3,7 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useId } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
-import { plural, t } from "../../lib/language.js";
+import { enumerated, plural, t } from "../../lib/language.js";
 import { signal } from "../../lib/signal.js";
 import { plain } from "../cards/blocks.js";
 import { listOf } from "../cards/extras.js";
@@ -131,7 +131,7 @@ export function Select(props) {
   const isShort = all.length > 0 && all.length <= SHORT_LIST_MAX && !all.some((one) => one.description);
   return h(Opener, {
     ...props,
-    shown: chosenOf(props).map(nameOfItem).join(", "),
+    shown: enumerated(chosenOf(props).map(nameOfItem)),
     prompt: t("Choose"),
     sign: "down",
     open: (button, label) => (isShort ? openList : openSearch)(button, label, props),

@@ -4,7 +4,7 @@ import { call, get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
-import { t } from "../../lib/language.js";
+import { enumerated, t } from "../../lib/language.js";
 import { showDate } from "../../lib/time.js";
 import { labelOf } from "../../store/channels.js";
 import { onEvent } from "../../store/events.js";
@@ -61,7 +61,7 @@ async function disconnect({ id, name, ended }) {
 function facts({ write, channels, ends_at }) {
   const all = [
     [t("Access|noun"), write ? t("Read and write") : t("Only read")],
-    [t("Where"), channels?.map(labelOf).join(", ") ?? t("All your conversations")],
+    [t("Where"), channels ? enumerated(channels.map(labelOf)) : t("All your conversations")],
     [t("Ends|before a date"), showEnd(ends_at)],
   ];
   return h(

@@ -2,7 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { t } from "../../lib/language.js";
+import { enumerated, t } from "../../lib/language.js";
 import { callHere, callService, isStageOpen } from "../../store/calls.js";
 import { isDirect } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
@@ -21,7 +21,12 @@ const FACES_MAX = 5;
 const faces = (people) =>
   people.length > 0 && h(
     "span",
-    { class: "faces", role: "img", "aria-label": people.map(nameOf).join(", "), title: people.map(nameOf).join(", ") },
+    {
+      class: "faces",
+      role: "img",
+      "aria-label": enumerated(people.map(nameOf)),
+      title: enumerated(people.map(nameOf)),
+    },
     people.slice(0, FACES_MAX).map((handle) => h(Avatar, { key: handle, handle, size: "xs" })),
     people.length > FACES_MAX && h("span", { class: "meta" }, `+${people.length - FACES_MAX}`),
   );

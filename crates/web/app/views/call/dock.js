@@ -2,7 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { plural, t } from "../../lib/language.js";
+import { enumerated, plural, t } from "../../lib/language.js";
 import { callHere, calls } from "../../store/calls.js";
 import { labelOf } from "../../store/channels.js";
 import { me } from "../../store/session.js";
@@ -24,7 +24,7 @@ export function statusText() {
   }
   if (speaker) return t("{name} is speaking", { name: firstName(speaker) });
   if (people.value.length > 1) return plural(people.value.length, "{count} person", "{count} people");
-  if (rings.length) return t("Calling {names}…", { names: rings.map(({ user }) => firstName(user)).join(", ") });
+  if (rings.length) return t("Calling {names}…", { names: enumerated(rings.map(({ user }) => firstName(user))) });
   return isUnanswered.value ? t("No answer") : t("Only you are here");
 }
 

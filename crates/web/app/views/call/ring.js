@@ -4,7 +4,7 @@ import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
-import { t } from "../../lib/language.js";
+import { enumerated, t } from "../../lib/language.js";
 import { callHere, calls } from "../../store/calls.js";
 import { isDirect, labelOf, partnersOf } from "../../store/channels.js";
 import { levelOf } from "../../store/inbox.js";
@@ -37,7 +37,7 @@ function Ring({ channel: key, id, by, join }) {
   const title = !isDirect(key)
     ? t("{name} invites you to a call in {channel}", { name: nameOf(by), channel: labelOf(key) })
     : others.length
-    ? t("{name} is calling you and {others}", { name: nameOf(by), others: others.join(", ") })
+    ? t("{name} is calling you and {others}", { name: nameOf(by), others: enumerated(others) })
     : t("{name} is calling", { name: nameOf(by) });
   const note = callHere.value ? t("You leave your present call") : t("You join with the camera off");
   const accept = () => {

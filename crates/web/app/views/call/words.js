@@ -10,7 +10,7 @@ import { nameOf } from "../../store/people.js";
 export const PLAIN_TEXT = "Started a call";
 
 /** @param {string} handle */
-export const firstName = (handle) => nameOf(handle).split(" ")[0];
+export const firstName = (handle) => nameOf(handle).split(/\s/)[0];
 
 /** @param {string} key */
 export const callTitle = (key) =>

@@ -13,7 +13,7 @@ import { Text } from "../text/text.js";
 import { Field, Form } from "../ui/form.js";
 import { isPhone } from "../ui/layer.js";
 import { changeChannel, leaveChannel, setArchived } from "./actions.js";
-import { channelName } from "./names.js";
+import { channelName, withTitle } from "./names.js";
 import { mayChange, maySetTopic } from "./rights.js";
 
 /** The channel's texts as the form shows them. @param {string} key @returns {Record<string, string>} */
@@ -30,8 +30,9 @@ function Describe({ name: key, close }) {
   // Only the fields that the user has touched are sent, so a change by somebody else stays.
   const [edits, setEdits] = useState(/** @type {Record<string, string>} */ ({}));
   const texts = textsOf(key);
+  const changes = withTitle(edits, texts.name);
   const send = async () => {
-    for (const [name, text] of Object.entries(edits)) {
+    for (const [name, text] of Object.entries(changes)) {
       if (text.trim() === texts[name]) continue;
       await changeChannel(key, { [name]: STORED[name](text.trim()) || null }).catch((error) => {
         throw Object.assign(error, { body: { field: name } });
@@ -41,7 +42,14 @@ function Describe({ name: key, close }) {
   };
   const field = (/** @type {string} */ label, /** @type {string} */ name, /** @type {object} */ more) => {
     const onInput = (/** @type {any} */ event) => setEdits({ ...edits, [name]: event.target.value });
-    return h(Field, { label, name, value: edits[name] ?? texts[name], onInput, maxlength: 80, ...more });
+    return h(Field, {
+      label,
+      name,
+      value: edits[name] ?? changes[name] ?? texts[name],
+      onInput,
+      maxlength: 80,
+      ...more,
+    });
   };
   const form = { testid: "describe", action: t("Save"), cancel: close, send };
   const topic = field(t("Topic"), "topic", {
@@ -66,7 +74,9 @@ function Describe({ name: key, close }) {
           icon: "hash",
           required: true,
           autocapitalize: "none",
-          hint: t("Old links keep working."),
+          hint: changes.name === edits.name
+            ? t("Old links keep working.")
+            : t("The channel will be #{name}.", { name: changes.name }),
         }),
         field(t("Title (optional)"), "title", { hint: t("Shown in place of the name.") }),
       ),

@@ -13,7 +13,7 @@ import { fold } from "../../text/found.js";
 
 // Scripts without spaces have a mention right behind a letter.
 const NAME =
-  /(?:^|[\s([{"'*_~\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}、。，])([@＠#])([\p{L}\p{M}\p{N}_.-]*)$/u;
+  /(?:^|[\s([{"'*_~\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}、。，])([@＠#＃])([\p{L}\p{M}\p{N}_.-]*)$/u;
 // A first name and the beginning of a surname.
 const FULL_NAME = /(?:^|\s)(@)([\p{L}\p{M}-]+ [\p{L}\p{M}-]+)$/u;
 // Two characters in lower case, so that `:D`, `:p` and `:DD` stay.
@@ -28,7 +28,7 @@ export function tokenAtEnd(before) {
   if (!sign) return undefined;
   const isInCode = before.slice(before.lastIndexOf("\n") + 1).replaceAll("```", "").split("`").length % 2 === 0;
   if (isInCode || isInCodeBlock(before)) return undefined;
-  return { sign: sign === "#" || sign === ":" ? sign : "@", typed, from: before.length - typed.length - 1 };
+  return { sign: /** @type {Token["sign"]} */ (sign.normalize("NFKC")), typed, from: before.length - typed.length - 1 };
 }
 
 /** The kinds of matches, the best first. */

@@ -85,11 +85,11 @@ function timeOf(parts, now) {
 
 /** It throws a sentence for the user. @param {string} words behind the command @param {Date} now */
 export function readReminder(words, now) {
-  const [, who = "", rest = ""] = words.trim().match(/^(\S+)\s+(.*)$/s) ?? [];
-  if (/^[@#]/.test(who)) {
+  const rest = words.trim().replace(/^me\s+/i, "");
+  if (/^[@＠#＃]/.test(words.trim())) {
     throw new Error(t('You can remind only yourself. For others, write a message and choose "Send later".'));
   }
-  const groups = who.toLowerCase() === "me" && PATTERNS.map((pattern) => pattern.exec(rest)?.groups).find(Boolean);
+  const groups = PATTERNS.map((pattern) => pattern.exec(rest)?.groups).find(Boolean);
   if (/\bevery (other |week)?(day|week|month|year|\w+day|\d)/i.test(rest)) {
     throw new Error(t("A reminder comes once. Name one day or time."));
   }

@@ -30,7 +30,9 @@ Deno.test("the usual forms of /remind give a text and a time", () => {
   };
   for (const [words, parts] of Object.entries(cases)) {
     assert.deepEqual(readReminder(words, NOW), { text: "call Ada", at: new Date(2027, ...parts) }, words);
+    assert.deepEqual(readReminder(words.slice("me".length), NOW), readReminder(words, NOW), words);
   }
+  assert.equal(readReminder("meeting in 5 min", NOW).text, "meeting");
   assert.equal(readReminder("me to log in at the desk in 5 min", NOW).text, "log in at the desk");
 });
 

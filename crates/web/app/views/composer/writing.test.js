@@ -56,6 +56,7 @@ test("smileys, addresses, times and code bring no suggestions", () => {
   for (const text of ["fun :D", "so :p", "ha :DD", ":-)", "at 10:30", "ada@exa", "C#", "`@a", "```\n@a", "a/#b"]) {
     assert.equal(tokenAtEnd(text), undefined, text);
   }
+  assert.deepEqual(tokenAtEnd("詳細は＃開発"), { sign: "#", typed: "開発", from: 3 });
   assert.deepEqual(tokenAtEnd("请＠om"), { sign: "@", typed: "om", from: 1 });
   assert.deepEqual(tokenAtEnd("hi @"), { sign: "@", typed: "", from: 3 });
   assert.deepEqual(tokenAtEnd("ok :+1"), { sign: ":", typed: "+1", from: 3 });

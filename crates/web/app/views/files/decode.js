@@ -1,6 +1,6 @@
 // Turns a part of a text file into text, and comma-separated text into rows.
 
-import { t } from "../../lib/language.js";
+import { language, t } from "../../lib/language.js";
 
 /** The choices of the viewer, by the browser's name for each. */
 export const ENCODINGS = {
@@ -20,15 +20,27 @@ export const ENCODINGS = {
 // deno-lint-ignore no-control-regex
 const COLOURS = /\x1b\[[\d;?]*[a-zA-Z]/g;
 
-/** A guess from the beginning of a file. Null if it is no text. @param {Uint8Array} bytes */
-export function encodingOf(bytes) {
+/** The usual encoding of older files, for each language that does not use the Western one. @type {Record<string, string>} */
+const LEGACY = { ja: "shift_jis" };
+
+/** The language's encoding if the bytes are valid in it. @param {Uint8Array} bytes @param {string} tag */
+function legacyEncodingOf(bytes, tag) {
+  const usual = LEGACY[tag];
+  const fits = usual && !new TextDecoder(usual).decode(bytes, { stream: true }).includes("\ufffd");
+  return fits ? usual : "windows-1252";
+}
+
+/** A guess from the beginning of a file. Null if it is no text. @param {Uint8Array} bytes @param {string} [tag] of the reader's language */
+export function encodingOf(bytes, tag = language) {
   const mark = bytes[0] << 8 | bytes[1];
   if (mark === 0xfffe) return "utf-16le";
   if (mark === 0xfeff) return "utf-16be";
   if (bytes.subarray(0, 8_192).includes(0)) return null;
   // A log in UTF-8 may have a few broken bytes.
   const foreign = new TextDecoder().decode(bytes, { stream: true }).match(/\P{ASCII}/gu) ?? [];
-  return 2 * foreign.filter((sign) => sign === "\ufffd").length > foreign.length ? "windows-1252" : "utf-8";
+  return 2 * foreign.filter((sign) => sign === "\ufffd").length > foreign.length
+    ? legacyEncodingOf(bytes, tag)
+    : "utf-8";
 }
 
 /**

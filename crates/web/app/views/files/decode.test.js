@@ -31,3 +31,11 @@ test("rows keep quoted separators, quotes and line breaks", () => {
   assert.deepEqual(rowsOf('a\tb\n"open\t', 9), [["a", "b"], ['"open', ""]]);
   assert.deepEqual(rowsOf("a\n\nb\nc", 3), [["a"], [""], ["b"]]);
 });
+
+test("the guess for other bytes than UTF-8 follows the language", () => {
+  const csv = bytes("\x96\xbc\x91\x4f,\x8e\x52\x93\x63\n");
+  assert.equal(textOf(csv, encodingOf(csv, "ja")), "名前,山田\n");
+  assert.equal(encodingOf(csv, "de"), "windows-1252");
+  assert.equal(encodingOf(utf8("名前"), "ja"), "utf-8");
+  assert.equal(encodingOf(bytes("caf\xe9, th\xe9\n"), "ja"), "windows-1252");
+});

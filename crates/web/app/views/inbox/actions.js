@@ -51,7 +51,7 @@ export const saveAction = (group) => ({
 });
 
 /** @param {() => unknown} run @returns {Action} */
-export const doneAction = (run) => ({ label: t("Done"), icon: "check", key: "e", isMain: true, run });
+export const doneAction = (run) => ({ label: t("Done|mark an item"), icon: "check", key: "e", isMain: true, run });
 
 /** The messages leave the inbox and Later, with their reminders. @param {Messages} group */
 export const finish = async (group) => await dismiss([group]) && setAllSaved(group.ids, false);

@@ -77,7 +77,11 @@ function New({ items, past = [] }) {
   const titleOf = (/** @type {Group} */ group) =>
     past.includes(group) ? t("Read|state") : isReminder(group) && t("Due|reminders");
   return [
-    h(Cards, { hints: [["S", t("Later")], ["E", t("Done")]] }, underHeadings(shown.current, actionsOf, titleOf)),
+    h(
+      Cards,
+      { hints: [["S", t("Later")], ["E", t("Done|mark an item")]] },
+      underHeadings(shown.current, actionsOf, titleOf),
+    ),
     groups.length > count && moreButton(t("Show older ones"), () => setCount(count + PAGE)),
   ];
 }

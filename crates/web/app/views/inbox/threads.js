@@ -108,7 +108,7 @@ function Thread({ id, loaded, onUnfollowed }) {
     h(
       "span",
       { class: "tag good" },
-      plural(fresh.length, "{count} new", "{count} new", { count: fresh.length > 99 ? "99+" : fresh.length }),
+      plural(fresh.length, "{count} new", "{count} new|replies", { count: fresh.length > 99 ? "99+" : fresh.length }),
     ),
   ];
   const replies = whole.length

@@ -72,7 +72,7 @@ function Conversation({ name: key }) {
     h(
       "span",
       { class: "tag good" },
-      plural(ids.length, "{count} new", "{count} new", { count: `${ids.length}${hasMore ? "+" : ""}` }),
+      plural(ids.length, "{count} new", "{count} new|messages", { count: `${ids.length}${hasMore ? "+" : ""}` }),
     ),
   ];
   const rest = limit < MESSAGES_MAX

@@ -2,7 +2,7 @@
 
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { plural, t } from "../../lib/language.js";
+import { enumerated, plural, t } from "../../lib/language.js";
 import { effect, Table, untracked } from "../../lib/signal.js";
 import { calls } from "../../store/calls.js";
 import { iconOf, isDirect, isPrivate, partnersOf, titleOf } from "../../store/channels.js";
@@ -25,8 +25,8 @@ export function signOf(key) {
 
 /** A row has no room for the full names of a group. @param {string} key */
 function shortTitleOf(key) {
-  const names = isDirect(key) ? partnersOf(key).map((handle) => nameOf(handle).split(" ")[0]) : [];
-  return names.length > 1 ? names.join(", ") : titleOf(key);
+  const names = isDirect(key) ? partnersOf(key).map((handle) => nameOf(handle).split(/\s/)[0]) : [];
+  return names.length > 1 ? enumerated(names) : titleOf(key);
 }
 
 /** A button whose menu loads on demand. @param {(anchor: Element) => Promise<unknown>} open */

@@ -14,7 +14,10 @@ export function hue(handle) {
 export function initials(name) {
   const words = name.split(/[\s._-]+/).map((word) => word.match(LETTER) ?? []).filter((letters) => letters.length);
   if (!words.length) return [...name.trim()][0] ?? "?";
-  const letters = words.length > 1 ? [words[0][0], words[words.length - 1][0]] : words[0].slice(0, 2);
+  // A name in Han letters begins with the family name, which people use alone.
+  const letters = words.length > 1 && !/\p{sc=Han}/u.test(words[0][0] ?? "")
+    ? [words[0][0], words[words.length - 1][0]]
+    : words[0].slice(0, 2);
   // The capital of "ß" has two letters.
   return letters.map((letter = "") => letter.toUpperCase().length > letter.length ? letter : letter.toUpperCase()).join(
     "",
