@@ -85,7 +85,10 @@ impl Answer {
             missing.push(format!("status {} is {} now", self.status, other.status));
         }
         for (name, value) in &self.headers {
-            if other.headers.get(name) != Some(value) {
+            // A later release may have more scopes.
+            let has_scopes = |now: &str| value.split(',').all(|scope| now.split(',').any(|known| known == scope));
+            if !other.headers.get(name).is_some_and(|now| now == value || (name == "x-oauth-scopes" && has_scopes(now)))
+            {
                 missing.push(format!("header {name}: {value} is {:?} now", other.headers.get(name)));
             }
         }
