@@ -85,7 +85,7 @@ impl File {
     /// The compressed content, made at the first request. None if it is not smaller.
     pub fn gzip(&self) -> Option<&Bytes> {
         let compressed = || {
-            let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+            let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
             encoder.write_all(&self.plain).ok()?;
             encoder.finish().ok().filter(|gzip| gzip.len() < self.plain.len()).map(Bytes::from)
         };

@@ -42,7 +42,7 @@ fn incoming<T: AsyncRead + Unpin>(shared: Weak<Shared<T>>) -> impl Stream<Item =
     stream::poll_fn(move |context| {
         let Some(shared) = shared.upgrade() else { return Poll::Ready(None) };
         shared.reader.0.set(Some(context.waker().clone()));
-        let mut space = [MaybeUninit::uninit(); READ_BYTES_MAX];
+        let mut space = [const { MaybeUninit::uninit() }; READ_BYTES_MAX];
         let mut read = ReadBuf::uninit(&mut space);
         ready!(Pin::new(&mut *shared.io.borrow_mut()).poll_read(context, &mut read))?;
         Poll::Ready((!read.filled().is_empty()).then(|| Ok(Bytes::copy_from_slice(read.filled()))))

@@ -189,7 +189,8 @@ async function deliver(id) {
 function stored(id, message, copies) {
   listeners.get(id)?.(message.text);
   tellOfUnknown(entryOf(id)?.unknown ?? []);
-  const isLate = Date.now() - (entryOf(id)?.at ?? Infinity) > WAITING_AFTER_MS;
+  // The event of a message from before this page's start may never come.
+  const isLate = (entryOf(id)?.at ?? Infinity) < Math.max(Date.now() - WAITING_AFTER_MS, performance.timeOrigin);
   if (isLate && !message.thread) passing = passing.then(() => passOwn(message)).catch(() => {});
   store(id, null);
   addMessage(message, { copies, storedAt: Date.now() });
