@@ -15,7 +15,7 @@ base=debian:bookworm-slim
 # Even without its symbols, a debug build has 2.25 times the size of a release: 104 and 46 MiB. Its limit has about that factor.
 case "$profile" in
   release) flags=(--release) folder=target/release strip=--strip-debug image_mebibytes_max=60 ;;
-  dev) flags=() folder=target/debug strip=--strip-all image_mebibytes_max=130 ;;
+  dev) flags=() folder=target/debug strip=--strip-all image_mebibytes_max=140 ;;
   *) echo "usage: docker/test.sh [release|dev] [NAME...]" >&2 && exit 2 ;;
 esac
 

@@ -71,7 +71,7 @@ fn a_mention_shows_as_a_notification_while_the_page_is_closed() {
 
     browser.open(&format!("{url}/settings/notifications"));
     browser.until("the test's button", r#"document.querySelector("[data-testid=device] button").click(); return true"#);
-    shows(browser, &json!(["Test: Notifications reach this device."]));
+    shows(browser, &json!(["Test notification: Notifications reach this device."]));
     browser.run(r#"document.querySelector("[name=notices]").click()"#);
     eventually("no device", || (bob.does("GET", "/v1/me/devices", &Value::Null)["devices"] == json!([])).then_some(()));
 }
