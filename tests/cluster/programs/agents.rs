@@ -79,11 +79,12 @@ fn s8_three_copies_of_the_example_answer_each_mention_once_while_all_is_killed()
     cluster.wait_for_all();
     let bearer = format!("Bearer {token}");
     let agent = Person(&cluster, &bearer);
-    let mut left = usize::MAX;
-    while left > 0 {
-        let open = || agent.does("GET", "/v1/inbox?list=mentions&limit=1000", &Value::Null)["items"].take();
-        left = eventually("progress", || open().as_array().map(Vec::len).filter(|now| *now < left));
+    // The copies answer the oldest mentions first, so no wait is long.
+    for thread in &threads {
+        let answers = || replies(&agent, thread).iter().filter(|reply| reply["user"] == "agent").count();
+        eventually("the answers of a thread", || (answers() >= 4).then_some(()));
     }
+    eventually("an empty inbox", || (agent.does("GET", "/v1/inbox", &Value::Null)["items"] == json!([])).then_some(()));
     let mut answered = Vec::new();
     for thread in &threads {
         for (before, answer) in (1..).zip(replies(&agent, thread)).filter(|(_, reply)| reply["user"] == "agent") {

@@ -64,7 +64,8 @@ fn any_gateway_answers_the_challenge_and_the_certificate_outlasts_a_failed_order
         point_dns("10.0.0.2");
         let first = Server::start(1, &format!("serve {ORDERING}"));
         first.says("has no certificate yet");
-        let second = Server::ready(2, &format!("join {} --only gateway", code(1)));
+        // It may still report the failure of machine 1, if that was in the same second.
+        let second = Server::start(2, &format!("join {} --only gateway", code(1)));
         until("curl -si 'http://10.0.0.2//c/a?b=1'", "location: https://chat.example.com/c/a?b=1");
         for machine in [1, 2] {
             until(&curl(machine, "/v1/channels"), "HTTP/1.1 401");
