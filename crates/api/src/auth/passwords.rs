@@ -77,6 +77,10 @@ impl Default for Passwords {
     }
 }
 
+fn login_key(user: &UserName, address: Option<IpAddr>) -> LoginKey {
+    LoginKey { user: user.as_str().to_ascii_lowercase(), address: address.map(subscriber) }
+}
+
 fn queue_of(owner: impl Hash) -> usize {
     (BuildHasherDefault::<DefaultHasher>::default().hash_one(owner) % QUEUES as u64) as usize
 }
@@ -96,8 +100,7 @@ impl Passwords {
 
     /// Checks a password, unless the client must still pause. An unknown user takes as long as a known one.
     pub async fn check(&self, attempt: Attempt) -> Result<Verdict, ApiError> {
-        let login =
-            LoginKey { user: attempt.user.as_str().to_ascii_lowercase(), address: attempt.address.map(subscriber) };
+        let login = login_key(&attempt.user, attempt.address);
         self.refuse_during_pause(&login)?;
         let passwords = self.clone();
         // The thread counts the try, so neither a burst nor a client that disconnects can outrun the count.
@@ -110,7 +113,7 @@ impl Passwords {
         (user, address): (&UserName, Option<IpAddr>),
         ask: impl Future<Output = Result<Option<T>, ApiError>> + 'static,
     ) -> Result<(Verdict, Option<T>), ApiError> {
-        let login = LoginKey { user: user.as_str().to_ascii_lowercase(), address: address.map(subscriber) };
+        let login = login_key(user, address);
         self.refuse_during_pause(&login)?;
         let passwords = self.clone();
         // A task counts the try, so neither a burst nor a client that disconnects can outrun the count.

@@ -10,6 +10,7 @@ use crate::service::{Asked, Caller};
 use crate::state::ClientApi;
 use actix_web::web;
 use lockstep_chat::{By, ChannelName, CheckWriter, Proof, ReadAccess, ReadAudit, TypedRead, TypedWrite, UserName};
+use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::Receipt;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
@@ -57,6 +58,14 @@ impl<'a> Context<'a> {
     /// The caller's name, or `anonymous`.
     pub fn me(&self) -> Result<UserName, ApiError> {
         names::user(self.named()?.user.as_deref())
+    }
+
+    /// The id of the token that the caller has sent.
+    pub async fn token_id(&self) -> Result<Option<Timestamp>, ApiError> {
+        match self.caller.proof {
+            Proof::Token(hash) => Ok(Some(self.api.service.resolve_token(hash).await?.id)),
+            Proof::Claimed | Proof::Gateway | Proof::Operator => Ok(None),
+        }
     }
 
     /// The receipt of the last write, or else of the last read.
@@ -129,6 +138,11 @@ impl<'a> Context<'a> {
     /// Writes as the caller, with the request's idempotency key.
     pub async fn write<W: TypedWrite>(&self, write: W) -> Result<W::Answer, ApiError> {
         self.write_as((self.me()?, self.caller.proof), self.key, write).await
+    }
+
+    /// Like `write`, for a further write of the same request. It gets a unique idempotency key.
+    pub async fn write_with_fresh_key<W: TypedWrite>(&self, write: W) -> Result<W::Answer, ApiError> {
+        self.write_as((self.me()?, self.caller.proof), None, write).await
     }
 
     /// Like `write`, for a write with conditions. If one fails only in `apply`, the next try gets its refusal.

@@ -149,8 +149,20 @@ impl ApiError {
         matches!(self, Self::Operation { error: OperationError::UpgradeUnfinished, .. })
     }
 
+    /// Whether the caller must sign in, or send another token.
+    pub fn is_unauthenticated(&self) -> bool {
+        matches!(self, Self::Operation { error: OperationError::Refused(Refusal::Unauthenticated), .. })
+    }
+
+    pub fn of_write(failure: Failure, key: IdempotencyKey) -> Self {
+        match failure {
+            Failure::Operation(error) => Self::Operation { error, key: Some(key) },
+            Failure::Internal(reason) => Self::Internal(reason),
+        }
+    }
+
     /// The code and the title.
-    pub(crate) fn row(&self) -> (Code, &'static str) {
+    fn row(&self) -> (Code, &'static str) {
         match self {
             Self::Malformed(_) => (Code::Malformed, "The request cannot be read"),
             Self::InvalidArgument(_) => (Code::InvalidArgument, "A part of the request is not what it must be"),
@@ -479,21 +491,7 @@ fn operation_detail(error: &OperationError) -> String {
 
 impl fmt::Display for ApiError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.row().0.name())
-    }
-}
-
-impl ApiError {
-    /// Whether the caller must sign in, or send another token.
-    pub fn is_unauthenticated(&self) -> bool {
-        matches!(self, Self::Operation { error: OperationError::Refused(Refusal::Unauthenticated), .. })
-    }
-
-    pub fn of_write(failure: Failure, key: IdempotencyKey) -> Self {
-        match failure {
-            Failure::Operation(error) => Self::Operation { error, key: Some(key) },
-            Failure::Internal(reason) => Self::Internal(reason),
-        }
+        f.write_str(self.code().name())
     }
 }
 
@@ -506,21 +504,27 @@ impl From<Failure> for ApiError {
     }
 }
 
+impl From<Refusal> for ApiError {
+    fn from(refusal: Refusal) -> Self {
+        Self::Operation { error: refusal.into(), key: None }
+    }
+}
+
 impl From<CallRefusal> for ApiError {
     fn from(refusal: CallRefusal) -> Self {
-        Failure::Operation(Refusal::Call(refusal).into()).into()
+        Refusal::Call(refusal).into()
     }
 }
 
 impl From<PeopleRefusal> for ApiError {
     fn from(refusal: PeopleRefusal) -> Self {
-        Failure::Operation(Refusal::People(refusal).into()).into()
+        Refusal::People(refusal).into()
     }
 }
 
 impl From<SignInRefusal> for ApiError {
     fn from(refusal: SignInRefusal) -> Self {
-        Failure::Operation(Refusal::SignIn(refusal).into()).into()
+        Refusal::SignIn(refusal).into()
     }
 }
 

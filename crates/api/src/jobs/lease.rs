@@ -8,6 +8,7 @@ use lockstep_chat::{
     JobName, Label, Progress, ReadJobs, Refusal, SaveProgress, Saved, TakeLease, Trouble, TypedRead, TypedWrite,
 };
 use lockstep_outgoing::Fault;
+use lockstep_protocol::feed::Position;
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::OperationError;
 use std::cell::{Cell, RefCell};
@@ -99,6 +100,11 @@ async fn acquire<'a>(
 }
 
 impl Lease<'_> {
+    /// The place in the events at which the former holder has stopped.
+    pub(super) fn found_position(&self) -> Option<Position> {
+        self.found.position.as_ref()?.as_str().parse().ok()
+    }
+
     /// Retries until the primary answers from a state that includes `entry`. Replicas can report an entry earlier.
     pub async fn read<R: TypedRead>(&self, read: R, entry: Index) -> R::Answer {
         loop {

@@ -15,6 +15,14 @@ pub mod watch;
 
 use crate::state::ClientApi;
 use lockstep_chat::{JobName, Label};
+use std::time::Duration;
+
+/// How long a job that follows the events waits for new ones, in one read.
+const FEED_WAIT: Duration = Duration::from_secs(1);
+/// With this many events in a page, more are probably waiting.
+const BUSY_PAGE_EVENTS: usize = 500;
+/// How often such a job may store its progress.
+const SAVE_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Does the outgoing work whenever this gateway holds a job's lease. Needs an actix thread.
 pub async fn send_out(api: &ClientApi, gateway: &Label) {

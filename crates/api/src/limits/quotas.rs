@@ -2,6 +2,7 @@
 
 use super::buckets::Buckets;
 use super::table::Quota;
+use crate::error::ApiError;
 use std::hash::Hash;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
@@ -27,6 +28,11 @@ impl<K: Hash + Eq> Quotas<K> {
         }
         bucket.fill(step, now);
         Ok(())
+    }
+
+    /// Counts a call that happens now. Fails with `TooOften` if the client is over its quota.
+    pub fn admit(&self, client: K) -> Result<(), ApiError> {
+        self.count(client, Instant::now()).map_err(|seconds| ApiError::TooOften { seconds })
     }
 
     /// Takes a counted call back.

@@ -6,7 +6,7 @@ use super::read_throttle::ReadThrottle;
 use super::semaphore::KeyedSemaphore;
 use super::table::{PAGES_MAX, PAGES_PER_LONG_QUERY};
 use lockstep_chat::{Proof, Query, UserName};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::sleep;
@@ -26,14 +26,14 @@ pub(crate) struct ReadPermit {
     _permits: OwnedSemaphorePermit,
 }
 
+fn lock(throttle: &Mutex<ReadThrottle>) -> MutexGuard<'_, ReadThrottle> {
+    throttle.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
 impl Drop for ReadPermit {
     fn drop(&mut self) {
         if let Some(throttle) = &self.throttle {
-            throttle.lock().unwrap_or_else(PoisonError::into_inner).count(
-                self.user.clone(),
-                self.begun,
-                Instant::now(),
-            );
+            lock(throttle).count(self.user.clone(), self.begun, Instant::now());
         }
     }
 }
@@ -57,9 +57,7 @@ impl ReadPermits {
         }
         let throttle = self.throttle.clone().filter(|_| proof != Proof::Operator);
         let _permits = self.permits.take(user.clone(), pages).await?;
-        let pause = throttle
-            .as_ref()
-            .map(|throttle| throttle.lock().unwrap_or_else(PoisonError::into_inner).pause(&user, Instant::now()));
+        let pause = throttle.as_ref().map(|throttle| lock(throttle).pause(&user, Instant::now()));
         if let Some(pause) = pause.filter(|pause| !pause.is_zero()) {
             sleep(pause).await;
         }

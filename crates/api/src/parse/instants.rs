@@ -5,7 +5,8 @@
 use lockstep_chat::Invalid;
 use lockstep_protocol::ids::{TIMESTAMP_MAX, Timestamp};
 
-pub const DAY_US: u64 = 24 * 3_600 * 1_000_000;
+pub(crate) const HOUR_US: u64 = 3_600 * 1_000_000;
+pub const DAY_US: u64 = 24 * HOUR_US;
 
 /// Describes the forms that [`parse`] accepts.
 pub const EXPECTED: &str =

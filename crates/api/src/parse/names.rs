@@ -42,6 +42,14 @@ pub fn channel(text: &str) -> Result<ChannelName, ApiError> {
     Ok(ChannelName::new(text)?)
 }
 
+/// Refuses a list of more than `max` channels in this field.
+pub(crate) fn check_channel_count(field: &str, channels: &[String], max: usize) -> Result<(), Invalid> {
+    if channels.len() > max {
+        return Err(Invalid::new(field, format!("has {max} channels at most; leave some out")));
+    }
+    Ok(())
+}
+
 pub fn id(text: &str) -> Result<Timestamp, ApiError> {
     Timestamp::parse(text).map_err(|reason| Invalid::new("id", reason).into())
 }

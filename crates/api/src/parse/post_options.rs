@@ -29,6 +29,8 @@ const MARKDOWN: &str = "from_markdown";
 /// Extras for programs. The value is kept as JSON text, even if the body is JSON.
 pub(crate) const EXTRAS: &str = "extras";
 
+const ONLY_FOR_REPLIES: &str = "is for replies; name the message that you answer in `thread`";
+
 pub const OF_POST: &[&str] = &[THREAD, BROADCAST, FILES, EXTRAS, FORWARD, LAST_SEEN, ANSWERS, STREAM, STATUS, MARKDOWN];
 pub const OF_EDIT: &[&str] = &[EDITED_AT, EXTRAS];
 
@@ -47,7 +49,7 @@ impl PostOptions {
         OF_POST.iter().chain(OF_EDIT).copied().find(|field| *field == name)
     }
 
-    /// The time of the last edit that the author has seen. `Some(None)` means that the message had no edit.
+    /// The time of the last edit that the author has seen.
     pub fn known_edit(&self) -> Result<KnownEdit, ApiError> {
         match self.0.get(EDITED_AT) {
             None => Ok(KnownEdit::Any),
@@ -65,7 +67,7 @@ impl PostOptions {
         let reply = self.reply()?;
         let last_seen = self.id(LAST_SEEN)?.map(PostPart::LastSeen);
         if last_seen.is_some() && reply.is_none() {
-            return Err(Invalid::new(LAST_SEEN, "is for replies; name the message that you answer in `thread`").into());
+            return Err(Invalid::new(LAST_SEEN, ONLY_FOR_REPLIES).into());
         }
         let forward = self.id(FORWARD)?.map(PostPart::Forward);
         let answers = self.id(ANSWERS)?.map(PostPart::Answers);
@@ -113,7 +115,7 @@ impl PostOptions {
         Ok((!ids.is_empty()).then(|| PostPart::Files(ids.into_iter().collect())))
     }
 
-    /// Returns `Some(None)` for null, which removes the old extras.
+    /// Null removes the old extras.
     pub fn extras(&self) -> Result<ExtrasEdit, ApiError> {
         match self.0.get(EXTRAS).and_then(Value::as_str) {
             None => Ok(ExtrasEdit::Keep),
@@ -125,9 +127,7 @@ impl PostOptions {
     fn reply(&self) -> Result<Option<PostPart>, ApiError> {
         let is_shown = self.flag(BROADCAST)?;
         match self.0.get(THREAD) {
-            None | Some(Value::Null) if is_shown => {
-                Err(Invalid::new(BROADCAST, "is for replies; name the message that you answer in `thread`").into())
-            }
+            None | Some(Value::Null) if is_shown => Err(Invalid::new(BROADCAST, ONLY_FOR_REPLIES).into()),
             None | Some(Value::Null) => Ok(None),
             Some(Value::String(id)) => {
                 let to = Timestamp::parse(id).map_err(|reason| Invalid::new(THREAD, reason))?;

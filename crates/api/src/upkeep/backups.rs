@@ -4,6 +4,7 @@
 //! gateway that has failed pauses, so the others get their turn.
 
 use super::settings::BackupPlan;
+use crate::parse::instants::{DAY_US, HOUR_US};
 use crate::service::vault::Vaulted;
 use lockstep_chat::{Trouble, VaultName};
 use lockstep_protocol::ids::{ClusterId, Timestamp};
@@ -11,8 +12,7 @@ use lockstep_repository::{Catalog, Made};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-const HOUR_US: u64 = 3_600_000_000;
-pub const RETRY_US: u64 = HOUR_US / 6;
+const RETRY_US: u64 = HOUR_US / 6;
 /// A working gateway renews its claim each minute.
 const CLAIM_US: u64 = HOUR_US / 2;
 const NIGHTS_KEPT: usize = 3;
@@ -55,7 +55,7 @@ impl Vaulted for Backups {
 }
 
 fn night_of(plan: &BackupPlan, at: Timestamp) -> u64 {
-    at.0.saturating_sub(u64::from(plan.hour) * HOUR_US) / (24 * HOUR_US)
+    at.0.saturating_sub(u64::from(plan.hour) * HOUR_US) / DAY_US
 }
 
 fn owner(plan: &BackupPlan, cluster: ClusterId) -> (String, String) {

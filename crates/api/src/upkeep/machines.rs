@@ -86,7 +86,7 @@ impl Machine<'_> {
         if self.name == self.host { format!("machine {}", self.host) } else { format!("{} ({})", self.name, self.host) }
     }
 
-    pub fn host_name(&self) -> Option<String> {
+    fn host_name(&self) -> Option<String> {
         let facts = self.reports.iter().find_map(|report| report.upkeep.as_ref()?.process.as_ref())?;
         let is_plain = |name: &&str| name.bytes().all(|sign| sign.is_ascii_alphanumeric() || sign == b'-');
         facts

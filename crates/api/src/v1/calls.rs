@@ -128,8 +128,7 @@ impl Call for List {
 /// Offers and rings reach all gateways, or other people's devices.
 fn count(context: &Context<'_>) -> Result<(), ApiError> {
     context.caller.require_proof()?;
-    let counted = context.api.call_quotas.count(context.me()?, std::time::Instant::now());
-    counted.map_err(|seconds| ApiError::TooOften { seconds })
+    context.api.call_quotas.admit(context.me()?)
 }
 
 fn applicant(

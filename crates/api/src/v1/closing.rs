@@ -1,22 +1,14 @@
 //! Closes and reopens a direct conversation for the caller. `GET /v1/me` shows the result (`conversations.rs`).
 
 use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
+use crate::error::Code;
 use actix_web::http::Method;
-use lockstep_chat::{ChannelName, Closings, ReadClosings, SetClosed};
+use lockstep_chat::{ChannelName, SetClosed};
 use serde::Serialize;
 use utoipa::ToSchema;
 
 const PATH: &str = "/v1/channels/{channel}/closed";
 const ERRORS: &[Code] = &[Code::ChannelNotFound, Code::NotDirect];
-
-/// The caller's closed conversations. There are none before cluster version 10.
-pub(super) async fn closings(context: &Context<'_>) -> Result<Closings, ApiError> {
-    match context.fetch_if_supported(ReadClosings).await? {
-        Some(reading) => Ok(reading.answer()?),
-        None => Ok(Closings::default()),
-    }
-}
 
 parameters! {
     /// Closes a direct conversation for the caller, until it has a new message.

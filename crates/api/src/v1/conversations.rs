@@ -1,6 +1,5 @@
 //! Lists the caller's conversations, and begins private ones.
 
-use super::closing;
 use super::paging::Place;
 use crate::auth::secrets;
 use crate::call::values::{Cursor, Limit};
@@ -8,12 +7,11 @@ use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parame
 use crate::error::{ApiError, Code};
 use crate::json::channels::retention_days;
 use crate::json::{Id, Instant};
-use crate::parse::names;
-use crate::parse::names::direct_name;
+use crate::parse::names::{self, direct_name};
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
     Channel, ChannelName, Closings, Conversation, DIRECT_MEMBERS_MAX, Invalid, JoinedFilter, Label, ListedConversation,
-    OpenConversation, Opening, PAGE_MAX, Purpose, ReadJoined, ReadJoinedPage, Topic, UserName,
+    OpenConversation, Opening, PAGE_MAX, Purpose, ReadClosings, ReadJoined, ReadJoinedPage, Topic, UserName,
 };
 use serde::{Deserialize, Serialize};
 use std::ops::Not;
@@ -152,7 +150,7 @@ impl Call for ListOwn {
         let last = all.last().filter(|_| has_more == Some(true)).map(|last| last.conversation.channel.name.clone());
         let next = last.and_then(|after| Place::Joined { after }.encode());
         let has_direct = all.iter().any(|listed| listed.conversation.channel.name.is_direct());
-        let closings = if has_direct { closing::closings(context).await? } else { Closings::default() };
+        let closings = if has_direct { context.read_if_supported(ReadClosings).await? } else { Closings::default() };
         let conversations = all.iter().map(|listed| ConversationJson::of(listed, &closings)).collect();
         Reply::of(&OwnConversations { user: user.as_str(), conversations, next, has_more })
     }

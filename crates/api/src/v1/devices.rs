@@ -8,7 +8,7 @@ use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use data_encoding::BASE64URL_NOPAD;
 use lockstep_chat::{
-    AddDevice, Device, Endpoint, Invalid, Label, Packed, Proof, ReadAccess, ReadDevices, ReadLanguage, RemoveDevice,
+    AddDevice, Device, Endpoint, Invalid, Label, Packed, ReadAccess, ReadDevices, ReadLanguage, RemoveDevice,
     Subscribed,
 };
 use lockstep_outgoing::Next;
@@ -121,15 +121,11 @@ fn decoded(base64: &str) -> Packed {
 
 /// Limits the calls that make the gateway look up or contact a host of the caller's choice.
 fn count_contact(context: &Context<'_>) -> Result<(), ApiError> {
-    let counted = context.api.device_quotas.count(context.me()?, std::time::Instant::now());
-    counted.map_err(|seconds| ApiError::TooOften { seconds })
+    context.api.device_quotas.admit(context.me()?)
 }
 
 async fn checked(context: &Context<'_>, new: NewDevice) -> Result<Subscribed, ApiError> {
-    let token = match context.caller.proof {
-        Proof::Token(hash) => Some(context.api.service.resolve_token(hash).await?.id),
-        Proof::Claimed | Proof::Gateway | Proof::Operator => None,
-    };
+    let token = context.token_id().await?;
     let name = names::line("name", new.name.as_deref(), Label::new)?.map_or_else(|| Label::new("A browser"), Ok)?;
     let (public_key, secret) = (decoded(&new.keys.p256dh), decoded(&new.keys.auth));
     let subscribed = Subscribed { endpoint: Endpoint::new(new.endpoint.trim())?, public_key, secret, name, token };

@@ -20,16 +20,14 @@ use futures_util::stream::try_unfold;
 use lockstep_chat::{FileInfo, Invalid, PART_BYTES_MAX, PIECE_BYTES, ReadFile, Refusal};
 use lockstep_net::acceptor;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::OperationError;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use std::io;
 use std::ops::Range;
 use utoipa::openapi::Content;
-use utoipa::openapi::schema::ObjectBuilder;
-use utoipa::openapi::schema::{KnownFormat, SchemaFormat, Type};
+use utoipa::openapi::schema::{KnownFormat, ObjectBuilder, SchemaFormat, Type};
 
 /// Sandboxes a file that a browser opens directly.
-const POLICY: &str = "default-src 'none'; img-src 'self'; sandbox";
+pub(super) const POLICY: &str = "default-src 'none'; img-src 'self'; sandbox";
 /// WebKit's viewer stays empty in a sandbox, and needs its own styles. The type keeps the file from running as a page.
 const PDF_POLICY: &str = "default-src 'none'; object-src 'self'; frame-src 'self'; style-src 'unsafe-inline'";
 const PDF: &str = "application/pdf";
@@ -118,7 +116,7 @@ impl Call for ShowPdf {
 pub(super) async fn complete_file(context: &Context<'_>, id: Timestamp) -> Result<FileInfo, ApiError> {
     let state = context.read(ReadFile { id }).await?;
     if state.received < state.file.info.bytes {
-        return Err(ApiError::Operation { error: OperationError::Refused(Refusal::FileIncomplete(id)), key: None });
+        return Err(Refusal::FileIncomplete(id).into());
     }
     Ok(state.file.info)
 }

@@ -15,7 +15,6 @@ use actix_web::http::{Method, StatusCode, header};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{AccountAttribute, ChangeEmail, EmailChange, Invalid, LinkKind, RequestReset, SetAccountAttribute};
 use serde::{Deserialize, Serialize};
-use std::time::Instant;
 use utoipa::ToSchema;
 use utoipa::openapi::Content;
 use utoipa::openapi::request_body::RequestBody;
@@ -54,7 +53,7 @@ pub(super) struct Accepted {
 
 const ACCEPTED: Accepted = Accepted { accepted: true };
 
-fn require_mail(context: &Context<'_>) -> Result<(), ApiError> {
+pub(super) fn require_mail(context: &Context<'_>) -> Result<(), ApiError> {
     context.api.outgoing.has_mail().then_some(()).ok_or(ApiError::MailOff)
 }
 
@@ -153,8 +152,7 @@ impl Call for Forgotten {
     async fn handle(self, context: &Context<'_>, LostPassword { email }: LostPassword) -> Answered<Self> {
         require_mail(context)?;
         let (api, address, nonce) = (context.api, names::email(&email)?, mail_keys::nonce()?);
-        let counted = api.reset_quotas.count(context.address.map(subscriber), Instant::now());
-        counted.map_err(|seconds| ApiError::TooOften { seconds })?;
+        api.reset_quotas.admit(context.address.map(subscriber))?;
         api.service.ready().await?;
         require_passwords(context).await?;
         let link = (secrets::hash(&api.outgoing.mail_keys.link_secret(LinkKind::Reset, &nonce)), nonce).into();
@@ -205,8 +203,7 @@ impl Call for Unsubscribe {
 
     async fn handle(self, context: &Context<'_>, _: AnyBody) -> Answered<Self> {
         let user = context.api.outgoing.mail_keys.unsubscriber(&self.code.0).ok_or_else(|| wrong_code("code"))?;
-        let counted = context.api.unsubscribe_quotas.count(user.clone(), Instant::now());
-        counted.map_err(|seconds| ApiError::TooOften { seconds })?;
+        context.api.unsubscribe_quotas.admit(user.clone())?;
         let attribute = AccountAttribute::MissedMail(Some(false)).into();
         context.api.service.write_as_operator(SetAccountAttribute { user, attribute }).await?;
         Reply::of(&ACCEPTED)

@@ -4,7 +4,7 @@ use super::pictures::{self, PictureBytes, Version};
 use crate::call::parameters::Value;
 use crate::call::values;
 use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Route, Spec, parameters};
-use crate::error::{ApiError, Code, Failure};
+use crate::error::{ApiError, Code};
 use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
@@ -75,7 +75,7 @@ parameters! {
 /// The operation that adds an emoji. It refuses the name of a standard one.
 pub fn addition(name: Emoji, change: EmojiChange) -> Result<ChangeEmoji, ApiError> {
     match emoji_of(name.as_str()) {
-        Some(_) => Err(Failure::Operation(Refusal::EmojiTaken(name).into()).into()),
+        Some(_) => Err(Refusal::EmojiTaken(name).into()),
         None => Ok(ChangeEmoji { name, change: change.into() }),
     }
 }

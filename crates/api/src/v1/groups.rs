@@ -162,13 +162,7 @@ pub fn handle(typed: &str) -> Result<UserName, Invalid> {
 impl GroupPatch {
     /// Members leave before a new role, and join after it. The channels come first, because a new guest keeps them.
     fn changes(&self) -> Result<Vec<GroupChange>, ApiError> {
-        if self.channels.as_ref().is_some_and(|all| all.len() > DEFAULT_CHANNELS_MAX) {
-            return Err(Invalid::new(
-                "channels",
-                format!("has {DEFAULT_CHANNELS_MAX} channels at most; leave some out"),
-            )
-            .into());
-        }
+        names::check_channel_count("channels", self.channels.as_deref().unwrap_or_default(), DEFAULT_CHANNELS_MAX)?;
         let users = |all: &[String]| all.iter().map(|name| names::handle(name)).collect::<Result<Vec<_>, _>>();
         let title = self.title.as_ref().map(|title| names::line("title", title.as_deref(), Label::new)).transpose()?;
         let channels = self.channels.as_ref().map(|all| all.iter().map(|name| names::channel(name)).collect());

@@ -38,11 +38,7 @@ pub fn end_of_access(text: &str) -> Result<Timestamp, Invalid> {
 }
 
 fn access(channels: Option<&[String]>, ends_at: Option<&str>) -> Result<GuestAccess, ApiError> {
-    if channels.is_some_and(|all| all.len() > GUEST_CHANNELS_MAX) {
-        return Err(
-            Invalid::new("channels", format!("has {GUEST_CHANNELS_MAX} channels at most; leave some out")).into()
-        );
-    }
+    names::check_channel_count("channels", channels.unwrap_or_default(), GUEST_CHANNELS_MAX)?;
     let channels = channels.map(|all| all.iter().map(|name| names::channel(name.trim())).collect()).transpose()?;
     Ok(GuestAccess { channels, ends_at: ends_at.map(end_of_access).transpose()? })
 }

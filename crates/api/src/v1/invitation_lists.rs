@@ -90,19 +90,19 @@ async fn invite(
     Person { user, name, address, .. }: Person,
     exists: bool,
 ) -> Result<Invitation, ApiError> {
-    let admin = (context.me()?, context.caller.proof);
     let store = async |link: TokenHash| {
-        let (admin, user, link) = (admin.clone(), user.clone(), link.into());
+        let user = user.clone();
+        let link = link.into();
         match exists {
-            true => context.write_as(admin, None, CreatePasswordLink { user, link }).await.map(drop),
-            false => context.write_as(admin, None, AddUser { user, is_admin: false, link }).await.map(drop),
+            true => context.write_with_fresh_key(CreatePasswordLink { user, link }).await.map(drop),
+            false => context.write_with_fresh_key(AddUser { user, is_admin: false, link }).await.map(drop),
         }
     };
     let is_wanted = context.api.outgoing.has_mail() && (exists || address.is_some());
     let invitation = invite_by(context, (&user, Mailing { address, is_wanted }), store).await?;
     if name.is_some() {
         // The link must not get lost, and its page asks for the name again.
-        let _ = context.write_as(admin, None, ChangeUser { user, change: UserChange::DisplayName(name).into() }).await;
+        let _ = context.write_with_fresh_key(ChangeUser { user, change: UserChange::DisplayName(name).into() }).await;
     }
     Ok(invitation)
 }

@@ -1,5 +1,6 @@
 //! Makes the link at which a user sets a password, and mails it if the admin wishes.
 
+use super::email::require_mail;
 use super::tokens::is_stored;
 use crate::auth::{mail_keys, secrets};
 use crate::call::Context;
@@ -56,14 +57,13 @@ pub(super) async fn invite_by(
 }
 
 async fn mail(context: &Context<'_>, user: &UserName, mailing: Mailing, nonce: Nonce) -> Result<(), ApiError> {
-    let caller = (context.me()?, context.caller.proof);
     if let Some(address) = mailing.address {
         let propose = ChangeEmail { user: user.clone(), change: EmailChange::Propose(address).into() };
-        context.write_as(caller.clone(), None, propose).await?;
+        context.write_with_fresh_key(propose).await?;
     }
     if mailing.is_wanted {
-        context.api.outgoing.has_mail().then_some(()).ok_or(ApiError::MailOff)?;
-        context.write_as(caller, None, MailInvitation { user: user.clone(), nonce: nonce.into() }).await?;
+        require_mail(context)?;
+        context.write_with_fresh_key(MailInvitation { user: user.clone(), nonce: nonce.into() }).await?;
     }
     Ok(())
 }

@@ -5,14 +5,13 @@ use super::session::{SignedIn, begin};
 use super::sign_in::gate::{Offered, Pass};
 use crate::auth::secrets;
 use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code, Failure};
+use crate::error::{ApiError, Code};
 use crate::json::Instant;
 use crate::parse::instants::DAY_US;
 use actix_web::http::Method;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Invalid, JoinLink, Proof, ReadJoinLink, Refusal, SetJoinLink, UseJoinLink, UserName};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -137,7 +136,7 @@ async fn link_of(context: &Context<'_>, code: &str) -> Result<JoinLink, ApiError
     };
     let link = context.api.service.read_as_operator(ReadJoinLink).await?;
     let link = link.filter(|link| is_meant(link) && is_usable(link, now()));
-    Ok(link.ok_or(Failure::Operation(OperationError::Refused(Refusal::JoinLinkEnded)))?)
+    Ok(link.ok_or(Refusal::JoinLinkEnded)?)
 }
 
 #[derive(Deserialize, ToSchema)]

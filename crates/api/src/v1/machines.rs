@@ -225,7 +225,7 @@ impl Call for RequestBackup {
 }
 
 #[derive(Serialize, ToSchema)]
-pub struct MailTest {
+pub(super) struct MailTest {
     /// Null if the mail server has taken the mail.
     fault: Option<String>,
     /// Null if the caller has no confirmed address. Only the connection and the sign-in are tested then.

@@ -10,19 +10,16 @@ use crate::call::reply::ANSWER_BYTES;
 use crate::call::values::{Cursor, Limit};
 use crate::call::{Answered, Call, Context, Reply, parameters};
 use crate::error::ApiError;
-use crate::json::messages;
-use crate::json::messages::MessageJson;
+use crate::json::messages::{self, MessageJson};
 use crate::parse::instants;
 use data_encoding::HEXLOWER_PERMISSIVE as HEX;
 use lockstep_chat::{
     ChannelName, DraftPlace, During, FindMessages, Invalid, MessagePage, Page, Period, Term, TypedRead, UserName,
 };
 use lockstep_protocol::ids::Timestamp;
-use serde::Serializer;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 use utoipa::ToSchema;
-use utoipa::openapi::schema::ObjectBuilder;
-use utoipa::openapi::schema::Type;
+use utoipa::openapi::schema::{ObjectBuilder, Type};
 
 parameters! {
     /// The bounds and the order of a page.
@@ -181,7 +178,7 @@ impl Paging {
     }
 
     /// The page that the cursor names, or else the other parameters.
-    pub fn bounds(&self, list: &List) -> Result<(Page, Period), ApiError> {
+    fn bounds(&self, list: &List) -> Result<(Page, Period), ApiError> {
         let Limit(limit) = self.limit;
         let ascending = self.order.map(|order| order == Order::Ascending);
         let at_cursor = self.cursor.decode(|text| match Place::decode(text)? {

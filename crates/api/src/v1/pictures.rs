@@ -1,6 +1,7 @@
 //! Profile pictures: sets, removes and serves them.
 
-use super::downloads::bytes_content;
+use super::downloads::{POLICY, bytes_content};
+use super::uploads::bytes_body;
 use crate::call::bodies::{Source, http_only};
 use crate::call::document::Schemas;
 use crate::call::parameters::Value;
@@ -9,7 +10,7 @@ use crate::call::values;
 use crate::call::{Answered, Body, Call, Context, Reply, Rights, Spec, parameters};
 use crate::error::{ApiError, Code};
 use crate::json::accounts::picture_path;
-use crate::parse::file_type::{BYTES, kind_of};
+use crate::parse::file_type::{BYTES, IMAGES, kind_of};
 use crate::parse::media_type::MediaType;
 use actix_web::HttpResponse;
 use actix_web::http::Method;
@@ -19,9 +20,9 @@ use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::packed::Packed;
 use serde::Serialize;
 use utoipa::ToSchema;
-use utoipa::openapi::request_body::{RequestBody, RequestBodyBuilder};
+use utoipa::openapi::Content;
+use utoipa::openapi::request_body::RequestBody;
 use utoipa::openapi::schema::ObjectBuilder;
-use utoipa::openapi::{Content, Required};
 
 /// A page shows many pictures at once, and a browser needs 4 bytes for each pixel.
 const SIDE_MAX: u32 = 1_024;
@@ -43,7 +44,7 @@ pub fn small_picture(content: Vec<u8>) -> Result<Picture, ApiError> {
 pub(super) fn response(Picture { kind, content }: Picture) -> HttpResponse {
     HttpResponse::Ok()
         .insert_header((CACHE_CONTROL, "private, max-age=31536000, immutable"))
-        .insert_header((CONTENT_SECURITY_POLICY, "default-src 'none'; img-src 'self'; sandbox"))
+        .insert_header((CONTENT_SECURITY_POLICY, POLICY))
         .content_type(kind.as_str())
         .body(content.0)
 }
@@ -73,7 +74,7 @@ impl Body for Picture {
     }
 
     fn describe(_: &mut Schemas) -> Option<RequestBody> {
-        Some(RequestBodyBuilder::new().content(BYTES, bytes_content()).required(Some(Required::True)).build())
+        Some(bytes_body())
     }
 }
 
@@ -135,7 +136,7 @@ impl RawAnswer for PictureBytes {}
 
 impl Answer for PictureBytes {
     fn describe(_: &mut Schemas) -> Vec<(&'static str, Content)> {
-        ["image/png", "image/jpeg", "image/gif", "image/webp"].map(|kind| (kind, bytes_content())).into()
+        IMAGES.map(|kind| (kind, bytes_content())).into()
     }
 }
 

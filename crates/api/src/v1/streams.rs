@@ -121,7 +121,7 @@ async fn finish(context: &Context<'_>, id: Timestamp, is_markdown: bool) -> Resu
         (None, Some(StreamEnd::StoppedBy(user))) => AgentRefusal::Stopped(user.clone()).into(),
         (None, Some(StreamEnd::Abandoned) | None) => AgentRefusal::NotGrowing(id).into(),
     };
-    Err(ApiError::Operation { error: refusal.into(), key: None })
+    Err(refusal.into())
 }
 
 impl Call for Finish {

@@ -96,10 +96,7 @@ impl JsonBody for TeamPatch {
 }
 
 fn default_channels(all: &[String]) -> Result<TeamChange, ApiError> {
-    if all.len() > DEFAULT_CHANNELS_MAX {
-        let reason = format!("has {DEFAULT_CHANNELS_MAX} channels at most; leave some out");
-        return Err(Invalid::new("default_channels", reason).into());
-    }
+    names::check_channel_count("default_channels", all, DEFAULT_CHANNELS_MAX)?;
     Ok(TeamChange::DefaultChannels(all.iter().map(|name| names::channel(name)).collect::<Result<_, _>>()?))
 }
 

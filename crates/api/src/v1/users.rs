@@ -284,7 +284,7 @@ async fn change(context: &Context<'_>, user: UserName, patch: UserPatch) -> Resu
     };
     if let Some(end) = status_end {
         // The request's key belongs to the first write. This one is idempotent.
-        context.write_as((context.me()?, context.caller.proof), None, set(end)).await?;
+        context.write_with_fresh_key(set(end)).await?;
     }
     Ok(ChangedUser { handle: user.as_str().to_owned() })
 }

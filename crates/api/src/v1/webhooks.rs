@@ -143,7 +143,7 @@ impl Call for Create {
         context.api.service.prepare_webhook_account(&admin).await?;
         if channel.is_private() {
             let add = AddMember { channel: channel.clone(), member: user.clone() };
-            context.write_as((admin.user, admin.proof), None, add).await?;
+            context.write_with_fresh_key(add).await?;
         }
         let (secret, kind) = (secrets::generate_token()?, TokenKind::Webhook { channel: channel.clone() });
         let hash = secrets::hash(&secret);

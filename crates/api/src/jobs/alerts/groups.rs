@@ -3,7 +3,7 @@
 //! All messages for one group share a pass through it. So a flood in a large channel costs one pass at a time.
 
 use super::span::Span;
-use lockstep_chat::{CallNote, GROUPS_MAX, Note, RecipientGroup, UserName, call_of};
+use lockstep_chat::{CallNote, GROUPS_MAX, RecipientGroup, UserName, call_of, edited_at, thread_of};
 use lockstep_protocol::feed::{Change, FeedEvent, Page, Position, Subject};
 use lockstep_protocol::ids::Timestamp;
 use std::collections::{BTreeMap, VecDeque};
@@ -52,12 +52,9 @@ fn groups_of(FeedEvent { event, subject, .. }: &FeedEvent) -> Vec<RecipientGroup
         _ if message.channel.is_direct() => return vec![RecipientGroup::Members(channel())],
         _ => {}
     }
-    let is_edited = notes.iter().any(|note| matches!(note, Note::EditedAt(_)));
+    let is_edited = edited_at(notes).is_some();
     let may_call = is_edited || text.contains(['@', '＠', '<']);
-    let thread = notes.iter().find_map(|note| match note {
-        Note::Thread { first, is_shown } => Some((*first, *is_shown)),
-        _ => None,
-    });
+    let thread = thread_of(notes);
     let is_shown = thread.is_none_or(|(_, is_shown)| is_shown);
     let calls_all = is_shown && may_call && (is_edited || lockstep_text::parse(text).calls_absent());
     let all = [

@@ -9,6 +9,7 @@ pub(super) use span::Span;
 
 use super::lease::{Lease, Lost};
 use super::retries::RETRIED_FOR;
+use super::{BUSY_PAGE_EVENTS, FEED_WAIT, SAVE_INTERVAL};
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use groups::{Cursor, RecipientGroups};
@@ -26,11 +27,7 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
 
-const FEED_WAIT: Duration = Duration::from_secs(1);
 const FEED_RETRY: Duration = Duration::from_millis(100);
-/// With this many events in a page, more are probably waiting.
-const BUSY_PAGE_EVENTS: usize = 500;
-const SAVE_INTERVAL: Duration = Duration::from_secs(2);
 /// Events that concern nobody are cheap to read again. They are stored after this time, or after this many entries.
 const IDLE_SAVE_INTERVAL: Duration = Duration::from_secs(600);
 const IDLE_SAVE_ENTRIES: u64 = 2_000;
@@ -48,7 +45,7 @@ struct Alerts<'a, M> {
 /// Runs until the lease is lost.
 pub(super) async fn run(lease: &Lease<'_>, medium: &impl Medium) {
     let (started, mut new) = mpsc::unbounded_channel();
-    let position = lease.found.position.as_ref().and_then(|text| text.as_str().parse().ok());
+    let position = lease.found_position();
     let due_since = medium.due_since().filter(|_| position.is_none());
     let through = due_since.map_or(lease.found.through, |since| since.min(lease.found.through));
     let groups = RecipientGroups::at(Cursor { position, through }).into();

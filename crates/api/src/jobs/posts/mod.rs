@@ -7,6 +7,7 @@ mod keywords;
 mod previews;
 
 use super::lease::{Lease, Lost};
+use super::{BUSY_PAGE_EVENTS, FEED_WAIT, SAVE_INTERVAL};
 use crate::error::Failure;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
@@ -22,13 +23,9 @@ use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::sleep;
 
-const FEED_WAIT: Duration = Duration::from_secs(1);
 /// The pause after a few events. It collects the next ones into one page.
 const FEED_PAUSE: Duration = Duration::from_millis(100);
-/// With this many events in a page, more are probably waiting.
-const BUSY_PAGE_EVENTS: usize = 500;
 const RETRY: Duration = Duration::from_millis(500);
-const SAVE_INTERVAL: Duration = Duration::from_secs(2);
 /// Events that cause no fetch are cheap to read again, so the position is stored only after this many.
 const UNSAVED_EVENTS_MAX: usize = 2_000;
 
@@ -56,7 +53,7 @@ async fn write(lease: &Lease<'_>, write: impl TypedWrite + Clone) {
 
 /// Runs until the lease is lost.
 pub(super) async fn run(lease: &Lease<'_>) {
-    let position = lease.found.position.as_ref().and_then(|text| text.as_str().parse().ok());
+    let position = lease.found_position();
     let cursor = Cell::new((position, lease.found.through));
     let posts =
         Posts { lease, previews: Previews::new(lease), cursor, fetching: RefCell::default(), unsaved: Cell::default() };

@@ -1,7 +1,7 @@
 //! Stores a group of SCIM. Its id is random, and the handles of its users are its members.
 
 use super::schema::Kind;
-use super::{Error, Resources, Scim, with_times};
+use super::{Error, Resources, Scim, parse_stored, with_times};
 use crate::parse::names::fresh_key;
 use crate::provisioning::{self, editor, label, new_group};
 use lockstep_chat::{AddGroup, Group, GroupChange, ReadGroups, ReadListings, Source, UserName};
@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 pub(super) struct Groups;
 
 fn stored(group: &Group) -> Value {
-    serde_json::from_str(&group.origin.data).ok().filter(Value::is_object).unwrap_or_else(|| json!({}))
+    parse_stored(&group.origin.data)
 }
 
 fn resource(scim: &Scim<'_>, group: &Group) -> Value {
@@ -27,9 +27,13 @@ fn with_members(scim: &Scim<'_>, mut resource: Value, members: &[UserName]) -> V
     resource
 }
 
-async fn find(scim: &Scim<'_>, id: &str) -> Result<Group, Error> {
+async fn read(scim: &Scim<'_>, id: &str) -> Result<Option<Group>, Error> {
     let found = scim.service.read_as_operator(ReadGroups::FromSource(Source::Scim, id.to_owned())).await?.pop();
-    found.map(|found| found.group).ok_or_else(Error::not_found)
+    Ok(found.map(|found| found.group))
+}
+
+async fn find(scim: &Scim<'_>, id: &str) -> Result<Group, Error> {
+    read(scim, id).await?.ok_or_else(Error::not_found)
 }
 
 /// Takes the members out of a resource. It leaves out nested groups, and users whom the directory has deleted.
@@ -66,13 +70,7 @@ impl Resources for Groups {
 
     async fn candidates(scim: &Scim<'_>) -> Result<Vec<Value>, Error> {
         let groups = match scim.query.requires("id") {
-            Some(id) => Vec::from_iter(
-                scim.service
-                    .read_as_operator(ReadGroups::FromSource(Source::Scim, id))
-                    .await?
-                    .pop()
-                    .map(|found| found.group),
-            ),
+            Some(id) => Vec::from_iter(read(scim, &id).await?),
             None => provisioning::groups(scim.service, Source::Scim).await?,
         };
         let mut all = Vec::new();

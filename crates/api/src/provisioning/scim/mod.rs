@@ -100,7 +100,7 @@ impl Error {
 
 impl From<ApiError> for Error {
     fn from(error: ApiError) -> Self {
-        match error.row().0 {
+        match error.code() {
             Code::UserNotFound => Self::bad("invalidValue", error.detail()),
             Code::GroupNotFound => Self::not_found(),
             _ => Self { retry_after_s: error.retry_after_s(), ..Self::new(error.status(), error.detail()) },
@@ -150,6 +150,11 @@ fn with_times(mut new: Value, old: Option<&Value>) -> Value {
         new["meta"]["lastModified"] = at;
     }
     new
+}
+
+/// Damaged data counts as a resource without attributes.
+fn parse_stored(data: &str) -> Value {
+    serde_json::from_str(data).ok().filter(Value::is_object).unwrap_or_else(|| json!({}))
 }
 
 impl Scim<'_> {

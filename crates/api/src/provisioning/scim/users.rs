@@ -1,7 +1,7 @@
 //! Stores a user of SCIM as a listing. Its id is the account's handle, which never changes.
 
 use super::schema::Kind;
-use super::{Error, Resources, Scim, with_times};
+use super::{Error, Resources, Scim, parse_stored, with_times};
 use crate::error::Failure;
 use crate::parse::names;
 use crate::provisioning::{self, label, wished_handle};
@@ -17,7 +17,7 @@ const TRIES_MAX: usize = 5;
 pub(super) struct Users;
 
 fn stored(listing: &Listing) -> Value {
-    serde_json::from_str(&listing.person.data).ok().filter(Value::is_object).unwrap_or_else(|| json!({}))
+    parse_stored(&listing.person.data)
 }
 
 fn resource(scim: &Scim<'_>, listing: &Listing) -> Value {

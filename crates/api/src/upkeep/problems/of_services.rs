@@ -2,6 +2,7 @@
 
 use super::{Kind, Problem};
 use crate::json::instant;
+use crate::parse::instants::{DAY_US, HOUR_US};
 use crate::service::files::bucket::BucketChoice;
 use crate::upkeep::Stored;
 use crate::upkeep::chores::{BACKUP, CERTIFICATE};
@@ -13,13 +14,12 @@ use lockstep_chat::{JobName, Trouble};
 use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeSet;
 
-const HOUR_US: u64 = 3_600_000_000;
 /// Older backups stay damaged for months, which nobody can mend.
 const RECENT_BACKUPS: usize = 7;
 /// A nightly backup may take some hours.
 const OVERDUE_US: u64 = 36 * HOUR_US;
 /// An operator's own script may run only once a week.
-const FORGOTTEN_US: u64 = 8 * 24 * HOUR_US;
+const FORGOTTEN_US: u64 = 8 * DAY_US;
 
 pub(super) fn all(report: &ClusterReport, stored: &Stored, now: Timestamp) -> Vec<Problem> {
     let live = live_processes(report);

@@ -8,12 +8,12 @@ pub use drafts::DraftJson;
 pub use scheduled::ScheduledJson;
 
 use crate::call::Route;
-use crate::parse::instants;
+use crate::parse::instants::{self, DAY_US};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::Invalid;
 use lockstep_protocol::ids::Timestamp;
 
-const AHEAD_US_MAX: u64 = 366 * 24 * 3_600 * 1_000_000;
+const AHEAD_US_MAX: u64 = 366 * DAY_US;
 
 pub(super) fn routes() -> Vec<Route> {
     [drafts::routes(), reminders::routes(), scheduled::routes()].into_iter().flatten().collect()

@@ -7,7 +7,7 @@ use crate::error::{ApiError, Code};
 use crate::parse::names;
 use crate::v1::passwords::{check, confirm_admin, user_of_link};
 use actix_web::http::Method;
-use lockstep_chat::{ChangeFactor, FactorChange, Proof, UserName};
+use lockstep_chat::{ChangeFactor, FactorChange, UserName};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use qrcode::{Color, QrCode};
 use serde::{Deserialize, Serialize};
@@ -118,10 +118,7 @@ impl Call for Add {
         own_state(context).await?;
         let (user, enrolment) = (context.me()?, Enrolment::check(&new.factor_secret, &new.one_time_code)?);
         check(context, &user, new.password).await?;
-        let kept = match context.caller.proof {
-            Proof::Token(hash) => Some(context.api.service.resolve_token(hash).await?.id),
-            Proof::Claimed | Proof::Gateway | Proof::Operator => None,
-        };
+        let kept = context.token_id().await?;
         Reply::of(&RecoveryCodes { recovery_codes: enrolment.store(context, &user, kept).await? })
     }
 }

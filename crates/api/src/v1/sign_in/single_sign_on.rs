@@ -7,8 +7,7 @@ use super::visitors::Reading;
 use super::{gate, state};
 use crate::auth::secrets;
 use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::Failure;
-use crate::error::{ApiError, Code};
+use crate::error::{ApiError, Code, Failure};
 use crate::http::caller;
 use crate::http::cookies::{self, Identity};
 use crate::limits::key::subscriber;
@@ -22,12 +21,10 @@ use lockstep_actors::wall_clock::now;
 use lockstep_chat::{FollowClaim, Invalid, Provider, ReadSignIn, Refusal, SignInRefusal, SignOn, TokenHash, UserName};
 use lockstep_outgoing::Fault;
 use lockstep_outgoing::http::Policy;
-use lockstep_outgoing::openid::{Attempt, OpenId, Registration};
-use lockstep_outgoing::openid::{Claims, Redeemed};
+use lockstep_outgoing::openid::{Attempt, Claims, OpenId, Redeemed, Registration};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
-use std::time::Instant;
 use utoipa::ToSchema;
 
 /// The path of the redirect address.
@@ -87,8 +84,7 @@ fn failed(fault: Fault) -> ApiError {
 
 async fn contact(context: &Context<'_>) -> Result<(Provider, OpenId), ApiError> {
     let provider = state(context, ReadSignIn::Rules).await?.rules.provider.ok_or(SignInRefusal::NoProvider)?;
-    let counted = context.api.sign_on_quotas.count(context.address.map(subscriber), Instant::now());
-    counted.map_err(|seconds| ApiError::TooOften { seconds })?;
+    context.api.sign_on_quotas.admit(context.address.map(subscriber))?;
     let client = discover(&context.api.outgoing.policy, &provider).await.map_err(failed)?;
     Ok((provider, client))
 }
