@@ -11,7 +11,7 @@ use crate::parse::names::direct_name;
 use crate::parse::search_terms::{self, Searcher};
 use actix_web::http::Method;
 use jiff::tz::TimeZone;
-use lockstep_chat::{FindMessages, Hits, Invalid, MessageList, MessagePage, Period, ReadSearch, Refusal, Term};
+use lockstep_chat::{FindMessages, Hits, Invalid, MessageList, MessagePage, Period, ReadSearch, Term};
 use lockstep_protocol::operation::OperationError;
 use utoipa::openapi::schema::ObjectBuilder;
 
@@ -108,7 +108,7 @@ fn are_old(terms: &[Term]) -> bool {
 
 /// The caller has no direct conversation with the person of `in:@`.
 fn lacks_direct(error: &ApiError) -> bool {
-    matches!(error, ApiError::Operation { error: OperationError::Refused(Refusal::ChannelNotFound(key)), .. } if key.is_direct())
+    matches!(error, ApiError::Operation { error: OperationError::ChannelNotFound { channel }, .. } if channel.is_direct())
 }
 
 fn no_hits() -> Answered<Search> {
@@ -119,4 +119,18 @@ async fn by_time(context: &Context<'_>, read: FindMessages) -> Answered<Search> 
     let Hits { page, next } = context.read(read.clone()).await?;
     let next = next.and_then(|resume| Place::Hits(FindMessages { resume: resume.into(), ..read }).encode());
     Reply::of(&PageJson::of(&page, next))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lockstep_chat::{ChannelName, Refusal, UserName};
+
+    #[test]
+    fn only_a_missing_direct_conversation_counts_as_no_hits() {
+        let direct = direct_name(&[UserName::anonymous()]);
+        let public = ChannelName::new("general").expect("a name");
+        let errors = [direct, public].map(|channel| ApiError::from(Refusal::ChannelNotFound(channel)));
+        assert_eq!(errors.each_ref().map(lacks_direct), [true, false]);
+    }
 }
