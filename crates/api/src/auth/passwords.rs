@@ -104,11 +104,11 @@ impl Passwords {
         self.refuse_during_pause(&login)?;
         let passwords = self.clone();
         // The thread counts the try, so neither a burst nor a client that disconnects can outrun the count.
-        self.compute(queue_of(login.address), move || passwords.judge(&login, &attempt)).await?
+        self.compute(queue_of(login.address), move || passwords.verify(&login, &attempt)).await?
     }
 
     /// Like `check`, for a password that another server knows. `ask` gives `None` for a wrong one. Needs an actix thread.
-    pub async fn check_elsewhere<T: 'static>(
+    pub async fn check_remote<T: 'static>(
         &self,
         (user, address): (&UserName, Option<IpAddr>),
         ask: impl Future<Output = Result<Option<T>, ApiError>> + 'static,
@@ -126,7 +126,7 @@ impl Passwords {
         task.await.map_err(|_| FAILED)?
     }
 
-    fn judge(&self, login: &LoginKey, attempt: &Attempt) -> Result<Verdict, ApiError> {
+    fn verify(&self, login: &LoginKey, attempt: &Attempt) -> Result<Verdict, ApiError> {
         self.refuse_during_pause(login)?;
         let is_right = spellings(&attempt.typed).iter().any(|password| is_right(password, attempt.stored.as_ref()));
         // An unknown handle is left out of the log, because it may be a password.

@@ -82,13 +82,13 @@ impl<'a> Context<'a> {
 
     /// Reads with the caller's rights.
     pub async fn read<R: TypedRead>(&self, read: R) -> Result<R::Answer, ApiError> {
-        self.read_as_it_is(self.caller.attach_if_authenticated(read)?).await
+        self.read_raw(self.caller.attach_if_authenticated(read)?).await
     }
 
     /// Like `read`, for the caller's own data. An open cluster then believes a claimed name.
     pub async fn read_own<R: TypedRead>(&self, read: R) -> Result<R::Answer, ApiError> {
         let read: By<R> = self.caller.asks_as(&self.me()?, read);
-        self.read_as_it_is(read).await
+        self.read_raw(read).await
     }
 
     /// Fails unless the caller is an admin. Only admins may read the audit trail.
@@ -101,8 +101,8 @@ impl<'a> Context<'a> {
         self.read_own(CheckWriter { channel: channel.unwrap_or_else(ChannelName::accounts) }).await
     }
 
-    /// Reads without a caller.
-    pub async fn read_as_it_is<R: TypedRead>(&self, read: R) -> Result<R::Answer, ApiError> {
+    /// Sends the read as it is given, and attaches no caller.
+    pub async fn read_raw<R: TypedRead>(&self, read: R) -> Result<R::Answer, ApiError> {
         let reading = self.api.service.fetch(read).await?;
         self.keep(reading.receipt());
         Ok(reading.answer()?)

@@ -39,7 +39,8 @@ impl Schemas {
 }
 
 pub fn document(routes: &[Route]) -> OpenApi {
-    let (mut schemas, mut paths) = (Schemas::default(), Paths::new());
+    let mut schemas = Schemas::default();
+    let mut paths = Paths::new();
     for (spec, call) in routes.iter().filter_map(|route| Some((&route.spec, route.call()?))) {
         paths.add_path_operation(spec.path, vec![method(&spec.method)], operation(spec, call, &mut schemas));
     }

@@ -292,7 +292,8 @@ impl ApiError {
 
     pub fn json(&self) -> String {
         let (code, title) = self.row();
-        let (status, code) = (code.status(), code.name());
+        let status = code.status();
+        let code = code.name();
         let news = if let Self::ThreadMoved { replies, has_more } = self { Some((replies, *has_more)) } else { None };
         let problem = Problem {
             r#type: format!("urn:lockstep:error:{code}"),

@@ -175,7 +175,8 @@ impl Medium for Push<'_> {
             span.channels = news.missed.iter().map(|missed| missed.channel.clone()).collect();
             if read_at.elapsed() > FRESH_FOR {
                 let Some((_, fresh)) = self.news(task, span).await else { break };
-                (news, read_at) = (fresh, Instant::now());
+                news = fresh;
+                read_at = Instant::now();
             }
             let Some(missed) = news.missed.pop() else { break };
             let sent = self.send(&device, &missed, &news).await;
@@ -214,7 +215,8 @@ mod tests {
 
     #[test]
     fn a_device_is_forgotten_after_days_of_refusals_without_a_success() {
-        let (refusals, begun) = (Refusals::default(), Instant::now());
+        let refusals = Refusals::default();
+        let begun = Instant::now();
         let refused = Fault::new("push.example", Step::SignIn, "403");
         let ends = |(days, is_refused): (u64, bool)| {
             refusals.ends(Timestamp(1), is_refused.then_some(&refused), begun + Duration::from_secs(days * 86_400))

@@ -26,7 +26,8 @@ impl<'a> Retry<'a> {
     /// Records a fault. `None` if the delivery is given up.
     pub(super) fn after(before: Option<Self>, fault: &Fault, lease: &'a Lease<'_>) -> Option<Self> {
         lease.record_fault(fault);
-        let (counts, now) = (lease.counts(), Instant::now());
+        let counts = lease.counts();
+        let now = Instant::now();
         let (first_at, pause) = before.map_or((now, PAUSE_MIN), |last| (last.first_at, PAUSE_MAX.min(2 * last.pause)));
         let (Next::Retry(wanted), true) = (fault.next, now - first_at < RETRIED_FOR) else {
             counts.given_up.fetch_add(1, Ordering::Relaxed);

@@ -239,7 +239,8 @@ impl<'a> MessageJson<'a> {
                 Note::Reactions(all) => json.reactions = all.iter().map(ReactionJson::from).collect(),
                 Note::Thread { first, is_shown } => (json.thread, json.broadcast) = (Some(Id(*first)), *is_shown),
                 Note::Replies { count, last_at } => {
-                    (json.reply_count, json.last_reply_at) = (Some(*count), Some(Instant(*last_at)));
+                    json.reply_count = Some(*count);
+                    json.last_reply_at = Some(Instant(*last_at));
                 }
                 Note::Files(files) => json.files = files.iter().map(FileJson::from).collect(),
                 // Release 0.2.0 stored such extras. They would crash a client that is written in Rust.

@@ -29,7 +29,7 @@ const IDLE_MAX: Duration = Duration::from_secs(600);
 const SUSPECTED_AFTER: Duration = Duration::from_millis(1_500);
 /// After this many failures within a minute, the gateway leaves the calls to others for a while.
 const FAILURES_MAX: usize = 3;
-const REST: Duration = Duration::from_secs(10);
+const BACK_OFF: Duration = Duration::from_secs(10);
 
 static IS_IN_CONTAINER: LazyLock<bool> = LazyLock::new(|| {
     std::env::var_os("KUBERNETES_SERVICE_HOST").is_some()
@@ -92,7 +92,7 @@ impl Shared<'_> {
             let read = self.api.service.read_as_operator(ReadHosting { server: Some(self.name.clone()), people });
             if let Ok(Ok(found)) = timeout(UNCHECKED_MAX.saturating_sub(checked_at.elapsed()), read).await {
                 let now = std::time::Instant::now();
-                writes.send_replace(self.seats.borrow_mut().judge(&sessions, &found, now));
+                writes.send_replace(self.seats.borrow_mut().reconcile(&sessions, &found, now));
                 checked_at = Instant::now();
             } else if checked_at.elapsed() >= UNCHECKED_MAX {
                 self.seats.borrow_mut().dismiss_all();
@@ -158,9 +158,9 @@ impl Host<'_> {
             let is_running = self.child.is_some();
             tokio::select! {
                 biased;
-                Some(report) = OptionFuture::from(self.child.as_mut().map(Child::next)) => self.hear(report),
+                Some(report) = OptionFuture::from(self.child.as_mut().map(Child::next)) => self.handle_report(report),
                 _ = beats.tick(), if is_running => self.beat(),
-                Some((request, tell)) = inbox.recv() => self.answer(request, tell).await,
+                Some((request, reply_to)) = inbox.recv() => self.answer(request, reply_to).await,
                 () = self.shared.has_orders.notified() => {}
             }
             for order in std::mem::take(&mut self.shared.seats.borrow_mut().orders) {
@@ -193,7 +193,7 @@ impl Host<'_> {
         }
     }
 
-    fn hear(&mut self, report: Option<Report>) {
+    fn handle_report(&mut self, report: Option<Report>) {
         let Some(report) = report else { return self.fail("the media process has ended".to_owned()) };
         let mut seats = self.shared.seats.borrow_mut();
         match report {
@@ -203,7 +203,7 @@ impl Host<'_> {
                 let reply = reply.map_or_else(Reply::FaultyOffer, |answer| {
                     Reply::Admitted(Welcome { answer, addresses, is_in_container: *IS_IN_CONTAINER })
                 });
-                self.waiting.remove(&session).map(|tell| tell.send(reply));
+                self.waiting.remove(&session).map(|reply_to| reply_to.send(reply));
             }
             Report::Reachable(session, is_reachable) => seats.set_reachable(session, is_reachable),
             Report::Left { session, has_hung_up } => seats.forget(session, has_hung_up),
@@ -215,9 +215,9 @@ impl Host<'_> {
     async fn prepare(&mut self) -> Result<&Child, String> {
         self.used_at = Instant::now();
         self.failures.retain(|(at, _)| at.elapsed() < Duration::from_secs(60));
-        let is_resting =
-            self.failures.len() >= FAILURES_MAX && self.failures.last().is_some_and(|(at, _)| at.elapsed() < REST);
-        if self.child.is_none() && !is_resting {
+        let backs_off =
+            self.failures.len() >= FAILURES_MAX && self.failures.last().is_some_and(|(at, _)| at.elapsed() < BACK_OFF);
+        if self.child.is_none() && !backs_off {
             match Child::start(&self.port).await {
                 Ok(child) => self.child = Some(child),
                 Err(cause) => self.fail(cause),
@@ -226,7 +226,7 @@ impl Host<'_> {
         self.child.as_ref().ok_or_else(|| self.failures.last().map(|(_, cause)| cause.clone()).unwrap_or_default())
     }
 
-    async fn answer(&mut self, request: Request, tell: oneshot::Sender<Reply>) {
+    async fn answer(&mut self, request: Request, reply_to: oneshot::Sender<Reply>) {
         if matches!(request, Request::RollCall(Some(_))) {
             self.end_if_silent_for(SUSPECTED_AFTER);
         }
@@ -238,11 +238,11 @@ impl Host<'_> {
             }),
             Request::Admit { server, .. } if server != self.shared.name => return,
             Request::Admit { call, applicant, .. } => match self.admit(call, *applicant).await {
-                Ok(session) => return drop(self.waiting.insert(session, tell)),
+                Ok(session) => return drop(self.waiting.insert(session, reply_to)),
                 Err(refusal) => Reply::Refused(refusal),
             },
         };
-        let _ = tell.send(reply); // The caller may have given up.
+        let _ = reply_to.send(reply); // The caller may have given up.
     }
 
     async fn admit(&mut self, call: Option<CallPlace>, applicant: Applicant) -> Result<SessionId, CallRefusal> {

@@ -108,14 +108,14 @@ impl Seats {
         self.leave(session, has_hung_up);
     }
 
-    /// The sessions to judge, and their people for the read. A later session may be newer than the answer.
+    /// The sessions to reconcile, and their people for the read. A later session may be newer than the answer.
     pub(super) fn people(&self) -> (Vec<SessionId>, Vec<(Caller, ChannelName)>) {
         let person = |seat: &Seat| Some((seat.caller.clone(), seat.call.as_ref()?.channel.clone()));
         self.all.iter().filter_map(|(session, seat)| Some((*session, person(seat)?))).unzip()
     }
 
     /// Dismisses those of `sessions` that must go. Returns the writes that the calls of this server need.
-    pub(super) fn judge(&mut self, sessions: &[SessionId], found: &Hosting, now: Instant) -> Vec<SteerCall> {
+    pub(super) fn reconcile(&mut self, sessions: &[SessionId], found: &Hosting, now: Instant) -> Vec<SteerCall> {
         let running = &found.calls.running;
         for (session, may_stay) in sessions.iter().zip(&found.may_stay) {
             let Some(place) = self.all.get(session).and_then(|seat| seat.call.as_ref()) else { continue };
@@ -175,11 +175,11 @@ mod tests {
         seats.admit(Some(call(1, &[]).place()), &applicant).inspect(|session| seats.set_reachable(*session, true))
     }
 
-    fn judge(seats: &mut Seats, call: RunningCall, now: Instant) -> Option<Steering> {
+    fn reconcile(seats: &mut Seats, call: RunningCall, now: Instant) -> Option<Steering> {
         let (sessions, _) = seats.people();
         let calls = Calls { service: CallService::BuiltIn, running: vec![call] };
         let found = Hosting { calls, may_stay: vec![true; sessions.len()] };
-        seats.judge(&sessions, &found, now).pop().map(|write| *write.steering)
+        seats.reconcile(&sessions, &found, now).pop().map(|write| *write.steering)
     }
 
     #[test]
@@ -201,10 +201,10 @@ mod tests {
         for (has_hung_up, expected) in [(true, Steering::End), (false, nobody)] {
             let mut seats = Seats::default();
             let session = admit(&mut seats, "ada", 1, false).expect("a seat");
-            assert_eq!(judge(&mut seats, call(1, &["ada"]), now), None);
+            assert_eq!(reconcile(&mut seats, call(1, &["ada"]), now), None);
             seats.forget(session, has_hung_up);
-            assert_eq!(judge(&mut seats, call(1, &["ada"]), now), Some(expected));
-            assert_eq!(judge(&mut seats, call(1, &[]), now + RETURN_MAX), Some(Steering::GiveUp));
+            assert_eq!(reconcile(&mut seats, call(1, &["ada"]), now), Some(expected));
+            assert_eq!(reconcile(&mut seats, call(1, &[]), now + RETURN_MAX), Some(Steering::GiveUp));
         }
     }
 
@@ -214,9 +214,9 @@ mod tests {
         let mut seats = Seats::default();
         let session = admit(&mut seats, "ada", 1, true).expect("a seat");
         seats.forget(session, true);
-        assert!(matches!(judge(&mut seats, call(1, &["ada", "bob"]), now), Some(Steering::Attend { .. })));
-        assert_eq!(judge(&mut seats, call(1, &[]), now + RETURN_MAX / 2), None);
-        assert_eq!(judge(&mut seats, call(1, &[]), now + RETURN_MAX), Some(Steering::GiveUp));
+        assert!(matches!(reconcile(&mut seats, call(1, &["ada", "bob"]), now), Some(Steering::Attend { .. })));
+        assert_eq!(reconcile(&mut seats, call(1, &[]), now + RETURN_MAX / 2), None);
+        assert_eq!(reconcile(&mut seats, call(1, &[]), now + RETURN_MAX), Some(Steering::GiveUp));
     }
 
     #[test]
@@ -226,10 +226,10 @@ mod tests {
         admit(&mut seats, "ada", 1, false).expect("a seat");
         let mut ringing = call(1, &["ada"]);
         ringing.note.rings.push(Ring { user: user("bob"), by: user("ada"), id: Timestamp(u64::MAX) });
-        assert_eq!(judge(&mut seats, ringing.clone(), now), None);
+        assert_eq!(reconcile(&mut seats, ringing.clone(), now), None);
         let expected = Steering::Attend { present: vec![user("ada")], unanswered: vec![user("bob")] };
-        assert_eq!(judge(&mut seats, ringing, now + RING_MAX), Some(expected));
-        judge(&mut seats, call(3, &["ada"]), now);
+        assert_eq!(reconcile(&mut seats, ringing, now + RING_MAX), Some(expected));
+        reconcile(&mut seats, call(3, &["ada"]), now);
         assert!(matches!(seats.orders[..], [Order::Dismiss(_, Ending::Moved)]));
     }
 }

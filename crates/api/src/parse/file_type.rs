@@ -47,9 +47,9 @@ pub fn or_by_name(kind: MimeType, name: &str) -> MimeType {
     known.and_then(|known| MimeType::new(known.0).ok()).unwrap_or(kind)
 }
 
-/// The type of a file, and an image's width and height in pixels. `said` is the declared type. The web page shows
-/// images, so only the content decides whether a file is one.
-pub fn kind_of(first: &[u8], said: MediaType<'_>) -> Result<(MimeType, Option<(u32, u32)>), ApiError> {
+/// The type of a file, and an image's width and height in pixels. The web page shows images, so only the content
+/// decides whether a file is one.
+pub fn kind_of(first: &[u8], declared: MediaType<'_>) -> Result<(MimeType, Option<(u32, u32)>), ApiError> {
     let image = match imagesize::image_type(first) {
         Ok(ImageType::Png) => Some("image/png"),
         Ok(ImageType::Jpeg) => Some("image/jpeg"),
@@ -62,9 +62,9 @@ pub fn kind_of(first: &[u8], said: MediaType<'_>) -> Result<(MimeType, Option<(u
     {
         return Ok((MimeType::new(image)?, Some(pixels)));
     }
-    let said = said.essence();
+    let declared = declared.essence();
     // curl sends the form type by default, so that type is ignored.
-    let is_type = !said.starts_with("image/") && said != "application/x-www-form-urlencoded";
-    let kind = MimeType::new(said).ok().filter(|_| is_type);
+    let is_type = !declared.starts_with("image/") && declared != "application/x-www-form-urlencoded";
+    let kind = MimeType::new(declared).ok().filter(|_| is_type);
     Ok((kind.map_or_else(|| MimeType::new(BYTES), Ok)?, None))
 }

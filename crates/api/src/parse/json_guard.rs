@@ -16,7 +16,8 @@ const RESERVED: &str = "$serde_json::private::";
 
 /// Each character with its place, and whether it follows the opening quote of a string. The closing quote does.
 pub fn characters(json: &str) -> impl Iterator<Item = (usize, char, bool)> {
-    let (mut is_in_string, mut follows_backslash) = (false, false);
+    let mut is_in_string = false;
+    let mut follows_backslash = false;
     json.char_indices().map(move |(at, character)| {
         let was_in_string = is_in_string;
         is_in_string ^= character == '"' && !follows_backslash;

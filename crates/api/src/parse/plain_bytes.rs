@@ -135,7 +135,8 @@ mod tests {
 
     /// Also counts the steps.
     fn unpack(body: &[u8], bytes_max: usize) -> (Result<Bytes, ApiError>, usize) {
-        let (mut work, mut steps) = (Box::pin(unpacked(body, bytes_max, |_| Ok(()))), 1);
+        let mut work = Box::pin(unpacked(body, bytes_max, |_| Ok(())));
+        let mut steps = 1;
         loop {
             match futures_util::FutureExt::now_or_never(&mut work) {
                 Some(result) => return (result, steps),

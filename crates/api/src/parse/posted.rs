@@ -206,7 +206,9 @@ impl<'de> Visitor<'de> for ObjectVisitor {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Object, A::Error> {
-        let (mut text, mut options, mut keys) = (None, PostOptions::default(), BTreeSet::new());
+        let mut text = None;
+        let mut options = PostOptions::default();
+        let mut keys = BTreeSet::new();
         while let Some(key) = map.next_key::<Key<'de>>()? {
             if key.0 == TEXT && text.is_none() {
                 text = Some(map.next_value()?);

@@ -143,7 +143,9 @@ fn period_of(typed: &str, zone: &TimeZone) -> Result<Option<Period>, ApiError> {
 }
 
 fn pieces(typed: &str, searcher: &Searcher<'_>, may_exclude: bool) -> Result<(Vec<Term>, Period), ApiError> {
-    let (mut terms, mut period, mut rest) = (Vec::new(), Period::default(), typed);
+    let mut terms = Vec::new();
+    let mut period = Period::default();
+    let mut rest = typed;
     loop {
         let is_word =
             |behind: &&str| may_exclude && behind.starts_with(|first: char| first.is_alphabetic() || is_quote(first));

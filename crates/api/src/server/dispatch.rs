@@ -55,7 +55,9 @@ async fn answer_within_limits(
     let route = found.map(|found| found.route);
     admit(&site.api, request, route).await?;
     let response = match found {
-        Some(found) => in_share(&site.api, request, found.route, pin!(answer(site, request, found, body))).await?,
+        Some(found) => {
+            within_cpu_share(&site.api, request, found.route, pin!(answer(site, request, found, body))).await?
+        }
         None => no_route(site, request)?,
     };
     // A refusal must not hide that a write took effect. `answer` stops the writes of a client that holds too much.
@@ -76,7 +78,7 @@ fn budget(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) -> Budg
 }
 
 /// Runs the work of a request within its client's share of time.
-async fn in_share<T>(
+async fn within_cpu_share<T>(
     api: &ClientApi,
     request: &HttpRequest,
     route: &Route,
@@ -191,7 +193,8 @@ async fn run(
     let (caller, caller_error) = identify(&site.api, request, spec).await?;
     let key = if spec.takes_key() { single(request.headers(), KEY_HEADER)? } else { None };
     let mut context = Context::new(site, &caller, key, site.api.proxies.client(request));
-    (context.caller_error, context.ignored) = (caller_error, unused.into());
+    context.caller_error = caller_error;
+    context.ignored = unused.into();
     let output = (call.run)(&context, Sent { variables, query }, Source::Http(request, payload)).await;
     let mut response = output.map_or_else(|error| error.error_response(), |output| response(output, context.receipt()));
     if let Some(names) = ignored::header(&context.ignored.borrow()) {

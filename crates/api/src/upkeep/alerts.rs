@@ -157,7 +157,9 @@ mod tests {
     /// Each character is one round: `x` with the problem, and `r` with a restart of the gateway. Returns the rounds with a message.
     fn told(rounds: &str) -> Vec<(usize, String)> {
         let start = Instant::now();
-        let (mut seen, mut alerts, mut told) = (Sightings::new(start), Alerts::default(), Vec::new());
+        let mut seen = Sightings::new(start);
+        let mut alerts = Alerts::default();
+        let mut told = Vec::new();
         for (number, round) in (0..).zip(rounds.chars()) {
             let now = start + ROUND * number;
             if round == 'r' {

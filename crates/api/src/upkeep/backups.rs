@@ -165,7 +165,9 @@ mod tests {
 
     #[test]
     fn one_gateway_makes_the_backup_and_another_one_replaces_it() {
-        let (plan, mut state, now) = (plan(), Backups::default(), Timestamp(100 * HOUR_US));
+        let plan = plan();
+        let mut state = Backups::default();
+        let now = Timestamp(100 * HOUR_US);
         let live = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect();
         assert!(state.claim(("a", 1), &live(&["a", "b"]), now));
         assert!(!state.claim(("b", 2), &live(&["a", "b"]), now));
@@ -186,7 +188,8 @@ mod tests {
 
     #[test]
     fn a_restored_cluster_begins_its_own_series() {
-        let (plan, mut state) = (plan(), Backups::default());
+        let plan = plan();
+        let mut state = Backups::default();
         let first = state.catalog_for(&plan, ClusterId(1), 1);
         assert_eq!(state.catalog_for(&plan, ClusterId(1), 2), first);
         assert_ne!(state.catalog_for(&plan, ClusterId(2), 3), first);

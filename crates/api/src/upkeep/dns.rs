@@ -51,8 +51,9 @@ impl TeamName {
             Machine { gateway, host: host.as_deref(), tries: tries.unwrap_or_default() }
         }));
         let (tries, machines) = tokio::join!(self.try_addresses(&self.host), machines);
-        let problems =
-            Vec::from_iter(judge(&self.host, &tries, hosts.len()).into_iter().chain(judge_machines(&machines)));
+        let problems = Vec::from_iter(
+            team_name_problem(&self.host, &tries, hosts.len()).into_iter().chain(machine_name_problems(&machines)),
+        );
         (!problems.is_empty()).then(|| problems.join(". Also, "))
     }
 
@@ -83,7 +84,7 @@ struct Machine<'a> {
 }
 
 /// If one machine has a name, each needs one with an address of its own.
-fn judge_machines(machines: &[Machine<'_>]) -> Vec<String> {
+fn machine_name_problems(machines: &[Machine<'_>]) -> Vec<String> {
     if machines.iter().all(|machine| machine.host.is_none()) {
         return Vec::new();
     }
@@ -107,7 +108,7 @@ fn judge_machines(machines: &[Machine<'_>]) -> Vec<String> {
 }
 
 /// `tries` has each address of the name, and whether it answered.
-fn judge(host: &str, tries: &[(IpAddr, bool)], gateways: usize) -> Option<String> {
+fn team_name_problem(host: &str, tries: &[(IpAddr, bool)], gateways: usize) -> Option<String> {
     let listed =
         |is_up: bool| Vec::from_iter(tries.iter().filter(|(_, up)| *up == is_up).map(|(ip, _)| ip.to_string()));
     let (up, down) = (listed(true).join(", "), listed(false).join(", "));
@@ -135,7 +136,7 @@ mod tests {
     fn each_machine_needs_a_record_and_each_record_a_machine() {
         let said = |ups: &[bool], gateways| {
             let tries = Vec::from_iter((1..).zip(ups).map(|(last, up)| (IpAddr::from([10, 0, 0, last]), *up)));
-            judge("chat.example.com", &tries, gateways).unwrap_or_default()
+            team_name_problem("chat.example.com", &tries, gateways).unwrap_or_default()
         };
         assert_eq!(said(&[true, true, true], 3), "");
         assert!(said(&[true], 3).starts_with("people reach only 10.0.0.1, but 3 machines"));
@@ -149,9 +150,13 @@ mod tests {
             let tries = Vec::from_iter(lasts.iter().map(|last| (IpAddr::from([10, 0, 0, *last]), *last < 9)));
             Machine { gateway: host.unwrap_or("g"), host, tries }
         };
-        let beside_a_good_one = |other| judge_machines(&[other, machine(Some("1.chat"), &[1])]).join(". ");
-        assert_eq!(judge_machines(&[machine(None, &[]), machine(None, &[])]), [""; 0]);
-        assert_eq!(judge_machines(&[machine(None, &[]), machine(Some("2.chat"), &[9])]).len(), 2, "none hides another");
+        let beside_a_good_one = |other| machine_name_problems(&[other, machine(Some("1.chat"), &[1])]).join(". ");
+        assert_eq!(machine_name_problems(&[machine(None, &[]), machine(None, &[])]), [""; 0]);
+        assert_eq!(
+            machine_name_problems(&[machine(None, &[]), machine(Some("2.chat"), &[9])]).len(),
+            2,
+            "none hides another"
+        );
         assert_eq!(beside_a_good_one(machine(Some("2.chat"), &[2])), "");
         assert!(beside_a_good_one(machine(None, &[])).contains("has no name of its own"));
         assert!(

@@ -80,11 +80,12 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
             AccountChange::MessageDeleted { id, .. } => json.message = Some(Id(*id)),
             AccountChange::Admitted { channel, .. } => json.channel = Some(channel.as_str()),
             AccountChange::RetentionSet { channel, retention_us } => {
-                (json.channel, json.retention_days) =
-                    (Some(channel.as_str()), Some(retention_us.map(|us| us / DAY_US)));
+                json.channel = Some(channel.as_str());
+                json.retention_days = Some(retention_us.map(|us| us / DAY_US));
             }
             AccountChange::Reported(Act::SignIn { id, address, .. }) => {
-                (json.token, json.address) = (Some(Id(*id)), Some(address.as_str()));
+                json.token = Some(Id(*id));
+                json.address = Some(address.as_str());
             }
             AccountChange::Reported(Act::SignInPause { address, .. }) => json.address = Some(address.as_str()),
             AccountChange::Reported(Act::JoinCodeUse { address }) => json.address = Some(address.as_str()),

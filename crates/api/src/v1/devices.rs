@@ -127,7 +127,8 @@ fn count_contact(context: &Context<'_>) -> Result<(), ApiError> {
 async fn checked(context: &Context<'_>, new: NewDevice) -> Result<Subscribed, ApiError> {
     let token = context.token_id().await?;
     let name = names::line("name", new.name.as_deref(), Label::new)?.map_or_else(|| Label::new("A browser"), Ok)?;
-    let (public_key, secret) = (decoded(&new.keys.p256dh), decoded(&new.keys.auth));
+    let public_key = decoded(&new.keys.p256dh);
+    let secret = decoded(&new.keys.auth);
     let subscribed = Subscribed { endpoint: Endpoint::new(new.endpoint.trim())?, public_key, secret, name, token };
     if !subscription(&subscribed).has_valid_keys() {
         return Err(Invalid::new("keys", "must be `p256dh` and `auth` of the browser's subscription, in Base64").into());
@@ -191,8 +192,8 @@ async fn test(context: &Context<'_>, Device { id, subscribed }: &Device) -> Resu
     let api = context.api;
     let tag = api.service.read_as_operator_if_supported(ReadLanguage { user: context.me()? }).await?;
     let language = api.outgoing.languages.get(tag.as_ref());
-    let (title, body) =
-        (&language.text("Test notification", &[]), &language.text("Notifications reach this device.", &[]));
+    let title = &language.text("Test notification", &[]);
+    let body = &language.text("Notifications reach this device.", &[]);
     let test = Notification { title, body, tag: "@test", path: "/settings/notifications", data: json!({}) };
     let fault = test.send(&api.outgoing.pusher(&api.service, &api.url).await?, subscribed, &api.url).await.err();
     if fault.as_ref().is_some_and(|fault| fault.next == Next::Forget) {

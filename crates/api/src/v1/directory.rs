@@ -204,7 +204,8 @@ impl Call for Users {
     type Answer<'a> = FoundUsers<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let (window, has_channel) = (window(self.limit, &self.cursor)?, self.channel.is_some());
+        let window = window(self.limit, &self.cursor)?;
+        let has_channel = self.channel.is_some();
         let names =
             self.names.map(|names| names.parsed(|name| slack::user_of(name).or_else(|| UserName::new(name).ok())));
         let filter = self.show.unwrap_or(if names.is_some() { UserFilter::All } else { UserFilter::Active });
@@ -286,7 +287,8 @@ impl Call for Channels {
     type Answer<'a> = FoundChannels<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let (window, user) = (window(self.limit, &self.cursor)?, context.me()?);
+        let window = window(self.limit, &self.cursor)?;
+        let user = context.me()?;
         let names =
             self.names.map(|all| all.parsed(|name| slack::channel_of(name).or_else(|| names::channel(name).ok())));
         let is_archived = self.show.map_or(names.is_none().then_some(false), |show| show.0);

@@ -151,7 +151,9 @@ impl Call for Forgotten {
 
     async fn handle(self, context: &Context<'_>, LostPassword { email }: LostPassword) -> Answered<Self> {
         require_mail(context)?;
-        let (api, address, nonce) = (context.api, names::email(&email)?, mail_keys::nonce()?);
+        let api = context.api;
+        let address = names::email(&email)?;
+        let nonce = mail_keys::nonce()?;
         api.reset_quotas.admit(context.address.map(subscriber))?;
         api.service.ready().await?;
         require_passwords(context).await?;

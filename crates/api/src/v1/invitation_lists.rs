@@ -108,7 +108,9 @@ async fn invite(
 }
 
 async fn plan(context: &Context<'_>, list: &str) -> Result<Vec<(ListedPerson, Option<Person>)>, ApiError> {
-    let (mut all, mut seen, mut addresses) = (Vec::new(), HashSet::new(), HashSet::new());
+    let mut all = Vec::new();
+    let mut seen = HashSet::new();
+    let mut addresses = HashSet::new();
     for entry in people_list::entries(list)? {
         let found = match entry.person() {
             Ok(Person { address: Some(address), .. }) if !addresses.insert(address.as_str().to_lowercase()) => {

@@ -88,7 +88,8 @@ impl Call for Add {
     type Answer<'a> = Membership<'a>;
 
     async fn handle(self, context: &Context<'_>, new: NewMember) -> Answered<Self> {
-        let (channel, member) = (self.channel, names::handle(&new.handle)?);
+        let channel = self.channel;
+        let member = names::handle(&new.handle)?;
         match context.write(AddMember { channel: channel.clone(), member: member.clone() }).await {
             Err(ApiError::Operation { error: OperationError::Refused(Refusal::UserNotFound(_)), .. })
                 if !channel.is_private() =>

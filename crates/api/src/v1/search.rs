@@ -58,7 +58,7 @@ impl Call for Search {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let (terms, days) = terms_of(context, &self.q.0, &self.time_zone).await?;
-        let is_plain = days == Period::default() && are_old(&terms);
+        let is_plain = days == Period::default() && fit_version_9(&terms);
         if let Some(read) = self.read(&terms, days)? {
             match by_time(context, read).await {
                 Err(error) if error.is_upgrade_unfinished() && is_plain => {}
@@ -79,8 +79,10 @@ impl Search {
         if page.ascending {
             return Err(Invalid::new("order", "must be desc: a search shows the newest messages first").into());
         }
-        let (ids, limit) = (Period { before: page.before, after: page.after }, page.limit);
-        let decode = |text: &str| Place::decode(text).filter(|place| are_old(terms) || matches!(place, Place::Hits(_)));
+        let ids = Period { before: page.before, after: page.after };
+        let limit = page.limit;
+        let decode =
+            |text: &str| Place::decode(text).filter(|place| fit_version_9(terms) || matches!(place, Place::Hits(_)));
         Ok(match self.paging.cursor().decode(decode)? {
             Some(Place::Hits(read)) if read.terms == terms => Some(FindMessages { limit, ..read }),
             Some(_) => None,
@@ -102,7 +104,7 @@ pub async fn terms_of(context: &Context<'_>, typed: &str, zone: &TimeZone) -> Re
 }
 
 /// Whether a data node of cluster version 9 can decode these terms.
-fn are_old(terms: &[Term]) -> bool {
+fn fit_version_9(terms: &[Term]) -> bool {
     terms.iter().all(|term| matches!(term, Term::Words(_) | Term::From(_) | Term::In(_)))
 }
 

@@ -8,7 +8,7 @@
 use super::passwords::{check_for_session, stored};
 use super::sign_in;
 use super::sign_in::gate::{Offered, Pass, require_passwords};
-use super::sign_in::logins::account_meant;
+use super::sign_in::logins::resolve_login;
 use super::sign_in::sign_in_rules::RulesJson;
 use crate::auth::secrets;
 use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
@@ -119,7 +119,7 @@ impl Call for GetSession {
         };
         let anonymous = Caller::default();
         let known = async { access(context, context.named()?).await };
-        let team = tokio::time::timeout(TIMEOUT, context.read_as_it_is(ReadTeamName));
+        let team = tokio::time::timeout(TIMEOUT, context.read_raw(ReadTeamName));
         let (known, team, sign_in) = tokio::join!(known, team, rules(context));
         let team = team.ok().and_then(Result::ok).flatten();
         let (caller, access) = match known {
@@ -191,7 +191,7 @@ impl Call for SignIn {
             revoke_session(context, &request).await?;
             return signed_in(context, Some(&user), Identity::User(user.as_str()));
         };
-        let user = account_meant(context, &body.handle).await?;
+        let user = resolve_login(context, &body.handle).await?;
         require_passwords(context).await?;
         let (user, checked) = check_for_session(context, &user, password).await?;
         let offered = Offered { code: body.one_time_code.as_deref(), secret: body.factor_secret.as_deref() };

@@ -48,7 +48,7 @@ impl Value for FileName {
 }
 
 /// A file whose first part has arrived.
-pub(super) struct Arriving {
+pub(super) struct IncomingFile {
     first: Bytes,
     rest: Parts,
     bytes: u32,
@@ -56,7 +56,7 @@ pub(super) struct Arriving {
     pixels: Option<(u32, u32)>,
 }
 
-impl Body for Arriving {
+impl Body for IncomingFile {
     const NEEDS_HTTP: bool = true;
     /// `read` applies the setting. The gateway holds only one part at a time.
     const BYTES_MAX: Option<usize> = Some(usize::MAX);
@@ -108,11 +108,11 @@ impl Call for Upload {
             Code::FileNotFound,
             Code::PartMisplaced,
         ]);
-    type Body = Arriving;
+    type Body = IncomingFile;
     type Answer<'a> = UploadedFile<'a>;
 
-    async fn handle(self, context: &Context<'_>, file: Arriving) -> Answered<Self> {
-        let Arriving { first, rest, bytes, kind, pixels } = file;
+    async fn handle(self, context: &Context<'_>, file: IncomingFile) -> Answered<Self> {
+        let IncomingFile { first, rest, bytes, kind, pixels } = file;
         let kind = or_by_name(kind, self.name.as_str());
         let info = FileInfo { name: self.name, kind, bytes, pixels };
         let uploader = Uploader { context, me: context.me()? };

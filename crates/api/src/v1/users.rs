@@ -164,7 +164,8 @@ impl Call for Link {
     type Answer<'a> = Invitation;
 
     async fn handle(self, context: &Context<'_>, sent: Option<Confirmation>) -> Answered<Self> {
-        let (Confirmation { mail, email, password }, user) = (sent.unwrap_or_default(), self.handle);
+        let Confirmation { mail, email, password } = sent.unwrap_or_default();
+        let user = self.handle;
         let address = email.as_deref().map(names::email).transpose()?;
         confirm_admin(context, password).await?;
         let create = |link: TokenHash| CreatePasswordLink { user: user.clone(), link: link.into() };

@@ -35,7 +35,8 @@ struct WebhookJson<'a> {
 impl<'a> WebhookJson<'a> {
     fn of((Token { user, id, kind, used_at }, maker): (&'a Token, Option<&'a UserName>)) -> Option<Self> {
         let TokenKind::Webhook { channel } = kind else { return None };
-        let (user, channel) = (user.as_str(), channel.as_str());
+        let user = user.as_str();
+        let channel = channel.as_str();
         Some(Self {
             id: Id(*id),
             user,
@@ -145,7 +146,8 @@ impl Call for Create {
             let add = AddMember { channel: channel.clone(), member: user.clone() };
             context.write_with_fresh_key(add).await?;
         }
-        let (secret, kind) = (secrets::generate_token()?, TokenKind::Webhook { channel: channel.clone() });
+        let secret = secrets::generate_token()?;
+        let kind = TokenKind::Webhook { channel: channel.clone() };
         let hash = secrets::hash(&secret);
         let done = context.write(CreateToken { user: user.clone(), token: hash.into(), kind: kind.into() }).await?;
         let url = is_stored(context, hash).await.then(|| secrets::webhook_url(&context.api.url, &user, &secret));

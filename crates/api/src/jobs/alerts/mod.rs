@@ -195,7 +195,9 @@ impl<M: Medium> Alerts<'_, M> {
                 self.lease.save(Saved { progress: saved.clone(), receivers }).await?;
             }
             self.lease.save(Saved { progress: progress.clone(), receivers: changes }).await?;
-            (stored, saved, saved_when) = (waiting, progress, when);
+            stored = waiting;
+            saved = progress;
+            saved_when = when;
         }
     }
 

@@ -130,9 +130,12 @@ impl ReceiverTask<'_> {
         let mut later = None;
         loop {
             let delay = medium.delay(self.receiver);
-            let ripe_at = backlog.spans.borrow().iter().map(|span| span.began_at + delay).min();
-            let rested_at = backlog.sent_at.get().map(|(_, at)| at + medium.interval());
-            let due = [ripe_at, rested_at, later, retry.as_ref().map(|retry| retry.due)].into_iter().flatten().max();
+            let delay_ends_at = backlog.spans.borrow().iter().map(|span| span.began_at + delay).min();
+            let interval_ends_at = backlog.sent_at.get().map(|(_, at)| at + medium.interval());
+            let due = [delay_ends_at, interval_ends_at, later, retry.as_ref().map(|retry| retry.due)]
+                .into_iter()
+                .flatten()
+                .max();
             if let Some(due) = due.filter(|due| *due > Instant::now()) {
                 tokio::select! {
                     () = sleep_until(due) => {}

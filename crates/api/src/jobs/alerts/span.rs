@@ -51,7 +51,9 @@ impl Span {
         if covers_all || self.channels.len() > CHANNELS_MAX {
             self.channels.clear();
         }
-        (self.since, self.until) = (self.since.min(other.since), self.until.max(other.until));
-        (self.began_at, self.is_bulk) = (self.began_at.min(other.began_at), self.is_bulk && other.is_bulk);
+        self.since = self.since.min(other.since);
+        self.until = self.until.max(other.until);
+        self.began_at = self.began_at.min(other.began_at);
+        self.is_bulk &= other.is_bulk;
     }
 }

@@ -168,7 +168,8 @@ async fn order(api: &ClientApi, wanted: &Wanted, Kept { account, chain }: Kept) 
 
 /// A failure leaves the old certificate in place.
 fn record(state: &mut State, ordered: &Result<Issued, Fault>) {
-    (state.challenge, state.ordering) = (None, None);
+    state.challenge = None;
+    state.ordering = None;
     state.fault = ordered.as_ref().err().map(|fault| (fault.cause.clone(), now_s()));
     match ordered.as_ref().map_err(|fault| fault.next) {
         Ok(issued) => {

@@ -159,7 +159,8 @@ impl Certificates {
         }
         state.orders.insert(0, now);
         state.orders.truncate(ORDERS_KEPT);
-        (state.failures, state.ordering) = (state.failures + 1, Some(gateway.to_owned()));
+        state.failures += 1;
+        state.ordering = Some(gateway.to_owned());
         // Forgets the hosts that no gateway has any more.
         self.states
             .retain(|one| one.has_ordered(now, MARGIN_S + one.issued.as_ref().map_or(0, |issued| issued.lifetime_s)));
@@ -204,14 +205,17 @@ mod tests {
     }
 
     fn state(lifetime_days: u64) -> State {
-        let (chain, key, lifetime_s) = (String::new(), String::new(), lifetime_days * DAY_S);
+        let chain = String::new();
+        let key = String::new();
+        let lifetime_s = lifetime_days * DAY_S;
         let issued = Some(Issued { chain, key, received_at: 0, lifetime_s });
         State { host: "h".into(), directory: "d".into(), account: Some("a".into()), issued, ..State::default() }
     }
 
     /// The minutes of the first six orders, which all fail.
     fn orders(state: State, is_restart: bool) -> Vec<u64> {
-        let (host, directory) = ("h".into(), "d".into());
+        let host = "h".into();
+        let directory = "d".into();
         let mut all = Certificates { states: vec![State { host, directory, ..state }] };
         (0..).filter(|minute| all.begin_order(&wanted("h", "d"), "g", minute * 60, is_restart)).take(6).collect()
     }
@@ -248,8 +252,8 @@ mod tests {
     #[test]
     fn another_host_keeps_the_account_and_another_authority_the_certificate() {
         for (host, directory, kept) in [("new", "d", (true, false)), ("h", "new", (false, true))] {
-            let (mut all, new) =
-                (Certificates { states: vec![State { orders: vec![0], ..state(90) }] }, wanted(host, directory));
+            let mut all = Certificates { states: vec![State { orders: vec![0], ..state(90) }] };
+            let new = wanted(host, directory);
             assert!(all.begin_order(&new, "g", 1, false));
             assert_eq!((all.state(&new).account.is_some(), all.issued_for(&new).is_some()), kept);
             assert!(!all.begin_order(&wanted("h", "d"), "g", 2, true), "the way back needs no order");

@@ -95,7 +95,8 @@ async fn is_admitted(service: &ClientService, Profile { account, attributes }: &
 }
 
 fn subject(language: &Language, first: &Missed, others: usize) -> String {
-    let (names, channel) = (&[("names", first.title.as_str())], &[("channel", first.title.as_str())]);
+    let names = &[("names", first.title.as_str())];
+    let channel = &[("channel", first.title.as_str())];
     match (first.channel.is_direct(), first.excerpts.len(), others) {
         (true, 1, 0) => language.text("New message from {names}", names),
         (true, _, 0) => language.text("New messages from {names}", names),

@@ -56,13 +56,13 @@ impl Watch<'_> {
     async fn follow_settings(&self) {
         loop {
             self.api.watched.people.store(self.api.signals.people(), Ordering::Relaxed);
-            let _ = self.service().change_vault(|settings| self.take(settings)).await; // The next round tries again.
+            let _ = self.service().change_vault(|settings| self.apply_settings(settings)).await; // The next round tries again.
             sleep(SETTINGS_POLL).await;
         }
     }
 
     /// Also records where this machine's own file differs.
-    fn take(&self, settings: &mut TeamSettings) {
+    fn apply_settings(&self, settings: &mut TeamSettings) {
         let outgoing = &self.api.outgoing;
         let differs = [
             (MAIL, outgoing.follow_mail_server(settings.mail.as_ref())),
@@ -136,7 +136,7 @@ impl Watch<'_> {
                 Some(stored) => {
                     seen.add_round(&found, Instant::now());
                     if stored.is_closed && self.is_first(&report) {
-                        let _ = self.tell(&report, &stored, &seen, &mut outage).await; // The outbox keeps what is not sent.
+                        let _ = self.alert_admins(&report, &stored, &seen, &mut outage).await; // The outbox keeps what is not sent.
                     }
                 }
             }
@@ -151,7 +151,7 @@ impl Watch<'_> {
         Ok(())
     }
 
-    async fn tell(
+    async fn alert_admins(
         &self,
         report: &ClusterReport,
         stored: &Stored,

@@ -76,8 +76,8 @@ impl<'a> Sync<'a> {
         let window = Window { skip: 0, limit: 1 };
         let team = FindUsers { words: None, names: None, filter: UserFilter::Active, channel: None, window };
         let team = if plan.leavers.is_empty() { 0 } else { service.read_as_operator(team).await?.total as usize };
-        match plan.objection(&lists, (team, known_groups.len()), is_forced) {
-            Some(objection) => Err(SyncError::Stopped(objection)),
+        match plan.stop_reason(&lists, (team, known_groups.len()), is_forced) {
+            Some(reason) => Err(SyncError::Stopped(reason)),
             None => Ok(Self { service, lists, known_groups, plan }),
         }
     }

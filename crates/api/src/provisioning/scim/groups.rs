@@ -115,7 +115,8 @@ impl Resources for Groups {
     ) -> Result<Value, Error> {
         let group = find(scim, id).await?;
         let editor = editor(scim.service, &group);
-        let (old, present) = (stored(&group), editor.members().await?);
+        let old = stored(&group);
+        let present = editor.members().await?;
         let mut new = change(&with_members(scim, old.clone(), &present))?;
         if name(&new).to_lowercase() != name(&old).to_lowercase() {
             require_free_name(scim, &new).await?;

@@ -146,7 +146,9 @@ pub(super) struct InboxPage<'a> {
 
 impl Inbox {
     async fn read(&self, context: &Context<'_>) -> Result<Annotated<MessagePage, Reason>, ApiError> {
-        let (user, Limit(limit), before) = (context.me()?, self.limit, self.list.before(&self.cursor)?);
+        let user = context.me()?;
+        let Limit(limit) = self.limit;
+        let before = self.list.before(&self.cursor)?;
         let reasons = Vec::from_iter(REASONS.into_iter().filter(|reason| self.reason.contains(reason)));
         let page = match self.list {
             OwnList::New | OwnList::Threads => {

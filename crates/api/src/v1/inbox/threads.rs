@@ -76,7 +76,8 @@ impl Call for ListThreads {
     type Answer<'a> = ThreadPage<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let (Limit(limit), before) = (self.limit, OwnList::Threads.before(&self.cursor)?);
+        let Limit(limit) = self.limit;
+        let before = OwnList::Threads.before(&self.cursor)?;
         let Annotated { page, by_id } = context.read_own(ReadThreads { user: context.me()?, limit, before }).await?;
         let threads = page.messages.iter().map(|message| FollowedThread {
             read: by_id.get(&message.id).and_then(|state| state.read).map(Id),

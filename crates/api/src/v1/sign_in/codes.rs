@@ -54,7 +54,8 @@ mod tests {
 
     #[test]
     fn the_code_of_rfc_6238_fits_its_step_and_the_two_beside_it() {
-        let (secret, at) = (Concealed(*b"12345678901234567890"), 1_111_111_109);
+        let secret = Concealed(*b"12345678901234567890");
+        let at = 1_111_111_109;
         let steps = [at - 60, at - 30, at, at + 30, at + 60].map(|now_s| step(&secret, " 081 804", now_s));
         assert_eq!(steps, [None, Some(at / 30), Some(at / 30), Some(at / 30), None]);
         assert_eq!(["", "81804", "0818040", "ééé"].map(|typed| step(&secret, typed, at)), [None; 4]);

@@ -26,7 +26,8 @@ pub(super) async fn write(context: &Context<'_>, user: &UserName, change: Factor
 /// Uses a code up, if the account has a second factor. The client learns the verdict only after the store has it.
 pub(super) async fn use_code(context: &Context<'_>, state: &SignInState, code: Option<&str>) -> Result<(), ApiError> {
     let (Some(account), Some(factor)) = (&state.account, &state.factor) else { return Ok(()) };
-    let (code, now_s) = (code.ok_or(SignInRefusal::CodeNeeded)?, now_s());
+    let code = code.ok_or(SignInRefusal::CodeNeeded)?;
+    let now_s = now_s();
     if let Some(hash) = codes::recovery_hash(code) {
         return write(context, &account.user, FactorChange::Recover(hash)).await;
     }

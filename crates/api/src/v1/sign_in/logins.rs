@@ -13,7 +13,7 @@ use lockstep_chat::{Label, Listing, ReadAddressOwner, ReadListings, Source, User
 
 /// A handle, a login of LDAP, or an address. `Ada` means `ada`, unless `Ada` has a password. Such an account keeps a
 /// name from the time of the open cluster.
-pub async fn account_meant(context: &Context<'_>, typed: &str) -> Result<UserName, ApiError> {
+pub async fn resolve_login(context: &Context<'_>, typed: &str) -> Result<UserName, ApiError> {
     let service = &context.api.service;
     let typed = match names::handle(typed) {
         Ok(handle) => handle,
@@ -55,7 +55,7 @@ pub async fn check(context: &Context<'_>, user: &UserName, typed: &str) -> Resul
     let login = listing(context, user).await?.map_or_else(|| user.to_string(), |listing| listing.person.login);
     let password = typed.to_owned();
     let ask = async move { ldap::sign_in(&service, &settings.server, &login, &password).await.map_err(failed) };
-    let (verdict, found) = context.api.passwords.check_elsewhere((user, context.address), ask).await?;
+    let (verdict, found) = context.api.passwords.check_remote((user, context.address), ask).await?;
     if verdict == (Verdict::Wrong { begins_pauses: true }) {
         context.api.service.report_pause(user, context.address);
     }

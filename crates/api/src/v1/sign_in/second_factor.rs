@@ -65,7 +65,8 @@ pub(super) struct ProposedFactor {
 }
 
 fn proposal(user: &UserName, gateway_url: &str) -> Result<ProposedFactor, ApiError> {
-    let (factor_secret, url) = (codes::generate_secret()?, url::Url::parse(gateway_url).ok());
+    let factor_secret = codes::generate_secret()?;
+    let url = url::Url::parse(gateway_url).ok();
     let account = format!("{user}@{}", url.as_ref().and_then(url::Url::domain).unwrap_or("localhost"));
     let account = utf8_percent_encode(&account, NON_ALPHANUMERIC);
     let uri = format!("otpauth://totp/Lockstep:{account}?secret={factor_secret}&issuer=Lockstep");
@@ -116,7 +117,8 @@ impl Call for Add {
 
     async fn handle(self, context: &Context<'_>, new: NewFactor) -> Answered<Self> {
         own_state(context).await?;
-        let (user, enrolment) = (context.me()?, Enrolment::check(&new.factor_secret, &new.one_time_code)?);
+        let user = context.me()?;
+        let enrolment = Enrolment::check(&new.factor_secret, &new.one_time_code)?;
         check(context, &user, new.password).await?;
         let kept = context.token_id().await?;
         Reply::of(&RecoveryCodes { recovery_codes: enrolment.store(context, &user, kept).await? })
@@ -136,7 +138,8 @@ impl JsonBody for BothFactors {
 }
 
 async fn change(context: &Context<'_>, both: BothFactors, change: FactorChange) -> Result<(), ApiError> {
-    let (user, state) = (context.me()?, own_state(context).await?);
+    let user = context.me()?;
+    let state = own_state(context).await?;
     check(context, &user, both.password.ok_or(ApiError::PasswordNeeded)?).await?;
     gate::use_code(context, &state, both.one_time_code.as_deref()).await?;
     gate::write(context, &user, change).await

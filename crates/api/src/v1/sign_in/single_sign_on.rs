@@ -3,7 +3,7 @@
 //! The provider sends the browser back to the page `/sso`, which makes the second call. So that call comes from our own
 //! site, and the cookie can be `SameSite=Strict`.
 
-use super::visitors::Reading;
+use super::visitors::ClaimRules;
 use super::{gate, state};
 use crate::auth::secrets;
 use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
@@ -36,7 +36,7 @@ const NEXT_BYTES_MAX: usize = 1_000;
 
 /// The content of the cookie.
 #[derive(Serialize, Deserialize)]
-struct Begun {
+struct PendingSignOn {
     state: [u8; 16],
     nonce: [u8; 16],
     verifier: [u8; 32],
@@ -47,9 +47,11 @@ struct Begun {
     voucher: Option<TokenHash>,
 }
 
-impl Begun {
+impl PendingSignOn {
     fn new(gateway_url: &str, next: Option<String>, voucher: Option<TokenHash>) -> Result<Self, ApiError> {
-        let (state, nonce, verifier) = (secrets::random()?, secrets::random()?, secrets::random()?);
+        let state = secrets::random()?;
+        let nonce = secrets::random()?;
+        let verifier = secrets::random()?;
         let next = next.filter(|next| is_own_path(next)).unwrap_or_else(|| "/".to_owned());
         Ok(Self { state, nonce, verifier, at: now(), redirect: format!("{gateway_url}{CALLBACK}"), next, voucher })
     }
@@ -82,7 +84,7 @@ fn failed(fault: Fault) -> ApiError {
     ApiError::ProviderFailed(fault.to_string())
 }
 
-async fn contact(context: &Context<'_>) -> Result<(Provider, OpenId), ApiError> {
+async fn provider_client(context: &Context<'_>) -> Result<(Provider, OpenId), ApiError> {
     let provider = state(context, ReadSignIn::Rules).await?.rules.provider.ok_or(SignInRefusal::NoProvider)?;
     context.api.sign_on_quotas.admit(context.address.map(subscriber))?;
     let client = discover(&context.api.outgoing.policy, &provider).await.map_err(failed)?;
@@ -158,11 +160,12 @@ impl Call for Begin {
     type Answer<'a> = ProviderAddress;
 
     async fn handle(self, context: &Context<'_>, Http { request, body }: Self::Body) -> Answered<Self> {
-        let (api, (provider, client)) = (context.api, contact(context).await?);
+        let api = context.api;
+        let (provider, client) = provider_client(context).await?;
         let voucher = voucher(context, &request, &body).await?;
-        let begun = Begun::new(&api.url, body.next, voucher)?;
-        let url = client.address(&begun.attempt(), &provider.scopes).map_err(failed)?;
-        let cookie = cookies::set_sign_on(api, &api.outgoing.mail_keys.seal(PURPOSE, begun), LIFE_S);
+        let pending = PendingSignOn::new(&api.url, body.next, voucher)?;
+        let url = client.address(&pending.attempt(), &provider.scopes).map_err(failed)?;
+        let cookie = cookies::set_sign_on(api, &api.outgoing.mail_keys.seal(PURPOSE, pending), LIFE_S);
         Ok(Reply::of(&ProviderAddress { url })?.with_cookies(vec![cookie]))
     }
 }
@@ -190,35 +193,35 @@ fn not_admitted(reason: String) -> ApiError {
 }
 
 /// Adds the claims that are the cause of a refusal.
-fn explained(failure: Failure, reading: &Reading<'_>) -> ApiError {
+fn explained(failure: Failure, rules: &ClaimRules<'_>) -> ApiError {
     use SignInRefusal::{NoGuest, NotAllowed, Unverified};
     match failure {
         Failure::Operation(OperationError::Refused(Refusal::SignIn(refusal @ (NotAllowed | Unverified | NoGuest)))) => {
-            let causes = String::from_iter(reading.causes().iter().map(|cause| format!(". Cause: {cause}")));
+            let causes = String::from_iter(rules.causes().iter().map(|cause| format!(". Cause: {cause}")));
             not_admitted(format!("{refusal}{causes}"))
         }
         failure => failure.into(),
     }
 }
 
-async fn account(context: &Context<'_>, begun: &Begun, code: &str) -> Result<UserName, ApiError> {
+async fn account(context: &Context<'_>, pending: &PendingSignOn, code: &str) -> Result<UserName, ApiError> {
     let service = &context.api.service;
-    let (provider, client) = &contact(context).await?;
+    let (provider, client) = &provider_client(context).await?;
     let options = &service.read_vault_if_supported::<Directory>().await?.sign_on;
-    let is_complete = |claims: &Claims| Reading { provider, options, claims }.is_complete();
+    let is_complete = |claims: &Claims| ClaimRules { provider, options, claims }.is_complete();
     let Redeemed { claims, user_info_fault } =
-        client.redeem(&begun.attempt(), code, is_complete).await.map_err(failed)?;
-    let reading = Reading { provider, options, claims: &claims };
-    if let Some(fault) = user_info_fault.filter(|_| !reading.is_enough()) {
+        client.redeem(&pending.attempt(), code, is_complete).await.map_err(failed)?;
+    let rules = ClaimRules { provider, options, claims: &claims };
+    if let Some(fault) = user_info_fault.filter(|_| !rules.is_enough()) {
         return Err(failed(fault));
     }
-    let groups = reading.groups().map_err(not_admitted)?;
-    let visitor = reading.visitor(begun.voucher);
+    let groups = rules.groups().map_err(not_admitted)?;
+    let visitor = rules.visitor(pending.voucher);
     let read = ReadSignIn::Subject(visitor.subject);
     service
         .write_as_operator(SignOn { visitor: visitor.into() })
         .await
-        .map_err(|failure| explained(failure, &reading))?;
+        .map_err(|failure| explained(failure, &rules))?;
     let state = state(context, read).await?;
     let user = state.account.filter(|_| state.is_connected).ok_or(SignInRefusal::Removed)?.user;
     // This comes before the session, because a group may make the person a guest.
@@ -239,15 +242,16 @@ impl Call for Finish {
     type Answer<'a> = SignedOn<'a>;
 
     async fn handle(self, context: &Context<'_>, Http { request, body }: Self::Body) -> Answered<Self> {
-        let (api, cookie) = (context.api, cookies::sign_on(context.api, request.headers()));
-        let begun = cookie.and_then(|cookie| api.outgoing.mail_keys.open::<Begun>(PURPOSE, &cookie));
-        let begun = begun.filter(|begun| begun.fits(&body.state, now())).ok_or(SignInRefusal::Stale)?;
-        let user = account(context, &begun, &body.code).await?;
+        let api = context.api;
+        let cookie = cookies::sign_on(api, request.headers());
+        let pending = cookie.and_then(|cookie| api.outgoing.mail_keys.open::<PendingSignOn>(PURPOSE, &cookie));
+        let pending = pending.filter(|pending| pending.fits(&body.state, now())).ok_or(SignInRefusal::Stale)?;
+        let user = account(context, &pending, &body.code).await?;
         let (token, id) = session::create(context, &request, &user).await?;
         api.service.report_sign_in(&user, id, context.address).await;
         let mut cookies = cookies::set(api, Identity::Token(&token));
         cookies.push(cookies::set_sign_on(api, "", 0));
-        Ok(Reply::of(&SignedOn { user: user.as_str(), next: &begun.next })?.with_cookies(cookies))
+        Ok(Reply::of(&SignedOn { user: user.as_str(), next: &pending.next })?.with_cookies(cookies))
     }
 }
 
@@ -257,10 +261,10 @@ mod tests {
 
     #[test]
     fn a_sign_in_lasts_15_minutes_and_leads_to_no_other_site() {
-        let begin = |next: &str| Begun::new("", Some(next.to_owned()), None).expect("random numbers");
+        let begin = |next: &str| PendingSignOn::new("", Some(next.to_owned()), None).expect("random numbers");
         assert_eq!(["//x.org", "/\\x.org", "/\t/x.org", "https://x.org", ""].map(|next| begin(next).next), ["/"; 5]);
-        let begun = begin("/");
-        let fits = |seconds: u64| begun.fits(&begun.attempt().state, Timestamp(begun.at.0 + seconds * 1_000_000));
+        let pending = begin("/");
+        let fits = |seconds: u64| pending.fits(&pending.attempt().state, Timestamp(pending.at.0 + seconds * 1_000_000));
         assert_eq!([900, 901].map(fits), [true, false]);
     }
 }

@@ -12,13 +12,13 @@ const GOOGLE: &str = "https://accounts.google.com";
 const GROUP_BYTES_MAX: usize = 256;
 
 /// The team's rules for one person's claims.
-pub(super) struct Reading<'a> {
+pub(super) struct ClaimRules<'a> {
     pub(super) provider: &'a Provider,
     pub(super) options: &'a SignOnOptions,
     pub(super) claims: &'a Claims,
 }
 
-impl Reading<'_> {
+impl ClaimRules<'_> {
     fn address(&self) -> Option<EmailAddress> {
         self.claims.text("email").and_then(|text| names::email(text).ok())
     }
@@ -151,7 +151,7 @@ mod tests {
         };
         let visitor = |claims: serde_json::Value| {
             let claims = &Claims(claims.as_object().expect("an object").clone());
-            Reading { provider: &provider, options: &SignOnOptions::default(), claims }.visitor(None)
+            ClaimRules { provider: &provider, options: &SignOnOptions::default(), claims }.visitor(None)
         };
         for (claims, is_allowed) in [
             (json!({ "email": "a@ACME.org", "hd": "acme.org" }), true),
