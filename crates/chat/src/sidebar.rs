@@ -1,6 +1,5 @@
 //! The sections of a user's sidebar, for all of the user's devices. They give no access, so their channels are not checked.
 
-use crate::inbox::reads::own;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::read::{Cost, Read, Reader};
@@ -84,7 +83,7 @@ impl Read for ReadSidebar {
     const COST: Cost = Cost::Page;
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
-        own(caller, &self.user)
+        Some(Right::owner_or_operator(caller, &self.user))
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Sidebar, Failure> {

@@ -63,9 +63,13 @@ impl Reader {
         Ok(Self { repository, public: key.public(), key, series: name.series.clone(), head, list })
     }
 
+    fn objects(&self) -> Objects<'_> {
+        Objects { repository: &self.repository, series: &self.series }
+    }
+
     /// Finds a missing object before the long download.
     pub async fn require_all(&self) -> Result<(), Error> {
-        let objects = Objects { repository: &self.repository, series: &self.series };
+        let objects = self.objects();
         let listing = self.repository.list(&objects.folder()).await?;
         let Some(object) = self.list.values().find(|object| !object.is_in(&listing)) else { return Ok(()) };
         let error = if listing.contains_key(&object.name()) { Error::Damaged } else { Error::Missing };
@@ -88,7 +92,7 @@ impl Reader {
 
     async fn read(&self, name: Option<String>) -> Result<Option<Vec<u8>>, Error> {
         let Some(name) = name else { return Ok(None) };
-        let objects = Objects { repository: &self.repository, series: &self.series };
+        let objects = self.objects();
         self.key.decrypt(&objects.path(&name), &objects.get(&name).await?).map(Some)
     }
 }

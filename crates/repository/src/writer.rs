@@ -12,9 +12,9 @@ use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Each backup reads this share of the objects that it takes over. So each is read once a month.
-const CHECK_PERIOD: u64 = 30;
+const CHECK_PERIOD_BACKUPS: u64 = 30;
 /// For this many backups, a missing list stops all deletions of objects.
-const LIST_WAIT: u64 = 7;
+const LIST_GRACE_BACKUPS: u64 = 7;
 
 /// For use on one thread. Several parts may be under way at once.
 pub struct Writer<'a, S> {
@@ -64,7 +64,7 @@ impl<'a, S: AsyncFn(&Catalog) -> Result<(), Error>> Writer<'a, S> {
             sent_bytes: Cell::new(0),
             checks_all: false,
         };
-        writer.earlier = writer.tidy().await?;
+        writer.earlier = writer.collect_garbage().await?;
         Ok(writer)
     }
 
@@ -77,11 +77,13 @@ impl<'a, S: AsyncFn(&Catalog) -> Result<(), Error>> Writer<'a, S> {
         let label = self.key.label(name);
         let Some(object) = self.earlier.get(&label) else { return Ok(false) };
         let [high, low, ..] = label;
-        if self.checks_all || u64::from(u16::from_be_bytes([high, low])) % CHECK_PERIOD == self.number % CHECK_PERIOD {
+        if self.checks_all
+            || u64::from(u16::from_be_bytes([high, low])) % CHECK_PERIOD_BACKUPS == self.number % CHECK_PERIOD_BACKUPS
+        {
             let read = async || self.objects().get(&object.name()).await.map(drop);
             // The bytes may also have changed on their way.
             match if read().await.is_ok() { Ok(()) } else { read().await } {
-                // Without the object, `tidy` marks the backups that had it.
+                // Without the object, `collect_garbage` marks the backups that had it.
                 Err(error) if error.is_damage() => {
                     return self.repository.delete(&self.objects().path(&object.name())).await.map(|()| false);
                 }
@@ -146,12 +148,12 @@ impl<'a, S: AsyncFn(&Catalog) -> Result<(), Error>> Writer<'a, S> {
         self.put_head(&made, &head).await?;
         self.catalog.borrow_mut().backups.push(made.clone());
         self.catalog.borrow_mut().partial.clear();
-        self.tidy().await?;
+        self.collect_garbage().await?;
         if self.catalog.borrow().backups.last().is_some_and(|last| last.is_damaged) {
             return Err(Error::Missing(self.objects().folder()));
         }
         self.catalog.borrow_mut().thin_out(months);
-        self.tidy().await.map(|_| made)
+        self.collect_garbage().await.map(|_| made)
     }
 
     async fn put_head(&self, made: &Made, head: &Head) -> Result<(), Error> {
@@ -163,7 +165,7 @@ impl<'a, S: AsyncFn(&Catalog) -> Result<(), Error>> Writer<'a, S> {
 
     /// Marks the backups that lack an object, saves the catalog, and deletes what it does not name. Returns the parts
     /// that the next backup may take over.
-    async fn tidy(&self) -> Result<List, Error> {
+    async fn collect_garbage(&self) -> Result<List, Error> {
         let mut heads = self.repository.list(HEADS).await?;
         heads.retain(|name, _| name.contains(&format!("_{}_", self.series)));
         let listing = self.repository.list(&self.objects().folder()).await?;
@@ -184,7 +186,7 @@ impl<'a, S: AsyncFn(&Catalog) -> Result<(), Error>> Writer<'a, S> {
             .backups
             .iter()
             .filter_map(|made| made.listless_since)
-            .any(|since| self.number.saturating_sub(since) < LIST_WAIT);
+            .any(|since| self.number.saturating_sub(since) < LIST_GRACE_BACKUPS);
         self.catalog.replace(catalog);
         self.save().await?;
         self.delete_all(heads, listing.into_keys().filter(|name| !waits && !wanted.contains(name))).await.map(|()| last)

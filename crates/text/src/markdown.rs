@@ -1,7 +1,7 @@
 //! Writes the parts of a text as Markdown, which models read and write. The page needs no copy.
 
 use crate::letters::{first, is_of_word, last};
-use crate::parts::{Block, BlockKind, Span, SpanKind, Style};
+use crate::parts::{Block, BlockKind, Span, SpanKind, Style, runs_by_link};
 use crate::plain::Parts;
 
 impl Parts {
@@ -29,13 +29,11 @@ fn block(Block { kind, is_quoted, spans }: &Block) -> String {
 
 /// A link's address is written once, however often the style of its label changes.
 fn line(spans: &[Span]) -> String {
-    // Comparing the addresses themselves could take quadratic time.
-    let place = |span: &Span| span.link.as_deref().map(str::as_ptr);
     let link = |run: &[Span]| match run[0].link.as_deref() {
         Some(address) if address != run[0].text => format!("[{}]({address})", styled(run)),
         Some(_) | None => styled(run),
     };
-    spans.chunk_by(|one, next| place(one) == place(next)).map(link).collect()
+    runs_by_link(spans).map(link).collect()
 }
 
 fn styled(spans: &[Span]) -> String {

@@ -55,6 +55,13 @@ pub struct Style {
     pub is_struck: bool,
 }
 
+/// Splits spans into runs that belong to one link, or to none.
+pub(crate) fn runs_by_link(spans: &[Span]) -> impl Iterator<Item = &[Span]> {
+    // Comparing the addresses themselves could take quadratic time.
+    let place = |span: &Span| span.link.as_deref().map(str::as_ptr);
+    spans.chunk_by(move |one, next| place(one) == place(next))
+}
+
 impl Span {
     pub(crate) fn new(kind: SpanKind, text: impl Into<String>, target: impl Into<String>) -> Self {
         Self { kind, text: text.into(), target: target.into(), link: None, style: Style::default() }

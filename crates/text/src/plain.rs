@@ -1,6 +1,6 @@
 //! Derives the mentions and the plain forms of a text from its parts.
 
-use crate::parts::{Block, BlockKind, Span, SpanKind};
+use crate::parts::{Block, BlockKind, Span, SpanKind, runs_by_link};
 
 /// Mentions per message. Further names are plain text.
 pub const MENTIONED_MAX: usize = 50;
@@ -30,9 +30,7 @@ impl Block {
 
     /// Each run of spans with the same link: its text, and its address unless the text shows it.
     fn labels(&self) -> impl Iterator<Item = (String, Option<&str>)> {
-        // Comparing the addresses themselves could take quadratic time.
-        let place = |span: &Span| span.link.as_deref().map(str::as_ptr);
-        self.spans.chunk_by(move |one, next| place(one) == place(next)).map(|spans| {
+        runs_by_link(&self.spans).map(|spans| {
             let text: String = spans.iter().map(|span| span.text.as_str()).collect();
             let is_shown = |link: &str| link == text || link.split_once(':').is_some_and(|(_, rest)| rest == text);
             let hidden = spans[0].link.as_deref().filter(|link| !is_shown(link));

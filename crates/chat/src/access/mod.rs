@@ -13,6 +13,7 @@ pub mod reads;
 
 use crate::accounts::grants::{self, GrantTerms};
 use crate::accounts::{self, Token};
+use crate::request::operation::MessageToChange;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
@@ -21,6 +22,7 @@ use crate::types::agents::AgentRefusal;
 use crate::types::caller::{Proof, Scope, TokenHash, TokenKind};
 use crate::types::names::UserName;
 use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
 use std::collections::btree_map::{BTreeMap, Entry};
 
 /// Checks callers against one state of the table, and caches the records that they share.
@@ -120,6 +122,17 @@ fn usable_token(store: &Overlay<'_>, hash: &TokenHash) -> Result<Option<Token>> 
 pub(crate) fn check_role(store: &Overlay<'_>, user: &UserName, right: Right<'_>) -> Result<(), Failure> {
     let needs_admin = right == Right::Admin || matches!(right, Right::OwnerOrAdmin(owner) if owner != user);
     require(!needs_admin || *user == UserName::operator() || accounts::is_admin(store, user)?, Refusal::AdminNeeded)
+}
+
+/// Finds a message for a change that only its author or an admin may make.
+pub(crate) fn require_author_or_admin(
+    store: &Overlay<'_>,
+    id: Timestamp,
+    user: &UserName,
+) -> Result<MessageToChange, Failure> {
+    let message = MessageToChange::find(store, id, user)?;
+    require(message.author == *user || accounts::is_admin(store, user)?, Refusal::NotAuthor(id))?;
+    Ok(message)
 }
 
 #[cfg(test)]

@@ -28,7 +28,6 @@ pub struct Access {
 }
 
 impl Access {
-    /// The caller's.
     pub fn reach(&self) -> Reach {
         self.profile.as_ref().and_then(|profile| profile.attributes.reach).unwrap_or_default()
     }

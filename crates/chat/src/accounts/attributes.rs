@@ -48,7 +48,7 @@ crate::types::attributes::attributes! {
     QuietDays(quiet_days: QuietDays) since 11,
     /// The tag of the language that the user has chosen, such as `de`.
     Language(language: Label) since 11,
-    /// It counts without a choice. An invitation gives it the language of the admin.
+    /// Applies while the user has chosen no language. An invitation sets it to the language of the admin.
     BrowserLanguage(browser_language: Label) since 11,
 }
 

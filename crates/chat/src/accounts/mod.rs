@@ -204,9 +204,7 @@ pub(crate) fn revoke(store: &mut Overlay<'_>, user: &UserName, id: Timestamp) ->
     store.delete(key);
     let of_grant = [grants::key(user, id), grants::activity_key(user, id)];
     for key in [keys::session_start(user, id), keys::token_maker(user, id)].into_iter().chain(of_grant) {
-        if store.has(&key)? {
-            store.delete(key);
-        }
+        store.delete_if_present(key)?;
     }
     Ok(true)
 }
@@ -224,8 +222,7 @@ pub(crate) fn revoke_all(
 
 /// Ends the sessions, grants and password links of all users. Reads every token, so only a restore does this.
 pub(crate) fn sign_out_everybody(store: &mut Overlay<'_>) -> Result<()> {
-    for (key, token) in store.pairs(&keys::all_tokens())? {
-        let token: Token = decode(&key, &token)?;
+    for token in store.records::<Token>(&keys::all_tokens())? {
         if token.kind == TokenKind::Link || token.kind.is_of_session() {
             revoke(store, &token.user, token.id)?;
         }
@@ -236,8 +233,8 @@ pub(crate) fn sign_out_everybody(store: &mut Overlay<'_>) -> Result<()> {
 /// A user's tokens, the newest first.
 pub(crate) fn tokens(store: &Overlay<'_>, user: &UserName) -> Result<Vec<Token>> {
     let mut found = Vec::new();
-    for (key, hash) in store.pairs(&keys::tokens_of(user))? {
-        found.extend(token(store, &decode(&key, &hash)?)?);
+    for hash in store.records::<TokenHash>(&keys::tokens_of(user))? {
+        found.extend(token(store, &hash)?);
     }
     Ok(found)
 }

@@ -14,7 +14,7 @@ use crate::sign_in::Concealed;
 use crate::table::failure::Failure;
 use crate::table::keys::{compose, under};
 use crate::table::kv::Result;
-use crate::table::overlay::{Overlay, decode};
+use crate::table::overlay::Overlay;
 use crate::types::caller::{Scope, TokenKind};
 use crate::types::names::{Label, UserName};
 use crate::types::time::Timestamp;
@@ -83,8 +83,7 @@ pub(crate) fn exists(store: &Overlay<'_>, name: &UserName) -> Result<bool> {
 }
 
 fn all(store: &Overlay<'_>) -> Result<Vec<AppRecord>> {
-    let pairs = store.pairs(&under(&compose(b'S', &["app"], None), None))?;
-    pairs.into_iter().map(|(key, value)| decode(&key, &value)).collect()
+    store.records(&under(&compose(b'S', &["app"], None), None))
 }
 
 /// A disabled account has no tokens. A weaker token does not count, because an app both reads and posts.

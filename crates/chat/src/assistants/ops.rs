@@ -23,7 +23,7 @@ use std::collections::BTreeSet;
 const GRANTS_MAX: usize = 50;
 
 /// The terms with the sorted keys of their conversations, which the user must see.
-fn checked(store: &Overlay<'_>, user: &UserName, terms: &GrantTerms) -> Result<GrantTerms, Failure> {
+fn resolve_terms(store: &Overlay<'_>, user: &UserName, terms: &GrantTerms) -> Result<GrantTerms, Failure> {
     let mut keys = BTreeSet::new();
     for name in terms.channels.iter().flatten().take(GRANTED_MAX) {
         let key = renames::key_of(store, name)?;
@@ -66,7 +66,7 @@ impl CreateGrant {
         let tokens = accounts::tokens(store, user)?;
         let count = tokens.iter().filter(|token| matches!(token.kind, TokenKind::Assistant(_))).count();
         require(count < GRANTS_MAX, AgentRefusal::TooManyGrants.into())?;
-        Ok(Grant { host: host.clone(), terms: checked(store, user, terms)?, has_ended: false })
+        Ok(Grant { host: host.clone(), terms: resolve_terms(store, user, terms)?, has_ended: false })
     }
 }
 
@@ -103,7 +103,7 @@ impl ChangeGrant {
     /// The old grant, and the new terms.
     fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<(Grant, GrantTerms), Failure> {
         let grant = grants::find(store, user, self.id)?.filter(|grant| !grant.has_ended);
-        Ok((grant.ok_or(Refusal::TokenNotFound(self.id))?, checked(store, user, &self.terms)?))
+        Ok((grant.ok_or(Refusal::TokenNotFound(self.id))?, resolve_terms(store, user, &self.terms)?))
     }
 }
 

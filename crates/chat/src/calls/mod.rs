@@ -11,7 +11,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::keys::{compose, under};
 use crate::table::kv::Result;
 use crate::table::notes;
-use crate::table::overlay::{Overlay, decode, encode};
+use crate::table::overlay::{Overlay, encode};
 use crate::team;
 use crate::types::calls::{CallNote, CallRefusal, CallService};
 use crate::types::names::{ChannelName, Label, UserName};
@@ -35,8 +35,7 @@ fn key(channel: &ChannelName) -> Vec<u8> {
 }
 
 fn index(store: &Overlay<'_>) -> Result<Vec<(ChannelName, Timestamp)>> {
-    let all = store.pairs(&under(&compose(b'S', &["call"], None), None))?;
-    all.iter().map(|(key, value)| decode(key, value)).collect()
+    store.records(&under(&compose(b'S', &["call"], None), None))
 }
 
 fn with_note(store: &Overlay<'_>, (channel, id): (ChannelName, Timestamp)) -> Result<Option<RunningCall>> {

@@ -1,15 +1,15 @@
 //! The changes of a running call: those of its server, and rings.
 
 use super::{RunningCall, key, require_writer, running};
-use crate::channels::conversations;
+use crate::channels::{conversations, memberships};
 use crate::inbox::arrivals;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
+use crate::table::notes;
 use crate::table::overlay::Overlay;
-use crate::table::{keys, notes};
 use crate::types::calls::{CALL_PEOPLE_MAX, CallNote, CallRefusal, Ring};
 use crate::types::events::Change;
 use crate::types::names::{ChannelName, Label, UserName};
@@ -87,8 +87,8 @@ fn attend(context: &mut Context<'_, '_, '_>, call: &RunningCall, present: &[User
     let mut note = CallNote { present: present.clone(), ..call.note.clone() };
     // A ring waits for the caller's connection, so that nobody answers an empty call.
     if let Some(caller) = present.first().filter(|_| note.joined.is_empty() && call.channel.is_direct()) {
-        for key in context.store.pairs(&keys::members(&call.channel, None))?.keys() {
-            note.rings.push(Ring { user: keys::member_of(key)?, by: caller.clone(), id: context.at });
+        for user in memberships::all_members(context.store, &call.channel)? {
+            note.rings.push(Ring { user, by: caller.clone(), id: context.at });
         }
     }
     for user in present.iter().filter(|user| !call.note.present.contains(user)) {

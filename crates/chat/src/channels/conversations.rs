@@ -92,9 +92,7 @@ pub(crate) fn put_details(store: &mut Overlay<'_>, channel: &ChannelName, detail
 pub(crate) fn reset_details(store: &mut Overlay<'_>, channel: &ChannelName, new: Details) -> Result<()> {
     let new = Details { retention_us: details(store, channel)?.retention_us, ..new };
     store.set(keys::details(channel), (new != Details::default()).then(|| encode(&new)));
-    if store.has(&keys::channel_attributes(channel))? {
-        store.delete(keys::channel_attributes(channel));
-    }
+    store.delete_if_present(keys::channel_attributes(channel))?;
     Ok(())
 }
 

@@ -105,18 +105,22 @@ fn set_listed(store: &mut Overlay<'_>, channel: &ChannelName, user: &UserName, i
     Ok(())
 }
 
+/// All members by name, with the changes of the current entry.
+pub(crate) fn all_members(store: &Overlay<'_>, channel: &ChannelName) -> Result<Vec<UserName>> {
+    store.pairs(&keys::members(channel, None))?.keys().map(|key| keys::member_of(key)).collect()
+}
+
 /// Takes a removed conversation out of the lists of its members.
 pub(crate) fn unlist_for_all(store: &mut Overlay<'_>, channel: &ChannelName) -> Result<()> {
-    for key in store.pairs(&keys::members(channel, None))?.keys() {
-        set_listed(store, channel, &keys::member_of(key)?, false)?;
+    for member in all_members(store, channel)? {
+        set_listed(store, channel, &member, false)?;
     }
     Ok(())
 }
 
 /// Puts a conversation that `by` restores back into the lists of its members. A member without room leaves it.
 pub(crate) fn relist_for_all(store: &mut Overlay<'_>, channel: &ChannelName, by: &UserName) -> Result<()> {
-    for key in store.pairs(&keys::members(channel, None))?.keys() {
-        let member = keys::member_of(key)?;
+    for member in all_members(store, channel)? {
         if has_room(store, channel, &member, by)? {
             set_listed(store, channel, &member, true)?;
         } else {

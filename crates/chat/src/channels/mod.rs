@@ -44,6 +44,18 @@ pub(crate) fn require_known(store: &Overlay<'_>, name: &ChannelName) -> Result<C
     Err(Refusal::ChannelNotFound(name.clone()).into())
 }
 
+/// The sorted keys of these public channels, each once. Any name of a channel counts.
+pub(crate) fn public_keys(store: &Overlay<'_>, names: &[ChannelName]) -> Result<Vec<ChannelName>, Failure> {
+    let mut found = Vec::new();
+    for name in names {
+        require(!name.is_private(), Refusal::ChannelNotFound(name.clone()))?;
+        found.push(require_known(store, &renames::key_of(store, name)?)?.name);
+    }
+    found.sort();
+    found.dedup();
+    Ok(found)
+}
+
 /// Also finds a removed channel, because the answer to a repeated request may refer to it.
 pub(crate) fn find_including_removed(store: &Overlay<'_>, name: &ChannelName) -> Result<Option<Channel>> {
     match read(store, name, keys::channel)? {

@@ -2,7 +2,7 @@
 
 use super::LOOKUP_NAMES_MAX;
 use crate::groups;
-use crate::provisioning::{self, Listing};
+use crate::provisioning;
 use crate::request::reach;
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
@@ -42,7 +42,7 @@ fn of_person(store: &Overlay<'_>, reader: Reader<'_>, user: &UserName) -> Result
     let mut facts = PersonFacts {
         user: user.clone(),
         source: listing.as_ref().map_or(Source::Admin, |listing| listing.source),
-        is_blocked: listing.is_some_and(|listing: Listing| listing.is_blocked),
+        is_blocked: listing.is_some_and(|listing| listing.is_blocked),
         is_exempt: identity::is_exempt(store, user)?,
         groups: groups::records_of(store, user)?.into_iter().map(|group| group.handle).collect(),
         channels: Vec::new(),

@@ -3,7 +3,6 @@
 //! A write names the revision that its device has seen. So a device never replaces a text that it does not know.
 
 use crate::channels::conversations;
-use crate::inbox::reads::own;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::read::{Cost, Read, Reader};
@@ -129,7 +128,7 @@ impl Read for ReadDrafts {
     const COST: Cost = Cost::Page;
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
-        own(caller, &self.user)
+        Some(Right::owner_or_operator(caller, &self.user))
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<DraftPage, Failure> {

@@ -30,7 +30,7 @@ pub const TRACES_MAX: usize = 100;
 
 /// An active user could go on writing, and would notice nothing. A directory would give its person a new account.
 fn require_disabled(store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
-    provisioning::require_free(store, user, |listing| listing.person.is_active)?;
+    provisioning::require_unmanaged(store, user, |listing| listing.person.is_active)?;
     require(accounts::require_known(store, user)?.is_disabled, Refusal::UserExists(user.clone()))
 }
 

@@ -123,9 +123,7 @@ pub(crate) fn remove(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
         store.delete(keys::file_part(id, offset));
     }
     for key in [keys::manifest(id), keys::moved_file(id)] {
-        if store.has(&key)? {
-            store.delete(key);
-        }
+        store.delete_if_present(key)?;
     }
     store.delete(keys::file(id));
     if record.message.is_some() {

@@ -128,7 +128,7 @@ fn find_by_origin(store: &Overlay<'_>, source: Source, id: &str) -> Result<Optio
 }
 
 fn all(store: &Overlay<'_>) -> Result<Vec<Group>> {
-    store.pairs(&under(&key("g", &[]), None))?.iter().map(|(key, value)| decode(key, value)).collect()
+    store.records(&under(&key("g", &[]), None))
 }
 
 fn require_room(store: &Overlay<'_>) -> Result<(), Failure> {

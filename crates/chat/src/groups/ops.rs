@@ -5,7 +5,7 @@ use super::{
     released_key, require_known, require_room, roles,
 };
 use crate::accounts::{self, audit};
-use crate::channels::{self, renames};
+use crate::channels;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::right::Right;
@@ -154,7 +154,8 @@ impl ChangeGroup {
         match &*self.change {
             GroupChange::Handle(handle) => rename(store, &mut group, handle)?,
             GroupChange::Channels(names) => {
-                let channels = public_keys(store, names)?;
+                require(names.len() <= DEFAULT_CHANNELS_MAX, PeopleRefusal::TooManyChannels.into())?;
+                let channels = channels::public_keys(store, names)?;
                 let is_new = |key: &&ChannelName| !group.channels.contains(key) || group.pending.channels.contains(key);
                 group.pending.channels = channels.iter().filter(is_new).cloned().collect();
                 group.channels = channels;
@@ -169,7 +170,7 @@ impl ChangeGroup {
                 group.origin.data.clone_from(data);
             }
             GroupChange::Join(users) => {
-                users.iter().take(GROUP_STEP_MAX).try_for_each(|user| self.require_fit(store, user))?;
+                users.iter().take(GROUP_STEP_MAX).try_for_each(|user| self.require_eligible(store, user))?;
             }
             GroupChange::Renew(_) | GroupChange::Renewed(_) => {}
             GroupChange::Leave(_) | GroupChange::Remove | GroupChange::Release => {}
@@ -178,7 +179,7 @@ impl ChangeGroup {
     }
 
     /// A directory also lists the people who have no access at present.
-    fn require_fit(&self, store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
+    fn require_eligible(&self, store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
         let require = if self.source == Source::Admin { accounts::require_active } else { accounts::require_known };
         require(store, user).map(drop)
     }
@@ -192,18 +193,6 @@ fn rename(store: &Overlay<'_>, group: &mut Group, handle: &UserName) -> Result<(
     group.former_handles.push(std::mem::replace(&mut group.handle, handle.clone()));
     group.former_handles.retain(|former| former != handle);
     Ok(())
-}
-
-fn public_keys(store: &Overlay<'_>, names: &[ChannelName]) -> Result<Vec<ChannelName>, Failure> {
-    require(names.len() <= DEFAULT_CHANNELS_MAX, PeopleRefusal::TooManyChannels.into())?;
-    let mut keys = Vec::new();
-    for name in names {
-        require(!name.is_private(), Refusal::ChannelNotFound(name.clone()))?;
-        keys.push(channels::require_known(store, &renames::key_of(store, name)?)?.name);
-    }
-    keys.sort();
-    keys.dedup();
-    Ok(keys)
 }
 
 impl Operation for ChangeGroup {
@@ -262,7 +251,7 @@ fn renew(context: &mut Context<'_, '_, '_>, group: &Group, users: &[UserName]) -
         }
         if group.pending.has_role && group.role == Some(GroupRole::Guest) {
             roles::give(context, group, user)?;
-        } else if roles::may_get(context.store, user)? {
+        } else if roles::is_active_person(context.store, user)? {
             roles::give_channels(context, (group, &group.pending.channels), user)?;
         }
     }

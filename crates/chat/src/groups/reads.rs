@@ -92,7 +92,7 @@ pub struct Visibility {
     pub people: Option<BTreeSet<UserName>>,
 }
 
-/// The caller's own.
+/// The caller's own `Visibility`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadVisibility;
 

@@ -19,13 +19,13 @@ use crate::table::overlay::Overlay;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::people::Reach;
 
-pub(super) fn may_get(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+pub(super) fn is_active_person(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
     Ok(accounts::find_active(store, user)?.is_some() && !attributes::is_bot(store, user)?)
 }
 
 /// Runs for a new member, and for all members after a change of the role.
 pub(super) fn give(context: &mut Context<'_, '_, '_>, group: &Group, user: &UserName) -> Result<(), Failure> {
-    if !may_get(context.store, user)? {
+    if !is_active_person(context.store, user)? {
         return Ok(());
     }
     match group.role {

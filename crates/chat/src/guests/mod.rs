@@ -7,10 +7,10 @@ use crate::accounts::ops::{AddUser, set_admin};
 use crate::accounts::{self, audit, join_link};
 use crate::apps::ops::ChangeApp;
 use crate::channels::ops::{admit_at_end, dismiss};
-use crate::channels::{self, conversations, renames};
+use crate::channels::{conversations, renames};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::reach::{self, Reader};
+use crate::request::reach;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
@@ -107,8 +107,7 @@ impl GuestAccess {
         accounts::require_closed(store)?;
         let key = |name: &ChannelName| {
             require(!name.is_direct(), Refusal::MembersFixed)?;
-            let key = channels::require_visible(store, Reader::user(caller), &renames::key_of(store, name)?)?.name;
-            Ok(key)
+            Ok(conversations::require_visible(store, &renames::key_of(store, name)?, caller)?.name)
         };
         self.channels.iter().flatten().take(GUEST_CHANNELS_MAX).map(key).collect()
     }
@@ -118,10 +117,10 @@ impl GuestAccess {
         let was_guest = reach::is_guest(context.store, user)?;
         let done = set_reach(context, user, (Reach::Guest, self.ends_at))?;
         if self.channels.is_some() {
-            let decides = |store: &Overlay<'_>, channel: &ChannelName| {
+            let must_leave = |store: &Overlay<'_>, channel: &ChannelName| {
                 Ok(!keys.contains(channel) && (!was_guest || conversations::may_see(store, channel, caller)?))
             };
-            leave_channels(context, user, decides)?;
+            leave_channels(context, user, must_leave)?;
         }
         keys.iter().try_for_each(|channel| admit_at_end(context, channel, user))?;
         Ok(done)

@@ -7,9 +7,10 @@ use super::mentions::{self, Call, Called, Stored};
 use super::ops::thread_of;
 use super::reminders;
 use super::rules::Standing;
+use crate::channels::memberships;
 use crate::request::context::Context;
 use crate::table::failure::Failure;
-use crate::table::keys::{id_of, member_of, members, mention, replies};
+use crate::table::keys::{id_of, mention, replies};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, notes};
@@ -44,9 +45,7 @@ fn replied(store: &mut Overlay<'_>, author: &UserName, place: MessageKey<'_>, id
     let mut woken = BTreeSet::from_iter(resting);
     woken.extend(mentions::named_by(store, (channel, id))?.into_iter().flatten());
     if channel.is_direct() {
-        for key in store.pairs(&members(channel, None))?.keys() {
-            woken.insert(member_of(key)?);
-        }
+        woken.extend(memberships::all_members(store, channel)?);
     }
     for user in if is_set_up { Vec::new() } else { earlier_people(store, place)? } {
         if follows::of(store, &user, thread)?.ended_at == Timestamp(0) {
@@ -103,9 +102,7 @@ pub(crate) fn finished(context: &mut Context<'_, '_, '_>, author: &UserName, pla
     let (channel, id) = place;
     let mut users = BTreeSet::new();
     if channel.is_direct() {
-        for key in context.store.pairs(&members(channel, None))?.keys() {
-            users.insert(member_of(key)?);
-        }
+        users.extend(memberships::all_members(context.store, channel)?);
     } else if let Some((thread, _)) = notes::thread(&notes::of(context.store, channel, id)?) {
         let participants = keys::participants(thread);
         for key in context.store.first_pairs(&participants.range(None), follows::RESTING_MAX)?.keys() {
@@ -184,10 +181,7 @@ pub(crate) fn deleted(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>, th
 }
 
 fn remove_calls(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
-    let key = keys::for_all(channel).key(id);
-    if store.has(&key)? {
-        store.delete(key);
-    }
+    store.delete_if_present(keys::for_all(channel).key(id))?;
     mentions::remove(store, (channel, id))
 }
 

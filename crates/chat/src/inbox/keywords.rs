@@ -129,8 +129,11 @@ impl Read for ReadKeywords {
         let range = under(&compose(b'S', &["keywords"], None), self.after.as_ref().map(key));
         let page = (KEYWORD_USERS_MAX, Direction::Forward);
         let users = scan::take(store.kv(), &range, page, |key, _| keys::name_of(key, 1, UserName::new))?;
-        let with_words = |user| Ok((attributes::of(store, &user)?.keywords.unwrap_or_default(), user));
-        let all = users.into_iter().map(with_words).collect::<Result<Vec<_>>>()?;
-        Ok(all.into_iter().map(|(words, user)| (user, words)).collect())
+        let mut all = Vec::new();
+        for user in users {
+            let keywords = attributes::of(store, &user)?.keywords.unwrap_or_default();
+            all.push((user, keywords));
+        }
+        Ok(all)
     }
 }

@@ -1,7 +1,6 @@
 //! Lists the messages that mention a user, whether they are new or not.
 
 use super::keys::between;
-use super::reads::own;
 use super::{group_mentions, mentions};
 use crate::channels::conversations;
 use crate::request::read::{Cost, Read, Reader, Selection};
@@ -58,7 +57,7 @@ impl Read for ReadMentions {
     const COST: Cost = Cost::Inbox;
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
-        own(caller, &self.user)
+        Some(Right::owner_or_operator(caller, &self.user))
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Selection, Failure> {

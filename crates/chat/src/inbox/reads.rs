@@ -24,10 +24,6 @@ use std::collections::BTreeMap;
 pub const SUMMARY_SOURCE_MAX: usize = 100;
 pub const SUMMARY_ITEMS_MAX: usize = 5_000;
 
-pub(crate) fn own<'r>(caller: Option<&UserName>, user: &UserName) -> Option<Right<'r>> {
-    Some(if caller == Some(user) { Right::Read } else { Right::Operator })
-}
-
 /// The new items without their content. All counts come from it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Summary {
@@ -50,7 +46,7 @@ impl Read for ReadSummary {
     const COST: Cost = Cost::Inbox;
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
-        own(caller, &self.user)
+        Some(Right::owner_or_operator(caller, &self.user))
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Summary, Failure> {
@@ -82,7 +78,7 @@ impl Read for ReadInbox {
     }
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
-        own(caller, &self.user)
+        Some(Right::owner_or_operator(caller, &self.user))
     }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Self::Output, Failure> {
@@ -117,7 +113,7 @@ impl Read for ReadMarked {
     const COST: Cost = Cost::Scan;
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
-        own(caller, &self.user)
+        Some(Right::owner_or_operator(caller, &self.user))
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Selection, Failure> {
@@ -165,7 +161,7 @@ impl Read for ReadThreads {
     const COST: Cost = Cost::Scan;
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
-        own(caller, &self.user)
+        Some(Right::owner_or_operator(caller, &self.user))
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
@@ -197,7 +193,7 @@ impl Read for ReadThreadState {
     const COST: Cost = Cost::Record;
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
-        own(caller, &self.user)
+        Some(Right::owner_or_operator(caller, &self.user))
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<ThreadState, Failure> {

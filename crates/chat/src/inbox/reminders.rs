@@ -1,7 +1,6 @@
 //! Reminders. A reminder is a saved message with a timer. When it fires, the message is new until the user marks it as done.
 
 use super::ops::thread_of;
-use super::reads::own;
 use super::rules::{Item, Reason};
 use super::sources::readable;
 use super::{keys, marks};
@@ -124,7 +123,7 @@ impl Read for ReadLaterMarks {
     const COST: Cost = Cost::Scan;
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
-        own(caller, &self.user)
+        Some(Right::owner_or_operator(caller, &self.user))
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<LaterMarks, Failure> {

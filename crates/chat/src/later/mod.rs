@@ -14,7 +14,7 @@ use crate::table::counts::Count;
 use crate::table::failure::Failure;
 use crate::table::keys::{compose, under};
 use crate::table::kv::{KeyRange, Result};
-use crate::table::overlay::{Overlay, decode, encode};
+use crate::table::overlay::{Overlay, encode};
 use crate::timers::{Task, Timer};
 use crate::types::events::PersonalList;
 use crate::types::names::{ChannelName, Text, UserName};
@@ -117,7 +117,7 @@ impl Scheduled {
     }
 
     /// Leaves the files alone.
-    fn take_out(&self, store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+    fn remove_record(&self, store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
         self.timer(user).cancel(store);
         store.delete(key(user, self.id));
         count(user).add(store, -1)
@@ -125,23 +125,20 @@ impl Scheduled {
 
     fn remove(&self, store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
         self.destination.files().try_for_each(|id| uploads::remove_held(store, id))?;
-        self.take_out(store, user)
+        self.remove_record(store, user)
     }
 }
 
 /// Runs after the post that carries this ticket.
 pub(crate) fn sent(context: &mut Context<'_, '_, '_>, ticket: &Ticket) -> Result<(), Failure> {
-    require_current(context.store, ticket)?.take_out(context.store, &ticket.user)?;
+    require_current(context.store, ticket)?.remove_record(context.store, &ticket.user)?;
     context.emit_list(&ticket.user, PersonalList::Later);
     Ok(())
 }
 
 /// Runs when an account's access ends.
 pub(crate) fn remove_all(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
-    for (key, value) in store.pairs(&all_of(user, None))? {
-        decode::<Scheduled>(&key, &value)?.remove(store, user)?;
-    }
-    Ok(())
+    store.records::<Scheduled>(&all_of(user, None))?.iter().try_for_each(|one| one.remove(store, user))
 }
 
 #[cfg(test)]

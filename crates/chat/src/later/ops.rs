@@ -119,7 +119,7 @@ impl Operation for ChangeScheduled {
         match (*self.change).clone() {
             ScheduledChange::Delete => old.remove(context.store, user)?,
             ScheduledChange::Edit { text, due_at } => {
-                old.take_out(context.store, user)?;
+                old.remove_record(context.store, user)?;
                 let unsent = old.unsent.filter(|_| due_at.is_none());
                 let text = text.unwrap_or(old.text);
                 let due_at = due_at.unwrap_or(old.due_at);
@@ -159,7 +159,7 @@ impl Operation for ReturnScheduled {
         let (user, at) = (&self.ticket.user, context.at);
         let old = require_current(context.store, &self.ticket)?;
         context.require_newest()?;
-        old.take_out(context.store, user)?;
+        old.remove_record(context.store, user)?;
         let can_tell = accounts::is_closed(context.store)? && !attributes::is_bot(context.store, user)?;
         if can_tell && matches!(old.destination, Destination::Conversation(..)) {
             let text = self.notice.clone();

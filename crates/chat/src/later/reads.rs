@@ -1,7 +1,6 @@
 //! Read a user's scheduled messages. Only that user and the operator may.
 
 use super::{Scheduled, all_of, require_known};
-use crate::inbox::reads::own;
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
@@ -32,7 +31,7 @@ impl Read for ReadScheduledPage {
     const COST: Cost = Cost::Page;
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
-        own(caller, &self.user)
+        Some(Right::owner_or_operator(caller, &self.user))
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<ScheduledPage, Failure> {
@@ -55,7 +54,7 @@ impl Read for ReadScheduled {
     const COST: Cost = Cost::Record;
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
-        own(caller, &self.user)
+        Some(Right::owner_or_operator(caller, &self.user))
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Box<Scheduled>, Failure> {

@@ -56,7 +56,7 @@ fn end_recovery(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()
 }
 
 /// Runs after an app got new secrets, or was removed. Its former token may have opened other ways into the bot's account.
-pub(crate) fn close_bot(context: &mut Context<'_, '_, '_>, bot: &UserName) -> Result<(), Failure> {
+pub(crate) fn revoke_other_bot_access(context: &mut Context<'_, '_, '_>, bot: &UserName) -> Result<(), Failure> {
     let mut account = accounts::require_known(context.store, bot)?;
     account.password = None;
     accounts::put(context.store, bot, &account);

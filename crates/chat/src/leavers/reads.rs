@@ -7,13 +7,13 @@ use crate::table::failure::Failure;
 use crate::table::keys;
 use crate::table::kv::{Direction, Result, Table};
 use crate::table::overlay::{Overlay, decode};
+use crate::table::scan::stop_if;
 use crate::types::caller::TokenKind;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{Label, UserName};
 use crate::types::time::Timestamp;
 use crate::{apps, later, push, request::reach};
 use serde::{Deserialize, Serialize};
-use std::ops::ControlFlow;
 
 /// A token of another account. It outlasts the removal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,7 +71,7 @@ impl ReadLeaving {
                     secrets.push(KnownSecret { is_of_app: apps::exists(store, &token.user)?, is_certain, token });
                 }
             }
-            Ok(if secrets.len() < PAGE_MAX as usize { ControlFlow::Continue(()) } else { ControlFlow::Break(()) })
+            Ok(stop_if(secrets.len() >= PAGE_MAX as usize))
         })?;
         secrets.sort_by_key(|secret| secret.token.id);
         Ok(secrets)

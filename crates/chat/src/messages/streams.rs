@@ -104,11 +104,9 @@ impl Stream {
 /// Runs when a message's timer fires. An abandoned answer gives its item back, so that another copy of the agent takes it.
 pub(crate) fn check(context: &mut Context<'_, '_, '_>, id: Timestamp) -> Result<()> {
     let Some(block) = blocks::find_block(context.store, id)? else { return Ok(()) };
-    let author = blocks::read_at(context.store, &block, id)?.user;
-    let notes = notes::of(context.store, &block.channel, id)?;
-    let Ok(mut stream) = Stream::of(id, MessageToChange { block, author: author.clone(), notes }) else {
-        return Ok(());
-    };
+    let message = MessageToChange::read(context.store, block, id)?;
+    let author = message.author.clone();
+    let Ok(mut stream) = Stream::of(id, message) else { return Ok(()) };
     if stream.growing.is_idle {
         let item = stream.growing.item;
         stream.end(context, StreamEnd::Abandoned)?;

@@ -35,7 +35,7 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
         Action::ChangeApp(app)
             if context.has(Feature::People) && matches!(*app.change, AppChange::Renew(_) | AppChange::Remove) =>
         {
-            leavers::close_bot(context, &app.name)?;
+            leavers::revoke_other_bot_access(context, &app.name)?;
             later::remove_all(context.store, &app.name)?;
         }
         // A removed app of this name may have been limited.

@@ -79,15 +79,15 @@ fn check_account(action: &Action, store: &Overlay<'_>, user: &UserName) -> Resul
         Action::LimitApp(limit) => require_no_group(store, &limit.change.name),
         Action::CreatePasswordLink(link) => {
             require(!guests::has_ended(store, &link.user)?, PeopleRefusal::AccessEnded(link.user.clone()).into())?;
-            provisioning::require_free(store, &link.user, |listing| !listing.person.is_active)
+            provisioning::require_unmanaged(store, &link.user, |listing| !listing.person.is_active)
         }
         // A mailbox must not replace the password that the directory can lock.
         Action::RequestReset(reset) => {
-            provisioning::require_free(store, &reset.account(store)?.0, |listing| listing.source == Source::Ldap)
+            provisioning::require_unmanaged(store, &reset.account(store)?.0, |listing| listing.source == Source::Ldap)
         }
         Action::ChangeUser(changed) => match *changed.change {
             UserChange::DisplayName(_) => {
-                provisioning::require_free(store, &changed.user, |listing| listing.person.name.is_some())
+                provisioning::require_unmanaged(store, &changed.user, |listing| listing.person.name.is_some())
             }
             UserChange::Admin(is_admin) => {
                 let is_limited = reach::of(store, &changed.user)? != Reach::Team;
@@ -99,7 +99,7 @@ fn check_account(action: &Action, store: &Overlay<'_>, user: &UserName) -> Resul
             require(!reach::is_guest(store, &set.user)?, PeopleRefusal::GuestAsBot(set.user.clone()).into())
         }
         Action::ChangeEmail(changed) => {
-            provisioning::require_free(store, &changed.user, |listing| listing.person.address.is_some())?;
+            provisioning::require_unmanaged(store, &changed.user, |listing| listing.person.address.is_some())?;
             if *changed.change == EmailChange::Remove { Ok(()) } else { require_person(store, &changed.user) }
         }
         Action::AddDevice(_) => require_person(store, user),

@@ -2,7 +2,8 @@
 //!
 //! The texts are a note of the message. The picture is a record of its own, with the readers of the message.
 
-use crate::accounts::{self, pictures::Picture};
+use crate::access;
+use crate::accounts::pictures::Picture;
 use crate::inbox::keywords;
 use crate::request::context::Context;
 use crate::request::operation::{ChangedMessage, Done, MessageToChange, Operation, Validated, whole_request};
@@ -110,14 +111,6 @@ pub struct RemovePreview {
     pub id: Timestamp,
 }
 
-impl RemovePreview {
-    fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
-        let message = MessageToChange::find(store, self.id, user)?;
-        require(message.author == *user || accounts::is_admin(store, user)?, Refusal::NotAuthor(self.id))?;
-        Ok(message)
-    }
-}
-
 impl Operation for RemovePreview {
     type Output = ChangedMessage;
 
@@ -126,11 +119,12 @@ impl Operation for RemovePreview {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        Ok(self.check(store, user)?.block.channel)
+        Ok(access::require_author_or_admin(store, self.id, user)?.block.channel)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
-        let MessageToChange { block, mut notes, .. } = self.check(context.store, context.user)?;
+        let MessageToChange { block, mut notes, .. } =
+            access::require_author_or_admin(context.store, self.id, context.user)?;
         if !notes.contains(&Note::NoPreview) {
             remove(context.store, self.id, &mut notes);
             notes.push(Note::NoPreview);

@@ -74,7 +74,7 @@ pub(crate) fn find(store: &Overlay<'_>, user: &UserName) -> Result<Option<Listin
 }
 
 /// Refuses a change that only the directory may make. `is_decided` tells whether the listing decides this matter.
-pub(crate) fn require_free(
+pub(crate) fn require_unmanaged(
     store: &Overlay<'_>,
     user: &UserName,
     is_decided: impl Fn(&Listing) -> bool,
@@ -121,13 +121,13 @@ impl Listing {
     }
 
     /// Makes the account agree with this listing.
-    fn impose(&self, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
+    fn reconcile(&self, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
         let former = attributes::of(context.store, &self.user)?.email;
-        self.impose_on_account(context)?;
+        self.update_account(context)?;
         Ok(former.map_or(Ok(()), |former| address::pass_on(context, self.source, &former))?)
     }
 
-    fn impose_on_account(&self, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
+    fn update_account(&self, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
         let user = &self.user;
         let mut account = accounts::require_known(context.store, user)?;
         if self.person.name.is_some() && account.display_name != self.person.name {
@@ -144,7 +144,7 @@ impl Listing {
                 accounts::put(context.store, user, &account);
                 audit::add_and_emit(context, AccountChange::People { user: user.clone(), act: PeopleAct::Enabled })?;
                 context.emit(Change::UserChanged { user: user.clone() });
-                sign_in::identity::resume(context.store, user)?;
+                sign_in::identity::set_suspended(context.store, user, false)?;
                 roles::give_all(context, user)?;
             }
             (true, false) => {}

@@ -73,7 +73,7 @@ impl PersonChange {
                     Some(known) => known.is_blocked,
                     None => {
                         adopt(context, source, &user, (person, *is_guest))?;
-                        take_block(context.store, &blocked_key(source, &person.id), &user)?
+                        take_block(context.store, blocked_key(source, &person.id), &user)?
                     }
                 };
                 let listing = Listing { user, source, person: person.clone(), is_blocked };
@@ -81,10 +81,10 @@ impl PersonChange {
                 if *is_guest && !reach::is_guest(context.store, &listing.user)? {
                     groups::roles::make_guest(context, &listing.user)?;
                 }
-                listing.impose(context)
+                listing.reconcile(context)
             }
             (Self::Delete(_), Some(known)) => {
-                Listing { is_blocked: true, ..known }.impose(context)?;
+                Listing { is_blocked: true, ..known }.reconcile(context)?;
                 groups::leave(context, &user, |_| true)?;
                 Ok(forget(context.store, &user)?)
             }
@@ -100,12 +100,8 @@ impl PersonChange {
 }
 
 /// Whether a block from an earlier use of the directory still holds.
-fn take_block(store: &mut Overlay<'_>, key: &[u8], user: &UserName) -> Result<bool> {
-    let was_blocked = store.has(key)?;
-    if was_blocked {
-        store.delete(key.to_vec());
-    }
-    Ok(was_blocked && accounts::find_active(store, user)?.is_none())
+fn take_block(store: &mut Overlay<'_>, key: Vec<u8>, user: &UserName) -> Result<bool> {
+    Ok(store.delete_if_present(key)? && accounts::find_active(store, user)?.is_none())
 }
 
 /// The account with this stable id. Or else the person's account with this confirmed address, if no directory has it.
@@ -214,6 +210,6 @@ impl Operation for UnblockUser {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let listing = self.listing(context.store)?;
         listing.put(context.store)?;
-        listing.impose(context).map(|()| context.done())
+        listing.reconcile(context).map(|()| context.done())
     }
 }

@@ -91,7 +91,11 @@ pub(crate) struct MessageToChange {
 impl MessageToChange {
     /// Finds a message that the user may see.
     pub(crate) fn find(store: &Overlay<'_>, id: Timestamp, user: &UserName) -> Result<Self, Failure> {
-        let block = Reader::user(user).require_message(store, id)?;
+        Ok(Self::read(store, Reader::user(user).require_message(store, id)?, id)?)
+    }
+
+    /// Checks no permission.
+    pub(crate) fn read(store: &Overlay<'_>, block: BlockRef, id: Timestamp) -> Result<Self> {
         let author = blocks::read_at(store, &block, id)?.user;
         let notes = notes::of(store, &block.channel, id)?;
         Ok(Self { block, author, notes })

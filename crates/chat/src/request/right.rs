@@ -27,3 +27,10 @@ pub enum Right<'a> {
     /// The caller holds this token.
     Token(&'a TokenHash),
 }
+
+impl Right<'_> {
+    /// The permission to read a user's personal data. Admins do not have it.
+    pub(crate) fn owner_or_operator(caller: Option<&UserName>, owner: &UserName) -> Self {
+        if caller == Some(owner) { Self::Read } else { Self::Operator }
+    }
+}

@@ -61,17 +61,10 @@ pub(super) fn is_connected(store: &Overlay<'_>, rules: &SignInRules, user: &User
     Ok(both.is_some_and(|(identity, provider)| !identity.is_suspended && identity.issuer == provider.issuer))
 }
 
-pub(super) fn suspend(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+/// An identity is suspended with its account. It resumes when the company's directory brings the person back.
+pub(crate) fn set_suspended(store: &mut Overlay<'_>, user: &UserName, is_suspended: bool) -> Result<()> {
     if let Some(identity) = find(store, user)? {
-        store.put(key("u", user.as_str()), encode(&Identity { is_suspended: true, ..identity }));
-    }
-    Ok(())
-}
-
-/// For a person whom the company's directory has brought back.
-pub(crate) fn resume(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
-    if let Some(identity) = find(store, user)? {
-        store.put(key("u", user.as_str()), encode(&Identity { is_suspended: false, ..identity }));
+        store.put(key("u", user.as_str()), encode(&Identity { is_suspended, ..identity }));
     }
     Ok(())
 }

@@ -65,7 +65,7 @@ pub(crate) fn disable(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
     if let Some(address) = known.email.or(known.new_email) {
         store.put(addresses::removed_key(&address), Vec::new());
     }
-    identity::suspend(store, user)
+    identity::set_suspended(store, user, true)
 }
 
 /// Removes the address that the provider gave.

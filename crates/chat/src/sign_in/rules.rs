@@ -8,7 +8,7 @@ use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::keys;
 use crate::table::kv::Result;
-use crate::table::overlay::{Overlay, decode, encode};
+use crate::table::overlay::{Overlay, encode};
 use crate::types::caller::TokenKind;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::sign_in::{PasswordUse, SignInAct, SignInRefusal};
@@ -56,8 +56,7 @@ pub enum ChangeSignIn {
 }
 
 fn sign_out_unprotected(store: &mut Overlay<'_>) -> Result<()> {
-    for (key, token) in store.pairs(&keys::all_tokens())? {
-        let Token { user, id, kind, .. } = decode(&key, &token)?;
+    for Token { user, id, kind, .. } in store.records::<Token>(&keys::all_tokens())? {
         if kind == TokenKind::Browser
             && accounts::find(store, &user)?.is_some_and(|account| account.password.is_some())
             && factor::find(store, &user)?.is_none()

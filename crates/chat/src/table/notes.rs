@@ -55,7 +55,7 @@ pub fn stream_end(notes: &[Note]) -> Option<&StreamEnd> {
 }
 
 /// The timestamp of the last edit, piece or end of a stream. `None` if the text is that of the post.
-pub fn text_changed_at(notes: &[Note]) -> Option<Timestamp> {
+pub(crate) fn text_changed_at(notes: &[Note]) -> Option<Timestamp> {
     let changed_at = |note: &Note| match note {
         Note::EditedAt(at) | Note::Streamed(_, at) => Some(*at),
         Note::Growing(growing) => Some(growing.changed_at),

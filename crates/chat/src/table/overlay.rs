@@ -69,6 +69,11 @@ impl<'a> Overlay<'a> {
         self.first_pairs(range, usize::MAX)
     }
 
+    /// Like `pairs`, but returns only the decoded values.
+    pub(crate) fn records<T: for<'b> Deserialize<'b>>(&self, range: &KeyRange) -> Result<Vec<T>> {
+        self.pairs(range)?.iter().map(|(key, value)| decode(key, value)).collect()
+    }
+
     /// The first `limit` pairs of a range. The rest of the range is not read.
     pub(crate) fn first_pairs(&self, range: &KeyRange, limit: usize) -> Result<BTreeMap<Vec<u8>, Vec<u8>>> {
         let written = self.writes.range(range.from.clone()..);
@@ -100,6 +105,15 @@ impl<'a> Overlay<'a> {
 
     pub fn delete(&mut self, key: Vec<u8>) {
         self.writes.insert(key, None);
+    }
+
+    /// Returns whether the key was there. Unlike `delete`, it writes nothing for a missing key.
+    pub(crate) fn delete_if_present(&mut self, key: Vec<u8>) -> Result<bool> {
+        let is_present = self.has(&key)?;
+        if is_present {
+            self.delete(key);
+        }
+        Ok(is_present)
     }
 
     /// The table without the changes.

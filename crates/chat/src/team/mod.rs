@@ -2,14 +2,14 @@
 //! and assistants.
 
 use crate::accounts::grants::{self, AssistantPolicy};
+use crate::channels;
 use crate::channels::ops::admit_at_end;
-use crate::channels::{self, renames};
 use crate::jobs::{self, JobName};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
-use crate::table::failure::{Failure, require};
+use crate::table::failure::Failure;
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
@@ -17,7 +17,6 @@ use crate::types::calls::CallService;
 use crate::types::events::Change;
 use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, Label, UserName};
-use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
 
 pub const DEFAULT_CHANNELS_MAX: usize = 20;
@@ -69,13 +68,7 @@ impl ChangeTeam {
             | TeamChange::Calls(_)
             | TeamChange::Assistants(_) => {}
             TeamChange::DefaultChannels(names) => {
-                team.default_channels.clear();
-                for name in names.iter().take(DEFAULT_CHANNELS_MAX) {
-                    require(!name.is_private(), Refusal::ChannelNotFound(name.clone()))?;
-                    team.default_channels.push(channels::require_known(store, &renames::key_of(store, name)?)?.name);
-                }
-                team.default_channels.sort();
-                team.default_channels.dedup();
+                team.default_channels = channels::public_keys(store, &names[..names.len().min(DEFAULT_CHANNELS_MAX)])?;
             }
         }
         Ok(team)
@@ -107,28 +100,25 @@ impl Operation for ChangeTeam {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        if let TeamChange::HidesMailText(hides) = *self.change {
-            context.store.set(keys::MAIL_TEXT_HIDDEN.to_vec(), hides.then(Vec::new));
-            context.emit(Change::TeamChanged);
+        match &*self.change {
+            TeamChange::HidesMailText(hides) => {
+                context.store.set(keys::MAIL_TEXT_HIDDEN.to_vec(), hides.then(Vec::new))
+            }
+            TeamChange::LinkPreviews(are_on) => {
+                context.store.set(LINK_PREVIEWS.to_vec(), are_on.then(Vec::new));
+                jobs::begin(context, JobName::Posts)?;
+            }
+            TeamChange::Calls(service) => context.store.put(CALL_SERVICE.to_vec(), encode(service)),
+            TeamChange::Assistants(policy) => context.store.put(grants::POLICY.to_vec(), encode(policy)),
+            TeamChange::Name(_) | TeamChange::DefaultChannels(_) | TeamChange::HidesPushText(_) => {
+                let team = self.changed(context.store)?;
+                if team == stored(context.store)? {
+                    return Ok(context.done());
+                }
+                context.store.put(keys::TEAM.to_vec(), encode(&team));
+            }
         }
-        if let TeamChange::LinkPreviews(are_on) = *self.change {
-            context.store.set(LINK_PREVIEWS.to_vec(), are_on.then(Vec::new));
-            jobs::begin(context, JobName::Posts)?;
-            context.emit(Change::TeamChanged);
-        }
-        if let TeamChange::Calls(service) = &*self.change {
-            context.store.put(CALL_SERVICE.to_vec(), encode(service));
-            context.emit(Change::TeamChanged);
-        }
-        if let TeamChange::Assistants(policy) = &*self.change {
-            context.store.put(grants::POLICY.to_vec(), encode(policy));
-            context.emit(Change::TeamChanged);
-        }
-        let team = self.changed(context.store)?;
-        if team != stored(context.store)? {
-            context.store.put(keys::TEAM.to_vec(), encode(&team));
-            context.emit(Change::TeamChanged);
-        }
+        context.emit(Change::TeamChanged);
         Ok(context.done())
     }
 }

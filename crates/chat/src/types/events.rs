@@ -112,7 +112,7 @@ pub enum Change {
         by: UserName,
         is_closed: bool,
     },
-    /// The team's name or its default channels changed.
+    /// A setting of the team changed.
     TeamChanged,
     /// The user has read, followed, marked or muted something. Sent only to this user.
     InboxChanged {

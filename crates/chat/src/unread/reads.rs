@@ -6,7 +6,6 @@ use crate::channels::memberships::{self, JOINED_MAX};
 use crate::channels::reads::ListedConversation;
 use crate::inbox::group_mentions;
 use crate::inbox::mentions;
-use crate::inbox::reads::own;
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
@@ -86,7 +85,7 @@ impl Read for ReadMemberships {
     const COST: Cost = Cost::Scan;
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
-        own(caller, &self.user)
+        Some(Right::owner_or_operator(caller, &self.user))
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ChannelName>, Failure> {
@@ -107,7 +106,7 @@ impl Read for ReadJoinTimes {
     const COST: Cost = Cost::Page;
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
-        own(caller, &self.user)
+        Some(Right::owner_or_operator(caller, &self.user))
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
@@ -189,7 +188,7 @@ impl Read for ReadJoinedPage {
     const COST: Cost = Cost::Scan;
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
-        own(caller, &self.user)
+        Some(Right::owner_or_operator(caller, &self.user))
     }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Vec<ListedConversation>, Failure> {

@@ -25,7 +25,7 @@ use crate::types::names::{Extras, Text, UserName};
 use crate::types::notes::Note;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
-use crate::{accounts, files, previews, reactions};
+use crate::{access, files, previews, reactions};
 use serde::{Deserialize, Serialize};
 
 /// Only the author may edit a message. From cluster version 10 on, the primary logs a [`RichEdit`] instead.
@@ -208,14 +208,6 @@ pub struct DeleteMessage {
     pub id: Timestamp,
 }
 
-impl DeleteMessage {
-    fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
-        let message = MessageToChange::find(store, self.id, user)?;
-        require(message.author == *user || accounts::is_admin(store, user)?, Refusal::NotAuthor(self.id))?;
-        Ok(message)
-    }
-}
-
 impl Operation for DeleteMessage {
     type Output = ChangedMessage;
 
@@ -224,11 +216,12 @@ impl Operation for DeleteMessage {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        Ok(self.check(store, user)?.block.channel)
+        Ok(access::require_author_or_admin(store, self.id, user)?.block.channel)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
-        let MessageToChange { block, author, notes } = self.check(context.store, context.user)?;
+        let MessageToChange { block, author, notes } =
+            access::require_author_or_admin(context.store, self.id, context.user)?;
         let id = self.id;
         if !notes::is_deleted(&notes) {
             // An agent deletes its unfinished answer when its model fails.
