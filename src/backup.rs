@@ -11,6 +11,7 @@ use flushing::FlushingFile;
 use lockstep_chat::Feature;
 use lockstep_protocol::backup::{End, Head, Record};
 use lockstep_protocol::ids::{Hash, Index};
+use lockstep_setup::nightly::UNFINISHED_PREFIX;
 use postcard::experimental::serialized_size;
 use std::fs::File;
 use std::io::{self, BufReader, ErrorKind, Read, Write};
@@ -128,7 +129,7 @@ impl Writer {
     pub fn create(path: &Path, head: &Head, version: u16, level: Option<i32>) -> Result<Self, BackupError> {
         let failed = |error| BackupError::File(path.to_owned(), error);
         refuse_existing(path).map_err(failed)?;
-        let file = NamedTempFile::with_prefix_in("lockstep-unfinished-", folder_of(path)).map_err(failed)?;
+        let file = NamedTempFile::with_prefix_in(UNFINISHED_PREFIX, folder_of(path)).map_err(failed)?;
         let (file, unfinished) = file.into_parts();
         let threads = std::thread::available_parallelism().map_or(1, usize::from).min(THREADS_MAX) as u32;
         let encoder = Encoder::new(FlushingFile::new(file), head, version, level, threads).map_err(failed)?;

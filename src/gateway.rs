@@ -310,9 +310,9 @@ async fn warn_if_open(service: ClientService, is_exposed: bool) {
     }
 }
 
-pub(crate) async fn wait_until_removed(witness: Option<&mut Running>) {
-    match witness {
-        Some(witness) => witness.wait_until_removed().await,
+pub(crate) async fn wait_until_removed(voter: Option<&mut Running>) {
+    match voter {
+        Some(voter) => voter.wait_until_removed().await,
         None => std::future::pending().await,
     }
 }

@@ -13,7 +13,8 @@
 //! - The bytes of files lie beside the engine (`crate::files`). `erasing.rs` makes it forget deleted data.
 //! - The cache, the memtables and the journal that a start replays all have size limits.
 //!
-//! There is no repair: if its directory is refused, a node joins again with an empty one. `storage.rs` runs the thread.
+//! There is no repair: if its directory is refused, a node joins again with an empty one.
+//! `storage/thread.rs` runs the thread.
 //!
 //! Source: Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020.
 

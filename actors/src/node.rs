@@ -448,13 +448,19 @@ impl Node {
         let status = timeout(REPORT_TIMEOUT, self.status());
         let changes = timeout(REPORT_TIMEOUT, self.view_changes(REPORT_CHANGES));
         let (status, changes) = tokio::join!(status, changes);
-        let (status, changes) = (status.ok().flatten().unwrap_or_else(silent), changes.unwrap_or_default());
         let cluster = self.executor.known().cluster;
-        let (speaks, cluster_version) = (NEWEST, self.version());
-        let gateways = self.executor.heard.gateways();
-        let (me, certificates) = (self.me().clone(), Vec::new());
-        let (disk, upkeep) = (None, None);
-        NodeReport { me, cluster, status, changes, disk, gateways, certificates, speaks, cluster_version, upkeep }
+        NodeReport {
+            me: self.me().clone(),
+            cluster,
+            status: status.ok().flatten().unwrap_or_else(silent),
+            changes: changes.unwrap_or_default(),
+            disk: None,
+            gateways: self.executor.heard.gateways(),
+            certificates: Vec::new(),
+            speaks: NEWEST,
+            cluster_version: self.version(),
+            upkeep: None,
+        }
     }
 
     /// The last view changes that this node has applied, oldest first. A witness has none.
@@ -595,7 +601,7 @@ impl Node {
         }
     }
 
-    /// Flushes and closes the storage. Requests that have not passed the relay are lost, as in a crash.
+    /// Flushes and closes the storage. Requests that still wait in the actor `Storage` are lost, as in a crash.
     pub fn stop(self) {
         let eraser = lock(&self.eraser).take();
         drop(eraser); // Waits for its thread, which keeps the directory open.

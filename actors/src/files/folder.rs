@@ -150,11 +150,11 @@ impl FileFolder {
         fs::rename(self.draft_path(name.id), self.copy_path(name))
     }
 
-    /// For a restore: gives this name to an earlier generation of the copy. Returns whether the folder has the copy now.
-    pub fn renew(&self, name: &CopyName) -> io::Result<bool> {
+    /// For a restore: gives this name to an earlier generation of the copy. Without one, it does nothing.
+    pub fn renew(&self, name: &CopyName) -> io::Result<()> {
         let found =
             (0..=name.generation).rev().map(|generation| name.at(generation)).find(|earlier| self.has_copy(earlier));
-        found.map_or(Ok(false), |earlier| fs::rename(self.copy_path(&earlier), self.copy_path(name)).map(|()| true))
+        found.map_or(Ok(()), |earlier| fs::rename(self.copy_path(&earlier), self.copy_path(name)))
     }
 
     pub fn flush_all(&self) -> io::Result<()> {

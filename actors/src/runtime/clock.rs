@@ -12,7 +12,7 @@ use lockstep_protocol::ids::{Millis, Now, Timestamp};
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant};
 
 /// A clock that is more than one day ahead of the others is wrong.
 const FAR_US: i64 = 24 * 3_600 * 1_000_000;
@@ -40,8 +40,7 @@ pub struct Clock {
 
 /// The unchecked system time, in microseconds since 1970.
 pub fn wall_us() -> u64 {
-    let wall = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    u64::try_from(wall.as_micros()).unwrap_or(u64::MAX)
+    crate::wall_clock::now().0
 }
 
 fn micros(duration: Duration) -> i64 {

@@ -151,14 +151,14 @@ pub(super) fn start(
             pause_ms = (disk.free_bytes / FILL_BYTES_PER_MS).clamp(PAUSE_MS_MIN, PAUSE_MS_MAX);
             let room = guard.check(disk);
             if std::mem::replace(&mut known, room) != room {
-                log::warn!("{}: {}", guard.directory.display(), words(room));
+                log::warn!("{}: {}", guard.directory.display(), describe(room));
                 on_change(room);
             }
         }
     })
 }
 
-fn words(room: Room) -> &'static str {
+fn describe(room: Room) -> &'static str {
     match room {
         Room::Enough => "the disk has enough room again",
         Room::Low => "the disk is filling up",

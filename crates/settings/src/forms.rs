@@ -165,10 +165,12 @@ fn listen(text: &str) -> Option<String> {
 
 /// `:8080` and `8080` do not say to which interfaces the port belongs.
 fn listen_allowed(written: &RawValue) -> String {
-    let (RawValue::Text(text) | RawValue::Bare(text)) = written else {
-        return "an IP address and a port, such as \"127.0.0.1:8080\"".to_owned();
+    let port: u16 = match written {
+        RawValue::Text(text) | RawValue::Bare(text) => {
+            unquote(text).trim_start_matches(['*', ':']).parse().unwrap_or(0)
+        }
+        RawValue::List(_) | RawValue::Table => 0,
     };
-    let port = unquote(text).trim_start_matches(['*', ':']).parse().unwrap_or(0_u16);
     if port == 0 {
         return "an IP address and a port, such as \"127.0.0.1:8080\"".to_owned();
     }
@@ -196,8 +198,7 @@ fn between_commas(text: &str) -> impl Iterator<Item = String> {
     text.split(',').map(unquote).filter(|part| !part.is_empty()).map(str::to_owned)
 }
 
-/// `host:port`, the port positive. Whether the host exists is found out by connecting.
-/// Whether a text has the form `host:port`.
+/// Whether a text has the form `host:port`, with a port above 0. The host need not exist.
 pub fn is_address(text: &str) -> bool {
     let Some((host, port)) = text.rsplit_once(':') else { return false };
     let is_name = !host.is_empty() && host.bytes().all(|b| b.is_ascii_alphanumeric() || b"-._".contains(&b));

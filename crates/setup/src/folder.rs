@@ -13,7 +13,8 @@ use std::path::{Path, PathBuf};
 use tempfile::NamedTempFile;
 
 pub const INSTALLED: &str = "/var/lib/lockstep";
-const SETTINGS: &str = "lockstep.toml";
+/// The name of the settings in the folder of a server or a process.
+pub const SETTINGS_FILE: &str = "lockstep.toml";
 pub(crate) const AUTHORITY: &str = "authority.pem";
 pub(crate) const AUTHORITY_KEY: &str = "authority-key.pem";
 /// It lies beside the data directory, so that it outlasts the loss of that one.
@@ -41,7 +42,7 @@ impl Folder {
     /// The folder of a settings file, if `serve` or `join` has made it.
     pub fn of(settings: &Path) -> Option<Self> {
         let folder = Self(std::path::absolute(settings).ok()?.parent()?.to_owned());
-        (settings.ends_with(SETTINGS) && folder.0.join(AUTHORITY_KEY).exists()).then_some(folder)
+        (settings.ends_with(SETTINGS_FILE) && folder.0.join(AUTHORITY_KEY).exists()).then_some(folder)
     }
 
     pub fn mark_founded(&self) -> Result<(), Failure> {
@@ -112,7 +113,7 @@ impl Folder {
     }
 
     pub fn settings(&self) -> PathBuf {
-        self.0.join(SETTINGS)
+        self.0.join(SETTINGS_FILE)
     }
 
     pub fn has_server(&self) -> bool {
@@ -174,7 +175,7 @@ impl Folder {
     }
 
     pub fn change_settings(&self, changes: &Changes) -> Result<(), Failure> {
-        self.write(SETTINGS, &changes.applied_to(&self.settings(), HEAD)?)
+        self.write(SETTINGS_FILE, &changes.applied_to(&self.settings(), HEAD)?)
     }
 
     /// Replaces a file durably, in one step. It follows no link, because root writes into the service's folder.

@@ -40,5 +40,10 @@ impl From<lockstep_api::error::Failure> for Failure {
 
 /// Bytes from the system's secure generator.
 pub fn random<const BYTES: usize>() -> Result<[u8; BYTES], Failure> {
-    lockstep_api::auth::secrets::random().map_err(|error| Failure(error.to_string()))
+    lockstep_api::auth::secrets::random().map_err(|error| Failure(error.detail()))
+}
+
+/// The secret of a new cluster: 32 random bytes, in hexadecimal.
+pub fn generate_secret() -> Result<String, Failure> {
+    Ok(data_encoding::HEXLOWER.encode(&random::<32>()?))
 }

@@ -17,6 +17,9 @@ use std::{fs, io};
 /// This file in the server's folder names the folder of the last backup, and its mount point.
 const BACKUP_DISK: &str = "backup-disk";
 
+/// The start of the name of a backup file that is still being written.
+pub const UNFINISHED_PREFIX: &str = "lockstep-unfinished-";
+
 /// An unfinished file without a write for this time is left over from a stopped process.
 const ABANDONED_AFTER: Duration = Duration::from_secs(3_600);
 
@@ -78,7 +81,7 @@ pub fn prune(settings: &BackupSettings, cluster: ClusterId, newest: &Path) -> io
     let mut earlier = Vec::new();
     for entry in fs::read_dir(&settings.dir)?.flatten() {
         let idle = || entry.metadata().ok()?.modified().ok()?.elapsed().ok();
-        let is_unfinished = entry.file_name().to_string_lossy().starts_with("lockstep-unfinished-");
+        let is_unfinished = entry.file_name().to_string_lossy().starts_with(UNFINISHED_PREFIX);
         if let Some(night) = night_of(&entry.path(), cluster).filter(is_earlier) {
             earlier.push((night < today, entry.path()));
         } else if is_unfinished && idle() > Some(ABANDONED_AFTER) {

@@ -7,7 +7,7 @@ use crate::flags::{Machine, Part, Serve};
 use crate::folder::{self, AUTHORITY, AUTHORITY_KEY, Folder};
 use crate::network::{self, LOOPBACK, METRICS_OFFSET, WITNESS_OFFSET, address, host_of};
 use crate::portable::Portable;
-use crate::{Failure, certificate, join, random};
+use crate::{Failure, certificate, generate_secret, join};
 use lockstep_net::tls::{TlsFiles, certificates};
 use lockstep_settings::{Changes, Settings, certifiable_host};
 use std::net::{IpAddr, SocketAddr};
@@ -15,7 +15,6 @@ use std::path::PathBuf;
 
 const PLAIN_PORT: u16 = 8080;
 const HTTPS_PORT: u16 = 443;
-const SECRET_BYTES: usize = 32;
 
 pub struct Plan {
     pub folder: Folder,
@@ -54,7 +53,7 @@ impl Plan {
     fn first(folder: Folder) -> Result<Self, Failure> {
         folder.require_empty()?;
         let Authority { certificate, key, .. } = Authority::new(&[])?;
-        let secret = data_encoding::HEXLOWER.encode(&random::<SECRET_BYTES>()?);
+        let secret = generate_secret()?;
         let mut plan = Self::fresh(folder, Signer { certificate, key }, &secret, (1, None));
         plan.changes.set("channels.invite_apps", true);
         Ok(plan)

@@ -1,5 +1,6 @@
 //! `lockstep app`: manages apps, for operators. An address that an operator gives may be private.
 
+use super::lookup::parse_handle;
 use super::target::{Output, Target};
 use crate::cli::common::calls::refusal;
 use crate::cli::common::operator::Operator;
@@ -134,7 +135,7 @@ impl Flags {
 
 impl Named {
     async fn find(&self, operator: &Operator) -> Result<(UserName, Settings), Failure> {
-        let name = UserName::new(self.name.trim_start_matches('@'))?;
+        let name = parse_handle(&self.name)?;
         let found = operator.read(ReadApps::Named(name.clone())).await?.pop();
         let found = found
             .ok_or_else(|| Failure::new(format!("there is no app {name}; `lockstep app list` shows the names")))?;
@@ -222,8 +223,7 @@ async fn with_secrets(
     make: impl FnOnce(AppSecrets) -> AppChange,
     is_limited: bool,
 ) -> Result<Output, Failure> {
-    let (shown, secrets) =
-        Credentials::generate(&operator.url_for_links().await).map_err(|error| Failure::new(error.detail()))?;
+    let (shown, secrets) = Credentials::generate(&operator.url_for_links().await)?;
     let change = ChangeApp { name: name.clone(), change: make(secrets).into() };
     operator.write(if is_limited { Action::from(LimitApp { change: change.into() }) } else { change.into() }).await?;
     let mut answer = json!(shown);

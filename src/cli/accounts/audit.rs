@@ -1,14 +1,14 @@
 //! `lockstep audit`: the audit trail.
 
 use super::lines::rows;
+use super::lookup::parse_handle;
 use super::target::Target;
-use crate::cli::common::terminal::{field, moment, print};
+use crate::cli::common::terminal::{field, join_non_empty, moment, print};
 use crate::cli::common::{Failure, block_on};
 use clap::Args;
 use lockstep_api::call::parameters::Value as _;
 use lockstep_api::service::audit::Filter;
 use lockstep_api::v1::audit::{AuditList, Moment, Types};
-use lockstep_chat::UserName;
 use lockstep_console::output::complain;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
@@ -45,7 +45,7 @@ fn time(typed: &str) -> Result<Timestamp, String> {
 /// Shows the audit trail, the newest entry last.
 pub fn audit(arguments: &Audit) -> Result<ExitCode, Failure> {
     let Audit { limit, all, user, types, since, until, target } = arguments;
-    let user = user.as_deref().map(|handle| UserName::new(handle.trim_start_matches('@'))).transpose()?;
+    let user = user.as_deref().map(parse_handle).transpose()?;
     let filter =
         Filter { user, types: types.as_deref().map(Types::of).unwrap_or_default().0, since: *since, until: *until };
     let found = block_on(async {
@@ -69,8 +69,6 @@ fn entry_line(entry: &Value) -> String {
     let what = field(entry, "type").replace('_', " ");
     let about = ["user", "channel", "name", "token", "message", "address"].map(|name| field(entry, name));
     let days = entry["retention_days"].as_u64().map(|days| format!("{days} days"));
-    let about: Vec<_> = about.into_iter().chain(days).filter(|text| !text.is_empty()).collect();
-    format!("{}  {}  {what}  {}", moment(&field(entry, "at")), field(entry, "by"), about.join("  "))
-        .trim_end()
-        .to_owned()
+    let about = join_non_empty(about.into_iter().chain(days), "  ");
+    format!("{}  {}  {what}  {about}", moment(&field(entry, "at")), field(entry, "by")).trim_end().to_owned()
 }

@@ -3,7 +3,7 @@
 use super::lookup::account;
 use super::target::{Output, Target};
 use crate::cli::common::operator::Operator;
-use crate::cli::common::terminal::{field, print};
+use crate::cli::common::terminal::{field, join_non_empty, print};
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
 use lockstep_api::parse::names;
@@ -118,8 +118,7 @@ fn line(group: &Value) -> String {
     parts.extend(
         group["channels"].as_array().into_iter().flatten().filter_map(Value::as_str).map(|name| format!("#{name}")),
     );
-    parts.retain(|part| !part.is_empty());
-    parts.join("  ")
+    join_non_empty(parts, "  ")
 }
 
 async fn listed(operator: &Operator, read: ReadGroups) -> Result<Output, Failure> {
@@ -166,7 +165,8 @@ async fn carry_out(operator: &Operator, what: &GroupCommand) -> Result<Output, F
     for change in changes {
         editor.change(change).await?;
     }
-    editor.service.read_as_operator(ReadGroupMembers { group: group.clone(), limit: 1, after: None }).await?; // Refuses an unknown group.
+    // Refuses an unknown group.
+    editor.service.read_as_operator(ReadGroupMembers { group: group.clone(), limit: 1, after: None }).await?;
     listed(operator, ReadGroups::Named(group)).await
 }
 

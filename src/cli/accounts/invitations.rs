@@ -27,7 +27,7 @@ impl Link {
         user: &UserName,
         action: impl FnOnce(Box<TokenHash>) -> A,
     ) -> Result<Self, Failure> {
-        let nonce = mail_keys::nonce().map_err(|error| Failure::new(error.detail()))?;
+        let nonce = mail_keys::nonce()?;
         let secret = operator.mail_keys.link_secret(LinkKind::Invitation, &nonce);
         operator.write(action(secrets::hash(&secret).into())).await?;
         Ok(Self { user: user.clone(), address: secrets::link(&operator.url_for_links().await, user, &secret), nonce })
@@ -68,7 +68,7 @@ pub async fn add_bot(
     // Fails during an upgrade, before an account without its kind exists.
     operator.read(ReadJobs).await?;
     // Nobody learns this link.
-    let link = TokenHash(secrets::random().map_err(|error| Failure::new(error.detail()))?).into();
+    let link = TokenHash(secrets::random()?).into();
     operator.write(AddUser { user: user.clone(), is_admin, link }).await?;
     let attribute = AccountAttribute::Kind(Some(AccountKind::Bot)).into();
     operator.write(SetAccountAttribute { user: user.clone(), attribute }).await?;

@@ -7,7 +7,7 @@ use lockstep_chat::{Account, PAGE_MAX, Profile, ReadAccounts, UserName};
 
 /// The account that an operator means. `Bob` means `bob`, unless both exist.
 pub async fn account(operator: &Operator, handle: &str) -> Result<Account, Failure> {
-    let typed = named(handle)?;
+    let typed = parse_handle(handle)?;
     if let Some(account) = find_account(operator, &typed).await? {
         return Ok(account);
     }
@@ -27,7 +27,7 @@ pub async fn active(operator: &Operator, handle: &str) -> Result<UserName, Failu
     }
 }
 
-fn named(handle: &str) -> Result<UserName, Failure> {
+pub fn parse_handle(handle: &str) -> Result<UserName, Failure> {
     Ok(UserName::new(handle.trim_start_matches('@'))?)
 }
 

@@ -3,7 +3,7 @@
 use super::lines::{rows, seen};
 use super::lookup::active;
 use super::target::Target;
-use crate::cli::common::terminal::{field, moment, print};
+use crate::cli::common::terminal::{field, join_non_empty, moment, print};
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand, ValueEnum};
 use lockstep_api::auth::secrets;
@@ -66,7 +66,7 @@ pub fn token(arguments: &Token) -> Result<ExitCode, Failure> {
                 ScopeName::Read => Scope::Read,
                 ScopeName::Post => Scope::Post,
             };
-            let secret = secrets::generate_token().map_err(|error| Failure::new(error.to_string()))?;
+            let secret = secrets::generate_token()?;
             let kind = TokenKind::Program { name: Label::new(name)?, scope };
             let id = target.write(CreateToken {
                 user: block_on(async { active(&target.operator()?, handle).await })?,
@@ -91,6 +91,5 @@ pub fn token(arguments: &Token) -> Result<ExitCode, Failure> {
 fn token_line(token: &Value) -> String {
     let used = seen("last used", &token["used_at"]);
     let named = [field(token, "kind"), field(token, "scope"), field(token, "name"), used];
-    let named: Vec<_> = named.into_iter().filter(|text| !text.is_empty()).collect();
-    format!("{}  {}  {}", moment(&field(token, "created_at")), field(token, "id"), named.join("  "))
+    format!("{}  {}  {}", moment(&field(token, "created_at")), field(token, "id"), join_non_empty(named, "  "))
 }

@@ -8,7 +8,7 @@ use super::lookup::{account, active, all_profiles};
 use super::private_channels;
 use super::target::{Output, Target};
 use crate::cli::common::operator::Operator;
-use crate::cli::common::terminal::{field, moment, print};
+use crate::cli::common::terminal::{field, join_non_empty, moment, print};
 use crate::cli::common::{Failure, block_on};
 use crate::cli::data::person;
 use clap::{Args, Subcommand};
@@ -309,6 +309,5 @@ fn user_line(user: &Value) -> String {
     let seen = seen("last seen", &user["seen_at"]);
     let until = user["ends_at"].as_str().map(|at| format!("until {}", moment(at))).unwrap_or_default();
     let about = [field(user, "handle"), field(user, "display_name"), signs.join(", "), until, seen];
-    let about: Vec<_> = about.into_iter().filter(|text| !text.is_empty()).collect();
-    format!("{}  {}", moment(&field(user, "added_at")), about.join("  "))
+    format!("{}  {}", moment(&field(user, "added_at")), join_non_empty(about, "  "))
 }

@@ -40,7 +40,7 @@ enum WebhookCommand {
 
 pub fn run(arguments: &Webhook) -> Result<ExitCode, Failure> {
     let Webhook { what: WebhookCommand::Create { channel, user }, target } = arguments;
-    let token = secrets::generate_token().map_err(|error| Failure::new(error.to_string()))?;
+    let token = secrets::generate_token()?;
     let (id, url, channel, user) = block_on(async {
         let operator = target.operator()?;
         let default = UserName::webhook();
@@ -56,8 +56,7 @@ pub fn run(arguments: &Webhook) -> Result<ExitCode, Failure> {
             return Err(not_in());
         }
         if user == UserName::webhook() {
-            let prepared = operator.service().prepare_webhook_account(&as_operator::caller()).await;
-            prepared.map_err(|error| Failure::new(error.detail()))?;
+            operator.service().prepare_webhook_account(&as_operator::caller()).await?;
         }
         let kind = TokenKind::Webhook { channel: channel.clone() }.into();
         let create = CreateToken { user: user.clone(), token: secrets::hash(&token).into(), kind };

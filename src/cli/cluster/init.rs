@@ -25,7 +25,6 @@ const HTTPS_PORT: u16 = 443;
 const SECOND_PORT_OFFSET: u16 = 100;
 /// The authority's certificate for browsers and programs.
 const CLIENTS_FILE: &str = "authority-for-clients.pem";
-const SECRET_BYTES: usize = 32;
 
 #[derive(Debug, Args)]
 pub struct Arguments {
@@ -107,13 +106,13 @@ struct Member {
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     let Arguments { dir, nodes, gateways } = arguments;
-    refuse_doubles(nodes, gateways)?;
+    refuse_duplicates(nodes, gateways)?;
     let dir = std::path::absolute(dir).map_err(|error| failed(dir, &error))?;
     if fs::read_dir(&dir).is_ok_and(|mut entries| entries.next().is_some()) {
         return Err(Failure::new(format!("{} is not empty; name a new folder", dir.display())));
     }
     let members = members(&dir, nodes, gateways);
-    let secret = data_encoding::HEXLOWER.encode(&lockstep_setup::random::<SECRET_BYTES>()?);
+    let secret = lockstep_setup::generate_secret()?;
     let authority = Authority::new(&gateways.iter().map(|gateway| gateway.host.as_str()).collect::<Vec<_>>())?;
     write_public(&dir, &authority)?;
     for (file, text) in [("authority.pem", &authority.certificate), ("authority-key.pem", &authority.key)] {
@@ -145,7 +144,7 @@ fn all_endpoints(nodes: &[Endpoint], gateways: &[Endpoint]) -> Vec<Endpoint> {
     nodes.iter().chain(gateways).cloned().chain(gateways.iter().map(witness)).collect()
 }
 
-fn refuse_doubles(nodes: &[Endpoint], gateways: &[Endpoint]) -> Result<(), Failure> {
+fn refuse_duplicates(nodes: &[Endpoint], gateways: &[Endpoint]) -> Result<(), Failure> {
     let mut all = all_endpoints(nodes, gateways);
     while let Some(one) = all.pop() {
         if all.contains(&one) {

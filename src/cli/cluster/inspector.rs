@@ -32,7 +32,7 @@ const ADMINS_TIMEOUT: Duration = Duration::from_secs(5);
 const STORAGE_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Args)]
-pub struct Way {
+pub struct Connection {
     /// Ask the data nodes directly, with the settings of any node or gateway. Needs no token and no quorum. Without
     /// FILE, finds the settings as `lockstep verify` does [default: LOCKSTEP_CONFIG, unless a gateway is named]
     #[arg(long, value_name = "FILE", value_parser = typed_path(), conflicts_with_all = ["gateway", "user"])]
@@ -47,7 +47,7 @@ pub enum Inspector {
 }
 
 impl Inspector {
-    pub fn new(Way { config, target }: &Way) -> Result<Self, Failure> {
+    pub fn new(Connection { config, target }: &Connection) -> Result<Self, Failure> {
         let patience = Duration::from_secs(target.patience.unwrap_or(TIMEOUT_S));
         let has_settings = || settings_file::is_variable_set() || settings_file::finds_only_a_server();
         if config.is_none() && (target.names_gateway() || !has_settings()) {
@@ -60,7 +60,7 @@ impl Inspector {
     /// As `GET /v1/cluster`.
     pub async fn cluster(&self) -> Result<Value, Failure> {
         match self {
-            Self::Gateways(client) => client.ask(&call::cluster().as_json()).await.map_err(with_other_way),
+            Self::Gateways(client) => client.ask(&call::cluster().as_json()).await.map_err(with_config_hint),
             Self::PeerPorts(operator) => {
                 Ok(json!(ClusterJson::from(&operator.report_when(|report| report.view.is_some()).await)))
             }
@@ -114,7 +114,7 @@ impl Inspector {
     /// As `GET /v1/cluster/changes`.
     pub async fn changes(&self, limit: u32) -> Result<Value, Failure> {
         match self {
-            Self::Gateways(client) => client.ask(&call::changes(limit).as_json()).await.map_err(with_other_way),
+            Self::Gateways(client) => client.ask(&call::changes(limit).as_json()).await.map_err(with_config_hint),
             Self::PeerPorts(operator) => {
                 // The report also finds the data nodes that the seeds do not name.
                 let report = operator.report_when(|report| report.view.is_some()).await;
@@ -125,7 +125,7 @@ impl Inspector {
     }
 }
 
-fn with_other_way(error: Error) -> Failure {
+fn with_config_hint(error: Error) -> Failure {
     Failure::new(format!(
         "{}. With --config FILE, this command needs no gateway and no token. On a machine of the cluster, --config alone finds the file",
         Failure::from(error)

@@ -191,7 +191,7 @@ impl Operator {
         {
             return forgotten;
         }
-        judge(answer)?;
+        require_success(answer)?;
         self.record_removal(&voter.process_name()).await;
         let view =
             self.wait_until_out_of_view(&voter, "it is removed, and leaves as soon as another copy is there").await?;
@@ -214,7 +214,7 @@ impl Operator {
                 "{voter} still runs an older program, and is the primary. Restart it with the new one"
             )));
         }
-        judge(self.call(ClientCall::Operator(OperatorCall::Upgrade)).await?)?;
+        require_success(self.call(ClientCall::Operator(OperatorCall::Upgrade)).await?)?;
         Ok(format!(
             "the cluster has version {NEWEST}: the upgrade is finished, and older programs are refused from now on"
         ))
@@ -239,7 +239,7 @@ impl Operator {
         let asked = self.port.call(address, ViewNumber(u64::MAX), ClientCall::Operator(call));
         let answer = tokio::time::timeout(NODE_TIMEOUT, asked).await;
         let answer = answer.map_err(|_| Failure::new(format!("{voter} does not answer at {address}")))?;
-        judge(answer.map_err(|failed| Failure::new(format!("{voter} at {address}: {failed}")))?.answer)
+        require_success(answer.map_err(|failed| Failure::new(format!("{voter} at {address}: {failed}")))?.answer)
     }
 
     async fn address_of(&self, voter: &Voter) -> Result<Address, Failure> {
@@ -286,7 +286,7 @@ pub fn served(report: &ClusterReport) -> Option<Arc<View>> {
     status.view.clone().filter(|view| status.serving == Some(view.number))
 }
 
-fn judge(answer: Answer) -> Result<(), Failure> {
+fn require_success(answer: Answer) -> Result<(), Failure> {
     match answer {
         Answer::Operator(OperatorAnswer::Refused(refusal)) => Err(Failure::new(format!("refused: {refusal}"))),
         Answer::Operator(
@@ -297,9 +297,7 @@ fn judge(answer: Answer) -> Result<(), Failure> {
             | OperatorAnswer::Prepared { .. },
         ) => Ok(()),
         Answer::Failed(error) => Err(Failure::new(format!("{error}; it is safe to run the command again"))),
-        Answer::Written(..) | Answer::Read(..) => {
-            Err(Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`"))
-        }
+        Answer::Written(..) | Answer::Read(..) => Err(Failure::unexpected_answer()),
     }
 }
 
@@ -330,8 +328,9 @@ mod tests {
     #[test]
     fn r25_a_refusal_is_told_in_a_sentence() {
         let refusal = OperatorRefusal::TooFew { voter: Voter::Replica(NodeId(2)), left: 1, needed: 2 };
-        let said = judge(Answer::Operator(OperatorAnswer::Refused(refusal))).expect_err("refused").to_string();
+        let said =
+            require_success(Answer::Operator(OperatorAnswer::Refused(refusal))).expect_err("refused").to_string();
         assert_eq!(said, "refused: without node 2 there would be 1 copies, and replication.min_replicas is 2");
-        assert_eq!(judge(Answer::Operator(OperatorAnswer::Removed)), Ok(()));
+        assert_eq!(require_success(Answer::Operator(OperatorAnswer::Removed)), Ok(()));
     }
 }

@@ -14,10 +14,11 @@ use clap::Args;
 use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_actors::storage::INDEX_FOLDER;
 use lockstep_actors::storage::guard::RESERVE;
+use lockstep_actors::wall_clock::now;
 use lockstep_api::json::instant;
 use lockstep_console::typed_path;
 use lockstep_protocol::change::{Cause, Reason};
-use lockstep_protocol::ids::{Address, Incarnation, NodeId, Peer, Timestamp, ViewNumber, Voter, WriteId};
+use lockstep_protocol::ids::{Address, ClusterId, Incarnation, NodeId, Peer, Timestamp, ViewNumber, Voter, WriteId};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::storage::kv::Kv;
 use lockstep_protocol::storage::{PaxosState, Recovered, Storage, StorageError, StorageEvent, StorageRequest};
@@ -72,7 +73,7 @@ fn recover(settings: &Settings, input: &mut impl BufRead, output: &mut impl Writ
     let (mut storage, recovered) = open(&settings.node.data_dir, settings.node_voter(), &settings.limits())?;
     let plan = Plan::new(&recovered, NodeId(settings.node.id), settings.node_address())?;
     let said = |e: std::io::Error| Failure::new(format!("cannot use the terminal: {e}"));
-    for line in &plan.story {
+    for line in &plan.lines {
         writeln!(output, "{line}").map_err(said)?;
     }
     let cluster = plan.vote.view.cluster.to_string();
@@ -137,7 +138,7 @@ pub fn write_vote<K: Kv>(storage: &mut Storage<K>, vote: PaxosState) -> Result<(
 #[derive(Debug, PartialEq, Eq)]
 struct Plan {
     vote: PaxosState,
-    story: Vec<String>,
+    lines: Vec<String>,
 }
 
 impl Plan {
@@ -148,38 +149,38 @@ impl Plan {
         let incarnation = recovered.identity.incarnation;
         let last = &old.view;
         let number = ViewNumber(last.number.0.saturating_add(VIEWS_SKIPPED));
-        let view = View {
-            cluster: last.cluster,
-            number,
-            primary: me,
-            replicas: [(me, Seat { incarnation, address })].into(),
-            witnesses: Default::default(),
-            cause: Cause::new(now()?, me, vec![Reason::Recovered { from: last.number, made: number }]).into(),
-        };
-        let mut story = what_it_knows(recovered, old);
-        story.push(String::new());
-        story.extend(what_may_be_missing(recovered, old));
-        story.extend([
+        let reason = Reason::Recovered { from: last.number, made: number };
+        let view = single_node_view(last.cluster, number, me, Seat { incarnation, address }, reason);
+        let mut lines = describe_state(recovered, old);
+        lines.push(String::new());
+        lines.extend(describe_missing_writes(recovered, old));
+        lines.extend([
             String::new(),
             format!("This makes it view {number}, with node {me} alone. Before that, be sure that no other data node and"),
             "no witness of this cluster runs, or ever starts again without joining: they would go on as a second cluster.".into(),
         ]);
-        Ok(Self { vote: PaxosState { view, promised: None, accepted: None }, story })
+        Ok(Self { vote: PaxosState { view, promised: None, accepted: None }, lines })
     }
 }
 
-/// This machine's time, for the `Cause` of a view. No rule of the protocol depends on this time.
-pub fn now() -> Result<Timestamp, Failure> {
-    let since = std::time::UNIX_EPOCH.elapsed().map_err(|e| Failure::new(format!("the clock is before 1970: {e}")))?;
-    Ok(Timestamp(u64::try_from(since.as_micros()).unwrap_or(u64::MAX)))
+/// A view with one replica, and no witness.
+pub fn single_node_view(cluster: ClusterId, number: ViewNumber, me: NodeId, seat: Seat, reason: Reason) -> View {
+    View {
+        cluster,
+        number,
+        primary: me,
+        replicas: [(me, seat)].into(),
+        witnesses: Default::default(),
+        cause: Cause::new(now(), me, vec![reason]).into(),
+    }
 }
 
-fn what_it_knows(recovered: &Recovered, vote: &PaxosState) -> Vec<String> {
+fn describe_state(recovered: &Recovered, vote: &PaxosState) -> Vec<String> {
     let view = &vote.view;
     let ids: Vec<_> = view.replicas.keys().map(ToString::to_string).collect();
     let names: Vec<_> = view.witnesses.keys().map(ToString::to_string).collect();
     let (committed, hash) = recovered.committed;
-    let mut story = vec![
+    let mut lines = vec![
         format!("{} of cluster {}", recovered.identity.voter, view.cluster),
         format!("  last view that it knows: {}, primary {}", view.number, view.primary),
         format!(
@@ -191,11 +192,11 @@ fn what_it_knows(recovered: &Recovered, vote: &PaxosState) -> Vec<String> {
     ];
     if let (Some(first), Some(end)) = (recovered.tail.first(), recovered.tail.last()) {
         let (first, end) = (first.entry.index, end.entry.index);
-        story.push(format!(
+        lines.push(format!(
             "  entries {first} to {end} are prepared, and not known to be committed: they WILL be committed"
         ));
     }
-    story
+    lines
 }
 
 fn until(last: Timestamp) -> String {
@@ -207,7 +208,7 @@ fn until(last: Timestamp) -> String {
 }
 
 /// A commit needs all replicas of its view. So each replica of the last view holds all writes acknowledged up to then.
-fn what_may_be_missing(recovered: &Recovered, vote: &PaxosState) -> Vec<String> {
+fn describe_missing_writes(recovered: &Recovered, vote: &PaxosState) -> Vec<String> {
     let view = &vote.view;
     let end = recovered.tail.last().map_or(recovered.committed.0, |record| record.entry.index);
     let me = Peer {
@@ -215,39 +216,39 @@ fn what_may_be_missing(recovered: &Recovered, vote: &PaxosState) -> Vec<String> 
         incarnation: recovered.identity.incarnation,
         address: Address::new(""),
     };
-    let mut story = vec!["What may be missing:".to_owned()];
+    let mut lines = vec!["What may be missing:".to_owned()];
     if view.lists_replica(&me) {
-        story.push(format!(
+        lines.push(format!(
             "  Nothing that was acknowledged in view {} or before: it was one of the replicas.",
             view.number
         ));
-        story.push(format!(
+        lines.push(format!(
             "  Every write that was acknowledged in a LATER view, if there was one: entries after {end}."
         ));
     } else {
-        story.push(format!(
+        lines.push(format!(
             "  View {} LEFT THIS NODE OUT. Every write acknowledged after entry {end} is missing.",
             view.number
         ));
-        story.push("  A node that the last view lists is a better choice, if one still has its disk.".to_owned());
+        lines.push("  A node that the last view lists is a better choice, if one still has its disk.".to_owned());
     }
     if recovered.has_backlog {
-        story.push("  It may LACK FILES. First add those of the other nodes to its folder `files`.".to_owned());
+        lines.push("  It may LACK FILES. First add those of the other nodes to its folder `files`.".to_owned());
     }
     if let Some((_, next)) = &vote.accepted {
         let number = next.number;
-        story.push(format!(
+        lines.push(format!(
             "  It accepted view {number} (primary {}) and never learnt whether that was decided.",
             next.primary
         ));
     }
-    story
+    lines
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lockstep_protocol::ids::{Ballot, ClusterId};
+    use lockstep_protocol::ids::Ballot;
 
     const CLUSTER: ClusterId = ClusterId(0xabc);
 
@@ -337,8 +338,8 @@ mod tests {
             members: Default::default(),
         };
         let plan = Plan::new(&recovered, NodeId(2), Address::new("x")).expect("a plan");
-        let story = plan.story.join("\n");
-        assert!(story.contains("View 9 LEFT THIS NODE OUT") && story.contains("2023-11-14T22:13:20"), "{story}");
+        let lines = plan.lines.join("\n");
+        assert!(lines.contains("View 9 LEFT THIS NODE OUT") && lines.contains("2023-11-14T22:13:20"), "{lines}");
     }
 
     #[test]

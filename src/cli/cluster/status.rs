@@ -5,7 +5,7 @@ mod problems;
 mod screen;
 mod storage;
 
-use super::inspector::{Inspector, Way};
+use super::inspector::{Connection, Inspector};
 use crate::cli::common::Failure;
 use crate::cli::common::interruption::INTERRUPTED;
 use crate::cli::common::terminal::{field, print};
@@ -38,7 +38,7 @@ pub struct Arguments {
     #[arg(long)]
     strict: bool,
     #[command(flatten)]
-    way: Way,
+    connection: Connection,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -107,7 +107,7 @@ impl Health {
 }
 
 pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
-    let inspector = match Inspector::new(&arguments.way) {
+    let inspector = match Inspector::new(&arguments.connection) {
         Ok(inspector) => inspector,
         Err(failure) => return Ok(not_serving(&failure)),
     };
@@ -168,7 +168,7 @@ async fn once(inspector: &Inspector, arguments: &Arguments, clear: &str) -> Resu
     }
     output::write(clear);
     let width = terminal_size_of(std::io::stdout()).map(|(Width(columns), _)| usize::from(columns));
-    print(arguments.way.target.json, &answer, screen::screen(&answer, health, width));
+    print(arguments.connection.target.json, &answer, screen::screen(&answer, health, width));
     let has_problem = ["problems", "warnings"].iter().any(|name| !screen::list(&answer, name).is_empty());
     Ok(ExitCode::from(health.code().max(u8::from(arguments.strict && has_problem))))
 }

@@ -1,7 +1,7 @@
 //! `lockstep why`: why views changed and writes stood still, one sentence each, the newest last. Last lines name a slow
 //! node, or a missing quorum.
 
-use super::inspector::{Inspector, Way};
+use super::inspector::{Connection, Inspector};
 use crate::cli::common::Failure;
 use crate::cli::common::terminal::{field, print};
 use clap::Args;
@@ -15,16 +15,16 @@ pub struct Arguments {
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u32).range(1..=1_000))]
     limit: u32,
     #[command(flatten)]
-    way: Way,
+    connection: Connection,
 }
 
 pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
-    let Arguments { limit, way } = arguments;
-    let inspector = Inspector::new(&way)?;
+    let Arguments { limit, connection } = arguments;
+    let inspector = Inspector::new(&connection)?;
     let answer = inspector.changes(limit).await?;
     // The loss of a quorum is not among the changes, because no view can be decided without one.
-    let cluster = if way.target.json { Value::Null } else { inspector.cluster().await.unwrap_or_default() };
-    print(way.target.json, &answer, lines(&answer, &cluster));
+    let cluster = if connection.target.json { Value::Null } else { inspector.cluster().await.unwrap_or_default() };
+    print(connection.target.json, &answer, lines(&answer, &cluster));
     for node in cluster["delays"].as_array().into_iter().flatten().filter(|node| !node["slow"].is_null()) {
         say(format_args!("Now: node {} is slow: {}", field(node, "node"), field(&node["slow"], "text")));
     }

@@ -77,9 +77,7 @@ impl Operator {
 
 fn decoded<R: TypedRead>(answer: Answer) -> Result<R::Answer, Failure> {
     let Answer::Read(found, _) = answer else { return Err(refusal(answer)) };
-    R::decode(found).ok_or_else(|| {
-        Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`")
-    })
+    R::decode(found).ok_or_else(Failure::unexpected_answer)
 }
 
 pub fn refusal(answer: Answer) -> Failure {
@@ -90,8 +88,6 @@ pub fn refusal(answer: Answer) -> Failure {
         }
         Answer::Failed(error) => Failure::new(error.to_string()),
         Answer::Written(Outcome::Aborted, _) => Failure::new("the write was aborted; try again"),
-        Answer::Written(..) | Answer::Read(..) | Answer::Operator(_) => {
-            Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`")
-        }
+        Answer::Written(..) | Answer::Read(..) | Answer::Operator(_) => Failure::unexpected_answer(),
     }
 }

@@ -34,6 +34,10 @@ impl Failure {
     pub fn usage(text: impl Into<String>) -> Self {
         Self { text: text.into(), exit_code: 2 }
     }
+
+    pub fn unexpected_answer() -> Self {
+        Self::new("the data node sent an unexpected answer; check the versions with `lockstep status`")
+    }
 }
 
 impl From<crate::settings::SettingsError> for Failure {

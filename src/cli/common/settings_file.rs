@@ -13,8 +13,7 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::Once;
 
-/// The name of the settings in the folder of a process.
-pub const SETTINGS_FILE: &str = "lockstep.toml";
+pub use lockstep_setup::folder::SETTINGS_FILE;
 
 const VARIABLE: &str = "LOCKSTEP_CONFIG";
 /// The default folder of `lockstep demo`.

@@ -37,6 +37,10 @@ pub fn field(value: &Value, name: &str) -> String {
     }
 }
 
+pub fn join_non_empty(parts: impl IntoIterator<Item = String>, separator: &str) -> String {
+    Vec::from_iter(parts.into_iter().filter(|part| !part.is_empty())).join(separator)
+}
+
 /// `2023-11-14T22:13:20.000123Z` as `2023-11-14 22:13:20`.
 pub fn moment(rfc_3339: &str) -> String {
     rfc_3339.chars().take(19).map(|c| if c == 'T' { ' ' } else { c }).collect()

@@ -117,11 +117,15 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
     }
     let config = &config.find()?;
     let since = since.as_ref().map(|earlier| read(earlier, |_| Ok::<_, Failure>(()))).transpose()?;
-    let order =
-        Order { level: *level, since: since.as_ref(), is_last_resort: *last_resort, ..Order::new(file, patience) };
-    let stop = order.stop.clone();
+    let backup = FileBackup {
+        level: *level,
+        since: since.as_ref(),
+        is_last_resort: *last_resort,
+        ..FileBackup::new(file, patience)
+    };
+    let stop = backup.stop.clone();
     on_interruption(move || stop.cancel())?;
-    let (summary, bytes) = order.make(config)?;
+    let (summary, bytes) = backup.make(config)?;
     let mut answer = summary_json(&summary);
     answer["bytes"] = json!(bytes);
     let mut lines = vec![format!("{}, {} kB: {}", file.display(), bytes / 1_000, describe(&summary))];
@@ -133,7 +137,7 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
 }
 
 /// A backup into one file.
-pub struct Order<'a> {
+pub struct FileBackup<'a> {
     pub file: &'a Path,
     pub level: Option<i32>,
     pub since: Option<&'a Summary>,
@@ -144,7 +148,7 @@ pub struct Order<'a> {
     pub stop: CancellationToken,
 }
 
-impl<'a> Order<'a> {
+impl<'a> FileBackup<'a> {
     pub fn new(file: &'a Path, patience: Duration) -> Self {
         let stop = CancellationToken::new();
         Self { file, level: None, since: None, patience, is_last_resort: false, keeps_reserve: false, stop }

@@ -87,8 +87,10 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     );
     let head = if is_erased {
         "Deleted texts and files are erased from all data nodes."
+    } else if bucket.is_some() {
+        "NOT EVERYTHING is erased."
     } else {
-        if bucket.is_some() { "NOT EVERYTHING is erased." } else { "NOT ALL data nodes have erased." }
+        "NOT ALL data nodes have erased."
     };
     let lines = states.iter().map(|(id, state)| format!("node {id}: {}", state.text()));
     let lines = std::iter::once(head.to_owned())

@@ -123,12 +123,12 @@ fn work_folder(file: &Path) -> Result<TempDir, Failure> {
     folder.map_err(|error| Failure::new(format!("{}: {error}; choose another name", file.display())))
 }
 
-pub(super) struct Writing<'s> {
+pub(super) struct ExportProgress<'s> {
     pub phase: Phase,
     pub stop: &'s CancellationToken,
 }
 
-impl Progress for Writing<'_> {
+impl Progress for ExportProgress<'_> {
     fn conversation_done(&self) {
         self.phase.advance(1);
     }
@@ -160,7 +160,7 @@ fn write(
         channels.extend(list(&kv, true).map_err(StorageError::from)?);
     }
     let channels = chosen(&kv, channels, wanted)?;
-    let progress = Writing { phase: Phase::of("exporting conversations", channels.len()), stop };
+    let progress = ExportProgress { phase: Phase::of("exporting conversations", channels.len()), stop };
     let messages = match what {
         ExportCommand::Slack(_) => {
             Writer::new(&kv, &installer.storage.kv_mut().files, file, block_on(gateway_url(wanted))?, &progress)

@@ -193,7 +193,7 @@ async fn people_and_conversations(
     at_once(CALLS_AT_ONCE, plain, async |target| writer.conversation(target, as_of).await.map(|()| phase.advance(1)))
         .await?;
     for target in moving {
-        writer.conversation(target, walk.as_of).await?;
+        writer.conversation(target, as_of).await?;
         writer.archive(&target.to_archive).await?;
         for former in &target.former {
             writer.move_messages(former, &target.channel).await?;

@@ -126,10 +126,10 @@ impl Opening {
         let key = key.ok_or_else(|| {
             Failure::usage("that is no recovery key. It begins with AGE-SECRET-KEY-1; look for a typing error")
         })?;
-        let reader = Reader::open(repository, &name, key).await.map_err(with_other_day)?;
+        let reader = Reader::open(repository, &name, key).await.map_err(with_damage_hint)?;
         let skips_damage = self.skip_damaged_files;
         if !skips_damage {
-            reader.require_all().await.map_err(with_other_day)?;
+            reader.require_all().await.map_err(with_damage_hint)?;
         }
         Ok(Opened { reader, title: format!("the backup of {} in {place}", name.time).into(), skips_damage })
     }
@@ -146,7 +146,7 @@ impl Opening {
     }
 }
 
-fn with_other_day(error: lockstep_repository::Error) -> Failure {
+fn with_damage_hint(error: lockstep_repository::Error) -> Failure {
     let next = if error.is_damage() {
         ". Try --skip-damaged-files, or an earlier backup with --at DAY. If the cluster still runs, \
          `lockstep backup --now --check-all` makes a whole one"
@@ -169,7 +169,7 @@ impl Opened {
             |error| Failure::new(format!("{}: {error}. The backup's store needs room there", folder.display()));
         let mut file = tempfile::tempfile_in(folder).map_err(failed)?;
         let mut number = 0;
-        while let Some(part) = self.reader.store_part(number).await.map_err(with_other_day)? {
+        while let Some(part) = self.reader.store_part(number).await.map_err(with_damage_hint)? {
             file.write_all(&part).map_err(failed)?;
             number += 1;
         }
@@ -203,7 +203,7 @@ impl Opened {
         while let Some((Manifest { id, hashes, .. }, pieces, part)) = fetched.next().await {
             let (part, cause) = match part {
                 Err(error) if error.is_damage() && self.skips_damage => (None, error.to_string()),
-                part => (part.map_err(with_other_day)?, "it was unreadable when the backup was made".to_owned()),
+                part => (part.map_err(with_damage_hint)?, "it was unreadable when the backup was made".to_owned()),
             };
             let Some(part) = part.filter(|_| skipped != Some(id)) else {
                 if skipped.replace(id) != Some(id) {

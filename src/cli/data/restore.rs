@@ -11,7 +11,7 @@ use super::backup::describe;
 use super::repository::{self, Opening};
 use crate::backup::Summary;
 use crate::cli::cluster::process::DRAFT;
-use crate::cli::cluster::recover::{VIEWS_SKIPPED, fresh_incarnation, now, write_vote};
+use crate::cli::cluster::recover::{VIEWS_SKIPPED, fresh_incarnation, single_node_view, write_vote};
 use crate::cli::common::settings_file::{self, Wanted};
 use crate::cli::common::terminal::print;
 use crate::cli::common::{Failure, block_on};
@@ -23,7 +23,7 @@ use lockstep_api::upkeep::chores::Chores;
 use lockstep_chat::{Act, RecordAct};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
-use lockstep_protocol::change::{Cause, Reason};
+use lockstep_protocol::change::Reason;
 use lockstep_protocol::ids::{ClusterId, Incarnation, NodeId, ViewNumber};
 use lockstep_protocol::log::Batch;
 use lockstep_protocol::storage::{PaxosState, StorageError};
@@ -98,7 +98,7 @@ impl Restore {
             None => refuse_used(directory, "stop its node, and move its files away")?,
         }
         let draft = directory.join(DRAFT);
-        let founded = self.found_in(&draft, (&mut settings, config), &origin, &last).await;
+        let founded = self.bootstrap_in(&draft, (&mut settings, config), &origin, &last).await;
         let (cluster, is_signed_out) = founded.map_err(|failure| {
             let _ = remove(&draft); // The next restore tries again.
             failure.writing_in(directory)
@@ -110,7 +110,7 @@ impl Restore {
     }
 
     /// Writes the new cluster's data into `draft`. A server may get other settings for that.
-    async fn found_in(
+    async fn bootstrap_in(
         &self,
         draft: &Path,
         (settings, config): (&mut Settings, &Path),
@@ -134,7 +134,7 @@ impl Restore {
         if server.is_some() {
             forget_others(&mut installer, settings)?;
         }
-        found(installer, settings, last, self.sign_out)
+        bootstrap(installer, settings, last, self.sign_out)
     }
 
     /// On a machine without settings, first makes the folder of a server.
@@ -220,7 +220,7 @@ fn move_into_place(draft: &Path, directory: &Path, config: &Path) -> Result<(), 
     Engine::relocate(draft, directory).map_err(StorageError::from)?;
     remove(draft)?;
     if is_root {
-        hand_over(directory, config).map_err(|error| {
+        chown_tree(directory, config).map_err(|error| {
             Failure::new(format!("{}: {error}; give the directory to the user that runs the node", directory.display()))
         })?;
     }
@@ -228,10 +228,10 @@ fn move_into_place(draft: &Path, directory: &Path, config: &Path) -> Result<(), 
 }
 
 /// Root gives the directory to the owner of the settings, because the node runs as that user.
-fn hand_over(path: &Path, config: &Path) -> std::io::Result<()> {
+fn chown_tree(path: &Path, config: &Path) -> std::io::Result<()> {
     let (own, wanted) = (fs::symlink_metadata(path)?, fs::metadata(config)?);
     if own.is_dir() {
-        fs::read_dir(path)?.try_for_each(|entry| hand_over(&entry?.path(), config))?;
+        fs::read_dir(path)?.try_for_each(|entry| chown_tree(&entry?.path(), config))?;
     }
     if own.uid() == 0 && wanted.uid() != 0 && !path.ends_with("lost+found") {
         lchown(path, Some(wanted.uid()), Some(wanted.gid()))?;
@@ -291,7 +291,7 @@ fn forget_others(installer: &mut Installer, settings: &Settings) -> Result<(), F
 }
 
 /// Returns the new cluster, and whether everybody was signed out.
-fn found(
+fn bootstrap(
     mut installer: Installer,
     settings: &Settings,
     last: &Summary,
@@ -312,14 +312,7 @@ fn first_view(settings: &Settings, incarnation: Incarnation, last: &Summary) -> 
     // old cluster beyond the backup (`docs/internals/protocol.md`, section 13).
     let made = ViewNumber(last.head.view.0.saturating_add(VIEWS_SKIPPED));
     let reason = Reason::Restored { backup: last.head.made_at, made };
-    Ok(View {
-        cluster: ClusterId(cluster),
-        number: made,
-        primary: me,
-        replicas: [(me, Seat { incarnation, address })].into(),
-        witnesses: Default::default(),
-        cause: Cause::new(now()?, me, vec![reason]).into(),
-    })
+    Ok(single_node_view(ClusterId(cluster), made, me, Seat { incarnation, address }, reason))
 }
 
 #[cfg(test)]
@@ -339,7 +332,7 @@ mod tests {
         [&config, &file].iter().for_each(|path| fs::write(path, "").expect("a file"));
         // This fails unless root runs the test. The owner of the settings is then the test's own user.
         let _ = lchown(&config, Some(65_534), None);
-        hand_over(&folder.path().join("data"), &config).expect("handed over");
+        chown_tree(&folder.path().join("data"), &config).expect("changed");
         let owner = |path: &Path| fs::metadata(path).expect("a file").uid();
         assert_eq!([owner(&file), owner(&folder.path().join("data"))], [owner(&config); 2]);
     }

@@ -20,7 +20,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 use std::time::Duration;
 
-pub const UNITS: &str = "/etc/systemd/system";
+const UNITS: &str = "/etc/systemd/system";
 /// How long the data nodes may take to say whether the cluster is closed.
 const TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -58,7 +58,7 @@ pub fn install_folders(folders: &[PathBuf], may_be_open: bool) -> Result<ExitCod
         let file = Path::new(UNITS).join(file_name);
         let failed = |error| Failure::new(format!("{}: {error}. Run the command with sudo", file.display()));
         std::fs::write(&file, unit).map_err(failed)?;
-        execute("chown", [OsStr::new("--recursive"), format!("{USER}:").as_ref(), folder.as_ref()])?;
+        chown_to_user(folder)?;
     }
     execute("systemctl", ["daemon-reload"])?;
     for Service { file_name, .. } in &services {
@@ -122,6 +122,10 @@ pub fn add_user() -> Result<(), Failure> {
         execute("useradd", ["--system", "--user-group", "--shell", "/usr/sbin/nologin", USER])?;
     }
     Ok(())
+}
+
+pub fn chown_to_user(folder: &Path) -> Result<(), Failure> {
+    execute("chown", [OsStr::new("--recursive"), format!("{USER}:").as_ref(), folder.as_ref()])
 }
 
 /// `right` is a flag of `test`. Only the kernel knows the effect of groups and access lists. False without the user.

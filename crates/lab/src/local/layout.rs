@@ -69,12 +69,7 @@ impl Member {
 
     /// Where clients reach a gateway.
     pub fn url(&self) -> String {
-        format!("http://{}", self.client_address())
-    }
-
-    /// The same, without the scheme.
-    pub fn client_address(&self) -> String {
-        format!("127.0.0.1:{}", self.port(CLIENT_PORT))
+        format!("http://127.0.0.1:{}", self.port(CLIENT_PORT))
     }
 
     /// Where it listens for its peers.

@@ -54,7 +54,7 @@ impl Arguments {
         let place = self.access.place(address, &policy).await?;
         Repository::new(&place, &policy)?.prepare().await.map_err(unchanged)?;
         if let Place::Folder(folder) = &place {
-            look_at_folder(team, folder).map_err(|error| unchanged(Failure::new(format!("{place}: {error}"))))?;
+            prepare_folder(team, folder).map_err(|error| unchanged(Failure::new(format!("{place}: {error}"))))?;
         }
         let before = service.read_vault::<TeamSettings>().await?.backups;
         let known_key =
@@ -93,7 +93,7 @@ fn print_new_key() -> Result<PublicKey, Failure> {
 }
 
 /// Root gives a folder without other files to the owner of the settings, because the server runs as that user.
-fn look_at_folder(team: &Team, folder: &Path) -> std::io::Result<()> {
+fn prepare_folder(team: &Team, folder: &Path) -> std::io::Result<()> {
     let (own, wanted) = (folder.metadata()?, team.config.metadata()?);
     let is_unused = fs::read_dir(folder)?.flatten().filter(|entry| entry.file_name() != "lost+found").count() == 1;
     if own.uid() == 0 && wanted.uid() != 0 && is_unused {

@@ -1,7 +1,7 @@
 //! `lockstep set ldap` and `lockstep set scim`: the company's directory.
 
 use super::{Team, unchanged};
-use crate::cli::common::terminal::field;
+use crate::cli::common::terminal::{field, join_non_empty};
 use crate::cli::common::{Failure, secret};
 use clap::Args;
 use lockstep_api::auth::secrets;
@@ -166,11 +166,7 @@ pub(super) fn lines(directory: &Value) -> Vec<String> {
     let line = |one: &Value| {
         let counts = format!("{} people, {} groups", one["people"], one["groups"]);
         let parts = [field(one, "host"), counts, field(one, "problem")];
-        format!(
-            "{}: {}",
-            field(one, "source"),
-            Vec::from_iter(parts.into_iter().filter(|part| !part.is_empty())).join("; ")
-        )
+        format!("{}: {}", field(one, "source"), join_non_empty(parts, "; "))
     };
     directory["sources"].as_array().into_iter().flatten().map(line).collect()
 }

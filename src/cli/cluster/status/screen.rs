@@ -187,6 +187,12 @@ struct Member {
 }
 
 impl Member {
+    /// A witness or a gateway has no cells about the log and the disk.
+    fn without_log([name, address, state]: [String; 3], detail: String) -> Self {
+        let none = String::new;
+        Self { cells: [name, address, state, none(), none(), none(), none()], detail }
+    }
+
     /// The row as a sentence, for terminals that are narrower than the table.
     fn sentence(&self) -> String {
         let [who, address, state, rest @ ..] = &self.cells;
@@ -214,11 +220,8 @@ fn members(cluster: &Value) -> Vec<Member> {
         };
         Member { cells: [id, address, state, log_end, applied, lag, disk(&node["disk"])], detail }
     };
-    let witness = |witness: &Value| {
-        let [name, address, state] = cells(witness, ["name", "address", "state"]);
-        let none = String::new;
-        Member { cells: [name, address, state, none(), none(), none(), none()], detail: field(witness, "detail") }
-    };
+    let witness =
+        |witness: &Value| Member::without_log(cells(witness, ["name", "address", "state"]), field(witness, "detail"));
     let (nodes, witnesses) = (list(cluster, "nodes"), list(cluster, "witnesses"));
     let mut missing = list(cluster, "missing_gateways");
     let mut others = list(cluster, "gateways");
@@ -231,15 +234,17 @@ fn members(cluster: &Value) -> Vec<Member> {
 
 /// The gateway has no witness, or the view has no room for it.
 fn gateway_without_vote(gateway: &Value) -> Member {
-    let (name, url, none) = (field(gateway, "name"), or_none(&field(gateway, "url")), String::new);
-    Member { cells: [name, url, "running".to_owned(), none(), none(), none(), none()], detail: "no vote".to_owned() }
+    gateway_row(gateway, "running", "no vote".to_owned())
 }
 
 fn missing_gateway(gateway: &Value) -> Member {
-    let (name, url, none) = (field(gateway, "name"), or_none(&field(gateway, "url")), String::new);
     let detail =
         gateway["silent_ms"].as_u64().map_or("not heard".to_owned(), |ms| format!("silent for {}", span(ms / 1_000)));
-    Member { cells: [name, url, "offline".to_owned(), none(), none(), none(), none()], detail }
+    gateway_row(gateway, "offline", detail)
+}
+
+fn gateway_row(gateway: &Value, state: &str, detail: String) -> Member {
+    Member::without_log([field(gateway, "name"), or_none(&field(gateway, "url")), state.to_owned()], detail)
 }
 
 fn or_none(text: &str) -> String {

@@ -48,6 +48,6 @@ pub fn line(id: NodeId, checked: &Checked) -> Option<String> {
 }
 
 pub fn json(checked: &Checked) -> Value {
-    let of = |FileCheck { files, bytes, faulty }: &FileCheck| json!({ "count": files, "bytes": bytes, "faulty": Vec::from_iter(faulty.iter().map(ToString::to_string)) });
-    checked.as_ref().map_or(Value::Null, of)
+    let Ok(FileCheck { files, bytes, faulty }) = checked else { return Value::Null };
+    json!({ "count": files, "bytes": bytes, "faulty": Vec::from_iter(faulty.iter().map(ToString::to_string)) })
 }

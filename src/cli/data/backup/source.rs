@@ -183,7 +183,9 @@ impl Source {
         let mut content = Content::default();
         let mut manifests = Vec::new();
         loop {
-            let Some(Copied::Pairs(pairs, is_last)) = self.part(from).await? else { return Err(unexpected_answer()) };
+            let Some(Copied::Pairs(pairs, is_last)) = self.part(from).await? else {
+                return Err(Failure::unexpected_answer());
+            };
             content.add_all(&pairs);
             pairs.iter().for_each(|(key, value)| self.note_bucket(key, value));
             last = last.or_else(|| pairs.iter().find_map(|(key, value)| last_applied_in(key, value)));
@@ -207,7 +209,7 @@ impl Source {
     ) -> Result<StoreCopied, Failure> {
         let mut manifests = Vec::new();
         loop {
-            let Copied::Entries(entries, is_last) = part else { return Err(unexpected_answer()) };
+            let Copied::Entries(entries, is_last) = part else { return Err(Failure::unexpected_answer()) };
             last = entries.last().map_or(last, |entry| (entry.index, entry.hash));
             let record = Record::Entries(entries);
             manifests.extend(manifests_in(&record)?);
@@ -244,8 +246,4 @@ fn source_of(cluster: &ClusterReport) -> Option<(View, Address)> {
     let addresses = replica_addresses(cluster, view).into_iter().filter_map(|(id, place)| Some((id, place.ok()?)));
     let (_, address) = addresses.min_by_key(|(id, _)| *id == view.primary)?;
     Some((view.clone(), address))
-}
-
-fn unexpected_answer() -> Failure {
-    Failure::new("the data node sent an unexpected answer; check the versions with `lockstep status`")
 }

@@ -71,7 +71,7 @@ pub fn unexpected() -> Failure {
 }
 
 /// Repeats a call that the cluster had no time for, as during a view change. Such a call has had no effect.
-async fn patiently(pause: Duration, call: impl AsyncFn() -> Result<Answer, Failure>) -> Result<Answer, Failure> {
+async fn retry_overloaded(pause: Duration, call: impl AsyncFn() -> Result<Answer, Failure>) -> Result<Answer, Failure> {
     for tries in 1..TRIES_MAX {
         match call().await? {
             Answer::Failed(OperationError::Overloaded) => tokio::time::sleep(pause * (1 << (tries - 1))).await,
@@ -131,7 +131,7 @@ impl Cluster {
         for _ in 0..TRIES_MAX {
             // The same key would get the stored outcome `Aborted` again.
             let call = ClientCall::write(as_operator::operation(action.clone()));
-            match patiently(PAUSE, async || operator.call(call.clone()).await).await.map_err(stopped)? {
+            match retry_overloaded(PAUSE, async || operator.call(call.clone()).await).await.map_err(stopped)? {
                 Answer::Written(Outcome::Aborted, _) | Answer::Failed(OperationError::Aborted) => {}
                 Answer::Written(outcome, _) => return Ok(Ok(Some(outcome))),
                 Answer::Failed(OperationError::Refused(refusal)) => return Ok(Err(refusal)),
@@ -146,7 +146,7 @@ impl Cluster {
     async fn read<R: TypedRead>(&self, read: R) -> Result<Option<R::Answer>, Failure> {
         let Some(operator) = &self.operator else { return Ok(None) };
         let query = read.into().by(as_operator::caller());
-        match patiently(PAUSE, async || operator.call(ClientCall::Read(query.clone())).await).await? {
+        match retry_overloaded(PAUSE, async || operator.call(ClientCall::Read(query.clone())).await).await? {
             Answer::Read(found, _) => R::decode(found).ok_or_else(unexpected).map(Some),
             Answer::Failed(error) => Err(failed(error)),
             Answer::Written(..) | Answer::Operator(_) => Err(unexpected()),
@@ -280,15 +280,22 @@ impl Cluster {
         Ok(matches!(answer, Some(ImportAnswer::Ids(ids)) if !ids.is_empty()))
     }
 
+    async fn ids(&self, channel: &ChannelName) -> Result<Vec<Timestamp>, Failure> {
+        all!(self, Ids, |last| ImportQuery::Ids { channel: channel.clone(), after: last.copied() })
+    }
+
+    /// Each imported message's time at the source, with its id here.
+    async fn imported(&self, channel: &ChannelName) -> Result<Vec<(Timestamp, Timestamp)>, Failure> {
+        all!(self, Pairs, |last| ImportQuery::Imported { channel: channel.clone(), after: last.map(|one| one.0) })
+    }
+
     /// The ids of all messages of a conversation, oldest first. An imported one comes with its time at the source.
     pub async fn messages(&self, channel: &ChannelName) -> Result<Vec<(Timestamp, Option<Timestamp>)>, Failure> {
-        let name = || channel.clone();
-        let ids = all!(self, Ids, |last| ImportQuery::Ids { channel: name(), after: last.copied() })?;
+        let ids = self.ids(channel).await?;
         if ids.is_empty() {
             return Ok(Vec::new());
         }
-        let mut pairs =
-            all!(self, Pairs, |last| ImportQuery::Imported { channel: name(), after: last.map(|one| one.0) })?;
+        let mut pairs = self.imported(channel).await?;
         pairs.sort_unstable_by_key(|(_, id)| *id);
         let posted_at = |id| pairs.binary_search_by_key(&id, |(_, id)| *id).ok().map(|index| pairs[index].0);
         Ok(ids.into_iter().map(|id| (id, posted_at(id))).collect())
@@ -296,9 +303,8 @@ impl Cluster {
 
     /// The times at the source of the imported messages that must not come back: they were deleted or have expired here.
     pub async fn gone(&self, channel: &ChannelName) -> Result<Vec<Timestamp>, Failure> {
-        let name = || channel.clone();
-        let pairs = all!(self, Pairs, |last| ImportQuery::Imported { channel: name(), after: last.map(|one| one.0) })?;
-        let ids = all!(self, Ids, |last| ImportQuery::Ids { channel: name(), after: last.copied() })?;
+        let pairs = self.imported(channel).await?;
+        let ids = self.ids(channel).await?;
         Ok(pairs.into_iter().filter(|(_, id)| ids.binary_search(id).is_err()).map(|(posted_at, _)| posted_at).collect())
     }
 
@@ -329,7 +335,10 @@ mod tests {
                 let is_overloaded = calls.replace(calls.get() + 1) < overloads;
                 Ok(Answer::Failed(if is_overloaded { OperationError::Overloaded } else { OperationError::Aborted }))
             };
-            assert_eq!((patiently(Duration::ZERO, call).await.ok(), calls.get()), (Some(Answer::Failed(last)), tries));
+            assert_eq!(
+                (retry_overloaded(Duration::ZERO, call).await.ok(), calls.get()),
+                (Some(Answer::Failed(last)), tries)
+            );
         }
     }
 }

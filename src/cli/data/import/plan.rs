@@ -40,6 +40,22 @@ pub struct Target {
     pub retention_us: Option<u64>,
 }
 
+impl Target {
+    /// No member leaves, and no message moves.
+    fn new(channel: ChannelName, origin: Origin) -> Self {
+        Self {
+            channel,
+            origin,
+            leaving: Vec::new(),
+            needs_write: true,
+            former: Vec::new(),
+            to_archive: Vec::new(),
+            is_taken_over: false,
+            retention_us: None,
+        }
+    }
+}
+
 pub struct Planner<'a> {
     cluster: &'a Cluster,
     report: &'a mut Report,
@@ -64,7 +80,7 @@ pub fn split(source: &Label) -> (&str, &str) {
 
 /// A random name for a private channel.
 fn private_name() -> Result<ChannelName, Failure> {
-    Ok(ChannelName::of_private(secrets::random().map_err(|error| Failure::new(error.to_string()))?))
+    Ok(ChannelName::of_private(secrets::random()?))
 }
 
 /// The users of the first sorted list that the second one lacks.
@@ -244,16 +260,7 @@ impl<'a> Planner<'a> {
         }
         let needs_write = link.is_removed || age.is_gt() || !joining.is_empty() || !leaving.is_empty();
         let origin = Origin { members: joining, ..titled(source, &channel) };
-        Ok(Target {
-            channel,
-            origin,
-            leaving,
-            needs_write,
-            former: Vec::new(),
-            to_archive: Vec::new(),
-            is_taken_over: false,
-            retention_us: None,
-        })
+        Ok(Target { leaving, needs_write, ..Target::new(channel, origin) })
     }
 
     async fn new_target(&mut self, source: &Source, chosen: Option<&ChannelName>) -> Result<Target, Failure> {
@@ -277,17 +284,7 @@ impl<'a> Planner<'a> {
             (None, Kind::Private) => private_name()?,
         };
         let origin = titled(source, &channel);
-        let (leaving, former) = (Vec::new(), Vec::new());
-        Ok(Target {
-            channel,
-            origin,
-            leaving,
-            needs_write: true,
-            former,
-            to_archive: Vec::new(),
-            is_taken_over,
-            retention_us: None,
-        })
+        Ok(Target { is_taken_over, ..Target::new(channel, origin) })
     }
 
     /// Fails if the channel still has messages of that other source.

@@ -2,7 +2,7 @@
 
 use crate::cli::common::{Failure, block_on};
 use crate::cli::data::backup::Source;
-use crate::cli::data::export::{Writing, copy_to, into_file};
+use crate::cli::data::export::{ExportProgress, copy_to, into_file};
 use crate::cli::data::import::progress::Phase;
 use lockstep_actors::engine::Frozen;
 use lockstep_actors::files::FileFolder;
@@ -31,7 +31,7 @@ struct Archive<'a> {
     kv: Frozen,
     user: &'a UserName,
     zip: ZipWriter<BufWriter<File>>,
-    progress: Writing<'a>,
+    progress: ExportProgress<'a>,
     messages: u64,
     files: Vec<Attached>,
     /// The stars and reactions that the person gave.
@@ -49,7 +49,7 @@ pub fn run(config: &Path, user: &UserName, path: &Path) -> Result<(u64, usize), 
         let kv = installer.storage.kv_mut().freeze();
         let conversations = [list(&kv, false), list(&kv, true)].into_iter().collect::<Result<Vec<_>, _>>();
         let conversations = conversations.map_err(ExportError::Table)?.concat();
-        let progress = Writing { phase: Phase::of("reading conversations", conversations.len()), stop };
+        let progress = ExportProgress { phase: Phase::of("reading conversations", conversations.len()), stop };
         let zip = ZipWriter::new(BufWriter::new(file));
         let archive = Archive { kv, user, zip, progress, messages: 0, files: Vec::new(), marks: Vec::new() };
         Ok(archive.write(&conversations, &installer.storage.kv_mut().files)?)

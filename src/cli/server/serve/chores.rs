@@ -4,7 +4,7 @@
 use crate::backup::{BackupError, read};
 use crate::cli::common::Failure;
 use crate::cli::common::operator::Operator;
-use crate::cli::data::backup::{self, Order};
+use crate::cli::data::backup::{self, FileBackup};
 use crate::settings::{BackupSettings, Changes, Settings};
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_actors::wall_clock::now;
@@ -153,7 +153,8 @@ impl Nightly {
             nightly::require_disk(&self.folder, dir)?;
             std::fs::create_dir_all(dir)
                 .map_err(|error| Failure::new(format!("{error}: {}", nightly::missing(dir))))?;
-            Order { keeps_reserve: true, ..Order::new(file, super::TIMEOUT) }.make(&self.folder.settings())?;
+            FileBackup { keeps_reserve: true, ..FileBackup::new(file, super::TIMEOUT) }
+                .make(&self.folder.settings())?;
             seen = stamp();
             let summary = check()?;
             log::info!("the nightly backup {} has {}", file.display(), backup::describe(&summary));

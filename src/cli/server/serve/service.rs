@@ -4,7 +4,9 @@ use super::TIMEOUT;
 use super::welcome::Welcome;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::{Failure, block_on};
-use crate::cli::server::install::{add_user, execute, install_folders, program, refuse_closed_parents, require};
+use crate::cli::server::install::{
+    add_user, chown_to_user, execute, install_folders, program, refuse_closed_parents, require,
+};
 use crate::cli::server::unit::{self, Paths, USER};
 use crate::settings::Settings;
 use clap::{Args, Subcommand};
@@ -90,14 +92,14 @@ fn prepare_machine() -> Result<PathBuf, Failure> {
 
 fn install(plan: &Plan, program: &Path, admin: Option<UserName>) -> Result<ExitCode, Failure> {
     // A mistake in the settings must not stop a server that runs.
-    let old = plan.folder.has_server().then(|| crate::cli::server::serve::load(&plan.folder)).transpose()?;
+    let old = plan.folder.has_server().then(|| super::load(&plan.folder)).transpose()?;
     let (settings, file) = (plan.settings()?, Path::new(UNIT_FILE));
     let unit = unit_text(&plan.folder, old.as_ref().map(|(old, _)| old), &settings, program)?;
     let is_installed = file.exists();
     // A server that runs in the foreground must not be drained in vain.
     drop((!is_installed).then(|| plan.folder.lock()).transpose()?);
     old.map_or(Ok(()), |(old, _)| check_new_ports(&old, &settings))?;
-    crate::cli::server::serve::moving::leave_old_address(plan)?;
+    super::moving::leave_old_address(plan)?;
     if is_installed {
         execute("systemctl", ["stop", UNIT])?;
     }
@@ -121,7 +123,7 @@ fn write(plan: &Plan, settings: &Settings, file: &Path, unit: &str) -> Result<()
     refuse_closed_parents(&plan.folder.0)?;
     check_ports(settings)?;
     let written = plan.write();
-    execute("chown", [OsStr::new("--recursive"), format!("{USER}:").as_ref(), plan.folder.0.join(".").as_ref()])?;
+    chown_to_user(&plan.folder.0.join("."))?;
     written?;
     std::fs::write(file, unit).map_err(|error| Failure::new(format!("{}: {error}", file.display())))
 }
