@@ -152,7 +152,9 @@ fn message_bytes(message: &Message, notes: &[Note]) -> usize {
 /// follow or followed its thread. For a restored channel, its members. Some of them may not read the event.
 /// The key of a mentioned group stands for its members. With `only`, it looks up that user alone.
 pub fn concerned(kv: &dyn ReadKv, event: &Event, only: Option<&UserName>) -> Result<Vec<UserName>> {
-    let (store, channel, mut users) = (Overlay::new(kv), event.change.channel(), Vec::new());
+    let store = Overlay::new(kv);
+    let channel = event.change.channel();
+    let mut users = Vec::new();
     if let Change::MessagePosted { .. }
     | Change::MessageEdited { .. }
     | Change::MessageDeleted { .. }

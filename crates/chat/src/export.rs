@@ -44,7 +44,8 @@ pub fn read<R: Read<Output: Complete>>(
 /// All public channels, or all private conversations, by name.
 pub fn list(kv: &dyn ReadKv, is_private: bool) -> Result<Vec<ExportedConversation>> {
     let range = if is_private { keys::private_channels() } else { keys::channels(None) };
-    let (store, mut listed) = (Overlay::new(kv), Vec::new());
+    let store = Overlay::new(kv);
+    let mut listed = Vec::new();
     for name in scan::all(kv, &range, |key, _| keys::name_of(key, 0, ChannelName::new))? {
         if let Some(channel) = channels::find(&store, &name)? {
             let details = conversations::details(&store, &name)?;

@@ -19,7 +19,8 @@ pub fn angle(text: &str) -> Option<Angle<'_>> {
     // Ending at the next `<` keeps the time linear.
     let end = rest.find(['<', '>']).filter(|end| rest[*end..].starts_with('>'))?;
     let (target, label) = rest[..end].split_once('|').unwrap_or((&rest[..end], ""));
-    let (target, shown) = (unescaped(target), unescaped(label));
+    let target = unescaped(target);
+    let shown = unescaped(label);
     let span = match target.split_at_checked(1)? {
         ("@", id) => named(SpanKind::Mention, ('U', '@'), id, &shown),
         ("#", id) if is_private(id) => Some(Span::new(SpanKind::Channel, signed('#', &shown, "private-channel"), id)),
@@ -96,7 +97,8 @@ fn angles(text: &str) -> impl Iterator<Item = (usize, Angle<'_>)> {
 
 /// Code as people see it. Slack puts its markup into code, too, for example around each address.
 pub fn literal(code: &str) -> String {
-    let (mut shown, mut done) = (String::new(), 0);
+    let mut shown = String::new();
+    let mut done = 0;
     for (at, found) in angles(code) {
         shown += &unescaped(&code[done..at]);
         shown += &found.span.text;
@@ -116,7 +118,8 @@ pub fn people_in_angles(text: &str) -> impl Iterator<Item = String> {
 /// The text in Slack's strict form, in which each `&`, `<` and `>` outside the markup is escaped. The meaning stays.
 pub fn escaped(text: &str) -> String {
     let strict = |plain: &str| unescaped(plain).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
-    let (mut all, mut done) = (String::with_capacity(text.len()), 0);
+    let mut all = String::with_capacity(text.len());
+    let mut done = 0;
     for (at, found) in angles(text) {
         all += &strict(&text[done..at]);
         done = at + found.length;

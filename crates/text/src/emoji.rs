@@ -17,7 +17,8 @@ struct Pictures {
 static BY_NAME: LazyLock<HashMap<&str, Pictures>> = LazyLock::new(|| {
     let row = |line: &'static str| {
         let mut cells = line.strip_prefix("[\"")?.rsplit_once("\"]")?.0.split("\",\"");
-        let (plain, names) = (cells.next()?, cells.next()?);
+        let plain = cells.next()?;
+        let names = cells.next()?;
         let pictures = Pictures { plain, toned: cells.nth(1), mixed: cells.next() };
         Some(names.split(' ').map(move |name| (name, pictures)))
     };

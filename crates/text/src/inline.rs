@@ -46,7 +46,8 @@ impl Scanner<'_> {
         let signs = ascii_run(&self.line[start..], |byte| byte == sign);
         let end = start + signs.len();
         let Some(run) = RUNS.iter().position(|known| *known == signs) else { return end };
-        let (before, after) = (last(&self.line[..start]), first(&self.line[end..]));
+        let before = last(&self.line[..start]);
+        let after = first(&self.line[end..]);
         if let Some(opening) = self.open[run].take_if(|_| !before.is_whitespace() && !is_of_word(after)) {
             self.tokens[opening].1 = Token::Paired(run);
             self.tokens.push((start..end, Token::Paired(run)));
@@ -127,7 +128,9 @@ impl Scanner<'_> {
 
     /// Gives each span the style of the runs around it.
     fn styled(self) -> Vec<Span> {
-        let (mut spans, mut done, mut active) = (Vec::new(), 0, [false; RUNS.len()]);
+        let mut spans = Vec::new();
+        let mut done = 0;
+        let mut active = [false; RUNS.len()];
         let end = self.line.len();
         for (range, token) in self.tokens.into_iter().chain([(end..end, Token::Spans(Vec::new()))]) {
             let [one, two, three, underscore, tilde, tildes] = active;
@@ -174,7 +177,8 @@ fn labelled(label: &str, link: &Rc<str>) -> Vec<Span> {
 }
 
 fn scan(line: &str, is_label: bool) -> Scanner<'_> {
-    let (mut scanner, mut at) = (Scanner { line, is_label, ..Scanner::default() }, 0);
+    let mut scanner = Scanner { line, is_label, ..Scanner::default() };
+    let mut at = 0;
     while let Some(sign) = line[at..].chars().next() {
         at = scanner.read(at, sign).unwrap_or(at + sign.len_utf8());
     }

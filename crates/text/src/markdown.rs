@@ -56,7 +56,8 @@ fn escaped(word: &str) -> String {
     let is_path = word.contains(":\\");
     let mut result = String::with_capacity(word.len());
     for (at, sign) in word.char_indices() {
-        let (before, behind) = (last(&word[..at]), first(&word[at + sign.len_utf8()..]));
+        let before = last(&word[..at]);
+        let behind = first(&word[at + sign.len_utf8()..]);
         let has_meaning = match sign {
             '\\' => behind.is_ascii_punctuation(),
             '*' | '`' => true,

@@ -25,7 +25,8 @@ pub fn name(text: &str, Place { before, is_italic, follows_name }: Place) -> Opt
         return None;
     }
     let is_alphanumeric = |letter: char| letter.is_ascii_alphanumeric();
-    let (is_channel, rest) = (text.starts_with('#'), text.strip_prefix(['#', '@', '＠'])?);
+    let is_channel = text.starts_with('#');
+    let rest = text.strip_prefix(['#', '@', '＠'])?;
     // `&#42;` is an entity.
     if is_channel && (before == '&' || !rest.starts_with(is_alphanumeric)) {
         return None;

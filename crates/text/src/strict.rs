@@ -8,7 +8,8 @@ use crate::parts::{Span, SpanKind};
 
 /// `id_of` gives the id of a mentioned person or channel. Unknown names, code and emphasis stay as they were typed.
 pub fn strict(text: &str, mut id_of: impl FnMut(&Span) -> Option<String>) -> String {
-    let (mut all, mut rest) = (String::with_capacity(text.len()), text);
+    let mut all = String::with_capacity(text.len());
+    let mut rest = text;
     while !rest.is_empty() {
         let (before, _, behind) = next_fence(rest).unwrap_or((rest, "", ""));
         for line in before.split_inclusive('\n') {
@@ -30,8 +31,8 @@ pub fn strict(text: &str, mut id_of: impl FnMut(&Span) -> Option<String>) -> Str
 }
 
 fn in_angles(source: &str, spans: &[Span], id_of: &mut impl FnMut(&Span) -> Option<String>) -> Option<String> {
-    let (span, safe) =
-        (spans.first()?, |text: &str| text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;"));
+    let span = spans.first()?;
+    let safe = |text: &str| text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
     match (span.kind, span.link.as_deref().map(|link| safe(link).replace('|', "%7C"))) {
         (SpanKind::Mention, _) if !source.contains('|') => Some(format!("@{}", id_of(span)?)),
         _ if source.starts_with('<') => None,

@@ -105,7 +105,8 @@ impl Operation for UseJoinLink {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        let (user, link) = (context.user.clone(), self.usable(context.store, context.user)?);
+        let user = context.user.clone();
+        let link = self.usable(context.store, context.user)?;
         context.store.put(JOIN_LINK.to_vec(), encode(&JoinLink { uses: link.uses + 1, ..link }));
         accounts::put(
             context.store,

@@ -105,7 +105,8 @@ impl Record {
 
     pub(crate) fn named(&self, user: UserName) -> Account {
         let Self { added_at, is_admin, is_disabled, ref password, ref display_name, seen_at } = *self;
-        let (has_password, display_name) = (password.is_some(), display_name.clone());
+        let has_password = password.is_some();
+        let display_name = display_name.clone();
         Account { user, added_at, is_admin, is_disabled, has_password, display_name, seen_at }
     }
 }

@@ -40,7 +40,8 @@ impl Read for ReadAccounts {
             let profiles = profiles.map(|profile| profile.map(Profile::public)).collect::<Result<_>>()?;
             return Ok(AccountPage { profiles, has_more: rest.next().is_some() });
         }
-        let (range, page) = (keys::accounts(self.after.as_ref()), (self.limit, Direction::Forward));
+        let range = keys::accounts(self.after.as_ref());
+        let page = (self.limit, Direction::Forward);
         let (accounts, has_more) = scan::page(store.kv(), &range, page, |key, value| {
             Ok(decode::<accounts::Record>(key, value)?.named(keys::name_of(key, 0, UserName::new)?))
         })?;
@@ -76,7 +77,8 @@ impl Read for ReadAudit {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<AuditPage, Failure> {
-        let (range, page) = (keys::audits(self.before), (self.limit, Direction::Reverse));
+        let range = keys::audits(self.before);
+        let page = (self.limit, Direction::Reverse);
         let (entries, has_more) = scan::page(store.kv(), &range, page, |key, value| decode(key, value))?;
         Ok(AuditPage { entries, has_more })
     }

@@ -40,7 +40,8 @@ pub enum RecipientGroup {
 impl RecipientGroup {
     /// The next `USERS_MAX` users, by name.
     fn users(&self, store: &Overlay<'_>, after: Option<&UserName>) -> Result<Vec<UserName>> {
-        let (kv, page) = (store.kv(), (USERS_MAX, Direction::Forward));
+        let kv = store.kv();
+        let page = (USERS_MAX, Direction::Forward);
         match self {
             Self::Named(channel, id) => {
                 let named = mentions::named_by(store, (channel, *id))?.into_iter().flatten();
@@ -110,7 +111,8 @@ impl Read for ReadAudience {
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<Audience>, Failure> {
         let mut all = Vec::new();
         for (group, after) in self.groups.iter().take(GROUPS_MAX) {
-            let (users, mut receivers) = (group.users(store, after.as_ref())?, Vec::new());
+            let users = group.users(store, after.as_ref())?;
+            let mut receivers = Vec::new();
             for user in &users {
                 receivers.extend(self.receivers(store, user)?);
             }

@@ -95,7 +95,8 @@ fn excerpt(store: &Overlay<'_>, reader: &UserName, item: &Item, arrived_at: Time
     let message = blocks::read(store, &item.channel, item.id)?;
     let stored = message.text.as_str();
     let (head, rest) = stored.split_at(stored.floor_char_boundary(PARSED_BYTES_MAX));
-    let (parts, mut names) = (lockstep_text::parse(head), BTreeMap::new());
+    let parts = lockstep_text::parse(head);
+    let mut names = BTreeMap::new();
     for user in parts.mentions().into_iter().filter_map(|handle| UserName::new(handle).ok()) {
         names.insert(user.to_string(), name_of(store, reader, &user)?);
     }
@@ -105,7 +106,8 @@ fn excerpt(store: &Overlay<'_>, reader: &UserName, item: &Item, arrived_at: Time
     } else if !rest.is_empty() {
         text.push('…');
     }
-    let (author, thread) = (name_of(store, reader, &message.user)?, item.thread.map(|(thread, _)| thread));
+    let author = name_of(store, reader, &message.user)?;
+    let thread = item.thread.map(|(thread, _)| thread);
     Ok(Excerpt { id: item.id, arrived_at, thread, reason: item.reason, author, text })
 }
 

@@ -39,7 +39,8 @@ impl Operation for SetClosed {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        let (channel, is_closed) = (self.validate(context.store, context.user)?, self.is_closed);
+        let channel = self.validate(context.store, context.user)?;
+        let is_closed = self.is_closed;
         let key = keys::closed_conversation(context.user, &channel);
         if is_closed || context.store.has(&key)? {
             context.store.set(key, is_closed.then(|| encode(&context.at)));

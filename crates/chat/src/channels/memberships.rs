@@ -93,7 +93,8 @@ pub(crate) fn count_group(store: &mut Overlay<'_>, user: &UserName, by: &UserNam
 
 /// Puts a conversation into a user's list, or takes it out.
 fn set_listed(store: &mut Overlay<'_>, channel: &ChannelName, user: &UserName, is_listed: bool) -> Result<()> {
-    let (key, counts_key) = (keys::joined(user, channel), keys::membership_counts(user));
+    let key = keys::joined(user, channel);
+    let counts_key = keys::membership_counts(user);
     if let Some(mut counts) = store.read::<Counts>(&counts_key)?
         && store.has(&key)? != is_listed
     {

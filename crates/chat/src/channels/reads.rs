@@ -100,7 +100,8 @@ impl Read for ReadChannels {
 
 fn public_channels(kv: &dyn ReadKv, limit: u32, after: Option<&ChannelName>) -> Result<(Vec<Channel>, bool)> {
     let removed = BTreeSet::from_iter(scan::all(kv, &keys::all_removed(after), |key, _| Ok(key[1..].to_vec()))?);
-    let (mut channels, mut room) = (Vec::new(), Capacity::of(limit));
+    let mut channels = Vec::new();
+    let mut room = Capacity::of(limit);
     kv.scan(Table::Store, &keys::channels(after), Direction::Forward, &mut |key, value| {
         if removed.contains(&key[1..]) {
             return Ok(ControlFlow::Continue(()));
@@ -170,7 +171,8 @@ impl Read for ReadPrivateChannels {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ListedConversation>, Failure> {
         let (channels_max, members_max) = OVERVIEW_MAX;
-        let (mut listed, mut after) = (Vec::new(), self.after.clone());
+        let mut listed = Vec::new();
+        let mut after = self.after.clone();
         while listed.len() < channels_max {
             let name_of = |key: &[u8], _: &[u8]| keys::name_of(key, 0, ChannelName::new);
             after = scan::first(store.kv(), &keys::titled_channels(after.as_ref()), Direction::Forward, name_of)?;

@@ -61,8 +61,8 @@ impl Read for ReadChannelKey {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<ChannelKey, Failure> {
-        let (key, taken_at) =
-            (key_of(store, &self.name)?, |name: &ChannelName| store.read::<Timestamp>(&keys::name_taken(name)));
+        let key = key_of(store, &self.name)?;
+        let taken_at = |name: &ChannelName| store.read::<Timestamp>(&keys::name_taken(name));
         Ok(ChannelKey { since: taken_at(&self.name)?.max(taken_at(&key)?), key })
     }
 }

@@ -101,7 +101,8 @@ impl Read for FindChannels {
     }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Matches<FoundChannel>, Failure> {
-        let (words, mut best) = (Words::of(self.words.as_ref()), Best::of(self.window));
+        let words = Words::of(self.words.as_ref());
+        let mut best = Best::of(self.window);
         let mut work = 0;
         self.visit_candidates(store, reader, |described| {
             let is_archived = described.details.as_ref().is_some_and(|details| details.is_archived);

@@ -116,7 +116,8 @@ impl Read for FindUsers {
         if let Some(channel) = &self.channel {
             channels::require_visible(store, reader, channel)?;
         }
-        let (words, mut best) = (Words::of(self.words.as_ref()), Best::of(self.window));
+        let words = Words::of(self.words.as_ref());
+        let mut best = Best::of(self.window);
         self.visit_candidates(store, reader, |profile| {
             let user = &profile.account.user;
             let shown = fold(profile.account.display_name.as_ref().map_or(user.as_str(), Label::as_str));

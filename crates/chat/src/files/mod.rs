@@ -100,7 +100,9 @@ pub(crate) fn begin(
     if uploads::bytes_max(store, id)?.is_none() {
         set_used(store, |used| used + u64::from(info.bytes))?;
     }
-    let (info, channel, user) = (info.clone(), channel.clone(), user.clone());
+    let info = info.clone();
+    let channel = channel.clone();
+    let user = user.clone();
     let record = Record { info, channel, user, parts: Vec::new(), received: 0, message: None };
     store.put(keys::file(id), encode(&record));
     store.put(keys::unattached_file(id), Vec::new());

@@ -113,7 +113,8 @@ impl GuestAccess {
     }
 
     fn grant(&self, context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<Done, Failure> {
-        let (caller, keys) = (context.user, self.keys(context.store, context.user)?);
+        let caller = context.user;
+        let keys = self.keys(context.store, context.user)?;
         let was_guest = reach::is_guest(context.store, user)?;
         let done = set_reach(context, user, (Reach::Guest, self.ends_at))?;
         if self.channels.is_some() {

@@ -104,7 +104,8 @@ impl Read for ReadImports {
 }
 
 fn look_up(store: &Overlay<'_>, query: &ImportQuery) -> Result<ImportAnswer, Failure> {
-    let (kv, page) = (store.kv(), (PAGE_MAX as usize, Direction::Forward));
+    let kv = store.kv();
+    let page = (PAGE_MAX as usize, Direction::Forward);
     Ok(match query {
         ImportQuery::Archives { after } => {
             let read = |key: &[u8], value: &[u8]| Ok((Timestamp(keys::number_of(key)?), decode(key, value)?));
@@ -127,7 +128,8 @@ fn look_up(store: &Overlay<'_>, query: &ImportQuery) -> Result<ImportAnswer, Fai
             ImportAnswer::Members(scan::take(kv, &members, page, |key, _| keys::member_of(key))?)
         }
         ImportQuery::Ids { channel, after } => {
-            let (mut ids, page) = (Vec::new(), Page { limit: PAGE_MAX, before: None, after: *after, ascending: true });
+            let mut ids = Vec::new();
+            let page = Page { limit: PAGE_MAX, before: None, after: *after, ascending: true };
             blocks::walk(kv, channel, &page, &mut |(id, ..), _| {
                 ids.push(id);
                 stop_if(ids.len() == IDS_MAX)
@@ -170,7 +172,8 @@ fn link(store: &Overlay<'_>, (channel, source): (ChannelName, Label)) -> Result<
 }
 
 fn copies(store: &Overlay<'_>, channel: &ChannelName, wanted: &[Timestamp]) -> Result<ImportAnswer> {
-    let (mut copies, mut bytes) = (Vec::new(), 0);
+    let mut copies = Vec::new();
+    let mut bytes = 0;
     for posted_at in wanted.iter().take(IMPORT_ITEMS_MAX) {
         let id = imports::id_if_kept(store, channel, *posted_at)?;
         let copy = id.map(|id| copy(store, (channel, id), *posted_at)).transpose()?;
@@ -187,7 +190,8 @@ fn copies(store: &Overlay<'_>, channel: &ChannelName, wanted: &[Timestamp]) -> R
 fn copy(store: &Overlay<'_>, key: MessageKey<'_>, posted_at: Timestamp) -> Result<(ImportedMessage, Vec<File>)> {
     let (channel, id) = key;
     let (message, _) = history::with_stars(store, blocks::read(store, channel, id)?)?;
-    let (all, mut with) = (notes::of(store, channel, id)?, Vec::new());
+    let all = notes::of(store, channel, id)?;
+    let mut with = Vec::new();
     for note in &all {
         match note {
             Note::Thread { first, is_shown } => {

@@ -142,7 +142,8 @@ pub(crate) fn apply(
     let Some(id) = imports::id_of(context.store, channel, message.posted_at)? else { return Ok(false) };
     // The message is missing if an earlier operation of this entry has imported it.
     let Some(block) = blocks::find_block(context.store, id)? else { return Ok(false) };
-    let (key, mut notes) = ((channel, id), notes::of(context.store, channel, id)?);
+    let key = (channel, id);
+    let mut notes = notes::of(context.store, channel, id)?;
     if is_emptied {
         blocks::set_author(context.store, &block, id, &message.user)?;
         context.store.put(records::undone(channel, id), encode(&context.at));

@@ -27,7 +27,9 @@ const EARLIER_REPLIES_MAX: usize = 50;
 /// Runs after a post of cluster version 10. A plain post to a channel needs nothing.
 /// `call` is set if the text calls all members, and says whether it alerts only the active ones.
 pub(crate) fn posted(context: &mut Context<'_, '_, '_>, channel: &ChannelName, call: Option<bool>) -> Result<()> {
-    let (store, author, id) = (&mut *context.store, context.user, context.at);
+    let store = &mut *context.store;
+    let author = context.user;
+    let id = context.at;
     let thread = notes::thread(&notes::of(store, channel, id)?);
     if (call.is_some() || channel.is_direct()) && thread.is_none_or(|(_, is_shown)| is_shown) {
         store.put(

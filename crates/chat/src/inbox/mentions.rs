@@ -142,7 +142,8 @@ pub(crate) fn named_by(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Re
 
 /// Those of the users whom the caller knows, and who can read the caller's message.
 fn readers(context: &Context<'_, '_, '_>, channel: &ChannelName, users: &[UserName]) -> Result<Vec<UserName>> {
-    let (is_open, mut readers) = (!accounts::is_closed(context.store)?, Vec::new());
+    let is_open = !accounts::is_closed(context.store)?;
+    let mut readers = Vec::new();
     for user in users.iter().filter(|user| *user != context.user) {
         let is_there = is_open || accounts::find_active(context.store, user)?.is_some();
         let is_known = is_there && Reader::user(context.user).knows(context.store, user)?;
@@ -177,8 +178,10 @@ pub(super) fn replace(
     message: MessageKey<'_>,
     users: &[UserName],
 ) -> Result<Vec<UserName>> {
-    let (before, mut named) = (named_by(context.store, message)?, Vec::new());
-    let (readers, mut added) = (readers(context, message.0, users)?, Vec::new());
+    let before = named_by(context.store, message)?;
+    let mut named = Vec::new();
+    let readers = readers(context, message.0, users)?;
+    let mut added = Vec::new();
     let [_, by_keyword] = split_named(context.store, message)?;
     for user in users {
         let was_named = match &before {
@@ -219,8 +222,8 @@ pub(crate) fn keep_old_replies(
     if store.read::<Timestamp>(keys::LAST_OF_VERSION_9)?.is_some_and(|last| last <= from.unwrap_or_default()) {
         return Ok(()); // This saves most of the cost of a read position.
     }
-    let (range, mut old) =
-        (keys::mentions(user, channel, &between(from, to.0.checked_add(1).map(Timestamp))), Vec::new());
+    let range = keys::mentions(user, channel, &between(from, to.0.checked_add(1).map(Timestamp)));
+    let mut old = Vec::new();
     store.kv().scan(Table::Store, &range, Direction::Reverse, &mut |key, record| {
         old.extend(record.is_empty().then(|| keys::id_of(key)).transpose()?);
         Ok(scan::stop_if(!record.is_empty() || old.len() == KEPT_MAX))

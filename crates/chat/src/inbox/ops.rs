@@ -81,7 +81,8 @@ impl Operation for MarkThreadUnread {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        let (user, id) = (context.user, self.0.id.min(context.at));
+        let user = context.user;
+        let id = self.0.id.min(context.at);
         let (channel, thread) = thread_of(context.store, user, self.0.thread)?;
         follows::wake(context.store, user, (&channel, thread), context.at)?;
         follows::change(context.store, (user, thread), |follow| {
@@ -112,7 +113,9 @@ impl Operation for FollowThread {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        let (store, user, at) = (&mut *context.store, context.user, context.at);
+        let store = &mut *context.store;
+        let user = context.user;
+        let at = context.at;
         let (channel, thread) = thread_of(store, user, self.thread)?;
         match self.is_followed {
             true => follows::wake(store, user, (&channel, thread), at)?,
@@ -169,7 +172,8 @@ pub struct MarkItems {
 impl MarkItems {
     /// The messages that the user may read, each with its conversation and its thread.
     fn found(&self, store: &Overlay<'_>, user: &UserName) -> Result<Vec<(Timestamp, ChannelName, Timestamp)>, Failure> {
-        let (mut found, mut refusal) = (Vec::new(), None);
+        let mut found = Vec::new();
+        let mut refusal = None;
         for &id in self.ids.iter().take(MARKED_MAX) {
             match Failure::separate_fatal(thread_of(store, user, id))? {
                 Ok((channel, thread)) => found.push((id, channel, thread)),

@@ -168,7 +168,8 @@ impl Read for ReadThreads {
         let range = keys::activity(&self.user).range(&between(None, self.before));
         let entry = |key: &[u8], value: &[u8]| Ok((id_of(key)?, decode(key, value)?));
         let (listed, has_more) = scan::page(store.kv(), &range, (self.limit, Direction::Forward), entry)?;
-        let (mut messages, mut by_id) = (Vec::new(), BTreeMap::new());
+        let mut messages = Vec::new();
+        let mut by_id = BTreeMap::new();
         for &(_, thread) in &listed {
             if let Some(channel) = readable(store, &self.user, thread)? {
                 messages.push((thread, channel));

@@ -147,7 +147,8 @@ impl<'a> Standing<'a> {
         let Self { store, user, channel, choice, .. } = self;
         let thread = notes::thread(notes);
         let follow = thread.map(|(thread, _)| follows::of(store, user, thread)).transpose()?.unwrap_or_default();
-        let (is_shown, is_passed) = (thread.is_none_or(|(_, is_shown)| is_shown), id <= self.read);
+        let is_shown = thread.is_none_or(|(_, is_shown)| is_shown);
+        let is_passed = id <= self.read;
         let stored = mentions::stored(store, user, (channel, id))?.filter(|_| is_named);
         let is_mention = match stored {
             Some(Stored::Current) => true,

@@ -97,8 +97,8 @@ pub(crate) fn collect(store: &Overlay<'_>, user: &UserName, wanted: Wanted<'_>) 
     }
     let own =
         |key: fn(&UserName, &ChannelName) -> Vec<u8>| Vec::from_iter(all.keys().map(|channel| key(user, channel)));
-    let (positions, choices) =
-        (scan::each(store.kv(), &own(read_position))?, scan::each::<Choice>(store.kv(), &own(keys::choice))?);
+    let positions = scan::each(store.kv(), &own(read_position))?;
+    let choices = scan::each::<Choice>(store.kv(), &own(keys::choice))?;
     for (((channel, may_watch), read), choice) in all.into_iter().zip(positions).zip(choices) {
         let groups = of_groups.get(&channel).map_or(&[][..], Vec::as_slice);
         let has_mentions = mentioned.has(&channel)? || !groups.is_empty();
@@ -138,7 +138,8 @@ fn conversations_of(store: &Overlay<'_>, user: &UserName, wanted: &Wanted<'_>) -
     if !wanted.channels.is_empty() {
         return Ok(wanted.channels.iter().map(|channel| (channel.clone(), true)).collect());
     }
-    let (kv, mut watching) = (store.kv(), Vec::new());
+    let kv = store.kv();
+    let mut watching = Vec::new();
     while watching.len() < JOINED_MAX
         && let Some(next) = keys::next_watched(kv, user, watching.last())?
     {
@@ -153,7 +154,8 @@ fn conversations_of(store: &Overlay<'_>, user: &UserName, wanted: &Wanted<'_>) -
 
 impl Collector<'_> {
     fn pending(&mut self) -> Result<()> {
-        let (store, user) = (self.store, self.user);
+        let store = self.store;
+        let user = self.user;
         let (ids, has_more) = self.listed(Timestamp(0), |page| keys::pending(user).range(page))?;
         self.judge(&ids, has_more, |id| match readable(store, user, id)? {
             Some(channel) => Standing::of(store, user, channel)?.item(id),
@@ -163,7 +165,8 @@ impl Collector<'_> {
 
     /// Runs last, so that its items replace those with another reason.
     fn reminded(&mut self) -> Result<()> {
-        let (store, user) = (self.store, self.user);
+        let store = self.store;
+        let user = self.user;
         self.work_left = self.work_left.max(SOURCE_MAX);
         let (ids, has_more) = self.listed(Timestamp(0), |page| keys::reminded(user).range(page))?;
         self.judge(&ids, has_more, |id| reminders::item(store, user, id))
@@ -171,8 +174,8 @@ impl Collector<'_> {
 
     /// `None` if they are too many.
     fn watched(&mut self, channel: &ChannelName) -> Result<Option<Vec<Watched>>> {
-        let (range, limit) =
-            (keys::watched(self.user, channel).all(), self.watched_left.clamp(WATCHED_MIN, WATCHED_MAX));
+        let range = keys::watched(self.user, channel).all();
+        let limit = self.watched_left.clamp(WATCHED_MIN, WATCHED_MAX);
         let threads =
             scan::take(self.store.kv(), &range, (limit + 1, Direction::Forward), |key, value| decode(key, value))?;
         self.watched_left = self.watched_left.saturating_sub(threads.len());
@@ -238,7 +241,8 @@ impl Collector<'_> {
 
     /// The first ids of an index, and whether it has more.
     fn listed(&self, after: Timestamp, range: impl FnOnce(&Page) -> KeyRange) -> Result<(Vec<Timestamp>, bool)> {
-        let (range, allowance) = (range(&self.bounds(after)), self.allowance());
+        let range = range(&self.bounds(after));
+        let allowance = self.allowance();
         let mut ids = scan::take(self.store.kv(), &range, (allowance + 1, Direction::Forward), |key, _| id_of(key))?;
         let has_more = ids.len() > allowance;
         ids.truncate(allowance);
@@ -267,7 +271,8 @@ impl Collector<'_> {
     /// The messages for all members. Most items are of this kind.
     fn calls(&mut self, standing: &Standing<'_>, after: Timestamp, has_mentions: bool) -> Result<()> {
         let range = keys::for_all(&standing.channel).range(&self.bounds(after.max(self.wanted.after)));
-        let (allowance, newest_marked) = (self.allowance(), self.newest_marked()?);
+        let allowance = self.allowance();
+        let newest_marked = self.newest_marked()?;
         let call = |key: &[u8], value: &[u8]| Ok((id_of(key)?, decode::<Call>(key, value)?));
         let calls =
             BTreeMap::from_iter(scan::take(self.store.kv(), &range, (allowance + 1, Direction::Forward), call)?);
@@ -279,10 +284,14 @@ impl Collector<'_> {
     }
 
     fn history(&mut self, standing: &Standing<'_>, after: Timestamp, newest: Timestamp) -> Result<()> {
-        let (after, end) = (after.max(self.wanted.after), Timestamp(newest.0.saturating_add(1)));
+        let after = after.max(self.wanted.after);
+        let end = Timestamp(newest.0.saturating_add(1));
         let page =
             Page { before: Some(self.wanted.before.map_or(end, |before| before.min(end))), ..self.bounds(after) };
-        let (mut ids, mut has_more, mut work, allowance) = (Vec::new(), false, 0, self.allowance());
+        let mut ids = Vec::new();
+        let mut has_more = false;
+        let mut work = 0;
+        let allowance = self.allowance();
         blocks::walk(self.store.kv(), &standing.channel, &page, &mut |(id, _, text), _| {
             has_more = work >= allowance;
             ids.extend((!has_more).then_some(id));

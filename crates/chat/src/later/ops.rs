@@ -62,7 +62,8 @@ impl Operation for ScheduleMessage {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        let (user, at) = (context.user, context.at);
+        let user = context.user;
+        let at = context.at;
         self.validate(context.store, user)?;
         context.require_newest()?;
         self.destination.files().try_for_each(|id| uploads::hold(context.store, id, user))?;
@@ -156,7 +157,8 @@ impl Operation for ReturnScheduled {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        let (user, at) = (&self.ticket.user, context.at);
+        let user = &self.ticket.user;
+        let at = context.at;
         let old = require_current(context.store, &self.ticket)?;
         context.require_newest()?;
         old.remove_record(context.store, user)?;

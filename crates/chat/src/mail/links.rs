@@ -254,7 +254,8 @@ impl Read for ReadLinkMails {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Self::Output, Failure> {
         let range = under(&compose(b'S', &["l"], None), self.after.as_ref().map(|(user, kind)| key("l", user, *kind)));
-        let (page, mut all) = ((PAGE_MAX as usize, Direction::Forward), Vec::new());
+        let page = (PAGE_MAX as usize, Direction::Forward);
+        let mut all = Vec::new();
         for mail in scan::take(store.kv(), &range, page, |key, value| decode::<LinkMail>(key, value))? {
             let is_wanted = Profile::find(store, &mail.user)?.is_some_and(|profile| {
                 !profile.account.is_disabled && address_for(mail.kind, profile).as_ref() == Some(&mail.address)

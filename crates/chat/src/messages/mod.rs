@@ -43,7 +43,8 @@ pub(crate) fn read(
 
 /// The notes of one message, as clients see them.
 pub(crate) fn shown_notes(store: &Overlay<'_>, message: MessageKey<'_>) -> Result<Vec<Note>> {
-    let (mut notes, mut room) = (notes::of(store, message.0, message.1)?, USERS_BYTES_MAX);
+    let mut notes = notes::of(store, message.0, message.1)?;
+    let mut room = USERS_BYTES_MAX;
     complete(store, message, &mut notes, &mut room)?;
     Ok(notes)
 }
@@ -67,7 +68,9 @@ pub(crate) fn with_notes(store: &Overlay<'_>, mut page: MessagePage, mut known: 
     if known.as_ref().is_some_and(Notes::is_empty) {
         return Ok(page);
     }
-    let (mut room, mut bytes, mut full_at) = (PAGE_BYTES_MAX, 0, None);
+    let mut room = PAGE_BYTES_MAX;
+    let mut bytes = 0;
+    let mut full_at = None;
     for MessageRef { id, channel, .. } in page.messages.iter() {
         let mut notes = match &mut known {
             Some(known) => known.remove(&id).unwrap_or_default(),
@@ -103,7 +106,9 @@ pub(crate) fn notes_of_page(kv: &dyn ReadKv, messages: &Messages) -> Result<Opti
     let (Some(oldest), Some(newest)) = (ids().min(), ids().max()) else { return Ok(Some(Notes::new())) };
     // Most pages have no notes at all.
     let shown = LazyCell::new(|| ids().collect::<BTreeSet<_>>());
-    let (range, mut notes, mut others) = (keys::notes_between(messages.channel(), oldest, newest), Notes::new(), 0);
+    let range = keys::notes_between(messages.channel(), oldest, newest);
+    let mut notes = Notes::new();
+    let mut others = 0;
     kv.scan(Table::Store, &range, Direction::Forward, &mut |key, value| {
         match keys::id_of(key).ok().filter(|id| shown.contains(id)) {
             Some(id) => drop(notes.insert(id, decode(key, value)?)),

@@ -40,9 +40,11 @@ impl<'e> Applier<'e> {
         let wall = wall.unwrap_or(at);
         // An import uses several consecutive ids, which end at `at`. Even the first one must be new.
         let first = Timestamp(at.0.saturating_sub(action.id_count() - 1));
-        let (version, is_newest) = (self.version, first > self.last);
+        let version = self.version;
+        let is_newest = first > self.last;
         self.last = self.last.max(at);
-        let (messages, events) = (&mut self.messages, &mut self.events);
+        let messages = &mut self.messages;
+        let events = &mut self.events;
         let applied = access::check_role(store, user, action.right())
             .and_then(|()| rules::check(action, store, user, version))
             .and_then(|()| action.check_limits(store, user, version))

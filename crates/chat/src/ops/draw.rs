@@ -184,7 +184,8 @@ fn react(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
 }
 
 fn begin_file(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
-    let (name, kind) = (FileName::new("plan.pdf").ok()?, MimeType::new("application/pdf").ok()?);
+    let name = FileName::new("plan.pdf").ok()?;
+    let kind = MimeType::new("application/pdf").ok()?;
     let info = FileInfo { name, kind, bytes: rng.u32(1..20), pixels: None };
     let bytes_max = if rng.u8(0..8) == 0 { 30 } else { 1_000 };
     Some(BeginFile { channel: targets.channel.clone(), info: info.into(), bytes_max }.into())

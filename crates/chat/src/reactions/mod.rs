@@ -48,7 +48,8 @@ pub(crate) fn lacking<'u>(
     name: &Emoji,
     users: &'u [UserName],
 ) -> Result<Vec<&'u UserName>> {
-    let (all, known) = (stored(store, message)?, user_list(message).users(store, &UserBitmap::default())?);
+    let all = stored(store, message)?;
+    let known = user_list(message).users(store, &UserBitmap::default())?;
     let given = all.iter().find(|(other, _)| other == name).map(|(_, bitmap)| bitmap);
     if given.is_none() && all.len() >= NAMES_MAX {
         return Ok(Vec::new());
@@ -88,7 +89,8 @@ pub(crate) fn set(
     let mut all = stored(store, message)?;
     let mut users = user_list(message).users(store, &UserBitmap::default())?;
     let known = users.iter().position(|known| known == user);
-    let (index, at) = (known.unwrap_or(users.len()), all.iter().position(|(known, _)| known == name));
+    let index = known.unwrap_or(users.len());
+    let at = all.iter().position(|(known, _)| known == name);
     if at.is_some_and(|at| all[at].1.has(index)) == on {
         return Ok(Some(Update { is_changed: false, has_any: !all.is_empty() }));
     }

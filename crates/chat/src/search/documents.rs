@@ -44,7 +44,8 @@ fn visit_record(
     let edited = text.is_empty().then(|| blocks::edited_text(store, channel, id)).transpose()?;
     let text = edited.as_ref().map_or(text, |edited| edited.as_str());
     let mut text = forwards::with_copy(store, id, text, &own)?.into_owned();
-    let (files, mut mentions) = (notes::files(&own), Vec::new());
+    let files = notes::files(&own);
+    let mut mentions = Vec::new();
     if has_markup(&text) {
         let parts = parse(&text);
         (text, mentions) = (parts.plain(), parts.mentions().into_iter().map(str::to_owned).collect());
@@ -62,7 +63,8 @@ fn visit_record(
 
 /// Visits the next messages with ids above `after`. Returns the highest of their ids, or `None` at the end.
 pub fn after(kv: &dyn ReadKv, after: Timestamp, visit: Visit<'_>) -> Result<Option<Timestamp>> {
-    let (store, ids) = (Overlay::new(kv), Period { before: None, after: Some(after) });
+    let store = Overlay::new(kv);
+    let ids = Period { before: None, after: Some(after) };
     let (all, _) = blocks::blocks_within(kv, ids, (STEP, Direction::Forward))?;
     for (block_ref, _) in &all {
         let (key, block) = block_ref.read(&store)?;

@@ -156,7 +156,8 @@ impl<'b> Best<'b> {
         reader: Reader<'_>,
         (index, revised): Lagging<'_>,
     ) -> Result<Option<Rank>> {
-        let (mut renamed, mut changed) = (Vec::new(), BTreeSet::new());
+        let mut renamed = Vec::new();
+        let mut changed = BTreeSet::new();
         for revision in revised {
             match revision {
                 Revision::Name(user) => renamed.push(user),
@@ -185,7 +186,8 @@ impl<'b> Best<'b> {
     fn scan(&mut self, walk: &mut Walk<'_>, from: Option<Timestamp>, through: Timestamp) -> Result<(Timestamp, bool)> {
         let FindMessages { ids, period, .. } = self.read;
         let after = ids.after.max(period.after).unwrap_or_default().max(through);
-        let (before, end) = (from.into_iter().chain(ids.before).min(), Timestamp(after.0.saturating_add(1)));
+        let before = from.into_iter().chain(ids.before).min();
+        let end = Timestamp(after.0.saturating_add(1));
         if let Some(before) = before.filter(|before| *before <= end) {
             return Ok((before, true));
         }
@@ -197,7 +199,8 @@ impl<'b> Best<'b> {
     }
 
     fn finish(mut self, settled: Rank, scanned_from: Timestamp) -> Hits<Ranked> {
-        let (settled, mut page) = (settled.max(self.floor).min(self.before), Vec::new());
+        let settled = settled.max(self.floor).min(self.before);
+        let mut page = Vec::new();
         let has_settled = |hits: &BTreeMap<Rank, _>| hits.range(settled..).next().is_some();
         while page.len() < self.limit && has_settled(&self.hits) {
             page.extend(self.hits.pop_last());
@@ -218,8 +221,8 @@ type Lagging<'i> = (&'i dyn SearchIndex, BTreeSet<Revision>);
 
 fn usable_index<'s>(store: &Overlay<'s>) -> Result<Option<Lagging<'s>>> {
     let Some(index) = store.kv().search_index() else { return Ok(None) };
-    let (next, missed) =
-        (revisions::next(store.kv())?, revisions::since(store.kv(), index.coverage().revisions, REVISIONS_MAX)?);
+    let next = revisions::next(store.kv())?;
+    let missed = revisions::since(store.kv(), index.coverage().revisions, REVISIONS_MAX)?;
     Ok(missed.filter(|(_, reached)| *reached >= next).map(|(revised, _)| (index, revised)))
 }
 
@@ -235,15 +238,16 @@ fn private_of(store: &Overlay<'_>, reader: Reader<'_>) -> Result<Option<Vec<Chan
 }
 
 pub(super) fn find(store: &Overlay<'_>, reader: Reader<'_>, read: &FindMessages) -> Result<Hits<Ranked>, Failure> {
-    let (mut walk, mut best) = (Walk::new(store, reader, &read.terms, read.period)?, Best::new(read));
+    let mut walk = Walk::new(store, reader, &read.terms, read.period)?;
+    let mut best = Best::new(read);
     for id in read.resume.held.iter().take(HELD_MAX) {
         best.offer(&mut walk, *id, None)?;
     }
     // The index would propose every message for a search such as `->`, and the scan reads them faster.
     let is_signs = |term: &Term| matches!(term, Term::Words(words) if tokens(words).next().is_none());
-    let index =
+    let mut index =
         if read.terms.iter().any(is_signs) && read.terms.iter().all(is_signs) { None } else { usable_index(store)? };
-    let (mut index, mut from) = (index, read.resume.scanned_from);
+    let mut from = read.resume.scanned_from;
     loop {
         walk.matcher.work = 0;
         let through = index.as_ref().map_or(Timestamp(0), |(index, _)| index.coverage().through);

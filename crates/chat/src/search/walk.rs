@@ -69,7 +69,8 @@ impl<'w> Walk<'w> {
         terms: &'w [Term],
         period: Period,
     ) -> Result<Self, Failure> {
-        let (channel, matcher) = (channel_of(terms), Matcher::new(store, reader, terms));
+        let channel = channel_of(terms);
+        let matcher = Matcher::new(store, reader, terms);
         channel.map(|name| channels::require_visible(store, reader, name)).transpose()?;
         Ok(Self { store, channel, matcher, reader, channels: BTreeMap::new(), after: None, period })
     }
@@ -228,12 +229,14 @@ pub(crate) fn find(
     page: &Page,
 ) -> Result<Selection, Failure> {
     let limit = page.limit.clamp(1, PAGE_MAX) as usize;
-    let (mut walk, mut found) = (Walk::new(store, reader, terms, period)?, Vec::new());
+    let mut walk = Walk::new(store, reader, terms, period)?;
+    let mut found = Vec::new();
     let stopped_at = walk.run(Period { before: page.before, after: page.after }, |walk, candidate| {
         found.extend(walk.confirm(&candidate)?.then_some((candidate.id, candidate.channel)));
         Ok(found.len() > limit)
     })?;
-    let (has_more, stopped_at) = (stopped_at.is_some(), stopped_at.filter(|_| found.len() <= limit));
+    let has_more = stopped_at.is_some();
+    let stopped_at = stopped_at.filter(|_| found.len() <= limit);
     found.truncate(limit);
     Ok(Selection { stopped_at, ..Selection::across_channels(found, has_more) })
 }

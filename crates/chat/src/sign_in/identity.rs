@@ -230,7 +230,8 @@ impl Visitor {
             store.delete(subject_key(&replaced.subject));
             accounts::revoke_all(store, user, TokenKind::is_of_session)?;
         }
-        let (issuer, subject) = (self.issuer.clone(), self.subject);
+        let issuer = self.issuer.clone();
+        let subject = self.subject;
         let identity = Identity {
             issuer,
             subject,

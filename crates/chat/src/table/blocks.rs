@@ -106,7 +106,8 @@ impl<'e> NewMessages<'e> {
             if hints.insert_in_segment(segment.begins, channel) {
                 changes.put(keys::segment(channel, segment.begins), Vec::new());
             }
-            let (mut ages, mut rest) = (Vec::new(), posted.as_slice());
+            let mut ages = Vec::new();
+            let mut rest = posted.as_slice();
             while let [(oldest, ..), ..] = rest {
                 let (block, others) = rest.split_at(block_length(rest));
                 changes.put(keys::block(segment.begins, channel, *oldest), page::pack(block.iter().rev().copied()));
@@ -158,7 +159,8 @@ pub(crate) fn old_blocks(
     age_begins: impl Fn(Timestamp) -> Result<Timestamp>,
     messages_max: usize,
 ) -> Result<Vec<BlockRef>> {
-    let (mut blocks, mut scanned) = (Vec::new(), 0);
+    let mut blocks = Vec::new();
+    let mut scanned = 0;
     let mut segments = keys::segments(channel, Timestamp(u64::MAX));
     while let Some(segment) = first_segment(kv, &segments, Direction::Reverse)?.filter(|_| scanned < messages_max) {
         let range = keys::blocks(segment, channel, Timestamp(u64::MAX));
@@ -235,7 +237,8 @@ pub(crate) fn blocks_within(
     Period { before, after }: Period,
     (messages, direction): (usize, Direction),
 ) -> Result<(Vec<(BlockRef, Timestamp)>, usize)> {
-    let (mut found, mut scanned) = (Vec::new(), 0);
+    let mut found = Vec::new();
+    let mut scanned = 0;
     let mut range = keys::entry_indexes_from(Timestamp(after.map_or(0, |after| after.0.saturating_add(1))));
     if let Some(before) = before {
         // The first entry at or after `before` may hold older messages, too.
@@ -270,7 +273,8 @@ fn find_in_index(age: u64, index: &[u8]) -> postcard::Result<Option<(Timestamp, 
     for _ in 0..u64::deserialize(&mut index)? {
         let (name, blocks) = <(&str, u64)>::deserialize(&mut index)?;
         for _ in 0..blocks {
-            let (mut oldest, mut is_here) = (None, false);
+            let mut oldest = None;
+            let mut is_here = false;
             for _ in 0..u64::deserialize(&mut index)? {
                 let found = u64::deserialize(&mut index)?;
                 oldest = oldest.or(Some(found));

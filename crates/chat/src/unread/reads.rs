@@ -57,7 +57,9 @@ fn head(store: &Overlay<'_>, name: &ChannelName) -> Result<Option<Head>> {
 
 /// `names` are sorted.
 fn describe(store: &Overlay<'_>, user: &UserName, names: Vec<ChannelName>) -> Result<Vec<ListedConversation>> {
-    let (kv, mut listed, mut mentioned) = (store.kv(), Vec::new(), mentions::Places::of(store.kv(), user)?);
+    let kv = store.kv();
+    let mut listed = Vec::new();
+    let mut mentioned = mentions::Places::of(store.kv(), user)?;
     let positions = scan::each(kv, &Vec::from_iter(names.iter().map(|name| keys::read_position(user, name))))?;
     let of_groups = group_mentions::places(store, user)?;
     for (name, read) in names.into_iter().zip(positions) {
@@ -192,10 +194,12 @@ impl Read for ReadJoinedPage {
     }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Vec<ListedConversation>, Failure> {
-        let (mut range, mut listed) = (self.range(), Vec::new());
+        let mut range = self.range();
+        let mut listed = Vec::new();
         // The filter can leave a page short. So can a channel that was removed before cluster version 10.
         while let wanted @ 1.. = self.count() - listed.len() {
-            let (names, mut kept) = (memberships::listed(store.kv(), &range, wanted)?, Vec::new());
+            let names = memberships::listed(store.kv(), &range, wanted)?;
+            let mut kept = Vec::new();
             let last = names.get(wanted - 1).map(|last| keys::joined(&self.user, last));
             for name in names.into_iter().filter(|name| reader.is_granted(name)) {
                 let is_decided = !matches!(self.filter, JoinedFilter::Titled(_));

@@ -80,7 +80,8 @@ impl Operation for OpenConversation {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        let (channel, members) = (self.channel.clone(), &self.opening.members);
+        let channel = self.channel.clone();
+        let members = &self.opening.members;
         accounts::require_closed(store)?;
         for member in members {
             accounts::require_active(store, member)?;

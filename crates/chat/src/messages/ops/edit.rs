@@ -152,7 +152,8 @@ impl Operation for EditMessage {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
         let MessageToChange { block, mut notes, .. } = self.check(context.store, context.user)?;
-        let (channel, id) = (&block.channel, self.id);
+        let channel = &block.channel;
+        let id = self.id;
         blocks::set_text(context.store, &block, id, Some(&self.text))?;
         notes.retain(|note| !matches!(note, Note::EditedAt(_)));
         notes.push(Note::EditedAt(context.at));

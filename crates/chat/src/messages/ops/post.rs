@@ -91,7 +91,10 @@ impl Operation for Post {
         }
         context.emit(Change::MessagePosted { channel: channel.clone(), is_first });
         context.messages.add(channel, (context.at, context.user.as_str(), text.as_str()));
-        let (id, channel, user, text) = (context.at, channel.clone(), context.user.clone(), text.clone());
+        let id = context.at;
+        let channel = channel.clone();
+        let user = context.user.clone();
+        let text = text.clone();
         let message = Message { id, channel, user, text, starred_by: Vec::new() };
         Ok(PostedMessage { message, notes: Vec::new(), is_first })
     }

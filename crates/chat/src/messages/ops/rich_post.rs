@@ -243,7 +243,8 @@ impl Operation for RichPost {
             Some(_) | None => Visibility::Shown,
         };
         let posted = self.post.apply(context)?;
-        let (channel, posted_at) = (&self.post.channel, self.posted_at());
+        let channel = &self.post.channel;
+        let posted_at = self.posted_at();
         let mut message_notes: Vec<_> = posted_at.map(Note::PostedAt).into_iter().collect();
         if let Some((first, is_shown)) = thread {
             message_notes.push(Note::Thread { first, is_shown });
