@@ -190,7 +190,8 @@ pub fn read_from<E: From<BackupError>>(
         return Err(BackupError::Later(path.to_owned()).into());
     }
     let mut records = zstd::Decoder::with_buffer(file).map_err(failed)?;
-    let (mut hasher, mut head) = (blake3::Hasher::new(), None);
+    let mut hasher = blake3::Hasher::new();
+    let mut head = None;
     loop {
         let mut length = [0; 4];
         records.read_exact(&mut length).map_err(failed)?;

@@ -147,7 +147,8 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     });
     let server = server.map_err(|error| format!("{listen}: {error}"))?;
     let work: ArbiterHandle = threads.recv().await.ok_or("the peer port's thread did not start")?;
-    let (vital, bulk) = (Arbiter::new(), Arbiter::new());
+    let vital = Arbiter::new();
+    let bulk = Arbiter::new();
     let arbiters = Arbiters { work, vital: vital.handle(), bulk: bulk.handle() };
     let outbox = PeerClient::new(&key, &own_name, node.clone(), arbiters.clone());
     let envelopes = outbox.lane_counters();

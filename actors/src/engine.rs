@@ -195,7 +195,8 @@ impl Engine {
         let torn = journal::renew(&place)?;
         let database = open_database(&place)?;
         let tables = Tables::open(&database)?;
-        let (mark, flushes) = (Mark::open(directory)?, flushes(&tables.meta)?);
+        let mark = Mark::open(directory)?;
+        let flushes = flushes(&tables.meta)?;
         mark.check(flushes)?;
         if torn {
             log::info!("{}: the end of the journal was torn, and was never flushed", directory.display());

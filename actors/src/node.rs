@@ -399,7 +399,8 @@ impl Node {
 
     /// The state of the machines, or `None` after a timeout.
     pub async fn status(&self) -> Option<NodeStatus> {
-        let (mut status, deadline) = (NodeStatus::default(), Instant::now() + STATUS_TIMEOUT);
+        let mut status = NodeStatus::default();
+        let deadline = Instant::now() + STATUS_TIMEOUT;
         for actor in self.actors.iter() {
             status = timeout_at(deadline, actor.send(Observe(status))).await.ok()?.ok()?;
         }

@@ -51,7 +51,8 @@ pub(super) fn grouped(program: Command) -> Command {
     for group in GROUPS {
         list += &format!("{header}{}:{header:#}\n", group.title);
         for command in group.commands(&program) {
-            let (name, about) = (command.get_name(), command.get_about().unwrap_or_default().to_string());
+            let name = command.get_name();
+            let about = command.get_about().unwrap_or_default().to_string();
             // On a narrow terminal, `end` wraps the whole help.
             list += &if columns < NARROW {
                 format!("  {name}\n      {about}\n")

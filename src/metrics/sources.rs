@@ -239,10 +239,9 @@ fn add_envelopes(page: &mut Page, envelopes: &LaneMetrics) {
 }
 
 fn add_deliveries(page: &mut Page, all: &[Counts]) {
-    let (jobs, value) = (
-        || [JobName::Push, JobName::Mail, JobName::Apps].map(|job| (job.as_str(), &all[job as usize])).into_iter(),
-        |count: &AtomicU64| count.load(Ordering::Relaxed) as f64,
-    );
+    let jobs =
+        || [JobName::Push, JobName::Mail, JobName::Apps].map(|job| (job.as_str(), &all[job as usize])).into_iter();
+    let value = |count: &AtomicU64| count.load(Ordering::Relaxed) as f64;
     let outcomes = jobs().flat_map(|(job, Counts { sent, failed, given_up, .. })| {
         let named = [("sent", sent), ("failed", failed), ("given_up", given_up)];
         named.map(|(outcome, count)| (vec![("medium", job), ("outcome", outcome)], value(count)))

@@ -136,7 +136,8 @@ fn has_rest(journal: &Path, end: u64) -> io::Result<bool> {
 
 /// Copies and flushes the beginning of a file.
 fn copy(from: &Path, to: &Path, bytes: u64) -> io::Result<()> {
-    let (mut source, mut copy) = (File::open(from)?.take(bytes), File::create(to)?);
+    let mut source = File::open(from)?.take(bytes);
+    let mut copy = File::create(to)?;
     let mut buffer = Vec::new();
     loop {
         buffer.clear();

@@ -342,7 +342,8 @@ pub(crate) fn start_opened_by(
     let updater = IndexUpdater::new(directory, owner, budgets.search_memory_bytes, index.clone());
     let indexer =
         recovered.identity.voter.node().map(|_| indexer::start(updater, storage.kv_mut().freezer())).transpose()?;
-    let (freezes, memo) = (Freezes::default(), Arc::new(Memo::new(storage.kv_mut().stamps.clone()).into()));
+    let freezes = Freezes::default();
+    let memo = Arc::new(Memo::new(storage.kv_mut().stamps.clone()).into());
     let mut state = StorageThread {
         walks,
         indexer,
@@ -433,7 +434,9 @@ impl StorageThread {
 
 /// Waits for a request, and takes those queued after it. The flag is true if the thread must stop afterwards.
 fn next_group(waiting: &Receiver<Call>) -> (Vec<StorageRequest>, Vec<Inspection>, bool) {
-    let (mut requests, mut inspections, mut pages) = (Vec::new(), Vec::new(), 0);
+    let mut requests = Vec::new();
+    let mut inspections = Vec::new();
+    let mut pages = 0;
     let first = waiting.recv().unwrap_or(Call::Stop); // All handles were dropped.
     for call in std::iter::once(first).chain(waiting.try_iter()) {
         match call {

@@ -77,7 +77,8 @@ impl Folder {
     pub fn require_data(&self, settings: &Settings) -> Result<(), Failure> {
         let data = &settings.node.data_dir;
         if self.is_founded() && crate::plan::is_single(settings) && !data.join("engine").exists() {
-            let (data, mark) = (data.display(), self.path(FOUNDED));
+            let data = data.display();
+            let mark = self.path(FOUNDED);
             return Err(Failure(format!(
                 "this server has had data, but {data} has none. Put them back, or run `lockstep restore BACKUP`. \
                  To begin with an empty team, delete {mark} and the folder `witness` beside it"

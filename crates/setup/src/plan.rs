@@ -89,7 +89,8 @@ impl Plan {
     }
 
     pub(crate) fn fresh(folder: Folder, signer: Signer, secret: &str, (number, only): (u32, Option<Part>)) -> Self {
-        let (files, authority) = (vec![(AUTHORITY_KEY.to_owned(), signer.key.clone())], signer.certificate.clone());
+        let files = vec![(AUTHORITY_KEY.to_owned(), signer.key.clone())];
+        let authority = signer.certificate.clone();
         let mut plan = Self { folder, changes: Changes::default(), files, signer };
         plan.add_file("cluster.secret_file", "secret", format!("{secret}\n"));
         plan.add_file("cluster.tls_authority", AUTHORITY, authority);
@@ -117,7 +118,8 @@ impl Plan {
 
     /// Chooses between an ordered certificate, a given one, and a proxy.
     fn publish(&mut self, url: &str, flags: &Serve, old: &Settings, own: IpAddr) -> Result<(), Failure> {
-        let (has_tls, had_tls) = (flags.proxy.is_empty(), old.acme.enabled || old.gateway_tls().is_some());
+        let has_tls = flags.proxy.is_empty();
+        let had_tls = old.acme.enabled || old.gateway_tls().is_some();
         let orders = has_tls && flags.certificate.is_none();
         if orders && certifiable_host(url).is_none() {
             return Err(Failure(format!(
@@ -220,7 +222,8 @@ pub fn is_single(settings: &Settings) -> bool {
 
 /// A server without a host name opens no port to other machines. Only a single server follows a changed address.
 fn usual_host(flags: &Serve, old: &Settings) -> Result<String, Failure> {
-    let (ip, is_single) = (old.node.listen.ip(), is_single(old));
+    let ip = old.node.listen.ip();
+    let is_single = is_single(old);
     if is_single && ip == LOOPBACK && flags.url.is_some() && old.gateway.url.is_empty() {
         return Ok(network::main_address().unwrap_or(LOOPBACK).to_string());
     }

@@ -122,7 +122,8 @@ async fn provider(sso: &Sso, target: &Target) -> Result<Provider, Failure> {
 }
 
 fn shown(rules: &SignInRules, redirect: &str) -> Output {
-    let (mut answer, mut sso) = (json!(RulesJson::from(rules)), vec!["single sign-on:   off".to_owned()]);
+    let mut answer = json!(RulesJson::from(rules));
+    let mut sso = vec!["single sign-on:   off".to_owned()];
     answer["redirect_uri"] = json!(redirect);
     if let Some(Provider { name, issuer, client_id, domains, groups, allows_anyone, .. }) = &rules.provider {
         answer["sso"] = json!({

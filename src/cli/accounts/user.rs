@@ -244,8 +244,8 @@ fn manage(what: &Manage, target: &Target) -> Result<Output, Failure> {
                 Ok((json!({ "handle": user.as_str() }), vec![format!("{user} is changed{links}")]))
             }
             Manage::Admit { handle, channel } => {
-                let (member, channel) =
-                    (active(operator, handle).await?, private_channels::named(operator, channel).await?);
+                let member = active(operator, handle).await?;
+                let channel = private_channels::named(operator, channel).await?;
                 operator.write(AddMemberAsOperator { channel: channel.clone(), member: member.clone() }).await?;
                 let answer = json!({ "handle": member.as_str(), "channel": channel.as_str() });
                 Ok((answer, vec![format!("{member} is a member of {channel}")]))

@@ -96,7 +96,8 @@ async fn find_or_create(operator: &Operator, typed: &str) -> Result<ChannelName,
 async fn is_made_by_admin(operator: &Operator, channel: &ChannelName) -> Result<bool, Failure> {
     let all = private_channels::all(operator).await?.unwrap_or_default();
     let Some(listed) = all.into_iter().find(|listed| listed.channel.name == *channel) else { return Ok(false) };
-    let (names, window) = (Some(vec![listed.channel.created_by]), Window { skip: 0, limit: 1 });
+    let names = Some(vec![listed.channel.created_by]);
+    let window = Window { skip: 0, limit: 1 };
     let admins = FindUsers { words: None, names, filter: UserFilter::Admins, channel: None, window };
     Ok(operator.read(admins).await?.total > 0)
 }

@@ -175,7 +175,8 @@ fn members(dir: &Path, nodes: &[Endpoint], gateways: &[Endpoint]) -> Vec<Member>
         Member { name, command: "node", endpoint: endpoint.clone(), own }
     };
     let gateway = |(number, endpoint): (u32, &Endpoint)| {
-        let (name, witness) = (format!("gateway-{number}"), endpoint.second_port(CLIENT_PORT));
+        let name = format!("gateway-{number}");
+        let witness = endpoint.second_port(CLIENT_PORT);
         let folder = dir.join(&name);
         let own = format!(
             "[gateway]\nname = {name:?}\nlisten = {:?}\nurl = {:?}\ntls_certificate = {:?}\ntls_key = {:?}\n\n\
@@ -225,7 +226,8 @@ fn write(path: &Path, text: &str) -> Result<(), Failure> {
 
 /// Creates the top folder with the one file that everybody may read. The services must be able to pass through it.
 fn write_public(dir: &Path, authority: &Authority) -> Result<(), Failure> {
-    let (file, is_new) = (dir.join(CLIENTS_FILE), !dir.exists());
+    let file = dir.join(CLIENTS_FILE);
+    let is_new = !dir.exists();
     let written = || {
         fs::create_dir_all(dir)?;
         if is_new {

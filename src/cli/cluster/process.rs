@@ -116,7 +116,8 @@ pub fn gateway_plan(settings: &Settings) -> Result<GatewayPlan, Failure> {
         requests_max: settings.queue.max_ops,
         machine: witness_address.or((settings.node.id > 0).then(|| settings.node_address())),
     };
-    let (name, listen) = (settings.gateway.name.clone(), settings.gateway.listen);
+    let name = settings.gateway.name.clone();
+    let listen = settings.gateway.listen;
     let url = settings.gateway_url();
     Ok(GatewayPlan {
         config,
@@ -166,7 +167,8 @@ fn begin(arguments: &Arguments, role: Role) -> Result<(Settings, Option<PidFile>
 pub fn prepare(settings: &mut Settings, role: Role) {
     begin_logger(&settings.logger.level);
     crate::panics::halt_on_panic();
-    let (files, clients) = (raise_open_files_max(), settings.gateway.connections_max as u64);
+    let files = raise_open_files_max();
+    let clients = settings.gateway.connections_max as u64;
     if role == Role::Gateway
         && let Some(files) = files.filter(|files| *files < clients + OTHER_FILES)
     {

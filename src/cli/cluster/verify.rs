@@ -101,7 +101,8 @@ impl Run {
                 let answer = self.operator.port.freeze(address, at, FREEZE_WAIT);
                 async move { (id, answer.await) }
             });
-            let (mut tickets, mut freezes) = (BTreeMap::new(), Vec::new());
+            let mut tickets = BTreeMap::new();
+            let mut freezes = Vec::new();
             for (id, answer) in join_all(asked).await {
                 match &answer {
                     Ok(FreezeAnswer::Frozen { ticket, .. }) => drop(tickets.insert(id, *ticket)),
@@ -210,7 +211,8 @@ impl Report {
 
     fn lines(&self) -> Vec<String> {
         let count = self.verdict.findings.len();
-        let (index, view) = (self.index, self.view.number);
+        let index = self.index;
+        let view = self.view.number;
         let head = match (self.verdict.is_good(), self.verdict.reference) {
             (true, _) if !self.is_good() => {
                 format!("The stores are equal at entry {index}, view {view}, but NOT ALL FILES ARE WHOLE.")
@@ -261,7 +263,8 @@ impl Report {
             such.map(|(id, _)| id.to_string()).collect::<Vec<_>>().join(", ")
         };
         let is_other = |finding: &Finding| matches!(finding, Finding::OtherHistory | Finding::OtherStore);
-        let (differ, rotten) = (ids(is_other), ids(|finding| matches!(finding, Finding::Unreadable(_))));
+        let differ = ids(is_other);
+        let rotten = ids(|finding| matches!(finding, Finding::Unreadable(_)));
         let away = ids(|finding| matches!(finding, Finding::NotCompared(_)));
         let empty = "`lockstep drain ID`, stop it, put its data directory aside, and start it with an empty one: it copies \
                      everything from the primary";

@@ -14,6 +14,7 @@ pub fn peer_key(settings: &Settings) -> Result<PeerKey, Failure> {
 /// The credentials of a process whose own peer port others reach at `address`.
 pub fn peer_key_at(settings: &Settings, address: Option<Address>) -> Result<PeerKey, Failure> {
     let host = address.and_then(|address| Some(address.as_str().rsplit_once(':')?.0.to_owned()));
-    let (secret, files) = (settings.secret()?, settings.cluster_tls().map(|files| TlsFiles { host, ..files }));
+    let secret = settings.secret()?;
+    let files = settings.cluster_tls().map(|files| TlsFiles { host, ..files });
     PeerKey::new(secret.as_str(), files.as_ref(), settings.cluster.tls_required).map_err(Failure::new)
 }

@@ -148,7 +148,8 @@ impl SearchPaths<'_> {
     /// The folder must belong to this user. Settings from a stranger could send any readable file to the stranger's
     /// server, as the secret.
     fn demo(&self) -> Option<PathBuf> {
-        let (owner, me) = (self.demo.symlink_metadata().ok()?.uid(), std::fs::metadata("/proc/self").ok()?.uid());
+        let owner = self.demo.symlink_metadata().ok()?.uid();
+        let me = std::fs::metadata("/proc/self").ok()?.uid();
         Some(self.demo.join(SETTINGS_FILE)).filter(|file| owner == me && file.exists())
     }
 }

@@ -96,7 +96,9 @@ fn line(message: &Value, channel_label: &str) -> String {
         [format!("forwarded from {}:", field(copy, "user"))].into_iter().chain(quoted)
     });
     let text = lines.chain(forwarded).chain(files).collect::<Vec<_>>().join("\n    ");
-    let (at, user, id) = (moment(&field(message, "posted_at")), field(message, "user"), field(message, "id"));
+    let at = moment(&field(message, "posted_at"));
+    let user = field(message, "user");
+    let id = field(message, "id");
     format!("{at}  {channel_label}{user}  [{id}]{stars}{reactions}{thread}{mark}\n    {text}")
 }
 

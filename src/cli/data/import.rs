@@ -156,7 +156,8 @@ async fn import(arguments: &Slack) -> Result<Report, Failure> {
     cluster.record(Act::Import).await;
     people_and_conversations(&cluster, &writer, &mut walk, &prepared).await?;
     let report = messages(writer, walk, prepared.folders, "importing day files").await?;
-    let (writer, phase) = (Writer::new(&cluster), Phase::of("marking conversations as read", prepared.targets.len()));
+    let writer = Writer::new(&cluster);
+    let phase = Phase::of("marking conversations as read", prepared.targets.len());
     let mark = async |target: &Target| writer.mark_read(&target.channel).await.map(|()| phase.advance(1));
     at_once(MARKED_AT_ONCE, &prepared.targets, mark).await?;
     Ok(report)

@@ -229,7 +229,8 @@ fn move_into_place(draft: &Path, directory: &Path, config: &Path) -> Result<(), 
 
 /// Root gives the directory to the owner of the settings, because the node runs as that user.
 fn chown_tree(path: &Path, config: &Path) -> std::io::Result<()> {
-    let (own, wanted) = (fs::symlink_metadata(path)?, fs::metadata(config)?);
+    let own = fs::symlink_metadata(path)?;
+    let wanted = fs::metadata(config)?;
     if own.is_dir() {
         fs::read_dir(path)?.try_for_each(|entry| chown_tree(&entry?.path(), config))?;
     }
@@ -307,7 +308,8 @@ fn bootstrap(
 
 fn first_view(settings: &Settings, incarnation: Incarnation, last: &Summary) -> Result<View, Failure> {
     let cluster = u128::from_le_bytes(lockstep_setup::random()?);
-    let (me, address) = (NodeId(settings.node.id), settings.node_address());
+    let me = NodeId(settings.node.id);
+    let address = settings.node_address();
     // Event positions name a view, but no cluster. The gap in view numbers gives `reset` to clients that followed the
     // old cluster beyond the backup (`docs/internals/protocol.md`, section 13).
     let made = ViewNumber(last.head.view.0.saturating_add(VIEWS_SKIPPED));

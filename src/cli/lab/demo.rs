@@ -164,7 +164,8 @@ async fn wait_until_ready(layout: &Layout, children: &mut Children) -> Result<()
     let mut waited_for: Vec<&Member> = layout.gateways().collect();
     while let Some(gateway) = waited_for.last() {
         if let Some((name, how)) = children.reap().first() {
-            let (log, removed) = (layout.log(name), rejoin_advice(layout, name));
+            let log = layout.log(name);
+            let removed = rejoin_advice(layout, name);
             return Err(Failure::new(format!(
                 "{name} {how} before the cluster served; its last lines:\n{}{}",
                 tail(&log),

@@ -58,7 +58,8 @@ pub fn text(name: &str, start: &str, Paths { folder, backups, read }: Paths<'_>,
     // These two settings hide folders, and must not hide those of the process.
     let is_needed = |top: &&str| [folder].iter().chain(&backups).chain(read).any(|path| path.starts_with(top));
     let is_outside = |hidden: &[&str]| if hidden.iter().any(is_needed) { "no" } else { "yes" };
-    let (homes, temporary) = (is_outside(&["/home", "/root", "/run/user"]), is_outside(&["/tmp", "/var/tmp"]));
+    let homes = is_outside(&["/home", "/root", "/run/user"]);
+    let temporary = is_outside(&["/tmp", "/var/tmp"]);
     // Without the dash, systemd refuses to start a unit whose path is missing.
     let optional = backups.map(|path| quoted(path).replacen('"', " \"-", 1));
     let folders = quoted(folder) + &optional.unwrap_or_default() + BACKUP_PLACES;

@@ -64,7 +64,8 @@ fn man(command: &Command) -> Man {
 
 /// The page of the program groups its commands as the help does.
 fn page(command: &Command) -> io::Result<Vec<u8>> {
-    let (man, mut page) = (man(command), Vec::new());
+    let man = man(command);
+    let mut page = Vec::new();
     if command.get_name() != "lockstep" {
         man.render(&mut page)?;
         return Ok(page);

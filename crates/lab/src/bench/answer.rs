@@ -104,7 +104,8 @@ impl Expected {
     ) -> Result<(), Violation> {
         let message = one(body)?;
         self.same(outcome_log, asked, &message)?;
-        let (name, id) = (self.callers.user_of(user), asked.id);
+        let name = self.callers.user_of(user);
+        let id = asked.id;
         match (star, message.starred_by.iter().any(|by| *by == name)) {
             (true, false) => Err(Violation::StarLost { writer: user, id }),
             (false, true) => Err(Violation::StarStrange { id, user: name }),

@@ -114,7 +114,8 @@ async fn read_all_back(finished: &mut Finished) -> Vec<ReadBack> {
 
 fn report(plan: &Plan, finished: Finished, measured: Measured, read_back: Vec<ReadBack>) -> Report {
     let Finished { outcome_log, tally, followed, .. } = finished;
-    let (seconds, all) = (plan.lasts.as_secs_f64(), tally.all());
+    let seconds = plan.lasts.as_secs_f64();
+    let all = tally.all();
     let schedule = |rate| report::Schedule {
         rate,
         unsent: measured.unsent,

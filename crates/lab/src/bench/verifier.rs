@@ -36,7 +36,8 @@ impl<'a> Verifier<'a> {
         violations: &'a mut Violations,
     ) -> Self {
         let stars = outcome_log.stars();
-        let (seen, latest) = (BTreeMap::new(), BTreeMap::new());
+        let seen = BTreeMap::new();
+        let latest = BTreeMap::new();
         Self { outcome_log, expected, gateway, stars, seen, channel: 0, last: None, latest, violations }
     }
 

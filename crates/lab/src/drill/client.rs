@@ -122,9 +122,12 @@ impl Client {
     /// `number` also selects the preferred gateway.
     pub fn new(shared: Rc<Shared>, number: Number, seed: u64) -> Self {
         let connections = shared.gateways.iter().map(|gateway| Connection::new([gateway.clone()].into(), 0));
-        let (connections, encoder) = (connections.collect(), shared.tokens.encoder(&Names::user(number)));
+        let connections = connections.collect();
+        let encoder = shared.tokens.encoder(&Names::user(number));
         let random = fastrand::Rng::with_seed(seed.wrapping_mul(1_000).wrapping_add(u64::from(number)));
-        let (stars, reactions, texts) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
+        let stars = BTreeMap::new();
+        let reactions = BTreeMap::new();
+        let texts = BTreeMap::new();
         Self { shared, number, random, connections, encoder, calls: 0, stars, reactions, texts }
     }
 
@@ -151,7 +154,9 @@ impl Client {
         let called = self.shared.record.borrow_mut().now();
         self.calls += 1;
         let key = format!("{}-{}-{}", self.shared.names.run, self.number, self.calls);
-        let (mut gateway, mut tries, mut in_doubt) = (self.home(), 0, false);
+        let mut gateway = self.home();
+        let mut tries = 0;
+        let mut in_doubt = false;
         let outcome = loop {
             tries += 1;
             let told = self.ask(gateway, &operation, &key).await;

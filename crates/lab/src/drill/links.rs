@@ -119,7 +119,9 @@ impl Links {
         if far.write_all(&first).is_err() {
             return;
         }
-        let (links, here, there) = (self.clone(), from.clone(), to.to_owned());
+        let links = self.clone();
+        let here = from.clone();
+        let there = to.to_owned();
         thread::spawn(move || links.pump(back_from, back_to, &there, &here));
         self.pump(near, far, &from, to);
     }

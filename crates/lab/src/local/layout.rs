@@ -82,7 +82,8 @@ impl Member {
 
     /// The relay's port and the member's own peer port. `None` without a relay.
     pub fn relay(&self) -> Option<(u16, u16)> {
-        let (listen, relay) = (self.listen_port(), self.listen_port() + RELAYED);
+        let listen = self.listen_port();
+        let relay = self.listen_port() + RELAYED;
         self.relayed.then(|| (u16::try_from(relay).unwrap_or(0), u16::try_from(listen).unwrap_or(0)))
     }
 
@@ -183,7 +184,8 @@ impl Layout {
         // Its full disk must make writes fail, which a reserve would prevent.
         let drill =
             if member.relayed { "\n[slow_replica]\nprobation_ms = 100\n\n[disk]\nreserve_bytes = 0\n" } else { "" };
-        let (seeds, secret) = (seeds.join(", "), toml_text(&self.secret()));
+        let seeds = seeds.join(", ");
+        let secret = toml_text(&self.secret());
         let cluster = format!("[cluster]\nseeds = [{seeds}]\nsecret_file = {secret}\n{drill}");
         match member.kind {
             Kind::Node => format!(

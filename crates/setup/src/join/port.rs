@@ -42,7 +42,8 @@ pub fn serve(
     service: ClientService,
     cluster: Arc<dyn GatewayHandle>,
 ) -> Result<Server, Failure> {
-    let (signer, tls) = (folder.signer()?, Arc::new(Tls::supplied(Plain::Never)));
+    let signer = folder.signer()?;
+    let tls = Arc::new(Tls::supplied(Plain::Never));
     let (own, key) = signer.issue(network::host_of(settings.node_address().as_str()))?;
     tls.supply(Certified::from_pem(&(own + &signer.certificate), &key).map_err(Failure)?);
     let listener = network::listen(super::listen(settings), "choose other ports with --peer-port")?;

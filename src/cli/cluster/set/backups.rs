@@ -94,7 +94,8 @@ fn print_new_key() -> Result<PublicKey, Failure> {
 
 /// Root gives a folder without other files to the owner of the settings, because the server runs as that user.
 fn prepare_folder(team: &Team, folder: &Path) -> std::io::Result<()> {
-    let (own, wanted) = (folder.metadata()?, team.config.metadata()?);
+    let own = folder.metadata()?;
+    let wanted = team.config.metadata()?;
     let is_unused = fs::read_dir(folder)?.flatten().filter(|entry| entry.file_name() != "lost+found").count() == 1;
     if own.uid() == 0 && wanted.uid() != 0 && is_unused {
         // Some shares have no owners. The first backup shows whether the server can write.

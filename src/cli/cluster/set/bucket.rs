@@ -28,7 +28,8 @@ pub struct Arguments {
 impl Arguments {
     pub(super) async fn run(&self, team: &Team) -> Result<(), Failure> {
         let Some(address) = &self.address else { return leave(team).await };
-        let (service, policy) = (team.operator.service(), team.own.outgoing_policy()?);
+        let service = team.operator.service();
+        let policy = team.own.outgoing_policy()?;
         let settings = self.access.bucket(address, &policy).await?;
         let before: BucketChoice = service.read_vault().await?;
         require_no_other(&before, &settings)?;

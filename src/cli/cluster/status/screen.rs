@@ -20,7 +20,8 @@ const TITLES: [&str; 7] = ["NODE", "ADDRESS", "STATE", "LOG END", "APPLIED", "LA
 pub fn screen(cluster: &Value, health: Health, width: Option<usize>) -> Vec<String> {
     let width = width.unwrap_or(usize::MAX);
     let mut lines = head(cluster, health);
-    let (titles, members) = (row(&TITLES, ""), members(cluster));
+    let titles = row(&TITLES, "");
+    let members = members(cluster);
     let rows: Vec<_> =
         members.iter().map(|member| row(&member.cells.each_ref().map(String::as_str), &member.detail)).collect();
     if rows.iter().chain([&titles]).all(|row| row.chars().count() <= width) {
@@ -41,7 +42,8 @@ fn wrapped(line: &str, width: usize) -> Vec<String> {
         return vec![line.to_owned()];
     }
     let indent = line.len() - line.trim_start().len();
-    let (first, later) = (" ".repeat(indent), " ".repeat(indent + 2));
+    let first = " ".repeat(indent);
+    let later = " ".repeat(indent + 2);
     let options = textwrap::Options::new(width).initial_indent(&first).subsequent_indent(&later);
     textwrap::wrap(line.trim_start(), options).into_iter().map(Cow::into_owned).collect()
 }
@@ -151,7 +153,8 @@ fn job(job: &Value) -> String {
         Some("backup") => ("Nightly backup", "made"),
         _ => ("Mail", "sent"),
     };
-    let (gateway, trouble) = (or_none(&field(job, "gateway")), &job["trouble"]);
+    let gateway = or_none(&field(job, "gateway"));
+    let trouble = &job["trouble"];
     if trouble.is_null() && job["runs"] == false {
         return format!("{name}: {verb} by nobody, because {gateway} does not run");
     }
@@ -272,7 +275,9 @@ fn sync(sync: &Value) -> Vec<String> {
         return Vec::new();
     }
     let part = |name: &str| field(sync, name);
-    let (node, phase, index) = (part("node"), part("phase"), part("index"));
+    let node = part("node");
+    let phase = part("phase");
+    let index = part("index");
     let percent = sync["percent"].as_u64().map(|percent| format!(" {percent} %")).unwrap_or_default();
     let (bytes, total) = (part("bytes"), part("bytes_total"));
     let line = format!("Node {node} joins: {phase}{percent}, {bytes} of {total} bytes, entry {index}");

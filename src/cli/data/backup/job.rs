@@ -56,7 +56,9 @@ pub fn start(service: &ClientService, settings: &Settings, config: &Path) {
     if settings.outgoing.rehearsal {
         return;
     }
-    let (service, gateway, config) = (service.clone(), settings.gateway.name.clone(), config.to_owned());
+    let service = service.clone();
+    let gateway = settings.gateway.name.clone();
+    let config = config.to_owned();
     actix_rt::spawn(async move {
         loop {
             sleep(POLL).await;

@@ -105,7 +105,8 @@ impl<'a> Planner<'a> {
         // The same archive must count as newer, because the earlier import did not follow its members.
         let earlier_as_of = Timestamp(own.filter_map(|link| link.newest).max().unwrap_or_default().0.saturating_sub(1));
         let used = all.iter().map(|link| &link.channel).chain(chosen.values()).cloned().collect();
-        let (names, is_closed) = (Names::default(), cluster.is_closed().await?);
+        let names = Names::default();
+        let is_closed = cluster.is_closed().await?;
         Ok(Self {
             cluster,
             report,
@@ -196,7 +197,8 @@ impl<'a> Planner<'a> {
         link: &ImportLink,
         chosen: Option<&ChannelName>,
     ) -> Result<Option<Target>, Failure> {
-        let (channel, age) = (&link.channel, self.age(link));
+        let channel = &link.channel;
+        let age = self.age(link);
         let members = self.cluster.members(channel, false).await?;
         let (must_move, may_move) = if chosen.is_some_and(|chosen| chosen != channel) {
             (true, !channel.is_private() || age.is_ge())
@@ -230,16 +232,20 @@ impl<'a> Planner<'a> {
         link: &ImportLink,
         members: &[UserName],
     ) -> Result<Target, Failure> {
-        let (channel, age, wanted) = (link.channel.clone(), self.age(link), &source.origin.members);
+        let channel = link.channel.clone();
+        let age = self.age(link);
+        let wanted = &source.origin.members;
         let listed = self.cluster.members(&channel, true).await?;
         // Before cluster version 10, nothing recorded which members came from the source.
         let from_source = if link.progress.is_none() && channel.is_private() { members } else { &listed };
-        let (mut joining, mut leaving) = (without(wanted, &listed), without(from_source, wanted));
+        let mut joining = without(wanted, &listed);
+        let mut leaving = without(from_source, wanted);
         if age.is_lt() || !source.lists_members {
             (joining, leaving) = (Vec::new(), Vec::new());
         }
         if channel.is_private() {
-            let (title, new) = (&source.title, without(&joining, members));
+            let title = &source.title;
+            let new = without(&joining, members);
             if age.is_eq() && !new.is_empty() {
                 let reason = format!("member who was not added: {ORDER_UNKNOWN}");
                 self.report.lose_many(&reason, &format!("{} in {title}", handles(&new)), new.len() as u64);

@@ -28,7 +28,8 @@ pub fn open(Slack { archive, .. }: &Slack) -> Result<Walk, Failure> {
 }
 
 pub async fn prepare(cluster: &Cluster, walk: &mut Walk, arguments: &Slack) -> Result<Prepared, Failure> {
-    let (links, archives) = (cluster.links().await?, cluster.archives().await?);
+    let links = cluster.links().await?;
+    let archives = cluster.archives().await?;
     recognize_workspace(walk, &links);
     let workspace = walk.report.workspace.clone();
     let own: Vec<_> = links.iter().filter(|link| split(&link.source).0 == workspace).collect();
@@ -62,7 +63,8 @@ pub async fn prepare(cluster: &Cluster, walk: &mut Walk, arguments: &Slack) -> R
     let mut planner = Planner::new(cluster, (&links, &chosen), walk.as_of, &mut walk.report).await?;
     let phase = Phase::of("comparing conversations", sources.len());
     planner.look_ahead(&sources).await?;
-    let (mut targets, mut folders) = (Vec::new(), Vec::new());
+    let mut targets = Vec::new();
+    let mut folders = Vec::new();
     for source in sources {
         let target = planner.plan(&source).await?;
         let channel = target.as_ref().map(|target| target.channel.clone());

@@ -129,7 +129,9 @@ pub fn undo(Undo { import, dry_run, common: List { config, json } }: &Undo) -> R
         let run = choose(runs(&cluster.archives().await?, &links), import.as_deref())?;
         let links: Vec<_> = links.iter().filter(|link| split(&link.source).0 == run.workspace).collect();
         cluster.record(Act::ImportUndo).await;
-        let (phase, mut found, mut removed) = (Phase::of("undoing conversations", links.len()), 0, 0);
+        let phase = Phase::of("undoing conversations", links.len());
+        let mut found = 0;
+        let mut removed = 0;
         for link in links {
             let mut held = cluster.held(&link.channel).await?;
             held.retain(|held| run.has(link, held.brought_at));

@@ -40,7 +40,8 @@ pub struct Writer<'c> {
 /// A message without the long parts, which `ImportQuery::Differences` ignores.
 fn outline(message: &ImportedMessage) -> ImportedMessage {
     let with = message.with.iter().filter(|part| !matches!(part, ImportedDetail::Extras(_) | ImportedDetail::Stars(_)));
-    let (posted_at, user) = (message.posted_at, message.user.clone());
+    let posted_at = message.posted_at;
+    let user = message.user.clone();
     ImportedMessage { posted_at, user, text: Text::deleted(), with: with.cloned().collect() }
 }
 
@@ -51,7 +52,8 @@ fn blank(posted_at: Timestamp, with: Vec<ImportedDetail>) -> ImportedMessage {
 
 /// The stretches of consecutive imported messages, as `ImportReading` takes them.
 fn stretches(messages: &[(Timestamp, Option<Timestamp>)]) -> Vec<(Timestamp, Timestamp)> {
-    let (mut stretches, mut before) = (Vec::new(), Timestamp(0));
+    let mut stretches = Vec::new();
+    let mut before = Timestamp(0);
     for group in messages.chunk_by(|one, next| one.1.is_some() == next.1.is_some()) {
         let Some(&(last, posted_at)) = group.last() else { continue };
         stretches.extend(posted_at.map(|_| (before, last)));
@@ -95,7 +97,8 @@ impl<'c> Writer<'c> {
         if target.is_taken_over {
             self.cluster.write(ReleaseImport { channel: channel.clone(), keeps_source: false }).await?;
         }
-        let (mut joining, mut leaving) = (origin.members.chunks(IMPORT_ITEMS_MAX), leaving.chunks(IMPORT_ITEMS_MAX));
+        let mut joining = origin.members.chunks(IMPORT_ITEMS_MAX);
+        let mut leaving = leaving.chunks(IMPORT_ITEMS_MAX);
         let writes = joining.len().max(leaving.len()).max(1) * usize::from(target.needs_write);
         for rest in (0..writes).rev() {
             let origin = Origin { members: joining.next().unwrap_or_default().to_vec(), ..origin.clone() };
@@ -194,7 +197,8 @@ impl<'c> Writer<'c> {
 
     /// Writes the waiting messages.
     pub async fn flush(&mut self) -> Result<(), Failure> {
-        let (waiting, answers) = (std::mem::take(&mut self.waiting), RefCell::new(std::mem::take(&mut self.answers)));
+        let waiting = std::mem::take(&mut self.waiting);
+        let answers = RefCell::new(std::mem::take(&mut self.answers));
         at_once(CALLS_AT_ONCE, waiting, async |import| self.messages(import, &answers).await).await?;
         self.answers = answers.into_inner();
         Ok(())

@@ -114,7 +114,8 @@ pub fn join_code(JoinCode { end, config, json }: &JoinCode) -> Result<ExitCode, 
         );
         return Ok(ExitCode::SUCCESS);
     }
-    let (settings, folder) = (Settings::load_any(&file)?.0, Folder(file.with_file_name(".")));
+    let settings = Settings::load_any(&file)?.0;
+    let folder = Folder(file.with_file_name("."));
     let code = block_on(async {
         let operator = Operator::new(&file, TIMEOUT)?;
         operator.is_closed().await?; // Explains a cluster that does not serve.

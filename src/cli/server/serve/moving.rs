@@ -29,7 +29,9 @@ pub(super) fn leave_old_address(plan: &Plan) -> Result<(), Failure> {
 }
 
 async fn leave(operator: &Operator, old: &Settings) -> Result<(), Failure> {
-    let (report, me, id) = (operator.gateway.cluster().await, old.node_voter(), NodeId(old.node.id));
+    let report = operator.gateway.cluster().await;
+    let me = old.node_voter();
+    let id = NodeId(old.node.id);
     if is_single(old) && report.view.as_ref().is_none_or(|view| view.replicas.len() == 1) {
         return refuse_other_gateways(&report, old);
     }

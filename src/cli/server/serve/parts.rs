@@ -43,7 +43,8 @@ struct Parts {
 
 /// Runs until a signal arrives, or until all parts are removed from the cluster.
 pub(super) async fn run(folder: &Folder, settings: &Settings, welcome: &Welcome) -> Result<Stopped, Failure> {
-    let (mut signals, mut parts) = (Signals::new().map_err(Failure::new)?, Parts::default());
+    let mut signals = Signals::new().map_err(Failure::new)?;
+    let mut parts = Parts::default();
     let stopped = tokio::select! {
         why = signals.next() => {
             log::info!("{why}: stopping");

@@ -25,7 +25,8 @@ pub(super) fn runs_gateway(report: &ClusterReport, settings: &Settings) -> bool 
 
 /// Fails if all parts are removed, or if one belongs to another cluster than the primary.
 async fn require_member(operator: &Operator, settings: &Settings) -> Result<ClusterReport, Failure> {
-    let (report, has_node) = (operator.gateway.cluster().await, settings.node.id > 0);
+    let report = operator.gateway.cluster().await;
+    let has_node = settings.node.id > 0;
     let runs_node = has_node && !has_left(&report, &settings.node_voter());
     if !runs_node && !runs_gateway(&report, settings) {
         return Err(Failure::new(format!("this machine was removed from its cluster. {JOIN_AGAIN}")));
@@ -55,7 +56,8 @@ pub(super) async fn wait_until_excluded(operator: &Operator, settings: &Settings
 
 /// Waits until this machine's client port is ready. Returns false if it runs no gateway.
 pub(super) async fn wait_for_gateway(operator: &Operator, settings: &Settings) -> Result<bool, Failure> {
-    let (mut listen, begun) = (settings.gateway.listen, Instant::now());
+    let mut listen = settings.gateway.listen;
+    let begun = Instant::now();
     if listen.ip().is_unspecified() {
         listen.set_ip(Ipv4Addr::LOCALHOST.into()); // The wildcard of IPv6 also takes IPv4.
     }

@@ -93,7 +93,8 @@ fn prepare_machine() -> Result<PathBuf, Failure> {
 fn install(plan: &Plan, program: &Path, admin: Option<UserName>) -> Result<ExitCode, Failure> {
     // A mistake in the settings must not stop a server that runs.
     let old = plan.folder.has_server().then(|| super::load(&plan.folder)).transpose()?;
-    let (settings, file) = (plan.settings()?, Path::new(UNIT_FILE));
+    let settings = plan.settings()?;
+    let file = Path::new(UNIT_FILE);
     let unit = unit_text(&plan.folder, old.as_ref().map(|(old, _)| old), &settings, program)?;
     let is_installed = file.exists();
     // A server that runs in the foreground must not be drained in vain.
@@ -103,7 +104,8 @@ fn install(plan: &Plan, program: &Path, admin: Option<UserName>) -> Result<ExitC
     if is_installed {
         execute("systemctl", ["stop", UNIT])?;
     }
-    let (welcome, written) = (Welcome::new(true, admin), write(plan, &settings, file, &unit));
+    let welcome = Welcome::new(true, admin);
+    let written = write(plan, &settings, file, &unit);
     // After a failure, the server runs on as it was.
     if written.is_ok() || is_installed {
         execute("systemctl", ["daemon-reload"])?;

@@ -146,7 +146,8 @@ async fn advise(operator: &Operator, settings: &Settings) {
 
 /// The number of copies, once this machine has all its votes at its current address. A removed part needs none.
 fn copies_if_seated(report: &ClusterReport, settings: &Settings) -> Option<usize> {
-    let (view, members) = (served(report)?, &report.primary()?.status.members);
+    let view = served(report)?;
+    let members = &report.primary()?.status.members;
     let (live, _) = report.live_voters(&view);
     let is_settled = |voter, address, is_wanted: bool| match view.seat(&voter) {
         Some(seat) => seat.address == address && live.contains(&voter),
@@ -161,7 +162,8 @@ fn copies_if_seated(report: &ClusterReport, settings: &Settings) -> Option<usize
 
 /// Waits for the gateway, and for the data node's copy. Returns the number of copies.
 async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usize, Failure> {
-    let (name, me) = (&settings.gateway.name, settings.node_voter());
+    let name = &settings.gateway.name;
+    let me = settings.node_voter();
     let has_gateway = |report: &ClusterReport| {
         let mut all = report.gateway_contacts();
         !runs_gateway(report, settings) || all.any(|gateway| gateway.name == *name && !gateway.is_overdue)
