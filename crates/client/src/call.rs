@@ -165,7 +165,7 @@ pub fn own_stars(page: &Page) -> Call<Messages> {
 /// A page of the caller's inbox. `list` is `new`, `saved` or `done`.
 pub fn inbox(list: &str, limit: u32, cursor: Option<&str>) -> Call<Value> {
     let call = Call::new("GET", "/v1/inbox".to_owned()).with("list", Some(list));
-    call.with("limit", Some(limit.to_string().as_str())).with("cursor", cursor)
+    call.with("limit", Some(limit)).with("cursor", cursor)
 }
 
 /// Marks a message as done for the caller, or takes that back.

@@ -130,22 +130,27 @@ impl Connection {
     }
 }
 
+/// Sends the request, and reads until the head of the answer is in the buffer.
+pub(crate) async fn send(stream: &mut Stream, request: &[u8], buffer: &mut BytesMut) -> Result<Head, Trouble> {
+    stream.write_all(request).await.map_err(|_| Trouble::Lost)?;
+    loop {
+        read_more(stream, buffer).await?;
+        if let Some(head) = parse(buffer).map_err(Trouble::Malformed)? {
+            return Ok(head);
+        }
+    }
+}
+
 /// The head of the answer, and how many bytes of body follow it in the buffer.
 async fn exchange(stream: &mut Stream, request: &[u8], buffer: &mut BytesMut) -> Result<(Head, usize), Trouble> {
-    stream.write_all(request).await.map_err(|_| Trouble::Lost)?;
-    let head = loop {
-        read(stream, buffer).await?;
-        if let Some(head) = parse(buffer).map_err(Trouble::Malformed)? {
-            break head;
-        }
-    };
+    let head = send(stream, request, buffer).await?;
     let Some(body_bytes) = head.body_bytes else {
         return Ok((head, read_chunks(stream, buffer, head.head_bytes).await?));
     };
     let whole = head.head_bytes + body_bytes;
     buffer.reserve(whole.saturating_sub(buffer.len()));
     while buffer.len() < whole {
-        read(stream, buffer).await?;
+        read_more(stream, buffer).await?;
     }
     if buffer.len() > whole {
         return Err(Trouble::Malformed(Malformed("more than one answer")));
@@ -158,11 +163,11 @@ async fn read_chunks(stream: &mut Stream, buffer: &mut BytesMut, head_bytes: usi
         if let Some(length) = join_chunks(&mut buffer[head_bytes..]).map_err(Trouble::Malformed)? {
             return Ok(length);
         }
-        read(stream, buffer).await?;
+        read_more(stream, buffer).await?;
     }
 }
 
-async fn read(stream: &mut Stream, buffer: &mut BytesMut) -> Result<(), Trouble> {
+pub(crate) async fn read_more(stream: &mut Stream, buffer: &mut BytesMut) -> Result<(), Trouble> {
     match stream.read_buf(buffer).await {
         Ok(0) | Err(_) => Err(Trouble::Lost),
         Ok(_) => Ok(()),

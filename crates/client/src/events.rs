@@ -4,10 +4,10 @@
 //! position.
 
 use crate::client::Client;
-use crate::connection::Trouble;
+use crate::connection::{Trouble, read_more, send};
 use crate::message::{Channel, Message};
 use crate::request::Encoder;
-use crate::response::{Malformed, parse};
+use crate::response::Malformed;
 use crate::stream::Stream;
 use crate::tries::{Next, Patience, RetryState, Try};
 use crate::{Error, Gateway};
@@ -212,21 +212,11 @@ impl Source {
 /// Sends the request. Returns the status, `Retry-After`, and the body so far. The body of a refusal is read to its
 /// `Content-Length`.
 async fn answered(stream: &mut Stream, request: &[u8]) -> Result<(u16, Option<u64>, BytesMut), Trouble> {
-    stream.write_all(request).await.map_err(|_| Trouble::Lost)?;
     let mut buffer = BytesMut::new();
-    let head = loop {
-        if stream.read_buf(&mut buffer).await.unwrap_or(0) == 0 {
-            return Err(Trouble::Lost);
-        }
-        if let Some(head) = parse(&buffer).map_err(Trouble::Malformed)? {
-            break head;
-        }
-    };
+    let head = send(stream, request, &mut buffer).await?;
     buffer.advance(head.head_bytes);
     while head.status != 200 && buffer.len() < head.body_bytes.unwrap_or(0) {
-        if stream.read_buf(&mut buffer).await.unwrap_or(0) == 0 {
-            return Err(Trouble::Lost);
-        }
+        read_more(stream, &mut buffer).await?;
     }
     Ok((head.status, head.retry_after_s, buffer))
 }
@@ -236,9 +226,7 @@ impl Open {
     async fn read(&mut self) -> Result<(), Trouble> {
         // The first chunks may have arrived with the head.
         while !self.unpack().map_err(Trouble::Malformed)? {
-            if self.stream.read_buf(&mut self.chunks).await.unwrap_or(0) == 0 {
-                return Err(Trouble::Lost);
-            }
+            read_more(&mut self.stream, &mut self.chunks).await?;
         }
         Ok(())
     }

@@ -40,10 +40,9 @@ pub fn routes() -> Vec<Route> {
 fn refuse(error: ApiError) -> HttpResponse {
     let data = Some(json!({ "code": error.code().name() }));
     let mut response = Fault { status: error.status(), code: REFUSED, message: error.detail(), data }.response(None);
-    error
-        .retry_after_s()
-        .into_iter()
-        .for_each(|seconds| drop(response.headers_mut().insert(RETRY_AFTER, seconds.into())));
+    if let Some(seconds) = error.retry_after_s() {
+        response.headers_mut().insert(RETRY_AFTER, seconds.into());
+    }
     response
 }
 
@@ -52,7 +51,9 @@ fn serve(ForeignRequest { api, request, payload, .. }: ForeignRequest<'_>) -> Lo
         answer(api, request, payload).await.unwrap_or_else(|error| {
             let challenge = (error.code() == Code::Unauthenticated).then(|| oauth::challenge(api, request)).flatten();
             let mut response = refuse(error);
-            challenge.into_iter().for_each(|value| drop(response.headers_mut().insert(WWW_AUTHENTICATE, value)));
+            if let Some(value) = challenge {
+                response.headers_mut().insert(WWW_AUTHENTICATE, value);
+            }
             response
         })
     })

@@ -85,7 +85,9 @@ impl Fault {
 
     pub fn response(self, id: Option<&RawValue>) -> HttpResponse {
         let mut error = json!({ "code": self.code, "message": brief(&self.message) });
-        self.data.into_iter().for_each(|data| error["data"] = data);
+        if let Some(data) = self.data {
+            error["data"] = data;
+        }
         response(self.status, id, "error", &error)
     }
 }

@@ -3,6 +3,7 @@
 use ipnet::IpNet;
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::LazyLock;
+use url::{Host, Url};
 
 const SPECIAL: &str = "0.0.0.0/8 10.0.0.0/8 100.64.0.0/10 127.0.0.0/8 169.254.0.0/16 172.16.0.0/12 192.0.0.0/24 \
     192.0.2.0/24 192.88.99.0/24 192.168.0.0/16 198.18.0.0/15 198.51.100.0/24 203.0.113.0/24 224.0.0.0/3 \
@@ -19,6 +20,16 @@ pub(crate) fn is_public(address: IpAddr) -> bool {
         address => address,
     };
     !NETWORKS.iter().any(|network| network.contains(&address))
+}
+
+/// Whether the host is `localhost` or a loopback address. It resolves no name.
+pub fn is_loopback(url: &Url) -> bool {
+    match url.host() {
+        Some(Host::Domain(name)) => name == "localhost",
+        Some(Host::Ipv4(address)) => address.is_loopback(),
+        Some(Host::Ipv6(address)) => address.is_loopback(),
+        None => false,
+    }
 }
 
 #[cfg(test)]

@@ -93,16 +93,12 @@ impl Policy {
         if self.allowed_hosts.is_empty() { of_team.clone() } else { self.allowed_hosts.clone() }
     }
 
-    /// The same rules, with one more exception: `host:port`.
-    pub fn with_exception(&self, host: String) -> Self {
-        let allowed_hosts = self.exceptions().into_iter().chain([host]).collect();
-        Self { allowed_hosts, tls: self.tls().into(), ..self.clone() }
-    }
-
     /// The same rules, with an exception for an address that an operator has chosen.
     pub fn trusting(&self, address: &str) -> Self {
         let place = |url: Url| Some(format!("{}:{}", url.host_str()?, url.port_or_known_default()?));
-        self.with_exception(Url::parse(address).ok().and_then(place).unwrap_or_default())
+        let host = Url::parse(address).ok().and_then(place).unwrap_or_default();
+        let allowed_hosts = self.exceptions().into_iter().chain([host]).collect();
+        Self { allowed_hosts, tls: self.tls().into(), ..self.clone() }
     }
 
     /// Whether the operator has allowed the host and the port of this address.
@@ -190,12 +186,12 @@ pub struct Client {
     policy: Arc<Policy>,
     /// One for each origin, the last used one last. The library does not limit the origins of a pool.
     pools: RefCell<VecDeque<(Origin, Pool)>>,
-    places: Semaphore,
+    permits: Semaphore,
 }
 
 impl Client {
     pub fn new(policy: Arc<Policy>) -> Self {
-        Self { policy, pools: RefCell::default(), places: Semaphore::new(CONNECTIONS_MAX) }
+        Self { policy, pools: RefCell::default(), permits: Semaphore::new(CONNECTIONS_MAX) }
     }
 
     fn new_pool(&self) -> Pool {
@@ -234,7 +230,8 @@ impl Client {
         let request = request.method(method).body(Full::from(body));
         let request = request.map_err(|error| Fault::new(&host, Step::Address, format!("no request fits: {error}")))?;
         let response = self.pool(url).request(request).await.map_err(|error| fault_of(&host, &error))?;
-        let broken = move |error| Fault::new(&host, Step::Answer, format!("its answer broke off: {}", root(&error)));
+        let broken =
+            move |error| Fault::new(&host, Step::Answer, format!("its answer broke off: {}", root_cause(&error)));
         Ok(response.map(|body| body.into_data_stream().map_err(broken).boxed()))
     }
 
@@ -267,7 +264,7 @@ impl Client {
         let url = self.policy.parse(address)?;
         let host = url.host_str().unwrap_or_default();
         let exchange = async {
-            let _place = self.places.acquire().await;
+            let _permit = self.permits.acquire().await;
             let (head, mut parts) = self.request((method, &url), headers, body.into()).await?.into_parts();
             let mut text = Vec::new();
             while text.len() < bytes_max {
@@ -308,13 +305,13 @@ fn retry_after(headers: &HeaderMap) -> Duration {
 }
 
 /// The first cause of an error. The library's own texts only name its step.
-fn root<'e>(error: &'e (dyn Error + 'static)) -> &'e (dyn Error + 'static) {
-    error.source().map_or(error, root)
+pub(crate) fn root_cause<'e>(error: &'e (dyn Error + 'static)) -> &'e (dyn Error + 'static) {
+    error.source().map_or(error, root_cause)
 }
 
 fn fault_of(host: &str, error: &legacy::Error) -> Fault {
-    let broken = || Fault::new(host, Step::Connection, format!("the connection broke: {}", root(error)));
-    root(error).downcast_ref().cloned().unwrap_or_else(broken)
+    let broken = || Fault::new(host, Step::Connection, format!("the connection broke: {}", root_cause(error)));
+    root_cause(error).downcast_ref().cloned().unwrap_or_else(broken)
 }
 
 #[cfg(test)]

@@ -15,5 +15,6 @@ pub mod preview;
 pub mod push;
 mod secret;
 
+pub use addresses::is_loopback;
 pub use fault::{Fault, Next, Step};
 pub use secret::Secret;

@@ -9,12 +9,11 @@
 mod envelopes;
 
 use crate::apps::socket::{AppSocket, is_of_app};
-use crate::methods::events;
 use crate::methods::parameters::Parameters;
 use crate::methods::refused::SlackError;
 use crate::methods::request::SlackRequest;
 use crate::methods::table::{Answer, Kind};
-use crate::methods::view;
+use crate::methods::{DEFAULT_APP_ID, events, view};
 use actix_http::ws::CloseCode;
 use actix_web::{HttpRequest, HttpResponse, web};
 use envelopes::Envelopes;
@@ -184,7 +183,7 @@ impl Socket {
         let mut items = Vec::new();
         let mut look = interval(POLL_INTERVAL);
         let mut ping = interval_at((Instant::now() + PING).into(), PING);
-        let info = json!({ "app_id": "ALOCKSTEP" });
+        let info = json!({ "app_id": DEFAULT_APP_ID });
         self.writer.text(json!({ "type": "hello", "num_connections": 1, "connection_info": info }).to_string()).await?;
         let mut unacknowledged = self.budget.claim(0);
         loop {

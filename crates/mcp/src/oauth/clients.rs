@@ -11,11 +11,12 @@ use lockstep_api::parse::names;
 use lockstep_api::state::ClientApi;
 use lockstep_chat::Label;
 use lockstep_outgoing::http::{Client as HttpClient, TIMEOUT};
+use lockstep_outgoing::is_loopback;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::time::Instant;
-use url::{Host, Url};
+use url::Url;
 
 const DOCUMENT_BYTES_MAX: usize = 16 << 10;
 /// The addresses of a registered client are part of its id, which must fit into an address.
@@ -56,15 +57,6 @@ struct Metadata {
 impl From<Metadata> for Client {
     fn from(metadata: Metadata) -> Self {
         Self { name: metadata.client_name.as_deref().and_then(names::status), redirects: metadata.redirect_uris }
-    }
-}
-
-fn is_loopback(url: &Url) -> bool {
-    match url.host() {
-        Some(Host::Domain(name)) => name == LOCAL,
-        Some(Host::Ipv4(address)) => address.is_loopback(),
-        Some(Host::Ipv6(address)) => address.is_loopback(),
-        None => false,
     }
 }
 
@@ -165,7 +157,9 @@ pub(super) async fn register(
         "client_id_issued_at": now().0 / 1_000_000, "redirect_uris": client.redirects, "token_endpoint_auth_method": "none",
         "grant_types": ["authorization_code"], "response_types": ["code"],
     });
-    client.name.iter().for_each(|name| answer["client_name"] = json!(name));
+    if let Some(name) = &client.name {
+        answer["client_name"] = json!(name);
+    }
     let ends_at = Timestamp(now().0 + REGISTRATION_LIFE_US);
     answer["client_id"] = api.seals.seal(&Registration { client, ends_at })?.into();
     Ok(answer)

@@ -7,7 +7,7 @@ pub use renewal::{Advice, advice};
 pub use transport::RETRY_AFTER_MAX_S;
 
 use crate::fault::{Fault, Next, Step};
-use crate::http::Policy;
+use crate::http::{Policy, root_cause};
 use instant_acme::{
     Account, AuthorizationStatus, ChallengeType, Error, Identifier, NewAccount, NewOrder, Order, OrderStatus, Problem,
     RetryPolicy,
@@ -115,8 +115,7 @@ async fn prove(order: &mut Order, keep: &impl AsyncFn(Keep)) -> Result<(), Error
 /// The remedy comes first, because a long cause is cut.
 fn explain(wanted: &Wanted, error: &Error, pause: Duration) -> Fault {
     let Error::Api(Problem { r#type, detail, .. }) = error else {
-        let causes = std::iter::successors(Some::<&dyn std::error::Error>(error), |error| error.source());
-        let (cause, directory) = (causes.last().unwrap_or(error), &wanted.directory);
+        let (cause, directory) = (root_cause(error), &wanted.directory);
         let remedy = "check `acme.directory`, `outgoing.tls_authority`, and this machine's access to the internet";
         let text = format!("the authority at {directory} gives no usable answer; {remedy} ({cause})");
         return Fault::new(&wanted.host, Step::Connection, text).then(Next::Retry(pause));

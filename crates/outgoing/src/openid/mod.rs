@@ -7,6 +7,7 @@ mod token;
 
 pub use claims::Claims;
 
+use crate::addresses::is_loopback;
 use crate::fault::{Fault, Step};
 use crate::http::{self, Method, Policy};
 use data_encoding::{BASE64, BASE64URL_NOPAD};
@@ -17,7 +18,7 @@ use openidconnect::{
 };
 use serde_json::Value;
 use std::error::Error;
-use url::{Host, Url, form_urlencoded};
+use url::{Url, form_urlencoded};
 
 /// Enough for a token with a few thousand groups.
 const ANSWER_BYTES_MAX: usize = 512 << 10;
@@ -45,15 +46,7 @@ impl Attempt {
 
 /// Checks the form of an issuer. Plain HTTP would expose the client's secret, so only loopback may use it.
 pub fn issuer_url(issuer: &str) -> Result<Url, Fault> {
-    let is_loopback = |host| match host {
-        Host::Domain(name) => name == "localhost",
-        Host::Ipv4(address) => address.is_loopback(),
-        Host::Ipv6(address) => address.is_loopback(),
-    };
-    let is_safe = |url: &Url| {
-        url.scheme() == "https"
-            || (url.scheme() == "http" && url.host().is_some_and(|host| is_loopback(host.to_owned())))
-    };
+    let is_safe = |url: &Url| url.scheme() == "https" || (url.scheme() == "http" && is_loopback(url));
     let rule = "must be an address with https://, such as https://accounts.google.com";
     Url::parse(issuer).ok().filter(is_safe).ok_or_else(|| Fault::new("the issuer", Step::Address, rule))
 }

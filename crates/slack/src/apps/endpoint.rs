@@ -13,7 +13,6 @@ use ring::hmac;
 use serde_json::json;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
-use url::Url;
 
 pub(super) struct Endpoint<'a> {
     app: &'a App,
@@ -41,9 +40,8 @@ pub(super) fn reason(status: Option<u16>, took: Duration) -> Reason {
 
 /// The gateway's rules, with an exception if an operator has allowed exactly this address.
 pub(super) fn policy(api: &ClientApi, app: &App, url: &String) -> Arc<Policy> {
-    let allowed = Url::parse(url).ok().filter(|_| app.record.allowed_urls.contains(url));
-    let host = allowed.and_then(|url| Some(format!("{}:{}", url.host_str()?, url.port_or_known_default()?)));
-    host.map_or_else(|| api.outgoing.policy.clone(), |host| api.outgoing.policy.with_exception(host).into())
+    let policy = &api.outgoing.policy;
+    if app.record.allowed_urls.contains(url) { Arc::new(policy.trusting(url)) } else { Arc::clone(policy) }
 }
 
 pub(super) fn not_allowed(app: &App) -> String {

@@ -26,28 +26,6 @@ const OURS: &str = "lockstep";
 /// The folder with the contents of files, as slack-advanced-exporter writes it and Mattermost reads it.
 const UPLOADS: &str = "__uploads";
 
-/// Reads a whole archive as an import into an empty, closed cluster would. Tests and fuzz targets use it.
-///
-/// # Errors
-/// If the import would stop before its first write.
-pub fn rehearse(path: &std::path::Path) -> Result<report::Report, files::Unreadable> {
-    let (mut walk, mut names, mut new) = (walk::Walk::new(files::Files::open(path)?)?, names::Names::default(), 0);
-    walk.read_users(people::Directory::default());
-    let mut folders = Vec::new();
-    for source in channels::read(&mut walk) {
-        let channel = names.channel(&source.folder, &source.id).ok();
-        walk.ids.channels.extend(channel.clone().map(|channel| (source.id, channel)));
-        folders.push((source.folder, channel));
-    }
-    let report = walk.run(&folders, &mut |step| {
-        if let walk::Step::Messages(import) = step {
-            new += import.messages.len() as u64;
-        }
-        Some(())
-    });
-    Ok(report::Report { new, ..report.unwrap_or_default() })
-}
-
 /// A string field. Any field of an archive may be missing or null, and is empty then.
 fn text<'v>(value: &'v serde_json::Value, name: &str) -> &'v str {
     value[name].as_str().unwrap_or_default()

@@ -6,6 +6,7 @@ use super::message::{instant, parse};
 use super::walk::Walk;
 use super::{OURS, UPLOADS, text};
 use lockstep_actors::wall_clock::now;
+use lockstep_api::parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::Value;
 use serde_json::value::RawValue;
@@ -16,7 +17,6 @@ pub const UNNAMED: &str = "slack";
 const USERS: &str = "users.json";
 /// A longer id of a workspace would leave no room for the id of a channel in a source.
 const TEAM_BYTES_MAX: usize = 40;
-const DAY_US: u64 = 24 * 3_600 * 1_000_000;
 
 /// The number of users of each team. The list may also have guests from other workspaces, in any order.
 fn teams(users: &[Value]) -> BTreeMap<&str, usize> {

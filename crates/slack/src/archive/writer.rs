@@ -8,9 +8,10 @@ use super::channels::LISTS;
 use super::content::Content;
 use super::{OURS, UPLOADS};
 use crate::methods::content::current;
-use crate::methods::json::{Renderer, user};
+use crate::methods::json::{Renderer, is_deleted, user};
 use crate::methods::view::{View, referred};
 use lockstep_actors::files::FileFolder;
+use lockstep_api::parse::instants::DAY_US;
 use lockstep_chat::export::{self, ExportedConversation};
 use lockstep_chat::{
     ChannelName, File as Attached, Note, PAGE_MAX, Page, Query, ReadHistory, ReadReferences, ReadReplies, Referred,
@@ -27,7 +28,6 @@ use std::io::{self, BufWriter, Write};
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
-const DAY_US: u64 = 24 * 3_600 * 1_000_000;
 /// Importers read a day file whole. A larger day continues in the next date's file. Importers take a message's time
 /// from its `ts`, not from the file name.
 const DAY_BYTES_MAX: usize = 8 << 20;
@@ -304,7 +304,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
             kv,
             |page| Query::Replies(ReadReplies { id, page }),
             |reply, notes| {
-                if notes.iter().any(|note| matches!(note, Note::DeletedAt(_))) {
+                if is_deleted(notes) {
                     return Ok(());
                 }
                 latest = self.ts(channel, reply.id, notes)?;

@@ -215,7 +215,6 @@ impl SlackRequest<'_> {
         let Message { id, channel, .. } = self.message("ts").await?.message;
         let deleted = self.write(DeleteMessage { id }).await;
         deleted.map_err(|refused| refused.replace_code("not_author", "cant_delete_message"))?;
-        let json: Value = json!({ "channel": slack::channel_id(&channel), "ts": id.to_string() });
-        Ok(json)
+        Ok(json!({ "channel": slack::channel_id(&channel), "ts": id.to_string() }))
     }
 }

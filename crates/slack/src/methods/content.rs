@@ -36,6 +36,10 @@ pub(super) fn list(parameters: &Parameters, name: &str, wrong: &'static str) -> 
     }
 }
 
+fn list_in<'v>(extras: &'v Map<String, Value>, name: &str) -> &'v [Value] {
+    extras.get(name).and_then(Value::as_array).map_or(&[][..], Vec::as_slice)
+}
+
 /// The first 40,000 characters of the text.
 fn cut(text: &str) -> &str {
     text.char_indices().nth(TEXT_CHARS_MAX).map_or(text, |(end, _)| &text[..end])
@@ -110,8 +114,8 @@ impl Content {
         extras.extend(attachments.map(|all| ("attachments".to_owned(), all.into())));
         extras.extend(beside_text(parameters));
         prepare_blocks(&mut extras);
-        let part = |name: &str| extras.get(name).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
-        let (blocks, attachments) = (part("blocks"), part("attachments"));
+        let blocks = list_in(&extras, "blocks");
+        let attachments = list_in(&extras, "attachments");
         if blocks.len() > BLOCKS_MAX || !blocks.iter().all(has_known_type) {
             let reason = format!("blocks: at most {BLOCKS_MAX}, each an object with a `type`");
             return Err(SlackError::because("invalid_blocks", reason));
@@ -169,9 +173,9 @@ pub fn current(extras: &Extras, text: &str) -> Map<String, Value> {
         return Map::new();
     }
     let mut extras: Map<String, Value> = serde_json::from_str(extras.as_str()).unwrap_or_default();
-    let part = |name: &str| extras.get(name).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
     let sent = extras.get("text").and_then(Value::as_str).unwrap_or(text);
-    let (blocks, attachments) = (part("blocks"), part("attachments"));
+    let blocks = list_in(&extras, "blocks");
+    let attachments = list_in(&extras, "attachments");
     // Release 0.2.0 stored the result of `shown`.
     let gives_text =
         cut(&shown(sent, blocks, attachments)) == text || cut(&for_people(sent, blocks, attachments)) == text;

@@ -209,11 +209,9 @@ impl SlackRequest<'_> {
             let is_listed = only.as_ref().is_none_or(|only| only.contains(json["id"].as_str().unwrap_or_default()));
             is_of_type && is_listed && !(leaves_archived_out && json["is_archived"] == true)
         };
-        let after = self.parameters.text("cursor").map(|cursor| {
-            slack::channel_of(cursor)
-                .ok_or_else(|| SlackError::because("invalid_cursor", "use `next_cursor` of the previous page"))
-        });
-        let (after, limit) = (after.transpose()?, self.parameters.limit()? as usize);
+        let cursor = self.parameters.text("cursor");
+        let after = cursor.map(|id| slack::channel_of(id).ok_or_else(SlackError::invalid_cursor)).transpose()?;
+        let limit = self.parameters.limit()? as usize;
         let (mut all, size) = (Vec::new(), (self.parameters.limit()? + 1).clamp(100, PAGE_MAX));
         let filter = private_filter(&types).filter(|_| after.as_ref().is_none_or(ChannelName::is_private));
         let page = |filter| ReadJoinedPage { user: self.me.clone(), filter, after: after.clone(), limit: size };

@@ -1,6 +1,6 @@
 //! The wrappers of an event: its id, its `event_callback`, and its envelope in Socket Mode.
 
-use super::TEAM;
+use super::{DEFAULT_APP_ID, TEAM};
 use lockstep_chat::{UserName, slack};
 use lockstep_protocol::feed::FeedEvent;
 use serde_json::{Value, json};
@@ -31,7 +31,7 @@ pub fn callback(event: &Value, id: u64, reader: &UserName) -> Value {
     json!({
         "type": "event_callback",
         "team_id": TEAM,
-        "api_app_id": "ALOCKSTEP",
+        "api_app_id": DEFAULT_APP_ID,
         "event_id": format!("Ev{id:016X}"),
         "event_time": seconds.unwrap_or_default(),
         "authorizations": [authorization],

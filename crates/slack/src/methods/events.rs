@@ -1,9 +1,9 @@
 //! Events as Slack's clients know them. `view.rs` says why bots get other forms than the remaining readers.
 
-use super::TEAM;
 use super::json::{unname_direct, user};
 use super::refused::SlackError;
 use super::view::{View, referred};
+use super::{SECOND_US, TEAM};
 use lockstep_api::state::ClientApi;
 use lockstep_chat::{
     AccountChange, By, ChannelEdit, DescribedChannel, Message, Note, NotedMessage, ReadChannel, ReadMembers,
@@ -12,8 +12,6 @@ use lockstep_chat::{
 use lockstep_protocol::feed::{Change, Event, FeedEvent, Subject};
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
-
-const SECOND_US: u64 = 1_000_000;
 
 /// None if `me` has lost access since the event.
 async fn read_now<R: TypedRead>(api: &ClientApi, me: &UserName, read: R) -> Result<Option<R::Answer>, SlackError> {

@@ -62,8 +62,7 @@ impl SlackRequest<'_> {
         let begun =
             self.write(BeginFile { channel: ChannelName::accounts(), info, bytes_max: self.api.files_bytes_max }).await;
         let id = begun.map_err(|refused| refused.replace_code("files_full", "storage_limit_reached"))?.at;
-        let caller = Caller { user: self.me.clone(), proof: self.caller.proof };
-        let code = upload::code(&self.api.outgoing.mail_keys, &caller, id, now());
+        let code = upload::code(&self.api.outgoing.mail_keys, &self.query_caller(), id, now());
         Ok(json!({ "file_id": compact('F', id), "upload_url": format!("{}/api/upload/{code}", self.asked_url()) }))
     }
 

@@ -1,5 +1,6 @@
 //! `usergroups.*`: groups of people. Only an admin's token changes them.
 
+use super::SECOND_US;
 use super::conversations::users_of;
 use super::refused::SlackError;
 use super::request::{self, SlackRequest};
@@ -11,12 +12,10 @@ use lockstep_api::service::groups::GroupEditor;
 use lockstep_api::v1::groups::handle;
 use lockstep_chat::slack::{self, TEAM};
 use lockstep_chat::{
-    AddGroup, Caller, Group, GroupChange, GroupOrigin, Label, NewGroup, PeopleRefusal, ReadGroups, Source, UserName,
+    AddGroup, Group, GroupChange, GroupOrigin, Label, NewGroup, PeopleRefusal, ReadGroups, Source, UserName,
 };
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-
-const SECOND_US: u64 = 1_000_000;
 
 fn ids(users: &[UserName]) -> Value {
     users.iter().map(|user| slack::user_id(user.as_str())).collect()
@@ -36,7 +35,7 @@ fn group_json(group: &Group) -> Value {
 
 impl SlackRequest<'_> {
     fn editor(&self, group: &UserName) -> GroupEditor<'_> {
-        let caller = Caller { user: self.me.clone(), proof: self.caller.proof };
+        let caller = self.query_caller();
         GroupEditor { service: &self.api.service, caller, source: Source::Admin, group: group.clone() }
     }
 

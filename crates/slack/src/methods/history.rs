@@ -2,6 +2,7 @@
 //!
 //! A cursor is the id of the last message that was scanned. So pages neither repeat nor skip while others post.
 
+use super::SECOND_US;
 use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
@@ -13,8 +14,6 @@ use lockstep_chat::{
 };
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
-
-const SECOND_US: u64 = 1_000_000;
 
 /// An instant as Slack's clients write it: seconds since 1970. Decimals after the sixth are cut off.
 fn instant(text: &str) -> Option<Timestamp> {
@@ -70,8 +69,7 @@ impl SlackRequest<'_> {
     /// The last message of the previous page.
     pub fn cursor(&self) -> Result<Option<Timestamp>, SlackError> {
         let Some(cursor) = self.parameters.text("cursor") else { return Ok(None) };
-        let wrong = |_| SlackError::because("invalid_cursor", "use `next_cursor` of the previous page");
-        Timestamp::parse(cursor).map(Some).map_err(wrong)
+        Timestamp::parse(cursor).map(Some).map_err(|_| SlackError::invalid_cursor())
     }
 
     /// Reads on until the page is full. Deleted messages without replies are left out, and a scan may stop early. So

@@ -1,9 +1,9 @@
 //! Messages, channels and users in Slack's JSON. Each field has the type in Slack's documentation, because some clients
 //! reject a whole page for one wrong type.
 
-use super::TEAM;
 use super::content::current;
 use super::links::compact;
+use super::{SECOND_US, TEAM};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
     AccountKind, Channel, ChannelAttributes, ChannelName, DescribedChannel, Details, File, Forward, Label, Note,
@@ -12,10 +12,12 @@ use lockstep_chat::{
 use lockstep_protocol::page::MessageRef;
 use serde_json::{Map, Value, json};
 
-const SECOND_US: u64 = 1_000_000;
-
 pub fn app_id(name: &UserName) -> String {
     lockstep_text::ids::id('A', name.as_str())
+}
+
+pub(crate) fn is_deleted(notes: &[Note]) -> bool {
+    notes.iter().any(|note| matches!(note, Note::DeletedAt(_)))
 }
 
 /// Renders JSON for the caller `me`.
@@ -37,11 +39,9 @@ impl Renderer<'_> {
             "team": TEAM,
             "text": text,
         });
-        let mut is_deleted = false;
         for note in notes {
             match note {
                 Note::EditedAt(at) => json["edited"] = json!({ "user": slack::user_id(user), "ts": at.to_string() }),
-                Note::DeletedAt(_) => is_deleted = true,
                 Note::Thread { first, .. } => json["thread_ts"] = json!(first.to_string()),
                 Note::Replies { count, last_at } => {
                     json["thread_ts"] = json!(id.to_string());
@@ -56,6 +56,7 @@ impl Renderer<'_> {
                 Note::Forward(forward) => add_attachment(&mut json, shared(forward)),
                 Note::Preview(preview) => add_attachment(&mut json, unfurled(preview)),
                 Note::PostedAt(_)
+                | Note::DeletedAt(_)
                 | Note::HasReactions
                 | Note::HasExtras
                 | Note::HasForward
@@ -66,7 +67,7 @@ impl Renderer<'_> {
                 | Note::Call(_) => {}
             }
         }
-        if is_deleted {
+        if is_deleted(notes) {
             json.get("reply_count")?;
             json["subtype"] = json!("tombstone");
             json["text"] = json!("This message was deleted.");

@@ -1,5 +1,6 @@
 //! `chat.scheduleMessage` and its relatives, and `reminders.*`. Both are scheduled messages of the caller.
 
+use super::SECOND_US;
 use super::chat::posted;
 use super::history::paged;
 use super::links::{compact, expand};
@@ -14,7 +15,6 @@ use lockstep_chat::{
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Map, Value, json};
 
-const SECOND_US: u64 = 1_000_000;
 /// Slack's limit for messages.
 const AHEAD_S_MAX: u64 = 120 * 86_400;
 const REMINDER_AHEAD_S_MAX: u64 = 366 * 86_400;

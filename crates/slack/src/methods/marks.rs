@@ -3,6 +3,7 @@
 //! Slack reports whether a star or a reaction changed anything. So these methods use operations that are refused if
 //! they would change nothing.
 
+use super::SECOND_US;
 use super::history::{paged, rendered_bytes};
 use super::refused::SlackError;
 use super::request::{SlackRequest, channel};
@@ -13,7 +14,6 @@ use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
 use serde_json::{Value, json};
 
-const SECOND_US: u64 = 1_000_000;
 /// The highest `page` number. Cursors reach the later pages.
 const PAGES_MAX: u32 = 1_000;
 

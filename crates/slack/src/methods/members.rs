@@ -108,7 +108,7 @@ impl SlackRequest<'_> {
         self.write(RemoveMember { channel, member: self.me.clone() }).await.map(|_| json!({}))
     }
 
-    fn named_user(&self) -> Result<UserName, SlackError> {
+    pub(crate) fn named_user(&self) -> Result<UserName, SlackError> {
         slack::user_of(self.parameters.needed("user")?)
             .ok_or_else(|| SlackError::because("user_not_found", "user: must be the id of a user"))
     }

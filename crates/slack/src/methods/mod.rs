@@ -49,3 +49,7 @@ pub mod webhook;
 pub const TEAM: &str = lockstep_chat::slack::TEAM;
 /// For a team that has chosen no name.
 const TEAM_NAME: &str = "Lockstep";
+pub(crate) const TEAM_DOMAIN: &str = "lockstep";
+/// The app's id for a token that belongs to no app.
+pub(crate) const DEFAULT_APP_ID: &str = "ALOCKSTEP";
+const SECOND_US: u64 = 1_000_000;

@@ -54,6 +54,19 @@ impl Parameters {
         Ok(all)
     }
 
+    /// Like `of`, but the parameter `payload` may hold all others as JSON.
+    pub(crate) async fn of_webhook(
+        api: &ClientApi,
+        request: &HttpRequest,
+        payload: web::Payload,
+    ) -> Result<Self, SlackError> {
+        let sent = Self::of(api, request, payload).await?;
+        match sent.text("payload") {
+            Some(json) => Self::of_json(json),
+            None => Ok(sent),
+        }
+    }
+
     async fn of_body(body: Bytes, kind: MediaType<'_>) -> Result<Self, SlackError> {
         if kind.is("multipart/form-data") && !body.is_empty() {
             return Self::of_parts(body, kind).await;

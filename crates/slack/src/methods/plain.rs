@@ -4,12 +4,10 @@
 //! Source: Slack's documentation of Block Kit, and of attachments.
 
 use super::blocks::{controls, is_only_kept};
-pub use lockstep_api::parse::markdown::escaped;
-
+use lockstep_api::parse::markdown::escaped;
 use serde_json::Value;
 use std::borrow::Cow;
 
-/// Escapes the characters that are special in Slack's markup.
 fn string<'v>(value: &'v Value, name: &str) -> &'v str {
     value[name].as_str().unwrap_or_default()
 }

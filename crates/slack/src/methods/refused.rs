@@ -27,6 +27,10 @@ impl SlackError {
         Self { detail: Some(brief(&detail.into()).into_owned()), ..Self::new(code) }
     }
 
+    pub(super) fn invalid_cursor() -> Self {
+        Self::because("invalid_cursor", "use `next_cursor` of the previous page")
+    }
+
     /// Replaces the code `code` with `replacement`. Some of Slack's codes depend on the method.
     #[must_use]
     pub fn replace_code(self, code: &str, replacement: &'static str) -> Self {

@@ -1,6 +1,6 @@
 //! One request of a Slack client: its parameters, its caller, and how it reads and writes.
 
-use super::json::Renderer;
+use super::json::{Renderer, is_deleted};
 use super::parameters::Parameters;
 use super::refused::SlackError;
 use super::view::{self, View};
@@ -14,7 +14,7 @@ use lockstep_api::service::Caller;
 use lockstep_api::service::ClientService;
 use lockstep_api::state::ClientApi;
 use lockstep_chat::{
-    By, Caller as QueryCaller, ChannelName, MessagePage, Note, NotedMessage, Proof, ReadChannel, ReadMessage, Referred,
+    By, Caller as QueryCaller, ChannelName, MessagePage, NotedMessage, Proof, ReadChannel, ReadMessage, Referred,
     Refusal, TypedRead, TypedWrite, UserName, slack,
 };
 use lockstep_protocol::ids::Timestamp;
@@ -91,6 +91,10 @@ impl<'a> SlackRequest<'a> {
         Ok(Self { api, parameters, caller, me, key: key.map(str::to_owned), host, budget })
     }
 
+    pub(super) fn query_caller(&self) -> QueryCaller {
+        QueryCaller { user: self.me.clone(), proof: self.caller.proof }
+    }
+
     pub fn renderer(&self) -> Renderer<'_> {
         Renderer { me: &self.me, url: &self.api.url }
     }
@@ -163,7 +167,7 @@ impl<'a> SlackRequest<'a> {
     /// Like `find_message`, but fails for a deleted message.
     pub async fn message(&self, field: &str) -> Result<NotedMessage, SlackError> {
         let found = self.find_message(field).await?;
-        if found.notes.iter().any(|note| matches!(note, Note::DeletedAt(_))) {
+        if is_deleted(&found.notes) {
             return Err(Failure::Operation(Refusal::MessageDeleted(found.message.id).into()).into());
         }
         Ok(found)

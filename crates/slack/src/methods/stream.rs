@@ -7,7 +7,7 @@ use super::chat::extras_of;
 use super::content::{Content, packed};
 use super::markdown::convert_block;
 use super::parameters::Parameters;
-use super::plain::{escaped, shown};
+use super::plain::shown;
 use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
@@ -99,7 +99,7 @@ impl Added {
         let task = growing(&old.notes).and_then(|growing| growing.status.as_ref()).filter(|_| raw == NO_TEXT_YET);
         let text = task.map_or_else(
             || markdown::text_of(&raw).map_or(raw.clone(), |text| text.to_string()),
-            |task| escaped(task.as_str()),
+            |task| markdown::escaped(task.as_str()),
         );
         let with = |text: &str, blocks: &[Value]| {
             let mut fields = Parameters(sent.0.clone());

@@ -3,7 +3,7 @@
 use super::parameters::Parameters;
 use super::refused::SlackError;
 use super::request::SlackRequest;
-use super::{TEAM, TEAM_NAME};
+use super::{TEAM, TEAM_DOMAIN, TEAM_NAME};
 use actix_web::{HttpRequest, web};
 use lockstep_actors::wall_clock::now;
 use lockstep_api::error::ApiError;
@@ -11,7 +11,7 @@ use lockstep_api::http::caller;
 use lockstep_api::parse::json_guard;
 use lockstep_api::state::ClientApi;
 use lockstep_api::v1::emoji::picture_path;
-use lockstep_chat::{Caller, CustomEmoji, ReadAccess, ReadEmoji, ReadTeamName, slack};
+use lockstep_chat::{CustomEmoji, ReadAccess, ReadEmoji, ReadTeamName, slack};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
@@ -171,13 +171,13 @@ impl SlackRequest<'_> {
     /// socket.
     async fn connect(&self, kind: Kind) -> Answer {
         self.read_own(ReadAccess).await?;
-        let caller = Caller { user: self.me.clone(), proof: self.caller.proof };
+        let caller = self.query_caller();
         let ticket =
             self.api.tickets.issue(caller, kind, now()).ok_or(ApiError::Internal("cannot serialize a ticket"))?;
         Ok(json!({
             "url": format!("{}/rtm/{ticket}", self.asked_url().replacen("http", "ws", 1)),
             "self": { "id": slack::user_id(self.me.as_str()), "name": self.me.as_str() },
-            "team": { "id": TEAM, "name": self.team_name().await, "domain": "lockstep" },
+            "team": { "id": TEAM, "name": self.team_name().await, "domain": TEAM_DOMAIN },
         }))
     }
 
@@ -201,7 +201,7 @@ impl SlackRequest<'_> {
         let name = self.team_name().await;
         let url = format!("{}/", self.api.url);
         Ok(json!({ "team": {
-            "id": TEAM, "name": name, "domain": "lockstep", "url": url,
+            "id": TEAM, "name": name, "domain": TEAM_DOMAIN, "url": url,
             "email_domain": "", "icon": { "image_default": true },
         } }))
     }

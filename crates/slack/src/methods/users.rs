@@ -14,8 +14,7 @@ impl SlackRequest<'_> {
     /// The last user of the previous page.
     pub fn user_before(&self) -> Result<Option<UserName>, SlackError> {
         let Some(cursor) = self.parameters.text("cursor") else { return Ok(None) };
-        let wrong = || SlackError::because("invalid_cursor", "use `next_cursor` of the previous page");
-        slack::user_of(cursor).map(Some).ok_or_else(wrong)
+        slack::user_of(cursor).map(Some).ok_or_else(SlackError::invalid_cursor)
     }
 
     /// A bot also gets the addresses.

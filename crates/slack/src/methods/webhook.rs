@@ -47,10 +47,7 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     let token = api.service.resolve_token(hash).await?;
     let TokenKind::Webhook { channel: own } = &token.kind else { return Err(SlackError::new("invalid_auth")) };
     caller::admit(api, request, Some(ClientKey::Webhook(hash)))?;
-    let mut sent = Parameters::of(api, request, payload).await?;
-    if let Some(json) = sent.text("payload") {
-        sent = Parameters::of_json(json)?;
-    }
+    let sent = Parameters::of_webhook(api, request, payload).await?;
     let is_of_discord = ["content", "embeds"].iter().any(|name| sent.0.contains_key(*name));
     let is_markdown = is_of_discord || request.path().starts_with("/hooks/");
     let mut sent = Parameters(discord::read(sent.0));

@@ -7,12 +7,13 @@ use super::views::stack_of;
 use super::{Person, charge, list_of, needed, outdated, text_of};
 use crate::apps::app::App;
 use crate::apps::settings::ShortcutKind;
+use crate::methods::json::is_deleted;
 use crate::methods::view;
 use lockstep_actors::wall_clock::now;
 use lockstep_api::error::{ApiError, Code, Failure};
 use lockstep_api::parse::{json_guard, names};
 use lockstep_api::signals::{Serial, Step, Verdict};
-use lockstep_chat::{Invalid, Note, ReadMessage};
+use lockstep_chat::{Invalid, ReadMessage, thread_of};
 use lockstep_protocol::operation::OperationError;
 use serde_json::{Value, json};
 use std::time::Duration;
@@ -70,15 +71,14 @@ impl Person<'_> {
     async fn message(&self, id: &str, app: Option<App>) -> Result<Source, ApiError> {
         let id = names::id(id)?;
         let noted = self.context.read(ReadMessage { id }).await?;
-        if noted.notes.iter().any(|note| matches!(note, Note::DeletedAt(_))) {
+        if is_deleted(&noted.notes) {
             return Err(outdated());
         }
         let app = match app {
             Some(app) => app,
             None => App::named(self.api, &noted.message.user).await?,
         };
-        let thread =
-            noted.notes.iter().find_map(|note| if let Note::Thread { first, .. } = note { Some(*first) } else { None });
+        let thread = thread_of(&noted.notes).map(|(first, _)| first);
         let place = Place { channel: noted.message.channel.clone(), thread };
         let mut payload = self.describe(&place, id.to_string(), false).await?;
         if !place.admits(self.api, app.name()).await? {

@@ -1,12 +1,12 @@
 //! Slash commands. They work in each conversation of the person, and give the app no right to read it.
 
 use super::responses::{Grant, Original, Place};
-use super::{DOMAIN, Person, charge, invalid_answer, needed};
+use super::{Person, charge, invalid_answer, needed};
 use crate::apps::app::App;
-use crate::methods::TEAM;
 use crate::methods::parameters::Parameters;
 use crate::methods::refused::SlackError;
 use crate::methods::view::View;
+use crate::methods::{TEAM, TEAM_DOMAIN};
 use lockstep_api::error::{ApiError, Code};
 use lockstep_api::parse::names;
 use lockstep_chat::{ChannelName, Invalid, Label, ReadApps, ReadMessage, Referred, Text, UserName, slack};
@@ -66,7 +66,7 @@ impl Person<'_> {
             "channel_id": channel["id"],
             "channel_name": channel["name"],
             "team_id": TEAM,
-            "team_domain": DOMAIN,
+            "team_domain": TEAM_DOMAIN,
             "is_enterprise_install": "false",
             "response_url": grant.url(self.api)?,
             "trigger_id": self.trigger(&app, Vec::new())?,

@@ -55,8 +55,7 @@ impl SlackRequest<'_> {
         if !self.is_bot().await? {
             return Err(SlackError::because("not_allowed_token_type", "this method needs the token of a bot"));
         }
-        let user = slack::user_of(self.parameters.needed("user")?);
-        let user = user.ok_or_else(|| SlackError::because("user_not_found", "user: must be the id of a user"))?;
+        let user = self.named_user()?;
         let to = self.parameters.needed("channel")?;
         let channel = match slack::user_of(to) {
             Some(other) => self.open_with(vec![other]).await?.name,

@@ -12,14 +12,14 @@ mod views;
 
 use super::app::App;
 use super::settings::{Command, Shortcut};
-use crate::methods::TEAM;
 use crate::methods::refused::SlackError;
+use crate::methods::{TEAM, TEAM_DOMAIN};
 use actix_web::http::Method;
 use lockstep_api::call::parameters::Value as _;
 use lockstep_api::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_api::error::{ApiError, Code};
 use lockstep_api::parse::json_guard;
-use lockstep_api::signals::{ClientId, Serial};
+use lockstep_api::signals::{ClientId, Serial, Step, Verdict};
 use lockstep_api::state::ClientApi;
 use lockstep_chat::{Invalid, PeopleRefusal, ReadApps, UserName, slack};
 use serde::{Deserialize, Serialize};
@@ -29,7 +29,6 @@ use std::time::Instant;
 use utoipa::ToSchema;
 use views::Trigger;
 
-const DOMAIN: &str = "lockstep";
 /// A signal counts once more in its sender's quota for each such part.
 const QUOTA_BYTES: usize = 8 << 10;
 
@@ -213,6 +212,11 @@ fn charge_for(api: &ClientApi, sender: &UserName, person: &UserName, bytes: usiz
     counted.map_err(|_| ApiError::TooOften { seconds: 1 })
 }
 
+/// Counts one use of `id` at all gateways. Returns false if it is used up.
+async fn try_use(api: &ClientApi, id: Serial, uses_max: u8) -> Result<bool, ApiError> {
+    Ok(api.signals.agree(Step::Use { id, uses_max }, None).await? == Verdict::Done)
+}
+
 /// One interaction of a person who may write.
 struct Person<'a> {
     context: &'a Context<'a>,
@@ -236,7 +240,7 @@ impl Person<'_> {
         let name = self.user.as_str();
         payload["type"] = json!(kind);
         payload["user"] = json!({ "id": slack::user_id(name), "username": name, "name": name, "team_id": TEAM });
-        payload["team"] = json!({ "id": TEAM, "domain": DOMAIN });
+        payload["team"] = json!({ "id": TEAM, "domain": TEAM_DOMAIN });
         (payload["enterprise"], payload["is_enterprise_install"]) = (Value::Null, json!(false));
         charge(self.api, &self.user, payload.to_string().len())?;
         let url = app.settings.options_url.as_ref().filter(|_| kind == "block_suggestion");

@@ -1,6 +1,6 @@
 //! `response_url`: an address with which an app answers one interaction, without a token and at any gateway.
 
-use super::ephemeral;
+use super::{ephemeral, try_use};
 use crate::apps::app::{App, read_as};
 use crate::methods::chat::posted;
 use crate::methods::content::Content;
@@ -17,7 +17,7 @@ use lockstep_api::error::ApiError;
 use lockstep_api::http::caller;
 use lockstep_api::limits::key::ClientKey;
 use lockstep_api::service::Caller;
-use lockstep_api::signals::{Serial, Step, Verdict};
+use lockstep_api::signals::Serial;
 use lockstep_api::state::ClientApi;
 use lockstep_chat::{ChannelName, CheckWriter, Proof, ReadChannel, Refusal, Text, UserName, slack};
 use lockstep_protocol::ids::Timestamp;
@@ -174,8 +174,7 @@ impl Grant {
 
     /// Sets a mark at all gateways. Returns whether it is new.
     async fn mark(&self, api: &ClientApi, mark: Mark) -> Result<bool, ApiError> {
-        let step = Step::Use { id: Serial(self.id.0 + mark as u64), uses_max: 1 };
-        Ok(api.signals.agree(step, None).await? == Verdict::Done)
+        try_use(api, Serial(self.id.0 + mark as u64), 1).await
     }
 
     /// Unlike `chat.update`, it keeps no old blocks or attachments.
@@ -245,11 +244,8 @@ async fn receive(ForeignRequest { api, variables, request, payload }: ForeignReq
         return Err(SlackError::new("expired_url"));
     }
     caller::admit(api, request, Some(holder(&grant.app)))?;
-    let mut sent = Parameters::of(api, request, payload).await?;
-    if let Some(json) = sent.text("payload") {
-        sent = Parameters::of_json(json)?;
-    }
-    if api.signals.agree(Step::Use { id: grant.id, uses_max: USES_MAX }, None).await? != Verdict::Done {
+    let sent = Parameters::of_webhook(api, request, payload).await?;
+    if !try_use(api, grant.id, USES_MAX).await? {
         return Err(SlackError::new("used_url"));
     }
     grant.respond(&grant.request(api, sent)).await

@@ -1,13 +1,13 @@
 //! A person submits or closes a view.
 
 use super::views::{View, stack_of};
-use super::{Person, invalid_answer, outdated};
+use super::{Person, invalid_answer, outdated, try_use};
 use crate::apps::app::App;
 use crate::methods::refused::SlackError;
 use crate::methods::table::Answer;
 use lockstep_api::error::ApiError;
 use lockstep_api::parse::json_guard;
-use lockstep_api::signals::{Serial, Step, Surface, Verdict};
+use lockstep_api::signals::{Serial, Step, Surface};
 use serde_json::{Value, json};
 use std::time::Duration;
 
@@ -32,7 +32,7 @@ impl Person<'_> {
             json!({ "view": view, "response_urls": [], "trigger_id": self.trigger(&app, stack_of(&surface))? });
         // The version is taken before the app is asked, so that only one of several submissions at once reaches it.
         let version = surface.version;
-        if self.api.signals.agree(Step::Use { id: version, uses_max: 1 }, None).await? != Verdict::Done {
+        if !try_use(self.api, version, 1).await? {
             return Err(outdated());
         }
         let submitted = self.hand_in(&app, surface, payload).await;

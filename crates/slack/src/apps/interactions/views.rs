@@ -1,7 +1,7 @@
 //! `views.open`, `views.push` and `views.update`: modals, and the triggers that allow them.
 
 use super::ephemeral::Kept;
-use super::{charge_for, list_of, text_of};
+use super::{charge_for, list_of, text_of, try_use};
 use crate::apps::app::ACK_TIMEOUT;
 use crate::methods::json::app_id;
 use crate::methods::refused::SlackError;
@@ -172,7 +172,7 @@ impl SlackRequest<'_> {
         let below = if is_pushed { stack } else { Vec::new() };
         let surface = Surface { id, version: id, app, user, client: Some(client), below, external_id: String::new() };
         let view = View::new(surface, &self.sent_view().await?)?;
-        if self.api.signals.agree(Step::Use { id, uses_max: 1 }, None).await? != Verdict::Done {
+        if !try_use(self.api, id, 1).await? {
             return Err(SlackError::new("exchanged_trigger_id"));
         }
         let signal = view.signal(self.api, if is_pushed { "push" } else { "open" })?;
