@@ -36,6 +36,8 @@ use lockstep_protocol::ids::{Address, Hash, Index, ViewNumber};
 use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::verify::{FreezeAnswer, ScanAnswer};
 use lockstep_protocol::version::FIRST;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use std::cell::{Cell, RefCell};
 use std::collections::{HashMap, VecDeque};
 use std::rc::Rc;
@@ -243,7 +245,7 @@ impl CallClient {
         let ask = async move {
             let body = peer_http::get(question, timeout).await;
             let body = body.map_err(|failed| shared.failed(&of, failed))?;
-            read(&body).ok_or_else(|| CallFailed::Refused("an answer that cannot be read".to_owned()))
+            read(&body).ok_or_else(unreadable_answer)
         };
         ask.boxed_local()
     }
@@ -259,7 +261,7 @@ impl CallClient {
         wait: Duration,
     ) -> LocalBoxFuture<'static, Result<FreezeAnswer, CallFailed>> {
         let what = format!("freeze?at={at}&wait_ms={}", wait.as_millis());
-        self.ask_within(ASK_TIMEOUT + wait, of, &what, |body| postcard::from_bytes(body).ok())
+        self.ask_within(ASK_TIMEOUT + wait, of, &what, decode)
     }
 
     /// Asks a node to scan its whole snapshot.
@@ -270,7 +272,7 @@ impl CallClient {
         timeout: Duration,
     ) -> LocalBoxFuture<'static, Result<ScanAnswer, CallFailed>> {
         let what = format!("scan?ticket={ticket}&content=true");
-        self.ask_within(timeout, of, &what, |body| postcard::from_bytes(body).ok())
+        self.ask_within(timeout, of, &what, decode)
     }
 
     /// Asks a node to read all its files. It needs cluster version 11.
@@ -279,7 +281,7 @@ impl CallClient {
         of: &Address,
         timeout: Duration,
     ) -> LocalBoxFuture<'static, Result<FileCheck, CallFailed>> {
-        self.ask_within(timeout, of, "file-check", |body| postcard::from_bytes(body).ok())
+        self.ask_within(timeout, of, "file-check", decode)
     }
 
     /// Fetches a part of a node's snapshot.
@@ -289,9 +291,8 @@ impl CallClient {
         ticket: u64,
         from: &CopyFrom,
     ) -> LocalBoxFuture<'static, Result<Copied, CallFailed>> {
-        let from = HEXLOWER.encode(&postcard::to_stdvec(from).unwrap_or_default());
-        let read = |body: &[u8]| postcard::from_bytes(body).ok();
-        self.ask_within(COPY_TIMEOUT, of, &format!("copy?ticket={ticket}&from={from}"), read)
+        let from = to_hex(from);
+        self.ask_within(COPY_TIMEOUT, of, &format!("copy?ticket={ticket}&from={from}"), decode)
     }
 
     /// Tells a data node a fact for its record. A node of an earlier release refuses it.
@@ -304,7 +305,7 @@ impl CallClient {
 
     /// The chain hash of a node's log at an index, if the node has it.
     pub fn chain_at(&self, of: &Address, at: Index) -> LocalBoxFuture<'static, Result<Option<Hash>, CallFailed>> {
-        self.ask(of, &format!("chain?at={at}"), |body| postcard::from_bytes(body).ok())
+        self.ask(of, &format!("chain?at={at}"), decode)
     }
 }
 
@@ -332,8 +333,7 @@ impl NodePort for CallClient {
     }
 
     fn leading(&self, of: &Address, known: ViewNumber) -> LocalBoxFuture<'static, Result<Leading, CallFailed>> {
-        let read = |body: &[u8]| postcard::from_bytes(body).ok();
-        let mut question = self.shared.client.get(peer_http::url(of, &format!("leading?known={known}")));
+        let mut question = self.shared.client.get(leading_url(of, known));
         if let Some(ends) = self.certificates.header() {
             question = question.insert_header((CERTIFICATES_HEADER, ends));
         }
@@ -349,14 +349,14 @@ impl NodePort for CallClient {
         if self.is_tls_optional {
             question = question.insert_header((TLS_OPTIONAL_HEADER, "1"));
         }
-        self.send(question, ASK_TIMEOUT, of, read)
+        self.send(question, ASK_TIMEOUT, of, decode)
     }
 
     fn leading_as_stranger(&self, of: &Address) -> LocalBoxFuture<'static, Result<Leading, CallFailed>> {
-        let question = self.shared.client.get(peer_http::url(of, &format!("leading?known={}", u64::MAX)));
+        let question = self.shared.client.get(leading_url(of, ViewNumber(u64::MAX)));
         // Nodes keep no record of the callers with this name.
         let question = question.insert_header((crate::server::FROM_HEADER, "health"));
-        self.send(question, ASK_TIMEOUT, of, |body| postcard::from_bytes(body).ok())
+        self.send(question, ASK_TIMEOUT, of, decode)
     }
 
     fn ask_for_file(
@@ -387,7 +387,7 @@ impl NodePort for CallClient {
             let upkeep = upkeep.ok().and_then(|body| serde_json::from_slice(&body).ok());
             let (body, versions) = answered.map_err(|failed| shared.failed(&of, failed))?;
             let report: Option<NodeReport> = serde_json::from_slice(&body).ok();
-            let report = report.ok_or_else(|| CallFailed::Refused("an answer that cannot be read".to_owned()))?;
+            let report = report.ok_or_else(unreadable_answer)?;
             Ok(NodeReport { speaks: versions.speaks, cluster_version: versions.cluster, upkeep, ..report })
         };
         ask.boxed_local()
@@ -401,7 +401,7 @@ impl NodePort for CallClient {
         wait: Duration,
     ) -> LocalBoxFuture<'static, Result<Feed, CallFailed>> {
         let after = after.map(|after| format!("after={after}&")).unwrap_or_default();
-        let consumer = HEXLOWER.encode(&postcard::to_stdvec(consumer).unwrap_or_default());
+        let consumer = to_hex(consumer);
         let what = format!("feed?{after}wait_ms={}&consumer={consumer}", wait.as_millis());
         self.ask_within(ASK_TIMEOUT + wait, of, &what, Feed::decode)
     }
@@ -416,13 +416,11 @@ impl NodePort for CallClient {
     fn signals(&self, of: &Address, after: SignalCursor) -> LocalBoxFuture<'static, Result<SignalPage, CallFailed>> {
         let url = peer_http::url(of, &format!("signals?run={}&next={}", after.run, after.next));
         let answered = peer_http::get(self.shared.client.get(url), ASK_TIMEOUT);
-        answered
-            .map(|body| body.ok().and_then(|body| postcard::from_bytes(&body).ok()).ok_or(CallFailed::Lost))
-            .boxed_local()
+        answered.map(|body| body.ok().and_then(|body| decode(&body)).ok_or(CallFailed::Lost)).boxed_local()
     }
 
     fn view_changes(&self, of: &Address, limit: usize) -> LocalBoxFuture<'static, Result<Vec<Change>, CallFailed>> {
-        self.ask(of, &format!("changes?limit={limit}"), |body| postcard::from_bytes(body).ok())
+        self.ask(of, &format!("changes?limit={limit}"), decode)
     }
 }
 
@@ -522,7 +520,7 @@ impl CallQueue {
 impl Shared {
     /// Asks one node. Returns the highest cluster version learned so far, and whether that node serves as primary.
     async fn ask_cluster_version(&self, of: &Address) -> Result<(u16, Leading), CallFailed> {
-        let url = peer_http::url(of, &format!("leading?known={}", u64::MAX));
+        let url = leading_url(of, ViewNumber(u64::MAX));
         let answered = peer_http::get_with_versions(&self.client, &url, ASK_TIMEOUT).await;
         // The call itself was not sent, so every failure here is `Unreached`.
         let (body, versions) = answered.map_err(|_| CallFailed::Unreached)?;
@@ -546,6 +544,24 @@ impl Shared {
             }
         }
     }
+}
+
+/// The answer has a view only if it is newer than `known`.
+fn leading_url(of: &Address, known: ViewNumber) -> String {
+    peer_http::url(of, &format!("leading?known={known}"))
+}
+
+fn decode<T: DeserializeOwned>(body: &[u8]) -> Option<T> {
+    postcard::from_bytes(body).ok()
+}
+
+/// Encodes a value for a query string.
+fn to_hex(value: &impl Serialize) -> String {
+    HEXLOWER.encode(&postcard::to_stdvec(value).unwrap_or_default())
+}
+
+fn unreadable_answer() -> CallFailed {
+    CallFailed::Refused("an answer that cannot be read".to_owned())
 }
 
 fn text_bytes(call: &ClientCall) -> usize {

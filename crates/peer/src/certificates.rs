@@ -4,10 +4,11 @@
 //! each `leading` request. The data nodes add these values to their reports. The first release neither sends nor reads
 //! the header.
 
-use super::versions::sender;
+use super::versions::{header_text, sender};
 use crate::key::PeerKey;
 use actix_web::http::header::HeaderMap;
 use lockstep_actors::gateway::CertificateSeen;
+use lockstep_actors::runtime::heard::NAMES_MAX;
 use lockstep_net::acceptor::tls::Tls;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -21,9 +22,6 @@ const PORTS: [&str; 2] = ["clients", "peers"];
 
 /// How long a gateway's report stays valid. This is longer than the largest `gateway.refresh_ms`.
 const REPORT_LIFETIME: Duration = Duration::from_secs(900);
-
-/// The most gateways that are remembered. A caller with the secret could make up any number.
-const NAMES_MAX: usize = 1_000;
 
 /// The certificates of one process.
 #[derive(Clone, Default)]
@@ -65,7 +63,7 @@ impl HeardCertificates {
     /// Records the header of a `leading` request. A missing header means that the gateway no longer has a certificate.
     pub fn hear(&self, headers: &HeaderMap) {
         let Some(name) = sender(headers) else { return };
-        let said = headers.get(CERTIFICATES_HEADER).and_then(|value| value.to_str().ok()).unwrap_or_default();
+        let said = header_text(headers, CERTIFICATES_HEADER).unwrap_or_default();
         let one = |part: &str| {
             let (port, end) = part.split_once('=')?;
             Some(seen(name, PORTS.into_iter().find(|known| *known == port)?, end.parse().ok()?))

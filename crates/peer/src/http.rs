@@ -5,9 +5,9 @@
 //! - **Broken**: the connection ended before the answer. The peer may only have closed a pooled connection.
 //! - **Silent**: connecting or the request timed out. The request counts as lost.
 
-use super::versions::{CLOCK_HEADER, CLUSTER_VERSION_HEADER, SPEAKS_HEADER, URL_HEADER, Versions};
+use super::versions::{CLOCK_HEADER, CLUSTER_VERSION_HEADER, SPEAKS_HEADER, URL_HEADER, Versions, parse_header};
 use crate::key::PeerKey;
-use crate::server::{FROM_HEADER, SECRET_HEADER, VERSION_HEADER};
+use crate::server::{BODY_BYTES_MAX, FROM_HEADER, SECRET_HEADER, VERSION_HEADER};
 use actix_rt::net::TcpStream;
 use actix_tls::connect::{ConnectError as TcpError, ConnectInfo, Connection, ConnectorService};
 use actix_web::dev::{Service, fn_service};
@@ -147,16 +147,15 @@ pub fn url(of: &Address, call: &str) -> String {
 
 /// Posts `body`, and returns the body of the answer.
 pub async fn post(client: &awc::Client, url: &str, body: Bytes, patience: Duration) -> Result<Bytes, RequestFailed> {
-    let answered = async {
-        read(client.post(url).insert_header((CLOCK_HEADER, wall_us())).send_body(body).await, BYTES_MAX).await
-    };
-    actix_rt::time::timeout(patience, answered).await.unwrap_or(Err(RequestFailed::Silent))
+    let answered =
+        async { read(client.post(url).insert_header((CLOCK_HEADER, wall_us())).send_body(body).await).await };
+    within(patience, answered).await
 }
 
 /// Sends a request, and returns the body of the answer.
 pub async fn get(question: awc::ClientRequest, patience: Duration) -> Result<Bytes, RequestFailed> {
-    let answered = async { read(question.insert_header((CLOCK_HEADER, wall_us())).send().await, BYTES_MAX).await };
-    actix_rt::time::timeout(patience, answered).await.unwrap_or(Err(RequestFailed::Silent))
+    let answered = async { read(question.insert_header((CLOCK_HEADER, wall_us())).send().await).await };
+    within(patience, answered).await
 }
 
 /// Like `get`, but also returns the versions from the headers of the answer. Sends no `CLOCK_HEADER`.
@@ -167,21 +166,23 @@ pub async fn get_with_versions(
 ) -> Result<(Bytes, Versions), RequestFailed> {
     let answered = async {
         let sent = client.get(url).send().await;
-        let said =
-            |name| sent.as_ref().ok().and_then(|response| response.headers().get(name)?.to_str().ok()?.parse().ok());
-        let known = |name| said(name).unwrap_or(FIRST);
+        let known = |name: &str| {
+            sent.as_ref().ok().and_then(|response| parse_header(response.headers(), name)).unwrap_or(FIRST)
+        };
         let versions = Versions { speaks: known(SPEAKS_HEADER), cluster: known(CLUSTER_VERSION_HEADER) };
-        read(sent, BYTES_MAX).await.map(|body| (body, versions))
+        read(sent).await.map(|body| (body, versions))
     };
+    within(patience, answered).await
+}
+
+async fn within<T>(
+    patience: Duration,
+    answered: impl Future<Output = Result<T, RequestFailed>>,
+) -> Result<T, RequestFailed> {
     actix_rt::time::timeout(patience, answered).await.unwrap_or(Err(RequestFailed::Silent))
 }
 
-/// The largest answer.
-const BYTES_MAX: usize = crate::server::BODY_BYTES_MAX;
-
-type Response<S> = awc::ClientResponse<S>;
-
-async fn read<S>(sent: Result<Response<S>, SendRequestError>, bytes_max: usize) -> Result<Bytes, RequestFailed>
+async fn read<S>(sent: Result<awc::ClientResponse<S>, SendRequestError>) -> Result<Bytes, RequestFailed>
 where
     S: futures_util::Stream<Item = Result<Bytes, awc::error::PayloadError>> + Unpin + 'static,
 {
@@ -190,7 +191,7 @@ where
     if status == StatusCode::NO_CONTENT {
         return Ok(Bytes::new());
     }
-    let bytes_max = if status.is_success() { bytes_max } else { REASON_BYTES_MAX };
+    let bytes_max = if status.is_success() { BODY_BYTES_MAX } else { REASON_BYTES_MAX };
     let declared = response.headers().get(header::CONTENT_LENGTH).and_then(|length| length.to_str().ok()?.parse().ok());
     // The library's own buffer starts small, and would copy a large body several times.
     let mut body = Vec::with_capacity(bytes_max.min(declared.unwrap_or_default()));

@@ -111,7 +111,7 @@ struct LaneContext {
     own_name: String,
     observer: Arc<dyn NetworkObserver>,
     refusals: Refusals,
-    envelopes: Arc<LaneMetrics>,
+    metrics: Arc<LaneMetrics>,
 }
 
 impl PeerClient {
@@ -124,18 +124,18 @@ impl PeerClient {
     ) -> Arc<Self> {
         let (key, own_name) = (key.into(), own_name.to_owned());
         let context =
-            Arc::new(LaneContext { key, own_name, observer, refusals: Refusals::default(), envelopes: Arc::default() });
+            Arc::new(LaneContext { key, own_name, observer, refusals: Refusals::default(), metrics: Arc::default() });
         let (watched, watching) = watch::channel(None);
-        let keeper = context.clone();
+        let watch_context = context.clone();
         arbiters.vital.spawn_fn(move || {
-            actix_rt::spawn(keep_watch(keeper, watching));
+            actix_rt::spawn(keep_watch(watch_context, watching));
         });
         Arc::new(Self { context, arbiters, lanes: Mutex::default(), losses: AtomicU64::new(0), watched })
     }
 
     /// The counters of sent and failed messages.
     pub fn lane_counters(&self) -> Arc<LaneMetrics> {
-        self.context.envelopes.clone()
+        self.context.metrics.clone()
     }
 
     /// A lane's task shares a thread with the actor that sends most of its messages.
@@ -166,7 +166,7 @@ impl Outbox for PeerClient {
     fn send(&self, to: &Address, envelope: Envelope) {
         let lane = envelope.message.lane();
         if self.lane(to, lane).try_send(envelope).is_err() {
-            self.context.envelopes.add(lane, false, 1);
+            self.context.metrics.add(lane, false, 1);
             let count = self.losses.fetch_add(1, Ordering::Relaxed);
             if count.is_multiple_of(LOSSES_PER_LINE) {
                 log::warn!("the queue of peer messages to {to} is full ({lane:?}): {} lost", count + 1);
@@ -248,7 +248,7 @@ async fn run_lane(context: Arc<LaneContext>, to: Address, lane: Lane, envelopes:
             copies.reset();
         }
         if !task.request(requested).await {
-            task.context.envelopes.add(lane, false, bundle.count as u64);
+            task.context.metrics.add(lane, false, bundle.count as u64);
             continue;
         }
         let must_probe = match task.open().await {
@@ -286,7 +286,7 @@ impl LaneTask {
     async fn request(&self, bundle: Bundle) -> bool {
         let (url, count) = (peer_http::url(&self.to, "letters"), bundle.count as u64);
         let posted = post_twice([&self.client, &self.retry_client], &url, bundle.body(), self.patience()).await;
-        self.context.envelopes.add(self.lane, posted.is_ok(), count);
+        self.context.metrics.add(self.lane, posted.is_ok(), count);
         if let Err(RequestFailed::Tls(reason)) = &posted {
             self.context.refusals.log_tls(&self.to, reason);
         }
@@ -339,7 +339,7 @@ impl LaneTask {
             };
         }
         log::debug!("a stream to {} has ended, or does not answer ({:?})", self.to, self.lane);
-        self.context.envelopes.add(self.lane, false, line.unwritten);
+        self.context.metrics.add(self.lane, false, line.unwritten);
         let is_silent = line.asked_at.is_some_and(|at| at.elapsed() >= self.patience());
         line.unwritten > 0 || (!is_silent && line.sent_at.is_some_and(|at| at.elapsed() < TIMEOUT))
     }
@@ -347,7 +347,7 @@ impl LaneTask {
     /// Returns whether the stream is still open.
     fn on_event(&self, line: &mut Line<'_>, event: LineEvent) -> bool {
         match event {
-            LineEvent::Written => self.context.envelopes.add(self.lane, true, std::mem::take(&mut line.unwritten)),
+            LineEvent::Written => self.context.metrics.add(self.lane, true, std::mem::take(&mut line.unwritten)),
             LineEvent::Frame(ws::Frame::Pong(payload)) => {
                 line.asked_at = None;
                 line.copies.on_pong(&payload);

@@ -202,7 +202,7 @@ impl PeerApi {
         if !constant_time_eq(self.key.secret.as_bytes(), shown) {
             return Some(PeerRefused::Secret);
         }
-        let theirs = headers.get(VERSION_HEADER).and_then(|value| value.to_str().ok()).unwrap_or_default();
+        let theirs = versions::header_text(headers, VERSION_HEADER).unwrap_or_default();
         let is_ours = theirs.parse() == Ok(PROTOCOL_VERSION);
         if !is_ours {
             return Some(PeerRefused::Version { theirs: theirs.to_owned() });

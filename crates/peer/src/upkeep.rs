@@ -4,7 +4,7 @@
 //! Each data node keeps its own record, and `lockstep status` merges them. Earlier releases answer both requests with
 //! 404, and do not send the headers.
 
-use super::versions::{sender, url};
+use super::versions::{header_text, parse_header, sender, url};
 use actix_web::http::header::HeaderMap;
 use lockstep_actors::gateway::{GatewayContact, ProcessFacts, Upkeep};
 use lockstep_actors::metrics::StorageMetrics;
@@ -90,14 +90,14 @@ impl UpkeepRecord {
     /// Records a `leading` request, unless a command has sent it.
     pub fn hear_probe(&self, headers: &HeaderMap) {
         let Some(name) = sender(headers).filter(|name| !COMMANDS.contains(name)) else { return };
-        let refresh_ms = headers.get(REFRESH_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
+        let refresh_ms = parse_header(headers, REFRESH_HEADER);
         let probe = Probe {
             at: Instant::now(),
             refresh: Duration::from_millis(refresh_ms.unwrap_or(REFRESH_MS).into()),
             url: url(headers).map(str::to_owned),
-            machine_url: headers.get(MACHINE_URL_HEADER).and_then(|url| url.to_str().ok()).map(str::to_owned),
+            machine_url: header_text(headers, MACHINE_URL_HEADER).map(str::to_owned),
             is_tls_optional: headers.contains_key(TLS_OPTIONAL_HEADER),
-            people: headers.get(PEOPLE_HEADER).and_then(|value| value.to_str().ok()?.parse().ok()),
+            people: parse_header(headers, PEOPLE_HEADER),
         };
         let mut probes = self.recent_probes();
         if probes.len() < NAMES_MAX || probes.contains_key(name) {

@@ -7,6 +7,7 @@ use super::server::FROM_HEADER;
 use actix_web::http::header::{HeaderMap, HeaderName, HeaderValue};
 use lockstep_actors::Node;
 use lockstep_protocol::version::{FIRST, NEWEST};
+use std::str::FromStr;
 
 /// The header with the highest cluster version that the sender knows.
 pub const SPEAKS_HEADER: &str = "lockstep-speaks";
@@ -19,9 +20,18 @@ pub const URL_HEADER: &str = "lockstep-url";
 /// The header with the sender's wall clock. Microseconds since 1970.
 pub const CLOCK_HEADER: &str = "lockstep-clock";
 
+pub(crate) fn header_text<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
+    headers.get(name)?.to_str().ok()
+}
+
+/// `None` if the header is missing or malformed.
+pub(crate) fn parse_header<T: FromStr>(headers: &HeaderMap, name: &str) -> Option<T> {
+    header_text(headers, name)?.parse().ok()
+}
+
 /// Passes the sender's wall clock to the node.
 pub fn hear_clock(node: &Node, headers: &HeaderMap) {
-    let wall = headers.get(CLOCK_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
+    let wall = parse_header(headers, CLOCK_HEADER);
     if let (Some(name), Some(wall)) = (sender(headers), wall) {
         node.record_clock(name, wall);
     }
@@ -38,17 +48,16 @@ pub struct Versions {
 
 /// The highest cluster version that the sender of a request knows.
 pub fn spoken(headers: &HeaderMap) -> u16 {
-    let value = headers.get(SPEAKS_HEADER).and_then(|value| value.to_str().ok()?.parse().ok());
-    value.unwrap_or(FIRST)
+    parse_header(headers, SPEAKS_HEADER).unwrap_or(FIRST)
 }
 
 pub fn sender(headers: &HeaderMap) -> Option<&str> {
-    headers.get(FROM_HEADER)?.to_str().ok()
+    header_text(headers, FROM_HEADER)
 }
 
 /// The URL of the sending gateway.
 pub fn url(headers: &HeaderMap) -> Option<&str> {
-    headers.get(URL_HEADER)?.to_str().ok()
+    header_text(headers, URL_HEADER)
 }
 
 /// Adds the version headers to an answer.
