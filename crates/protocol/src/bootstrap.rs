@@ -253,9 +253,8 @@ impl Machine for Bootstrap {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::{Hash, Incarnation, Index, NodeId, Timestamp, WitnessName};
+    use crate::ids::{Incarnation, NodeId, Timestamp, WitnessName};
     use crate::machine::{Effect, Limits, Timing};
-    use crate::storage::{Identity, PaxosState};
     use crate::testing::observed;
 
     fn node(id: u32, place: u32) -> Peer {
@@ -296,18 +295,7 @@ mod tests {
             limits: Limits::default(),
             seed,
         };
-        let recovered = Recovered {
-            identity: Identity { voter: me.voter.clone(), incarnation: me.incarnation },
-            vote: vote.map(|view| PaxosState { view, promised: None, accepted: None }),
-            committed: (Index(0), Hash::default()),
-            recent: Vec::new(),
-            tail: Vec::new(),
-            last_timestamp: Timestamp(0),
-            members: Default::default(),
-            version: crate::version::FIRST,
-            has_backlog: false,
-        };
-        Bootstrap::new(&setup, &recovered)
+        Bootstrap::new(&setup, &crate::testing::recovered(me, vote))
     }
 
     fn bootstrap(me: &Peer, addresses: &[u32]) -> Bootstrap {

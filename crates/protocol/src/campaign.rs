@@ -165,7 +165,6 @@ impl Campaign {
         // The trial after an election is cheap to repeat. All other stages get the vote timeout, for slow disks.
         let is_election_trial = stage == Stage::Trial && !self.goals.as_primary;
         let patience_ms = if is_election_trial { self.trial_ms } else { self.timing.vote_timeout_ms };
-        let resend_ms = (self.timing.gather_timeout_ms / 3).max(1);
         let Some(run) = &mut self.run else { return };
         let keep_own = matches!(stage, Stage::Promise | Stage::Accept);
         run.stage = stage;
@@ -174,7 +173,7 @@ impl Campaign {
         run.no.clear();
         run.gather_until = now.elapsed.plus(self.timing.gather_timeout_ms);
         run.deadline = now.elapsed.plus(patience_ms);
-        run.resend_at = now.elapsed.plus(resend_ms);
+        run.resend_at = next_resend_at(now, &self.timing);
         self.ask(view, out);
         self.advance(now, out); // The only voter of a view is done already.
     }
@@ -377,6 +376,10 @@ impl Campaign {
     }
 }
 
+fn next_resend_at(now: Now, timing: &Timing) -> Millis {
+    now.elapsed.plus((timing.gather_timeout_ms / 3).max(1))
+}
+
 impl Machine for Campaign {
     fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         match input {
@@ -446,7 +449,7 @@ impl Machine for Campaign {
             }
         }
         let Some(run) = self.run.as_mut().filter(|run| run.resend_at <= now.elapsed) else { return };
-        run.resend_at = now.elapsed.plus((self.timing.gather_timeout_ms / 3).max(1));
+        run.resend_at = next_resend_at(now, &self.timing);
         if run.stage != Stage::Trial {
             run.no.clear(); // An unreachable voter may be back.
         }

@@ -45,7 +45,7 @@ pub enum Fault {
     Slow { ms: u64 },
     /// `Lagging` before cluster version 11: for `ms`, its votes came more than `limit_ms` after all others.
     Late { limit_ms: u64, ms: u64 },
-    /// The voter voted `storage`: its committed history has diverged.
+    /// The voter voted `storage`: its committed history has diverged, or it lacks a file.
     Storage,
     /// The voter rejected an entry as malformed, and the primary may not abort that entry.
     Malformed,
@@ -284,7 +284,7 @@ impl fmt::Display for Fault {
             Self::Lagging { part: None, ms } => write!(f, "held writes up (for {ms} ms)"),
             Self::Lagging { part: Some(part), ms } => write!(f, "held writes up ({part}: {ms} ms of delay)"),
             Self::Slow { ms } => write!(f, "was too slow (no vote or acknowledgement for {ms} ms)"),
-            // This text is kept from the first release. Only a diverged history causes the fault.
+            // This text is kept from the first release. A failing disk ends the process instead.
             Self::Storage => f.write_str("has a failing disk, or another history"),
             Self::Malformed => f.write_str("calls an entry malformed that may be committed"),
             Self::Gap => f.write_str("lacks entries that this view has sent"),

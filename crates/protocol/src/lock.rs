@@ -31,6 +31,13 @@ pub enum Resource {
     Channel(ChannelName),
 }
 
+impl Resource {
+    /// The locks for a write to one channel.
+    pub(crate) fn locks_to_write(channel: ChannelName) -> Vec<(Self, Mode)> {
+        vec![(Self::Store, Mode::IntentExclusive), (Self::Channel(channel), Mode::Exclusive)]
+    }
+}
+
 /// The classic multi-granularity modes (Gray 1976).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Mode {

@@ -69,7 +69,7 @@ pub enum Input {
     Writes(Vec<(RequestId, Operation)>),
     /// A client's query.
     Read { request: RequestId, query: Query },
-    /// a removal or a drain.
+    /// An operator's call: a removal, a drain, or the preparation of a shutdown.
     Operator { request: RequestId, call: OperatorCall },
     /// raise the cluster version. `versions` are the processes that this node heard from recently. Without a
     /// `request`, the input only tells a node without a view whether to found its cluster with the newest version.
@@ -125,9 +125,9 @@ pub enum Note {
     /// Coordinator or replica to others: this node is no longer the primary of `view`. `can_lead` says
     /// whether it may be a candidate again at once: true after a restart, false after a step-down.
     NotServing { view: ViewNumber, can_lead: bool },
-    /// Heartbeat to election and replica: the primary of this view is suspected.
+    /// Heartbeat to replica, election and coordinator: the primary of this view is suspected.
     Suspected { view: ViewNumber, suspicion: Suspicion },
-    /// Heartbeat to election and replica: the primary answers that it leads, so it is not suspected.
+    /// Heartbeat to replica, election and coordinator: the primary answers that it leads, so it is not suspected.
     Trusted { view: ViewNumber },
     /// Heartbeat to coordinator: for `ms`, the voter sent no heartbeat of this view with `is_answered`.
     Silent { view: ViewNumber, voter: Voter, ms: u64 },
@@ -307,9 +307,9 @@ pub struct Timing {
     pub slow_replica_window_ms: u64,
     /// The first clean period of a learner. With 0, the views hold no records of faults.
     pub probation_ms: u64,
-    /// The retry interval for `Prepare`, `Commit`, `Confirm` and the requests of a sync session. The first two back off
-    /// from this value. A campaign retries after a third of `gather_timeout_ms` instead. `resend_ms` is also the
-    /// delay of a `ViewStats` entry, and the longest back-off of an outbid primary.
+    /// The retry interval for `Prepare`, `Commit`, `Confirm` and the requests of a sync session. A large `Prepare` backs
+    /// off from this value. A campaign retries after a third of `gather_timeout_ms` instead. `resend_ms` is also
+    /// the delay of a `ViewStats` entry, and the longest back-off of an outbid primary.
     pub resend_ms: u64,
     /// How long a write or a join waits for its locks (section 6), and a join before it locks again.
     pub lock_timeout_ms: u64,

@@ -33,8 +33,7 @@ pub struct Record {
 
 impl Record {
     pub fn peer(&self) -> Peer {
-        let Seat { incarnation, address } = self.seat.clone();
-        Peer { voter: Voter::Replica(self.node), incarnation, address }
+        self.seat.peer(Voter::Replica(self.node))
     }
 
     pub fn is_on_probation(&self) -> bool {

@@ -130,10 +130,9 @@ fn refusal(known: &LocalView, envelope: &Envelope) -> Option<EnvelopeRefused> {
     if envelope.version != PROTOCOL_VERSION {
         return Some(EnvelopeRefused::Version { theirs: envelope.version });
     }
-    let is_hello = matches!(envelope.message, P::Hello { .. } | P::HelloAnswer { .. });
     match (known.cluster, envelope.cluster) {
         (Some(ours), Some(theirs)) if ours != theirs => return Some(EnvelopeRefused::Cluster { theirs, ours }),
-        (None, _) | (_, None) if !is_hello => return Some(EnvelopeRefused::NoCluster),
+        (None, _) | (_, None) if !is_hello(&envelope.message) => return Some(EnvelopeRefused::NoCluster),
         (Some(_) | None, Some(_) | None) => {}
     }
     if let P::Victory { decision: Some(decision), .. } = &envelope.message
@@ -159,10 +158,10 @@ fn refusal(known: &LocalView, envelope: &Envelope) -> Option<EnvelopeRefused> {
 /// message shows a copied directory or a second name of the node's address. `view` is the node's last view.
 pub fn is_from_self(me: &Peer, view: Option<&View>, envelope: &Envelope) -> bool {
     // The bootstrap machine explains mistakes in the seeds, so it must see these.
-    let is_hello = matches!(envelope.message, P::Hello { .. } | P::HelloAnswer { .. });
+    let is_bootstrap = is_hello(&envelope.message);
     // A node whose view has its earlier address reaches itself only over the network.
     let has_moved = view.and_then(|view| view.seat(&me.voter)).is_some_and(|seat| seat.address != me.address);
-    envelope.from.voter == me.voter && envelope.from.incarnation == me.incarnation && !is_hello && !has_moved
+    envelope.from.voter == me.voter && envelope.from.incarnation == me.incarnation && !is_bootstrap && !has_moved
 }
 
 /// Routes a peer message. A refused message changes nothing.
@@ -189,6 +188,10 @@ pub fn peer_message(known: &LocalView, envelope: Envelope) -> Result<Vec<Deliver
     }
     deliveries.push(receiver(&message).gets(Input::Peer(from, message)));
     Ok(deliveries)
+}
+
+fn is_hello(message: &P) -> bool {
+    matches!(message, P::Hello { .. } | P::HelloAnswer { .. })
 }
 
 fn decided_view(message: &P) -> Option<&View> {

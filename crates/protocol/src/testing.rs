@@ -34,13 +34,12 @@ pub fn witness(n: u32) -> Peer {
 
 /// `witnesses` is the number of witnesses, named from `w1` on.
 pub fn view(number: u64, primary: u32, replicas: &[u32], witnesses: u32) -> View {
-    let seat = |peer: Peer| Seat { incarnation: peer.incarnation, address: peer.address };
     View {
         cluster: ClusterId(7),
         number: ViewNumber(number),
         primary: NodeId(primary),
-        replicas: replicas.iter().map(|n| (NodeId(*n), seat(node(*n)))).collect(),
-        witnesses: (1..=witnesses).map(|n| (WitnessName::new(&format!("w{n}")), seat(witness(n)))).collect(),
+        replicas: replicas.iter().map(|n| (NodeId(*n), Seat::of(&node(*n)))).collect(),
+        witnesses: (1..=witnesses).map(|n| (WitnessName::new(&format!("w{n}")), Seat::of(&witness(n)))).collect(),
         cause: Cause::new(Timestamp(0), NodeId(primary), Vec::new()).into(),
     }
 }

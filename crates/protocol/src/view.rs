@@ -22,6 +22,10 @@ impl Seat {
     pub(crate) fn of(peer: &Peer) -> Self {
         Self { incarnation: peer.incarnation, address: peer.address.clone() }
     }
+
+    pub(crate) fn peer(&self, voter: Voter) -> Peer {
+        Peer { voter, incarnation: self.incarnation, address: self.address.clone() }
+    }
 }
 
 /// The cluster's agreed configuration. A node stops if it meets two different views with the same number.
@@ -52,9 +56,8 @@ impl View {
 
     /// All voters, replicas first, by id and name.
     pub fn voters(&self) -> impl Iterator<Item = Peer> + '_ {
-        let peer = |voter, seat: &Seat| Peer { voter, incarnation: seat.incarnation, address: seat.address.clone() };
-        let replicas = self.replicas.iter().map(move |(id, seat)| peer(Voter::Replica(*id), seat));
-        replicas.chain(self.witnesses.iter().map(move |(name, seat)| peer(Voter::Witness(name.clone()), seat)))
+        let replicas = self.replicas.iter().map(|(id, seat)| seat.peer(Voter::Replica(*id)));
+        replicas.chain(self.witnesses.iter().map(|(name, seat)| seat.peer(Voter::Witness(name.clone()))))
     }
 
     /// All voters but this one.

@@ -40,6 +40,11 @@ impl Since {
     fn at(now: Now) -> Self {
         Self { noticed: now, served_at: now.elapsed, stalled: None }
     }
+
+    /// The earliest stall counts.
+    fn record_stall(&mut self, at: Millis) {
+        self.stalled = Some(self.stalled.map_or(at, |known| known.min(at)));
+    }
 }
 
 impl Goals {
@@ -90,8 +95,7 @@ impl Goals {
     /// `locked_at` is when the join locked the store, which stopped writes.
     pub fn add_replica(&mut self, now: Now, peer: Peer, locked_at: Millis) {
         let Voter::Replica(node) = peer.voter else { return };
-        let since = self.add_primary_reason(now, Reason::NodeJoined { node });
-        since.stalled = Some(since.stalled.map_or(locked_at, |known| known.min(locked_at)));
+        self.add_primary_reason(now, Reason::NodeJoined { node }).record_stall(locked_at);
         self.replica = Some(peer);
     }
 
@@ -123,8 +127,7 @@ impl Goals {
     /// Only the latest hand-over counts and is recorded.
     pub fn hand_over(&mut self, now: Now, (from, to): (NodeId, NodeId), leaves: Option<Leave>, stopped_at: Millis) {
         self.reasons.retain(|known| !matches!(known, Reason::HandedOver { .. }));
-        let since = self.add_primary_reason(now, Reason::HandedOver { from, to, leaves });
-        since.stalled = Some(since.stalled.map_or(stopped_at, |known| known.min(stopped_at)));
+        self.add_primary_reason(now, Reason::HandedOver { from, to, leaves }).record_stall(stopped_at);
         self.primary = Some(to);
         self.leaves = leaves.is_some();
     }

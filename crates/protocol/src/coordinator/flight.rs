@@ -92,8 +92,7 @@ impl Flight {
         }
     }
 
-    /// Schedules the next retry.
-    pub fn wait(&mut self, now: Now, resend_ms: u64) {
+    pub fn schedule_resend(&mut self, now: Now, resend_ms: u64) {
         (self.resend_ms, self.resend_at) = (resend_ms, now.elapsed.plus(resend_ms));
     }
 

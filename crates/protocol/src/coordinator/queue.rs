@@ -11,7 +11,7 @@
 //! Not here: sending (`sending.rs`), and the lock table (`lock.rs`).
 
 use crate::ids::{Millis, RequestId};
-use crate::lock::{LockOwner, Mode, Resource};
+use crate::lock::{LockOwner, Resource};
 use crate::machine::{Effects, Limits, Note};
 use crate::operation::{IdempotencyKey, Operation, ScopedKey};
 use crate::storage::Verdict;
@@ -191,8 +191,7 @@ impl Queue {
             return ticket.arrivals.push(arrival);
         }
         let number = self.new_ticket();
-        let locks =
-            vec![(Resource::Store, Mode::IntentExclusive), (Resource::Channel(channel.clone()), Mode::Exclusive)];
+        let locks = Resource::locks_to_write(channel.clone());
         out.tell(Note::Acquire { owner: LockOwner::Ticket(number), locks });
         self.open.insert(channel.clone(), number);
         self.tickets.insert(number, Ticket { channel, granted: false, until, arrivals: vec![arrival] });

@@ -46,7 +46,7 @@ impl Coordinator {
         flight.heard.clear();
         flight.progress_at.clear();
         (flight.asked_at, flight.heard_at) = (now.elapsed, now.elapsed);
-        flight.wait(now, self.timing.resend_ms);
+        flight.schedule_resend(now, self.timing.resend_ms);
         (flight.deadline, flight.waits_again) = (now.elapsed.plus(self.timing.vote_timeout_ms), false);
         self.send_stage(flight, out)
     }
@@ -282,7 +282,7 @@ impl Coordinator {
             (flight.deadline, flight.waits_again) = (now.elapsed.plus(ms), is_late);
             if is_late {
                 flight.heard_at = now.elapsed;
-                flight.wait(now, resend_ms);
+                flight.schedule_resend(now, resend_ms);
                 self.send_stage(flight, out);
             }
             return !is_late;
@@ -290,7 +290,7 @@ impl Coordinator {
         if flight.resend_at <= now.elapsed {
             self.report_missing(now, view, flight, out);
             let longer = if flight.is_large() { 2 } else { 1 };
-            flight.wait(now, (longer * flight.resend_ms).min((ms / RESENDS_MIN).max(resend_ms)));
+            flight.schedule_resend(now, (longer * flight.resend_ms).min((ms / RESENDS_MIN).max(resend_ms)));
             self.send_stage(flight, out);
         }
         false

@@ -177,7 +177,7 @@ impl Coordinator {
         let mut flight = Flight::new(Entry::new(self.last_decided.0.next(), self.last_decided.1, batch).into(), None);
         let owner = LockOwner::Ticket(self.queue.new_ticket());
         flight.entry_lock = Some(owner);
-        flight.wait(now, self.timing.resend_ms);
+        flight.schedule_resend(now, self.timing.resend_ms);
         out.tell(Note::Acquire { owner, locks: flight.entry.locks() });
         self.flight = Some(flight);
     }

@@ -43,7 +43,7 @@ pub struct Meter {
     close: Option<(Millis, Millis)>,
     judge_at: Millis,
     /// No verdict is repeated before this time, so that a failed hand-over does not stop writes again at once.
-    pub(super) patient_until: Millis,
+    pub(super) next_verdict_at: Millis,
 }
 
 impl Meter {
@@ -63,7 +63,7 @@ impl Meter {
             window: 0,
             close: None,
             judge_at: Millis(0),
-            patient_until: Millis(0),
+            next_verdict_at: Millis(0),
         }
     }
 

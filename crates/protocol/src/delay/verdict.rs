@@ -40,7 +40,7 @@ impl Meter {
     /// Runs once an interval.
     pub(super) fn judge(&mut self, now: Now, out: &mut Effects) {
         let is_suspect = self.is_own_link_suspect(now);
-        self.name_slow_replicas(now, is_suspect);
+        self.mark_slow_replicas(now, is_suspect);
         self.judge_learners(now, out);
         let stands_out = |measure: &Measure| {
             let kind = Kind::ALL.into_iter().find(|kind| self.stands_out(now, measure, *kind))?;
@@ -52,8 +52,8 @@ impl Meter {
             stands_out.then_some((self.me.voter.node()?, Some(Part::Link), ms))
         };
         let verdict = self.replicas().find_map(stands_out).or_else(own_link);
-        if let Some((node, part, ms)) = verdict.filter(|_| self.patient_until <= now.elapsed) {
-            self.patient_until = now.elapsed.plus(self.timing.slow_replica_window_ms);
+        if let Some((node, part, ms)) = verdict.filter(|_| self.next_verdict_at <= now.elapsed) {
+            self.next_verdict_at = now.elapsed.plus(self.timing.slow_replica_window_ms);
             self.set_aside(now, node, part, ms, out);
         }
     }
@@ -89,21 +89,21 @@ impl Meter {
         };
         out.tell(Note::SetAside { view: view.number, node, fault });
         if let Some(measure) = self.nodes.get_mut(&node) {
-            measure.name(now, part);
+            measure.mark_slow(now, part);
         }
     }
 
     /// For operators: every replica over a budget is slow, whether or not it can be set aside.
-    fn name_slow_replicas(&mut self, now: Now, is_own_link_suspect: bool) {
+    fn mark_slow_replicas(&mut self, now: Now, is_own_link_suspect: bool) {
         for measure in self.nodes.values_mut().filter(|measure| measure.period_ms.is_none()) {
             let is_me = measure.peer == self.me;
             let is_excused = is_own_link_suspect && measure.has_better_link();
             let is_own_fault = |kind: &Kind| !is_excused || matches!(kind, Kind::Disk | Kind::Pauses);
             let is_over = |kind: Kind| measure.is_over_budget(kind, now.elapsed, &self.timing);
             if Kind::ALL.into_iter().filter(is_own_fault).any(is_over) {
-                measure.name(now, measure.part());
+                measure.mark_slow(now, measure.part());
             } else if is_me && is_own_link_suspect {
-                measure.name(now, Some(Part::Link));
+                measure.mark_slow(now, Some(Part::Link));
             } else {
                 measure.slowness = None;
             }
@@ -129,7 +129,7 @@ impl Meter {
             };
             let late = Vec::from_iter(Kind::ALL.into_iter().filter(is_late));
             if !late.is_empty() {
-                learner.name(now, learner.part());
+                learner.mark_slow(now, learner.part());
                 learner.clear(now.elapsed, &late);
             } else if !Kind::ALL.into_iter().any(|kind| learner.is_current(kind, now.elapsed, &self.timing)) {
                 learner.slowness = None;
@@ -151,7 +151,7 @@ impl Measure {
         self.best_link_ms.is_some_and(|best_ms| best_ms.saturating_mul(STANDS_OUT) <= self.ms(Kind::Link))
     }
 
-    fn name(&mut self, now: Now, part: Option<Part>) {
+    fn mark_slow(&mut self, now: Now, part: Option<Part>) {
         let slowness = self.slowness.get_or_insert(Slowness { part, since: now.wall });
         slowness.part = part.or(slowness.part);
     }

@@ -249,7 +249,7 @@ impl Replica {
         if leads {
             self.apply_committed(out);
         }
-        // Only the primary serves reads under locks, and it has asked the store to apply these entries.
+        // Only the primary serves clients, and it has asked the store to apply these entries.
         out.release(committed.iter().filter_map(|slot| slot.lock).map(LockOwner::Slot));
         if leads {
             out.tell(Note::Applying { index: last });

@@ -35,7 +35,7 @@ impl World {
         let stopped = |error| Violation::new(Invariant::Stopped, format!("the backlog cannot be read: {error}"));
         let Some(process) = self.nodes[node].process.as_ref() else { return Ok(()) };
         let lacking = process.storage.lacking_files(Timestamp(0), usize::MAX).map_err(stopped)?;
-        let is_reached = |other: usize| self.network.is_open(node, other) && self.network.is_open(other, node);
+        let is_reached = |other: usize| self.network.is_connected(node, other);
         let sources =
             self.nodes.iter().enumerate().filter(|(other, known)| known.process.is_some() && is_reached(*other));
         let mut names = lacking.iter().map(|manifest| manifest.name());

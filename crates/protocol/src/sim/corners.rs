@@ -95,9 +95,9 @@ impl World {
     /// Must be called before the process dies.
     pub(super) fn count_death(&mut self, node: usize) {
         let Some(process) = self.nodes[node].process.as_ref() else { return };
-        let gives = process.serving.is_some() && process.status().sync.is_some();
+        let is_source = process.serving.is_some() && process.status().sync.is_some();
         self.coverage.add(Case::Crashes);
-        self.coverage.add_if(gives, Case::JoinsWhileThePrimaryDies);
+        self.coverage.add_if(is_source, Case::JoinsWhileThePrimaryDies);
     }
 
     /// Called once, at the end of the run.

@@ -21,7 +21,7 @@ use super::trace::Verbosity;
 use super::world::{Event, World};
 use crate::ids::{Address, Incarnation, ViewNumber, Voter};
 use crate::invariant::{Checked, Invariant, Violation, require};
-use crate::lock::{LockOwner, Mode, Resource};
+use crate::lock::{LockOwner, Resource};
 use crate::log::Entry;
 use crate::machine::Note;
 use crate::message::PeerMessage;
@@ -227,7 +227,7 @@ impl World {
         let is_new = !self.held.iter().any(|(.., known)| *known == owner); // An owner asks only once.
         let Some(channel) = self.clients.channel(channel).filter(|_| is_new) else { return };
         self.coverage.add(Case::HeldLocks);
-        let locks = vec![(Resource::Store, Mode::IntentExclusive), (Resource::Channel(channel), Mode::Exclusive)];
+        let locks = Resource::locks_to_write(channel);
         let life = self.nodes[node].life;
         self.deliver(node, life, route::note(Note::Acquire { owner, locks }));
         self.held.push((node, life, owner));

@@ -19,7 +19,7 @@ use fastrand::Rng;
 use lockstep_chat::UserName;
 use std::rc::Rc;
 
-const GATEWAYS: usize = 2;
+pub(super) const GATEWAYS: usize = 2;
 
 /// Small, so that clients often need events that the buffer has dropped.
 const LIMITS: BufferLimits = BufferLimits { bytes_max: 2_000, age_max_ms: 600_000 };
@@ -89,7 +89,7 @@ impl World {
         let (node, after) = (known.node, known.buffer.next_request());
         let feed = self.read_feed(node, after)?;
         let wait = self.followers.rng.u64(50..=2 * MS);
-        self.after(wait, Event::Fed { gateway, feed: feed.map(Box::new) });
+        self.after(wait, Event::FeedArrives { gateway, feed: feed.map(Box::new) });
         Ok(())
     }
 
@@ -108,7 +108,7 @@ impl World {
     }
 
     /// The answer reaches the gateway.
-    pub(super) fn fed(&mut self, gateway: usize, feed: Option<Feed>) -> Checked {
+    pub(super) fn on_feed(&mut self, gateway: usize, feed: Option<Feed>) -> Checked {
         let now = self.elapsed();
         let (rng, data) = (&mut self.followers.rng, self.plan.data as usize);
         let known = &mut self.followers.gateways[gateway];

@@ -330,7 +330,7 @@ impl World {
         let node_of = |voter: &Voter| self.nodes.iter().position(|node| node.me.voter == *voter);
         let primary = node_of(&Voter::Replica(view.primary)).filter(|index| self.liveness.core.contains(index))?;
         let is_lost = |index: &usize| {
-            let is_cut = !self.network.is_open(primary, *index) || !self.network.is_open(*index, primary);
+            let is_cut = !self.network.is_connected(primary, *index);
             let known = &self.nodes[*index];
             view.lists(&known.me) && (is_cut || known.is_off)
         };

@@ -58,6 +58,11 @@ impl Network {
         self.cuts[from][to] == 0
     }
 
+    /// Whether both directions are open.
+    pub fn is_connected(&self, one: usize, other: usize) -> bool {
+        self.is_open(one, other) && self.is_open(other, one)
+    }
+
     /// Draws the fate of a message that enters the link at `now`.
     pub fn fate(&mut self, rng: &mut Rng, conditions: &Conditions, now: u64, way: (usize, usize, Lane)) -> Fate {
         let (from, to, lane) = way;

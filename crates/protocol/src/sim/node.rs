@@ -171,6 +171,10 @@ impl Process {
         self.queues[delivery.to as usize].push_back(delivery);
     }
 
+    pub fn queue_all(&mut self, deliveries: impl IntoIterator<Item = Delivery>) {
+        deliveries.into_iter().for_each(|delivery| self.queue(delivery));
+    }
+
     /// Keeps updates of the log state until the next input. Only the latest for each machine is kept.
     pub fn keep_states(&mut self, deliveries: Vec<Delivery>) {
         for delivery in deliveries {

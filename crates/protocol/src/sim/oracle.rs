@@ -56,6 +56,11 @@ impl Posted {
         self.index <= at && self.removed.is_none_or(|removed| removed > at)
     }
 
+    /// False for a reply that only its thread shows.
+    fn is_shown_in_channel(&self) -> bool {
+        self.thread.is_none_or(|(_, is_shown)| is_shown)
+    }
+
     fn is_starred_by(&self, user: &UserName, at: Index) -> bool {
         holds(self.stars.get(user), at)
     }
@@ -343,6 +348,11 @@ impl Oracle {
             }
         }
         Outcome::Done(at)
+    }
+
+    /// The history of the user's read position in a conversation.
+    fn reads_of(&self, user: &UserName, channel: &ChannelName) -> &[(Index, Timestamp)] {
+        self.reads.get(&(user.clone(), channel.clone())).map_or(&[], Vec::as_slice)
     }
 
     fn may_write(&self, channel: &ChannelName, user: &UserName, at: Index) -> bool {

@@ -65,7 +65,7 @@ pub(super) enum Event {
     /// A gateway asks its data node for events.
     Follow { gateway: usize },
     /// The answer reaches the gateway. `None` if the data node is dead.
-    Fed { gateway: usize, feed: Option<Box<Feed>> },
+    FeedArrives { gateway: usize, feed: Option<Box<Feed>> },
     /// The periodic check of the cluster's recovery.
     CheckRecovery,
 }

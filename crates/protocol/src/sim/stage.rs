@@ -12,7 +12,7 @@ use super::node::{Node, Process, Request, bootstrap};
 use super::observe::Observer;
 use crate::ids::{Address, ClusterId, Incarnation, NodeId, Peer, RequestId, ViewNumber};
 use crate::invariant::{Checked, Invariant, Violation, require};
-use crate::lock::{LockOwner, Mode, Resource};
+use crate::lock::{LockOwner, Resource};
 use crate::machine::{Effect, Limits, Note, Setup, Timing};
 use crate::message::{Envelope, PeerMessage};
 use crate::operation::{Answer, Operation};
@@ -256,7 +256,7 @@ impl Stage {
     /// Takes or releases a channel's lock from outside the machines.
     pub fn lock(&mut self, node: usize, channel: ChannelName, is_held: bool) -> Checked {
         let owner = EXTERNAL_OWNER;
-        let locks = vec![(Resource::Store, Mode::IntentExclusive), (Resource::Channel(channel), Mode::Exclusive)];
+        let locks = Resource::locks_to_write(channel);
         let note = if is_held { Note::Acquire { owner, locks } } else { Note::Release { owner } };
         self.hear(node, route::note(note))
     }
@@ -313,7 +313,7 @@ impl Stage {
 
     fn hear(&mut self, node: usize, deliveries: Vec<route::Delivery>) -> Checked {
         if let Some(process) = self.nodes[node].process.as_mut() {
-            deliveries.into_iter().for_each(|delivery| process.queue(delivery));
+            process.queue_all(deliveries);
         }
         self.settle(node)
     }
@@ -321,7 +321,7 @@ impl Stage {
     fn open(&mut self, node: usize, envelope: Envelope) {
         let Some(process) = self.nodes[node].process.as_mut() else { return };
         match route::peer_message(&process.known, envelope) {
-            Ok(deliveries) => deliveries.into_iter().for_each(|delivery| process.queue(delivery)),
+            Ok(deliveries) => process.queue_all(deliveries),
             Err(why) => self.happened.push((node, Observation::Refused(why.to_string()))),
         }
     }
@@ -354,7 +354,7 @@ impl Stage {
         let asked: Vec<_> = process.disk_queue.drain(..count).collect();
         match process.storage.perform(asked.clone()) {
             Ok(events) => {
-                events.into_iter().flat_map(route::storage).for_each(|delivery| process.queue(delivery));
+                process.queue_all(events.into_iter().flat_map(route::storage));
                 self.observer().served(node, &asked)?;
                 self.happened.extend(asked.into_iter().map(|request| (node, Observation::Served(request))));
             }
@@ -414,7 +414,7 @@ impl Stage {
             _ => {} // The other notes are not visible outside the node.
         }
         if let Some(process) = self.nodes[node].process.as_mut() {
-            route::note(note).into_iter().for_each(|delivery| process.queue(delivery));
+            process.queue_all(route::note(note));
         }
         Ok(())
     }

@@ -8,7 +8,7 @@
 use super::checker::Checker;
 use super::client::Clients;
 use super::coverage::{Case, Coverage};
-use super::followers::Followers;
+use super::followers::{Followers, GATEWAYS};
 use super::liveness::Liveness;
 use super::network::{Fate, Network, happens};
 use super::node::{Begun, Executor, Node, Piece, Process, bootstrap, when_shows};
@@ -141,7 +141,7 @@ impl World {
         }
         self.at(self.plan.faults_end_us, Event::CheckRecovery);
         self.at(self.plan.upgrade_at_us, Event::Upgrade { times: UPGRADE_TIMES });
-        for gateway in 0..2 {
+        for gateway in 0..GATEWAYS {
             self.at(self.plan.faults_end_us / 2, Event::Follow { gateway });
         }
     }
@@ -155,12 +155,12 @@ impl World {
             self.now = at;
             self.counts.events += 1;
             require(self.counts.events < EVENTS_MAX, Invariant::Liveness, || "the run has too many events".to_owned())?;
-            self.happen(event)?;
+            self.on_event(event)?;
         }
         Ok(())
     }
 
-    fn happen(&mut self, event: Event) -> Checked {
+    fn on_event(&mut self, event: Event) -> Checked {
         match event {
             // The process that the event was meant for has ended.
             Event::Turn { node, life }
@@ -190,7 +190,7 @@ impl World {
             Event::Fault(fault) => self.fault(fault)?,
             Event::CheckRecovery => self.check_recovery()?,
             Event::Follow { gateway } => self.follow(gateway)?,
-            Event::Fed { gateway, feed } => self.fed(gateway, feed.map(|feed| *feed))?,
+            Event::FeedArrives { gateway, feed } => self.on_feed(gateway, feed.map(|feed| *feed))?,
             Event::Wake { node, .. } => self.wake(node),
             Event::Resume { node, .. } => self.schedule_turn(node),
             Event::Packet { from, life, to, envelope } => self.peer_message(from, life, to, *envelope),
@@ -340,7 +340,7 @@ impl World {
             let process = self.nodes[node].process.as_mut()?;
             match process.next_piece(executor)? {
                 Piece::Effect(effect) => return Some(effect),
-                Piece::Inputs(inputs) => inputs.into_iter().for_each(|delivery| process.queue(delivery)),
+                Piece::Inputs(inputs) => process.queue_all(inputs),
             }
             if process.has_work(executor) && self.is_preempted(node, executor) {
                 return None;
@@ -507,7 +507,7 @@ impl World {
             process.watch = address.map(|address| (address, watch));
         }
         let Some(target) = target else { return };
-        let is_open = self.network.is_open(node, target) && self.network.is_open(target, node);
+        let is_open = self.network.is_connected(node, target);
         if is_open && self.nodes[target].process.is_none() {
             // A real node also pauses before it opens the watch again.
             self.after(self.plan.timeout_us() / 16, Event::WatchEnded { node, life, watch });
@@ -568,10 +568,9 @@ impl World {
         let waiting = process.disk_queue.len();
         let count = if is_slow { waiting } else { self.rng.usize(1..=waiting.max(1)).min(waiting) };
         let asked: Vec<_> = process.disk_queue.drain(..count).collect();
-        let copy = asked.clone();
-        match process.storage.perform(asked) {
+        match process.storage.perform(asked.clone()) {
             Ok(events) => {
-                self.observer().served(node, &copy)?;
+                self.observer().served(node, &asked)?;
                 self.hear(node, Executor::Disk, events.into_iter().chain(flushed).flat_map(route::storage).collect());
             }
             Err(error) => self.disk_failed(node, &error)?,

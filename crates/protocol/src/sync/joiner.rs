@@ -18,7 +18,7 @@
 use super::{SNAPSHOT_REQUEST_HASH, bytes_of, chunk_checksum};
 use crate::ids::{Address, Hash, Index, Millis, Now, Peer, SessionId, Timestamp, ViewNumber, WriteId};
 use crate::log::Entry;
-use crate::machine::{Effects, Note, Setup};
+use crate::machine::{Effects, Note, Setup, Timing};
 use crate::member::{Members, RoundRobin};
 use crate::message::{Pair, PeerMessage, SyncFrom, SyncRefusal};
 use crate::status::{NodeStatus, Role, SyncStatus};
@@ -430,8 +430,8 @@ impl Joiner {
     fn send_request(&mut self, now: Now, out: &mut Effects) {
         let (position, base) = (self.position, self.base());
         let has_backlog = self.has_backlog;
-        let (resend_ms, keepalive_ms) =
-            (self.setup.timing.resend_ms, self.setup.timing.sync_timeout_ms / KEEPALIVES_PER_TIMEOUT);
+        let resend_ms = self.setup.timing.resend_ms;
+        let keepalive_ms = keepalive_interval_ms(&self.setup.timing);
         let Some(session) = self.session() else { return };
         let is_writing = session.is_writing();
         session.repeat_at = now.elapsed.plus(if is_writing { keepalive_ms } else { resend_ms });
@@ -457,7 +457,7 @@ impl Joiner {
         if !session.is_writing() {
             return self.send_request(now, out);
         }
-        session.repeat_at = now.elapsed.plus(self.setup.timing.sync_timeout_ms / KEEPALIVES_PER_TIMEOUT);
+        session.repeat_at = now.elapsed.plus(keepalive_interval_ms(&self.setup.timing));
     }
 
     fn next_write(&mut self) -> WriteId {
@@ -467,7 +467,7 @@ impl Joiner {
 
     pub fn on_chunk(&mut self, now: Now, from: &Peer, id: SessionId, chunk: Chunk, out: &mut Effects) {
         let write = self.next_write();
-        let keepalive_ms = self.setup.timing.sync_timeout_ms / KEEPALIVES_PER_TIMEOUT;
+        let keepalive_ms = keepalive_interval_ms(&self.setup.timing);
         let Some(session) = self.heard(now, from, id) else { return };
         let Phase::Snapshot { target, cursor, is_asking, in_flight } = &mut session.phase else { return };
         if !*is_asking || *cursor != chunk.cursor {
@@ -531,12 +531,15 @@ impl Joiner {
             Some(Phase::Installing { write, .. }) if *write == failed => {
                 self.restart_join(now, delay_ms, "the snapshot did not end at the announced entry", out);
             }
-            Some(Phase::Writing { write, .. }) if *write == failed => {
-                self.needs_snapshot = true;
-                self.restart_join(now, delay_ms, "the primary's entries do not follow this node's log", out);
-            }
+            Some(Phase::Writing { write, .. }) if *write == failed => self.restart_from_snapshot(now, out),
             Some(_) | None => {} // The write belongs to an earlier session.
         }
+    }
+
+    fn restart_from_snapshot(&mut self, now: Now, out: &mut Effects) {
+        self.needs_snapshot = true;
+        let delay_ms = self.setup.timing.seek_interval_ms;
+        self.restart_join(now, delay_ms, "the primary's entries do not follow this node's log", out);
     }
 
     /// Entries may also arrive in `Ending`: R-20 is repeated after the lock was released or the view has changed.
@@ -549,9 +552,7 @@ impl Joiner {
             return; // Repeated, reordered or corrupt. The retry fetches the missing entries.
         }
         let Some(end) = end_of_chain(position, &given.entries) else {
-            self.needs_snapshot = true;
-            let delay_ms = self.setup.timing.seek_interval_ms;
-            return self.restart_join(now, delay_ms, "the primary's entries do not follow this node's log", out);
+            return self.restart_from_snapshot(now, out);
         };
         if given.entries.is_empty() {
             match (given.last, is_ending) {
@@ -640,6 +641,10 @@ impl Joiner {
             self.ask_for_view(None, out);
         }
     }
+}
+
+fn keepalive_interval_ms(timing: &Timing) -> u64 {
+    timing.sync_timeout_ms / KEEPALIVES_PER_TIMEOUT
 }
 
 /// Whether the checksum matches and the chunk makes progress: its keys ascend from the cursor.

@@ -128,7 +128,7 @@ struct Session {
     /// The joiner's last request was `Follow`.
     has_backlog: bool,
     /// the fewest entries that were left after a round. `stalled_rounds` counts the rounds since then.
-    backlog_min: Option<u64>,
+    left_min: Option<u64>,
     stalled_rounds: u32,
     /// The start of the last round that `pace` counted, so that a repeated round counts only once.
     counted: Option<Index>,
@@ -186,6 +186,11 @@ impl Session {
             Phase::Pinning => true,
             Phase::AskingAccepted(SyncFrom::Snapshot { .. }) | Phase::Open(SyncFrom::Snapshot { .. }) => true,
         }
+    }
+
+    /// Whether this session neither holds the store's lock nor waits for it.
+    fn is_unlocked(&self) -> bool {
+        matches!(self.lock, Lock::Free { .. })
     }
 
     fn is_waiting(&self) -> bool {
@@ -250,10 +255,10 @@ impl Progress {
         }
         self.announced_tenths = tenths.max(self.announced_tenths);
         self.announced_at = now.elapsed;
-        out.log(format!("joining {}: {} so far", node.voter, self.sum()));
+        out.log(format!("joining {}: {} so far", node.voter, self.summary()));
     }
 
-    fn sum(&self) -> String {
+    fn summary(&self) -> String {
         match self.bytes_total {
             0 => format!("{} bytes of snapshot, {} entries", self.bytes, self.entries),
             total => format!("{} of about {total} bytes of snapshot, {} entries", self.bytes, self.entries),
@@ -290,7 +295,7 @@ impl Source {
         assert!(session.peer.voter.node().is_some(), "a witness gets no data (R-24)");
         assert_eq!(session.fetch.is_some(), session.unanswered > 0, "the storage answers each request");
         assert!(session.is_open() || self.serving.is_some(), "a session opens in the view where it began (R-18)");
-        let is_free = matches!(session.lock, Lock::Free { .. });
+        let is_free = session.is_unlocked();
         assert!(is_free || self.serving.is_some(), "only a serving primary locks the store for a session (R-21)");
         if let Some(adding) = &self.adding {
             assert!(adding.peer == session.peer, "no other session begins while a joiner is added (R-18)");
@@ -350,7 +355,7 @@ impl Source {
         if view.lists(&session.peer) {
             let took = now.elapsed.since(session.progress.began_at);
             let locked = locked_at.map_or(0, |at| now.elapsed.since(at));
-            let (node, sent) = (&session.peer.voter, session.progress.sum());
+            let (node, sent) = (&session.peer.voter, session.progress.summary());
             let line = format!("{node} has joined in view {}, after {took} ms: {sent}", view.number);
             out.log(format!("{line}; writes waited {locked} ms for it"));
             self.drop_session(out);
@@ -395,7 +400,7 @@ impl Source {
     /// Releases the lock for now, unless the campaign relies on it.
     fn unlock(&mut self, now: Now, out: &mut Effects) {
         let Some(session) = self.session.as_mut().filter(|_| self.adding.is_none()) else { return };
-        if !matches!(session.lock, Lock::Free { .. }) {
+        if !session.is_unlocked() {
             session.lock = Lock::Free { retry_at: now.elapsed.plus(self.setup.timing.lock_timeout_ms) };
             out.tell(Note::Release { owner: session.owner() });
         }
@@ -408,7 +413,7 @@ impl Source {
             out.send(&session.peer.address, PeerMessage::SyncRefused { session: Some(session.id), reason });
         }
         if session.is_open() {
-            let (node, sent) = (&session.peer.voter, session.progress.sum());
+            let (node, sent) = (&session.peer.voter, session.progress.summary());
             out.log(format!("{node} has not joined: {why} ({sent})"));
         }
         self.drop_session(out);
@@ -420,7 +425,7 @@ impl Source {
             out.storage(StorageRequest::Unpin { session: session.id });
         }
         let is_kept = self.adding.as_ref().is_some_and(|adding| adding.owner == session.owner());
-        if !matches!(session.lock, Lock::Free { .. }) && !is_kept {
+        if !session.is_unlocked() && !is_kept {
             out.tell(Note::Release { owner: session.owner() });
         }
         Self::end_pace(&mut self.pace_ms, out);

@@ -9,7 +9,7 @@ use crate::machine::{Effect, Limits, Note, Timing};
 use crate::member::Member;
 use crate::message::PeerMessage;
 use crate::operation::ScopedKey;
-use crate::storage::{Identity, PaxosState, StorageEvent, StorageRequest};
+use crate::storage::{StorageEvent, StorageRequest};
 use crate::testing::observed;
 use crate::view::Seat;
 use std::collections::BTreeMap;
@@ -35,12 +35,11 @@ fn witness() -> Peer {
 }
 
 fn view_of(number: u64, primary: u32, replicas: &[Peer]) -> Arc<View> {
-    let seat = |peer: &Peer| Seat { incarnation: peer.incarnation, address: peer.address.clone() };
     Arc::new(View {
         cluster: ClusterId(1),
         number: ViewNumber(number),
         primary: NodeId(primary),
-        replicas: replicas.iter().filter_map(|peer| Some((peer.voter.node()?, seat(peer)))).collect(),
+        replicas: replicas.iter().filter_map(|peer| Some((peer.voter.node()?, Seat::of(peer)))).collect(),
         witnesses: BTreeMap::new(),
         cause: Cause::new(Timestamp(0), NodeId(1), Vec::new()).into(),
     })
@@ -57,17 +56,7 @@ fn setup(me: Peer) -> Setup {
 }
 
 fn recovered(me: &Peer, committed: (Index, Hash), view: Option<View>) -> Recovered {
-    Recovered {
-        identity: Identity { voter: me.voter.clone(), incarnation: me.incarnation },
-        vote: view.map(|view| PaxosState { view, promised: None, accepted: None }),
-        committed,
-        recent: Vec::new(),
-        tail: Vec::new(),
-        last_timestamp: Timestamp(0),
-        members: Default::default(),
-        version: crate::version::FIRST,
-        has_backlog: false,
-    }
+    Recovered { committed, ..crate::testing::recovered(me, view) }
 }
 
 fn at(ms: u64) -> Now {

@@ -229,13 +229,13 @@ impl Oracle {
 
     /// Whether the conversation's position covers the message.
     fn is_seen_in_conversation(&self, user: &UserName, posted: &Posted, at: Index) -> bool {
-        let reads = self.reads.get(&(user.clone(), posted.message.channel.clone())).map_or(&[][..], Vec::as_slice);
-        posted.thread.is_none_or(|(_, is_shown)| is_shown) && value_at(reads, at) >= Some(&posted.message.id)
+        let reads = self.reads_of(user, &posted.message.channel);
+        posted.is_shown_in_channel() && value_at(reads, at) >= Some(&posted.message.id)
     }
 
     /// Release 2 let a conversation's position cover mentions in hidden replies. Those stay seen while it covers them.
     fn was_seen_in_release_2(&self, user: &UserName, posted: &Posted, at: Index) -> bool {
-        let reads = self.reads.get(&(user.clone(), posted.message.channel.clone())).map_or(&[][..], Vec::as_slice);
+        let reads = self.reads_of(user, &posted.message.channel);
         let from = self.inboxes.since.map_or(at, |since| since.min(at));
         let mut later = reads.iter().filter(|(index, _)| (from..=at).contains(index));
         !self.inboxes.is_current(posted)
@@ -260,9 +260,8 @@ impl Oracle {
         }
         let state = inboxes.conversations.at(user, channel, at);
         let followed_from = posted.thread.and_then(|(thread, _)| inboxes.threads.at(user, &thread, at).followed_from);
-        let reaches_members = posted.thread.is_none_or(|(_, is_shown)| is_shown)
-            && self.access.members(channel, at).contains(user)
-            && id > state.joined_at;
+        let reaches_members =
+            posted.is_shown_in_channel() && self.access.members(channel, at).contains(user) && id > state.joined_at;
         let reasons = [
             (Reason::Direct, channel.is_direct() && inboxes.is_current(posted)),
             (Reason::Reply, followed_from.is_some_and(|from| id >= from)),

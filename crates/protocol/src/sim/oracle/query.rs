@@ -66,7 +66,7 @@ impl Oracle {
         match query {
             Query::History(ReadHistory { channel, page }) => Ok(self.page(visible(channel)?, *page, at, |_| true)),
             Query::WithoutHiddenReplies(ReadWithoutHiddenReplies { channel, page }) => {
-                Ok(self.page(visible(channel)?, *page, at, |posted| posted.thread.is_none_or(|(_, is_shown)| is_shown)))
+                Ok(self.page(visible(channel)?, *page, at, Posted::is_shown_in_channel))
             }
             Query::Replies(ReadReplies { id, page }) => {
                 let channel = &message(*id)?.message.channel;
@@ -126,9 +126,8 @@ impl Oracle {
 
     fn conversation(&self, user: &UserName, name: &ChannelName, at: Index) -> Option<ListedConversation> {
         let posted = || self.messages.values().filter(|posted| posted.message.channel == *name && posted.is_there(at));
-        let shown = posted().filter(|posted| posted.thread.is_none_or(|(_, is_shown)| is_shown));
-        let reads = self.reads.get(&(user.clone(), name.clone()));
-        let read = reads.and_then(|reads| value_at(reads, at)).copied();
+        let shown = posted().filter(|posted| posted.is_shown_in_channel());
+        let read = value_at(self.reads_of(user, name), at).copied();
         let unread = posted().filter(|posted| read.is_none_or(|read| posted.message.id > read));
         let mentions = unread.filter(|posted| {
             let inboxes = &self.inboxes;

@@ -67,7 +67,7 @@ impl Source {
             slow_rounds: 0,
             is_following: false,
             has_backlog: false,
-            backlog_min: None,
+            left_min: None,
             stalled_rounds: 0,
             counted: None,
             progress: Progress { began_at: now.elapsed, announced_at: now.elapsed, ..Progress::default() },

@@ -3,7 +3,7 @@
 //!
 //! Not here: the record of its faults (`probation.rs`), and the measure of the period (`delay/`).
 
-use super::{Lock, LogRange, Session, Source};
+use super::{LogRange, Session, Source};
 use crate::ids::{NodeId, Now, Peer, ViewNumber};
 use crate::machine::Effects;
 use crate::message::PeerMessage;
@@ -26,7 +26,7 @@ impl Source {
     }
 
     pub(super) fn only_follows(&self, session: &Session) -> bool {
-        matches!(session.lock, Lock::Free { .. }) && (session.has_backlog || self.is_on_probation(&session.peer))
+        session.is_unlocked() && (session.has_backlog || self.is_on_probation(&session.peer))
     }
 
     /// Whether a learner's session ends for another node. Several learners take turns. An unfinished snapshot would be
@@ -39,7 +39,7 @@ impl Source {
 
 impl Session {
     /// Sends a learner its next round. An empty one shows that the source lives.
-    pub(super) fn teach(&mut self, now: Now, read: LogRange, left: u64, out: &mut Effects) {
+    pub(super) fn send_to_learner(&mut self, now: Now, read: LogRange, left: u64, out: &mut Effects) {
         if left == 0 && !std::mem::replace(&mut self.is_following, true) {
             let why = if self.has_backlog { "still fetches files, or erases" } else { "is on probation" };
             out.log(format!("{} {why}: it follows the log, and no write waits for it", self.peer.voter));

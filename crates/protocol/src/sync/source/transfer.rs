@@ -81,7 +81,7 @@ impl Source {
         session.has_backlog = has_backlog;
         session.measure_round(now, after, prompt_ms);
         // While writes wait for the join, a round is repeated at once.
-        if session.is_too_early(session.sent.is_some() && matches!(session.lock, Lock::Free { .. })) {
+        if session.is_too_early(session.sent.is_some() && session.is_unlocked()) {
             return;
         }
         let fetch = Fetch::Entries(after);
@@ -115,7 +115,7 @@ impl Source {
         let left = read.applied.0.saturating_sub(end.0);
         if is_learner {
             Self::end_pace(&mut self.pace_ms, out);
-            return session.teach(now, read, left, out);
+            return session.send_to_learner(now, read, left, out);
         }
         let is_held = session.holds(self.serving);
         // With a single copy, a slow replica is better than none. Writes then pause and wait even for a slow joiner.
@@ -151,8 +151,8 @@ impl Source {
 
     /// pauses begin after `sync_rounds_max` rounds without progress. Each further such round doubles the pause.
     fn pace(session: &mut Session, pace_ms: &mut u64, left: u64, rounds_max: u32, out: &mut Effects) {
-        if session.backlog_min.is_none_or(|fewest| left < fewest) {
-            session.backlog_min = Some(left);
+        if session.left_min.is_none_or(|fewest| left < fewest) {
+            session.left_min = Some(left);
             session.stalled_rounds = 0;
             return;
         }
