@@ -115,7 +115,7 @@ impl Client {
     }
 
     /// The gateways, and how long one call may take.
-    pub(crate) fn ways(&self) -> (Arc<[Gateway]>, Patience) {
+    pub(crate) fn gateways_and_patience(&self) -> (Arc<[Gateway]>, Patience) {
         (self.gateways.clone(), self.patience)
     }
 
@@ -138,7 +138,7 @@ impl Client {
                 Some(left) => timeout(left, trying).await.unwrap_or_else(|_| Try::unanswered(gateway, Trouble::Late)),
                 None => trying.await,
             };
-            let (pause, error) = match tries.hear(tried, begun.elapsed()) {
+            let (pause, error) = match tries.on_try(tried, begun.elapsed()) {
                 Next::End(result) => {
                     if call.patience().is_none() {
                         self.keep(connection);

@@ -84,7 +84,7 @@ impl Client {
     /// Follows these channels, or all. Begins after a position, or else now.
     pub fn follow(&self, channels: &[&str], after: Option<&str>) -> Events {
         let query = channels.iter().map(|channel| format!("channel={}&", crate::call::escaped(channel))).collect();
-        let (gateways, patience) = self.ways();
+        let (gateways, patience) = self.gateways_and_patience();
         let position = after.map(str::to_owned);
         let source = Source { gateways, patience, query, encoder: self.encoder(), place: 0, position };
         Events { source, connecting: Mutex::default(), open: None, waiting: VecDeque::new() }
@@ -110,7 +110,7 @@ impl Events {
     /// See [`Self::next`].
     pub async fn begin(&mut self) -> Result<(), Error> {
         while self.source.position.is_none() && self.waiting.is_empty() {
-            self.hear().await?;
+            self.receive().await?;
         }
         Ok(())
     }
@@ -125,12 +125,12 @@ impl Events {
                 self.source.position = Some(event.id.clone());
                 return Ok(event);
             }
-            self.hear().await?;
+            self.receive().await?;
         }
     }
 
     /// Waits for more data. After a failure or `SILENCE_MAX`, switches to the next gateway.
-    async fn hear(&mut self) -> Result<(), Error> {
+    async fn receive(&mut self) -> Result<(), Error> {
         if self.open.is_none() {
             self.open = Some(self.connect().await?);
         }
@@ -150,7 +150,7 @@ impl Events {
         }
         if !heard {
             self.open = None;
-            self.source.turn();
+            self.source.next_gateway();
         }
         Ok(())
     }
@@ -172,7 +172,7 @@ impl Events {
 }
 
 impl Source {
-    fn turn(&mut self) {
+    fn next_gateway(&mut self) {
         self.place = (self.place + 1) % self.gateways.len();
     }
 
@@ -181,10 +181,10 @@ impl Source {
         let (begun, mut tries) = (Instant::now(), RetryState::new(self.gateways.len(), self.patience, false, None));
         loop {
             let tried = self.connect_once().await;
-            match tries.hear(tried, begun.elapsed()) {
+            match tries.on_try(tried, begun.elapsed()) {
                 Next::End(result) => return result,
                 Next::Again(pause, _) => {
-                    self.turn();
+                    self.next_gateway();
                     sleep(pause).await;
                 }
             }

@@ -36,8 +36,8 @@ pub fn parse(bytes: &[u8]) -> Result<Option<Head>, Malformed> {
     let mut response = httparse::Response::new(&mut fields);
     let parsed = response.parse(bytes).map_err(|_| Malformed("no HTTP response"))?;
     let httparse::Status::Complete(head_bytes) = parsed else {
-        let is_whole = bytes.len() > HEAD_BYTES_MAX;
-        return if is_whole { Err(Malformed("its head does not end")) } else { Ok(None) };
+        let is_too_long = bytes.len() > HEAD_BYTES_MAX;
+        return if is_too_long { Err(Malformed("its head does not end")) } else { Ok(None) };
     };
     if response.version != Some(1) {
         return Err(Malformed("not HTTP/1.1"));

@@ -96,7 +96,7 @@ impl RetryState {
     }
 
     /// Handles the outcome of a try. `elapsed` counts from the start of the first try.
-    pub fn hear<T>(&mut self, tried: Try<T>, elapsed: Duration) -> Next<T> {
+    pub fn on_try<T>(&mut self, tried: Try<T>, elapsed: Duration) -> Next<T> {
         self.count += 1;
         self.unusable = if matches!(tried, Try::Unusable(_)) { self.unusable + 1 } else { 0 };
         self.was_reached |= !matches!(tried, Try::Unreachable(_));
@@ -174,15 +174,15 @@ mod tests {
     #[test]
     fn a_request_that_cannot_succeed_is_not_tried_again() {
         for status in [301, 400, 404, 405, 413, 422, 501] {
-            assert!(!is_again(&tries(2, None).hear(answer(status, "x"), Duration::ZERO)), "{status}");
+            assert!(!is_again(&tries(2, None).on_try(answer(status, "x"), Duration::ZERO)), "{status}");
         }
         for status in [408, 429, 500, 502, 503, 504] {
-            assert!(is_again(&tries(1, None).hear(answer(status, "x"), Duration::ZERO)), "{status}");
+            assert!(is_again(&tries(1, None).on_try(answer(status, "x"), Duration::ZERO)), "{status}");
         }
         let wrong = || Try::Unusable("its certificate has expired".to_owned());
         let mut two = tries(2, None);
-        assert!(is_again(&two.hear(wrong(), Duration::ZERO)), "the other gateway may do better");
-        assert!(!is_again(&two.hear(wrong(), Duration::ZERO)));
+        assert!(is_again(&two.on_try(wrong(), Duration::ZERO)), "the other gateway may do better");
+        assert!(!is_again(&two.on_try(wrong(), Duration::ZERO)));
     }
 
     #[test]
@@ -190,18 +190,18 @@ mod tests {
         let mut tries = tries(1, None);
         let first = tries.key.clone();
         for trouble in [answer(504, "outcome_unknown"), answer(503, "no_primary")] {
-            assert!(is_again(&tries.hear(trouble, Duration::ZERO)));
+            assert!(is_again(&tries.on_try(trouble, Duration::ZERO)));
             assert_eq!(tries.key, first);
         }
-        assert!(is_again(&tries.hear(answer(409, "aborted"), Duration::ZERO)));
+        assert!(is_again(&tries.on_try(answer(409, "aborted"), Duration::ZERO)));
         assert_ne!(tries.key, first);
-        let end = tries.hear(answer(503, "no_primary"), SECOND * 31);
+        let end = tries.on_try(answer(503, "no_primary"), SECOND * 31);
         assert!(matches!(end, Next::End(Err(Error::Unavailable { in_doubt: None, .. }))), "{end:?}");
     }
 
     #[test]
     fn s3_an_aborted_write_under_the_callers_own_key_is_the_callers_to_repeat() {
-        let end = tries(1, Some("deploy-7")).hear(answer(409, "aborted"), Duration::ZERO);
+        let end = tries(1, Some("deploy-7")).on_try(answer(409, "aborted"), Duration::ZERO);
         assert!(matches!(end, Next::End(Err(Error::Refused(_)))), "{end:?}");
     }
 
@@ -209,8 +209,9 @@ mod tests {
     fn s3_a_write_that_was_in_doubt_once_is_never_called_undone() {
         for (first, is_in_doubt) in [(504, true), (500, true), (503, false)] {
             let mut tries = tries(1, None);
-            tries.hear(answer(first, "x"), Duration::ZERO);
-            let Next::End(Err(Error::Unavailable { in_doubt, .. })) = tries.hear(answer(503, "x"), SECOND * 31) else {
+            tries.on_try(answer(first, "x"), Duration::ZERO);
+            let Next::End(Err(Error::Unavailable { in_doubt, .. })) = tries.on_try(answer(503, "x"), SECOND * 31)
+            else {
                 panic!("the patience is at its end");
             };
             assert_eq!(in_doubt, tries.key.filter(|_| is_in_doubt), "{first}");
@@ -221,15 +222,15 @@ mod tests {
     fn the_unreachable_timeout_ends_earlier_but_each_gateway_is_asked() {
         let nobody = || Try::Unreachable("refused".to_owned());
         let mut tries = tries(2, None);
-        assert!(is_again(&tries.hear(nobody(), SECOND * 2)), "the second gateway was not asked yet");
-        assert_eq!(tries.hear::<()>(nobody(), SECOND * 2), Next::End(Err(Error::Unreachable("refused".to_owned()))));
+        assert!(is_again(&tries.on_try(nobody(), SECOND * 2)), "the second gateway was not asked yet");
+        assert_eq!(tries.on_try::<()>(nobody(), SECOND * 2), Next::End(Err(Error::Unreachable("refused".to_owned()))));
     }
 
     #[test]
     fn a_gateway_may_ask_for_a_pause_once_all_were_asked() {
         let busy = || Try::<()>::refused(&gateway(), 503, b"", Some(3));
         let mut tries = tries(2, None);
-        let pauses = [busy(), busy()].map(|tried| match tries.hear(tried, Duration::ZERO) {
+        let pauses = [busy(), busy()].map(|tried| match tries.on_try(tried, Duration::ZERO) {
             Next::Again(pause, _) => pause,
             Next::End(end) => panic!("{end:?}"),
         });

@@ -9,10 +9,10 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 /// How often a command looks whether its reader is gone.
-const LOOK: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The first error of the standard output.
-static BROKEN: Mutex<Option<Error>> = Mutex::new(None);
+static FIRST_ERROR: Mutex<Option<Error>> = Mutex::new(None);
 
 /// Prints a line.
 pub fn say(line: impl Display) {
@@ -34,25 +34,25 @@ pub fn complain(line: impl Display) {
 
 fn note(written: std::io::Result<()>) {
     if let Err(error) = written {
-        BROKEN.lock().unwrap_or_else(PoisonError::into_inner).get_or_insert(error);
+        FIRST_ERROR.lock().unwrap_or_else(PoisonError::into_inner).get_or_insert(error);
     }
 }
 
 /// Whether the reader of the standard output has ended.
 pub fn is_gone() -> bool {
-    let broken = BROKEN.lock().unwrap_or_else(PoisonError::into_inner);
+    let broken = FIRST_ERROR.lock().unwrap_or_else(PoisonError::into_inner);
     broken.as_ref().is_some_and(|error| error.kind() == ErrorKind::BrokenPipe)
 }
 
 /// Waits until a line could not be printed, because the reader of the standard output has ended.
 pub async fn until_gone() {
     while !is_gone() {
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
 /// Returns the first error of stdout, such as a full disk. A broken pipe is no error: the reader wanted no more.
 pub fn finish() -> std::io::Result<()> {
-    let broken = BROKEN.lock().unwrap_or_else(PoisonError::into_inner).take();
+    let broken = FIRST_ERROR.lock().unwrap_or_else(PoisonError::into_inner).take();
     broken.filter(|error| error.kind() != ErrorKind::BrokenPipe).map_or(Ok(()), Err)
 }

@@ -35,7 +35,7 @@ pub(crate) fn channel_config() -> ChannelConfig {
     ChannelConfig { negotiated: Some(0), ..ChannelConfig::default() }
 }
 
-pub(crate) enum Heard {
+pub(crate) enum Incoming {
     Sound(Sound),
     Picture(Fragment),
     Wishes(Wishes),
@@ -141,7 +141,7 @@ impl Peer {
     }
 
     /// Call it after `receive` and `advance` until it returns `None`.
-    pub(crate) fn next(&mut self, send: &mut dyn FnMut(Transmit), now: Instant) -> Option<Heard> {
+    pub(crate) fn next(&mut self, send: &mut dyn FnMut(Transmit), now: Instant) -> Option<Incoming> {
         loop {
             match self.rtc.poll_output() {
                 Ok(Output::Transmit(transmit)) => {
@@ -150,7 +150,7 @@ impl Peer {
                 }
                 Ok(Output::Event(event)) => match self.read(event) {
                     None => {}
-                    heard => return heard,
+                    incoming => return incoming,
                 },
                 Ok(Output::Timeout(due)) => {
                     self.due = due;
@@ -161,12 +161,12 @@ impl Peer {
         }
     }
 
-    fn read(&mut self, event: Event) -> Option<Heard> {
+    fn read(&mut self, event: Event) -> Option<Incoming> {
         match event {
             Event::RtpPacket(packet) => return self.read_packet(packet),
-            Event::ChannelData(message) => return serde_json::from_slice(&message.data).ok().map(Heard::Wishes),
+            Event::ChannelData(message) => return serde_json::from_slice(&message.data).ok().map(Incoming::Wishes),
             Event::KeyframeRequest(request) => {
-                return self.streams.picture_slots.iter().position(|mid| *mid == request.mid).map(Heard::Damage);
+                return self.streams.picture_slots.iter().position(|mid| *mid == request.mid).map(Incoming::Damage);
             }
             Event::MediaAdded(added) => self.add_stream(&added),
             Event::EgressBitrateEstimate(BweKind::Twcc { estimate, .. }) => self.estimate = estimate.as_u64(),
@@ -192,7 +192,7 @@ impl Peer {
         }
     }
 
-    fn read_packet(&mut self, RtpPacket { seq_no, header, payload, .. }: RtpPacket) -> Option<Heard> {
+    fn read_packet(&mut self, RtpPacket { seq_no, header, payload, .. }: RtpPacket) -> Option<Incoming> {
         if payload.len() > PAYLOAD_BYTES_MAX {
             return None;
         }
@@ -200,10 +200,10 @@ impl Peer {
         if is_red || self.opus.pt() == header.payload_type {
             let counters = Counters { sequence: *seq_no, time: header.timestamp, ..Counters::default() };
             let sound = Sound { counters, opus: payload, earlier: None, level: header.ext_vals.audio_level };
-            return if is_red { sound.unpacked() } else { Some(sound) }.map(Heard::Sound);
+            return if is_red { sound.unpacked() } else { Some(sound) }.map(Incoming::Sound);
         }
         let (mid, rid) = self.rtc.direct_api().stream_rx(&header.ssrc).map(|stream| (stream.mid(), stream.rid()))?;
-        Some(Heard::Picture(Fragment {
+        Some(Incoming::Picture(Fragment {
             kind: *SENT_KINDS.get(self.streams.sent_pictures.iter().position(|known| *known == mid)?)?,
             rid,
             sequence: *seq_no,

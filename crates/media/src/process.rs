@@ -55,7 +55,7 @@ pub fn run(listen: SocketAddr) -> io::Result<()> {
     loop {
         loop {
             match orders.try_recv() {
-                Ok(order) => server.obey(order, Instant::now()),
+                Ok(order) => server.execute(order, Instant::now()),
                 Err(TryRecvError::Empty) => break,
                 Err(TryRecvError::Disconnected) => return Ok(()),
             }

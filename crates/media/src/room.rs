@@ -2,7 +2,7 @@
 
 use crate::member::{Member, Picture, kind_of};
 use crate::orders::SessionId;
-use crate::peer::Heard;
+use crate::peer::Incoming;
 use crate::pictures::{Feed, Kind};
 use crate::talk::{Notice, Shown, Wishes};
 use crate::voices::Voices;
@@ -33,30 +33,30 @@ impl Room {
         others.map(|(_, member)| member).filter(move |member| member.is_reachable(now))
     }
 
-    pub(crate) fn hear(&mut self, sender: SessionId, heard: Heard, now: Instant) {
+    pub(crate) fn receive(&mut self, sender: SessionId, incoming: Incoming, now: Instant) {
         let Some(member) = self.members.get_mut(&sender) else { return };
-        match heard {
-            Heard::Sound(sound) => {
+        match incoming {
+            Incoming::Sound(sound) => {
                 if member.admits_sound(&sound, now)
                     && let Some((slot, sound)) = self.voices.pass(sender, sound, now)
                 {
                     self.others(sender, now).for_each(|other| other.peer.send_sound(slot, &sound, now));
                 }
             }
-            Heard::Picture(fragment) => {
+            Incoming::Picture(fragment) => {
                 if member.admits_picture(&fragment, now) {
                     let feed = Feed { sender, layer: fragment.layer() };
                     self.others(sender, now).for_each(|other| other.forward(feed, &fragment, now));
                 }
             }
-            Heard::Damage(slot) => {
+            Incoming::Damage(slot) => {
                 let flowing = member.slots.get(slot).and_then(|slot| slot.flowing());
                 if let Some((feed, source)) = flowing.and_then(|feed| Some((feed, self.members.get_mut(&feed.sender)?)))
                 {
                     source.source(kind_of(slot)).report_damage(feed.layer);
                 }
             }
-            Heard::Wishes(wishes) => {
+            Incoming::Wishes(wishes) => {
                 let old = member.wishes.replace(wishes).unwrap_or_default();
                 self.follow(sender, old, wishes);
             }

@@ -17,7 +17,7 @@ const PLAN_INTERVAL: Duration = Duration::from_millis(100);
 /// By then, the page has long sent a new offer.
 const SILENCE_MAX: Duration = Duration::from_secs(10);
 /// The time for the notice that a session has ended.
-const FAREWELL: Duration = Duration::from_millis(200);
+const LINGER: Duration = Duration::from_millis(200);
 /// A browser tries each of its networks with each of our addresses. The library never forgets one.
 const LINKS_MAX: usize = 64;
 
@@ -41,7 +41,7 @@ struct Session {
     room: RoomId,
     links: usize,
     /// A dismissed member has left its room, and ends at this time.
-    farewell: Option<(Member, Instant)>,
+    lingering: Option<(Member, Instant)>,
 }
 
 type Routes = HashMap<Link, (SessionId, Option<IpAddr>)>;
@@ -86,12 +86,12 @@ impl Server {
 
     fn member(&mut self, id: SessionId) -> Option<&mut Member> {
         match self.sessions.get_mut(&id)? {
-            Session { farewell: Some((member, _)), .. } => Some(member),
+            Session { lingering: Some((member, _)), .. } => Some(member),
             Session { room, .. } => self.rooms.get_mut(room)?.members.get_mut(&id),
         }
     }
 
-    pub(crate) fn obey(&mut self, order: Order, now: Instant) {
+    pub(crate) fn execute(&mut self, order: Order, now: Instant) {
         match order {
             Order::Admit(admission) => {
                 let answer = self.admit(&admission, now);
@@ -106,7 +106,7 @@ impl Server {
         let (peer, answer) = Peer::accept(self.config.clone(), admission, now)?;
         let member = Member::new(admission.user.clone(), peer, now);
         self.rooms.entry(admission.room).or_default().members.insert(admission.session, member);
-        self.sessions.insert(admission.session, Session { room: admission.room, links: 0, farewell: None });
+        self.sessions.insert(admission.session, Session { room: admission.room, links: 0, lingering: None });
         Ok(answer)
     }
 
@@ -115,7 +115,7 @@ impl Server {
             && let Some(mut member) = self.rooms.get_mut(&session.room).and_then(|room| room.remove(id))
         {
             member.peer.tell(&Notice::End { reason }, now);
-            session.farewell = Some((member, now + FAREWELL));
+            session.lingering = Some((member, now + LINGER));
         }
     }
 
@@ -139,7 +139,7 @@ impl Server {
         let Self { sessions, rooms, routes, outbox, .. } = self;
         let send = &mut |transmit| queue(routes, outbox, transmit);
         match sessions.get_mut(&id) {
-            Some(Session { farewell: Some((member, _)), .. }) => while member.peer.next(send, now).is_some() {},
+            Some(Session { lingering: Some((member, _)), .. }) => while member.peer.next(send, now).is_some() {},
             Some(Session { room, .. }) => {
                 let Some(room) = rooms.get_mut(room) else { return };
                 // Silence tells a page that its packets do not arrive.
@@ -149,17 +149,17 @@ impl Server {
                         send(transmit)
                     }
                 };
-                while let Some(heard) = room.members.get_mut(&id).and_then(|member| member.peer.next(send, now)) {
-                    room.hear(id, heard, now);
+                while let Some(incoming) = room.members.get_mut(&id).and_then(|member| member.peer.next(send, now)) {
+                    room.receive(id, incoming, now);
                 }
             }
             None => {}
         }
     }
 
-    fn dues(&self) -> impl Iterator<Item = (SessionId, Instant)> {
+    fn deadlines(&self) -> impl Iterator<Item = (SessionId, Instant)> {
         let in_rooms = self.rooms.values().flat_map(|room| &room.members);
-        let leaving = self.sessions.iter().filter_map(|(id, session)| Some((id, &session.farewell.as_ref()?.0)));
+        let leaving = self.sessions.iter().filter_map(|(id, session)| Some((id, &session.lingering.as_ref()?.0)));
         in_rooms.chain(leaving).map(|(id, member)| (*id, member.peer.due))
     }
 
@@ -170,18 +170,18 @@ impl Server {
             self.sweep(now);
             self.rooms.values_mut().for_each(|room| room.plan(now));
         }
-        for (id, _) in Vec::from_iter(self.dues().filter(|(_, due)| *due <= now)) {
+        for (id, _) in Vec::from_iter(self.deadlines().filter(|(_, due)| *due <= now)) {
             if let Some(member) = self.member(id) {
                 member.peer.advance(now);
             }
             self.drain(id, now);
         }
-        self.dues().map(|(_, due)| due).fold(self.plans_at, Instant::min)
+        self.deadlines().map(|(_, due)| due).fold(self.plans_at, Instant::min)
     }
 
     /// Ends the sessions that are over, and reports changes to the gateway.
     fn sweep(&mut self, now: Instant) {
-        let is_gone = |session: &Session| session.farewell.as_ref().is_some_and(|(_, until)| now >= *until);
+        let is_gone = |session: &Session| session.lingering.as_ref().is_some_and(|(_, until)| now >= *until);
         let mut over = Vec::from_iter(self.sessions.iter().filter(|(_, session)| is_gone(session)).map(|(id, _)| *id));
         for (&session, member) in self.rooms.values_mut().flat_map(|room| &mut room.members) {
             let has_hung_up = member.wishes().hang_up;

@@ -2,7 +2,7 @@
 
 use crate::client::{Client, Received};
 use crate::orders::{Admission, Order, Report, RoomId, SessionId};
-use crate::peer::Heard;
+use crate::peer::Incoming;
 use crate::server::Server;
 use crate::slot::Counters;
 use crate::talk::{Ending, Notice, View, Wishes};
@@ -58,7 +58,7 @@ impl Call {
         let session = SessionId(self.guests.len() as u64);
         let user = format!("user{}", session.0);
         let admission = Admission { session, room: RoomId(room), user, offer, addresses: vec![server_address()] };
-        self.server.obey(Order::Admit(admission), self.now);
+        self.server.execute(Order::Admit(admission), self.now);
         let Some(Report::Answer(_, answer)) = self.server.outbox.reports.pop() else { panic!("no answer") };
         answer
     }
@@ -170,7 +170,7 @@ fn a_page_gets_only_the_pictures_that_it_shows() {
 #[test]
 fn a_dismissed_person_learns_why_and_then_gets_no_packet() {
     let mut call = Call::with(&[SPEAKS, SPEAKS]);
-    call.server.obey(Order::Dismiss(SessionId(1), Ending::Removed), call.now);
+    call.server.execute(Order::Dismiss(SessionId(1), Ending::Removed), call.now);
     let last = call.run(400);
     assert_eq!(last[1].notices.last(), Some(&Notice::End { reason: Ending::Removed }));
     assert!(last.iter().all(|received| received.sounds.values().sum::<usize>() <= 1), "{last:?}");
@@ -209,7 +209,7 @@ fn a_late_joiner_hears_a_voice_whose_packets_have_outrun_16_bits() {
     let speak = |call: &mut Call, sequence| {
         let counters = Counters { sequence, ..Counters::default() };
         let sound = Sound { counters, opus: [9].into(), earlier: None, level: None };
-        call.server.room(RoomId(1)).hear(SessionId(0), Heard::Sound(sound), call.now);
+        call.server.room(RoomId(1)).receive(SessionId(0), Incoming::Sound(sound), call.now);
     };
     (1..=80).for_each(|number| speak(&mut call, 900 * number));
     call.join(1, LISTENS);

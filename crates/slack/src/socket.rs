@@ -181,7 +181,7 @@ impl Socket {
     /// Returns the close code, or an error if the client has disconnected.
     async fn serve_until_closed(&mut self, mut reader: Reader) -> Result<Option<CloseCode>, Closed> {
         let mut items = Vec::new();
-        let mut look = interval(POLL_INTERVAL);
+        let mut poll = interval(POLL_INTERVAL);
         let mut ping = interval_at((Instant::now() + PING).into(), PING);
         let info = json!({ "app_id": DEFAULT_APP_ID });
         self.writer.text(json!({ "type": "hello", "num_connections": 1, "connection_info": info }).to_string()).await?;
@@ -190,7 +190,7 @@ impl Socket {
             unacknowledged.set(self.envelopes.as_ref().map_or(0, Envelopes::bytes));
             tokio::select! {
                 incoming = reader.next() => match incoming {
-                    Ok(Incoming::Text(text)) => self.hear(text).await?,
+                    Ok(Incoming::Text(text)) => self.on_message(text).await?,
                     Ok(Incoming::Ping(asked)) => self.writer.pong(asked).await?,
                     Ok(Incoming::Binary(_)) => {}
                     Ok(Incoming::Close) => return Ok(None),
@@ -198,12 +198,12 @@ impl Socket {
                 },
                 () = self.events.next(&mut items) => for item in items.drain(..) {
                     unacknowledged.set(self.envelopes.as_ref().map_or(0, Envelopes::bytes));
-                    if let Some(code) = self.tell(item).await? {
+                    if let Some(code) = self.send_item(item).await? {
                         return Ok(Some(code));
                     }
                 },
                 _ = ping.tick() => self.writer.ping().await?,
-                _ = look.tick() => self.repeat(reader.heard_at).await?,
+                _ = poll.tick() => self.repeat(reader.heard_at).await?,
             }
         }
     }
@@ -227,7 +227,7 @@ impl Socket {
     }
 
     /// Handles a ping, a message or an acknowledgement. Ignores the rest, such as typing notices.
-    async fn hear(&mut self, text: String) -> Result<(), Closed> {
+    async fn on_message(&mut self, text: String) -> Result<(), Closed> {
         let Ok(head) = serde_json::from_str::<Head>(&text) else { return Ok(()) };
         let kind = head.r#type.as_deref();
         let bytes = text.len();
@@ -258,7 +258,7 @@ impl Socket {
 
     /// Sends one item of the event stream. Returns a close code if the stream ends. The client then reconnects at any
     /// gateway.
-    async fn tell(&mut self, item: StreamItem) -> Result<Option<CloseCode>, Closed> {
+    async fn send_item(&mut self, item: StreamItem) -> Result<Option<CloseCode>, Closed> {
         match item {
             StreamItem::Position(_) | StreamItem::Signal(_) => {}
             StreamItem::SignedOut => return Ok(Some(CloseCode::Policy)),

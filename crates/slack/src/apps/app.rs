@@ -116,7 +116,7 @@ impl App {
         ApiError::Interaction(code, format!("{} {predicate}", self.settings.title))
     }
 
-    fn is_away(&self) -> ApiError {
+    fn not_connected(&self) -> ApiError {
         self.error(Code::AppNotConnected, "is not connected. Try again later, or tell an admin")
     }
 
@@ -146,9 +146,10 @@ impl App {
         }
         let kind = if payload["command"].is_string() { "slash_commands" } else { "interactive" }.to_owned();
         let request = SocketRequest::Interaction { kind, payload: payload.to_string() };
-        match api.signals.ask_socket(self.socket(api).ok_or_else(|| self.is_away())?, request, ACK_TIMEOUT).await {
+        let socket = self.socket(api).ok_or_else(|| self.not_connected())?;
+        match api.signals.ask_socket(socket, request, ACK_TIMEOUT).await {
             Some(SocketReply::Acknowledged(answer)) => Ok(Some(answer)),
-            Some(SocketReply::Closed | SocketReply::Events { .. }) => Err(self.is_away()),
+            Some(SocketReply::Closed | SocketReply::Events { .. }) => Err(self.not_connected()),
             None => Ok(None),
         }
     }
@@ -165,7 +166,7 @@ impl App {
             Ok(response) => {
                 Err(self.error(Code::AppFailed, format!("failed with status {}. Tell an admin", response.status)))
             }
-            Err(_) => Err(self.is_away()),
+            Err(_) => Err(self.not_connected()),
         }
     }
 }

@@ -131,8 +131,8 @@ impl AppSocket {
                     }
                 },
                 incoming = reader.next_or_pong() => match incoming {
-                    Ok(Some(Incoming::Text(text))) => self.hear(text.as_bytes()),
-                    Ok(Some(Incoming::Binary(bytes))) => self.hear(&bytes),
+                    Ok(Some(Incoming::Text(text))) => self.on_message(text.as_bytes()),
+                    Ok(Some(Incoming::Binary(bytes))) => self.on_message(&bytes),
                     Ok(Some(Incoming::Ping(asked))) => self.writer.pong(asked).await?,
                     Ok(Some(Incoming::Close)) => return Ok(None),
                     Ok(None) => {}
@@ -163,7 +163,7 @@ impl AppSocket {
         Ok(())
     }
 
-    fn hear(&mut self, message: &[u8]) {
+    fn on_message(&mut self, message: &[u8]) {
         let Ok(Acknowledgement { envelope_id, payload }) = serde_json::from_slice(message) else { return };
         if let Some((call, _)) = self.interactions.remove(&envelope_id) {
             let text = payload.map_or("", RawValue::get);

@@ -100,7 +100,7 @@ impl SlackRequest<'_> {
     }
 
     pub async fn rename(&self) -> Answer {
-        let (name, channel) = (self.new_name()?, self.running_channel().await?.channel.name);
+        let (name, channel) = (self.new_name()?, self.changeable_channel().await?.channel.name);
         if channel.is_private() {
             self.require_free_title(name).await?;
             self.write(ChangeChannel { channel, change: ChannelChange::Title(Some(Label::new(name)?)).into() }).await?;

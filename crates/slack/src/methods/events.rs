@@ -264,8 +264,8 @@ impl EventRenderer<'_> {
     }
 
     /// A message that no history has. Only bots get it, because other readers would take it for a post.
-    fn notice(&self, subtype: &str, user: &str, deed: &str) -> Option<Value> {
-        let text = format!("<@{user}> {deed}");
+    fn notice(&self, subtype: &str, user: &str, verb: &str) -> Option<Value> {
+        let text = format!("<@{user}> {verb}");
         self.view.is_exact.then(|| json!({ "type": "message", "subtype": subtype, "user": user, "text": text }))
     }
 
@@ -287,19 +287,19 @@ impl EventRenderer<'_> {
         Some(json)
     }
 
-    fn member_changed(&self, (subtype, deed): (&str, &str), member: &UserName) -> Vec<Value> {
+    fn member_changed(&self, (subtype, verb): (&str, &str), member: &UserName) -> Vec<Value> {
         let kind = match self.kind() {
             kind if !self.view.is_exact => kind,
             "channel" => "C",
             _ => "G",
         };
         let user = slack::user_id(member.as_str());
-        let name = format!("member_{deed}_channel");
+        let name = format!("member_{verb}_channel");
         let event =
             json!({ "type": name, "user": user, "team": TEAM, "channel": self.channel(), "channel_type": kind });
         let mut all = vec![event];
-        all.extend(self.notice(subtype, &user, &format!("has {deed} the channel")));
-        if deed == "joined" && *member != self.event.user {
+        all.extend(self.notice(subtype, &user, &format!("has {verb} the channel")));
+        if verb == "joined" && *member != self.event.user {
             all.iter_mut().for_each(|json| json["inviter"] = json!(self.by()));
         }
         all

@@ -16,7 +16,7 @@ use serde_json::json;
 
 impl SlackRequest<'_> {
     /// The requested channel, if its members and its name can change.
-    pub async fn running_channel(&self) -> Result<DescribedChannel, SlackError> {
+    pub async fn changeable_channel(&self) -> Result<DescribedChannel, SlackError> {
         match self.described(self.channel()?).await? {
             found if is_archived(&found) => Err(SlackError::new("is_archived")),
             found if found.channel.name.is_direct() => Err(SlackError::new("method_not_supported_for_channel_type")),
@@ -65,7 +65,7 @@ impl SlackRequest<'_> {
                 format!("invite at most {LOOKUP_NAMES_MAX} users at once"),
             ));
         }
-        let channel = self.running_channel().await?.channel.name;
+        let channel = self.changeable_channel().await?.channel.name;
         let named = Vec::from_iter(list.split(',').map(|id| (id, users_of(id).ok().and_then(|mut one| one.pop()))));
         let known = self.look_up(&channel, named.iter().filter_map(|(_, user)| user.clone()).collect()).await?;
         let (mut new, mut wrong) = (Vec::new(), None);
@@ -91,7 +91,7 @@ impl SlackRequest<'_> {
     }
 
     pub async fn kick(&self) -> Answer {
-        let (channel, member) = (self.running_channel().await?.channel.name, self.named_user()?);
+        let (channel, member) = (self.changeable_channel().await?.channel.name, self.named_user()?);
         match self.is_member(&channel, &member).await? {
             _ if member == self.me => Err(SlackError::new("cant_kick_self")),
             None => Err(SlackError::new("user_not_found")),
@@ -101,7 +101,7 @@ impl SlackRequest<'_> {
     }
 
     pub async fn leave(&self) -> Answer {
-        let channel = self.running_channel().await?.channel.name;
+        let channel = self.changeable_channel().await?.channel.name;
         if self.is_member(&channel, &self.me).await? == Some(false) {
             return Ok(json!({ "not_in_channel": true }));
         }

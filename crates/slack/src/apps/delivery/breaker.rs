@@ -55,7 +55,7 @@ impl Breaker {
             self.unchecked_failures += 1;
             self.needs_check |= !is_repeat || self.unchecked_failures >= UNCHECKED_FAILURES_MAX;
         }
-        self.obey(retry_after, now);
+        self.apply_retry_after(retry_after, now);
     }
 
     /// The error is the answer's `Retry-After`.
@@ -68,7 +68,7 @@ impl Breaker {
             Ok(()) => self.on_success(),
             Err(retry_after) => {
                 self.back_off(now);
-                self.obey(retry_after, now);
+                self.apply_retry_after(retry_after, now);
             }
         }
     }
@@ -81,7 +81,7 @@ impl Breaker {
         }
     }
 
-    fn obey(&mut self, retry_after: Duration, now: Instant) {
+    fn apply_retry_after(&mut self, retry_after: Duration, now: Instant) {
         self.paused_until = self.paused_until.max(now + retry_after.min(RETRY_AFTER_MAX));
     }
 }

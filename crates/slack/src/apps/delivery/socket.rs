@@ -84,7 +84,7 @@ impl<'a> SocketDelivery<'a> {
         let new = if self.is_full { Vec::new() } else { self.due_events().await? };
         self.is_busy = !new.is_empty();
         let reply = api.signals.ask_socket(socket, SocketRequest::Events { new, repeats: Vec::new() }, ACK_TIMEOUT);
-        self.hear(reply.await)
+        self.on_reply(reply.await)
     }
 
     /// Begins the tries of one request. Returns their ids and payloads.
@@ -110,7 +110,7 @@ impl<'a> SocketDelivery<'a> {
         Ok(events)
     }
 
-    fn hear(&mut self, reply: Option<SocketReply>) -> Result<(), String> {
+    fn on_reply(&mut self, reply: Option<SocketReply>) -> Result<(), String> {
         let Some(SocketReply::Events { acknowledged, given_up, due, is_open, is_full, is_stalled }) = reply else {
             return Err("its socket does not answer".to_owned());
         };

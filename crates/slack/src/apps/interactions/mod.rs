@@ -155,7 +155,7 @@ impl Call for Interact {
         context.caller.require_proof()?;
         sent.check_caller(context).await?;
         let trees = [&sent.action, &sent.values].into_iter().flatten().map(|json| json_guard::tree_bytes(json.get()));
-        let mut claim = api.memory.budget(responses::holder(&user)).claim(0);
+        let mut claim = api.memory.budget(responses::client_key(&user)).claim(0);
         claim.try_set(trees.sum())?;
         let (action, values) = (tree("action", sent.action.as_deref())?, tree("values", sent.values.as_deref())?);
         let person = Person { context, api, user, client, sent, action, values };

@@ -108,7 +108,7 @@ fn secret_hash(app: &App) -> [u8; 4] {
     std::array::from_fn(|byte| hash.as_bytes()[byte])
 }
 
-pub(super) fn holder(user: &UserName) -> ClientKey {
+pub(super) fn client_key(user: &UserName) -> ClientKey {
     ClientKey::User(user.clone())
 }
 
@@ -148,7 +148,7 @@ impl Grant {
         }
         let caller =
             Caller { user: Some(self.app.to_string().into()), proof: Proof::Gateway, needs_origin_check: false };
-        let budget = api.memory.budget(holder(&self.app));
+        let budget = api.memory.budget(client_key(&self.app));
         SlackRequest { api, parameters, caller, me: self.app.clone(), key: None, host: None, budget }
     }
 
@@ -243,7 +243,7 @@ async fn receive(ForeignRequest { api, variables, request, payload }: ForeignReq
     if grant.id.age() > LIFE || secret_hash(&App::named(api, &grant.app).await?) != grant.secret_hash {
         return Err(SlackError::new("expired_url"));
     }
-    caller::admit(api, request, Some(holder(&grant.app)))?;
+    caller::admit(api, request, Some(client_key(&grant.app)))?;
     let sent = Parameters::of_webhook(api, request, payload).await?;
     if !try_use(api, grant.id, USES_MAX).await? {
         return Err(SlackError::new("used_url"));

@@ -35,7 +35,7 @@ impl Person<'_> {
         if !try_use(self.api, version, 1).await? {
             return Err(outdated());
         }
-        let submitted = self.hand_in(&app, surface, payload).await;
+        let submitted = self.send_submission(&app, surface, payload).await;
         // After `errors`, a failure or a pushed view, the person submits this version again.
         let is_over = |answer: &Value| answer["errors"].is_null() && answer["view_action"] != "push";
         if !submitted.as_ref().is_ok_and(is_over) {
@@ -44,16 +44,16 @@ impl Person<'_> {
         submitted
     }
 
-    async fn hand_in(&self, app: &App, surface: Surface, payload: Value) -> Result<Value, ApiError> {
+    async fn send_submission(&self, app: &App, surface: Surface, payload: Value) -> Result<Value, ApiError> {
         let answer = self.ask(app, "view_submission", payload).await?;
-        match self.obey(surface, &answer).await {
+        match self.apply_answer(surface, &answer).await {
             // The app's call of `views.update` has overtaken its acknowledgement.
             Err(SlackError { code: "hash_conflict", .. }) => Ok(json!({})),
-            obeyed => obeyed.map_err(|error| invalid_answer(app, &error)),
+            applied => applied.map_err(|error| invalid_answer(app, &error)),
         }
     }
 
-    async fn obey(&self, surface: Surface, answer: &Value) -> Answer {
+    async fn apply_answer(&self, surface: Surface, answer: &Value) -> Answer {
         let (action, stack, version) =
             (answer["response_action"].as_str().unwrap_or_default(), stack_of(&surface), surface.version);
         let surface = match action {
