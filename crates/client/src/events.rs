@@ -3,6 +3,7 @@
 //! Gateways use server-sent events. If a connection ends or falls silent, the next gateway resumes after the last
 //! position.
 
+use crate::call::escaped;
 use crate::client::Client;
 use crate::connection::{Trouble, read_more, send};
 use crate::message::{Channel, Message};
@@ -83,7 +84,7 @@ struct Open {
 impl Client {
     /// Follows these channels, or all. Begins after a position, or else now.
     pub fn follow(&self, channels: &[&str], after: Option<&str>) -> Events {
-        let query = channels.iter().map(|channel| format!("channel={}&", crate::call::escaped(channel))).collect();
+        let query = channels.iter().map(|channel| format!("channel={}&", escaped(channel))).collect();
         let (gateways, patience) = self.gateways_and_patience();
         let position = after.map(str::to_owned);
         let source = Source { gateways, patience, query, encoder: self.encoder(), place: 0, position };
@@ -198,7 +199,7 @@ impl Source {
             Ok(Err(error)) => return Try::Unreachable(format!("{gateway} cannot be asked: {error}")),
             Err(_) => return Try::Unreachable(format!("{gateway} cannot be asked: no connection in time")),
         };
-        let after = self.position.as_ref().map(|position| format!("after={position}")).unwrap_or_default();
+        let after = self.position.as_ref().map(|position| format!("after={}", escaped(position))).unwrap_or_default();
         let request = self.encoder.get(gateway, format_args!("/v1/events?{}{after}", self.query));
         match timeout(SILENCE_MAX, answered(&mut stream, request)).await {
             Ok(Ok((200, _, chunks))) => Try::Done(Open { stream, chunks, text: Vec::new(), heard_at: Instant::now() }),
@@ -294,6 +295,24 @@ mod tests {
             event = events.next() => assert_eq!(event.expect("an event").id, "1-1-0"),
             _ = listener.accept() => panic!("a second connection"),
         }
+    }
+
+    #[tokio::test]
+    async fn a_position_is_escaped_in_the_request() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+        let client = Client::new(&format!("http://{}", listener.local_addr().expect("bound"))).expect("a client");
+        let mut events = client.follow(&[], Some("1-2 &x"));
+        let asked = async {
+            let (mut stream, _) = listener.accept().await.expect("a connection");
+            let mut request = [0; 1_024];
+            let bytes = stream.read(&mut request).await.expect("a request");
+            String::from_utf8_lossy(&request[..bytes]).into_owned()
+        };
+        let request = tokio::select! {
+            event = events.next() => panic!("{event:?}"),
+            request = asked => request,
+        };
+        assert!(request.starts_with("GET /v1/events?after=1-2%20%26x HTTP/1.1\r\n"), "{request}");
     }
 
     #[test]
