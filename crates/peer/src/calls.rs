@@ -166,8 +166,10 @@ impl CallClient {
             refusals: Refusals::default(),
             cluster_version: Cell::new(FIRST),
         };
-        let (own_name, certificates) = (own_name.to_owned(), Certificates::default());
-        let (refresh, is_tls_optional) = (None, key.is_tls_optional());
+        let own_name = own_name.to_owned();
+        let certificates = Certificates::default();
+        let refresh = None;
+        let is_tls_optional = key.is_tls_optional();
         Self {
             own_name,
             certificates,
@@ -201,7 +203,8 @@ impl CallClient {
 
     fn queue(&self, to: &Address, lane: Lane) -> Rc<CallQueue> {
         let make = || {
-            let (shared, to) = (self.shared.clone(), to.clone());
+            let shared = self.shared.clone();
+            let to = to.clone();
             let old_max = if matches!(lane, Lane::Writes | Lane::Reads) { OLD_MAX } else { 0 };
             Rc::new(CallQueue {
                 shared,
@@ -241,7 +244,8 @@ impl CallClient {
         of: &Address,
         read: impl Fn(&[u8]) -> Option<T> + 'static,
     ) -> LocalBoxFuture<'static, Result<T, CallFailed>> {
-        let (shared, of) = (self.shared.clone(), of.clone());
+        let shared = self.shared.clone();
+        let of = of.clone();
         let ask = async move {
             let body = peer_http::get(question, timeout).await;
             let body = body.map_err(|failed| shared.failed(&of, failed))?;
@@ -364,7 +368,8 @@ impl NodePort for CallClient {
         to: &Address,
         request: FileRequest,
     ) -> LocalBoxFuture<'static, Result<FileAnswer, CallFailed>> {
-        let (files, to) = (self.files.clone(), to.clone());
+        let files = self.files.clone();
+        let to = to.clone();
         async move { files.ask(&to, request).await }.boxed_local()
     }
 
@@ -377,7 +382,9 @@ impl NodePort for CallClient {
     }
 
     fn report(&self, of: &Address) -> LocalBoxFuture<'static, Result<NodeReport, CallFailed>> {
-        let (client, shared, of) = (self.shared.background_client.clone(), self.shared.clone(), of.clone());
+        let client = self.shared.background_client.clone();
+        let shared = self.shared.clone();
+        let of = of.clone();
         let ask = async move {
             let url = peer_http::url(&of, "status");
             let (answered, upkeep) = tokio::join!(
@@ -408,7 +415,8 @@ impl NodePort for CallClient {
 
     /// A node of an earlier release refuses both requests for signals. That is no reason for a warning.
     fn send_signals(&self, to: &Address, packet: Vec<u8>) -> LocalBoxFuture<'static, Result<(), CallFailed>> {
-        let (client, url) = (self.shared.client.clone(), peer_http::url(to, "signals"));
+        let client = self.shared.client.clone();
+        let url = peer_http::url(to, "signals");
         let sent = async move { peer_http::post(&client, &url, packet.into(), ASK_TIMEOUT).await };
         sent.map(|sent| sent.map(drop).map_err(|_| CallFailed::Lost)).boxed_local()
     }

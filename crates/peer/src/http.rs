@@ -113,7 +113,9 @@ fn connector(
 + 'static {
     let connector = ConnectorService::default();
     fn_service(move |info: ConnectInfo<Uri>| {
-        let (key, uri, again) = (key.clone(), info.request().clone(), connector.clone());
+        let key = key.clone();
+        let uri = info.request().clone();
+        let again = connector.clone();
         let connecting = connector.call(info);
         async move {
             let (stream, connection) = connecting.await?.replace_io(());

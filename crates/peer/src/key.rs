@@ -42,7 +42,9 @@ impl PeerKey {
             let plain = if is_required { Plain::Never } else { Plain::Always };
             let server = Arc::new(Tls::read(files, plain)?);
             let client = Reloadable::read(files, TlsFiles::client)?;
-            let (files, plain, warnings) = (files.clone(), Mutex::default(), Refusals::default());
+            let files = files.clone();
+            let plain = Mutex::default();
+            let warnings = Refusals::default();
             Ok::<_, String>(Arc::new(PeerTls { server, client, is_required, files, plain, warnings }))
         };
         Ok(Self { secret: secret.into(), tls: files.map(tls).transpose()? })

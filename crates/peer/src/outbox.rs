@@ -122,7 +122,8 @@ impl PeerClient {
         observer: Arc<dyn NetworkObserver>,
         arbiters: Arbiters,
     ) -> Arc<Self> {
-        let (key, own_name) = (key.into(), own_name.to_owned());
+        let key = key.into();
+        let own_name = own_name.to_owned();
         let context =
             Arc::new(LaneContext { key, own_name, observer, refusals: Refusals::default(), metrics: Arc::default() });
         let (watched, watching) = watch::channel(None);
@@ -154,7 +155,8 @@ impl PeerClient {
         }
         let (sender, envelopes) = mpsc::channel(LANE_MESSAGES_MAX);
         lanes.insert((to.clone(), lane), sender.clone());
-        let (context, to) = (self.context.clone(), to.clone());
+        let context = self.context.clone();
+        let to = to.clone();
         self.arbiter(lane).spawn_fn(move || {
             actix_rt::spawn(run_lane(context, to, lane, envelopes));
         });
@@ -284,7 +286,8 @@ impl LaneTask {
 
     /// Posts a bundle. Returns whether the peer accepted it.
     async fn request(&self, bundle: Bundle) -> bool {
-        let (url, count) = (peer_http::url(&self.to, "letters"), bundle.count as u64);
+        let url = peer_http::url(&self.to, "letters");
+        let count = bundle.count as u64;
         let posted = post_twice([&self.client, &self.retry_client], &url, bundle.body(), self.patience()).await;
         self.context.metrics.add(self.lane, posted.is_ok(), count);
         if let Err(RequestFailed::Tls(reason)) = &posted {

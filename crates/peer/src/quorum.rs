@@ -38,7 +38,8 @@ async fn missing_voters(node: &Node, port: &CallClient) -> Option<String> {
     let view = status.view.filter(|view| view.lists(node.me()))?;
     let others: Vec<_> = view.others(&node.me().voter).collect();
     let reports = join_all(others.iter().map(|peer| port.report(&peer.address))).await;
-    let (mut live, mut missing) = (BTreeSet::from([node.me().voter.clone()]), Vec::new());
+    let mut live = BTreeSet::from([node.me().voter.clone()]);
+    let mut missing = Vec::new();
     for (peer, report) in others.into_iter().zip(reports) {
         let reason = match report {
             // This node is behind, and learns the later view by itself.

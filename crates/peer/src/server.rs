@@ -207,7 +207,8 @@ impl PeerApi {
         if !is_ours {
             return Some(PeerRefused::Version { theirs: theirs.to_owned() });
         }
-        let (theirs, cluster) = (versions::spoken(headers), self.node.get().map_or(0, Node::version));
+        let theirs = versions::spoken(headers);
+        let cluster = self.node.get().map_or(0, Node::version);
         (theirs < cluster).then_some(PeerRefused::Older { cluster, theirs })
     }
 }

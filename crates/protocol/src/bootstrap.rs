@@ -155,7 +155,8 @@ impl Bootstrap {
     }
 
     fn not_a_seed(&self) -> Option<String> {
-        let (me, seeds) = (&self.setup.me.address, join(&self.seeds, ", "));
+        let me = &self.setup.me.address;
+        let seeds = join(&self.seeds, ", ");
         match self.setup.me.voter.node() {
             None => Some(format!("a view from any of {seeds}")),
             Some(_) if self.seeds.contains(me) => None,
@@ -213,7 +214,8 @@ impl Machine for Bootstrap {
         match input {
             Input::Peer(from, P::Hello { round, seeds: _ }) => self.on_hello(&from, round, out),
             Input::Peer(from, P::HelloAnswer { round, seeds, view }) => {
-                let (seeds, knows_view) = (seeds.into_iter().collect(), view.is_some());
+                let seeds = seeds.into_iter().collect();
+                let knows_view = view.is_some();
                 let answer = SeedAnswer { voter: from.voter, seeds, knows_view, round, at: now.elapsed };
                 self.on_answer(now, from.address, answer, out)
             }

@@ -182,7 +182,8 @@ impl Campaign {
     fn ask(&self, view: &View, out: &mut Effects) {
         let Some(run) = &self.run else { return };
         for peer in view.voters().filter(|peer| self.is_awaited(run, &peer.voter)) {
-            let (view, ballot) = (view.number, run.ballot);
+            let view = view.number;
+            let ballot = run.ballot;
             let peer_message = match run.proposal.clone() {
                 Some(proposal) => PeerMessage::Accept { view, ballot, proposal },
                 None if run.stage == Stage::Trial => PeerMessage::Trial { view, campaign: run.campaign },

@@ -271,7 +271,8 @@ impl Election {
         let Some((view, _)) = self.view_if_replica() else { return };
         let Some(take_over) = &mut self.take_over else { return };
         let retry_ms_max = self.timing.takeover_backoff_ms.max(self.timing.election_victory_timeout_ms);
-        let (at, retry_ms) = (now.elapsed.plus(take_over.retry_ms), take_over.retry_ms.saturating_mul(2));
+        let at = now.elapsed.plus(take_over.retry_ms);
+        let retry_ms = take_over.retry_ms.saturating_mul(2);
         *take_over = TakeOver { at, retry_ms: retry_ms.min(retry_ms_max), reached: None };
         if self.suspected.is_some() || now.elapsed < self.cannot_lead_until {
             return;

@@ -73,7 +73,8 @@ impl FromStr for Position {
         }
         let mut parts = text.splitn(3, '-');
         let mut number = || parts.next().and_then(|part| part.parse().ok()).ok_or(ParsePositionError);
-        let (view, index) = (ViewNumber(number()?), Index(number()?));
+        let view = ViewNumber(number()?);
+        let index = Index(number()?);
         let event = parts.next().map(str::parse).transpose().map_err(|_| ParsePositionError)?;
         Ok(Self { view, index, event })
     }

@@ -138,7 +138,8 @@ impl Heartbeats {
                 self.forget_late_beats(now);
                 self.unanswered.push_back((self.beats, now.elapsed));
                 let (log_end, (commit_index, hash)) = (self.log_end, self.committed);
-                let (view, beat) = (view.number, self.beats);
+                let view = view.number;
+                let beat = self.beats;
                 let is_answered = !self.is_unanswered(now);
                 let beat = PeerMessage::Heartbeat { view, beat, log_end, commit_index, hash, is_answered };
                 out.send(&primary.address, beat);

@@ -134,7 +134,9 @@ impl Queue {
 
     /// Grants the lock to all waiters that may have it now, in order, and returns them.
     fn promote(&mut self) -> Vec<LockOwner> {
-        let (mut ahead, mut behind, mut granted) = (ModeCounts::default(), self.waiting, Vec::new());
+        let mut ahead = ModeCounts::default();
+        let mut behind = self.waiting;
+        let mut granted = Vec::new();
         for (position, (_, mode)) in &self.waiters {
             let may_go = |mode| self.held.admits(mode) && ahead.admits(mode);
             if !Mode::ALL.into_iter().any(|mode| behind.has(mode) && may_go(mode)) {

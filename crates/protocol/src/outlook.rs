@@ -125,7 +125,8 @@ impl MachineTolerance {
 
     /// A summary for operators.
     pub fn text(&self) -> String {
-        let (count, needed) = (self.count, self.needed.join(" or "));
+        let count = self.count;
+        let needed = self.needed.join(" or ");
         match self.at_once {
             0 if count == 1 => format!("all voters run on {needed}, so the cluster stops with that machine"),
             0 => format!("the cluster stops without {needed}"),

@@ -84,7 +84,9 @@ pub fn version<K: ReadKv + ?Sized>(kv: &K) -> Result<u16> {
 pub fn apply<K: Kv>(kv: &K, state: &State, entry: &Entry, hints: &mut Hints) -> Result<Applied> {
     assert!(entry.prev_hash == state.hash && entry.index == state.index.next(), "entries must be applied in log order");
     let mut changes = Overlay::new(kv);
-    let (mut segment, mut keys_from, version) = (state.segment, state.keys_from, version(kv)?);
+    let mut segment = state.segment;
+    let mut keys_from = state.keys_from;
+    let version = version(kv)?;
     let outcomes = match &entry.batch {
         Batch::Operations { operations, keys_at, expire_keys_before } => {
             keys_from = answers::expire(&mut changes, keys_from, *expire_keys_before, operations.len(), version)?;

@@ -117,7 +117,8 @@ impl Flight {
 
     /// The peer message of this stage. `None` in `Stage::Unsent`.
     pub fn peer_message(&self, view: ViewNumber, commit_index: Index) -> Option<PeerMessage> {
-        let (attempt, index) = (self.attempt, self.entry.index);
+        let attempt = self.attempt;
+        let index = self.entry.index;
         match self.stage {
             Stage::Unsent => None,
             Stage::Voting => Some(PeerMessage::Prepare { view, attempt, entry: self.entry.clone(), commit_index }),

@@ -275,7 +275,8 @@ impl Coordinator {
     /// Repeats the requests if that is due. Only a large entry backs off, because its copies make a slow link slower.
     /// On a link that loses messages, each longer pause delays all writes.
     fn is_timed_out(&self, now: Now, view: &View, flight: &mut Flight, out: &mut Effects) -> bool {
-        let (ms, resend_ms) = (self.timing.vote_timeout_ms, self.timing.resend_ms);
+        let ms = self.timing.vote_timeout_ms;
+        let resend_ms = self.timing.resend_ms;
         if flight.deadline <= now.elapsed {
             // If this node notices the deadline late, it was frozen itself. Votes may be waiting unread.
             let is_late = now.elapsed >= flight.deadline.plus((ms / FREEZE_DIVISOR).max(1)) && !flight.waits_again;

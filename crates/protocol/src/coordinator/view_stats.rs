@@ -114,7 +114,8 @@ impl UnloggedStats {
             Some(OutageStart::At(start)) => Some(served_at.since(at.min(start))),
             None => Some(served_at.since(at)),
         });
-        let (finish_ms, serve_ms) = (self.finished_at.since(self.led_at), served_at.since(self.finished_at));
+        let finish_ms = self.finished_at.since(self.led_at);
+        let serve_ms = served_at.since(self.finished_at);
         if self.waiting.len() < LIST_MAX {
             self.waiting.push(ViewStats { view, decision, finish_ms, serve_ms, stall_ms });
         }
@@ -130,7 +131,8 @@ impl UnloggedStats {
     /// Drops the statistics, because this node does not continue as primary.
     pub fn forget(&mut self) {
         // These two may belong to the next view.
-        let (decision, outage) = (self.decision.take(), std::mem::take(&mut self.outage));
+        let decision = self.decision.take();
+        let outage = std::mem::take(&mut self.outage);
         *self = Self { decision, outage, ..Self::default() };
     }
 

@@ -140,7 +140,8 @@ impl<T> Buffer<T> {
     /// Evicts events beyond the limits of size and age.
     pub fn trim(&mut self, now: Millis) {
         let Some((mut begin, through)) = self.span else { return };
-        let (limits, mut bytes) = (self.limits, self.bytes);
+        let limits = self.limits;
+        let mut bytes = self.bytes;
         while let Some(old) =
             self.kept.pop_front_if(|kept| bytes > limits.bytes_max || now.since(kept.since) > limits.age_max_ms)
         {

@@ -49,7 +49,8 @@ impl Consumer {
             Self::Unknown | Self::Client(_) | Self::App => Some(Vec::new()),
             Self::Gateway => Some(concerned(kv, event, None)?),
             Self::Joined(user, named) => {
-                let (users, channel) = (concerned(kv, event, Some(user))?, event.change.channel());
+                let users = concerned(kv, event, Some(user))?;
+                let channel = event.change.channel();
                 let is_wanted = event.message().is_none() || !users.is_empty() || named.contains(channel);
                 (is_wanted || is_member(kv, channel, user)?).then_some(users)
             }

@@ -151,7 +151,8 @@ impl Access {
 
     /// A channel with its details and attributes after this entry.
     pub fn described(&self, channel: &Channel, at: Index) -> DescribedChannel {
-        let (details, attributes) = (self.known_details(&channel.name, at), self.attributes(&channel.name, at));
+        let details = self.known_details(&channel.name, at);
+        let attributes = self.attributes(&channel.name, at);
         DescribedChannel { channel: channel.clone(), details, attributes }
     }
 
@@ -221,7 +222,8 @@ pub fn draw(rng: &mut Rng, users: &[UserName], access: &Access, version: u16) ->
     Some(match access.next_setup_step(users).filter(|_| rng.bool()).unwrap_or_else(|| rng.usize(0..30)) {
         0 => (operator, Proof::Operator, CloseCluster {}.into()),
         number @ 1..=3 => {
-            let (user, is_admin) = (users.get(number - 1)?.clone(), number == 1);
+            let user = users.get(number - 1)?.clone();
+            let is_admin = number == 1;
             (operator, Proof::Operator, AddUser { user, is_admin, link: TokenHash([0; 32]).into() }.into())
         }
         4 | 5 => {

@@ -289,7 +289,8 @@ impl Checker {
     }
 
     fn written(&mut self, (operation, floor): (&Operation, Index), outcome: &Outcome, receipt: Receipt) -> Checked {
-        let (key, now) = (&operation.owner.key, self.floor);
+        let key = &operation.owner.key;
+        let now = self.floor;
         if let Some(write) = self.writes.get_mut(&operation.owner) {
             write.answered.get_or_insert(now);
         }
@@ -323,7 +324,8 @@ impl Checker {
 
     fn write_failed(&mut self, operation: &Operation, floor: Index, error: &OperationError) -> Checked {
         let caller = Caller { user: operation.owner.user.clone(), proof: operation.proof };
-        let (action, oracle) = (&operation.action, &self.oracle);
+        let action = &operation.action;
+        let oracle = &self.oracle;
         let justified = |is_right| require(is_right, Invariant::WrongAnswer, || format!("{action:?}: {error}"));
         match error {
             OperationError::Aborted => return self.keys.check_aborted(&operation.owner),

@@ -124,7 +124,8 @@ impl Clients {
     }
 
     fn draw(&self, plan: &Plan, call: usize, (version, oracle): (u16, &Oracle)) -> Option<CallKind> {
-        let (mut rng, access) = (Rng::with_seed(plan.calls[call].dice), &oracle.access);
+        let mut rng = Rng::with_seed(plan.calls[call].dice);
+        let access = &oracle.access;
         let has_accounts = plan.has_accounts && version > FIRST;
         if rng.u32(0..1_000) >= plan.writes_permille {
             if version > FIRST && rng.u8(0..6) == 0 {
@@ -313,14 +314,16 @@ impl World {
         open.attempt += 1;
         let (attempt, node, gateway) = (open.attempt, open.target, open.gateway);
         open.gateway = gateway.map(|gateway| Gateway { has_heard: false, ..gateway });
-        let (voter, kind) = (&self.nodes[node].me.voter, &open.kind);
+        let voter = &self.nodes[node].me.voter;
+        let kind = &open.kind;
         self.trace.say(self.now, Verbosity::Call, || format!("call {call}, attempt {attempt}, asks {voter}: {kind:?}"));
         let is_lost = happens(&mut self.rng, self.conditions.loss_ppm);
         if let Some(wait) = self.delay_us(gateway, node, false).filter(|_| !is_lost) {
             self.after(wait, Event::Ask { call, attempt, node });
         }
         if happens(&mut self.rng, self.conditions.repeat_ppm) {
-            let (wait, node) = (self.rng.u64(0..=2 * self.conditions.late_us), self.draw_target());
+            let wait = self.rng.u64(0..=2 * self.conditions.late_us);
+            let node = self.draw_target();
             self.after(wait, Event::Ask { call, attempt, node });
         }
         let timeout_us = match gateway {
@@ -439,7 +442,8 @@ impl World {
         // A client that lost the answer repeats the request much later, at any node.
         if matches!(open.kind, CallKind::Write { .. }) && self.conditions.repeat_ppm > 0 && self.rng.u8(0..12) == 0 {
             let attempt = open.attempt;
-            let (wait, node) = (self.rng.u64(0..=3 * self.plan.timeout_us()), self.draw_target());
+            let wait = self.rng.u64(0..=3 * self.plan.timeout_us());
+            let node = self.draw_target();
             self.after(wait, Event::Ask { call, attempt, node });
         }
     }

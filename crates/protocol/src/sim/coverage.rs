@@ -173,7 +173,8 @@ impl Totals {
         };
         let case = Case::ALL.into_iter().filter(is_possible);
         let line = |case: Case| {
-            let (runs, times) = (self.runs_with(case), self.times.count(case));
+            let runs = self.runs_with(case);
+            let times = self.times.count(case);
             format!("{:>6.2} % {times:>9}  {}", 100.0 * runs as f64 / self.runs.max(1) as f64, case.name())
         };
         case.map(line).collect()

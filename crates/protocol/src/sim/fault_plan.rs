@@ -179,15 +179,14 @@ impl Generator<'_> {
     fn flap(&mut self) -> Fault {
         let node = if self.rng.u8(0..4) > 0 { self.bounds.highest } else { self.node() };
         let heartbeat_timeout_us = self.bounds.heartbeat_timeout_us;
-        let (up_us, away_us) = (
-            self.rng.u64(heartbeat_timeout_us / 20..=2 * heartbeat_timeout_us),
-            self.rng.u64(MS..=heartbeat_timeout_us),
-        );
+        let up_us = self.rng.u64(heartbeat_timeout_us / 20..=2 * heartbeat_timeout_us);
+        let away_us = self.rng.u64(MS..=heartbeat_timeout_us);
         Fault::Flap { node, up_us, away_us, times: self.rng.u32(2..=8) }
     }
 
     fn crash_point(&mut self) -> Fault {
-        let (at, receiver) = (pick(self.rng, MessageKind::ALL), self.rng.bool());
+        let at = pick(self.rng, MessageKind::ALL);
+        let receiver = self.rng.bool();
         Fault::CrashPoint(CrashPoint { at, receiver, effects: self.rng.u32(0..12), away_us: self.span_us() })
     }
 

@@ -208,7 +208,8 @@ impl World {
         let process = self.nodes[node].process.as_ref();
         let watch = process.and_then(|process| process.watch.as_ref()).filter(|(known, _)| known == address);
         if let Some((_, watch)) = watch {
-            let (watch, life) = (*watch, self.nodes[node].life);
+            let watch = *watch;
+            let life = self.nodes[node].life;
             let wait = self.rng.u64(50..=1_000);
             self.after(wait, Event::WatchEnded { node, life, watch });
         }
@@ -285,7 +286,8 @@ impl World {
         let Some(primary) = self.primary().filter(|_| is_found && !self.nodes[node].gone) else { return };
         self.coverage.add(Case::Removals);
         self.nodes[node].is_removal_requested = true;
-        let (voter, life) = (self.nodes[node].me.voter.clone(), self.nodes[primary].life);
+        let voter = self.nodes[node].me.voter.clone();
+        let life = self.nodes[primary].life;
         self.operate(primary, life, OperatorCall::Remove { voter });
     }
 

@@ -110,7 +110,8 @@ impl World {
     /// The answer reaches the gateway.
     pub(super) fn on_feed(&mut self, gateway: usize, feed: Option<Feed>) -> Checked {
         let now = self.elapsed();
-        let (rng, data) = (&mut self.followers.rng, self.plan.data as usize);
+        let rng = &mut self.followers.rng;
+        let data = self.plan.data as usize;
         let known = &mut self.followers.gateways[gateway];
         let heard = feed.map(|feed| {
             known.buffer.on_feed(now, feed, |item| {
@@ -169,7 +170,8 @@ impl World {
         loop {
             let Followers { gateways, clients, .. } = &mut self.followers;
             let Client { gateway, follower: Some(follower), .. } = &mut clients[client] else { return Ok(()) };
-            let (buffer, before) = (&gateways[*gateway].buffer, follower.position());
+            let buffer = &gateways[*gateway].buffer;
+            let before = follower.position();
             match follower.step(now, buffer) {
                 Step::Event(_, item) => {
                     self.coverage.add(Case::Events);

@@ -78,7 +78,8 @@ impl World {
         let names: Vec<String> = core.iter().map(|index| self.nodes[*index].me.voter.to_string()).collect();
         self.trace
             .say(self.now, Verbosity::Story, || format!("permanent faults begin; the core is {}", names.join(", ")));
-        let (choices, is_last) = (self.liveness.choices, self.liveness.is_last);
+        let choices = self.liveness.choices;
+        let is_last = self.liveness.is_last;
         let faulty = among
             .difference(&core)
             .chain(&self.liveness.faulty)
@@ -335,7 +336,8 @@ impl World {
             view.lists(&known.me) && (is_cut || known.is_off)
         };
         let lost = self.liveness.faulty.iter().copied().find(is_lost)?;
-        let (voter, number) = (&self.nodes[lost].me.voter, view.number);
+        let voter = &self.nodes[lost].me.voter;
+        let number = view.number;
         Some(format!("view {number} still lists {voter}, with which its primary {} cannot talk", view.primary))
     }
 

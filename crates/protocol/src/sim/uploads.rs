@@ -88,7 +88,9 @@ impl Uploads {
         if self.bytes(index) + u64::from(info.bytes) > *bytes_max {
             return false;
         }
-        let (channel, user, info) = (channel.clone(), user.clone(), (**info).clone());
+        let channel = channel.clone();
+        let user = user.clone();
+        let info = (**info).clone();
         let bytes_max = self.is_limited.then_some(*bytes_max);
         let upload = Upload {
             index,
@@ -126,7 +128,8 @@ impl Uploads {
         if upload.user != *user || !access.sees(&upload.channel, user, index) {
             return false;
         }
-        let (received, bytes) = (upload.received(index), u32::try_from(added.part.0.len()).unwrap_or(u32::MAX));
+        let received = upload.received(index);
+        let bytes = u32::try_from(added.part.0.len()).unwrap_or(u32::MAX);
         if added.offset.saturating_add(bytes) <= received {
             return true;
         }

@@ -123,7 +123,8 @@ impl World {
 
     fn prepare(&mut self) {
         if self.plan.has_view {
-            let (seeds, data) = (self.plan.seeds as usize, self.plan.data as usize);
+            let seeds = self.plan.seeds as usize;
+            let data = self.plan.data as usize;
             let voters: Vec<_> = self.nodes[..seeds].iter().chain(self.nodes[data..].iter().take(seeds - 1)).collect();
             bootstrap(&voters, ClusterId(u128::from(self.plan.seed) + 1), Some(NodeId(1)), &self.plan.limits);
         }
@@ -455,7 +456,8 @@ impl World {
     }
 
     fn post(&mut self, from: usize, to: usize, envelope: Envelope, is_copy: bool) {
-        let (life, lane) = (self.nodes[from].life, envelope.message.lane());
+        let life = self.nodes[from].life;
+        let lane = envelope.message.lane();
         let wait = if is_copy { self.rng.u64(0..=self.conditions.late_us) } else { 0 };
         let sent_at = self.now + self.link_us([from, to], envelope.size_hint());
         match self.network.fate(&mut self.rng, &self.conditions, sent_at, (from, to, lane)) {
@@ -501,7 +503,8 @@ impl World {
 
     fn watch(&mut self, node: usize, address: Option<Address>) {
         self.watches += 1;
-        let (watch, life) = (self.watches, self.nodes[node].life);
+        let watch = self.watches;
+        let life = self.nodes[node].life;
         let target = address.as_ref().and_then(|address| self.node_of(address));
         if let Some(process) = self.nodes[node].process.as_mut() {
             process.watch = address.map(|address| (address, watch));

@@ -16,7 +16,8 @@ use std::sync::Arc;
 pub fn scan<R: ReadKv>(frozen: &R) -> Result<Scan, TableError> {
     let State { index, hash, .. } = store::state(frozen)?;
     let (log_first, log_end) = slots::check_chain(frozen, index, hash)?;
-    let (mut hasher, mut content) = (blake3::Hasher::new(), Content::default());
+    let mut hasher = blake3::Hasher::new();
+    let mut content = Content::default();
     let (mut pairs, mut bytes) = (0, 0);
     frozen.scan(Table::Store, &KeyRange::all(), Direction::Forward, &mut |key, value| {
         store::digest_pair(&mut hasher, key, value);

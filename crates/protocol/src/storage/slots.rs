@@ -152,7 +152,8 @@ impl LogTable {
         is_over: impl Fn(&Self) -> bool,
     ) {
         let needed = pinned.map_or(applied, |pinned| applied.min(pinned.next()));
-        let (first, bytes) = (self.first, self.bytes);
+        let first = self.first;
+        let bytes = self.bytes;
         while self.first < needed
             && is_over(self)
             && let Some(size) = self.sizes.pop_front()

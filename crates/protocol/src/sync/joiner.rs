@@ -193,7 +193,9 @@ impl Joiner {
                     Phase::Ending => "ending",
                 };
                 let Some(node) = self.setup.me.voter.node() else { return };
-                let (phase, bytes, index) = (phase.to_owned(), session.bytes, self.position.0);
+                let phase = phase.to_owned();
+                let bytes = session.bytes;
+                let index = self.position.0;
                 status.sync = Some(SyncStatus { session: session.id, node, phase, bytes, bytes_total: 0, index });
             }
         }
@@ -428,7 +430,8 @@ impl Joiner {
 
     /// Sends the request of the current phase, or a keep-alive during a write.
     fn send_request(&mut self, now: Now, out: &mut Effects) {
-        let (position, base) = (self.position, self.base());
+        let position = self.position;
+        let base = self.base();
         let has_backlog = self.has_backlog;
         let resend_ms = self.setup.timing.resend_ms;
         let keepalive_ms = keepalive_interval_ms(&self.setup.timing);
@@ -514,7 +517,8 @@ impl Joiner {
                 self.enter(now, Phase::Asking, out);
             }
             Phase::Writing { write, end, last } if *write == durable => {
-                let (end, last) = (*end, *last);
+                let end = *end;
+                let last = *last;
                 session.heard_at = now.elapsed;
                 self.position = end;
                 if last { self.send_end_sync(now, out) } else { self.enter(now, Phase::Asking, out) }

@@ -319,7 +319,8 @@ impl Source {
             (Phase::Comparing { .. } | Phase::Pinning | Phase::AskingAccepted(_), _) => "beginning",
         };
         let Progress { bytes, bytes_total, .. } = session.progress;
-        let (phase, index) = (phase.to_owned(), session.after);
+        let phase = phase.to_owned();
+        let index = session.after;
         status.sync = Some(SyncStatus { session: session.id, node, phase, bytes, bytes_total, index });
     }
 

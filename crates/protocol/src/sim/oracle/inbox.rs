@@ -138,9 +138,11 @@ impl Oracle {
 
     /// People follow a thread that they began, answered or were named in, and all threads of a direct conversation.
     pub(super) fn follow_after_reply(&mut self, index: Index, id: Timestamp) -> Option<()> {
-        let (reply, inboxes) = (self.messages.get(&id)?, &self.inboxes);
+        let reply = self.messages.get(&id)?;
+        let inboxes = &self.inboxes;
         let Some((thread, _)) = reply.thread.filter(|_| inboxes.is_current(reply)) else { return Some(()) };
-        let (first, channel) = (self.messages.get(&thread)?, &reply.message.channel);
+        let first = self.messages.get(&thread)?;
+        let channel = &reply.message.channel;
         let mut people = [reply.mentions.clone(), vec![reply.message.user.clone()]].concat();
         people.extend(if channel.is_direct() { self.access.members(channel, index) } else { Vec::new() });
         let earlier = self.messages.range(..id).map(|(_, posted)| posted);
@@ -169,7 +171,8 @@ impl Oracle {
         let posted = self.messages.get(&id)?;
         let thread = posted.thread.map(|(thread, _)| thread).or((!posted.replies.is_empty()).then_some(id));
         for user in [self.inboxes.candidates(posted), called.users.clone()].concat() {
-            let (was_named, is_named) = (self.inboxes.is_named(&user, posted, index), called.users.contains(&user));
+            let was_named = self.inboxes.is_named(&user, posted, index);
+            let is_named = called.users.contains(&user);
             if was_named && !is_named {
                 self.inboxes.edited.change(&user, &id, index, |edited| *edited = Edited::Removed);
             } else if is_named
@@ -244,7 +247,9 @@ impl Oracle {
     }
 
     fn reason(&self, user: &UserName, posted: &Posted, at: Index) -> Option<Reason> {
-        let (inboxes, id, channel) = (&self.inboxes, posted.message.id, &posted.message.channel);
+        let inboxes = &self.inboxes;
+        let id = posted.message.id;
+        let channel = &posted.message.channel;
         let is_there = posted.is_there(at) && !posted.is_deleted(at) && self.access.sees(channel, user, at);
         if !is_there || posted.message.user == *user || inboxes.done.at(user, &id, at) {
             return None;
@@ -278,8 +283,9 @@ impl Oracle {
     /// The new items, newest first.
     pub(super) fn items(&self, user: &UserName, at: Index) -> impl Iterator<Item = Item> {
         self.messages.values().rev().filter_map(move |posted| {
-            let (id, channel, reason) =
-                (posted.message.id, posted.message.channel.clone(), self.reason(user, posted, at)?);
+            let id = posted.message.id;
+            let channel = posted.message.channel.clone();
+            let reason = self.reason(user, posted, at)?;
             let is_from_edit = self.inboxes.edited.at(user, &id, at) == Edited::Added;
             Some(Item { id, channel, reason, thread: posted.thread, is_from_edit })
         })

@@ -25,7 +25,8 @@ impl Source {
 
     /// After the lock was released or the view has changed, `EndSync` counts only as a request for further entries.
     pub fn on_end(&mut self, now: Now, from: &Peer, id: SessionId, (index, hash): (Index, Hash), out: &mut Effects) {
-        let (serving, is_adding) = (self.serving, self.adding.is_some());
+        let serving = self.serving;
+        let is_adding = self.adding.is_some();
         let bytes_max = self.setup.limits.chunk_bytes;
         let Some(session) = self.heard(now, from, id, out) else { return };
         (session.after, session.takes_entries) = (index, true);
