@@ -52,7 +52,8 @@ fn thread_of(item: &Message) -> &str {
 impl Client {
     /// All items of the caller's inbox, the oldest first.
     pub async fn inbox(&self) -> Result<Vec<Item>, Error> {
-        let (mut items, mut cursor) = (Vec::new(), None);
+        let mut items = Vec::new();
+        let mut cursor = None;
         loop {
             let page: InboxPage = self.ask(&Call::new("GET", "/v1/inbox".to_owned()).with("cursor", cursor)).await?;
             items.extend(page.items);

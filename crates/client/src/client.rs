@@ -126,7 +126,8 @@ impl Client {
     pub async fn ask<T: DeserializeOwned>(&self, call: &Call<T>) -> Result<T, Error> {
         let own_key = call.key.clone().map(|key| sendable("the idempotency key", key)).transpose()?;
         let mut tries = RetryState::new(self.gateways.len(), self.patience, call.is_write(), own_key);
-        let (begun, mut was_told) = (Instant::now(), false);
+        let begun = Instant::now();
+        let mut was_told = false;
         let mut connection = match call.patience() {
             Some(patience) => Connection::new(self.gateways.clone(), 0).patient_for(patience),
             None => self.connection(),

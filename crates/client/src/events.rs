@@ -179,7 +179,8 @@ impl Source {
 
     /// A stream from the next gateway that gives one.
     async fn connect(&mut self) -> Result<Open, Error> {
-        let (begun, mut tries) = (Instant::now(), RetryState::new(self.gateways.len(), self.patience, false, None));
+        let begun = Instant::now();
+        let mut tries = RetryState::new(self.gateways.len(), self.patience, false, None);
         loop {
             let tried = self.connect_once().await;
             match tries.on_try(tried, begun.elapsed()) {

@@ -72,7 +72,8 @@ impl Encoder {
     }
 
     fn begin(&mut self, method: &str, gateway: &Gateway, path: Arguments<'_>) {
-        let (host, prefix) = (gateway.name(), gateway.prefix());
+        let host = gateway.name();
+        let prefix = gateway.prefix();
         self.bytes.clear();
         let _ = write!(self.bytes, "{method} {prefix}{path} HTTP/1.1\r\nHost: {host}\r\n{}", self.fields);
     }

@@ -48,7 +48,8 @@ pub fn parse(bytes: &[u8]) -> Result<Option<Head>, Malformed> {
 }
 
 fn with_fields(mut head: Head, fields: &[httparse::Header<'_>]) -> Result<Head, Malformed> {
-    let (mut length, mut is_chunked) = (None, false);
+    let mut length = None;
+    let mut is_chunked = false;
     for field in fields {
         let named = |name: &str| field.name.eq_ignore_ascii_case(name);
         if named("content-length") {
@@ -85,7 +86,8 @@ fn with_fields(mut head: Head, fields: &[httparse::Header<'_>]) -> Result<Head, 
 
 /// Decodes a chunked body in place, and returns its length. Returns `None` until the last chunk has arrived.
 pub fn join_chunks(body: &mut [u8]) -> Result<Option<usize>, Malformed> {
-    let (mut from, mut chunks) = (0, Vec::new());
+    let mut from = 0;
+    let mut chunks = Vec::new();
     loop {
         let parsed = httparse::parse_chunk_size(&body[from..]).map_err(|_| Malformed("a chunk without a size"))?;
         let httparse::Status::Complete((skipped, size)) = parsed else { return Ok(None) };

@@ -105,7 +105,8 @@ impl RetryState {
             Try::Refused(problem) => return Next::End(Err(Error::Refused(problem))),
             Try::Aborted(problem) if self.is_own_key => return Next::End(Err(Error::Refused(problem))),
             Try::Aborted(problem) => {
-                (self.key, self.in_doubt) = (Some(fresh_key()), false);
+                self.key = Some(fresh_key());
+                self.in_doubt = false;
                 (self.unavailable(problem.to_string()), None)
             }
             Try::Unusable(why) if self.unusable >= self.gateways && !self.in_doubt => {

@@ -165,7 +165,8 @@ impl Mailer {
 
     /// Only an unknown receiver is final. The operator can still correct all other causes.
     fn explain(&self, error: &lettre::transport::smtp::Error) -> Fault {
-        let (host, port) = (self.host(), self.port);
+        let host = self.host();
+        let port = self.port;
         let said = error.to_string();
         let fault = |step, advice: &str| Fault::new(host, step, format!("{} ({said})", self.advice(advice)));
         match error.status().map(u16::from) {

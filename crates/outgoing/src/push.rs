@@ -137,7 +137,8 @@ mod tests {
 
     #[test]
     fn the_largest_payload_fits_and_can_be_decrypted() {
-        let (key, secret) = (SecretKey::from_slice(&[7; 32]).expect("a key"), [9; 16]);
+        let key = SecretKey::from_slice(&[7; 32]).expect("a key");
+        let secret = [9; 16];
         let to = Subscription { endpoint: "", public_key: &key.public_key().to_sec1_bytes(), secret: &secret };
         for payload in [vec![1; PAYLOAD_BYTES_MAX], vec![2]] {
             let body = to.encrypted(&payload).expect("a body");

@@ -115,7 +115,8 @@ async fn prove(order: &mut Order, keep: &impl AsyncFn(Keep)) -> Result<(), Error
 /// The remedy comes first, because a long cause is cut.
 fn explain(wanted: &Wanted, error: &Error, pause: Duration) -> Fault {
     let Error::Api(Problem { r#type, detail, .. }) = error else {
-        let (cause, directory) = (root_cause(error), &wanted.directory);
+        let cause = root_cause(error);
+        let directory = &wanted.directory;
         let remedy = "check `acme.directory`, `outgoing.tls_authority`, and this machine's access to the internet";
         let text = format!("the authority at {directory} gives no usable answer; {remedy} ({cause})");
         return Fault::new(&wanted.host, Step::Connection, text).then(Next::Retry(pause));

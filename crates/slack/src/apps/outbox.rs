@@ -63,7 +63,9 @@ impl Outbox {
     /// The next frame that may go out now. Interactions go first, because a person waits for them.
     pub(super) fn pop(&mut self, last_pong: u64) -> Option<(Kind, String)> {
         if self.awaited.is_some_and(|ping| last_pong >= ping) {
-            (self.awaited, self.burst_frames, self.burst_bytes) = (None, 0, 0);
+            self.awaited = None;
+            self.burst_frames = 0;
+            self.burst_bytes = 0;
         }
         if self.is_burst_full() {
             return None;

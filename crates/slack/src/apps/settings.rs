@@ -85,7 +85,9 @@ impl Settings {
 
     /// Replaces all addresses. `None` chooses Socket Mode.
     pub fn set_url(&mut self, url: Option<String>) {
-        (self.url, self.events_url, self.options_url) = (url, None, None);
+        self.url = url;
+        self.events_url = None;
+        self.options_url = None;
         self.commands.iter_mut().for_each(|command| command.url = None);
     }
 
@@ -154,7 +156,8 @@ impl Settings {
         self.check_urls()?;
         let are_named = self.shortcuts.iter().all(|one| Label::new(&one.name).is_ok() && !one.callback_id.is_empty());
         require(are_named, "shortcuts", "each shortcut needs a callback_id, and a name of 1 to 80 characters")?;
-        let (commands, json) = (self.command_names()?, json!(self).to_string());
+        let commands = self.command_names()?;
+        let json = json!(self).to_string();
         require(
             json.len() <= BYTES_MAX,
             "settings",

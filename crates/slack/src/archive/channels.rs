@@ -43,7 +43,8 @@ pub struct Source {
 
 /// Reads all lists of conversations. Of two records with one id, a private one counts, and else the first one.
 pub fn read(walk: &mut Walk) -> Vec<Source> {
-    let (mut sources, mut places) = (Vec::<Source>::new(), BTreeMap::new());
+    let mut sources = Vec::<Source>::new();
+    let mut places = BTreeMap::new();
     let listed = walk.lists.first().into_iter().flatten().filter(|channel| channel["is_private"] != true);
     let public: Names =
         listed.map(|channel| (text(channel, "id").to_owned(), text(channel, "name").to_owned())).collect();
@@ -69,7 +70,8 @@ pub fn read(walk: &mut Walk) -> Vec<Source> {
 }
 
 fn source(walk: &mut Walk, kind: Kind, channel: &Value, public: &Names, place: &str) -> Option<Source> {
-    let (id, name) = (Some(text(channel, "id")).filter(|id| !id.is_empty())?, text(channel, "name"));
+    let id = Some(text(channel, "id")).filter(|id| !id.is_empty())?;
+    let name = text(channel, "name");
     // In Lockstep's exports, channels with the same name have the same id in every cluster. So the creation time
     // identifies a channel instead.
     let source = label(&format!("{}/{}", walk.report.workspace, channel[OURS]["created_at"].as_str().unwrap_or(id)))?;

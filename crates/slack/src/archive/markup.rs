@@ -20,7 +20,8 @@ const PARAMETERS: [&str; 6] = ["?t=", "&t=", "&amp;t=", "?token=", "&token=", "&
 impl Ids {
     /// The text with our ids. An unknown id stays readable, and mentions nobody.
     pub fn translate_ids(&self, text: &str) -> String {
-        let (mut ours, mut rest) = (String::with_capacity(text.len()), text);
+        let mut ours = String::with_capacity(text.len());
+        let mut rest = text;
         while let Some((before, behind)) = rest.split_once('<') {
             ours.push_str(before);
             let Some((inner, others)) = behind.split_once('>') else {
@@ -71,7 +72,8 @@ pub fn without_tokens(text: &str) -> Cow<'_, str> {
     if !text.contains(BEGINNING) {
         return Cow::Borrowed(text);
     }
-    let (mut clean, mut rest) = (String::with_capacity(text.len()), text);
+    let mut clean = String::with_capacity(text.len());
+    let mut rest = text;
     while let Some((before, behind)) = rest.split_once(BEGINNING) {
         let parameter = PARAMETERS.iter().find_map(|parameter| before.strip_suffix(parameter));
         let is_of_token = |letter: char| letter.is_ascii_alphanumeric() || matches!(letter, '-' | '_' | '%');

@@ -105,15 +105,16 @@ pub(super) fn instant(value: &Value) -> Option<Timestamp> {
 
 /// Replaces each lone surrogate with U+FFFD. Some exports have them, and `serde_json` refuses them.
 fn mended(json: &str) -> String {
-    let (mut mended, mut rest) = (String::with_capacity(json.len()), json);
+    let mut mended = String::with_capacity(json.len());
+    let mut rest = json;
     let unit = |text: &str| u16::from_str_radix(text.strip_prefix("\\u")?.get(..4)?, 16).ok();
     while let Some(at) = rest.find('\\') {
         mended.push_str(&rest[..at]);
         rest = &rest[at..];
         let first = unit(rest);
         let second = first.and_then(|_| unit(&rest[6..]));
-        let (is_high, is_low) =
-            (first.is_some_and(|unit| unit >> 10 == 0x36), first.is_some_and(|unit| unit >> 10 == 0x37));
+        let is_high = first.is_some_and(|unit| unit >> 10 == 0x36);
+        let is_low = first.is_some_and(|unit| unit >> 10 == 0x37);
         let length = match (is_high && second.is_some_and(|unit| unit >> 10 == 0x37), first) {
             (true, _) => 12,
             (false, Some(_)) => 6,
@@ -147,7 +148,8 @@ impl<'a> Reader<'a> {
 
     /// The messages of a day file, oldest first. A placeholder from `missing_start` comes right before its first reply.
     pub fn read(&mut self, path: &str) -> Vec<ImportedMessage> {
-        let (content, mut messages) = (self.walk.content(path), Vec::new());
+        let content = self.walk.content(path);
+        let mut messages = Vec::new();
         for (number, record) in (1..).zip(self.walk.records(path, &content)) {
             messages.extend(self.message(&parse(record), &format!("{path}, record {number}")));
         }
@@ -294,7 +296,9 @@ impl<'a> Reader<'a> {
     /// Adds the files whose contents can be imported to `uploads`. Returns attachments with links to the others, and the
     /// list of all files. If the message has no text, the attachments also name the uploads and the deleted files.
     fn files(&mut self, record: &Value, posted_at: Timestamp, place: &str) -> (Vec<Value>, Vec<ListedFile>) {
-        let (mut links, mut listed, mut position) = (Vec::new(), Vec::new(), 0);
+        let mut links = Vec::new();
+        let mut listed = Vec::new();
+        let mut position = 0;
         let files: Vec<_> = files_of(record).collect();
         let siblings = files.iter().filter(|file| !is_deleted(file)).count();
         // A message needs a text.
@@ -311,10 +315,8 @@ impl<'a> Reader<'a> {
                 self.walk.report.lose(FILE_HIDDEN, place);
                 continue;
             };
-            let (path, name) = (
-                self.walk.content_of(file, place),
-                FileName::without_direction_marks(&title.replace(['/', '\\'], "-")),
-            );
+            let path = self.walk.content_of(file, place);
+            let name = FileName::without_direction_marks(&title.replace(['/', '\\'], "-"));
             let bytes = path.as_ref().and_then(|path| self.walk.files.size(path)).or(file["size"].as_u64());
             listed.push(ListedFile::named(name.as_ref().map_or(title, FileName::as_str), bytes));
             match (path, name) {

@@ -135,7 +135,9 @@ impl Walk {
     }
 
     fn add_listed(&mut self, record: &Value, owner: Option<&UserName>) -> Option<UserName> {
-        let (id, handle, profile) = (text(record, "id"), text(record, "name"), &record["profile"]);
+        let id = text(record, "id");
+        let handle = text(record, "name");
+        let profile = &record["profile"];
         let name = first(&[text(profile, "display_name"), text(profile, "real_name"), text(record, "real_name")]);
         let source = self.source_of_listed(record)?;
         let People { directory, names, .. } = &mut self.people;
@@ -201,7 +203,8 @@ impl Walk {
 
     /// A guest at Slack becomes a guest here. Only the operator limits an account in use, or gives a guest more.
     fn follow_reach(&mut self, person: &ImportedPerson, is_guest: bool) {
-        let (directory, user) = (&self.people.directory, &person.user);
+        let directory = &self.people.directory;
+        let user = &person.user;
         let Some(is_guest_here) = directory.guests.as_ref().map(|guests| guests.contains(user)) else { return };
         if directory.is_outdated && directory.imported.contains_key(&person.source) {
             return;
@@ -222,7 +225,8 @@ impl Walk {
     /// Disables the existing account of a new leaver, and of a new guest in a cluster without guests. That happens once,
     /// so an admin can enable it again.
     fn disable_account(&mut self, person: &ImportedPerson, has_left: bool) {
-        let (directory, user) = (&self.people.directory, &person.user);
+        let directory = &self.people.directory;
+        let user = &person.user;
         let Some(account) = directory.accounts.get(user).filter(|account| !account.is_disabled) else { return };
         let known = directory.imported.get(&person.source);
         if !person.is_disabled || known.is_some_and(|known| known.is_disabled || directory.is_outdated) {
@@ -239,7 +243,8 @@ impl Walk {
     }
 
     fn add(&mut self, id: &str, handle: &str, person: ImportedPerson) -> UserName {
-        let (directory, user) = (&self.people.directory, person.user.clone());
+        let directory = &self.people.directory;
+        let user = person.user.clone();
         if !handle.is_empty() && user.as_str() != handle {
             self.report.renamed.insert(format!("@{handle}"), format!("@{user}"));
         }

@@ -65,7 +65,9 @@ impl Walk {
     /// The path of a file's content, unless it is empty or too large. Slack's own archives have none. slackdump keeps
     /// it in the folder of the channel. `place` begins with the path of the day file, and so names that folder.
     pub(super) fn content_of(&self, file: &Value, place: &str) -> Option<String> {
-        let (files, id, (folder, _)) = (&self.files, file["id"].as_str()?, place.rsplit_once('/')?);
+        let files = &self.files;
+        let id = file["id"].as_str()?;
+        let (folder, _) = place.rsplit_once('/')?;
         let path = files.find(&format!("{UPLOADS}/{id}/")).or(files.find(&format!("{folder}/attachments/{id}-")))?;
         (1..=self.content_bytes_max()).contains(&files.size(path)?).then(|| path.to_owned())
     }

@@ -102,7 +102,8 @@ impl Walk {
         let limit = Timestamp(now().0.saturating_add(DAY_US));
         let newest_of = |records: &[Value]| records.iter().flat_map(times).filter(|at| *at <= limit).max();
         let mut newest = self.lists.iter().chain([&self.users]).filter_map(|list| newest_of(list)).max();
-        let (folders, mut is_any_readable) = (days_by_folder(&self.files), false);
+        let folders = days_by_folder(&self.files);
+        let mut is_any_readable = false;
         for (folder, days) in &folders {
             let mut last_date = None;
             for path in days.iter().rev() {
@@ -113,7 +114,8 @@ impl Walk {
                 let records = whole_list(&mut self.files, path);
                 is_any_readable |= records.is_some() || self.files.size(path) == Some(0);
                 let found = records.as_deref().and_then(newest_of);
-                (newest, last_date) = (newest.max(found), last_date.or(found.map(|_| date)));
+                newest = newest.max(found);
+                last_date = last_date.or(found.map(|_| date));
             }
         }
         if is_any_readable || folders.is_empty() { Ok(newest.unwrap_or_default()) } else { Err(Unreadable::Days) }

@@ -128,7 +128,8 @@ impl Walk {
 
     fn channel(&mut self, channel: &ChannelName, days: &[String], send: Steps<'_>) -> Option<()> {
         let write = |messages| Step::Messages(Import { channel: channel.clone(), messages });
-        let (mut reader, mut batch) = (Reader::new(self), Batch::default());
+        let mut reader = Reader::new(self);
+        let mut batch = Batch::default();
         for day in days {
             let messages = reader.read(day);
             if !reader.walk.people.new.is_empty() {
@@ -207,7 +208,8 @@ mod tests {
     #[test]
     fn extras_count_in_the_size_of_a_write() {
         let extras = Extras::new(&format!(r#"{{"a":"{}"}}"#, "x".repeat(30_000))).expect("an object");
-        let (text, with) = (Text::new("hi").expect("a text"), vec![ImportedDetail::Extras(extras)]);
+        let text = Text::new("hi").expect("a text");
+        let with = vec![ImportedDetail::Extras(extras)];
         let message = ImportedMessage { posted_at: Timestamp(1), user: UserName::anonymous(), text, with };
         let mut batch = Batch::default();
         let sizes: Vec<_> = (0..20).filter_map(|_| batch.add(message.clone())).map(|full| full.len()).collect();

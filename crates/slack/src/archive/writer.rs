@@ -298,7 +298,9 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         (channel, id): (&ChannelName, Timestamp),
         ts: Timestamp,
     ) -> Result<(), ExportError> {
-        let (mut replies, mut users, mut latest) = (Vec::new(), BTreeSet::new(), ts);
+        let mut replies = Vec::new();
+        let mut users = BTreeSet::new();
+        let mut latest = ts;
         let kv = self.kv;
         walk(
             kv,
@@ -331,7 +333,8 @@ pub fn lines<K: ReadKv>(
     channels: &[ExportedConversation],
     progress: &dyn Progress,
 ) -> Result<u64, ExportError> {
-    let (mut out, mut count) = (BufWriter::new(file), 0);
+    let mut out = BufWriter::new(file);
+    let mut count = 0;
     for ExportedConversation { channel, .. } in channels {
         let query = |page| Query::History(ReadHistory { channel: channel.name.clone(), page });
         walk(kv, query, |message, notes| {

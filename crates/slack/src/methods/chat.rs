@@ -158,7 +158,8 @@ impl SlackRequest<'_> {
         let channel = self.conversation_for(self.parameters.needed("channel")?).await?;
         let client_id = self.parameters.text("client_msg_id");
         let key = client_id.map(|id| key_of(&channel, id)).or(self.key.clone());
-        let (thread, is_shown) = (self.parameters.text("thread_ts"), self.parameters.is_true("reply_broadcast"));
+        let thread = self.parameters.text("thread_ts");
+        let is_shown = self.parameters.is_true("reply_broadcast");
         let post = posted((channel.clone(), thread), is_shown, content().await?)?;
         let written = self.write_with_key(key.as_deref(), more.into_iter().fold(post, AnyPost::with)).await;
         let written = written.map_err(|refused| refused.replace_code("message_not_found", "thread_not_found"))?;

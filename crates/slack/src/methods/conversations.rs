@@ -100,7 +100,8 @@ impl SlackRequest<'_> {
     }
 
     pub async fn rename(&self) -> Answer {
-        let (name, channel) = (self.new_name()?, self.changeable_channel().await?.channel.name);
+        let name = self.new_name()?;
+        let channel = self.changeable_channel().await?.channel.name;
         if channel.is_private() {
             self.require_free_title(name).await?;
             self.write(ChangeChannel { channel, change: ChannelChange::Title(Some(Label::new(name)?)).into() }).await?;
@@ -212,7 +213,8 @@ impl SlackRequest<'_> {
         let cursor = self.parameters.text("cursor");
         let after = cursor.map(|id| slack::channel_of(id).ok_or_else(SlackError::invalid_cursor)).transpose()?;
         let limit = self.parameters.limit()? as usize;
-        let (mut all, size) = (Vec::new(), (self.parameters.limit()? + 1).clamp(100, PAGE_MAX));
+        let mut all = Vec::new();
+        let size = (self.parameters.limit()? + 1).clamp(100, PAGE_MAX);
         let filter = private_filter(&types).filter(|_| after.as_ref().is_none_or(ChannelName::is_private));
         let page = |filter| ReadJoinedPage { user: self.me.clone(), filter, after: after.clone(), limit: size };
         let mut next = filter.map(page);

@@ -128,7 +128,8 @@ impl EventRenderer<'_> {
         for json in &mut all {
             json["event_ts"] = json!(self.event.at.to_string());
             if json["type"] == "message" || json["type"] == "app_mention" {
-                (json["channel"], json["channel_type"]) = (json!(self.channel()), json!(self.kind()));
+                json["channel"] = json!(self.channel());
+                json["channel_type"] = json!(self.kind());
                 if json["ts"].is_null() {
                     json["ts"] = json["event_ts"].clone();
                 }
@@ -160,7 +161,8 @@ impl EventRenderer<'_> {
                 previous["thread_ts"] = json!(first.to_string());
             }
             let mut json = json!({ "type": "message", "subtype": subtype, "hidden": true });
-            (json[field], json["previous_message"]) = (value, previous);
+            json[field] = value;
+            json["previous_message"] = previous;
             vec![json]
         };
         match &self.event.change {

@@ -68,7 +68,10 @@ impl SlackRequest<'_> {
 
     fn file_json(&self, FilePlace { file, user, message, .. }: &FilePlace) -> Value {
         let mut json = self.renderer().file(file, user.as_str(), message.as_ref().map(|(channel, _)| channel));
-        (json["channels"], json["groups"], json["ims"], json["shares"]) = (json!([]), json!([]), json!([]), json!({}));
+        json["channels"] = json!([]);
+        json["groups"] = json!([]);
+        json["ims"] = json!([]);
+        json["shares"] = json!({});
         if let Some((channel, ts)) = message {
             let (list, kind) = match (channel.is_private(), channel.is_direct()) {
                 (false, _) => ("channels", "public"),

@@ -52,7 +52,8 @@ impl SlackRequest<'_> {
 
     /// The requested page. `oldest` and `latest` are exclusive, unless `inclusive` is set.
     fn page(&self, ascending: bool, limit: u32) -> Result<Page, SlackError> {
-        let (oldest, latest) = (self.bound("oldest", "invalid_ts_oldest")?, self.bound("latest", "invalid_ts_latest")?);
+        let oldest = self.bound("oldest", "invalid_ts_oldest")?;
+        let latest = self.bound("latest", "invalid_ts_latest")?;
         let more = u64::from(self.parameters.is_true("inclusive"));
         let page = Page {
             limit,
@@ -79,7 +80,9 @@ impl SlackRequest<'_> {
         mut page: Page,
         query: impl Fn(Page) -> R,
     ) -> Result<(Vec<Value>, Option<String>), SlackError> {
-        let (mut shown, limit, mut bytes) = (Vec::new(), page.limit as usize, 0);
+        let mut shown = Vec::new();
+        let limit = page.limit as usize;
+        let mut bytes = 0;
         let mut claim = self.budget.claim(0);
         loop {
             let found = self.read(query(page)).await?;
@@ -125,7 +128,8 @@ impl SlackRequest<'_> {
     pub async fn replies(&self) -> Answer {
         let root @ NotedMessage { message: first, notes } = &self.thread().await?;
         let id = first.id;
-        let (mut page, mut messages) = (self.page(true, self.parameters.limit_or(PAGE_MAX)?)?, Vec::new());
+        let mut page = self.page(true, self.parameters.limit_or(PAGE_MAX)?)?;
+        let mut messages = Vec::new();
         if self.cursor()?.is_none() {
             messages.extend(Some(view::message(self.api, &self.me, root).await?).filter(Value::is_object));
             page.limit -= 1;

@@ -275,7 +275,9 @@ pub fn user(name: &UserName, profile: Option<&Profile>) -> Value {
         "profile": user_profile(shown, profile),
     });
     if let Some((zone, offset_s)) = profile.and_then(time_zone) {
-        (json["tz"], json["tz_label"], json["tz_offset"]) = (json!(zone), json!(zone), json!(offset_s));
+        json["tz"] = json!(zone);
+        json["tz_label"] = json!(zone);
+        json["tz_offset"] = json!(offset_s);
     }
     for flag in ["is_app_user", "is_owner", "is_primary_owner", "is_ultra_restricted"] {
         json[flag] = json!(false);
@@ -308,7 +310,8 @@ fn user_profile(shown: &str, profile: Option<&Profile>) -> Value {
         json["email"] = json!(address.as_str());
     }
     if let Some(mut bot) = profile.filter(|profile| is_bot(profile)).map(bot) {
-        (json["bot_id"], json["api_app_id"]) = (bot["id"].take(), bot["app_id"].take());
+        json["bot_id"] = bot["id"].take();
+        json["api_app_id"] = bot["app_id"].take();
     }
     json
 }

@@ -45,7 +45,8 @@ impl SlackRequest<'_> {
         let no_time = || SlackError::because("invalid_time", "post_at: must be seconds since 1970, such as 1800000000");
         let due_at = due_at(self.seconds("post_at").ok_or_else(no_time)?, AHEAD_S_MAX)?;
         let channel = self.conversation_for(self.parameters.needed("channel")?).await?;
-        let (thread, is_shown) = (self.parameters.text("thread_ts"), self.parameters.is_true("reply_broadcast"));
+        let thread = self.parameters.text("thread_ts");
+        let is_shown = self.parameters.is_true("reply_broadcast");
         let post = posted((channel.clone(), thread), is_shown, self.content("", Map::new()).await?)?;
         let (text, destination) = post.into_scheduled().ok_or_else(|| SlackError::new("internal_error"))?;
         let message =

@@ -7,7 +7,8 @@ use serde_json::{Map, Value, json};
 pub fn convert_block(block: &mut Value) {
     if let Some(text) = block["text"].as_str().filter(|_| block["type"] == "markdown") {
         let text = converted(text, Sender::Bot).unwrap_or_else(|| text.to_owned());
-        (block["type"], block["text"]) = (json!("section"), json!({ "type": "mrkdwn", "text": text }));
+        block["type"] = json!("section");
+        block["text"] = json!({ "type": "mrkdwn", "text": text });
     }
 }
 

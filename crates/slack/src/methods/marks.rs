@@ -34,7 +34,8 @@ impl SlackRequest<'_> {
     }
 
     pub async fn pin(&self, on: bool) -> Answer {
-        let (Message { id, starred_by, .. }, code) = (self.item().await?, if on { "already_pinned" } else { "no_pin" });
+        let Message { id, starred_by, .. } = self.item().await?;
+        let code = if on { "already_pinned" } else { "no_pin" };
         if starred_by.is_empty() != on {
             return Err(SlackError::new(code));
         }
@@ -78,7 +79,8 @@ impl SlackRequest<'_> {
 
     pub async fn reactions(&self) -> Answer {
         let noted = &self.message("timestamp").await?;
-        let (message, json) = (&noted.message, view::message(self.api, &self.me, noted).await?);
+        let message = &noted.message;
+        let json = view::message(self.api, &self.me, noted).await?;
         Ok(json!({ "type": "message", "channel": slack::channel_id(&message.channel), "message": json }))
     }
 
@@ -96,7 +98,8 @@ impl SlackRequest<'_> {
         let view = self.view_of(&found).await?;
         let item = |message: MessageRef<'_>| {
             let json = view.message(message, found.notes_of(message.id))?;
-            let (channel, date) = (slack::channel_id(message.channel), message.id.0 / SECOND_US);
+            let channel = slack::channel_id(message.channel);
+            let date = message.id.0 / SECOND_US;
             Some(json!({ "type": "message", "channel": channel, "message": json, "date_create": date }))
         };
         Ok((found.messages.iter().filter_map(item).collect(), found.next()))

@@ -25,7 +25,8 @@ impl SlackRequest<'_> {
     }
 
     async fn look_up(&self, channel: &ChannelName, names: Vec<UserName>) -> Result<Vec<FoundUser>, SlackError> {
-        let (channel, window) = (Some(channel.clone()), Window { skip: 0, limit: PAGE_MAX });
+        let channel = Some(channel.clone());
+        let window = Window { skip: 0, limit: PAGE_MAX };
         Ok(self
             .read(FindUsers { words: None, names: Some(names), filter: UserFilter::All, channel, window })
             .await?
@@ -46,7 +47,8 @@ impl SlackRequest<'_> {
         if is_archived(&found) {
             return Err(SlackError::new("is_archived"));
         }
-        let (channel, mut json) = (&found.channel.name, json!({ "channel": self.channel_json(&found).await? }));
+        let channel = &found.channel.name;
+        let mut json = json!({ "channel": self.channel_json(&found).await? });
         if self.is_bot().await? && self.is_member(channel, &self.me).await? == Some(false) {
             self.add(channel, &self.me).await?;
         } else {
@@ -68,7 +70,8 @@ impl SlackRequest<'_> {
         let channel = self.changeable_channel().await?.channel.name;
         let named = Vec::from_iter(list.split(',').map(|id| (id, users_of(id).ok().and_then(|mut one| one.pop()))));
         let known = self.look_up(&channel, named.iter().filter_map(|(_, user)| user.clone()).collect()).await?;
-        let (mut new, mut wrong) = (Vec::new(), None);
+        let mut new = Vec::new();
+        let mut wrong = None;
         for (id, user) in named {
             match known
                 .iter()
@@ -91,7 +94,8 @@ impl SlackRequest<'_> {
     }
 
     pub async fn kick(&self) -> Answer {
-        let (channel, member) = (self.changeable_channel().await?.channel.name, self.named_user()?);
+        let channel = self.changeable_channel().await?.channel.name;
+        let member = self.named_user()?;
         match self.is_member(&channel, &member).await? {
             _ if member == self.me => Err(SlackError::new("cant_kick_self")),
             None => Err(SlackError::new("user_not_found")),
@@ -161,7 +165,8 @@ impl SlackRequest<'_> {
     }
 
     pub async fn count_members(&self, channel: &ChannelName) -> Result<usize, SlackError> {
-        let (mut count, mut after) = (0, None);
+        let mut count = 0;
+        let mut after = None;
         loop {
             let (members, last) = self.page_of_members(channel, (PAGE_MAX, after)).await?;
             count += members.len();

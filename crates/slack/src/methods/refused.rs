@@ -43,7 +43,8 @@ impl SlackError {
             body["response_metadata"] = json!({ "messages": [format!("[ERROR] {detail}")] });
         }
         if self.code == "missing_scope" {
-            (body["needed"], body["provided"]) = (json!("all"), json!("read or post"));
+            body["needed"] = json!("all");
+            body["provided"] = json!("read or post");
         }
         match self.retry_after_s {
             Some(seconds) => HttpResponse::TooManyRequests().insert_header((RETRY_AFTER, seconds)).json(body),

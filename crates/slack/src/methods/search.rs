@@ -53,7 +53,8 @@ impl SlackRequest<'_> {
 
     pub async fn search(&self) -> Answer {
         let query = self.parameters.text("query").ok_or_else(|| SlackError::because("no_query", "send `query`"))?;
-        let (count, mut claim) = (self.parameters.limit_or(20)?.min(COUNT_MAX) as usize, self.budget.claim(0));
+        let count = self.parameters.limit_or(20)?.min(COUNT_MAX) as usize;
+        let mut claim = self.budget.claim(0);
         let page = usize::from(self.parameters.text("page").and_then(|page| page.parse().ok()).unwrap_or(1_u16).max(1));
         let (found, is_cut) = self.hits(query, &mut claim).await?;
         let mut all =
@@ -62,8 +63,9 @@ impl SlackRequest<'_> {
             all.reverse();
         }
         let shown = all.chunks(count).nth(page - 1).unwrap_or_default();
-        let (view, mut channels, mut matches) =
-            (self.view(referred(shown.iter().copied())).await?, BTreeMap::new(), Vec::new());
+        let view = self.view(referred(shown.iter().copied())).await?;
+        let mut channels = BTreeMap::new();
+        let mut matches = Vec::new();
         for &(message, notes) in shown {
             let Some(mut json) = view.linked_message(message, notes) else { continue };
             json["channel"] = match channels.remove(message.channel) {
@@ -74,7 +76,9 @@ impl SlackRequest<'_> {
             json["username"] = json!(json["username"].as_str().unwrap_or(message.user));
             matches.push(json);
         }
-        let (total, pages, skipped) = (all.len(), all.len().div_ceil(count), (page - 1) * count);
+        let total = all.len();
+        let pages = all.len().div_ceil(count);
+        let skipped = (page - 1) * count;
         let mut json = json!({ "query": query, "messages": {
             "total": total,
             "matches": matches,

@@ -29,8 +29,10 @@ impl SlackRequest<'_> {
 
     /// Without a limit, the page has as many users as fit.
     pub async fn users(&self) -> Answer {
-        let (limit, mut after) = (self.parameters.limit_or(u32::MAX)?, self.user_before()?);
-        let (mut members, mut claim) = (Vec::new(), self.budget.claim(0));
+        let limit = self.parameters.limit_or(u32::MAX)?;
+        let mut after = self.user_before()?;
+        let mut members = Vec::new();
+        let mut claim = self.budget.claim(0);
         loop {
             let page = self.read(ReadAccounts { limit: limit.min(PAGE_MAX), after }).await?;
             let more = self.users_json(&page.profiles).await?;
@@ -72,7 +74,8 @@ impl SlackRequest<'_> {
     }
 
     pub async fn user_by_email(&self) -> Answer {
-        let (is_closed, wanted) = (self.read_own(ReadAccess).await?.is_closed, self.parameters.needed("email")?.trim());
+        let is_closed = self.read_own(ReadAccess).await?.is_closed;
+        let wanted = self.parameters.needed("email")?.trim();
         let view = self.view(Referred { address: EmailAddress::new(wanted).ok(), ..Referred::default() }).await?;
         if !(is_closed && view.is_exact) {
             return Err(SlackError::because(

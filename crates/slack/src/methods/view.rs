@@ -54,7 +54,8 @@ pub async fn is_bot(api: &ClientApi, user: &UserName) -> Result<bool, SlackError
 
 /// One message that `me` may read. Null if it is deleted.
 pub async fn message(api: &ClientApi, me: &UserName, noted: &NotedMessage) -> Result<Value, SlackError> {
-    let (message, notes) = ((&noted.message).into(), &noted.notes[..]);
+    let message = (&noted.message).into();
+    let notes = &noted.notes[..];
     Ok(View::read(api, me, referred([(message, notes)])).await?.message(message, notes).unwrap_or_default())
 }
 
@@ -98,7 +99,8 @@ impl<'a> View<'a> {
 
     /// Like `message`, with a `permalink`.
     pub fn linked_message(&self, message: MessageRef<'_>, notes: &[Note]) -> Option<Value> {
-        let (mut json, thread) = (self.message(message, notes)?, thread_of(notes).map(|(first, _)| first));
+        let mut json = self.message(message, notes)?;
+        let thread = thread_of(notes).map(|(first, _)| first);
         json["permalink"] = json!(permalink(self.renderer.url, message.channel, message.id, thread));
         Some(json)
     }
@@ -107,7 +109,8 @@ impl<'a> View<'a> {
     pub fn mark_bot(&self, json: &mut Value, author: &str) {
         let profile = UserName::new(author).ok().and_then(|author| self.known.users.get(&author));
         if let Some(bot) = profile.filter(|profile| json::is_bot(profile)).map(json::bot) {
-            (json["bot_id"], json["app_id"]) = (bot["id"].clone(), bot["app_id"].clone());
+            json["bot_id"] = bot["id"].clone();
+            json["app_id"] = bot["app_id"].clone();
             json["bot_profile"] = bot;
         }
     }
@@ -132,7 +135,8 @@ impl<'a> View<'a> {
         if let Some((first, true)) = thread_of(notes) {
             json["subtype"] = json!("thread_broadcast");
             if let Some((author, text)) = self.known.roots.get(&first) {
-                let (ts, user) = (first.to_string(), slack::user_id(author.as_str()));
+                let ts = first.to_string();
+                let user = slack::user_id(author.as_str());
                 json["root"] =
                     json!({ "type": "message", "ts": ts, "thread_ts": ts, "user": user, "text": self.text(text) });
             }

@@ -97,7 +97,8 @@ impl Person<'_> {
             return self.message(id, None).await;
         }
         let Kept { surface, place, json } = self.kept(UPDATE_GRACE).await?;
-        let (app, content) = (App::named(self.api, &surface.app).await?, json_guard::tree(&json).ok_or_else(outdated)?);
+        let app = App::named(self.api, &surface.app).await?;
+        let content = json_guard::tree(&json).ok_or_else(outdated)?;
         let Some(place) = place else {
             let mut payload = json!({ "container": { "type": "view", "view_id": content["id"] }, "view": content });
             payload["view"]["state"] = self.state(&app, &content).0;
@@ -135,7 +136,8 @@ impl Person<'_> {
     pub(super) async fn options(&self) -> Result<Value, ApiError> {
         let Source { app, content, mut payload, .. } = self.source().await?;
         let control = Some(self.control(&content)?).filter(Control::is_external).ok_or_else(outdated)?;
-        (payload["block_id"], payload["action_id"]) = (json!(control.ids().0), json!(control.ids().1));
+        payload["block_id"] = json!(control.ids().0);
+        payload["action_id"] = json!(control.ids().1);
         payload["value"] = json!(String::from_iter(text_of(&self.action["value"]).chars().take(QUERY_CHARS_MAX)));
         let answer = self.ask(&app, "block_suggestion", payload).await?;
         let proven = |owner: &Value| -> Result<Vec<Value>, ApiError> {
@@ -160,11 +162,13 @@ impl Person<'_> {
             Some(message) => {
                 let Source { app, content, mut payload, origin, .. } = self.message(message, Some(app)).await?;
                 let grant = Grant::new(&app, &self.user, origin.ok_or_else(outdated)?.0, Original::Answer);
-                (payload["message_ts"], payload["response_url"]) = (content["ts"].clone(), json!(grant.url(self.api)?));
+                payload["message_ts"] = content["ts"].clone();
+                payload["response_url"] = json!(grant.url(self.api)?);
                 (app, "message_action", payload)
             }
         };
-        (payload["callback_id"], payload["action_ts"]) = (json!(id), json!(now().to_string()));
+        payload["callback_id"] = json!(id);
+        payload["action_ts"] = json!(now().to_string());
         payload["trigger_id"] = json!(self.trigger(&app, Vec::new())?);
         self.ask(&app, kind, payload).await.map(drop)
     }

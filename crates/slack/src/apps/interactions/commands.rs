@@ -28,7 +28,8 @@ impl Person<'_> {
 
     /// Unlike in messages, a mention also has the handle.
     async fn markup(&self, text: &str) -> Result<String, SlackError> {
-        let (parts, mut referred) = (parse(text), Referred::default());
+        let parts = parse(text);
+        let mut referred = Referred::default();
         let channels = parts.spans().filter(|span| span.kind == SpanKind::Channel).take(MENTIONED_MAX);
         referred.channels.extend(channels.flat_map(|span| ChannelName::new(&span.target)));
         referred.users.extend(parts.mentions().into_iter().flat_map(UserName::new));
@@ -43,7 +44,8 @@ impl Person<'_> {
         let typed = Text::new(needed("text", &self.sent.text)?.trim())?;
         charge(self.api, &self.user, typed.as_str().len())?;
         let (name, text) = typed.as_str().split_once(char::is_whitespace).unwrap_or((typed.as_str(), ""));
-        let (name, mut text) = (name.to_lowercase(), text.trim_start().to_owned());
+        let name = name.to_lowercase();
+        let mut text = text.trim_start().to_owned();
         let channel = self.context.check_writer(Some(names::channel(needed("channel", &self.sent.channel)?)?)).await?;
         let place = Place { channel, thread: self.sent.thread.as_deref().map(names::id).transpose()? };
         if let Some(id) = place.thread

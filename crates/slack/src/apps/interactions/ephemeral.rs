@@ -84,7 +84,8 @@ impl SlackRequest<'_> {
         content.require_whole(&self.parameters)?;
         let Content { text, extras } = content;
         let extras = json!(extras.map(|extras| current(&extras, text.as_str())));
-        let (app, version) = (self.me.clone(), Serial::fresh());
+        let app = self.me.clone();
+        let version = Serial::fresh();
         let surface = Surface {
             id,
             version,

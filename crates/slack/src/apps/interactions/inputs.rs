@@ -99,11 +99,13 @@ impl<'a> Control<'a> {
             return require(sent.is_u64(), "Choose a date and a time.");
         }
         let text = sent.as_str().ok_or("Enter a text.")?;
-        let (length, min) = (text.chars().count() as u64, self.element["min_length"].as_u64().unwrap_or(0));
+        let length = text.chars().count() as u64;
+        let min = self.element["min_length"].as_u64().unwrap_or(0);
         let max = self.element["max_length"].as_u64().filter(|max| *max > 0).unwrap_or(TEXT_CHARS_MAX);
         require(length >= min, format!("Enter at least {min} characters."))?;
         require(length <= max, format!("Enter at most {max} characters."))?;
-        let (is_user, is_channel) = (slack::user_of(text).is_some(), slack::channel_of(text).is_some());
+        let is_user = slack::user_of(text).is_some();
+        let is_channel = slack::channel_of(text).is_some();
         match self.kind().trim_start_matches("multi_") {
             "number_input" => self.check_number(text),
             "email_text_input" => require(names::email(text).is_ok(), "Enter an e-mail address."),
@@ -189,13 +191,15 @@ impl Person<'_> {
             }
             None => control.element.clone(),
         };
-        (action["block_id"], action["action_id"]) = (json!(control.ids().0), json!(control.ids().1));
+        action["block_id"] = json!(control.ids().0);
+        action["action_id"] = json!(control.ids().1);
         Ok(action)
     }
 
     /// Slack's `state`, and the errors by block. An invalid value counts as empty.
     pub(super) fn state(&self, app: &App, content: &Value) -> (Value, Map<String, Value>) {
-        let (mut values, mut errors) = (json!({}), Map::new());
+        let mut values = json!({});
+        let mut errors = Map::new();
         for control in controls(content).filter(|control| control.kind() != "overflow") {
             let (Some(field), (block, action)) = (control.field(), control.ids()) else { continue };
             let is_acted_on = self.action["block_id"] == block && self.action["action_id"] == action;

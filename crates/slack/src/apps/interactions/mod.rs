@@ -231,7 +231,8 @@ struct Person<'a> {
 impl Person<'_> {
     /// `stack` has the person's open views, from the bottom.
     fn trigger(&self, app: &App, stack: Vec<Serial>) -> Result<String, ApiError> {
-        let (app, user) = (app.name().clone(), self.user.clone());
+        let app = app.name().clone();
+        let user = self.user.clone();
         self.api.seals.seal(&Trigger { id: Serial::fresh(), app, user, client: self.client, stack })
     }
 
@@ -241,7 +242,8 @@ impl Person<'_> {
         payload["type"] = json!(kind);
         payload["user"] = json!({ "id": slack::user_id(name), "username": name, "name": name, "team_id": TEAM });
         payload["team"] = json!({ "id": TEAM, "domain": TEAM_DOMAIN });
-        (payload["enterprise"], payload["is_enterprise_install"]) = (Value::Null, json!(false));
+        payload["enterprise"] = Value::Null;
+        payload["is_enterprise_install"] = json!(false);
         charge(self.api, &self.user, payload.to_string().len())?;
         let url = app.settings.options_url.as_ref().filter(|_| kind == "block_suggestion");
         Ok(json_guard::tree(&app.ask(self.api, url, payload).await?).filter(Value::is_object).unwrap_or_default())

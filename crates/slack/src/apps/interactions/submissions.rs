@@ -54,8 +54,9 @@ impl Person<'_> {
     }
 
     async fn apply_answer(&self, surface: Surface, answer: &Value) -> Answer {
-        let (action, stack, version) =
-            (answer["response_action"].as_str().unwrap_or_default(), stack_of(&surface), surface.version);
+        let action = answer["response_action"].as_str().unwrap_or_default();
+        let stack = stack_of(&surface);
+        let version = surface.version;
         let surface = match action {
             "errors" if answer["errors"].as_object().is_some_and(|all| all.values().all(Value::is_string)) => {
                 return Ok(json!({ "errors": answer["errors"] }));

@@ -15,7 +15,8 @@ fn open(path: &std::path::Path) -> Walk {
 
 /// Reads one day file. U1 is ann, and U2 is bob.
 fn read(records: &str) -> (Vec<ImportedMessage>, Report) {
-    let (folder, day) = (tempfile::tempdir().expect("a folder"), "general/2024-01-02.json");
+    let folder = tempfile::tempdir().expect("a folder");
+    let day = "general/2024-01-02.json";
     let users = br#"[{"id":"U1","name":"ann"},{"id":"U2","name":"bob","real_name":"half \ud83d"}]"#;
     let records = records.replace("T1", T[0]).replace("T2", T[1]).replace("T3", T[2]);
     let path = packed(folder.path(), &[("users.json", users), ("channels.json", b"[]"), (day, records.as_bytes())]);
