@@ -124,7 +124,8 @@ function hearPush({ notification, data }) {
 
 /** @param {Notification} notification */
 async function openTapped(notification) {
-  const [tabs, path] = [await scope.clients.matchAll(), notification.data?.path ?? "/inbox"];
+  const tabs = await scope.clients.matchAll();
+  const path = notification.data?.path ?? "/inbox";
   notification.close();
   const tab = tabs.find(({ focused }) => focused) ?? tabs[0];
   tab?.postMessage({ path });

@@ -61,7 +61,8 @@ fn add(path: &str, sources: Sources<'_>, importers: &mut Vec<String>, joined: &m
     }
     importers.pop();
     let imports: String = module.imports.iter().map(from_table).collect();
-    let (body, exports) = (relocated(path, &module.body), module.exports.join(", "));
+    let body = relocated(path, &module.body);
+    let exports = module.exports.join(", ");
     let start = if path == AWAITED { "await (async ()" } else { "(()" };
     let _ =
         writeln!(joined.script, "{TABLE}[\"{path}\"] = {start} => {{\n{imports}{body}return {{ {exports} }};\n}})();");

@@ -13,7 +13,7 @@ const PAGE_CALL = /(?<![\w$]|[^.]\.)(?:t|rich|(plural|richPlural))\(/g;
 const GATEWAY_CALL = /\blanguage\s*\.(?:text|(plural))\(/g;
 const COMMENT = /^[ \t]*(?:\/\/.*|\/\*[^]*?\*\/)/gm;
 
-export const fileOf = (tag) => new URL(`${tag}.json`, FOLDER);
+const fileOf = (tag) => new URL(`${tag}.json`, FOLDER);
 export const readLanguage = (tag) => JSON.parse(readFileSync(fileOf(tag), "utf8"));
 export const translations = () =>
   readdirSync(FOLDER).filter((name) => /(?<!^en)\.json$/.test(name)).map((name) => name.slice(0, -5)).sort();
@@ -72,7 +72,7 @@ export function english(texts = allTexts()) {
 }
 
 /** The placeholders and the whole tags of a text, as a sorted list. */
-export function marksOf(text) {
+function marksOf(text) {
   const tags = (part) =>
     [...part.matchAll(/<(\w+)>(.*?)<\/\1>|<\/?\w+>/gs)]
       .flatMap(([all, name, inner]) => name ? [`<${name}>…</${name}>`, ...tags(inner)] : [all]);

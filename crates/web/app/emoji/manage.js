@@ -112,7 +112,8 @@ export const addAlias = (original) =>
     class: "narrow",
   }, (close) => {
     const send = async (/** @type {Record<string, string>} */ fields) => {
-      const [name, of] = [toName(fields.name), unaliased(original ?? toName(fields.of))];
+      const name = toName(fields.name);
+      const of = unaliased(original ?? toName(fields.of));
       if (!name || !of) throw new Error(NO_NAME);
       await call("PUT", `${pathOf(name)}/alias`, { of });
       await reloadCustom();

@@ -1,5 +1,6 @@
 // The emoji picker. The focus stays in the search field, and the arrow keys move a mark through the emoji.
 
+import { isTouch } from "../lib/device.js";
 import { h, memo } from "../lib/dom.js";
 import { useMemo, useRef, useState } from "../lib/hooks.js";
 import { icon } from "../lib/icons.js";
@@ -105,7 +106,9 @@ function Kinds({ sections, current, onChoose }) {
 
 /** The sections, the marked spot, and what changes them. @param {boolean} anyName */
 function usePicker(anyName) {
-  const [table, tone, custom] = [emojiTable.value, skinTone.value, customs.value];
+  const table = emojiTable.value;
+  const tone = skinTone.value;
+  const custom = customs.value;
   const [text, setText] = useState("");
   const [mark, setMark] = useState(/** @type {Spot | null} */ (null));
   const [current, setCurrent] = useState(0);
@@ -135,7 +138,8 @@ function usePicker(anyName) {
 /** @param {KeyboardEvent} event @param {ReturnType<typeof usePicker>} picker @param {(cell?: Cell) => void} take */
 function press(event, { text, mark, setMark, sections, find }, take) {
   if (event.isComposing || event.keyCode === 229) return;
-  const [spot, step] = [mark ?? FIRST, STEPS[event.key]];
+  const spot = mark ?? FIRST;
+  const step = STEPS[event.key];
   const cell = sections[spot[0]]?.cells[spot[1]];
   // Left and Right move the caret in a typed text, until Up or Down has moved the mark.
   if (step && cell && (mark || !text || Math.abs(step) > 1)) {
@@ -154,7 +158,7 @@ function Picker({ anyName, choose }) {
   const { text, mark, setMark, current, list, all, sections, search, jump, onscroll } = picker;
   const field = useRef(/** @type {HTMLElement | null} */ (null));
   // The keyboard of a phone would cover the emoji, so there the list has the focus.
-  const isTouch = matchMedia("(pointer: coarse)").matches;
+  const focusesList = isTouch();
   const spot = markedIn(sections, mark);
   const cellAt = (/** @type {Spot | undefined} */ at) => at && sections[at[0]]?.cells[at[1]];
   const take = (/** @type {Cell | undefined} */ cell) => cell && choose(cell.name);
@@ -175,7 +179,7 @@ function Picker({ anyName, choose }) {
   });
   const onChoose = (/** @type {number} */ index) => {
     jump(index);
-    if (!isTouch) field.current?.focus();
+    if (!focusesList) field.current?.focus();
   };
   const pointer = {
     onclick: (/** @type {Event} */ event) => take(cellAt(spotOf(event))),
@@ -194,7 +198,7 @@ function Picker({ anyName, choose }) {
         role: "listbox",
         "aria-label": t("Emoji"),
         tabindex: -1,
-        autofocus: isTouch,
+        autofocus: focusesList,
         ref: list,
         onscroll,
         ...pointer,

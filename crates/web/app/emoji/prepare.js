@@ -35,9 +35,9 @@ export function isAnimated(bytes) {
 /** @param {ImageBitmap} image @returns {Promise<Blob>} */
 function shrunk(image) {
   const canvas = Object.assign(document.createElement("canvas"), fit(image, BOX));
-  const pen = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
-  pen.imageSmoothingQuality = "high";
-  pen.drawImage(image, 0, 0, canvas.width, canvas.height);
+  const context = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
+  context.imageSmoothingQuality = "high";
+  context.drawImage(image, 0, 0, canvas.width, canvas.height);
   return new Promise((done, fail) =>
     canvas.toBlob((blob) => blob ? done(blob) : fail(new Error(t("It cannot be shrunk."))))
   );

@@ -9,10 +9,11 @@ import { nameOf } from "../store/people.js";
 import { isAdmin, isGuest, me } from "../store/session.js";
 import { Filter } from "../views/ui/form.js";
 import { openMenu } from "../views/ui/menu.js";
+import { moreButton } from "../views/ui/pages.js";
 import { Empty, Screen } from "../views/ui/screen.js";
-import { findCustom } from "./custom-search.js";
 import { customNames, customs, loadCustom } from "./custom.js";
 import { addAlias, addFiles, removeEmoji } from "./manage.js";
+import { findNames } from "./search.js";
 import { Emoji } from "./view.js";
 /** @import { CustomEmoji } from "../api/types.js" */
 
@@ -76,15 +77,14 @@ function Entry({ emoji: { name, alias_of, added_by } }) {
 function List({ all }) {
   const [typed, onInput] = useState("");
   const [count, setCount] = useState(PAGE);
-  const names = typed.trim() ? findCustom(typed) : customNames().sort();
-  const more = { type: "button", class: "button", onClick: () => setCount(count + PAGE) };
+  const names = typed.trim() ? findNames(customNames(), typed).map(({ name }) => name) : customNames().sort();
   const entry = (/** @type {string} */ name) =>
     h(Entry, { key: name, emoji: /** @type {CustomEmoji} */ (all.get(name)) });
   return [
     h(Filter, { label: t("Find an emoji"), value: typed, onInput }),
     h("p", { class: "meta", role: "status" }, plural(names.length, "{count} emoji", "{count} emoji")),
     h("ul", { class: "custom-emojis" }, names.slice(0, count).map(entry)),
-    names.length > count && h("div", { class: "more-rows" }, h("button", more, t("Show more"))),
+    names.length > count && moreButton(t("Show more"), () => setCount(count + PAGE)),
   ];
 }
 

@@ -1,5 +1,6 @@
 // Draws an emoji by its name, a standard one or one of the team.
 
+import { prefersReducedMotion } from "../lib/device.js";
 import { h } from "../lib/dom.js";
 import { useState } from "../lib/hooks.js";
 import { customEmoji } from "./custom.js";
@@ -24,7 +25,7 @@ export function Emoji({ name }) {
   if (standard) return h("span", { class: "emoji", title }, standard);
   const src = customEmoji(name);
   if (!src || src === broken) return title;
-  const isStill = matchMedia("(prefers-reduced-motion: reduce)").matches;
+  const isStill = prefersReducedMotion();
   return h(
     "span",
     { class: "emoji custom", title },

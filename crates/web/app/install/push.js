@@ -68,7 +68,8 @@ export const subscribe = () =>
 /** Also closes the notifications. It gives up soon without a network, because a sign-out waits for it. */
 export function unsubscribe() {
   const remove = async () => {
-    const [worker, id] = [await navigator.serviceWorker?.getRegistration(), device.value?.id];
+    const worker = await navigator.serviceWorker?.getRegistration();
+    const id = device.value?.id;
     device.value = null;
     pushProblem.value = "";
     for (const shown of await worker?.getNotifications?.() ?? []) shown.close();

@@ -1,36 +1,26 @@
 // Writes the props of an element into the document: attributes, a few properties, and listeners.
 
 /** The user changes these, so they are compared with the element, and not with the last props. */
-const LIVE = ["value", "checked", "selected", "indeterminate"];
+const LIVE = ["value", "checked", "selected"];
 const SKIPPED = new Set(["children", "ref", "key", ...LIVE]);
 /** For these attributes, "false" is a value. */
-const WORDED = /^(aria-|data-|draggable$|spellcheck$|contenteditable$)/i;
-/** @type {Record<string, string>} */
-const ALIASES = { className: "class", htmlFor: "for" };
+const ENUMERATED = /^(aria-|data-|draggable$|spellcheck$|contenteditable$)/i;
 
 /** @type {WeakMap<EventTarget, Record<string, ((event: Event) => void) | undefined>>} */
 const handlers = new WeakMap();
 
 /** @this {EventTarget} @param {Event} event */
-function bubbled(event) {
+function dispatch(event) {
   handlers.get(this)?.[event.type]?.(event);
-}
-
-/** @this {EventTarget} @param {Event} event */
-function captured(event) {
-  // deno-lint-ignore texts/untranslated
-  handlers.get(this)?.[`${event.type} capture`]?.(event);
 }
 
 /** @param {Element} element @param {string} name @param {any} handler */
 function listen(element, name, handler) {
-  const isCapture = /(?<!Pointer)Capture$/.test(name);
-  const type = name.slice(2, isCapture ? -7 : undefined).toLowerCase();
+  const type = name.slice(2).toLowerCase();
   const own = handlers.get(element) ?? {};
   handlers.set(element, own);
-  // deno-lint-ignore texts/untranslated
-  own[isCapture ? `${type} capture` : type] = handler || undefined;
-  element[handler ? "addEventListener" : "removeEventListener"](type, isCapture ? captured : bubbled, isCapture);
+  own[type] = handler || undefined;
+  element[handler ? "addEventListener" : "removeEventListener"](type, dispatch);
 }
 
 /** @param {any} element @param {string} name @param {any} value @param {any} old */
@@ -45,10 +35,9 @@ function write(element, name, value, old) {
     }
     return;
   }
-  const attribute = ALIASES[name] ?? name;
-  const isWorded = WORDED.test(name);
-  if (value === null || value === undefined || (value === false && !isWorded)) element.removeAttribute(attribute);
-  else element.setAttribute(attribute, value === true && !isWorded ? "" : value);
+  const isEnumerated = ENUMERATED.test(name);
+  if (value === null || value === undefined || (value === false && !isEnumerated)) element.removeAttribute(name);
+  else element.setAttribute(name, value === true && !isEnumerated ? "" : value);
 }
 
 /** @param {Element} element @param {Record<string, any>} props @param {Record<string, any>} old */

@@ -11,9 +11,9 @@ const PATIENCE_MS = 4_000;
 
 /** Unit tests have no page, and are English on every machine. */
 const root = globalThis.document?.documentElement;
-const wishes = root ? navigator.languages : [];
+const preferred = root ? navigator.languages : [];
 
-export const browserLanguage = wishes.map((tag) => tag.split("-")[0]).find((tag) => LANGUAGES.includes(tag)) ?? "en";
+export const browserLanguage = preferred.map((tag) => tag.split("-")[0]).find((tag) => LANGUAGES.includes(tag)) ?? "en";
 
 /** @type {Record<string, any>} */
 let texts = {};
@@ -43,7 +43,7 @@ if (root) root.lang = language;
 
 const base = language.split("-")[0];
 /** For `Intl`: the browser's regional variant of the language. The pattern keeps out tags that `Intl` refuses. */
-export const locale = wishes.find((tag) => tag.match(/^([a-z]+)(-[A-Z]{2}|-\d{3})?$/)?.[1] === base) ??
+export const locale = preferred.find((tag) => tag.match(/^([a-z]+)(-[A-Z]{2}|-\d{3})?$/)?.[1] === base) ??
   (base === "en" ? "en-GB" : base);
 
 /** @type {Intl.PluralRules | undefined} */
@@ -75,6 +75,9 @@ function build(text, values) {
 
 /** "1,234". @param {number} number @param {Intl.NumberFormatOptions} [options] */
 export const showNumber = (number, options) => number.toLocaleString(locale, options);
+
+/** For a badge. */
+export const showCapped = (/** @type {number} */ count) => count > 99 ? "99+" : count;
 
 /** A text with `{name}` for each value. An end such as `|state` tells equal words apart. @param {string} text @param {Values} [values] */
 export const t = (text, values) => fill(find(text), values);

@@ -3,7 +3,7 @@
 import { call, reasonOf, withQuery } from "../api/client.js";
 import { t } from "../lib/language.js";
 import { read, write } from "./keep.js";
-import { guessing, reread } from "./messages.js";
+import { reread, withOptimisticUpdate } from "./messages.js";
 import { notify } from "./notice.js";
 import { confirmed, isAdmin, me, session } from "./session.js";
 import { isGrowing } from "./streams.js";
@@ -28,7 +28,7 @@ function change(id, guess, method, path, body, attempts = ATTEMPTS) {
   /** @type {Promise<unknown>} */
   const ended = done.catch(() => {}).then(() => last.get(id) === ended && last.delete(id));
   last.set(id, ended);
-  return guessing(id, guess, async () => {
+  return withOptimisticUpdate(id, guess, async () => {
     // The cluster decides: a request without an answer may have taken effect, and an answer may be older than an event.
     const answer = await done.catch((error) => {
       reread(id);

@@ -14,7 +14,7 @@ const EPHEMERALS_MAX = 100;
 
 /** Null until it is loaded. */
 export const apps = signal(/** @type {AppOffer[] | null} */ (null));
-export const ephemerals = signal(/** @type {Ephemeral[]} */ ([]));
+const ephemerals = signal(/** @type {Ephemeral[]} */ ([]));
 /** The last one that arrived or changed. */
 export const lastEphemeral = signal(/** @type {Ephemeral | null} */ (null));
 /** The last news of a modal. The shell passes each one on. */

@@ -31,7 +31,8 @@ const textOf = ({ text }) => text.trim() ? text : "";
 
 /** A text without the lines of the base that the other text no longer has. @param {string} text @param {string} base @param {string} other */
 function remainder(text, base, other) {
-  const [lines, kept] = [text.split("\n"), new Set(other.split("\n"))];
+  const lines = text.split("\n");
+  const kept = new Set(other.split("\n"));
   for (const line of base ? base.split("\n") : []) {
     if (!kept.has(line) && lines.includes(line)) lines.splice(lines.indexOf(line), 1);
   }
@@ -90,7 +91,8 @@ export class DraftSync {
     this.#isStale = false;
     const stored = await list();
     if (!stored) return !(this.#isStale = true);
-    const [now, byKey] = [revisions(), new Map(stored.map((one) => [keyOf(one), one]))];
+    const now = revisions();
+    const byKey = new Map(stored.map((one) => [keyOf(one), one]));
     for (const { channel, thread } of [...stored, ...places().filter((place) => !byKey.has(keyOf(place)))]) {
       const key = keyOf({ channel, thread });
       // Another tab has saved meanwhile, so the answer may be the older one.
@@ -117,7 +119,8 @@ export class DraftSync {
   /** @param {Place} place */
   async #save(place) {
     const { get, set, save } = this.#ports;
-    const [text, base] = [textOf(get(place)), get(place).base ?? NO_BASE];
+    const text = textOf(get(place));
+    const base = get(place).base ?? NO_BASE;
     this.#due.delete(keyOf(place));
     if (text === base.text && !base.unanswered.length) return;
     // The save may take effect without an answer. Its text must not count as another device's then.

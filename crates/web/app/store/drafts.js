@@ -45,9 +45,6 @@ export function draft(place) {
   return /** @type {Draft} */ (drafts.get(name));
 }
 
-/** @param {Place} place */
-export const hasDraft = (place) => isFilled(draft(place));
-
 /** For a message's row. It loads nothing for the many messages without a draft. @param {Place} place */
 export const hasDraftReply = (place) => filled.value.has(nameOf(place));
 

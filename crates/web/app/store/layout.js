@@ -22,7 +22,8 @@ export const removed = (id) => (all) => all.filter((one) => one.id !== id);
 
 /** @param {string} id @param {string} [next] the section that will follow it; none for the end @returns {Change} */
 export const sectionMoved = (id, next) => (all) => {
-  const [moved, others] = [all.find((one) => one.id === id), removed(id)(all)];
+  const moved = all.find((one) => one.id === id);
+  const others = removed(id)(all);
   return moved && id !== next ? inserted(others, moved, others.findIndex((one) => one.id === next)) : all;
 };
 

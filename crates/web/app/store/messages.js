@@ -15,7 +15,7 @@ import { notOlder } from "./streams.js";
 const CHANGES_MAX = 2_000;
 
 /** As the server has told them. @type {Map<string, Message>} */
-const told = new Map();
+const fromServer = new Map();
 /** With the user's changes that are under way. Null: the server has no such message. @type {Table<Message | null>} */
 const shown = new Table();
 /** @type {Map<string, Guess[]>} */
@@ -42,7 +42,7 @@ export function message(id) {
 }
 
 /** As the server has told it. It asks for nothing, and the caller does not depend on it. @param {string} id */
-export const peekMessage = (id) => told.get(id);
+export const peekMessage = (id) => fromServer.get(id);
 
 /** A deleted message keeps its row only as the way to its replies. @param {string} id */
 export const isGone = (id) => Boolean(shown.peek(id)?.deleted_at && !shown.peek(id)?.reply_count);
@@ -52,7 +52,7 @@ export const isInChannel = ({ thread, broadcast }) => !thread || Boolean(broadca
 
 /** @param {string} id */
 function show(id) {
-  const known = told.get(id);
+  const known = fromServer.get(id);
   const wasGone = isGone(id);
   if (known) shown.set(id, (guesses.get(id) ?? []).reduce((message, guess) => guess(message), known));
   if (isGone(id) !== wasGone) removals.value = removals.peek() + 1;
@@ -60,12 +60,12 @@ function show(id) {
 
 /** @param {Plain & { copies?: number, storedAt?: number }} plain */
 function put(plain) {
-  const old = told.get(plain.id);
+  const old = fromServer.get(plain.id);
   const { copies = old?.copies, storedAt = old?.storedAt, starred_by, reactions, ...rest } = notOlder(plain, old);
   const next = { ...rest, starred_by: starred_by ?? [], reactions: reactions ?? [], copies, storedAt };
   // An equal record is kept, so that its row is not drawn again.
   if (old && JSON.stringify(old) === JSON.stringify(next)) return;
-  told.set(next.id, next);
+  fromServer.set(next.id, next);
   if (next.id > (lastIds.get(next.channel) ?? "")) lastIds.set(next.channel, next.id);
   noteAuthor(next.user);
   show(next.id);
@@ -73,8 +73,8 @@ function put(plain) {
 
 /** Takes a message as it was posted. A known record is never older. @param {Plain} plain @param {object} [receipt] */
 export function learnPosted(plain, receipt) {
-  const isOutdated = !told.has(plain.id) && changedAt.has(plain.id);
-  put({ ...(told.get(plain.id) ?? plain), ...receipt });
+  const isOutdated = !fromServer.has(plain.id) && changedAt.has(plain.id);
+  put({ ...(fromServer.get(plain.id) ?? plain), ...receipt });
   if (isOutdated) reread(plain.id);
 }
 
@@ -90,7 +90,7 @@ export async function readMessages(path, signal) {
   if (!/^\/v1\/(channels|messages)\//.test(path)) needToo(page.messages.map(({ channel }) => channel));
   for (const plain of page.messages) {
     const isOutdated = (changedAt.get(plain.id) ?? 0) > since;
-    if (!isOutdated || !told.has(plain.id)) put(plain);
+    if (!isOutdated || !fromServer.has(plain.id)) put(plain);
     if (isOutdated) reread(plain.id);
   }
   return page;
@@ -120,7 +120,7 @@ export function reread(id) {
     const answer = await get(`/v1/messages/${encodeURIComponent(id)}`).catch(() => null);
     const isOutdated = (changedAt.get(id) ?? 0) > since;
     if (answer) put(answer.message);
-    else if (!told.has(id)) shown.set(id, null);
+    else if (!fromServer.has(id)) shown.set(id, null);
     if (isOutdated) run();
   });
   rereading.set(id, run);
@@ -132,14 +132,14 @@ export function hearOfChange(id, plain) {
   changedAt.delete(id);
   changedAt.set(id, ++tick);
   if (changedAt.size > CHANGES_MAX) changedAt.delete(changedAt.keys().next().value ?? "");
-  if (!told.has(id)) return;
+  if (!fromServer.has(id)) return;
   if (plain?.starred_by) put(plain);
   else reread(id);
 }
 
 function showGrown() {
   for (const { id, text, stream } of grown.values()) {
-    const old = told.get(id);
+    const old = fromServer.get(id);
     if (old) put({ ...old, text, stream });
   }
   grown.clear();
@@ -147,15 +147,15 @@ function showGrown() {
 
 /** A piece changes only the text and the stream, and those have an order. So it outdates no read of a known message. @param {Plain} plain */
 export function hearOfPiece(plain) {
-  if (!told.has(plain.id)) return hearOfChange(plain.id);
+  if (!fromServer.has(plain.id)) return hearOfChange(plain.id);
   if (!grown.size) requestAnimationFrame(showGrown);
   grown.set(plain.id, notOlder(plain, grown.get(plain.id)));
 }
 
 /** Without the delay, each member of a channel would read the message again. @param {string} id the first of a thread */
 export function hearOfReply(id) {
-  if (!told.has(id) || shown.isWatched(id)) return hearOfChange(id);
-  if (replied.size > CHANGES_MAX) replied.forEach((old) => told.has(old) || replied.delete(old));
+  if (!fromServer.has(id) || shown.isWatched(id)) return hearOfChange(id);
+  if (replied.size > CHANGES_MAX) replied.forEach((old) => fromServer.has(old) || replied.delete(old));
   replied.add(id);
 }
 
@@ -164,7 +164,7 @@ export function hearOfReply(id) {
  * @template T
  * @param {string} id @param {Guess} guess @param {() => Promise<T>} work
  */
-export async function guessing(id, guess, work) {
+export async function withOptimisticUpdate(id, guess, work) {
   guesses.set(id, [...guesses.get(id) ?? [], guess]);
   show(id);
   try {
@@ -184,7 +184,7 @@ export function sweepMessages(listed) {
   const others = shown.keys().filter((id) => !listed.has(id));
   for (const id of others) {
     if (shown.isWatched(id) || guesses.has(id)) continue;
-    for (const records of [told, shown, rereading]) records.delete(id);
+    for (const records of [fromServer, shown, rereading]) records.delete(id);
   }
-  return others.filter((id) => told.has(id));
+  return others.filter((id) => fromServer.has(id));
 }

@@ -7,7 +7,7 @@ import { signal } from "../lib/signal.js";
 import { isGone, isInChannel, learnPosted, peekMessage, readPage, reread } from "./messages.js";
 /** @import { Message } from "../api/types.js" */
 
-export const PAGE = 100;
+const PAGE = 100;
 export const WINDOW_MAX = 400;
 
 /**

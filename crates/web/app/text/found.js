@@ -52,7 +52,9 @@ function foldedWithPlaces(text) {
   /** @type {Map<string, string>} */
   const known = new Map();
   const places = [];
-  let [folded, last, place] = ["", "", 0];
+  let folded = "";
+  let last = "";
+  let place = 0;
   for (const letter of text) {
     const plain = known.get(letter) ?? fold(letter);
     known.set(letter, plain);

@@ -192,7 +192,9 @@ export function spansOf(line, isLabel = false) {
 function styled(line, tokens) {
   /** @type {Span[]} */
   const spans = [];
-  let [done, active, style] = [0, 0, 0];
+  let done = 0;
+  let active = 0;
+  let style = 0;
   /** @param {Span} one */
   const push = (one) => {
     one.style |= style;

@@ -18,18 +18,10 @@ export const markerOf = (block) => block.kind !== "item" ? "" : block.label ? `$
  * @param {(handle: string) => string | null | undefined} [nameOf] The display name of a mentioned person.
  */
 export function plainText(text, nameOf) {
-  return joined(text, (span) => {
+  const show = (/** @type {Span} */ span) => {
     const name = span.kind === "mention" && nameOf?.(span.target);
     return name ? `@${name}` : span.text;
-  });
-}
-
-/**
- * The lines of a text, with each span as `show` gives it.
- * @param {string} text
- * @param {(span: Span) => string} show
- */
-export function joined(text, show) {
+  };
   return partsOf(text).map((block) => markerOf(block) + block.spans.map(show).join("")).join("\n");
 }
 
@@ -47,9 +39,3 @@ export function mentioned(text) {
   }
   return [...handles];
 }
-
-/**
- * @param {string} text
- * @param {string} handle
- */
-export const mentions = (text, handle) => mentioned(text).includes(handle);

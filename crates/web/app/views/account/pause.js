@@ -1,6 +1,7 @@
 // The pause of notifications, and the quiet hours.
 
 import { call } from "../../api/client.js";
+import { browserZone } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { isSameDay, showClock, showDay } from "../../lib/time.js";
@@ -9,7 +10,6 @@ import { loadSession, session } from "../../store/session.js";
 import { Check, Field, Form } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
 import { attempt, toast } from "../ui/toast.js";
-import { browserZone } from "./zone.js";
 
 const MINUTE_MS = 60_000;
 

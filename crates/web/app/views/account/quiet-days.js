@@ -1,5 +1,6 @@
 // The quiet hours of single weekdays. They replace the usual ones on their day.
 
+import { browserZone } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { locale, t } from "../../lib/language.js";
@@ -7,7 +8,6 @@ import { session } from "../../store/session.js";
 import { Check, Form } from "../ui/form.js";
 import { toast } from "../ui/toast.js";
 import { savePreference, setPreference, zoneNote } from "./pause.js";
-import { browserZone } from "./zone.js";
 /** @import { QuietDay } from "../../api/types.js" */
 
 const DAYS = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];

@@ -1,6 +1,7 @@
 // The settings: the user's profile and account, and the choices of this browser.
 
 import { call } from "../../api/client.js";
+import { browserZone } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { rich, t } from "../../lib/language.js";
@@ -21,7 +22,7 @@ import { Portrait } from "./portrait.js";
 import { askToSignOut } from "./sign-out.js";
 import { Tokens } from "./tokens.js";
 import { WaysIn } from "./ways-in.js";
-import { browserZone, saveBrowserZone } from "./zone.js";
+import { saveBrowserZone } from "./zone.js";
 /** @import { Route } from "../../store/router.js" */
 
 /**

@@ -41,7 +41,7 @@ export function leaveForProvider(answer) {
 }
 
 /** With the `secret` of a link, the person gets that link's account. @param {{ secret?: string }} props */
-export function ProviderButton({ secret }) {
+function ProviderButton({ secret }) {
   const body = () => secret ? { secret } : { next: nextAddress() };
   const send = () => askWithCode("POST", "/v1/sso", body()).then(leaveForProvider, () => null);
   return h(Form, {
@@ -74,7 +74,8 @@ export const offerNewSignIn = () =>
 
 /** Gives the reason of a failure. @param {URLSearchParams} query */
 async function finish(query) {
-  const [code, state] = [query.get("code"), query.get("state")];
+  const code = query.get("code");
+  const state = query.get("state");
   history.replaceState(history.state, "", location.pathname);
   if (!code || !state) {
     // Anybody can write such an address, so the page shows no free text from it.

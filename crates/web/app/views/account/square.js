@@ -21,11 +21,11 @@ export async function square(file) {
     );
   }
   const canvas = Object.assign(document.createElement("canvas"), { width: SIDE, height: SIDE });
-  const pen = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
+  const context = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d"));
   const side = Math.min(photo.width, photo.height);
   // JPEG would show transparent parts in black.
-  Object.assign(pen, { fillStyle: "#fff", imageSmoothingQuality: "high" }).fillRect(0, 0, SIDE, SIDE);
-  pen.drawImage(photo, (photo.width - side) / 2, (photo.height - side) / 2, side, side, 0, 0, SIDE, SIDE);
+  Object.assign(context, { fillStyle: "#fff", imageSmoothingQuality: "high" }).fillRect(0, 0, SIDE, SIDE);
+  context.drawImage(photo, (photo.width - side) / 2, (photo.height - side) / 2, side, side, 0, 0, SIDE, SIDE);
   photo.close();
   const picture = await encode(canvas, "image/jpeg");
   if (!picture || picture.size > BYTES_MAX) {

@@ -1,10 +1,9 @@
 // The time zone of the user's profile, from which others see the local time.
 
 import { call } from "../../api/client.js";
+import { browserZone } from "../../lib/days.js";
 import { learnPerson } from "../../store/people.js";
 import { me } from "../../store/session.js";
-
-export const browserZone = () => Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 export async function saveBrowserZone() {
   const time_zone = browserZone();

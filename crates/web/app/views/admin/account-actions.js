@@ -6,6 +6,7 @@ import { t } from "../../lib/language.js";
 import { nameOf } from "../../store/people.js";
 import { loadSession, me, session } from "../../store/session.js";
 import { askAsAdmin } from "../account/password.js";
+import { showProfile } from "../ui/avatar.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
@@ -114,15 +115,15 @@ export async function extendAccess(user) {
 /** @param {HTMLElement} anchor @param {FoundUser} user @param {() => void} onChange */
 export function openAccountMenu(anchor, user, onChange) {
   const run = (/** @type {(user: FoundUser) => Promise<void>} */ action) => () => attempt(action(user)).then(onChange);
-  const [isGuest, isManaged] = [user.reach === "guest", isOfDirectory(user)];
+  const isGuest = user.reach === "guest";
+  const isManaged = isOfDirectory(user);
   const isActivePerson = !user.disabled && user.kind !== "bot";
   const hasEnded = Date.parse(user.ends_at ?? "") <= Date.now();
-  const showProfile = async () => (await import("../people/profile.js")).openProfile(anchor, user.handle);
   openMenu(anchor, {
     label: t("Actions for {name}", { name: nameOf(user.handle) }),
     align: "end",
     items: [
-      { label: t("View profile"), icon: "person", run: showProfile },
+      { label: t("View profile"), icon: "person", run: () => showProfile(anchor, user.handle) },
       (user.admin || !user.disabled && !isGuest) &&
       { label: user.admin ? t("End admin role") : t("Make admin"), icon: "shield", run: run(toggleAdmin) },
       isActivePerson && user.handle !== me() &&

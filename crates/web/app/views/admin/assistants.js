@@ -4,8 +4,9 @@ import { call } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
-import { Check, Field, Form } from "../ui/form.js";
+import { Field, Form } from "../ui/form.js";
 import { toast } from "../ui/toast.js";
+import { RadioGroup } from "./parts.js";
 
 const CHOICES = [
   ["all", t("Any assistant"), t("Each person decides what theirs may read and write.")],
@@ -30,20 +31,10 @@ export function Assistants({ saved }) {
     await call("PATCH", "/v1/team", { assistants: choice === "some" ? assistants : choice });
     toast(t("The setting for assistants is saved."));
   };
-  const option = (/** @type {string[]} */ [value, label, hint]) =>
-    h(Check, {
-      type: "radio",
-      name: "policy",
-      value,
-      label,
-      hint,
-      checked: choice === value,
-      onChange: () => setChoice(value),
-    });
   return h(
     Form,
     { testid: "team-assistants", action: t("Save assistants"), send },
-    h("fieldset", { class: "fields" }, h("legend", { class: "label" }, t("Assistants")), CHOICES.map(option)),
+    h(RadioGroup, { legend: t("Assistants"), name: "policy", choices: CHOICES, chosen: choice, onChange: setChoice }),
     choice === "some" && h(Field, { ...HOSTS, value: isList ? saved : "" }),
     h(
       "p",

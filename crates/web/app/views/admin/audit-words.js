@@ -38,7 +38,8 @@ export function wordsFor(
   { type, by, user: handle, channel: key, name: given, retention_days: days },
   { user, channel },
 ) {
-  const [isOwn, name] = [handle === by, given ?? ""];
+  const isOwn = handle === by;
+  const name = given ?? "";
   /** @type {Record<string, string>} */
   const words = {
     cluster_closed: t("Made signing in required"),

@@ -7,8 +7,9 @@ import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { showClock } from "../../lib/time.js";
 import { judge, probe } from "../call/port-test.js";
-import { Check, Field, Form, Problem } from "../ui/form.js";
+import { Field, Form, Problem } from "../ui/form.js";
 import { toast } from "../ui/toast.js";
+import { RadioGroup } from "./parts.js";
 /** @import { CallServer } from "../../api/types.js" */
 /** @import { Finding } from "../call/port-test.js" */
 
@@ -112,22 +113,7 @@ export function Calls({ saved: first }) {
     h(
       Form,
       { testid: "team-calls", action: t("Save calls"), send },
-      h(
-        "fieldset",
-        { class: "fields" },
-        h("legend", { class: "label" }, t("Calls")),
-        CHOICES.map(([value, label, hint]) =>
-          h(Check, {
-            type: "radio",
-            name: "calls",
-            value,
-            label,
-            hint,
-            checked: choice === value,
-            onChange: () => setChoice(value),
-          })
-        ),
-      ),
+      h(RadioGroup, { legend: t("Calls"), name: "calls", choices: CHOICES, chosen: choice, onChange: setChoice }),
       choice === "link" && h(Field, pattern),
     ),
     saved === "built_in" && h(PortTest),

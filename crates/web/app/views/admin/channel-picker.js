@@ -1,11 +1,10 @@
 // Chooses several channels by their names.
 
 import { h } from "../../lib/dom.js";
-import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { channels, isDirect, isPrivate, labelOf, titleOf } from "../../store/channels.js";
 import { fold } from "../../text/found.js";
-import { Combobox } from "../ui/combobox.js";
+import { chosenChip, Combobox } from "../ui/combobox.js";
 import { channelLine, matchChannels } from "./parts.js";
 
 /** The server finds only public channels, so the admin's private ones come from the store. @type {typeof matchChannels} */
@@ -20,17 +19,8 @@ export async function matchWithPrivate(typed, signal) {
 /** @param {{ label: string, chosen: string[], onChange: (keys: string[]) => void, find?: typeof matchChannels }} props */
 export function ChannelPicker({ label, chosen, onChange, find = matchChannels }) {
   const chip = (/** @type {string} */ key) => {
-    const remove = (/** @type {any} */ event) => {
-      event.currentTarget.parentElement.querySelector("input").focus();
-      onChange(chosen.filter((other) => other !== key));
-    };
-    const button = {
-      key,
-      type: "button",
-      class: "pick admin-pick",
-      "aria-label": t("Remove {name}", { name: labelOf(key) }),
-    };
-    return h("button", { ...button, onClick: remove }, channelLine(key), icon("close", "s"));
+    const remove = () => onChange(chosen.filter((other) => other !== key));
+    return chosenChip({ key, name: labelOf(key), remove, class: "pick admin-pick" }, channelLine(key));
   };
   return h(Combobox, {
     label,

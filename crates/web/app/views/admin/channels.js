@@ -51,7 +51,8 @@ function ReadOnly({ name: key }) {
 /** @param {{ found: FoundChannel, isDefault: boolean }} props */
 function Row({ found: { name: key, member_count, details }, isDefault }) {
   const { archived } = channel(key);
-  const [people, guests] = [showNumber(member_count), details?.guests.length];
+  const people = showNumber(member_count);
+  const guests = details?.guests.length;
   const open = (/** @type {HTMLElement} */ anchor) =>
     openMenu(anchor, {
       label: t("Actions for {name}", { name: labelOf(key) }),

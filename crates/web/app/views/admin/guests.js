@@ -1,6 +1,7 @@
 // The dialogs that invite a guest, and that set a guest's channels and end.
 
 import { get } from "../../api/client.js";
+import { addDays, dayOf, today } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { plural, t } from "../../lib/language.js";
@@ -11,7 +12,7 @@ import { askAsAdmin } from "../account/password.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
 import { isDone, toast } from "../ui/toast.js";
-import { ACCESS_DAYS, dayOf, endOf } from "./access-end.js";
+import { ACCESS_DAYS, endOf } from "./access-end.js";
 import { ChannelPicker, matchWithPrivate } from "./channel-picker.js";
 import { distinct, endSecrets, secretsField } from "./known-secrets.js";
 import { showLink, userPath } from "./parts.js";
@@ -27,7 +28,7 @@ const endField = (value) =>
     name: "ends_at",
     type: "date",
     value,
-    min: dayOf(Date.now()),
+    min: today(),
     hint: t("Clear it for no end."),
   });
 
@@ -57,7 +58,7 @@ function NewGuest({ close }) {
       "div",
       { class: "halves" },
       h(Field, { ...who, required: true, autocapitalize: "none" }),
-      endField(dayOf(Date.now(), ACCESS_DAYS)),
+      endField(addDays(today(), ACCESS_DAYS)),
     ),
     channelsField(channels, setChannels),
   );
@@ -111,7 +112,7 @@ function Access({ user, secrets, close }) {
           "The guest also stays in {count} conversations that you cannot see.",
         ),
       ),
-    endField(isGuest ? lastDay : dayOf(Date.now(), ACCESS_DAYS)),
+    endField(isGuest ? lastDay : addDays(today(), ACCESS_DAYS)),
     secrets.length > 0 && secretsField(secrets, nameOf(user.handle)),
   );
 }
@@ -144,7 +145,7 @@ export async function extendGuest(user) {
       return h(
         Form,
         { testid: "extend-guest", action: t("Extend"), cancel: close, send },
-        endField(dayOf(from, ACCESS_DAYS)),
+        endField(addDays(dayOf(from), ACCESS_DAYS)),
       );
     },
   ).closed;

@@ -48,7 +48,8 @@ function Tabs({ current }) {
       Boolean(total) && h("span", { class: "meta" }, showNumber(total ?? 0)),
     );
   };
-  const [lists, others] = [TABS.slice(0, LISTS).map(link), TABS.slice(LISTS).map(link)];
+  const lists = TABS.slice(0, LISTS).map(link);
+  const others = TABS.slice(LISTS).map(link);
   return h("nav", { class: "tabs of-admin", "aria-label": t("Admin") }, lists, h("span", { class: "divider" }), others);
 }
 

@@ -24,7 +24,8 @@ function describe(link) {
     uses: link.uses,
     count: link.max_uses,
   });
-  const [date, time] = [showDate(link.expires_at), showClock(link.expires_at)];
+  const date = showDate(link.expires_at);
+  const time = showClock(link.expires_at);
   const state = link.usable
     ? t("Anyone with it can join until {date}, {time}.", { date, time })
     : t("The last link has ended.");

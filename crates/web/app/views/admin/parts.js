@@ -6,7 +6,7 @@ import { plural, t } from "../../lib/language.js";
 import { iconOf, searchChannels, titleOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
 import { openDialog } from "../ui/dialog.js";
-import { Secret } from "../ui/form.js";
+import { Check, Secret } from "../ui/form.js";
 /** @import { FoundUser, Invitation } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
@@ -67,6 +67,16 @@ export const Lead = ({ icon: name, title, text, children }) =>
 /** @param {string} key */
 export const channelLine = (key) =>
   h("span", { class: "row" }, icon(iconOf(key), "s"), h("b", { class: "cut" }, h("bdi", null, titleOf(key))));
+
+/**
+ * Radio buttons under a legend. Each choice has a value, a label and a hint.
+ * @param {{ legend: string, name: string, choices: string[][], chosen: string, onChange: (value: string) => void }} props
+ */
+export function RadioGroup({ legend, name, choices, chosen, onChange }) {
+  const option = (/** @type {string[]} */ [value, label, hint]) =>
+    h(Check, { type: "radio", name, value, label, hint, checked: chosen === value, onChange: () => onChange(value) });
+  return h("fieldset", { class: "fields" }, h("legend", { class: "label" }, legend), choices.map(option));
+}
 
 /** Public channels, for a combobox. @param {string} typed @param {AbortSignal} signal */
 export async function matchChannels(typed, signal) {

@@ -75,14 +75,16 @@ const endings = ({ admin, sessions, tokens, webhooks, devices, mail, invitations
 
 /** @param {FoundUser} user */
 export async function remove(user) {
-  const [name, isBlock] = [nameOf(user.handle), isOfDirectory(user)];
+  const name = nameOf(user.handle);
+  const isBlock = isOfDirectory(user);
   /** @type {Removal | null} */
   const removal = await get(`${userPath(user.handle)}/removal`).catch((error) => {
     // A cluster whose upgrade is not finished has no preview, but can remove people.
     if (error.code !== "upgrade_unfinished") throw error;
     return null;
   });
-  const [rows, secrets] = [removal ? endings(removal, name) : [], distinct(removal?.secrets ?? [])];
+  const rows = removal ? endings(removal, name) : [];
+  const secrets = distinct(removal?.secrets ?? []);
   const title = isBlock ? t("Block {name}?", { name }) : t("Remove {name}?|person", { name });
   const action = isBlock ? t("Block person") : t("Remove person");
   let ticked = /** @type {KnownSecret[]} */ ([]);

@@ -37,10 +37,8 @@ function SecondFactor() {
   const text = isRequired ? t("Required. People without one set it up at their next sign-in.") : t(
     "Optional. If you require it, everyone with a password and no second factor is signed out, and must set one up. That includes you.",
   );
-  const [action, send] = [
-    isRequired ? t("Make it optional") : t("Require it"),
-    () => save({ second_factor_required: !isRequired }),
-  ];
+  const action = isRequired ? t("Make it optional") : t("Require it");
+  const send = () => save({ second_factor_required: !isRequired });
   return h(Form, { testid: "factor-rule", action, quiet: true, send }, h("p", null, text));
 }
 

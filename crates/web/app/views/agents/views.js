@@ -10,7 +10,7 @@ import { statusesIn } from "../../store/agents.js";
 import { reread } from "../../store/messages.js";
 import { nameOf } from "../../store/people.js";
 import { isGrowing } from "../../store/streams.js";
-import { closureOf, focusComposer, insertText } from "../composer/composer.js";
+import { focusComposer, insertText, whyClosed } from "../composer/composer.js";
 import { attempt } from "../ui/toast.js";
 import * as meanwhile from "./meanwhile.js";
 /** @import { Place } from "../../store/drafts.js" */
@@ -47,7 +47,7 @@ export function StreamLine({ message }) {
     { class: "working", "data-testid": "working" },
     spinner(),
     h("bdi", { class: "cut" }, status || t("Writing…")),
-    !closureOf(message.channel) && h(Stop, { id: message.id }),
+    !whyClosed(message.channel) && h(Stop, { id: message.id }),
   );
 }
 

@@ -79,7 +79,8 @@ function showMoment(type, value) {
 export function Moment(props) {
   const { part, surface } = props;
   if (!isDispatched(part) && !part.element.confirm) return h(TextInput, props);
-  const [type, value] = [TYPES[part.element.type], surface.values.get(part)];
+  const type = TYPES[part.element.type];
+  const value = surface.values.get(part);
   const open = (/** @type {HTMLElement} */ button, /** @type {string} */ label) =>
     openPopover(button, { label, class: "app-options" }, (close) => {
       const send = (/** @type {Record<string, string>} */ { moment }) => {
@@ -110,7 +111,8 @@ export const zoneNote = ({ element }) =>
 /** @param {ControlProps} props */
 export function Choices({ part, surface, marks }) {
   const name = useId();
-  const [all, isMany] = [listOf(part.element.options), isMultiple(part.element)];
+  const all = listOf(part.element.options);
+  const isMany = isMultiple(part.element);
   const chosen = [surface.values.get(part)].flat();
   const toggled = (/** @type {any} */ option) => all.filter((one) => chosen.includes(one) !== (one === option));
   const box = (/** @type {any} */ option) =>

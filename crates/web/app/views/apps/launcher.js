@@ -21,7 +21,8 @@ async function find(typed) {
 
 /** A chosen command goes before the draft, which becomes its arguments. @param {HTMLElement} button @param {FieldRef} field */
 export function openLauncher(button, field) {
-  const [label, restore] = [t("Commands and shortcuts"), keepSelection(field)];
+  const label = t("Commands and shortcuts");
+  const restore = keepSelection(field);
   const { closed } = openPopover(button, { label, testid: "launcher", class: "app-options wide" }, (close) => {
     const onPick = async (/** @type {string} */ name) => {
       const { text, onTake } = commandChoices("").find((one) => one.name === name) ?? {};

@@ -7,7 +7,7 @@ import { enumerated, plural, t } from "../../lib/language.js";
 import { signal } from "../../lib/signal.js";
 import { plain } from "../cards/blocks.js";
 import { listOf } from "../cards/extras.js";
-import { Combobox } from "../ui/combobox.js";
+import { chosenChip, Combobox } from "../ui/combobox.js";
 import { chosenMark, openMenu } from "../ui/menu.js";
 import { openPopover } from "../ui/popover.js";
 import { findItems, idOf, lettersNeeded, nameOfItem } from "./sources.js";
@@ -64,27 +64,20 @@ function openList(button, label, props) {
 
 /** @param {Signal<any[]>} chosen @param {any} item */
 function chip(chosen, item) {
-  const onClick = (/** @type {any} */ event) => {
-    chosen.value = chosen.value.filter((other) => other !== item);
-    event.currentTarget.parentElement.querySelector("input").focus();
-  };
   const name = nameOfItem(item);
-  const button = {
-    key: idOf(item),
-    type: "button",
-    class: "pick",
-    "aria-label": t("Remove {name}", { name }),
-    onClick,
-  };
-  return h("button", button, h("bdi", { class: "cut" }, name), icon("close", "s"));
+  const remove = () => chosen.value = chosen.value.filter((other) => other !== item);
+  return chosenChip({ key: idOf(item), name, remove }, h("bdi", { class: "cut" }, name));
 }
 
 /** The app hears of several choices once, when the list closes. @param {HTMLElement} button @param {string} label @param {ControlProps} props */
 async function openSearch(button, label, props) {
   const { part, surface } = props;
-  const [before, isMany, letters] = [chosenOf(props), isMultiple(part.element), lettersNeeded(part.element)];
+  const before = chosenOf(props);
+  const isMany = isMultiple(part.element);
+  const letters = lettersNeeded(part.element);
   const max = isMany ? Number(part.element.max_selected_items) || Infinity : 1;
-  const [chosen, seen] = [signal(before), new Map()];
+  const chosen = signal(before);
+  const seen = new Map();
   const find = async (/** @type {string} */ typed, /** @type {AbortSignal} */ ended) => {
     const found = await findItems(props, typed, ended);
     for (const { item } of found) seen.set(idOf(item), item);

@@ -124,7 +124,8 @@ export class Values {
 
   /** Returns the function that takes this entry back, unless a later one has replaced it. @param {Part} part @param {any} value */
   set(part, value) {
-    const [key, entry] = [keyOf(part), { value, initial: this.#initial(part) }];
+    const key = keyOf(part);
+    const entry = { value, initial: this.#initial(part) };
     const before = this.#entered.peek(key);
     this.#entered.set(key, entry);
     return () => {

@@ -6,7 +6,7 @@ import { t } from "../../lib/language.js";
 import { showSince, showWhole } from "../../lib/time.js";
 import { labelOf } from "../../store/channels.js";
 import { channelPath } from "../../store/router.js";
-import { deedOf } from "./deeds.js";
+import { describeAction } from "./deeds.js";
 /** @import { Assistant, AssistantActivity } from "../../api/types.js" */
 
 const FOLDED_MAX = 6;
@@ -16,7 +16,7 @@ function row(one) {
   const { at, name, tool, channel, message } = one;
 
   const href = tool === "schedule_message" ? "/later/scheduled" : channel && message && channelPath(channel, message);
-  const deed = deedOf(one, channel ? labelOf(channel) : "", {
+  const sentence = describeAction(one, channel ? labelOf(channel) : "", {
     assistant: h("b", null, h("bdi", null, name)),
     a: (text) => href ? h("a", { class: "link", href }, text) : text,
   });
@@ -24,7 +24,7 @@ function row(one) {
     "li",
     null,
     h("time", { class: "meta", datetime: at, title: showWhole(at) }, showSince(at)),
-    h("span", null, deed),
+    h("span", null, sentence),
   );
 }
 

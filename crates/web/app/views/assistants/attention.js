@@ -14,7 +14,8 @@ export function useAttention() {
   const [isArmed, setArmed] = useState(false);
   const state = useRef({ isArmed: false, isEarly: false }).current;
   useEffect(() => {
-    let [timer, releasing] = [0, 0];
+    let timer = 0;
+    let releasing = 0;
     const arm = (/** @type {boolean} */ is) => setArmed(state.isArmed = is);
     const restart = () => {
       clearTimeout(timer);

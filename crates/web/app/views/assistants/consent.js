@@ -63,7 +63,7 @@ function Question({ request: { request, name, host, receiver, cancel_url }, leav
 }
 
 /** The address may open a program and leave this page as it is. @param {string} name @param {boolean} isAllowed */
-const farewell = (name, isAllowed) =>
+const outcome = (name, isAllowed) =>
   heading(
     isAllowed
       ? rich("{assistant} may now connect", { assistant: h("bdi", null, name) })
@@ -92,7 +92,7 @@ export function Consent() {
   };
   const content = () => {
     if (!request) return reason ? refusal(reason) : heading(t("Connect an assistant"), t("Checking its request…"));
-    return isAllowed === null ? h(Question, { request, leave }) : farewell(request.name, isAllowed);
+    return isAllowed === null ? h(Question, { request, leave }) : outcome(request.name, isAllowed);
   };
   return h(
     "main",

@@ -8,7 +8,7 @@ import { rich, richPlural } from "../../lib/language.js";
 /** @typedef {Parts & { conversation: string, words: string }} Values */
 
 /** By tool. @type {Record<string, (values: Values, count: number) => Child[]>} */
-const DEEDS = {
+const SENTENCES = {
   search_messages: (values) =>
     values.words
       ? rich("{assistant} searched for <a>“{words}”</a>", values)
@@ -81,6 +81,6 @@ const DEEDS = {
 };
 
 /** @param {AssistantActivity} activity @param {string} conversation its label, or nothing @param {Parts} parts */
-export const deedOf = ({ tool, count, words }, conversation, parts) =>
-  DEEDS[tool]?.({ ...parts, conversation, words: words ?? "" }, count) ??
+export const describeAction = ({ tool, count, words }, conversation, parts) =>
+  SENTENCES[tool]?.({ ...parts, conversation, words: words ?? "" }, count) ??
     rich("{assistant} used <a>{tool}</a>", { ...parts, tool });

@@ -1,12 +1,13 @@
 // The fields that say what an assistant may do, where, and for how long. The consent screen and the settings share them.
 
+import { dayOf } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { plural, rich, richPlural, t } from "../../lib/language.js";
 import { showDate } from "../../lib/time.js";
 import { Field } from "../ui/form.js";
 import { ConversationPicker } from "./picker.js";
-import { DAY_MS, dayOf, DAYS_MAX, endOf } from "./terms.js";
+import { DAY_MS, DAYS_MAX, endOf } from "./terms.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Choice } from "./terms.js" */
 

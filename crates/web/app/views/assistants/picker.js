@@ -7,7 +7,7 @@ import { iconOf, labelOf, partnersOf, searchChannels, titleOf } from "../../stor
 import { joined } from "../../store/joined.js";
 import { loadPeople } from "../../store/people.js";
 import { fold } from "../../text/found.js";
-import { Combobox } from "../ui/combobox.js";
+import { chosenChip, Combobox } from "../ui/combobox.js";
 
 const MATCHES_MAX = 20;
 
@@ -32,18 +32,8 @@ async function find(typed, signal) {
 /** @param {{ chosen: string[], onChange: (keys: string[]) => void }} props */
 export function ConversationPicker({ chosen, onChange }) {
   const pick = (/** @type {string} */ key) => {
-    const onClick = (/** @type {any} */ event) => {
-      event.currentTarget.parentElement.querySelector("input").focus();
-      onChange(chosen.filter((other) => other !== key));
-    };
-    const button = {
-      key,
-      type: "button",
-      class: "pick",
-      "aria-label": t("Remove {name}", { name: labelOf(key) }),
-      onClick,
-    };
-    return h("button", button, line(key), icon("close", "s"));
+    const remove = () => onChange(chosen.filter((other) => other !== key));
+    return chosenChip({ key, name: labelOf(key), remove }, line(key));
   };
   return h(Combobox, {
     label: t("Conversations"),

@@ -1,5 +1,6 @@
 // The rights of an assistant: the state of the form, and the terms that the server gets.
 
+import { dayOf } from "../../lib/days.js";
 import { plural, t } from "../../lib/language.js";
 /** @import { Assistant, AssistantTerms } from "../../api/types.js" */
 
@@ -9,14 +10,8 @@ import { plural, t } from "../../lib/language.js";
  */
 
 export const DAY_MS = 86_400_000;
-export const CHANNELS_MAX = 50;
+const CHANNELS_MAX = 50;
 export const DAYS_MAX = 365;
-
-/** The local day, as a date field has it. @param {number | string} at */
-export function dayOf(at) {
-  const date = new Date(at);
-  return new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
-}
 
 /** @type {Choice} */
 export const FIRST_CHOICE = { write: false, isAll: true, channels: [], days: 30, date: "" };

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { deedOf } from "./deeds.js";
-import { allows, choiceOf, DAY_MS, dayOf, FIRST_CHOICE, termsOf } from "./terms.js";
+import { dayOf } from "../../lib/days.js";
+import { describeAction } from "./deeds.js";
+import { allows, choiceOf, DAY_MS, FIRST_CHOICE, termsOf } from "./terms.js";
 import { showEnd, showUse } from "./words.js";
 
 const NOW = Date.parse("2027-03-09T12:00:00Z");
@@ -34,7 +35,7 @@ test("a team allows whole hosts", () => {
 test("times and actions have words", () => {
   assert.equal(showEnd(at(3 * DAY_MS), NOW), "In 3 days");
   assert.equal(showUse(at(-240_000), NOW), "Used 4 min ago");
-  const deed = deedOf({ tool: "read_channel", count: 48 }, "#checkout", {
+  const deed = describeAction({ tool: "read_channel", count: 48 }, "#checkout", {
     assistant: "Scout",
     a: (text) => `[${text.join("")}]`,
   });

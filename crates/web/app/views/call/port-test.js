@@ -7,7 +7,7 @@ import { t } from "../../lib/language.js";
 /** @typedef {"udp" | "tcp"} Protocol */
 /** @typedef {TestAnswer & { ms: number | null }} Probe `ms` is null if nothing came back */
 
-export const WAIT_S = 5;
+const WAIT_S = 5;
 
 /** @param {string} server @param {Protocol} protocol @returns {Promise<Probe>} */
 export async function probe(server, protocol) {

@@ -17,7 +17,7 @@ const GIVE_UP_MS = 30_000;
 const RETRY_MS = 300;
 /** A slow network gets more time at each attempt. */
 const CONNECT_MS = 3_000;
-const FAREWELL_MS = 1_000;
+const HANG_UP_MS = 1_000;
 /** With this many people in a call, a newcomer would interrupt them. */
 const TALKING_MIN = 2;
 /** @type {Slots} */
@@ -103,7 +103,7 @@ async function connect(own, waitMs) {
   } finally {
     // A person who has left while the connection opened still says so, or the call would wait for them.
     if (stay !== own) link.tell({ hang_up: true });
-    link.close(stay === own ? 0 : FAREWELL_MS);
+    link.close(stay === own ? 0 : HANG_UP_MS);
   }
 }
 
@@ -157,7 +157,7 @@ export async function enter(key, id) {
 export function leave() {
   const link = connection.peek();
   link?.tell({ hang_up: true });
-  link?.close(FAREWELL_MS);
+  link?.close(HANG_UP_MS);
   stay = null;
   turnAllOff();
   callHere.value = "";

@@ -41,7 +41,7 @@ const ADVICE = {
 };
 
 /** @param {Source} source @param {string} name of the browser's error */
-export function adviceFor(source, name) {
+function adviceFor(source, name) {
   if (source !== "screen") return ADVICE[source][name] ?? ADVICE[source].other;
   return name === "InsecureError"
     ? t("Browsers allow the screen only with https://. Ask your admin for such an address.")

@@ -1,10 +1,10 @@
 // All that the first load needs of calls, as one module.
 
 import { call, channelApi } from "../../api/client.js";
+import { isPhone } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { callService, isStageOpen } from "../../store/calls.js";
-import { isPhone } from "../ui/layer.js";
 import { CallCard } from "./card.js";
 import { CallDock } from "./dock.js";
 import { Rings } from "./ring.js";

@@ -43,7 +43,8 @@ const picture = (image) => media(image.image_url, markupOf(image.title) || strin
 function control(element) {
   const words = [element.text, element.initial_option?.text, element.placeholder].map(plain).find(Boolean);
   const isButton = element.type === "button";
-  const [href, label] = [addressOf(element.url), words ?? (isButton ? t("Button") : t("Options"))];
+  const href = addressOf(element.url);
+  const label = words ?? (isButton ? t("Button") : t("Options"));
   if (!href) {
     return h(
       "button",

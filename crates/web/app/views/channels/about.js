@@ -1,5 +1,6 @@
 // The first tab of a channel's details: its names, topic and description, and the ways out.
 
+import { isPhone } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -11,7 +12,6 @@ import { nameOf } from "../../store/people.js";
 import { escape, typed } from "../../text/escape.js";
 import { Text } from "../text/text.js";
 import { Field, Form } from "../ui/form.js";
-import { isPhone } from "../ui/layer.js";
 import { changeChannel, leaveChannel, setArchived } from "./actions.js";
 import { channelName, withTitle } from "./names.js";
 import { mayChange, maySetTopic } from "./rights.js";

@@ -1,5 +1,6 @@
 // All channels that the user can open, with a filter. The list follows the cluster while it is shown.
 
+import { isPhone } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon, logo } from "../../lib/icons.js";
@@ -21,7 +22,6 @@ import { fold } from "../../text/found.js";
 import { Line } from "../text/text.js";
 import { useFocus } from "../ui/focus.js";
 import { Filter } from "../ui/form.js";
-import { isPhone } from "../ui/layer.js";
 import { More, usePages } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { useWatch } from "../ui/watch.js";
@@ -34,7 +34,10 @@ const PAGE = 50;
 /** @param {{ name: string }} props */
 function Row({ name: key }) {
   const { archived, current_name, member_count, purpose, topic } = channel(key);
-  const [title, address, about, isIn] = [titleOf(key), current_name ?? key, topic || purpose, isJoined(key)];
+  const title = titleOf(key);
+  const address = current_name ?? key;
+  const about = topic || purpose;
+  const isIn = isJoined(key);
   const action = isIn ? t("Leave") : t("Join");
   const label = isIn ? t("Leave {channel}", { channel: labelOf(key) }) : t("Join {channel}", { channel: labelOf(key) });
   const onClick = () => isIn ? leaveChannel(key) : joinChannel(key);
@@ -107,7 +110,8 @@ function FirstChannel() {
 export function Browse({ route }) {
   const [typed, onInput] = useState(route.query.get("q") ?? "");
   const q = typed.trim();
-  const [active, archive] = [useChannels(q, false), useChannels(q, true)];
+  const active = useChannels(q, false);
+  const archive = useChannels(q, true);
   const isEmpty = active.isEmpty && archive.isEmpty;
   if (isEmpty && !typed && active.key === "" && archive.key === "") {
     return h(Screen, { name: "channels", title: t("Channels") }, h(FirstChannel, null));

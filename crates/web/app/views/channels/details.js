@@ -1,4 +1,4 @@
-// The dialog with the details of a conversation. Other views load this module for all that concerns a channel.
+// The dialog with the details of a conversation. The first load also gets `openAddPeople` from here.
 
 import { h } from "../../lib/dom.js";
 import { useEffect, useId, useState } from "../../lib/hooks.js";
@@ -9,13 +9,10 @@ import { isJoined } from "../../store/joined.js";
 import { isShared } from "../../store/session.js";
 import { DialogHead, openDialog } from "../ui/dialog.js";
 import { About } from "./about.js";
-import * as actions from "./actions.js";
 import * as members from "./members.js";
 
 /** @typedef {"about" | "members"} Tab */
 
-export const leaveChannel = actions.leaveChannel;
-export const setArchived = actions.setArchived;
 export const openAddPeople = members.openAddPeople;
 
 /** @param {{ name: string, first: Tab, close: () => void }} props */

@@ -1,6 +1,7 @@
 // The members of a conversation, and the dialog that adds people.
 
 import { call, channelApi, get, withQuery } from "../../api/client.js";
+import { isPhone } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -11,7 +12,6 @@ import { me } from "../../store/session.js";
 import { openProfile } from "../people/profile.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Filter, Form } from "../ui/form.js";
-import { isPhone } from "../ui/layer.js";
 import { More, usePages } from "../ui/pages.js";
 import { PeoplePicker, personLine } from "../ui/people-picker.js";
 import { attempt, toast } from "../ui/toast.js";

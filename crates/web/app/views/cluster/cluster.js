@@ -20,6 +20,15 @@ import { durations, showMs, TestWrites, WriteBars } from "./writes.js";
 
 const HOP_MS = 150;
 
+/** `testid` names the note. @param {{ level: string, headline: string, note: string, testid?: string }} props */
+export const HealthBanner = ({ level, headline, note, testid }) =>
+  h(
+    "div",
+    { class: "row health", "data-level": level, role: "status" },
+    h("span", { class: "tile" }, icon(level === "ok" ? "check" : "alert")),
+    h("div", null, h("h2", null, headline), h("p", { class: "muted", "data-testid": testid }, note)),
+  );
+
 /** @param {{ cluster: Cluster | null, problem: string }} props */
 function Summary({ cluster, problem }) {
   if (!cluster && !problem) return h("p", { class: "muted late", "data-testid": "outlook" }, t("Asking the gateway …"));
@@ -28,12 +37,7 @@ function Summary({ cluster, problem }) {
     : { level: "bad", headline: t("The state is not known.") };
   const outlook = problem ||
     (cluster?.outlook ? `${sentence(cluster.outlook.text)}.` : t("No data node answers this gateway."));
-  return h(
-    "div",
-    { class: "row health", "data-level": level, role: "status" },
-    h("span", { class: "tile" }, icon(level === "ok" ? "check" : "alert")),
-    h("div", null, h("h2", null, headline), h("p", { class: "muted", "data-testid": "outlook" }, outlook)),
-  );
+  return h(HealthBanner, { level, headline, note: outlook, testid: "outlook" });
 }
 
 /** @param {{ cluster: Cluster, changes: ViewChange[], writes: TestWrites }} props */
@@ -41,8 +45,10 @@ function Figures({ cluster, changes, writes }) {
   /** @type {(title: string, value: string | undefined, note: string) => ReturnType<typeof h>} */
   const figure = (title, value, note) =>
     h("div", null, h("dt", { class: "meta" }, title), h("dd", null, value, note && h("span", { class: "meta" }, note)));
-  const [times, failovers] = [durations(writes.all.value), changes.filter(isFailover)];
-  const [median, backup] = [times.at(times.length >> 1), cluster.last_backup_at];
+  const times = durations(writes.all.value);
+  const failovers = changes.filter(isFailover);
+  const median = times.at(times.length >> 1);
+  const backup = cluster.last_backup_at;
   return h(
     "dl",
     { class: "figures" },
@@ -76,7 +82,8 @@ async function showWrite(markers, cluster) {
 
 /** The view change that is replayed, or else the last failover. @param {{ watch: Watch }} props */
 function Chosen({ watch }) {
-  const [changes, { view, run }] = [watch.changes.value, watch.played.value];
+  const changes = watch.changes.value;
+  const { view, run } = watch.played.value;
   const change = run ? changes.find((change) => change.view === view) : changes.find(isFailover);
   if (!change) return null;
   const before = changes.find((other) => other.view === change.view - 1);
@@ -94,7 +101,9 @@ export function Details() {
       writes.close();
     };
   }, []);
-  const [cluster, problem, changes] = [watch.cluster.value, watch.problem.value, watch.changes.value];
+  const cluster = watch.cluster.value;
+  const problem = watch.problem.value;
+  const changes = watch.changes.value;
   const { number = 0, primary = "" } = cluster?.view ?? {};
   const hooks = { "data-testid": "view", "data-number": number, "data-primary": primary };
   const isRunning = writes.isRunning.value;

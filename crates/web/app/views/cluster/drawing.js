@@ -1,5 +1,6 @@
 // Draws a cluster: this browser, the gateways, the primary in the middle, and the other data nodes.
 
+import { prefersReducedMotion } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { shapes } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
@@ -23,10 +24,8 @@ const ROW = 116;
 const TITLE_MAX = 12;
 const COLUMNS = { you: [20, 88], gateway: [152, 168], middle: [372, 172], node: [596, 184] };
 
-export const isStill = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
-
 /** @param {Scene} scene */
-export function layout({ gateways, nodes, middle }) {
+function layout({ gateways, nodes, middle }) {
   const others = nodes.filter(({ voter }) => voter !== middle);
   const rows = Math.max(gateways.length, others.length, 2);
   const row = rows > 2 ? ROW - 36 : ROW;
@@ -125,7 +124,7 @@ export function Drawing({ scene, markers, hasBrowser }) {
 export async function travel(markers, scene, ends, ms) {
   const { places } = layout(scene);
   const [from, to] = ends.map((voter) => places.get(voter ?? ""));
-  if (!markers || !from || !to || from === to || isStill()) return;
+  if (!markers || !from || !to || from === to || prefersReducedMotion()) return;
   const marker = document.createElementNS("http://www.w3.org/2000/svg", "circle");
   marker.setAttribute("class", "marker");
   marker.setAttribute("r", "5");

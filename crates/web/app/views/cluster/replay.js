@@ -1,12 +1,13 @@
 // Shows one view change, and plays it from its record about 100 times slower than it was.
 
 import { sentence } from "../../api/client.js";
+import { prefersReducedMotion } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { showWhole } from "../../lib/time.js";
-import { Drawing, isStill, travel } from "./drawing.js";
+import { Drawing, travel } from "./drawing.js";
 import { headline, lostPrimary, stepsOf } from "./record.js";
 import { actors, replayScene } from "./scenes.js";
 import { Timeline } from "./timeline.js";
@@ -25,7 +26,7 @@ export function Replay({ change, before, run, onPlay }) {
   const [shown, setShown] = useState({ run, index: 0 });
   const markers = useRef(/** @type {Element | null} */ (null));
   const steps = stepsOf(change);
-  const isMoving = run > 0 && !isStill();
+  const isMoving = run > 0 && !prefersReducedMotion();
   const index = !isMoving ? LAST : shown.run === run ? shown.index : 0;
   const step = steps[index];
   const scene = replayScene(change, before, step.name);

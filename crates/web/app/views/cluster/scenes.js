@@ -17,7 +17,7 @@ const NODE_STATES = {
 /** @type {Record<string, string>} */
 const WITNESS_STATES = { voting: t("Witness · voting"), waiting: t("Witness · waiting") };
 /** @type {Record<string, string>} */
-const DEEDS = {
+const STEP_WORDS = {
   noticed: t("noticed|step of a failover"),
   promised: t("promised|step of a failover"),
   accepted: t("accepted|step of a failover"),
@@ -85,7 +85,9 @@ export function actors({ cause, decision }, step) {
  * @returns {Scene}
  */
 export function replayScene(change, before, step) {
-  const [gone, acting, isOver] = [leavers(change), actors(change, step), step === "serving"];
+  const gone = leavers(change);
+  const acting = actors(change, step);
+  const isOver = step === "serving";
   const old = lostPrimary(change) ?? (before && String(before.primary));
   const middle = isOver ? String(change.primary) : old;
   const members = [change, before].flatMap((view) => (view ? [...view.replicas.map(String), ...view.witnesses] : []));
@@ -99,7 +101,7 @@ export function replayScene(change, before, step) {
       ? t("Witness")
       : showState(state);
     const isMarked = acting.includes(voter);
-    const note = isMarked ? `${role} · ${DEEDS[step]}` : role;
+    const note = isMarked ? `${role} · ${STEP_WORDS[step]}` : role;
     return { voter, title: titleOf(voter), state, note, isMarked };
   };
   const parts = sorted([...members, ...gone]).map(part);

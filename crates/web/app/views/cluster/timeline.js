@@ -59,7 +59,8 @@ function writes(change, from) {
 
 /** @param {ViewChange} change @param {ViewChange | undefined} before @param {Child} election @returns {[string, Child][]} */
 function rowsOf(change, before, election) {
-  const [next, gone] = [String(change.primary), leavers(change)];
+  const next = String(change.primary);
+  const gone = leavers(change);
   const old = lostPrimary(change) ?? (before && String(before.primary));
   /** @type {[string, Child][]} */
   const rows = [];

@@ -7,7 +7,7 @@ import { sleep } from "../../lib/time.js";
 import { hearCluster } from "../../store/connection.js";
 /** @import { Cluster, ViewChange } from "../../api/types.js" */
 
-const LOOK_MS = 500;
+const POLL_MS = 500;
 const CHANGES = 100;
 
 export class Watch {
@@ -27,7 +27,7 @@ export class Watch {
 
   /** @param {AbortSignal} signal */
   async run(signal) {
-    for (; !signal.aborted; await sleep(LOOK_MS)) {
+    for (; !signal.aborted; await sleep(POLL_MS)) {
       if (document.visibilityState !== "visible") continue;
       const answer = await askOverHttp("GET", "/v1/cluster", { signal }).catch(() => null);
       if (signal.aborted) return;

@@ -51,7 +51,8 @@ export class TestWrites {
 
   /** @param {AbortSignal} signal */
   async #write(signal) {
-    const [index, begun] = [this.all.peek().length, performance.now()];
+    const index = this.all.peek().length;
+    const begun = performance.now();
     const body = { text: t("Test write at {time}", { time: new Date().toISOString() }) };
     this.all.value = [...this.all.peek(), { ms: 0, isDone: false }];
     for (let key = newKey(), isCreated = false; !signal.aborted; await sleep(RETRY_MS)) {

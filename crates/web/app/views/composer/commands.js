@@ -115,7 +115,8 @@ async function carryOut(place, text) {
  * @returns {Promise<"ran" | "message" | "kept">}
  */
 export async function runCommand(place) {
-  const [key, { text }] = [keyOf(place), draft(place)];
+  const key = keyOf(place);
+  const { text } = draft(place);
   if (runs.peek(key) && !runs.peek(key)?.failure) return "kept";
   runs.set(key, {});
   try {
@@ -141,7 +142,8 @@ export function forgetFailure(place) {
 
 /** Names the app that gets the draft, and the command's arguments. @param {{ place: Place }} props */
 export function CommandLine({ place }) {
-  const [known, run] = [knownIn(draft(place).text), runs.get(keyOf(place))];
+  const known = knownIn(draft(place).text);
+  const run = runs.get(keyOf(place));
   const app = known?.app.title || known?.app.name || "";
   const words = known &&
     (run && !run.failure

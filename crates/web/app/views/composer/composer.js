@@ -1,5 +1,6 @@
 // The box for a new message. Its text is the draft of its place, so a message never goes to another conversation.
 
+import { isTouch } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -23,7 +24,7 @@ import { Typing } from "../people/presence.js";
 import { attempt } from "../ui/toast.js";
 import { apply } from "./apply.js";
 import { commandFailure, CommandLine, forgetFailure, isCommand, keyOf, runCommand } from "./commands.js";
-import { isTouch, lengthProblem, TextField } from "./field.js";
+import { lengthProblem, TextField } from "./field.js";
 import { appendLines } from "./format.js";
 import { Formats, tool } from "./formats.js";
 import { mayNotifyAll, messageOf } from "./outgoing.js";
@@ -40,7 +41,7 @@ import { emojiButton, insert } from "./tools.js";
  */
 
 /** Why the user cannot write in a conversation, or nothing. @param {string} key */
-export function closureOf(key) {
+export function whyClosed(key) {
   const { archived, read_only } = channelOf(key);
   if (archived) return t("This channel is archived. Nobody can write here.");
   if (read_only && !isAdmin()) return t("This channel is read-only. Only admins can write here.");
@@ -191,9 +192,9 @@ function scheduledLine(place) {
   return Line && h(Line, { waiting });
 }
 
-/** @param {string} channel @param {string | undefined} closure */
-const closedLine = (channel, closure) =>
-  h("p", { class: "row", "data-testid": "archived" }, icon(channelOf(channel).archived ? "archive" : "lock"), closure);
+/** @param {string} channel @param {string | undefined} reason */
+const closedLine = (channel, reason) =>
+  h("p", { class: "row", "data-testid": "archived" }, icon(channelOf(channel).archived ? "archive" : "lock"), reason);
 
 /** @param {{ channel: string, thread?: string }} place */
 const fieldLabel = ({ channel, thread }) =>
@@ -223,9 +224,11 @@ function Box(props) {
     if (!isTouch()) focusSoon(field);
     return () => fields.delete(keyOf(place));
   }, []);
-  const [{ text }, closure] = [draft(place), closureOf(channel)];
-  const isClosed = Boolean(closure);
-  const [files, problem] = [filesOf(place), lengthProblem(text)];
+  const { text } = draft(place);
+  const reason = whyClosed(channel);
+  const isClosed = Boolean(reason);
+  const files = filesOf(place);
+  const problem = lengthProblem(text);
   const canSend = !isClosed && !problem && files.isReady && Boolean(text.trim() || !files.isEmpty);
   const submit = () => canSend && sending.submit();
   const sendLater = canSend && later.value && !isCommand(text) ? sending.sendLater : undefined;
@@ -248,7 +251,7 @@ function Box(props) {
     onPaste: (event) => isClosed || pasteFiles(place, event),
   });
   const agent = (thread || statusesIn(channel).length > 0) && agentViews();
-  const rest = isClosed ? closedLine(channel, closure) : [
+  const rest = isClosed ? closedLine(channel, reason) : [
     h(
       "div",
       { class: "tools" },

@@ -1,5 +1,6 @@
 // The text field of the composer and of the editor: the rules of Enter, format keys, paste, and suggestions.
 
+import { isTouch } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { useId, useLayoutEffect, useRef } from "../../lib/hooks.js";
 import { plural, showNumber } from "../../lib/language.js";
@@ -23,8 +24,6 @@ const indentModule = lazy(() => import("./indent.js"));
 const richModule = lazy(() => import("./rich/field.js"), "views/composer/rich/rich.css");
 const isPainted = signal(false);
 isPainted.subscribe(() => [pasteModule(), indentModule()]);
-
-export const isTouch = () => matchMedia("(pointer: coarse)").matches;
 
 /** The sentence for a text above the server's limit, else "". @param {string} text */
 export function lengthProblem(text) {

@@ -1,5 +1,6 @@
 // The formats that the composer offers, with their buttons and keys. The keys are Slack's.
 
+import { COMMAND, IS_MAC } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
@@ -19,11 +20,8 @@ import { codeBlock, link, markLines, wrap } from "./format.js";
  */
 /** @typedef {{ current: Field | null }} FieldRef */
 
-/** On a Mac, Ctrl+B moves the caret. */
-const IS_MAC = /Mac|iPhone|iPad/.test(navigator.userAgent);
-
 /** @type {Format[]} */
-export const FORMATS = [
+const FORMATS = [
   { label: t("Bold"), icon: "bold", keys: "B", mark: "bold", edit: (field) => wrap(field, "*") },
   { label: t("Italic"), icon: "italic", keys: "I", mark: "italic", edit: (field) => wrap(field, "_") },
   { label: t("Strikethrough"), icon: "strike", keys: "⇧X", mark: "struck", edit: (field) => wrap(field, "~") },
@@ -42,6 +40,7 @@ export function applyFormat(field, format) {
 
 /** @param {KeyboardEvent} event */
 export function formatOf(event) {
+  // On a Mac, Ctrl+B moves the caret.
   if (!(IS_MAC ? event.metaKey : event.ctrlKey) || event.altKey) return undefined;
   const key = event.code.match(/^Digit(\d)$/)?.[1] ?? event.key.toUpperCase();
   return FORMATS.find(({ keys }) => keys === (event.shiftKey ? `⇧${key}` : key));
@@ -61,7 +60,7 @@ export function tool(label, name, onclick, more) {
 }
 
 /** Keyboards name these keys differently by language. @param {string} keys */
-const showKeys = (keys) => `${IS_MAC ? "⌘" : t("Ctrl|key")}+${keys.replace("⇧", `${t("Shift|key")}+`)}`;
+const showKeys = (keys) => `${COMMAND}+${keys.replace("⇧", `${t("Shift|key")}+`)}`;
 
 /** @param {{ field: FieldRef }} props */
 export function Formats({ field }) {

@@ -75,7 +75,8 @@ function scheduledText(count, at) {
 /** The draft stays until the cluster has the message. Tells whether it has. @param {Element} anchor @param {Place} place @param {boolean} broadcast */
 export async function sendLater(anchor, place, broadcast) {
   const at = await chooseTime(anchor, "send");
-  const [{ text: typed }, { files, names }] = [draft(place), filesToSend(place)];
+  const { text: typed } = draft(place);
+  const { files, names } = filesToSend(place);
   if (!at || !await mayNotifyAll(place, typed, broadcast)) return false;
   const { text, unknown } = await resolveNamesNow(escape(typed.trim() ? messageOf(typed) : names));
   await schedule({ ...place, text, broadcast: broadcast || undefined, files: files.length ? files : undefined }, at);

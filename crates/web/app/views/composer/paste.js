@@ -18,7 +18,10 @@ function decoded(html) {
 /** Each link, with the number of times that its label stands in the text before it. @param {string} html */
 function linksIn(html) {
   const links = [];
-  let [text, address, start, isHidden] = ["", "", 0, false];
+  let text = "";
+  let address = "";
+  let start = 0;
+  let isHidden = false;
   for (const [, tag, words] of html.matchAll(/<([^<>]*)>|([^<]+)/g)) {
     if (links.length === LINKS_MAX || text.length > 2 * TEXT_LENGTH_MAX) break;
     if (words) text += isHidden ? "" : decoded(words);
@@ -53,7 +56,8 @@ export function pasted(plain, html, selected) {
   const isWords = /^\S(.*\S)?$/.test(selected) && !/:\/\/|mailto:/.test(selected);
   if (ADDRESS.test(plain)) return isWords ? labelled(selected, plain) : undefined;
   const searched = plain.replaceAll("\u00a0", " ");
-  let [text, end] = ["", 0];
+  let text = "";
+  let end = 0;
   for (const { label, address, earlier } of linksIn(html)) {
     const pieces = searched.split(label);
     const at = pieces.slice(0, earlier + 1).join(label).length;

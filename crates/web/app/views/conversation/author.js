@@ -7,7 +7,7 @@ import { showClock, showWhole } from "../../lib/time.js";
 import { Emoji, isEmoji } from "../../emoji/view.js";
 import { t } from "../../lib/language.js";
 import { nameOf, person } from "../../store/people.js";
-import { Avatar, guestMark } from "../ui/avatar.js";
+import { Avatar, guestMark, showProfile } from "../ui/avatar.js";
 /** @import { Child } from "../../lib/dom.js" */
 
 /** @typedef {{ user: string, posted_at: string, extras?: any, via?: string | null, stream?: unknown }} Authored */
@@ -38,12 +38,6 @@ export function viaMark(message) {
   return name && h("span", props, icon("assistant"), t("via Assistant"), h("span", { class: "unseen" }, ` ${name}`));
 }
 
-/** @param {MouseEvent} event @param {string} handle */
-async function showProfile({ currentTarget }, handle) {
-  const { openProfile } = await import("../people/profile.js");
-  openProfile(/** @type {HTMLElement} */ (currentTarget), handle);
-}
-
 /** @param {{ message: Authored }} props */
 export function MessageAvatar({ message }) {
   const name = message.extras?.icons?.emoji;
@@ -69,7 +63,7 @@ export function MessageHead({ message, children }) {
   const { user } = message;
   const alias = aliasOf(message);
   const status = !alias && person(user).status && statuses();
-  const onClick = (/** @type {MouseEvent} */ event) => showProfile(event, user);
+  const onClick = (/** @type {any} */ event) => showProfile(event.currentTarget, user);
   const account = h(
     "button",
     { type: "button", class: alias ? "meta cut" : "author cut", title: `@${user}`, "data-testid": "author", onClick },

@@ -32,7 +32,8 @@ function ofDirect(key) {
 
 /** @param {string} creator @param {string} at */
 function creationOf(creator, at) {
-  const [isToday, date] = [isSameDay(at, Date.now()), showDate(at)];
+  const isToday = isSameDay(at, Date.now());
+  const date = showDate(at);
   if (creator === me()) {
     return isToday ? t("You created this channel today.") : t("You created this channel on {date}.", { date });
   }

@@ -2,6 +2,7 @@
 
 import { pickEmoji } from "../../emoji/pick.js";
 import { noteUse } from "../../emoji/recent.js";
+import { isTouch } from "../../lib/device.js";
 import { t } from "../../lib/language.js";
 import { loadSheet } from "../../lib/lazy.js";
 import { sleep } from "../../lib/time.js";
@@ -12,7 +13,6 @@ import { isInChannel } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { isShared, me } from "../../store/session.js";
 import { focusComposer } from "../composer/composer.js";
-import { isTouch } from "../composer/field.js";
 import { attempt } from "../ui/toast.js";
 import { copyText } from "./actions.js";
 /** @import { Message } from "../../store/messages.js" */

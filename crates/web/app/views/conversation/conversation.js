@@ -1,5 +1,6 @@
 // The screen of a conversation: its pane, and the pane of an open thread beside it.
 
+import { isTouch } from "../../lib/device.js";
 import { Fragment, h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -15,8 +16,7 @@ import { isJoinedKnown } from "../../store/joined.js";
 import { isInChannel, message as messageOf, peekMessage } from "../../store/messages.js";
 import { channelPath, replace } from "../../store/router.js";
 import { callViews } from "../call/entrance.js";
-import { closureOf, Composer, focusComposer } from "../composer/composer.js";
-import { isTouch } from "../composer/field.js";
+import { Composer, focusComposer, whyClosed } from "../composer/composer.js";
 import { dropZone } from "../files/drafts.js";
 import { Missing } from "../shell/missing.js";
 import { edit, openThread } from "./actions.js";
@@ -53,13 +53,13 @@ function parts(reader, isReady) {
       ...place,
       onSent: () => reader.toEnd(),
       onUp: () => editLast(reader),
-      onShow: (id) => reader.toDay(id),
+      onShow: (id) => reader.toMessage(id),
     }),
   ];
 }
 
 /** @param {Reader} reader */
-const dropsOf = ({ place }) => (closureOf(place.channel) ? {} : dropZone(place));
+const dropsOf = ({ place }) => (whyClosed(place.channel) ? {} : dropZone(place));
 
 /** A closed list forgets that it was missing, so this remembers it until news of the conversation comes. @param {Reader} reader */
 function useIsMissing({ timeline }) {

@@ -1,9 +1,9 @@
 // The menu and the dialog that jump to a date. A jump only scrolls: `Marker` decides what has been read.
 
+import { addDays, DAY_FIELD, dayOf, monthBefore, startOf, today } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { showDate } from "../../lib/time.js";
-import { addDays, DAY_FIELD, dayOf, monthBefore, startOf, today } from "../search/days.js";
 import { openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
@@ -19,7 +19,8 @@ let jumps = 0;
 /** The message to show, and a note if it is of another day. @param {string} key @param {string | null} day @param {() => boolean} isWanted */
 async function find(key, day, isWanted) {
   if (!day) return { message: await firstOf(key, {}, isWanted) };
-  const [message, date] = [await firstSince(key, day, isWanted), showDate(startOf(day))];
+  const message = await firstSince(key, day, isWanted);
+  const date = showDate(startOf(day));
   if (message) {
     const note = t("No messages on {date}. These came next.", { date });
     return { message, note: dayOf(message.posted_at) !== day && note };
@@ -37,7 +38,7 @@ async function jump(reader, day) {
   if (!isWanted()) return;
   if (!message) return toast(t("This conversation has no messages."));
   const focused = document.activeElement;
-  await reader.toDay(message.id);
+  await reader.toMessage(message.id);
   if (note) toast(note);
   // The arrow keys go on from here, unless the user has moved the focus in the meantime.
   if (![focused, document.body].includes(document.activeElement)) return;

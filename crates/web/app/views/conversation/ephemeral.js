@@ -1,5 +1,6 @@
 // An app's message that only this user sees. It is not stored, so it has no actions and no read position.
 
+import { isTouch } from "../../lib/device.js";
 import { h, memo } from "../../lib/dom.js";
 import { useLayoutEffect, useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -7,7 +8,6 @@ import { t } from "../../lib/language.js";
 import { dropEphemeral } from "../../store/apps.js";
 import { Cards, hasCards } from "../cards/content.js";
 import { focusComposer } from "../composer/composer.js";
-import { isTouch } from "../composer/field.js";
 import { gistOf, senderOf } from "../shell/spoken.js";
 import { Text } from "../text/text.js";
 import { MessageAvatar, MessageHead } from "./author.js";

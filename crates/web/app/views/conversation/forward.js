@@ -15,7 +15,7 @@ import { unread } from "../../store/unread.js";
 import { escape } from "../../text/escape.js";
 import { NO_COMMENT } from "../cards/content.js";
 import { copyCard } from "../cards/embeds.js";
-import { closureOf } from "../composer/composer.js";
+import { whyClosed } from "../composer/composer.js";
 import { NO_MATCH, rank } from "../shell/rank.js";
 import { signOf } from "../shell/rows.js";
 import { Avatar } from "../ui/avatar.js";
@@ -60,7 +60,7 @@ function targetsFor(typed, found, source) {
   const seen = new Set();
   return [...own, ...found]
     .filter(isReceiver)
-    .filter((one) => !seen.has(one.id) && seen.add(one.id) && fit(one) < NO_MATCH && !(one.key && closureOf(one.key)))
+    .filter((one) => !seen.has(one.id) && seen.add(one.id) && fit(one) < NO_MATCH && !(one.key && whyClosed(one.key)))
     .sort((a, b) => fit(a) - fit(b))
     .slice(0, TARGETS_MAX);
 }

@@ -2,8 +2,8 @@
 //
 // A list is in the order of ids. Imported messages have new ids and old times, so the times in a list can step back.
 
+import { dayOf, startOf } from "../../lib/days.js";
 import { readPage } from "../../store/messages.js";
-import { dayOf, startOf } from "../search/days.js";
 
 /**
  * The first message of a selection. An empty page is not the end.

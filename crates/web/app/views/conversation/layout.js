@@ -24,7 +24,8 @@ export function layOut(items, firstNew, earlier) {
     const before = items[index - 1];
     const dayBefore = day;
     day = dayOf(item.at);
-    const [startsDay, isFirstNew] = [day !== dayBefore, item.id === firstNew];
+    const startsDay = day !== dayBefore;
+    const isFirstNew = item.id === firstNew;
     const isRun = before?.author === item.author && Math.abs(item.at - before.at) < SAME_AUTHOR_MS;
     return { item, startsDay, isFirstNew, isContinued: isRun && !startsDay && !isFirstNew && !item.standsAlone };
   });

@@ -1,5 +1,6 @@
 // The scrolling list of a conversation or a thread, with its dates, its line "New" and its two jump controls.
 
+import { isTouch } from "../../lib/device.js";
 import { Fragment, h, memo } from "../../lib/dom.js";
 import { useEffect, useLayoutEffect, useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -12,7 +13,6 @@ import { message as messageOf, peekMessage } from "../../store/messages.js";
 import { pendingIn } from "../../store/outbox.js";
 import { route } from "../../store/router.js";
 import { me } from "../../store/session.js";
-import { isTouch } from "../composer/field.js";
 import { aliasOf } from "./author.js";
 import { Beginning } from "./beginning.js";
 import { layOut } from "./layout.js";

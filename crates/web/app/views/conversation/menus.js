@@ -1,5 +1,6 @@
 // The menus of a message and of a conversation. On a phone they are sheets.
 
+import { isPhone, isTouch } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
@@ -20,7 +21,7 @@ import { quote } from "../composer/composer.js";
 import { chooseTime } from "../later/times.js";
 import { sectionItems } from "../shell/arranging.js";
 import { Line } from "../text/text.js";
-import { isPhone } from "../ui/layer.js";
+import { showProfile } from "../ui/avatar.js";
 import { chosenMark, openMenu } from "../ui/menu.js";
 import { attempt } from "../ui/toast.js";
 import { copyText, edit, openThread, toggleStar } from "./actions.js";
@@ -104,7 +105,7 @@ function starItem(message) {
 export function openMessageMenu(button, message, reader) {
   const { place, marker } = reader;
   const { id } = message;
-  const isWhole = isPhone() || matchMedia("(pointer: coarse)").matches || !button;
+  const isWhole = isPhone() || isTouch() || !button;
   const hint = (/** @type {string} */ key) => !isWhole && h("kbd", { "aria-hidden": true, "data-key": key });
   openMenu(button, {
     label: t("Message actions"),
@@ -149,9 +150,6 @@ export function openMessageMenu(button, message, reader) {
     ],
   });
 }
-
-/** @param {HTMLElement} button @param {string} handle */
-const showProfile = async (button, handle) => (await import("../people/profile.js")).openProfile(button, handle);
 
 /** @param {string} key @returns {Item[]} */
 function levels(key) {

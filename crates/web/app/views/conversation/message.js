@@ -112,7 +112,8 @@ function content(message, editor, isLastOwn) {
   if (message.deleted_at) return h("p", { class: "gone" }, icon("delete", "s"), t("This message was deleted"));
   const views = message.call && !editor && callViews();
   if (views && message.call) return h(views.Card, { message, call: message.call });
-  const [text, after] = [shownText(message), notesOf(message, isLastOwn)];
+  const text = shownText(message);
+  const after = notesOf(message, isLastOwn);
   const agent = message.stream && message.stream.state !== "finished" && agentViews();
   const plain = isGrowing(message)
     ? h(Text, {
@@ -194,23 +195,23 @@ function partsOf(message, props) {
   }
 }
 
-/** @param {{ message: Message, reader: Reader, isMet: boolean }} props */
+/** @param {{ message: Message, reader: Reader, wasVisited: boolean }} props */
 function LateToolbar(props) {
-  const code = (props.isMet || props.reader.isPainted.value) && toolbar();
+  const code = (props.wasVisited || props.reader.isPainted.value) && toolbar();
   return code && h(code.Toolbar, props);
 }
 
 export const MessageRow = memo((/** @type {Props} */ props) => {
   const { id, reader, isContinued, isEdited } = props;
   // Most rows never meet the pointer or the focus, so they do without the toolbar's icons.
-  const [isMet, setMet] = useState(false);
+  const [wasVisited, setVisited] = useState(false);
   const message = messageOf(id);
   const [error, forgetError] = useErrorBoundary();
   useEffect(() => forgetError, [message, isEdited]);
   if (!message) return null;
   const { isForYou, label, body } = error ? plainParts(message) : partsOf(message, props);
   const classes = ["message", isContinued && "continued", isForYou && "for-you", id === reader.marked && "target"];
-  const meet = isMet ? undefined : () => setMet(true);
+  const visit = wasVisited ? undefined : () => setVisited(true);
   return h(
     "article",
     {
@@ -224,11 +225,11 @@ export const MessageRow = memo((/** @type {Props} */ props) => {
       "aria-busy": isGrowing(message) || null,
       "data-copies": message.copies,
       "data-starred": message.starred_by.includes(me()),
-      onPointerEnter: meet,
-      onFocusIn: meet,
+      onPointerEnter: visit,
+      onFocusIn: visit,
     },
-    isContinued ? isMet && h(Clock, { at: message.posted_at, class: "aside" }) : h(MessageAvatar, { message }),
+    isContinued ? wasVisited && h(Clock, { at: message.posted_at, class: "aside" }) : h(MessageAvatar, { message }),
     body,
-    !message.deleted_at && !isEdited && h(LateToolbar, { message, reader, isMet }),
+    !message.deleted_at && !isEdited && h(LateToolbar, { message, reader, wasVisited }),
   );
 });

@@ -27,7 +27,7 @@ export function UnreadAbove({ reader }) {
   const words = mentions.length
     ? plural(mentions.length, "{count} mention above", "{count} mentions above")
     : marker.countFrom(marker.position).words;
-  const goThere = () => mentions.length ? reader.toDay(mentions[mentions.length - 1].id) : reader.toUnread();
+  const goThere = () => mentions.length ? reader.toMessage(mentions[mentions.length - 1].id) : reader.toUnread();
   return h(
     "div",
     { class: "over-start" },
@@ -49,7 +49,7 @@ export function NextMention({ reader }) {
   return next &&
     h(
       "button",
-      { type: "button", class: "button s", onClick: () => reader.toDay(next.id) },
+      { type: "button", class: "button s", onClick: () => reader.toMessage(next.id) },
       icon("at"),
       t("Next mention"),
     );

@@ -15,7 +15,7 @@ import { isInFront, isWatching } from "./watching.js";
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Span } from "./span.js" */
 
-/** @typedef {"target" | "day" | "back" | "new" | "end"} Goal */
+/** @typedef {"target" | "message" | "back" | "new" | "end"} Goal */
 
 /** More messages load when less than this many screens remain. */
 const SCREENS_AHEAD = 2;
@@ -43,8 +43,8 @@ export class Reader {
   #tabStop;
   /** Where the next drawing scrolls to. @type {Goal | null} */
   #goal = null;
-  /** The message of the goal "day". */
-  #dayStart = "";
+  /** The message of the goal "message". */
+  #messageId = "";
   /** The place of the goal "back". @type {Anchor["place"]} */
   #left;
   /** @type {Span | null} */
@@ -155,10 +155,10 @@ export class Reader {
   }
 
   /** Scrolls to a message, such as the first one of a day. @param {string} id */
-  toDay(id) {
+  toMessage(id) {
     this.#openedAt = -Infinity;
-    this.#dayStart = id;
-    return this.#jump("day", this.timeline.loadAround(id));
+    this.#messageId = id;
+    return this.#jump("message", this.timeline.loadAround(id));
   }
 
   /** The read position has changed. */
@@ -170,7 +170,7 @@ export class Reader {
 
   get #goalId() {
     if (this.#goal === "back") return this.#left?.id ?? null;
-    return this.#goal === "target" ? this.target : this.#goal === "day" ? this.#dayStart : null;
+    return this.#goal === "target" ? this.target : this.#goal === "message" ? this.#messageId : null;
   }
 
   /** The messages of the next drawing. @param {string[]} ids */
@@ -192,7 +192,8 @@ export class Reader {
     const { from, to } = isFollowing ? follow(all, this.#span) : widen(all, this.#span, wanted);
     this.#span = from < to ? { first: all[from].id, last: all[to - 1].id } : null;
     const [hasFirst, hasLast] = [isPlaced && from === 0, isPlaced && to === all.length];
-    const [isWhole, isFull] = [hasFirst && hasLast, hasLast && to - from >= FOLLOWED_MAX];
+    const isWhole = hasFirst && hasLast;
+    const isFull = hasLast && to - from >= FOLLOWED_MAX;
     this.#drawn = { reachesStart: isAtStart && hasFirst, reachesEnd: isAtEnd && hasLast, isWhole, isFull };
     return { messages: all.slice(from, to), isPlaced, ...this.#drawn };
   }
@@ -216,7 +217,7 @@ export class Reader {
     const line = this.#goal === "new" && scroller.querySelector("[data-testid=unread-line]");
     const row = line || this.rowOf(this.#goalId);
     // At the top, the bar "Unread messages above" would cover the start of an unread day.
-    const isUnread = this.#goal === "day" && this.#dayStart > (this.marker.known ?? this.#dayStart);
+    const isUnread = this.#goal === "message" && this.#messageId > (this.marker.known ?? this.#messageId);
     const height = this.#goal === "back" ? this.#left?.top : undefined;
     if (row) anchor.show(row, height ?? (this.#goal === "target" || isUnread ? "middle" : "top"));
     else anchor.toEnd();

@@ -1,6 +1,6 @@
 // Decides how far a conversation is read. A message counts after half a second on the screen, and no gap is skipped.
 
-export const SEEN_AFTER_MS = 500;
+const SEEN_AFTER_MS = 500;
 
 export class Seen {
   /** When each visible message came onto the screen. @type {Map<string, number>} */

@@ -15,7 +15,7 @@ export const FOLLOWED_MAX = 120;
  * @param {readonly { id: string }[]} messages
  * @param {string} id
  */
-export function indexFrom(messages, id) {
+function indexFrom(messages, id) {
   const index = messages.findIndex((message) => message.id >= id);
   return index < 0 ? messages.length : index;
 }

@@ -45,11 +45,11 @@ function moveFocus(event) {
   shown.at((shown.findIndex((button) => button === event.target) + step) % shown.length)?.focus();
 }
 
-/** @param {{ message: Message, reader: Reader, isMet: boolean }} props */
-export function Toolbar({ message, reader, isMet }) {
+/** @param {{ message: Message, reader: Reader, wasVisited: boolean }} props */
+export function Toolbar({ message, reader, wasVisited }) {
   // The order stays while the user clicks, although each click counts as a use.
   const quick = useRef(/** @type {string[]} */ ([]));
-  if (isMet && quick.current.length < QUICK_MAX) quick.current = quickNames(QUICK_MAX);
+  if (wasVisited && quick.current.length < QUICK_MAX) quick.current = quickNames(QUICK_MAX);
   /** @type {(name: IconName, label: string, key: string, run: (button: HTMLElement) => unknown, more?: object) => any} */
   const tool = (name, label, key, run, more) => {
     const onClick = (/** @type {Event} */ event) => run(/** @type {HTMLElement} */ (event.currentTarget));
@@ -60,7 +60,7 @@ export function Toolbar({ message, reader, isMet }) {
       onClick,
       ...more,
     };
-    return h("button", props, isMet && icon(name), h("span", { class: "unseen" }, label));
+    return h("button", props, wasVisited && icon(name), h("span", { class: "unseen" }, label));
   };
   const isStarred = message.starred_by.includes(me());
   const thread = message.thread ?? message.id;
@@ -68,7 +68,7 @@ export function Toolbar({ message, reader, isMet }) {
     "div",
     { class: "toolbar", role: "toolbar", "aria-label": t("Message actions"), onKeyDown: moveFocus },
     quick.current.map((name) => quickReaction(message, name)),
-    isMet && h("span", { class: "divider" }),
+    wasVisited && h("span", { class: "divider" }),
     tool("react", t("React"), "R", (button) => pickReaction(button, message)),
     canReply(message, reader) && tool("thread", t("Reply in thread"), "T", () => openThread(thread)),
     // An open cluster has no saved messages.

@@ -5,7 +5,7 @@ import { useEffect, useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { daysAgo, showClock, showDay } from "../../lib/time.js";
 import { Emoji, isEmoji } from "../../emoji/view.js";
-import { listed, plural, t } from "../../lib/language.js";
+import { listed, plural, showCapped, t } from "../../lib/language.js";
 import { toggleReaction } from "../../store/actions.js";
 import { hasDraftReply } from "../../store/drafts.js";
 import { newItems } from "../../store/inbox.js";
@@ -75,7 +75,7 @@ function Replies({ message }) {
   }, [count, lastAt]);
   const faces = repliersOf(id).map((handle) => h(Avatar, { key: handle, handle, size: "xs" }));
   const fresh = newItems.value.filter(({ thread }) => thread === id).length;
-  const freshText = plural(fresh, "{count} new", "{count} new|replies", { count: fresh > 99 ? "99+" : fresh });
+  const freshText = plural(fresh, "{count} new", "{count} new|replies", { count: showCapped(fresh) });
   return h(
     "button",
     {

@@ -1,6 +1,7 @@
 // The files of a message. Each has its final size before it loads, so nothing moves under a reader.
 
 import { urlOf } from "../../api/client.js";
+import { isTouch } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -29,7 +30,7 @@ export function linkOf(file, all) {
   const kind = kindOf(file);
   const isPdf = kind === "pdf" && navigator.pdfViewerEnabled;
   // In a frame, an iPhone shows only the first page.
-  if (isPdf && matchMedia("(pointer: coarse)").matches) return { href: urlOf(pdfPath(file.id)), target: "_blank" };
+  if (isPdf && isTouch()) return { href: urlOf(pdfPath(file.id)), target: "_blank" };
   if (!isPdf && kind !== "image" && kind !== "text") return downloadOf(file);
   const href = urlOf(contentPath(file.id));
   /** @param {MouseEvent} event */
@@ -86,7 +87,8 @@ function keepKeys(event) {
 /** @param {{ file: Attached }} props */
 function Player({ file }) {
   const [hasFailed, setFailed] = useState(false);
-  const [kind, onError] = [kindOf(file), () => setFailed(true)];
+  const kind = kindOf(file);
+  const onError = () => setFailed(true);
   const card = h(Card, { file, note: hasFailed ? t("Cannot be played here. Download it.") : undefined });
   if (kind === "voice") {
     const Voice = voiceCode()?.Voice;

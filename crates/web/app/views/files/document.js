@@ -20,7 +20,7 @@ const ROWS_MAX = 500;
 const COLUMNS_MAX = 40;
 /** Viewers look for a PDF's mark within this many bytes. */
 const PDF_HEAD_BYTES = 1_024;
-const UNREAD = t("This file cannot be loaded. It may have been deleted.");
+const NOT_LOADED = t("This file cannot be loaded. It may have been deleted.");
 
 /** Undefined while the part loads, and null after a failure. @param {string} path @param {number} start @param {number} end */
 function usePart(path, start, end) {
@@ -38,7 +38,7 @@ function usePart(path, start, end) {
 const notice = (part, unfit) =>
   part === undefined
     ? h("p", { class: "notice muted late" }, t("Loading…"))
-    : h("p", { class: "notice", role: "alert" }, part ? unfit : UNREAD);
+    : h("p", { class: "notice", role: "alert" }, part ? unfit : NOT_LOADED);
 
 /** @param {Child} content */
 const paper = (content) =>
@@ -98,7 +98,8 @@ const rangeOf = (size, isAtEnd) =>
 /** @param {Props} props */
 function Plain({ file, close }) {
   const language = file.name.split(".").at(-1)?.toLowerCase();
-  const [isLong, hasRows] = [file.size > TEXT_BYTES_MAX, language === "csv" || language === "tsv"];
+  const isLong = file.size > TEXT_BYTES_MAX;
+  const hasRows = language === "csv" || language === "tsv";
   const [isAtEnd, setAtEnd] = useState(false);
   const [wantsTable, setTable] = useState(hasRows);
   const [chosen, choose] = useState("");

@@ -29,7 +29,8 @@ const PLAYED = { voice: "microphone", audio: "play", video: "play" };
 
 /** Sound and video play in their message. @param {Attached} file @param {Message} post @param {Attached[]} all */
 function row(file, { id, channel, user, posted_at }, all) {
-  const [kind, href] = [kindOf(file), channelPath(channel, id)];
+  const kind = kindOf(file);
+  const href = channelPath(channel, id);
   const picture = kind === "image" && h("img", { loading: "lazy", src: urlOf(thumbnailPath(file.id)), alt: "" });
   /** @param {IconName} sign @param {string} title @param {object} link */
   const tool = (sign, title, link) =>

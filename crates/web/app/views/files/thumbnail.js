@@ -19,10 +19,10 @@ const encode = (canvas, type) => new Promise((done) => canvas.toBlob(done, type,
 async function make(file) {
   const image = await createImageBitmap(file);
   const preview = Object.assign(document.createElement("canvas"), fit(cropOf(image), SHARP_BOX));
-  const pen = /** @type {CanvasRenderingContext2D} */ (preview.getContext("2d"));
-  pen.imageSmoothingQuality = "high";
+  const context = /** @type {CanvasRenderingContext2D} */ (preview.getContext("2d"));
+  context.imageSmoothingQuality = "high";
   // The rest of a tall image falls below the canvas.
-  pen.drawImage(
+  context.drawImage(
     image,
     0,
     0,

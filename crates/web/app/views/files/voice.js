@@ -58,7 +58,7 @@ export function Voice({ file, onError }) {
     readLevels(file).then(setLevels, () => {}); // The bars stay even.
   };
   const toggle = () => isPlaying ? audio.current.pause() : audio.current.play().catch(() => {});
-  const hasten = () => {
+  const cycleSpeed = () => {
     const next = SPEEDS[(SPEEDS.indexOf(speed) + 1) % SPEEDS.length];
     setSpeed(audio.current.playbackRate = audio.current.defaultPlaybackRate = next);
   };
@@ -83,7 +83,7 @@ export function Voice({ file, onError }) {
     h("span", { class: "length" }, showLength(isPlaying || at ? at : length)),
     h(
       "button",
-      { type: "button", class: "tag", "aria-label": t("Speed: {factor}", { factor }), onClick: hasten },
+      { type: "button", class: "tag", "aria-label": t("Speed: {factor}", { factor }), onClick: cycleSpeed },
       factor,
     ),
   );

@@ -10,7 +10,7 @@ const BYTES_MAX = 2_000_000;
 const SAMPLES_A_SECOND = 8_000;
 
 /** The loudness of each bar, from 0 to 1. @param {Float32Array} samples */
-export function levelsIn(samples) {
+function levelsIn(samples) {
   const length = Math.ceil(samples.length / BARS);
   const loudness = Array.from(
     { length: BARS },

@@ -1,10 +1,10 @@
 // The parts around the cards: their list, the tabs, and the button for more.
 
+import { isPhone } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef } from "../../lib/hooks.js";
-import { t } from "../../lib/language.js";
+import { showCapped, t } from "../../lib/language.js";
 import { isShared } from "../../store/session.js";
-import { isPhone } from "../ui/layer.js";
 import { focus } from "../ui/pointer.js";
 import { Empty, Screen } from "../ui/screen.js";
 /** @import { Child } from "../../lib/dom.js" */
@@ -48,17 +48,13 @@ export function Cards({ hints, children }) {
   );
 }
 
-/** @param {string} label @param {() => void} onClick */
-export const moreButton = (label, onClick) =>
-  h("div", { class: "more-rows" }, h("button", { type: "button", class: "button", onClick }, label));
-
 /** @param {string} href @param {string} label @param {boolean} isCurrent @param {number} count */
 export const tabLink = (href, label, isCurrent, count) =>
   h(
     "a",
     { href, "aria-current": isCurrent ? "page" : null },
     label,
-    count > 0 && h("span", { class: "meta" }, count > 99 ? "99+" : count),
+    count > 0 && h("span", { class: "meta" }, showCapped(count)),
   );
 
 /** Stands for the inbox and the threads where the cluster has none. @param {{ name: string, title: string }} props */

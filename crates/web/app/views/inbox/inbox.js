@@ -12,12 +12,12 @@ import { wantsNotifications } from "../../store/preferences.js";
 import { unreadAgain } from "../../store/read-through.js";
 import { useMessages } from "../search/hits.js";
 import { confirmed } from "../ui/dialog.js";
-import { More } from "../ui/pages.js";
+import { More, moreButton } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { attempt } from "../ui/toast.js";
 import { useWatch } from "../ui/watch.js";
 import { dismiss, doneAction, finish, remindActions, saveAction } from "./actions.js";
-import { Cards, moreButton, NoInbox, tabLink } from "./cards.js";
+import { Cards, NoInbox, tabLink } from "./cards.js";
 import { groupsOf, steadied } from "./groups.js";
 import { underHeadings } from "./item.js";
 /** @import { Route } from "../../store/router.js" */

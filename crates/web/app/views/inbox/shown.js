@@ -37,7 +37,8 @@ export function OneLine({ id }) {
 
 /** `isDated` is for a screen without headings for its days. @param {{ id: string, previous?: string, isDated?: boolean }} props */
 function Shown({ id, previous, isDated }) {
-  const [found, before] = [message(id), previous ? message(previous) : null];
+  const found = message(id);
+  const before = previous ? message(previous) : null;
   if (!found) return null;
   const { user, posted_at: at } = found;
   const isContinued = before?.user === user && authorOf(before) === authorOf(found) && !before.via && !found.via &&

@@ -3,7 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
-import { plural, t } from "../../lib/language.js";
+import { plural, showCapped, t } from "../../lib/language.js";
 import { Table } from "../../lib/signal.js";
 import { resets } from "../../store/connection.js";
 import { iconOf, labelOf, titleOf } from "../../store/channels.js";
@@ -69,9 +69,12 @@ function isLost(id, replies) {
 
 /** @param {{ id: string, loaded: Replies, onUnfollowed: () => void }} props */
 function Thread({ id, loaded, onUnfollowed }) {
-  const [first, last, fresh] = [message(id), useLastReplies(id, loaded), newIn(id)];
+  const first = message(id);
+  const last = useLastReplies(id, loaded);
+  const fresh = newIn(id);
   if (!first) return null;
-  const [channel, count] = [first.channel, first.reply_count ?? 0];
+  const channel = first.channel;
+  const count = first.reply_count ?? 0;
   const href = channelPath(channel, fresh.at(-1)?.id ?? id, id);
   const unfollow = async () => await follow(id, false) && onUnfollowed();
   const openMore = (/** @type {Element} */ button) =>
@@ -108,7 +111,7 @@ function Thread({ id, loaded, onUnfollowed }) {
     h(
       "span",
       { class: "tag good" },
-      plural(fresh.length, "{count} new", "{count} new|replies", { count: fresh.length > 99 ? "99+" : fresh.length }),
+      plural(fresh.length, "{count} new", "{count} new|replies", { count: showCapped(fresh.length) }),
     ),
   ];
   const replies = whole.length

@@ -13,10 +13,11 @@ import { sidebarKeys } from "../../store/sidebar.js";
 import { markRead, readUpTo, unread } from "../../store/unread.js";
 import { isBold } from "../shell/back.js";
 import { confirmed } from "../ui/dialog.js";
+import { moreButton } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { mayPass } from "./actions.js";
 import { Card } from "./card.js";
-import { Cards, moreButton } from "./cards.js";
+import { Cards } from "./cards.js";
 import { wholeMessages } from "./shown.js";
 /** @import { Action } from "./card.js" */
 
@@ -34,7 +35,8 @@ const newestOf = (key) => unread.get(key)?.newest ?? "";
 function useUnread(key, limit) {
   const [page, setPage] = useState({ ids: /** @type {string[]} */ ([]), hasMore: false, end: "" });
   const [round, setRound] = useState(0);
-  const [after, newest] = [readUpTo(key), newestOf(key)];
+  const after = readUpTo(key);
+  const newest = newestOf(key);
   useEffect(() => {
     let isCurrent = true;
     readPage(key, null, { order: "asc", after, limit }).then(({ messages, has_more: hasMore }) => {

@@ -5,9 +5,9 @@ import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { rich, t } from "../../lib/language.js";
 import { iconOf, isDirect, labelOf, partnersOf } from "../../store/channels.js";
-import { moreButton } from "../inbox/cards.js";
 import { firstWords } from "../inbox/shown.js";
 import { Avatar } from "../ui/avatar.js";
+import { moreButton } from "../ui/pages.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
 /** @import { Place } from "../../store/drafts.js" */

@@ -1,5 +1,6 @@
 // Asks for the time of a reminder or of a scheduled message.
 
+import { browserZone, dayOf } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { showClock } from "../../lib/time.js";
@@ -12,16 +13,13 @@ import { presets } from "./presets.js";
 const AHEAD_MAX_MS = 365 * 86_400_000;
 const TITLES = { remind: t("Remind me"), send: t("Send later") };
 
-/** The value of a field for a date. @param {number} ms */
-const dayOf = (ms) => new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
-
 /** @param {"remind" | "send"} kind */
 async function askForTime(kind) {
   /** @type {Date | undefined} */
   let chosen;
   const now = Date.now();
   const nextHour = new Date(new Date().setMinutes(60));
-  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone.replaceAll("_", " ");
+  const zone = browserZone().replaceAll("_", " ");
   await openDialog({ title: TITLES[kind], testid: "choose-time", class: "narrow" }, (close) => {
     const send = (/** @type {Record<string, string>} */ { day, time }) => {
       const at = new Date(`${day}T${time}`);

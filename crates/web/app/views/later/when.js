@@ -2,12 +2,12 @@
 
 import { sentence } from "../../api/client.js";
 import { locale, t } from "../../lib/language.js";
-import { showClock } from "../../lib/time.js";
+import { daysAgo, showClock } from "../../lib/time.js";
 
 /** "Today, 11:30 AM", "Monday, 9:00 AM" or "March 4, 9:00 AM". @param {Date | string} at */
 export function showWhen(at) {
   const date = new Date(at);
-  const days = Math.round((new Date(at).setHours(12, 0, 0, 0) - new Date().setHours(12, 0, 0, 0)) / 86_400_000);
+  const days = -daysAgo(at);
   const year = date.getFullYear() === new Date().getFullYear() ? undefined : "numeric";
   const day = Math.abs(days) < 2
     ? new Intl.RelativeTimeFormat(locale, { numeric: "auto" }).format(days, "day")

@@ -1,4 +1,4 @@
-// The screen t("Cluster"): for admins the machines and their problems, and for all others the technical details.
+// The screen "Cluster": for admins the machines and their problems, and for all others the technical details.
 
 import { askOverHttp } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
@@ -8,7 +8,7 @@ import { plural, t } from "../../lib/language.js";
 import { showClock, showDay, sleep } from "../../lib/time.js";
 import { loadCluster } from "../../store/connection.js";
 import { isAdmin } from "../../store/session.js";
-import { Details } from "../cluster/cluster.js";
+import { Details, HealthBanner } from "../cluster/cluster.js";
 import { Screen } from "../ui/screen.js";
 import { Advice } from "./advice.js";
 import { take } from "./attention.js";
@@ -20,7 +20,7 @@ import { eventOf, summary } from "./words.js";
 
 /** @typedef {{ list: MachineList, changes: ViewChange[] }} Seen */
 
-const LOOK_MS = 2_000;
+const POLL_MS = 2_000;
 /** A failover takes less. Without a quorum, only the technical details can be shown. */
 const PATIENCE_MS = 5_000;
 const EVENTS_MAX = 6;
@@ -48,15 +48,9 @@ function Events({ list, changes }) {
 
 /** @param {Seen} props */
 function Overview({ list, changes }) {
-  const { level, headline, note } = summary(list);
   const problems = list.problems.filter(({ kind }) => kind !== "no_backup");
   return [
-    h(
-      "div",
-      { class: "row health", "data-level": level, role: "status" },
-      h("span", { class: "tile" }, icon(level === "ok" ? "check" : "alert")),
-      h("div", null, h("h2", null, headline), h("p", { class: "muted" }, note)),
-    ),
+    h(HealthBanner, summary(list)),
     h(Cards, { machines: list.machines }),
     problems.map((problem) => h(Advice, { key: problem.id, problem, list, changes })),
     h(Services, { list }),
@@ -69,7 +63,7 @@ function Machines() {
   useEffect(() => {
     const open = new AbortController();
     (async () => {
-      for (; !open.signal.aborted; await sleep(LOOK_MS)) {
+      for (; !open.signal.aborted; await sleep(POLL_MS)) {
         if (document.visibilityState === "visible") setSeen(await look(open.signal));
       }
     })();

@@ -1,5 +1,6 @@
 // The directory of the team's people.
 
+import { isPhone } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -8,7 +9,6 @@ import { nameOf, person, searchPeople } from "../../store/people.js";
 import { isAdmin, isShared, me } from "../../store/session.js";
 import { useFocus } from "../ui/focus.js";
 import { Filter } from "../ui/form.js";
-import { isPhone } from "../ui/layer.js";
 import { More, usePages } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { openNewMessage } from "./direct.js";

@@ -12,7 +12,8 @@ const FIRST_EMOJI =
 /** "until 3:00 PM". An end at midnight names the day before. @param {string} end */
 export function showUntil(end) {
   const isMidnight = !isSameDay(end, lastMoment(end));
-  const [day, time] = [showWeekday(lastMoment(end)), showClock(end)];
+  const day = showWeekday(lastMoment(end));
+  const time = showClock(end);
   if (isSameDay(lastMoment(end), Date.now())) return isMidnight ? t("until midnight") : t("until {time}", { time });
   return isMidnight ? t("until {day}", { day }) : t("until {day}, {time}", { day, time });
 }

@@ -1,5 +1,6 @@
 // The chips that narrow a search to an author, a conversation, a time or messages with files.
 
+import { DAY_FIELD } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { rich, t } from "../../lib/language.js";
@@ -14,7 +15,6 @@ import { Field, Form } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
 import { matchPeople, personLine } from "../ui/people-picker.js";
 import { openPopover } from "../ui/popover.js";
-import { DAY_FIELD } from "./days.js";
 import { authorValue, placeValue } from "./names.js";
 import { RECENT, showPeriod, withPeriod, withRecent } from "./period.js";
 import { valuesOf, withFilters } from "./query.js";
@@ -133,7 +133,9 @@ function showPlace(place) {
 
 /** @param {{ query: string, typed: string, search: (query: string) => void }} props */
 export function Filters({ query, typed, search }) {
-  const [[author], [place], period] = [valuesOf(query, "from"), valuesOf(query, "in"), showPeriod(query)];
+  const [author] = valuesOf(query, "from");
+  const [place] = valuesOf(query, "in");
+  const period = showPeriod(query);
   const set = (/** @type {"from" | "in" | "has"} */ filter) => (/** @type {string | null} */ value = null) =>
     search(withFilters(typed, { [filter]: value }));
   return h(

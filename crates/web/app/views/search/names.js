@@ -6,7 +6,7 @@ import { nameOf, searchPeople } from "../../store/people.js";
 import { fold } from "../../text/found.js";
 import { isWritable } from "./query.js";
 
-const LOOK_MS = 2_000;
+const TIMEOUT_MS = 2_000;
 const LIMIT = 100;
 
 /** @param {string} name @param {(string | null | undefined)[]} others */
@@ -16,7 +16,7 @@ const isFree = (name, others) => isWritable(name) && !others.some((other) => oth
 export async function authorValue(handle) {
   const name = nameOf(handle);
   if (name === handle) return handle;
-  const page = await searchPeople({ q: name, show: "all", limit: LIMIT }, AbortSignal.timeout(LOOK_MS)).catch(() =>
+  const page = await searchPeople({ q: name, show: "all", limit: LIMIT }, AbortSignal.timeout(TIMEOUT_MS)).catch(() =>
     null
   );
   const others = page?.users.filter((one) => one.handle !== handle).flatMap((one) => [one.handle, one.display_name]);
@@ -28,8 +28,8 @@ export async function placeValue(key) {
   if (isDirect(key)) return partnersOf(key).length === 1 ? `@${await authorValue(partnersOf(key)[0])}` : key;
   const title = titleOf(key);
   if (title === key) return key;
-  const page = await searchChannels({ q: title, show: "all", limit: LIMIT }, AbortSignal.timeout(LOOK_MS)).catch(() =>
-    null
+  const page = await searchChannels({ q: title, show: "all", limit: LIMIT }, AbortSignal.timeout(TIMEOUT_MS)).catch(
+    () => null,
   );
   const keys = [...joined.peek(), ...page?.channels.map(({ name }) => name) ?? []];
   const others = keys.filter((one) => one !== key && !isDirect(one)).flatMap((one) => [one, titleOf(one)]);

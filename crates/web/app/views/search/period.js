@@ -1,7 +1,7 @@
 // The period of a search. People choose its first and last day, but `after:` and `before:` exclude their own day.
 
+import { addDays, parseDay, startOf, today } from "../../lib/days.js";
 import { locale, t } from "../../lib/language.js";
-import { addDays, parseDay, startOf, today } from "./days.js";
 import { valuesOf, withFilters } from "./query.js";
 
 /** By the number of days, with today. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { monthBefore } from "../../lib/days.js";
 import { test } from "node:test";
-import { monthBefore } from "./days.js";
 import { hasPeriod, showPeriod, withPeriod, withRecent } from "./period.js";
 
 test("chosen days are included, in either order, and replace the typed ones", () => {

@@ -1,6 +1,8 @@
 // The search in all messages. The address holds its words and filters, so a reload and Back keep them.
 
 import { withQuery } from "../../api/client.js";
+import { browserZone, today } from "../../lib/days.js";
+import { isPhone } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { plural, t } from "../../lib/language.js";
@@ -8,12 +10,10 @@ import { replace } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { useFocus } from "../ui/focus.js";
 import { Filter } from "../ui/form.js";
-import { isPhone } from "../ui/layer.js";
 import { More } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { styled } from "../ui/styled.js";
 import { useWatch } from "../ui/watch.js";
-import { today } from "./days.js";
 import { Filters } from "./filters.js";
 import { Hits, useMessages } from "./hits.js";
 import { hasPeriod, RECENT, withRecent } from "./period.js";
@@ -22,7 +22,8 @@ import { hasFilters, markedWords, withoutFilters } from "./query.js";
 
 /** Bookmarks of earlier releases have their period in `days`. @param {Route} route */
 function queryOf({ query }) {
-  const [typed, days] = [query.get("q")?.trim() ?? "", Number(query.get("days"))];
+  const typed = query.get("q")?.trim() ?? "";
+  const days = Number(query.get("days"));
   return days === 1 || RECENT.has(days) ? withRecent(typed, days) : typed;
 }
 
@@ -52,7 +53,7 @@ function tips() {
 
 /** @param {{ query: string }} props */
 function Results({ query }) {
-  const time_zone = hasPeriod(query) ? new Intl.DateTimeFormat().resolvedOptions().timeZone : undefined;
+  const time_zone = hasPeriod(query) ? browserZone() : undefined;
   const list = useMessages("/v1/search", { q: query, time_zone });
   useWatch(() => false, list.reload);
   const words = useMemo(() => markedWords(query), [query]);

@@ -70,7 +70,8 @@ export function openSectionMenu(anchor, id) {
   const shown = sections.value.filter((one) => one.id !== "favourites" || one.keys.length);
   const section = shown.find((one) => one.id === id);
   if (!section || !stored.value) return;
-  const [title, isOwn] = [sectionTitle(section), Boolean(section.name)];
+  const title = sectionTitle(section);
+  const isOwn = Boolean(section.name);
   const rename = () =>
     askForName(
       { title: t("Rename the section"), action: t("Save"), value: title },

@@ -1,5 +1,6 @@
 // On a phone, the sidebar takes the place of the screen. It is a step in the history, so Back closes it.
 
+import { narrowScreen } from "../../lib/device.js";
 import { flush, h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
@@ -25,7 +26,7 @@ export const isBold = (key) => hasUnread(key) && levelOf(key) !== "mute";
 export function openSidebar() {
   if (isSidebarOpen.value) return;
   isSidebarOpen.value = true;
-  const narrow = matchMedia("(max-width: 720px)");
+  const narrow = narrowScreen();
   const close = () => {
     release();
     narrow.removeEventListener("change", close);

@@ -21,7 +21,8 @@ function beside({ clientY }, element, kind) {
 
 /** @param {DragEvent} event @param {{ key?: string | null, id: string }} dragged @returns {Landing | undefined} */
 function landingOf(event, { key, id: from }) {
-  const [section, row] = [around(event.target, "section"), around(event.target, "row")];
+  const section = around(event.target, "section");
+  const row = around(event.target, "row");
   const id = section?.getAttribute("data-section");
   if (!section || !id) return;
   if (!key) {

@@ -7,16 +7,14 @@ import { cluster, connection } from "../../store/connection.js";
 import { isAdmin, session } from "../../store/session.js";
 /** @import { health } from "../machines/attention.js" */
 
-const judge = signal(/** @type {{ health: typeof health } | null} */ (null));
-const loadJudge = async () => judge.value = await import("../machines/attention.js");
+const code = signal(/** @type {{ health: typeof health } | null} */ (null));
+const loadCode = async () => code.value = await import("../machines/attention.js");
 
 /** Without a connection, the page cannot know the cluster's state. Null for members, who could not mend anything. */
 export function clusterState() {
   if (!isAdmin() && session.value?.cluster !== "open") return null;
   const known = connection.value.isTroubled ? null : cluster.value;
-  if (known && !judge.value) loadJudge().catch(() => {}); // The next state tries again.
-  const { level, words } = known && judge.value
-    ? judge.value.health(known)
-    : { level: "off", words: t("Connecting …") };
+  if (known && !code.value) loadCode().catch(() => {}); // The next state tries again.
+  const { level, words } = known && code.value ? code.value.health(known) : { level: "off", words: t("Connecting …") };
   return { level, words, dot: h("span", { class: `dot ${level}` }) };
 }

@@ -34,7 +34,8 @@ export function HiddenUnread({ list, isBelow }) {
         const row = hiddenRow(element, isBelow);
         setKind(row ? row.querySelector(".count") ? "mentions" : "unread" : "");
       });
-    const [sizes, changes] = [new ResizeObserver(measure), new MutationObserver(measure)];
+    const sizes = new ResizeObserver(measure);
+    const changes = new MutationObserver(measure);
     sizes.observe(element);
     changes.observe(element, { subtree: true, childList: true, attributeFilter: ["data-unread"] });
     element.addEventListener("scroll", measure, { passive: true });

@@ -1,6 +1,6 @@
 // Keys, clicks and the modals of apps, which work on every screen.
 
-import { t } from "../../lib/language.js";
+import { COMMAND } from "../../lib/device.js";
 import { viewNews } from "../../store/apps.js";
 import { countIn } from "../../store/inbox.js";
 import { channelPath, go, openChannel } from "../../store/router.js";
@@ -9,8 +9,6 @@ import { sidebarKeys } from "../../store/sidebar.js";
 import { hasUnread } from "../../store/unread.js";
 import { attempt } from "../ui/toast.js";
 import { openSwitcher } from "./switcher.js";
-
-export const COMMAND = /Mac|iPhone|iPad/.test(navigator.userAgent) ? "⌘" : t("Ctrl|key");
 
 export const showKeys = () => attempt(import("./keys.js").then(({ openKeys }) => openKeys(COMMAND)));
 

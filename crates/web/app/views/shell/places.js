@@ -41,7 +41,8 @@ const SCREENS = [
 /** @param {string} key @returns {Place} */
 function conversation(key) {
   const { archived, closed, current_name } = channels.get(key) ?? {};
-  const [title, partners] = [titleOf(key), isDirect(key) ? partnersOf(key) : []];
+  const title = titleOf(key);
+  const partners = isDirect(key) ? partnersOf(key) : [];
   const handle = partners.length === 1 && partners[0] !== title && partners[0];
   return {
     id: isDirect(key) ? `@${partners}` : `#${key}`,

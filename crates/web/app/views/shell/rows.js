@@ -2,7 +2,7 @@
 
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { enumerated, plural, t } from "../../lib/language.js";
+import { enumerated, plural, showCapped, t } from "../../lib/language.js";
 import { effect, Table, untracked } from "../../lib/signal.js";
 import { calls } from "../../store/calls.js";
 import { iconOf, isDirect, isPrivate, partnersOf, titleOf } from "../../store/channels.js";
@@ -47,10 +47,12 @@ effect(() => {
 });
 
 /** @param {number} count */
-export const badge = (count) => count > 0 && h("span", { class: "count" }, count > 99 ? "99+" : count);
+const badge = (count) => count > 0 && h("span", { class: "count" }, showCapped(count));
 
 export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name: key, isOpen }) => {
-  const [title, isUnread, mentions] = [titleOf(key), isBold(key), countIn(key)];
+  const title = titleOf(key);
+  const isUnread = isBold(key);
+  const mentions = countIn(key);
   const isMuted = levelOf(key) === "mute";
   const isDrafted = !isOpen && drafted.get(key);
   const partners = isDirect(key) ? partnersOf(key) : [];
@@ -112,7 +114,7 @@ export const ScreenRow = ({ screen, sign, label, count = 0, isUnread = count > 0
     icon(sign),
     h("span", { class: "cut" }, label),
     badge(count),
-    total > 0 && h("span", { class: "meta total" }, total > 99 ? "99+" : total),
+    total > 0 && h("span", { class: "meta total" }, showCapped(total)),
   );
 
 /** The main screens of a cluster without an inbox. @returns {Parameters<typeof ScreenRow>[0][]} */

@@ -33,7 +33,8 @@ function useSteady(wanted, all, place) {
 /** A folded section still shows the open conversation, and those with news. @param {{ section: Stored & { keys: string[] }, place: number }} props */
 export function Section({ section, place }) {
   const { id, folded, keys: all } = section;
-  const [open, title] = [openChannel(), sectionTitle(section)];
+  const open = openChannel();
+  const title = sectionTitle(section);
   const keys = useSteady(all.filter((key) => !folded || key === open || isBold(key) || countIn(key)), all, place);
   if (id === "favourites" && !all.length) return null;
   const fold = () => attempt(import("../../store/arrange.js").then(({ setFolded }) => setFolded(id, !folded)));

@@ -1,5 +1,6 @@
 // The sidebar: the team, the way to the switcher, the user's conversations, and the user's menu.
 
+import { COMMAND } from "../../lib/device.js";
 import { h, memo } from "../../lib/dom.js";
 import { useEffect, useRef } from "../../lib/hooks.js";
 import { icon, logo } from "../../lib/icons.js";
@@ -18,7 +19,6 @@ import { attempt } from "../ui/toast.js";
 import { allNew, isSidebarOpen } from "./back.js";
 import { clusterState } from "./health.js";
 import { HiddenUnread } from "./hidden.js";
-import { COMMAND } from "./input.js";
 import { arranging, menuButton, menus, otherScreens, ScreenRow } from "./rows.js";
 import { newMessage, Section } from "./section.js";
 import { openSwitcher } from "./switcher.js";

@@ -2,6 +2,7 @@
 
 /** @import { Options } from "./spans.js" */
 import { Highlighted, languageTitle } from "../../highlight/code.js";
+import { copyByCommand } from "../../lib/device.js";
 import { h, memo } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -24,15 +25,7 @@ async function copy(code, button) {
     return true;
   } catch {
     getSelection()?.selectAllChildren(button.closest("figure")?.querySelector("code") ?? button);
-    /** @param {ClipboardEvent} event */
-    const fill = (event) => {
-      event.clipboardData?.setData("text/plain", code);
-      event.preventDefault();
-    };
-    document.addEventListener("copy", fill);
-    const isCopied = document.execCommand("copy");
-    document.removeEventListener("copy", fill);
-    return isCopied;
+    return copyByCommand(code);
   }
 }
 

@@ -100,7 +100,8 @@ function* broken(blocks) {
 export function portionsOf(blocks, max = Infinity) {
   /** @type {Block[][]} */
   const portions = [[]];
-  let [lines, share] = [0, 0];
+  let lines = 0;
+  let share = 0;
   for (const block of broken(blocks)) {
     const isCode = block.kind === "code";
     const own = Math.max(shareOf(block.spans), isCode ? CODE_SHARE_MIN : 0);

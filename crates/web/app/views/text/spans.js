@@ -9,6 +9,7 @@ import { showWhole } from "../../lib/time.js";
 import { findGroup, meansMe } from "../../store/groups.js";
 import { hits } from "../../text/found.js";
 import { BOLD, ITALIC, STRUCK } from "../../text/parts.js";
+import { showProfile } from "../ui/avatar.js";
 import { channelName, pathOf, personName } from "./known.js";
 import { hostWarning } from "./link.js";
 
@@ -66,11 +67,7 @@ function pill({ kind, target }, content, { inert }) {
   const props = { class: isPerson && meansMe(target) ? "mention you" : "mention", dir: "auto" };
   if (inert || isGroup) return h("span", props, content);
   if (!isPerson) return h("a", { ...props, href: `/c/${encodeURIComponent(target)}` }, content);
-  /** @param {Event} event */
-  const onClick = async ({ currentTarget }) => {
-    const { openProfile } = await import("../people/profile.js");
-    openProfile(/** @type {HTMLElement} */ (currentTarget), target);
-  };
+  const onClick = (/** @type {any} */ event) => showProfile(event.currentTarget, target);
   return h("button", { ...props, type: "button", title: `@${target}`, "aria-haspopup": "dialog", onClick }, content);
 }
 

@@ -11,9 +11,9 @@ import { hue, initials } from "./initials.js";
 
 /**
  * Screen readers skip it, because the name stands beside it. Children take the place of an app's icon.
- * @param {{ handle: string, size?: "xs" | "s" | "l", app?: boolean, name?: string, children?: Child }} props
+ * @param {{ handle: string, size?: "xs" | "s" | "l", app?: boolean, children?: Child }} props
  */
-export function Avatar({ handle, size, app, name, children }) {
+export function Avatar({ handle, size, app, children }) {
   const { display_name, picture, kind } = person(handle);
   const [broken, setBroken] = useState("");
   const isApp = app || kind === "bot";
@@ -21,7 +21,7 @@ export function Avatar({ handle, size, app, name, children }) {
   const src = picture && urlOf(picture);
   const image = src && src !== broken && h("img", { src, alt: "", onError: () => setBroken(src) });
   // The letters come from the style sheet, so they are no part of a copied or searched text.
-  const letters = isApp ? null : initials(name || display_name || handle);
+  const letters = isApp ? null : initials(display_name || handle);
   return h(
     "span",
     { class: classes, "aria-hidden": true, "data-letters": letters },
@@ -32,3 +32,6 @@ export function Avatar({ handle, size, app, name, children }) {
 /** @param {string} handle */
 export const guestMark = (handle) =>
   isGuestAccount(handle) && h("span", { class: "tag guest", "data-testid": "guest" }, t("Guest"));
+
+/** Opens a person's card, whose code loads on demand. @param {HTMLElement} anchor @param {string} handle */
+export const showProfile = async (anchor, handle) => (await import("../people/profile.js")).openProfile(anchor, handle);

@@ -107,3 +107,17 @@ function Matches({ id, label, matches, active, pick, error, missed }) {
     h("div", { class: matches.length ? "unseen" : "matches none muted", role: "status" }, !matches.length && none),
   ];
 }
+
+/**
+ * A chosen value in the field. A click removes it, and the focus goes to the text.
+ * @param {{ key: string, name: string, remove: () => void, class?: string }} options
+ * @param {Child} content
+ */
+export function chosenChip({ key, name, remove, class: classes = "pick" }, content) {
+  const onClick = (/** @type {any} */ event) => {
+    event.currentTarget.parentElement.querySelector("input").focus();
+    remove();
+  };
+  const button = { key, type: "button", class: classes, "aria-label": t("Remove {name}", { name }), onClick };
+  return h("button", button, content, icon("close", "s"));
+}

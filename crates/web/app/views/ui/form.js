@@ -1,6 +1,7 @@
 // Forms and their fields. A refusal stands beside its field, and the typed text stays.
 
 import { ApiError, reasonOf } from "../../api/client.js";
+import { copyByCommand } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { useId, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -20,7 +21,7 @@ export const Problem = ({ id, children }) => h("p", { id, class: "problem", role
  * The input that an error is about: the one that `blame` or the server names, else the only one.
  * @param {HTMLFormElement} form @param {any} error @param {Record<string, string>} blame
  */
-function culprit(form, error, blame) {
+function inputAtFault(form, error, blame) {
   const inputs = /** @type {HTMLInputElement[]} */ ([...form.querySelectorAll("input[data-field]:not([readonly])")]);
   const name = blame[error?.code] ?? error?.body?.field;
   const isOnly = inputs.length === 1 && !form.querySelector("textarea") && error?.status >= 400 && error.status < 500;
@@ -58,7 +59,7 @@ export function Form({ action, send, testid, class: classes, cancel, cancelLabel
       const answer = await send(/** @type {any} */ (Object.fromEntries(new FormData(form))), form);
       if (answer === null || answer?.status >= 300) throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
     } catch (error) {
-      const input = culprit(form, error, blame);
+      const input = inputAtFault(form, error, blame);
       if (input) refusals.set(input.id, reasonOf(error));
       else setRefusal(reasonOf(error));
       input?.focus();
@@ -151,17 +152,8 @@ export const Filter = ({ label, value, onInput, class: classes = "", ...input })
 
 /** Browsers have `navigator.clipboard` only with https:// and on this machine. @param {string} text */
 export async function copy(text) {
-  const write = (/** @type {ClipboardEvent} */ event) => {
-    event.preventDefault();
-    event.clipboardData?.setData("text/plain", text);
-  };
-  const copyByCommand = () => {
-    document.addEventListener("copy", write);
-    const isCopied = document.execCommand("copy");
-    document.removeEventListener("copy", write);
-    return isCopied;
-  };
-  const isCopied = await (navigator.clipboard?.writeText(text).then(() => true, copyByCommand) ?? copyByCommand());
+  const fallback = () => copyByCommand(text);
+  const isCopied = await (navigator.clipboard?.writeText(text).then(() => true, fallback) ?? fallback());
   toast(isCopied ? t("Copied") : t("Your browser does not allow copying. Select the text, and copy it."), {
     bad: !isCopied,
   });

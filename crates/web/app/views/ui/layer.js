@@ -7,8 +7,6 @@ import { overlay } from "../../store/router.js";
 /** @typedef {{ close: () => void, closed: Promise<void>, element: HTMLDialogElement }} Layer */
 /** @typedef {(close: () => void) => Child} Body */
 
-export const isPhone = () => matchMedia("(max-width: 720px)").matches;
-
 const TEXT_FIELDS = "form :is(textarea, [role=textbox], input:not([type=search], [type=checkbox], [type=radio]))";
 
 /** A press on the edge, and a selection that ends outside, close nothing. No click discards typed text. @param {HTMLElement} element @param {() => void} close */

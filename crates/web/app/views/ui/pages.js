@@ -77,3 +77,7 @@ export function More({ list, label = t("Show more") }) {
   const button = { type: "button", class: "button", "aria-busy": list.isLoading, onClick: list.more };
   return Boolean(list.next) && h("div", { class: "more-rows" }, h("button", button, label));
 }
+
+/** The end of a list that has all its items, and shows them in steps. @param {string} label @param {() => void} onClick */
+export const moreButton = (label, onClick) =>
+  h("div", { class: "more-rows" }, h("button", { type: "button", class: "button", onClick }, label));

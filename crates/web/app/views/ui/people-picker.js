@@ -1,11 +1,10 @@
 // Chooses people by any part of their name. The server finds them.
 
 import { h } from "../../lib/dom.js";
-import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { absenceOf, nameOf, person, searchPeople } from "../../store/people.js";
 import { Avatar, guestMark } from "./avatar.js";
-import { Combobox } from "./combobox.js";
+import { chosenChip, Combobox } from "./combobox.js";
 
 const MATCHES_MAX = 20;
 
@@ -34,31 +33,16 @@ export async function matchPeople(typed, signal, channel) {
 }
 
 /**
- * With `max` people chosen, a further one takes the place of the last.
- * @param {{ label: string, chosen: string[], onChange: (handles: string[]) => void, exclude?: string[], max?: number,
+ * @param {{ label: string, chosen: string[], onChange: (handles: string[]) => void, exclude?: string[],
  *   channel?: string, autofocus?: boolean, quiet?: boolean, find?: typeof matchPeople }} props
  */
 export function PeoplePicker(props) {
-  const { label, chosen, onChange, exclude = [], max = Infinity, channel, autofocus, quiet, find = matchPeople } =
-    props;
+  const { label, chosen, onChange, exclude = [], channel, autofocus, quiet, find = matchPeople } = props;
   const pick = (/** @type {string} */ handle) => {
-    const remove = (/** @type {any} */ event) => {
-      event.currentTarget.parentElement.querySelector("input").focus();
-      onChange(chosen.filter((other) => other !== handle));
-    };
-    return h(
-      "button",
-      {
-        key: handle,
-        type: "button",
-        class: "pick",
-        "aria-label": t("Remove {name}", { name: nameOf(handle) }),
-        onClick: remove,
-      },
-      h(Avatar, { handle, size: "xs" }),
-      h("bdi", { class: "cut" }, nameOf(handle)),
-      icon("close", "s"),
-    );
+    const name = nameOf(handle);
+    const remove = () => onChange(chosen.filter((other) => other !== handle));
+    const content = [h(Avatar, { handle, size: "xs" }), h("bdi", { class: "cut" }, name)];
+    return chosenChip({ key: handle, name, remove }, content);
   };
   return h(Combobox, {
     label,
@@ -68,7 +52,7 @@ export function PeoplePicker(props) {
     quiet,
     hidden: [...chosen, ...exclude],
     find: (typed, signal) => find(typed, signal, channel),
-    onPick: (handle) => onChange([...chosen.slice(0, max - 1), handle]),
+    onPick: (handle) => onChange([...chosen, handle]),
     onErase: () => onChange(chosen.slice(0, -1)),
   }, chosen.length > 0 && chosen.map(pick));
 }

@@ -1,6 +1,7 @@
 // A popover opens at its button, and dims nothing. On a phone it is a sheet at the lower edge.
 
-import { isPhone, openLayer } from "./layer.js";
+import { isPhone } from "../../lib/device.js";
+import { openLayer } from "./layer.js";
 import { place } from "./place.js";
 /** @import { Body } from "./layer.js" */
 

@@ -5,7 +5,7 @@ import { TextSelection } from "../../../vendor/prosemirror/prosemirror.js";
 import { markupIn, prefixOf } from "./read.js";
 import { LITERAL, PREFIX, schema } from "./schema.js";
 import { exceptAt, marksAtCaret, select, selectedIn, show } from "./settle.js";
-import { isWhole, textOf } from "./write.js";
+import { isEmphasis, isWhole, textOf } from "./write.js";
 /** @import { Edit } from "../format.js" */
 /** @import { Namer } from "./read.js" */
 /** @import { State, Transaction } from "../../../vendor/prosemirror/prosemirror.js" */
@@ -29,7 +29,8 @@ export function replace(tr, { from, to, text, select: selected }, namer) {
     [from, to] = selectedIn(tr);
     selected = selected && [selected[0] + from - start, selected[1] + from - start];
   }
-  const [old, caret] = [textOf(tr.doc), from + text.length];
+  const old = textOf(tr.doc);
+  const caret = from + text.length;
   show(tr, old.slice(0, from) + text + old.slice(to), exceptAt(namer, caret));
   select(tr, selected ?? [caret, caret]);
   return true;
@@ -48,7 +49,7 @@ function lift(tr) {
 
 /** A new line goes on with a list or a quote, and ends it in an empty line. @param {Transaction} tr */
 export function breakLine(tr) {
-  const marks = marksAtCaret(tr).filter((mark) => "isGuarded" in mark.attrs);
+  const marks = marksAtCaret(tr).filter(isEmphasis);
   const { $from } = tr.deleteSelection().selection;
   const { parent, pos } = $from;
   if (parent.type === fence) tr.insertText("\n");
@@ -98,7 +99,8 @@ export function join(tr, isBack) {
  * @param {Transaction} tr @param {Namer} namer
  */
 export function unformat(tr, namer) {
-  const [text, [caret]] = [textOf(tr.doc), selectedIn(tr)];
+  const text = textOf(tr.doc);
+  const [caret] = selectedIn(tr);
   const start = text.lastIndexOf("\n", caret - 1) + 1;
   const source = text.slice(start).split("\n", 1)[0];
   const prefix = prefixOf(source);
@@ -120,7 +122,8 @@ export function unformat(tr, namer) {
  */
 export function typeFence(tr, namer) {
   const { parent, parentOffset } = tr.selection.$from;
-  const [text, [caret]] = [textOf(tr.doc), selectedIn(tr)];
+  const text = textOf(tr.doc);
+  const [caret] = selectedIn(tr);
   if (parentOffset < parent.content.size || !text.endsWith("```", caret)) return false;
   if (parent.type === fence) {
     const isClosing = !parent.attrs.open.startsWith("````");
@@ -140,7 +143,8 @@ export function hasMark(state, name) {
 /** @param {Transaction} tr @param {string} name */
 export function toggleMark(tr, name) {
   const { from, to, empty } = tr.selection;
-  const [type, isOn] = [schema.marks[name], hasMark(tr, name)];
+  const type = schema.marks[name];
+  const isOn = hasMark(tr, name);
   if (empty) isOn ? tr.removeStoredMark(type) : tr.addStoredMark(type.create());
   else isOn ? tr.removeMark(from, to, type) : tr.addMark(from, to, type.create());
   return true;

@@ -3,7 +3,7 @@
 
 import { Fragment, TextSelection } from "../../../vendor/prosemirror/prosemirror.js";
 import { read } from "./read.js";
-import { offsetOf, placeOf, rangeOf, sourceOf, textOf } from "./write.js";
+import { isEmphasis, offsetOf, placeOf, rangeOf, sourceOf, textOf } from "./write.js";
 /** @import { Namer } from "./read.js" */
 /** @import { Mark, Node, State, Transaction } from "../../../vendor/prosemirror/prosemirror.js" */
 
@@ -39,7 +39,8 @@ const isSame = (a, b) => a === b || (sourceOf(a) === sourceOf(b) && shown(a) ===
  * @param {Transaction} tr @param {string} text @param {Namer} namer
  */
 export function show(tr, text, namer) {
-  const [old, next] = [tr.doc.content.content, read(text, namer).content.content];
+  const old = tr.doc.content.content;
+  const next = read(text, namer).content.content;
   const shorter = Math.min(old.length, next.length);
   let [head, tail] = [0, 0];
   while (head < shorter && isSame(old[head], next[head])) head += 1;
@@ -56,13 +57,15 @@ export const exceptAt = (namer, caret) => (span, end) =>
 
 /** Reads the text of a changed document again. Returns whether that has changed it. @param {Transaction} tr @param {Namer} namer */
 export function settle(tr, namer) {
-  const [offsets, marks, before] = [selectedIn(tr), marksAtCaret(tr), tr.selection.$to.nodeBefore];
+  const offsets = selectedIn(tr);
+  const marks = marksAtCaret(tr);
+  const before = tr.selection.$to.nodeBefore;
   if (!show(tr, textOf(tr.doc), before?.isText ? exceptAt(namer, offsets[1]) : namer)) return false;
   select(tr, offsets);
   const { from, empty, $from } = tr.selection;
   if (!empty || !before?.text?.endsWith(" ") || !$from.nodeBefore?.text?.endsWith(" ")) return true;
   // The markup has no emphasis on a last blank, but the next word is meant to have it.
-  for (const mark of before.marks) if ("isGuarded" in mark.attrs) tr.addMark(from - 1, from, mark);
+  for (const mark of before.marks) if (isEmphasis(mark)) tr.addMark(from - 1, from, mark);
   tr.ensureMarks(marks);
   return true;
 }

@@ -12,7 +12,7 @@ import { WORD_END } from "./schema.js";
  */
 /** The content stands from `start` to `end`. @typedef {{ text: string, start: number, end: number, pieces: Piece[] }} Written */
 
-const isEmphasis = (/** @type {Mark} */ { attrs }) => "isGuarded" in attrs;
+export const isEmphasis = (/** @type {Mark} */ { attrs }) => "isGuarded" in attrs;
 
 /** Neighbours with the same emphasis share one pair of signs. Nothing can begin inside code. @param {Piece | undefined} piece @param {Mark} mark */
 const continues = (piece, mark) =>
@@ -25,7 +25,8 @@ function piecesOf(block) {
   block.forEach((/** @type {Node} */ node, /** @type {number} */ pos) => {
     const whole = node.text ?? node.attrs.source;
     const isSplit = node.marks.length && node.marks.every(isEmphasis);
-    const [lead, core] = [whole.length - whole.trimStart().length, whole.trim()];
+    const lead = whole.length - whole.trimStart().length;
+    const core = whole.trim();
     for (const source of isSplit ? [whole.slice(0, lead), core, whole.slice(lead + core.length)] : [whole]) {
       if (!source) continue;
       const size = node.isText ? source.length : 1;

@@ -81,7 +81,8 @@ export function Recorder(props) {
   const { recording, isSending, discard, submit } = useRecording(props);
   const group = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => group.current?.focus(), []);
-  const [state, seconds] = [recording.state.value, Math.floor(recording.seconds.value)];
+  const state = recording.state.value;
+  const seconds = Math.floor(recording.seconds.value);
   const note = state === "asking" ? t("Allow the microphone to begin.") : isSending ? t("Sending…") : "";
   return h(
     "div",
