@@ -25,7 +25,11 @@ fn signals_cross_gateways_and_obey_the_rights_of_messages() {
 
     let adas_stream = signals(cluster.client_ports[0], ada.1);
     types(private);
-    ada.does("PUT", "/v1/me/clients/1", &json!({ "active": true }));
+    let lasts = |path: &str| {
+        ada.does("PUT", path, &json!({ "active": path.ends_with('1'), "lasting": true }))["lasting"].clone()
+    };
+    assert_eq!(lasts("/v1/me/clients/2"), Value::Null, "this client has no stream");
+    assert_eq!(lasts("/v1/me/clients/1"), true);
     assert_eq!(heard.next(), Some(json!({ "type": "presence", "user": "ada", "active": true })));
     assert_eq!(bob_shows("general"), json!(["ada"]));
     types("general");

@@ -11,6 +11,10 @@ use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+/// A client repeats its state every 30 s.
+pub(super) const ACTIVE_FOR: Duration = Duration::from_secs(75);
+/// A lasting state is repeated every 4 minutes. It needs an end, because the stream of a sleeping laptop stays open.
+const LASTING_FOR: Duration = Duration::from_secs(360);
 /// A further client of a user replaces the one that was silent for longest.
 const CLIENTS_MAX: usize = 20;
 /// A stream that is further behind loses notices.
@@ -24,6 +28,8 @@ pub struct ClientId(pub u64);
 #[derive(Debug, Default)]
 pub struct Interest {
     pub is_active: bool,
+    /// Asks for `LASTING_FOR`. Only a client with a stream gets it, because the stream's end shows that the client has gone.
+    pub is_lasting: bool,
     /// The conversation whose typing the client shows.
     pub channel: Option<ChannelName>,
     /// The users whose presence the client shows.
@@ -127,14 +133,24 @@ impl Clients {
         self.hasher.hash_one(('#', channel))
     }
 
-    /// Returns whether the user is active.
-    pub(super) fn update(&mut self, key: (&UserName, ClientId), interest: &Interest, until: Instant) -> bool {
+    /// Returns whether the state is a lasting one.
+    pub(super) fn update(&mut self, key: (&UserName, ClientId), interest: &Interest, now: Instant) -> bool {
         let people = interest.people.iter().map(|user| self.hasher.hash_one(user));
         let topics = people.chain(interest.channel.iter().map(|channel| self.of_channel(channel))).collect();
-        let (client, receivers) = self.entry(key, until);
-        (client.is_active, client.until) = (interest.is_active, until);
+        let (client, receivers) = self.entry(key, now);
+        let is_lasting = interest.is_lasting && receivers.streams.contains_key(&client.number);
+        client.is_active = interest.is_active;
+        client.until = now + if is_lasting { LASTING_FOR } else { ACTIVE_FOR };
         receivers.set_topics(client, topics);
-        self.by_user.get(key.0).is_some_and(is_active)
+        is_lasting
+    }
+
+    pub(super) fn is_active(&self, user: &UserName) -> bool {
+        self.by_user.get(user).is_some_and(is_active)
+    }
+
+    pub(super) fn active_users(&self) -> impl Iterator<Item = &UserName> {
+        self.by_user.iter().filter(|(_, all)| is_active(all)).map(|(user, _)| user)
     }
 
     pub(super) fn attach(&mut self, key: (&UserName, ClientId), now: Instant) -> mpsc::UnboundedReceiver<Notice> {

@@ -15,7 +15,7 @@ pub use clients::{ClientId, Interest, Notice};
 pub use seal_records::{Serial, Step, Surface, Verdict};
 pub use statuses::{AgentStatus, Prompt, StatusPlace};
 
-use clients::Clients;
+use clients::{ACTIVE_FOR, Clients};
 use futures_channel::mpsc;
 use futures_util::StreamExt;
 use lockstep_actors::gateway::{GatewayHandle, SIGNAL_WAIT, SignalCursor};
@@ -28,8 +28,8 @@ use std::time::{Duration, Instant};
 use tokio::sync::Notify;
 use tokio::time::sleep;
 
-/// A client repeats its state every 30 s.
-const ACTIVE_FOR: Duration = Duration::from_secs(75);
+/// How often a gateway repeats who is active at it. The others believe it for `ACTIVE_FOR`.
+const REPEAT_INTERVAL: Duration = Duration::from_secs(30);
 /// The shortest time between two packets of a gateway, and between two polls.
 const PAUSE: Duration = Duration::from_millis(50);
 /// The same after a signal of an app, because a person may wait for the next one.
@@ -67,6 +67,7 @@ struct State {
     statuses: statuses::Statuses,
     /// For each active user: the gateways that say so, and when they last did.
     active: HashMap<UserName, BTreeMap<u64, Instant>>,
+    repeated_at: Option<Instant>,
     /// How long this gateway has been able to hear signals. A failover does not count.
     listened: Duration,
     /// The last heartbeat of each job: its lease, and `listened` at that moment.
@@ -99,6 +100,11 @@ impl State {
         let inactive =
             self.clients.expire(now).into_iter().map(|user| (Topic::Active(user.clone()), Signal::Active(user, false)));
         self.unsent.extend(inactive);
+        if self.repeated_at.is_none_or(|at| now.duration_since(at) >= REPEAT_INTERVAL) {
+            self.repeated_at = Some(now);
+            let active = |user: &UserName| (Topic::Active(user.clone()), Signal::Active(user.clone(), true));
+            self.unsent.extend(self.clients.active_users().map(active));
+        }
         self.apps.sweep(now);
         self.statuses.sweep(now);
         let all = self.active.iter().flat_map(|(user, all)| all.iter().map(move |(gateway, at)| (user, gateway, at)));
@@ -151,11 +157,13 @@ impl Signals {
         self.state().active.contains_key(user)
     }
 
-    /// Stores the state of a client for `ACTIVE_FOR`.
-    pub fn update(&self, user: &UserName, client: ClientId, interest: &Interest) {
-        let is_active = self.state().clients.update((user, client), interest, Instant::now() + ACTIVE_FOR);
+    /// Stores the state of a client. Returns whether the state is a lasting one.
+    pub fn update(&self, user: &UserName, client: ClientId, interest: &Interest) -> bool {
+        let is_lasting = self.state().clients.update((user, client), interest, Instant::now());
+        let is_active = self.state().clients.is_active(user);
         interest.channel.iter().for_each(|channel| self.state().repeat_statuses((user, client), channel));
         self.emit(Topic::Active(user.clone()), Signal::Active(user.clone(), is_active));
+        is_lasting
     }
 
     pub fn types(&self, user: UserName, channel: ChannelName, thread: Option<Timestamp>) {
@@ -285,5 +293,34 @@ mod tests {
         assert!(state.active.contains_key(&ada));
         state.sweep(now + ACTIVE_FOR + SWEEP_INTERVAL);
         assert!(state.active.is_empty(), "gateway 1 has died");
+    }
+
+    /// For how many seconds a second gateway sees a user who has reported once.
+    fn seconds_active(is_lasting: bool, has_stream: bool) -> u64 {
+        let mut own = State::default();
+        let mut other = State::default();
+        let ada = UserName::anonymous();
+        let begun = Instant::now();
+        let _stream = has_stream.then(|| own.clients.attach((&ada, ClientId(1)), begun));
+        own.clients.update(
+            (&ada, ClientId(1)),
+            &Interest { is_active: true, is_lasting, ..Interest::default() },
+            begun,
+        );
+        let is_away = |seconds: &u64| {
+            let now = begun + Duration::from_secs(*seconds);
+            own.sweep(now);
+            std::mem::take(&mut own.unsent).into_values().for_each(|signal| other.hear(1, signal, now));
+            other.sweep(now);
+            other.active.is_empty()
+        };
+        (0..1_000).step_by(5).find(is_away).expect("an end")
+    }
+
+    #[test]
+    fn a_lasting_state_needs_a_stream_and_is_repeated_by_its_gateway() {
+        assert_eq!(seconds_active(true, true), 360);
+        assert_eq!(seconds_active(true, false), 75);
+        assert_eq!(seconds_active(false, true), 75);
     }
 }

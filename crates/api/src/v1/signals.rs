@@ -12,6 +12,7 @@ use lockstep_chat::{ChannelName, Invalid, ReadKnownPeople, UserName};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+use std::ops::Not;
 use utoipa::ToSchema;
 use utoipa::openapi::schema::ObjectBuilder;
 
@@ -49,6 +50,9 @@ parameters! {
 pub(super) struct ClientState {
     /// While a user is active, pushes wait for a minute.
     active: bool,
+    /// `true` asks that the state holds for 6 minutes instead of 75 s. It needs the client's stream at this gateway.
+    #[serde(default)]
+    lasting: bool,
     /// The key of the conversation for whose typing the stream gets signals.
     channel: Option<String>,
     /// Up to 200 handles, for whose presence the stream gets signals.
@@ -72,6 +76,7 @@ impl ClientState {
         let people = self.people.iter().map(|name| names::handle(name)).collect::<Result<_, _>>()?;
         Ok(Interest {
             is_active: self.active,
+            is_lasting: self.lasting,
             channel: self.channel.as_deref().map(names::channel).transpose()?,
             people,
         })
@@ -82,6 +87,9 @@ impl ClientState {
 pub(super) struct Presence {
     /// Those of `people` who are active now.
     active: Vec<String>,
+    /// The state is a lasting one, so repeat it only every 4 minutes.
+    #[serde(skip_serializing_if = "Not::not")]
+    lasting: bool,
 }
 
 /// `None` for everybody. It also checks that the caller may write.
@@ -103,10 +111,11 @@ impl Call for SetClient {
         context.caller.require_proof()?;
         context.api.service.batcher.wait(&context.me()?).await;
         let known = known_people(context).await?;
-        signals.update(&context.me()?, self.client, &interest);
+        let lasting = signals.update(&context.me()?, self.client, &interest);
         let people = interest.people.iter().filter(|user| known.as_ref().is_none_or(|known| known.contains(user)));
         Reply::of(&Presence {
             active: people.filter(|user| signals.is_active(user)).map(UserName::to_string).collect(),
+            lasting,
         })
     }
 }

@@ -14,9 +14,11 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 use tokio::time::sleep;
 
-const REPORT_EVERY: Duration = Duration::from_secs(30);
+const REPORT_EVERY: Duration = Duration::from_secs(240);
+const CLUSTER_EVERY: Duration = Duration::from_secs(600);
 const REPORT_PAUSE: Duration = Duration::from_millis(250);
 const READ_PAUSE: Duration = Duration::from_secs(1);
+const RETRY_PAUSE: Duration = Duration::from_secs(1);
 const SUMMARY: &str = "/v1/inbox/summary";
 const CLUSTER: &str = "/v1/cluster?recent=true";
 /// About this many authors are on a screen.
@@ -43,6 +45,15 @@ pub struct Person {
     line: Line,
     /// The number of the current socket. `None` while there is none.
     socket: Cell<Option<u32>>,
+}
+
+/// The first time is random, so that a short run has the load of a whole day.
+async fn repeat(interval: Duration, act: impl AsyncFn()) {
+    sleep(interval.mul_f64(fastrand::f64())).await;
+    loop {
+        act().await;
+        sleep(interval).await;
+    }
 }
 
 impl Person {
@@ -73,7 +84,14 @@ impl Person {
     /// A request whose own socket broke has no time. The wait for a new socket is reported apart.
     async fn ask(&self, (name, due_at): (&'static str, Instant), method: &str, path: &str, fields: &str) {
         let (phase, socket) = (self.phase(), self.socket.get());
-        match self.line.ask(method, path, fields).await {
+        let mut status = self.line.ask(method, path, fields).await;
+        // The page's outbox does the same. Otherwise a refused post would count as a lost one.
+        while status == 503 && name == "post" {
+            self.fault("a post got status 503, and was sent again");
+            sleep(RETRY_PAUSE).await;
+            status = self.line.ask(method, path, fields).await;
+        }
+        match status {
             200..300 if socket == self.socket.get() => {
                 self.office.delivery_check.borrow_mut().time(phase, name, due_at)
             }
@@ -126,19 +144,20 @@ impl Person {
         self.read_inbox();
         tokio::join!(sidebar, messages, header);
         self.office.delivery_check.borrow_mut().time(phase, "open the page", due_at);
-        actix_rt::spawn(async move {
-            loop {
-                sleep(REPORT_EVERY).await;
-                tokio::join!(self.report(), self.ask(("cluster", Instant::now()), "GET", CLUSTER, ""));
-            }
-        });
+        let this = self.clone();
+        actix_rt::spawn(repeat(REPORT_EVERY, async move || this.report().await));
+        actix_rt::spawn(repeat(CLUSTER_EVERY, async move || {
+            self.ask(("cluster", Instant::now()), "GET", CLUSTER, "").await;
+        }));
     }
 
     async fn report(&self) {
         let chart = &self.office.chart;
         let people = Vec::from_iter(chart.partners(self.number).map(chart::handle));
-        let body =
-            format!(r#","body":{{"active":true,"channel":"{}","people":{people:?}}}"#, chart.open_of(self.number).key);
+        let body = format!(
+            r#","body":{{"active":true,"lasting":true,"channel":"{}","people":{people:?}}}"#,
+            chart.open_of(self.number).key
+        );
         self.ask(("presence", Instant::now()), "PUT", "/v1/me/clients/1", &body).await;
     }
 

@@ -443,6 +443,7 @@
  * @typedef {{
  *   active: boolean,
  *   channel?: string | null,
+ *   lasting?: boolean,
  *   people?: Array<string>,
  * }} ClientState
  */
@@ -1459,6 +1460,7 @@
 /**
  * @typedef {{
  *   active: Array<string>,
+ *   lasting?: boolean,
  * }} Presence
  */
 

@@ -1,13 +1,16 @@
 // Presence and "is typing". The page tells the gateway whether the user is active, and whose presence it shows.
 
 import { ask, channelApi, withQuery } from "../api/client.js";
+import { isTouch } from "../lib/device.js";
 import { effect, signal, Table } from "../lib/signal.js";
+import { isPageOld } from "./connection.js";
 import { isShared, me } from "./session.js";
 /** @import { Place } from "./drafts.js" */
 
 /** @typedef {{ type: string, user: string, active?: boolean, conversation?: string, thread?: string | null }} Signal */
 
 const REPORT_EVERY_MS = 30_000;
+const LASTING_MS = 240_000;
 const REPORT_PAUSE_MS = 250;
 const IDLE_MS = 600_000;
 const TYPING_EVERY_MS = 3_000;
@@ -23,7 +26,11 @@ const active = new Table();
 const shown = new Set();
 const typing = signal(/** @type {Signal[]} */ ([]));
 
-let [inputAt, typedAt, timer, wasActive] = [Date.now(), 0, 0, false];
+let inputAt = Date.now();
+let typedAt = 0;
+let dueAt = 0;
+let timer = 0;
+let wasActive = false;
 
 /** @type {string | undefined} */
 let channel;
@@ -32,15 +39,17 @@ let channel;
 export const idleMs = () => Date.now() - inputAt;
 
 /** A hidden page on a phone is about to be frozen, so its user needs pushes. */
-export const isUserActive = () => idleMs() < IDLE_MS && !(document.hidden && matchMedia("(pointer: coarse)").matches);
+export const isUserActive = () => idleMs() < IDLE_MS && !(document.hidden && isTouch());
 
 async function report() {
   timer = 0;
   if (!isShared()) return;
   for (const handle of shown) if (!active.isWatched(handle)) shown.delete(handle);
   const people = [...shown].slice(-PEOPLE_MAX);
-  const body = { active: wasActive = isUserActive(), channel, people };
+  // A gateway of another release may refuse the field.
+  const body = { active: wasActive = isUserActive(), lasting: !isPageOld.peek() || undefined, channel, people };
   const answer = await ask("PUT", `/v1/me/clients/${CLIENT}`, { body }).catch(() => null);
+  dueAt = answer?.body.lasting ? Date.now() + LASTING_MS : 0;
   for (const handle of answer?.status === 200 ? people : []) active.set(handle, answer?.body.active.includes(handle));
 }
 
@@ -95,6 +104,6 @@ export function startSignals(openChannel) {
   );
   // A report after the end of the stream would keep the user active.
   addEventListener("pagehide", () => inputAt = 0);
-  setInterval(report, REPORT_EVERY_MS);
+  setInterval(() => (Date.now() > dueAt || wasActive !== isUserActive()) && report(), REPORT_EVERY_MS);
   effect(() => (channel = openChannel()) && reportSoon());
 }

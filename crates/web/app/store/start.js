@@ -6,7 +6,7 @@ import { guarded } from "../lib/dom.js";
 import { hearStatus } from "./agents.js";
 import { APP_SIGNALS, refreshApps } from "./apps.js";
 import { refreshChannel } from "./channels.js";
-import { connection, isPageOld, loadCluster } from "./connection.js";
+import { connection, isPageOld, keepCluster, loadCluster } from "./connection.js";
 import { hearEvent, hearReset, onEvent } from "./events.js";
 import { loadGroups, loadGroupsSoon } from "./groups.js";
 import { loadInbox, summary } from "./inbox.js";
@@ -22,7 +22,6 @@ import { resetTimelines } from "./timelines.js";
 import { loadPositions } from "./unread.js";
 
 const SAVE_EVERY_MS = 10_000;
-const CLUSTER_EVERY_MS = 30_000;
 const SPREAD_MS = 3_000;
 const GATE_MS = 1_000;
 
@@ -107,7 +106,7 @@ export function startStore(version) {
     resumeOutbox();
     keepSnapshots();
     startSignals(openChannel);
-    setInterval(() => document.hidden || connection.peek().state !== "live" || loadCluster(), CLUSTER_EVERY_MS);
+    keepCluster();
   });
   guarded(restoreSnapshot);
   loadSession();

@@ -3,16 +3,15 @@
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { signal } from "../../lib/signal.js";
-import { cluster, connection } from "../../store/connection.js";
-import { isAdmin, session } from "../../store/session.js";
+import { cluster, connection, seesHealth } from "../../store/connection.js";
 /** @import { health } from "../machines/attention.js" */
 
 const code = signal(/** @type {{ health: typeof health } | null} */ (null));
 const loadCode = async () => code.value = await import("../machines/attention.js");
 
-/** Without a connection, the page cannot know the cluster's state. Null for members, who could not mend anything. */
+/** Without a connection, the page cannot know the cluster's state. Null for members. */
 export function clusterState() {
-  if (!isAdmin() && session.value?.cluster !== "open") return null;
+  if (!seesHealth()) return null;
   const known = connection.value.isTroubled ? null : cluster.value;
   if (known && !code.value) loadCode().catch(() => {}); // The next state tries again.
   const { level, words } = known && code.value ? code.value.health(known) : { level: "off", words: t("Connecting …") };
