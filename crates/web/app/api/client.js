@@ -40,8 +40,9 @@ export const fetchHere = (path, options) =>
 
 /** A refusal, or status 0 for no answer. The message is a sentence for the user. */
 export class ApiError extends Error {
-  /** @param {number} status @param {{ code?: string, detail?: string }} body */
-  constructor(status, body) {
+  /** @param {{ status: number, body: { code?: string, detail?: string } } | null} [answer] none if none has come */
+  constructor(answer) {
+    const { status = 0, body = {} } = answer ?? {};
     super(sentence(explain(body) ?? withoutDetail(status)));
     this.status = status;
     this.code = body.code;
@@ -218,7 +219,7 @@ export async function get(path, { signal } = {}) {
     const answer = await ask("GET", path, { signal }).catch(() => null);
     signal?.throwIfAborted();
     if (answer && answer.status < 400) return answer.body;
-    if (answer && !isPassing(answer)) throw new ApiError(answer.status, answer.body);
+    if (answer && !isPassing(answer)) throw new ApiError(answer);
     await pause(pauseAfter(failures, answer));
   }
 }
@@ -240,7 +241,7 @@ export async function call(method, path, body, attempts = WRITE_ATTEMPTS) {
     // An aborted request never took effect, and its key is used up.
     const isAborted = answer?.body?.code === "aborted";
     const isFinal = answer && !isAborted && (answer.status === 429 || !isPassing(answer));
-    if (isFinal || failures === attempts) throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
+    if (isFinal || failures === attempts) throw new ApiError(answer);
     if (isAborted) key = newKey();
     await pause(pauseAfter(failures));
   }

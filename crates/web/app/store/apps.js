@@ -57,7 +57,7 @@ export async function interact(type, fields) {
   // The server's 401 would reload the page.
   if (!session.peek()?.account) throw new Error(t("Apps work only for people with an account. Ask for an invitation."));
   const answer = await ask("POST", "/v1/interactions", { body: { client: CLIENT, type, ...fields } }).catch(() => null);
-  if (answer?.status !== 200) throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
+  if (answer?.status !== 200) throw new ApiError(answer);
   return answer.body;
 }
 

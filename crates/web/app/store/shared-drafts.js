@@ -29,7 +29,7 @@ async function save({ channel, thread }, text, revision) {
   const answer = await ask("PUT", `${channelApi(channel)}/draft`, { key: newKey(), body });
   if (answer.status < 300) return { revision: answer.body.revision ?? null };
   if (answer.body.code === "changed_meanwhile") return "conflict";
-  if (isPassing(answer) || answer.body.code === "aborted") throw new ApiError(answer.status, answer.body);
+  if (isPassing(answer) || answer.body.code === "aborted") throw new ApiError(answer);
   // The draft stays on this device.
   return "refused";
 }

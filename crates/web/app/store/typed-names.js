@@ -55,7 +55,7 @@ export async function resolveNames(typed, signal) {
 export async function resolveNamesNow(typed) {
   const late = AbortSignal.timeout(ANSWER_MS);
   const resolved = await resolveNames(typed, late);
-  if (late.aborted) throw new ApiError(0, {});
+  if (late.aborted) throw new ApiError();
   if (resolved.problem) throw new Error(resolved.problem);
   return resolved;
 }

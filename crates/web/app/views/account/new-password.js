@@ -28,7 +28,7 @@ export async function setPassword(body, then) {
   const answer = await askWithCode("POST", body.code ? "/v1/team/join" : "/v1/password", body).catch(() => null);
   if (answer?.status !== 200) {
     Object.assign(link, { onUnauthorized, user });
-    throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
+    throw new ApiError(answer);
   }
   write(NOTE, await then?.() ?? {});
   // The secret of the link is used up.

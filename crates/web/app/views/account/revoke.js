@@ -19,7 +19,7 @@ export function tokenName({ kind, name }) {
 /** @returns {Promise<Token[]>} */
 export async function ownTokens() {
   const answer = await askOverHttp("GET", "/v1/tokens").catch(() => null);
-  if (answer?.status !== 200) throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
+  if (answer?.status !== 200) throw new ApiError(answer);
   return answer.body.tokens;
 }
 

@@ -23,7 +23,7 @@ async function send(fields) {
       isAddress ? t("The address or the password is wrong.") : t("The username or the password is wrong."),
     );
   }
-  if (answer?.status !== 200) throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
+  if (answer?.status !== 200) throw new ApiError(answer);
   await loadSession();
 }
 

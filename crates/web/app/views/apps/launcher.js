@@ -15,7 +15,7 @@ const NONE = t("No app has commands or shortcuts yet. An admin can add apps.");
 
 /** @param {string} typed */
 async function find(typed) {
-  if ((!typed || !apps.peek()) && !await loadApps()) throw new ApiError(0, {});
+  if ((!typed || !apps.peek()) && !await loadApps()) throw new ApiError();
   return commandChoices(typed.replace(/^\//, "")).map(({ name, content }) => ({ value: name, content }));
 }
 

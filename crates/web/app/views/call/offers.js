@@ -43,6 +43,6 @@ export async function sendOffer(key, fields) {
     return { status: answer.status, body: bodyOf(answer.status, await answer.text()) };
   };
   const { status, body } = await ask().catch(() => ({ status: 0, body: {} }));
-  if (status !== 200) throw new ApiError(status, body);
+  if (status !== 200) throw new ApiError({ status, body });
   return body;
 }

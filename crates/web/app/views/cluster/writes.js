@@ -66,7 +66,7 @@ export class TestWrites {
         isCreated = true;
         await ask("PUT", CHANNEL, { key: newKey() }).catch(() => null);
       } else if (answer && !isPassing(answer)) {
-        this.refusal.value = new ApiError(answer.status, answer.body).message;
+        this.refusal.value = new ApiError(answer).message;
         return this.close();
       }
     }

@@ -120,7 +120,7 @@ export async function runCommand(place) {
   if (runs.peek(key) && !runs.peek(key)?.failure) return "kept";
   runs.set(key, {});
   try {
-    if (!knownIn(text) && !await loadApps()) throw new ApiError(0, {});
+    if (!knownIn(text) && !await loadApps()) throw new ApiError();
     const outcome = knownIn(text) ? "ran" : await isMeantAsMessage(text) ? "message" : "kept";
     if (outcome === "ran") await carryOut(place, text);
     runs.delete(key);

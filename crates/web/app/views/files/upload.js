@@ -81,7 +81,7 @@ export async function upload(channel, file, watch) {
     const answer = await send(path, file, key, { ...watch, patienceMs: 3 * ANSWER_MS * failures });
     if (answer.status === 201) return answer.body.file;
     if (answer.body.code === "aborted") key = newKey();
-    else if (answer.status && !isPassing(answer)) throw new ApiError(answer.status, answer.body);
+    else if (answer.status && !isPassing(answer)) throw new ApiError(answer);
     await pause(pauseAfter(failures));
   }
 }

@@ -57,7 +57,7 @@ export function Form({ action, send, testid, class: classes, cancel, cancelLabel
     for (const input of form.querySelectorAll("input")) refusals.delete(input.id);
     try {
       const answer = await send(/** @type {any} */ (Object.fromEntries(new FormData(form))), form);
-      if (answer === null || answer?.status >= 300) throw new ApiError(answer?.status ?? 0, answer?.body ?? {});
+      if (answer === null || answer?.status >= 300) throw new ApiError(answer);
     } catch (error) {
       const input = inputAtFault(form, error, blame);
       if (input) refusals.set(input.id, reasonOf(error));

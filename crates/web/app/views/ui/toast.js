@@ -40,7 +40,7 @@ export function toast(text, { bad = false } = {}) {
 }
 
 /** The sentence for a refusal, or for no answer. @param {Answer | null | undefined} answer */
-export const problem = (answer) => new ApiError(answer?.status ?? 0, answer?.body ?? {}).message;
+export const problem = (answer) => new ApiError(answer).message;
 
 /** Whether a request succeeded. Otherwise a toast says why not. @param {Answer | null | undefined} answer */
 export function isDone(answer) {
