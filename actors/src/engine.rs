@@ -428,6 +428,10 @@ impl ReadKv for Engine {
     }
 
     fn scan(&self, table: Table, range: &KeyRange, direction: Direction, visit: Visit<'_>) -> Result<(), TableError> {
+        // A pair that cannot be read counts, too. The scan then reports the error.
+        if self.rows.is_empty(table, range, |list| self.tables.of(table, list).prefix(list).next().is_some()) {
+            return Ok(());
+        }
         scan_pairs(self.tables.parts(table, range, direction), direction, visit, Keyspace::range)
     }
 }

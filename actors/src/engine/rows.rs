@@ -1,26 +1,39 @@
-//! Caches the few records that nearly every call looks up: tokens, accounts, channels and the cluster's state.
+//! Caches the few records that nearly every call looks up: tokens, accounts with their groups, channels and the
+//! cluster's state.
 //!
 //! A lookup in the engine asks up to a dozen tables. Only the storage thread uses this cache, and it makes all writes.
 
-use lockstep_protocol::storage::kv::{Table, TableError};
-use std::cell::RefCell;
+use lockstep_protocol::storage::kv::{KeyRange, Table, TableError};
+use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
 
 /// The first letters of the cached keys.
 const KINDS: &[u8] = b"DbcdglpyzC";
+/// The reach of a user is cached, too. Other keys of its letter have large values.
+const REACH: &[u8] = b"Greach\0";
+/// The groups of a user. Each read position lists them, and most lists are empty.
+const GROUPS: &[u8] = b"Ggroup\0u\0";
 /// A full cache begins anew.
 const BYTES_MAX: usize = 16 << 20;
 const ROW_BYTES: usize = 100;
 
 type Value = Option<Vec<u8>>;
-type ByKey = HashMap<Box<[u8]>, Value>;
 
-/// The rows, also the absent ones, and their size.
 #[derive(Default)]
-pub struct Rows(RefCell<(ByKey, usize)>);
+pub struct Rows {
+    /// Also the absent rows. The prefix of an empty list counts as an absent row.
+    by_key: RefCell<HashMap<Box<[u8]>, Value>>,
+    bytes: Cell<usize>,
+}
 
 fn is_cached(table: Table, key: &[u8]) -> bool {
-    table == Table::Store && key.first().is_some_and(|kind| KINDS.contains(kind))
+    table == Table::Store && (key.first().is_some_and(|kind| KINDS.contains(kind)) || key.starts_with(REACH))
+}
+
+/// The prefix of the cached list that has this key.
+fn list_of(table: Table, key: &[u8]) -> Option<&[u8]> {
+    let user = key.strip_prefix(GROUPS).filter(|_| table == Table::Store)?;
+    key.get(..=GROUPS.len() + user.iter().position(|byte| *byte == 0)?)
 }
 
 fn size(key: &[u8], value: &Value) -> usize {
@@ -37,23 +50,56 @@ impl Rows {
         if !is_cached(table, key) {
             return read();
         }
-        let (rows, bytes) = &mut *self.0.borrow_mut();
-        if let Some(known) = rows.get(key) {
+        if let Some(known) = self.by_key.borrow().get(key) {
             return Ok(known.clone());
         }
-        if *bytes > BYTES_MAX {
-            (*rows, *bytes) = Default::default();
-        }
         let value = read()?;
-        *bytes += size(key, &value);
-        rows.insert(key.into(), value.clone());
+        self.insert(key, value.clone());
         Ok(value)
     }
 
-    pub fn forget(&mut self, table: Table, key: &[u8]) {
-        let (rows, bytes) = self.0.get_mut();
-        if is_cached(table, key) {
-            *bytes -= rows.remove(key).map_or(0, |value| size(key, &value));
+    /// True only if the range is empty. `has_pairs` asks the engine.
+    pub fn is_empty(&self, table: Table, range: &KeyRange, has_pairs: impl FnOnce(&[u8]) -> bool) -> bool {
+        let is_within = |list: &&[u8]| range.to.as_ref().is_some_and(|to| to.starts_with(list));
+        let Some(list) = list_of(table, &range.from).filter(is_within) else { return false };
+        if let Some(known) = self.by_key.borrow().get(list) {
+            return known.is_none();
         }
+        let has_pairs = has_pairs(list);
+        self.insert(list, has_pairs.then(Vec::new));
+        !has_pairs
+    }
+
+    fn insert(&self, key: &[u8], value: Value) {
+        if self.bytes.get() > BYTES_MAX {
+            self.by_key.take();
+            self.bytes.set(0);
+        }
+        self.bytes.update(|bytes| bytes + size(key, &value));
+        self.by_key.borrow_mut().insert(key.into(), value);
+    }
+
+    pub fn forget(&mut self, table: Table, key: &[u8]) {
+        if let Some(key) = is_cached(table, key).then_some(key).or_else(|| list_of(table, key)) {
+            *self.bytes.get_mut() -= self.by_key.get_mut().remove(key).map_or(0, |value| size(key, &value));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_list_is_known_to_be_empty_until_one_of_its_keys_is_written() {
+        let mut rows = Rows::default();
+        let range = |to: &[u8]| KeyRange { from: b"Ggroup\0u\0ada\0".to_vec(), to: Some(to.to_vec()) };
+        let of_ada = range(b"Ggroup\0u\0ada\0\xff");
+        assert!(rows.is_empty(Table::Store, &of_ada, |_| false));
+        rows.forget(Table::Store, b"Ggroup\0u\0adam\0ops\0");
+        assert!(rows.is_empty(Table::Store, &of_ada, |_| unreachable!("it is cached")));
+        assert!(!rows.is_empty(Table::Store, &range(b"H"), |_| false), "this range goes beyond the list");
+        rows.forget(Table::Store, b"Ggroup\0u\0ada\0ops\0");
+        assert!(!rows.is_empty(Table::Store, &of_ada, |_| true));
     }
 }

@@ -25,7 +25,8 @@ use std::collections::{BTreeMap, VecDeque};
 
 pub use crate::types::events::{ACCOUNTS, Change, Event};
 
-/// How many messages are read ahead. A channel's messages are stored together, and events are mostly read in sequence.
+/// How many messages are read ahead, from a channel's second post on. Its messages are stored together, but a page takes
+/// about six scans, and a single message only one.
 const READ_AHEAD: u32 = 100;
 /// After this much, messages are read one by one. Else events of many channels would each read and keep a full page.
 const READ_AHEAD_BYTES_MAX: usize = 2 << 20;
@@ -226,10 +227,7 @@ impl<'k> Subjects<'k> {
             | Change::MessageReacted { id, .. }
             | Change::PreviewChanged { id, .. }
             | Change::CallChanged { id, .. } => {
-                let Ok(NotedMessage { message, notes }) = export::read(self.kv, &ReadMessage { id: *id })? else {
-                    return Ok(None);
-                };
-                Subject::Message(message, notes)
+                return self.single(*id);
             }
             Change::ChannelCreated { channel }
             | Change::ChannelRemoved { channel }
@@ -266,9 +264,17 @@ impl<'k> Subjects<'k> {
         }))
     }
 
+    fn single(&self, id: Timestamp) -> Result<Option<Subject>> {
+        let found = export::read(self.kv, &ReadMessage { id })?.ok();
+        Ok(found.map(|NotedMessage { message, notes }| Subject::Message(message, notes)))
+    }
+
     fn posted(&mut self, channel: &ChannelName, id: Timestamp) -> Result<Option<Subject>> {
-        let next = self.ahead.get(channel).and_then(VecDeque::front);
-        if next.is_none_or(|(message, _)| message.id != id) {
+        let Some(ahead) = self.ahead.get(channel) else {
+            self.ahead.insert(channel.clone(), VecDeque::new());
+            return self.single(id);
+        };
+        if ahead.front().is_none_or(|(message, _)| message.id != id) {
             let ahead = self.read_ahead(channel, id)?;
             self.read_bytes += ahead.iter().map(|(message, notes)| message_bytes(message, notes)).sum::<usize>();
             self.ahead.insert(channel.clone(), ahead);
@@ -299,12 +305,14 @@ mod tests {
     fn events_of_many_channels_read_little_ahead() {
         let (mut cluster, mut firsts, long) = (Cluster::open(), Vec::new(), "x".repeat(40_000));
         for (at, name) in (1..=20).map(|number| (100 * number, format!("c{number}"))) {
-            cluster.run(at, vec![posting("ada", &name, "first")]);
+            cluster.run(at, vec![posting("ada", &name, "short"); 2]);
             firsts.extend(cluster.events.clone());
             cluster.run(at + 1, vec![posting("ada", &name, &long); 10]);
         }
         let mut subjects = Subjects::of(&cluster.disk);
-        for event in &firsts {
+        assert!(subjects.read(&firsts[0]).expect("reads").is_some());
+        assert_eq!(subjects.read_bytes, 0, "the first post of a channel is read alone");
+        for event in &firsts[1..] {
             assert!(subjects.read(event).expect("reads").is_some());
         }
         assert!((1 << 20..2 * READ_AHEAD_BYTES_MAX).contains(&subjects.read_bytes), "{}", subjects.read_bytes);

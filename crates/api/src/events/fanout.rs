@@ -4,7 +4,7 @@
 
 use lockstep_chat::{ChannelName, UserName};
 use lockstep_protocol::feed::{ACCOUNTS, Change, FeedEvent};
-use std::collections::{BTreeSet, HashMap, VecDeque};
+use std::collections::{HashMap, VecDeque};
 use std::hash::{BuildHasher, RandomState};
 use std::ops::Range;
 use std::sync::Arc;
@@ -24,7 +24,7 @@ pub(super) enum Topic<'t> {
     Team,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct StreamId(usize);
 
 #[derive(Default)]
@@ -52,7 +52,7 @@ pub(super) struct Fanout {
     hasher: RandomState,
     streams: Vec<Stream>,
     free: Vec<StreamId>,
-    by_topic: BTreeSet<(u64, StreamId)>,
+    by_topic: HashMap<u64, Vec<StreamId>>,
     /// The sequence number and the topics of each buffered event. It is much faster to read than the events.
     history: VecDeque<(u64, u64)>,
 }
@@ -80,11 +80,18 @@ impl Fanout {
     pub(super) fn set_topics<'t>(&mut self, id: StreamId, topics: impl Iterator<Item = Topic<'t>>) {
         let mut new = Vec::from_iter(topics.map(|topic| self.hasher.hash_one(topic)));
         new.sort_unstable();
+        new.dedup();
         let old = &mut self.streams[id.0].topics;
         for gone in old.iter().filter(|topic| new.binary_search(topic).is_err()) {
-            self.by_topic.remove(&(*gone, id));
+            let Some(streams) = self.by_topic.get_mut(gone) else { continue };
+            streams.retain(|other| *other != id);
+            if streams.is_empty() {
+                self.by_topic.remove(gone);
+            }
         }
-        self.by_topic.extend(new.iter().filter(|topic| old.binary_search(topic).is_err()).map(|topic| (*topic, id)));
+        for added in new.iter().filter(|topic| old.binary_search(topic).is_err()) {
+            self.by_topic.entry(*added).or_default().push(id);
+        }
         *old = new;
     }
 
@@ -137,7 +144,7 @@ impl Fanout {
         let (mut topics, is_prompt) = (Vec::from_iter(topics), self.len() <= PROMPT_STREAMS_MAX);
         topics.sort_unstable_by_key(|(_, (events, _))| events.start);
         for (topic, (events, is_urgent)) in topics {
-            for (_, id) in self.by_topic.range((topic, StreamId(0))..).take_while(|(other, _)| *other == topic) {
+            for id in self.by_topic.get(&topic).into_iter().flatten() {
                 let stream = &mut self.streams[id.0];
                 stream.add_due(events.clone());
                 if is_urgent || is_prompt {

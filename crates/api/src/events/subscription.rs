@@ -12,10 +12,11 @@ use lockstep_chat::{AccountChange, ChannelName};
 use lockstep_protocol::feed::{Change, Feed, FeedEvent, Follower, Position, Step};
 use lockstep_protocol::ids::Index;
 use std::collections::BTreeSet;
+use std::pin::Pin;
 use std::time::{Duration, Instant};
 use tokio::sync::{oneshot, watch};
 use tokio::task::JoinHandle;
-use tokio::time::{sleep, sleep_until};
+use tokio::time::{Sleep, sleep, sleep_until};
 
 /// After about this time without an event, the client gets its position as a keep-alive.
 const QUIET_MAX: Duration = Duration::from_secs(4);
@@ -73,6 +74,8 @@ pub struct Subscription {
     session_end: SessionEnd,
     news: watch::Receiver<()>,
     last_sent_at: Instant,
+    /// Moving a timer is much cheaper than making one for each wait.
+    keep_alive: Pin<Box<Sleep>>,
     leaves_at: Option<Instant>,
     /// Counts the items that `next` gave last, or the fetch.
     claim: Claim,
@@ -127,6 +130,7 @@ impl Subscription {
             is_fetch_outdated: false,
             news,
             last_sent_at: Instant::now(),
+            keep_alive: Box::pin(sleep(QUIET_MAX)),
             leaves_at: None,
             claim,
             signals: None,
@@ -155,7 +159,8 @@ impl Subscription {
     async fn wait(&mut self, items: &mut Vec<StreamItem>) {
         let quiet_until = self.last_sent_at + QUIET_MAX;
         let into_slot = (quiet_until - self.slot.shared.begun).subsec_micros() % KEEP_ALIVE_SLOT_US;
-        let keep_alive = quiet_until + Duration::from_micros((KEEP_ALIVE_SLOT_US - into_slot).into());
+        let due_at = quiet_until + Duration::from_micros((KEEP_ALIVE_SLOT_US - into_slot).into());
+        self.keep_alive.as_mut().reset(due_at.into());
         let signal = OptionFuture::from(self.signals.as_mut().map(Listener::next));
         tokio::select! {
             biased;
@@ -167,7 +172,7 @@ impl Subscription {
                 Notice::Status { status, .. } if !(self.scope.may_see(&status.place.channel) && self.scope.knows(&status.place.user)) => {}
                 Notice::Typing { .. } | Notice::Presence { .. } | Notice::OfApp { .. } | Notice::AppsChanged | Notice::Status { .. } => items.push(StreamItem::Signal(notice)),
             },
-            () = sleep_until(keep_alive.into()) => {}
+            () = &mut self.keep_alive => {}
         }
     }
 
