@@ -25,6 +25,7 @@ pub mod lock_manager;
 pub mod metrics;
 mod moving;
 pub mod node;
+pub mod priority;
 pub mod runtime;
 pub mod storage;
 pub mod sync;

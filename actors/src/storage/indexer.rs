@@ -22,6 +22,7 @@ pub type Erase = Sender<io::Result<()>>;
 /// Dropping the result stops the thread after its current step.
 pub fn start(mut updater: IndexUpdater, freezer: Freezer) -> Result<Background<Erase>, TableError> {
     Background::start("indexer", move |requests: Receiver<Erase>| {
+        crate::priority::lower(); // An index that catches up would otherwise take half of the CPU time from requests.
         let mut pause = Duration::ZERO;
         loop {
             let request = match requests.recv_timeout(pause) {

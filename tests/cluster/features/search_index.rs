@@ -5,6 +5,12 @@ use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL};
 use serde_json::{Value, json};
 
+fn niceness(pid: u32, thread: &str) -> Option<i32> {
+    let tasks = std::fs::read_dir(format!("/proc/{pid}/task")).ok()?.flatten();
+    let mut stats = tasks.filter_map(|task| std::fs::read_to_string(task.path().join("stat")).ok());
+    stats.find_map(|stat| stat.split_once(&format!("({thread}) "))?.1.split(' ').nth(16)?.parse().ok())
+}
+
 #[test]
 fn a_search_stays_right_while_the_index_is_stale_deleted_or_damaged() {
     let (mut cluster, tokens) = closed(SMALL);
@@ -25,10 +31,15 @@ fn a_search_stays_right_while_the_index_is_stale_deleted_or_damaged() {
         let second = get(&format!("&cursor={}", first["next"].as_str().expect("a cursor")));
         assert_eq!([&first, &second].map(|page| &page["messages"][0]["text"]), ["deployed two", "deploy one"]);
         assert_eq!(second["has_more"], false);
+        let in_no_conversation = Person(cluster, token).does("GET", "/v1/search?q=depl+in:@bob", &Value::Null);
+        assert_eq!(in_no_conversation["messages"], json!([]));
     };
     cluster.node(1).stop();
     cluster.node(1).start();
     indexed(&cluster);
+    for thread in ["indexer", "merge_thread_0"] {
+        assert!(niceness(cluster.node(1).id(), thread) >= Some(10), "{thread} yields to requests");
+    }
     Person(&cluster, token).does("PATCH", &format!("/v1/messages/{}", ids[1]), &json!({ "text": "deployed two" }));
     check(&cluster);
     std::fs::rename(&folder, cluster.path("deleted")).expect("moved");

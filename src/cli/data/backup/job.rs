@@ -32,8 +32,6 @@ const POLL: Duration = Duration::from_secs(2);
 const SAVE_INTERVAL: Duration = Duration::from_secs(60);
 const PATIENCE: Duration = Duration::from_secs(30);
 const PARTS_AT_ONCE: usize = 4;
-/// The chat comes first, but the backup must not starve.
-const NICENESS: i32 = 10;
 /// The other gateways have had their turn after this time.
 const TURNS: Duration = Duration::from_secs(5);
 
@@ -100,7 +98,7 @@ impl Attempt {
         let (sender, done) = oneshot::channel();
         let attempt = self.clone();
         let started = std::thread::Builder::new().name("backup".into()).spawn(move || {
-            let _ = rustix::process::setpriority_process(Some(rustix::thread::gettid()), NICENESS); // It is only a courtesy.
+            lockstep_actors::priority::lower();
             sender.send(block_on(attempt.make()))
         });
         let result = tokio::select! {
