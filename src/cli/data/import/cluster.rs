@@ -199,8 +199,12 @@ impl Cluster {
     /// That version begins manifests, guests, groups and the read of addresses.
     pub async fn is_of_version_11(&self) -> Result<bool, Failure> {
         let Some(operator) = &self.operator else { return Ok(true) };
-        let answer = operator.ask(ReadAddresses { users: Vec::new() }.into()).await?;
-        Ok(answer != Answer::Failed(OperationError::UpgradeUnfinished))
+        match retry_overloaded(PAUSE, async || operator.ask(ReadAddresses { users: Vec::new() }.into()).await).await? {
+            Answer::Read(..) => Ok(true),
+            Answer::Failed(OperationError::UpgradeUnfinished) => Ok(false),
+            Answer::Failed(error) => Err(failed(error)),
+            Answer::Written(..) | Answer::Operator(_) => Err(unexpected()),
+        }
     }
 
     pub async fn addresses(&self, users: &[UserName]) -> Result<BTreeMap<UserName, EmailAddress>, Failure> {
