@@ -12,7 +12,7 @@ use serde_json::Value;
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// The arguments that the commands of this file and `webhook` share.
+/// The arguments that the commands for accounts share.
 #[derive(Debug, Args)]
 #[command(mut_arg("config", |config| config.global(true)))]
 pub struct Target {

@@ -196,11 +196,15 @@ async fn run(
     context.caller_error = caller_error;
     context.ignored = unused.into();
     let output = (call.run)(&context, Sent { variables, query }, Source::Http(request, payload)).await;
-    let mut response = output.map_or_else(|error| error.error_response(), |output| response(output, context.receipt()));
+    let response = output.map_or_else(|error| error.error_response(), |output| response(output, context.receipt()));
+    Ok(with_ignored(response, &context))
+}
+
+fn with_ignored(mut response: HttpResponse, context: &Context<'_>) -> HttpResponse {
     if let Some(names) = ignored::header(&context.ignored.borrow()) {
         response.headers_mut().insert(IGNORED, names);
     }
-    Ok(response)
+    response
 }
 
 /// The caller of a request. A read that does not depend on its caller goes on anonymously after an error.

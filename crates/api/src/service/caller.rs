@@ -54,7 +54,7 @@ impl Caller<'_> {
     }
 
     pub fn require_proof(&self) -> Result<(), ApiError> {
-        self.proven().map(drop).ok_or_else(|| Failure::Operation(Refusal::Unauthenticated.into()).into())
+        self.proven().map(drop).ok_or_else(|| Refusal::Unauthenticated.into())
     }
 
     /// The client that the caller's limits count for, if the caller has a proof.
@@ -119,7 +119,7 @@ impl ClientService {
                 _ => !self.is_closed(),
             },
         };
-        if is_known { Ok(()) } else { Err(Failure::Operation(Refusal::Unauthenticated.into()).into()) }
+        if is_known { Ok(()) } else { Err(Refusal::Unauthenticated.into()) }
     }
 
     /// Checks that the cluster knows the caller, whatever the scope of the token. This does not count as a use.
@@ -128,9 +128,7 @@ impl ClientService {
             return Ok(self.read(caller.attach_or_anonymous(ReadAccess)?).await.map(drop)?);
         };
         match self.valid_token(hash).await?.kind {
-            TokenKind::Link | TokenKind::Assistant(_) => {
-                Err(Failure::Operation(Refusal::Unauthenticated.into()).into())
-            }
+            TokenKind::Link | TokenKind::Assistant(_) => Err(Refusal::Unauthenticated.into()),
             TokenKind::Browser | TokenKind::Program { .. } | TokenKind::Webhook { .. } => Ok(()),
         }
     }

@@ -4,7 +4,6 @@ use super::OauthError;
 use actix_web::{HttpRequest, web};
 use lockstep_actors::wall_clock::now;
 use lockstep_api::auth::seals::Sealed;
-use lockstep_api::error::ApiError;
 use lockstep_api::http::{body, caller};
 use lockstep_api::limits::key::subscriber;
 use lockstep_api::parse::names;
@@ -15,7 +14,6 @@ use lockstep_outgoing::is_loopback;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use std::time::Instant;
 use url::Url;
 
 const DOCUMENT_BYTES_MAX: usize = 16 << 10;
@@ -139,7 +137,7 @@ pub(super) async fn register(
     payload: web::Payload,
 ) -> Result<Value, OauthError> {
     let network = api.proxies.client(request).map(subscriber);
-    api.registration_quotas.count(network, Instant::now()).map_err(|seconds| ApiError::TooOften { seconds })?;
+    api.registration_quotas.admit(network)?;
     caller::admit(api, request, None)?;
     let body = body::read(payload, &api.limits).await?;
     let metadata = Some(&body).filter(|body| body.len() <= DOCUMENT_BYTES_MAX);

@@ -17,7 +17,6 @@ use lockstep_chat::{
 };
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
-use std::time::Instant;
 use url::Url;
 use utoipa::ToSchema;
 
@@ -168,8 +167,7 @@ impl Call for Open {
     async fn handle(self, context: &Context<'_>, sent: AuthorizationUrl) -> Answered<Self> {
         context.caller.require_proof()?;
         context.check_writer(None).await?;
-        let counted = context.api.consent_quotas.count(context.me()?, Instant::now());
-        counted.map_err(|seconds| ApiError::TooOften { seconds })?;
+        context.api.consent_quotas.admit(context.me()?)?;
         let url = Some(&sent.url).filter(|url| url.len() <= URL_BYTES_MAX).and_then(|url| Url::parse(url).ok());
         let url = url.ok_or_else(|| Invalid::new("url", "must be the whole address, of at most 8,000 bytes"))?;
         let (request, receiver) = open(context, &url).await?;
