@@ -16,6 +16,8 @@ use tokio::time::{sleep, timeout};
 
 const NODES: u32 = 3;
 const TIMEOUT: Duration = Duration::from_secs(120);
+/// The highest node takes over 30 s after its return. After a probation, as in a later run, it waits 15 minutes.
+const TAKEOVER_MAX: Duration = Duration::from_secs(35);
 /// This file says that the directory is ours. After the set-up, it describes the company.
 const MARK: &str = "company";
 
@@ -67,7 +69,7 @@ impl Servers {
         Ok(servers)
     }
 
-    /// Waits until the cluster is at rest: whole, led by its highest node, and with its search indexes.
+    /// Waits until the cluster is at rest: whole, with no takeover due, and with its search indexes.
     async fn restart(&mut self) -> Result<(), Failure> {
         self.children.kill();
         self.processes.clear();
@@ -75,13 +77,14 @@ impl Servers {
             self.processes
                 .push(Process { name: member.name.clone(), pid: self.children.start_with(&self.layout, member, &[])? });
         }
-        let is_whole =
-            |seen: &Seen| seen.serves && seen.primary == NODES && (seen.replicas.len(), seen.witnesses) == (3, 2);
+        let is_whole = |seen: &Seen| seen.serves && (seen.replicas.len(), seen.witnesses) == (3, 2);
         let late =
             || Failure::new(format!("the cluster does not get ready; see the logs in {}", self.layout.dir.display()));
         let client = Client::of(self.gateways()?);
         let client = if self.is_founded { client.with_token(&self.token(0))? } else { client };
-        Watch::through(vec![client]).wait_until(TIMEOUT, is_whole).await.ok_or_else(late)?;
+        let watch = Watch::through(vec![client]);
+        watch.wait_until(TIMEOUT, is_whole).await.ok_or_else(late)?;
+        watch.wait_until(TAKEOVER_MAX, |seen| is_whole(seen) && seen.primary == NODES).await;
         timeout(TIMEOUT, self.until_indexed()).await.map_err(|_| late())
     }
 
