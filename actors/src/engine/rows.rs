@@ -3,16 +3,13 @@
 //!
 //! A lookup in the engine asks up to a dozen tables. Only the storage thread uses this cache, and it makes all writes.
 
+use lockstep_chat::{hot_list_of, is_hot_key};
 use lockstep_protocol::storage::kv::{KeyRange, Table, TableError};
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
 
-/// The first letters of the cached keys.
-const KINDS: &[u8] = b"DbcdglpyzC";
-/// The reach of a user is cached, too. Other keys of its letter have large values.
-const REACH: &[u8] = b"Greach\0";
-/// The groups of a user. Each read position lists them, and most lists are empty.
-const GROUPS: &[u8] = b"Ggroup\0u\0";
+/// The first letters of the cached keys of the crate `protocol`.
+const PROTOCOL_KINDS: &[u8] = b"bg";
 /// A full cache begins anew.
 const BYTES_MAX: usize = 16 << 20;
 const ROW_BYTES: usize = 100;
@@ -27,13 +24,12 @@ pub struct Rows {
 }
 
 fn is_cached(table: Table, key: &[u8]) -> bool {
-    table == Table::Store && (key.first().is_some_and(|kind| KINDS.contains(kind)) || key.starts_with(REACH))
+    table == Table::Store && (key.first().is_some_and(|kind| PROTOCOL_KINDS.contains(kind)) || is_hot_key(key))
 }
 
 /// The prefix of the cached list that has this key.
 fn list_of(table: Table, key: &[u8]) -> Option<&[u8]> {
-    let user = key.strip_prefix(GROUPS).filter(|_| table == Table::Store)?;
-    key.get(..=GROUPS.len() + user.iter().position(|byte| *byte == 0)?)
+    hot_list_of(key).filter(|_| table == Table::Store)
 }
 
 fn size(key: &[u8], value: &Value) -> usize {

@@ -97,3 +97,12 @@ fn a_new_role_brings_nobody_back_into_a_channel() {
     let many = change_group("ops", GroupChange::Channels(vec![channel("plans"); 21]));
     assert_eq!(cluster.by("ada", many), refused(PeopleRefusal::TooManyChannels.into()));
 }
+
+#[test]
+fn the_hot_keys_are_those_of_the_layout() {
+    let [bob, ops] = ["bob", "ops"].map(|name| crate::UserName::new(name).expect("a name"));
+    let list = super::key("u", &[&bob]);
+    assert_eq!(crate::hot_list_of(&super::key("u", &[&bob, &ops])), Some(&list[..]));
+    assert_eq!(crate::hot_list_of(&super::key("m", &[&ops, &bob])), None);
+    assert!(crate::is_hot_key(&crate::table::keys::reach(&bob)) && !crate::is_hot_key(&list));
+}

@@ -4,6 +4,7 @@ pub mod blocks;
 pub(crate) mod counts;
 pub mod failure;
 pub mod hints;
+pub mod hot;
 pub mod keys;
 pub mod kv;
 pub mod memo;

@@ -18,7 +18,8 @@ pub(crate) fn put(store: &mut Overlay<'_>, channel: &ChannelName, id: Timestamp,
     store.set(keys::notes(channel, id), (!notes.is_empty()).then(|| encode(&notes)));
 }
 
-pub(crate) fn is_deleted(notes: &[Note]) -> bool {
+/// Whether these are the notes of a deleted message.
+pub fn is_deleted(notes: &[Note]) -> bool {
     notes.iter().any(|note| matches!(note, Note::DeletedAt(_)))
 }
 
