@@ -4,7 +4,7 @@
 
 use lockstep_chat::{ChannelName, UserName};
 use lockstep_protocol::feed::{ACCOUNTS, Change, FeedEvent};
-use std::collections::{HashMap, VecDeque};
+use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::hash::{BuildHasher, RandomState};
 use std::ops::Range;
 use std::sync::Arc;
@@ -14,6 +14,10 @@ use tokio::sync::Notify;
 const PROMPT_STREAMS_MAX: usize = 500;
 /// Further ranges of a stream are joined to its last one.
 const RANGES_MAX: usize = 64;
+/// An event wakes this many streams of a topic at once. The others queue, so that a post to everybody delays no other post.
+const AT_ONCE_MAX: usize = 256;
+/// How many queued streams wake between two turns of the thread's other tasks.
+const TURN_STREAMS: usize = 32;
 
 #[derive(Clone, Copy, Hash)]
 pub(super) enum Topic<'t> {
@@ -24,7 +28,7 @@ pub(super) enum Topic<'t> {
     Team,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct StreamId(usize);
 
 #[derive(Default)]
@@ -34,6 +38,7 @@ struct Stream {
     /// The sequence numbers of the unread events that the stream may want, in order.
     due: VecDeque<Range<u64>>,
     bell: Arc<Notify>,
+    is_queued: bool,
 }
 
 impl Stream {
@@ -52,7 +57,8 @@ pub(super) struct Fanout {
     hasher: RandomState,
     streams: Vec<Stream>,
     free: Vec<StreamId>,
-    by_topic: HashMap<u64, Vec<StreamId>>,
+    by_topic: BTreeSet<(u64, StreamId)>,
+    queue: VecDeque<StreamId>,
     /// The sequence number and the topics of each buffered event. It is much faster to read than the events.
     history: VecDeque<(u64, u64)>,
 }
@@ -80,18 +86,11 @@ impl Fanout {
     pub(super) fn set_topics<'t>(&mut self, id: StreamId, topics: impl Iterator<Item = Topic<'t>>) {
         let mut new = Vec::from_iter(topics.map(|topic| self.hasher.hash_one(topic)));
         new.sort_unstable();
-        new.dedup();
         let old = &mut self.streams[id.0].topics;
         for gone in old.iter().filter(|topic| new.binary_search(topic).is_err()) {
-            let Some(streams) = self.by_topic.get_mut(gone) else { continue };
-            streams.retain(|other| *other != id);
-            if streams.is_empty() {
-                self.by_topic.remove(gone);
-            }
+            self.by_topic.remove(&(*gone, id));
         }
-        for added in new.iter().filter(|topic| old.binary_search(topic).is_err()) {
-            self.by_topic.entry(*added).or_default().push(id);
-        }
+        self.by_topic.extend(new.iter().filter(|topic| old.binary_search(topic).is_err()).map(|topic| (*topic, id)));
         *old = new;
     }
 
@@ -144,14 +143,34 @@ impl Fanout {
         let (mut topics, is_prompt) = (Vec::from_iter(topics), self.len() <= PROMPT_STREAMS_MAX);
         topics.sort_unstable_by_key(|(_, (events, _))| events.start);
         for (topic, (events, is_urgent)) in topics {
-            for id in self.by_topic.get(&topic).into_iter().flatten() {
+            let receivers = self.by_topic.range((topic, StreamId(0))..=(topic, StreamId(usize::MAX)));
+            for (number, (_, id)) in receivers.enumerate() {
                 let stream = &mut self.streams[id.0];
                 stream.add_due(events.clone());
-                if is_urgent || is_prompt {
+                if !is_urgent && !is_prompt {
+                    continue;
+                }
+                if number < AT_ONCE_MAX {
                     stream.bell.notify_one();
+                } else if !std::mem::replace(&mut stream.is_queued, true) {
+                    self.queue.push_back(*id);
                 }
             }
         }
+    }
+
+    pub(super) fn has_queue(&self) -> bool {
+        !self.queue.is_empty()
+    }
+
+    /// Wakes the first streams of the queue. Returns whether more wait.
+    pub(super) fn wake_queued(&mut self) -> bool {
+        for id in self.queue.drain(..TURN_STREAMS.min(self.queue.len())) {
+            let stream = &mut self.streams[id.0];
+            stream.is_queued = false;
+            stream.bell.notify_one();
+        }
+        self.has_queue()
     }
 }
 
@@ -189,31 +208,61 @@ mod tests {
     use futures_util::FutureExt;
     use lockstep_protocol::feed::{Event, Subject};
 
+    fn stream(fanout: &mut Fanout, topics: &[Topic<'_>]) -> (StreamId, Arc<Notify>) {
+        let (id, bell) = fanout.add();
+        fanout.set_topics(id, topics.iter().copied());
+        (id, bell)
+    }
+
+    fn route(fanout: &mut Fanout, sequence: u64, change: Change) {
+        let event = Event { at: Default::default(), user: UserName::operator(), change };
+        let id = "1-1-0".parse().expect("a position");
+        let one = FeedEvent { id, event, subject: Subject::Account, concerned: Vec::new() };
+        fanout.route(sequence..sequence + 1, |_| Some(&one));
+    }
+
+    fn post(channel: &ChannelName) -> Change {
+        Change::MessagePosted { channel: channel.clone(), is_first: false }
+    }
+
+    fn has_woken((_, bell): &(StreamId, Arc<Notify>)) -> bool {
+        bell.notified().now_or_never().is_some()
+    }
+
     #[test]
     fn an_event_wakes_only_its_receivers() {
-        let (mut fanout, [ops, dev]) =
-            (Fanout::default(), ["ops", "dev"].map(|name| ChannelName::new(name).expect("a name")));
-        let streams =
-            [Topic::Channel(&ops), Topic::Channel(&dev), Topic::User("anonymous"), Topic::AllPublic].map(|topic| {
-                let (id, bell) = fanout.add();
-                fanout.set_topics(id, [topic].into_iter());
-                (id, bell)
-            });
-        let mut woken = |change| {
-            let event = Event { at: Default::default(), user: UserName::operator(), change };
-            let one = FeedEvent {
-                id: "1-1-0".parse().expect("a position"),
-                event,
-                subject: Subject::Account,
-                concerned: Vec::new(),
-            };
-            fanout.route(7..8, |_| Some(&one));
-            streams.each_ref().map(|(_, bell)| bell.notified().now_or_never().is_some())
-        };
-        assert_eq!(woken(Change::MessagePosted { channel: ops.clone(), is_first: false }), [true, false, false, true]);
+        let mut fanout = Fanout::default();
+        let [ops, dev] = ["ops", "dev"].map(|name| ChannelName::new(name).expect("a name"));
+        let topics = [Topic::Channel(&ops), Topic::Channel(&dev), Topic::User("anonymous"), Topic::AllPublic];
+        let streams = topics.map(|topic| stream(&mut fanout, &[topic]));
+        route(&mut fanout, 7, post(&ops));
+        assert_eq!(streams.each_ref().map(has_woken), [true, false, false, true]);
         let read = Change::ConversationRead { channel: ops, reader: UserName::anonymous(), id: Default::default() };
-        assert_eq!(woken(read), [false, false, true, false]);
+        route(&mut fanout, 8, read);
+        assert_eq!(streams.each_ref().map(has_woken), [false, false, true, false]);
         streams.into_iter().for_each(|(id, _)| fanout.remove(id));
         assert!(fanout.by_topic.is_empty() && fanout.len() == 0);
+    }
+
+    #[test]
+    fn a_large_audience_wakes_in_turns_and_a_small_one_does_not_wait_for_it() {
+        let mut fanout = Fanout::default();
+        let [all, ops] = ["all", "ops"].map(|name| ChannelName::new(name).expect("a name"));
+        let crowd = Vec::from_iter((0..1_000).map(|_| stream(&mut fanout, &[Topic::Channel(&all)])));
+        let last = stream(&mut fanout, &[Topic::Channel(&all), Topic::Channel(&ops)]);
+        let woken = || crowd.iter().filter(|one| has_woken(one)).count();
+        for round in [10, 20] {
+            route(&mut fanout, round, post(&all));
+            route(&mut fanout, round + 1, post(&all));
+            assert_eq!((woken(), has_woken(&last)), (AT_ONCE_MAX, false));
+            assert_eq!(fanout.queue.len(), 1_001 - AT_ONCE_MAX, "a stream queues once");
+            route(&mut fanout, round + 2, post(&ops));
+            assert!(has_woken(&last));
+            assert_eq!(fanout.due(last.0, round), round..round + 3, "it gets the earlier posts first");
+            assert!(fanout.wake_queued());
+            assert_eq!(woken(), TURN_STREAMS);
+            while fanout.wake_queued() {}
+            assert_eq!((woken(), has_woken(&last)), (1_000 - AT_ONCE_MAX - TURN_STREAMS, true));
+        }
     }
 }

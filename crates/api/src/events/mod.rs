@@ -2,7 +2,7 @@
 //!
 //! - The gateway follows the feed from the first subscription until 60 s after the last one ends.
 //! - Clients with new events are woken together, at most every 20 ms, so a client gets several events in one write.
-//!   While the thread is busy, the pause grows to 100 ms.
+//!   While the thread is busy, the pause grows to 100 ms. A large audience is woken in turns with other work.
 //! - The primary authorizes each client. After a change of its account, the client is authorized again before it gets
 //!   later events.
 //! - A client is only a position in the buffer, so a slow client costs no memory. A client that falls behind the buffer
@@ -259,7 +259,7 @@ impl Shared {
     }
 
     /// Adds a data node's answer to the buffer. Wakes the streams that may want its events.
-    fn hear(&self, feed: Feed) -> Heard {
+    fn hear(self: &Arc<Self>, feed: Feed) -> Heard {
         let now = self.now();
         let mut state = self.state();
         let had_events = state.has_events;
@@ -287,7 +287,11 @@ impl Shared {
             let bytes = frame.bytes();
             (frame, bytes)
         });
+        let had_queue = fanout.has_queue();
         fanout.route(old_end..buffer.end(), |sequence| Some(buffer.get(sequence)?.1.feed_event()));
+        if !had_queue && fanout.has_queue() {
+            actix_rt::spawn(self.clone().wake_queued());
+        }
         fanout.forget(|sequence| buffer.has_evicted(sequence));
         if buffer.has_evicted(old_end) {
             fanout.tell_all(buffer.end());
@@ -302,6 +306,13 @@ impl Shared {
         }
         state.buffer.trim(now);
         if is_news { Heard::More } else { heard }
+    }
+
+    /// The streams share this thread. So those of one turn run before this task goes on.
+    async fn wake_queued(self: Arc<Self>) {
+        while self.state().fanout.wake_queued() {
+            tokio::task::yield_now().await;
+        }
     }
 
     /// Whether there was a client within `IDLE_MAX`. If not, this resets the state, and the next client restarts the
