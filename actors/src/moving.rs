@@ -1,8 +1,8 @@
 //! Applies `lockstep_protocol::moving` to a storage that is not served yet.
 
 use crate::engine::Engine;
-use crate::runtime::clock::wall_us;
-use lockstep_protocol::ids::{Address, Peer, Timestamp, WriteId};
+use crate::wall_clock;
+use lockstep_protocol::ids::{Address, Peer, WriteId};
 use lockstep_protocol::moving::moved;
 use lockstep_protocol::storage::{Recovered, Storage, StorageError, StorageRequest};
 
@@ -15,7 +15,7 @@ pub(crate) fn adopt_address(
     let me = Peer { voter: identity.voter.clone(), incarnation: identity.incarnation, address: address.clone() };
     let Some(seat) = vote.view.seat(&me.voter).filter(|seat| seat.address != *address) else { return Ok(()) };
     let change = format!("the address of {} has changed from {} to {address}", me.voter, seat.address);
-    let Some(vote) = moved(vote, &me, Timestamp(wall_us())) else {
+    let Some(vote) = moved(vote, &me, wall_clock::now()) else {
         log::warn!(
             "{change}; it has no vote until the other voters list it again. If they cannot, set the old address"
         );

@@ -8,6 +8,7 @@
 
 use super::heard::make_room;
 use crate::lock;
+use crate::wall_clock;
 use lockstep_protocol::ids::{Millis, Now, Timestamp};
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -38,11 +39,6 @@ pub struct Clock {
     is_logged: AtomicBool,
 }
 
-/// The unchecked system time, in microseconds since 1970.
-pub fn wall_us() -> u64 {
-    crate::wall_clock::now().0
-}
-
 fn micros(duration: Duration) -> i64 {
     i64::try_from(duration.as_micros()).unwrap_or(i64::MAX)
 }
@@ -64,7 +60,7 @@ fn plausible(wall: i64, mut others: Vec<i64>, expected: i64) -> i64 {
 
 impl Default for Clock {
     fn default() -> Self {
-        Self::starting_at(signed(wall_us()))
+        Self::starting_at(signed(wall_clock::now().0))
     }
 }
 
@@ -90,7 +86,7 @@ impl Clock {
     }
 
     pub fn now(&self) -> Now {
-        let (elapsed, wall) = (self.started.elapsed(), signed(wall_us()));
+        let (elapsed, wall) = (self.started.elapsed(), signed(wall_clock::now().0));
         let expected = self.origin.load(Ordering::Relaxed).saturating_add(micros(elapsed));
         let is_usual = wall.saturating_sub(expected).abs() < FAR_US / 2 && !self.is_suspect.load(Ordering::Relaxed);
         let wall = if is_usual { wall } else { self.cross_check(wall, expected, micros(elapsed)) };
@@ -138,15 +134,15 @@ mod tests {
 
     #[test]
     fn r3_others_are_asked_when_the_clock_jumps_and_when_they_disagree() {
-        let real = signed(wall_us());
+        let real = signed(wall_clock::now().0);
         let wall = |clock: &Clock| signed(clock.now().wall.0);
         let jumped = Clock::starting_at(real - 400 * DAY);
         assert!(wall(&jumped) < real - 399 * DAY, "nobody confirms the jump");
-        jumped.hear("node-2", wall_us());
+        jumped.hear("node-2", wall_clock::now().0);
         assert!(wall(&jumped) >= real, "now somebody does");
         let wrong_from_the_start = Clock::default();
         assert!(wall(&wrong_from_the_start) >= real);
-        wrong_from_the_start.hear("node-2", wall_us() - 400 * DAY.unsigned_abs());
+        wrong_from_the_start.hear("node-2", wall_clock::now().0 - 400 * DAY.unsigned_abs());
         assert!(wall(&wrong_from_the_start) < real - 399 * DAY);
     }
 
@@ -154,10 +150,10 @@ mod tests {
     fn expired_clocks_make_room_for_new_ones() {
         let clock = Clock::default();
         let others = || clock.others.lock().expect("no panic");
-        (0..=crate::runtime::heard::NAMES_MAX).for_each(|number| clock.hear(&number.to_string(), wall_us()));
+        (0..=crate::runtime::heard::NAMES_MAX).for_each(|number| clock.hear(&number.to_string(), wall_clock::now().0));
         assert_eq!(others().len(), crate::runtime::heard::NAMES_MAX);
         others().values_mut().for_each(|(_, at)| *at -= REPORT_LIFETIME);
-        clock.hear("new", wall_us());
+        clock.hear("new", wall_clock::now().0);
         assert_eq!(Vec::from_iter(others().keys()), ["new"]);
     }
 }

@@ -16,7 +16,7 @@ use awc::error::{ConnectError, SendRequestError};
 use awc::http::{StatusCode, Uri, header};
 use bytes::Bytes;
 use futures_util::StreamExt;
-use lockstep_actors::runtime::clock::wall_us;
+use lockstep_actors::wall_clock;
 use lockstep_net::tls::{ClientStream, faults};
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::message::PROTOCOL_VERSION;
@@ -150,13 +150,13 @@ pub fn url(of: &Address, call: &str) -> String {
 /// Posts `body`, and returns the body of the answer.
 pub async fn post(client: &awc::Client, url: &str, body: Bytes, patience: Duration) -> Result<Bytes, RequestFailed> {
     let answered =
-        async { read(client.post(url).insert_header((CLOCK_HEADER, wall_us())).send_body(body).await).await };
+        async { read(client.post(url).insert_header((CLOCK_HEADER, wall_clock::now().0)).send_body(body).await).await };
     within(patience, answered).await
 }
 
 /// Sends a request, and returns the body of the answer.
 pub async fn get(question: awc::ClientRequest, patience: Duration) -> Result<Bytes, RequestFailed> {
-    let answered = async { read(question.insert_header((CLOCK_HEADER, wall_us())).send().await).await };
+    let answered = async { read(question.insert_header((CLOCK_HEADER, wall_clock::now().0)).send().await).await };
     within(patience, answered).await
 }
 

@@ -2,7 +2,7 @@
 
 use actix_rt::time::timeout;
 use lockstep_actors::gateway::{SIGNAL_WAIT, SignalCursor, SignalPage};
-use lockstep_actors::runtime::clock::wall_us;
+use lockstep_actors::wall_clock;
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
@@ -26,7 +26,7 @@ pub(crate) struct Relay {
 
 impl Relay {
     pub(crate) fn new() -> Self {
-        Self { run: wall_us(), packets: watch::Sender::default() }
+        Self { run: wall_clock::now().0, packets: watch::Sender::default() }
     }
 
     pub(crate) fn add(&self, packet: Vec<u8>) {

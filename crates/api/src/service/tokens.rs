@@ -6,6 +6,7 @@
 //! Not here: whether a token is revoked. The primary decides that for each call.
 
 use crate::error::Failure;
+use crate::parse::instants::HOUR_US;
 use crate::parse::names;
 use crate::service::ClientService;
 use lockstep_actors::wall_clock::now;
@@ -17,7 +18,6 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 use tokio::time::sleep;
 
-const HOUR_US: u64 = 3_600_000_000;
 /// The use of a token is recorded again after this time.
 const USE_PAUSE_US: u64 = HOUR_US;
 /// How often a gateway checks that a token's use is recorded. Another gateway may have recorded it.

@@ -159,9 +159,12 @@ impl Signals {
 
     /// Stores the state of a client. Returns whether the state is a lasting one.
     pub fn update(&self, user: &UserName, client: ClientId, interest: &Interest) -> bool {
-        let is_lasting = self.state().clients.update((user, client), interest, Instant::now());
-        let is_active = self.state().clients.is_active(user);
-        interest.channel.iter().for_each(|channel| self.state().repeat_statuses((user, client), channel));
+        let mut state = self.state();
+        let is_lasting = state.clients.update((user, client), interest, Instant::now());
+        let is_active = state.clients.is_active(user);
+        interest.channel.iter().for_each(|channel| state.repeat_statuses((user, client), channel));
+        drop(state);
+        // Also if nothing has changed, because an earlier signal may have been lost.
         self.emit(Topic::Active(user.clone()), Signal::Active(user.clone(), is_active));
         is_lasting
     }

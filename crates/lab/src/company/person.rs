@@ -81,17 +81,14 @@ impl Person {
         self.office.delivery_check.borrow().phase
     }
 
+    async fn ask(&self, timing: (&'static str, Instant), method: &str, path: &str, fields: &str) {
+        self.timed(timing, self.line.ask(method, path, fields)).await;
+    }
+
     /// A request whose own socket broke has no time. The wait for a new socket is reported apart.
-    async fn ask(&self, (name, due_at): (&'static str, Instant), method: &str, path: &str, fields: &str) {
+    async fn timed(&self, (name, due_at): (&'static str, Instant), request: impl Future<Output = u16>) {
         let (phase, socket) = (self.phase(), self.socket.get());
-        let mut status = self.line.ask(method, path, fields).await;
-        // The page's outbox does the same. Otherwise a refused post would count as a lost one.
-        while status == 503 && name == "post" {
-            self.fault("a post got status 503, and was sent again");
-            sleep(RETRY_PAUSE).await;
-            status = self.line.ask(method, path, fields).await;
-        }
-        match status {
+        match request.await {
             200..300 if socket == self.socket.get() => {
                 self.office.delivery_check.borrow_mut().time(phase, name, due_at)
             }
@@ -233,6 +230,18 @@ impl Person {
         let are_there = chart.rooms[room].members.iter().map(|member| are_there[*member].get());
         let (number, text) = (delivery_check.borrow_mut().posts(room, due_at, are_there), chart::text(&mut Rng::new()));
         let fields = format!(r#","key":"{}","body":{{"text":"{number} {text}"}}"#, uuid::Uuid::now_v7());
-        self.ask(("post", due_at), "POST", &format!("/v1/channels/{}/messages", chart.rooms[room].key), &fields).await;
+        let path = format!("/v1/channels/{}/messages", chart.rooms[room].key);
+        self.timed(("post", due_at), self.send_post(&path, &fields)).await;
+    }
+
+    /// Repeats a refused post, as the page's outbox does. Otherwise it would count as a lost one.
+    async fn send_post(&self, path: &str, fields: &str) -> u16 {
+        loop {
+            match self.line.ask("POST", path, fields).await {
+                503 => self.fault("a post got status 503, and was sent again"),
+                status => return status,
+            }
+            sleep(RETRY_PAUSE).await;
+        }
     }
 }

@@ -8,14 +8,14 @@ use super::channels::LISTS;
 use super::content::Content;
 use super::{OURS, UPLOADS};
 use crate::methods::content::current;
-use crate::methods::json::{Renderer, is_deleted, user};
+use crate::methods::json::{Renderer, user};
 use crate::methods::view::{View, referred};
 use lockstep_actors::files::FileFolder;
 use lockstep_api::parse::instants::DAY_US;
 use lockstep_chat::export::{self, ExportedConversation};
 use lockstep_chat::{
     ChannelName, File as Attached, Note, PAGE_MAX, Page, Query, ReadHistory, ReadReferences, ReadReplies, Referred,
-    TypedRead, UserName, slack,
+    TypedRead, UserName, is_deleted, slack,
 };
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;

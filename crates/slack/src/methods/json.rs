@@ -7,17 +7,13 @@ use super::{SECOND_US, TEAM};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
     AccountKind, Channel, ChannelAttributes, ChannelName, DescribedChannel, Details, File, Forward, Label, Note,
-    Preview, Profile, Purpose, Reach, Reaction, Setter, Topic, UserName, slack,
+    Preview, Profile, Purpose, Reach, Reaction, Setter, Topic, UserName, is_deleted, slack,
 };
 use lockstep_protocol::page::MessageRef;
 use serde_json::{Map, Value, json};
 
 pub fn app_id(name: &UserName) -> String {
     lockstep_text::ids::id('A', name.as_str())
-}
-
-pub(crate) fn is_deleted(notes: &[Note]) -> bool {
-    notes.iter().any(|note| matches!(note, Note::DeletedAt(_)))
 }
 
 /// Renders JSON for the caller `me`.

@@ -1,6 +1,6 @@
 //! One request of a Slack client: its parameters, its caller, and how it reads and writes.
 
-use super::json::{Renderer, is_deleted};
+use super::json::Renderer;
 use super::parameters::Parameters;
 use super::refused::SlackError;
 use super::view::{self, View};
@@ -15,7 +15,7 @@ use lockstep_api::service::ClientService;
 use lockstep_api::state::ClientApi;
 use lockstep_chat::{
     By, Caller as QueryCaller, ChannelName, MessagePage, NotedMessage, Proof, ReadChannel, ReadMessage, Referred,
-    Refusal, TypedRead, TypedWrite, UserName, slack,
+    Refusal, TypedRead, TypedWrite, UserName, is_deleted, slack,
 };
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{IdempotencyKey, ScopedKey};

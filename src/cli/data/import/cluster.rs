@@ -144,11 +144,15 @@ impl Cluster {
 
     /// None without a cluster.
     async fn read<R: TypedRead>(&self, read: R) -> Result<Option<R::Answer>, Failure> {
-        let Some(operator) = &self.operator else { return Ok(None) };
+        self.try_read(read).await?.map_err(failed)
+    }
+
+    async fn try_read<R: TypedRead>(&self, read: R) -> Result<Result<Option<R::Answer>, OperationError>, Failure> {
+        let Some(operator) = &self.operator else { return Ok(Ok(None)) };
         let query = read.into().by(as_operator::caller());
         match retry_overloaded(PAUSE, async || operator.call(ClientCall::Read(query.clone())).await).await? {
-            Answer::Read(found, _) => R::decode(found).ok_or_else(unexpected).map(Some),
-            Answer::Failed(error) => Err(failed(error)),
+            Answer::Read(found, _) => Ok(Ok(Some(R::decode(found).ok_or_else(unexpected)?))),
+            Answer::Failed(error) => Ok(Err(error)),
             Answer::Written(..) | Answer::Operator(_) => Err(unexpected()),
         }
     }
@@ -198,12 +202,10 @@ impl Cluster {
 
     /// That version begins manifests, guests, groups and the read of addresses.
     pub async fn is_of_version_11(&self) -> Result<bool, Failure> {
-        let Some(operator) = &self.operator else { return Ok(true) };
-        match retry_overloaded(PAUSE, async || operator.ask(ReadAddresses { users: Vec::new() }.into()).await).await? {
-            Answer::Read(..) => Ok(true),
-            Answer::Failed(OperationError::UpgradeUnfinished) => Ok(false),
-            Answer::Failed(error) => Err(failed(error)),
-            Answer::Written(..) | Answer::Operator(_) => Err(unexpected()),
+        match self.try_read(ReadAddresses { users: Vec::new() }).await? {
+            Ok(_) => Ok(true),
+            Err(OperationError::UpgradeUnfinished) => Ok(false),
+            Err(error) => Err(failed(error)),
         }
     }
 
