@@ -1,0 +1,72 @@
+"""Starts the cluster and the browser, takes both pictures, and writes them."""
+
+import argparse
+import shutil
+import signal
+import subprocess
+import sys
+from datetime import UTC, datetime, timedelta, timezone
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from . import scenes, story, team
+from .browser import chromium
+from .cluster import demo
+from .common import Failure
+
+PACKAGES = "chromium chromium-driver fonts-noto-color-emoji pngquant"
+PICTURES = Path(__file__).parents[2] / "docs/pictures"
+
+
+def main() -> None:
+    about = f"Makes the screenshots of the README. It needs these Debian packages: {PACKAGES}"
+    parser = argparse.ArgumentParser(prog="python3 -m tools.pictures", description=about)
+    parser.add_argument("lockstep", type=Path, help="the program, such as target/debug/lockstep")
+    parser.add_argument("--folder", type=Path, default=PICTURES, help="for the pictures (docs/pictures)")
+    options = parser.parse_args()
+    if shutil.which(options.lockstep.absolute()) is None:
+        parser.error(f"{options.lockstep} is no program; build it with `cargo build`")
+    for needed in ("chromedriver", "pngquant"):
+        if shutil.which(needed) is None:
+            parser.error(f"{needed} is missing; install {PACKAGES}")
+    # An exception stops the cluster and the browser on its way out.
+    for number in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, signal.default_int_handler)
+    try:
+        pictures = take(options.lockstep.absolute())
+    except Failure as failure:
+        sys.exit(f"pictures: {failure}")
+    except KeyboardInterrupt:
+        sys.exit(130)
+    for name, png in pictures.items():
+        write(options.folder / f"{name}.png", png)
+
+
+def take(program: Path) -> dict[str, bytes]:
+    # In this time zone, the story has just happened.
+    hours = story.HOUR - datetime.now(UTC).hour
+    now = datetime.now(timezone(timedelta(hours=hours)))
+    with (
+        TemporaryDirectory(prefix="lockstep-pictures-") as folder,
+        demo(program, Path(folder, "demo")) as cluster,
+        chromium(Path(folder, "browser")) as browser,
+    ):
+        team.fill(cluster, Path(folder, "export"), now)
+        # The names of these zones have the opposite sign.
+        browser.devtools("Emulation.setTimezoneOverride", timezoneId=f"Etc/GMT{-hours:+}")
+        scenes.sign_in(browser, cluster)
+        with team.active_people(cluster):
+            conversation = scenes.conversation(browser, cluster)
+            return {"conversation": conversation, "election": scenes.election(browser, cluster)}
+
+
+def write(path: Path, png: bytes) -> None:
+    line = ["pngquant", "--speed=1", "--nofs", "--strip", "-"]
+    small = subprocess.run(line, input=png, stdout=subprocess.PIPE, check=True).stdout
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_bytes(small)
+    print(f"{path}: {len(small) // 1000} kB")
+
+
+if __name__ == "__main__":
+    main()
