@@ -58,8 +58,9 @@ fn a_team_that_moved_in_reads_its_messages_after_a_restore() {
     enter(&mut ann, cluster.client_ports[0], "ann", "general");
     let texts = json!([SHOWN, "new", "Build 7 failed", "It is on its way"]).to_string();
     ann.until("the messages", &format!("return JSON.stringify({TEXTS}) === {texts:?}"));
-    let names = r#"return [...document.querySelectorAll("[data-testid=alias]")].map((one) => one.innerText).join()"#;
-    assert_eq!(ann.run(names), "Deploy,Ship");
+    let names = r#"const names = document.querySelectorAll("[data-testid=alias], [data-testid=author]");
+        return [...names].slice(-3).map((one) => one.innerText).join() === "ann,Deploy,Ship""#;
+    ann.until("the name of each program, once", names);
     let bots = r#"return document.querySelectorAll("[data-testid=message] [data-testid=bot]").length"#;
     assert_eq!(ann.run(bots), 2, "the messages of the two programs are marked, and those of ann are not");
     let link = r#"return document.querySelector("[data-testid=text] a[target]").href"#;

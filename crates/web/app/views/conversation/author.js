@@ -61,7 +61,7 @@ export function Clock({ at, class: classes }) {
 /** A program can choose any name, so its account stands beside it. @param {{ message: Authored, children?: Child }} props */
 export function MessageHead({ message, children }) {
   const { user } = message;
-  const alias = aliasOf(message);
+  const alias = aliasOf(message) === nameOf(user) ? "" : aliasOf(message);
   const status = !alias && person(user).status && statuses();
   const onClick = (/** @type {any} */ event) => showProfile(event.currentTarget, user);
   const account = h(
