@@ -26,15 +26,15 @@ fn each_person_gets_each_message_once_while_a_gateway_and_the_primary_die() {
 
 #[test]
 #[ignore = "takes 3 minutes"]
-fn a_second_run_uses_the_company_although_its_highest_node_is_on_probation() {
+fn a_second_run_in_the_same_folder_makes_a_new_company() {
     let _turn = gate::enter_alone();
     let folder = tempfile::tempdir().expect("a folder");
     let mut command = Command::new(BINARY);
     command.args(["bench", "--company", "40", "--seconds", "1", "--rate", "20", "--dir"]).arg(folder.path());
-    for is_first in [true, false] {
+    for _ in 0..2 {
         let output = command.output().expect("it starts");
         let progress = String::from_utf8_lossy(&output.stderr);
         assert!(output.status.success(), "{progress}");
-        assert_eq!(progress.contains("creating 40 people"), is_first);
+        assert!(progress.contains("creating 40 people"), "{progress}");
     }
 }

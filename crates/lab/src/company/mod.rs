@@ -55,10 +55,8 @@ pub async fn run<O: Operator>(plan: &Plan) -> Result<ExitCode, Failure> {
 
 async fn measure<O: Operator>(plan: &Plan) -> Result<report::Report, Failure> {
     let (chart, mut servers) = (Chart::of(plan.people), Servers::start(plan).await?);
-    if !servers.is_founded {
-        complain(format_args!("creating {} people and {} conversations", plan.people, chart.rooms.len()));
-        founding::found(&O::connect(servers.config())?, &chart, &servers).await?;
-        servers.keep().await?;
-    }
+    complain(format_args!("creating {} people and {} conversations", plan.people, chart.rooms.len()));
+    founding::found(&O::connect(servers.config())?, &chart, &servers).await?;
+    servers.end_set_up().await?;
     day::run(plan, chart, &servers).await
 }

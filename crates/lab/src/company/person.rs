@@ -3,6 +3,7 @@
 use super::chart::{self, Chart, Kind};
 use super::delivery_check::DeliveryCheck;
 use super::line::{Line, News, Posted};
+use awc::error::WsClientError;
 use fastrand::Rng;
 use lockstep_client::Gateway;
 use lockstep_client::connection::Connection;
@@ -172,6 +173,7 @@ impl Person {
                     self.line.serve(socket, |news| self.hear(&news, &mut position)).await;
                     "a socket ended".to_owned()
                 }
+                Err(WsClientError::InvalidResponseStatus(status)) => format!("a socket: status {}", status.as_u16()),
                 Err(error) => format!("a socket was refused: {error}"),
             };
             self.socket.set(None);

@@ -1,4 +1,6 @@
-//! The cluster of a company, with the default settings. A later run of the same size uses its data again.
+//! The cluster of a company, with the default settings.
+//!
+//! Each run makes a new cluster. A run kills the primary, so in an old cluster the nodes' probations would grow.
 
 use super::Plan;
 use crate::bench::process::{Process, Used};
@@ -16,9 +18,9 @@ use tokio::time::{sleep, timeout};
 
 const NODES: u32 = 3;
 const TIMEOUT: Duration = Duration::from_secs(120);
-/// The highest node takes over 30 s after its return. After a probation, as in a later run, it waits 15 minutes.
+/// The highest node takes over 30 s after its return.
 const TAKEOVER_MAX: Duration = Duration::from_secs(35);
-/// This file says that the directory is ours. After the set-up, it describes the company.
+/// This file says that the directory is ours.
 const MARK: &str = "company";
 
 pub struct Servers {
@@ -26,8 +28,7 @@ pub struct Servers {
     children: Children,
     processes: Vec<Process>,
     secret: String,
-    description: String,
-    pub is_founded: bool,
+    is_founded: bool,
     _lock: File,
 }
 
@@ -35,11 +36,10 @@ pub struct Servers {
 pub type Flushes = BTreeMap<(u32, u64), u64>;
 
 impl Servers {
-    pub async fn start(Plan { dir, gateways, people, .. }: &Plan) -> Result<Self, Failure> {
+    pub async fn start(Plan { dir, gateways, .. }: &Plan) -> Result<Self, Failure> {
         let wrong = |error| Failure::new(format!("{} cannot be used: {error}", dir.display()));
         local::make_dir(dir)?;
-        let mark = std::fs::read_to_string(dir.join(MARK)).ok();
-        if mark.is_none() && dir.read_dir().map_err(wrong)?.next().is_some() {
+        if !dir.join(MARK).is_file() && dir.read_dir().map_err(wrong)?.next().is_some() {
             return Err(Failure::new(format!(
                 "{} is not empty, and holds no company: take another --dir",
                 dir.display()
@@ -48,23 +48,12 @@ impl Servers {
         let layout = local::on_free_ports(|offset| Layout::new(dir, NODES, *gateways, offset))?;
         let _lock = local::lock(&layout)?;
         local::refuse_survivors(&layout)?;
-        let description = format!("{people} people at {}\n", layout.members[0].url());
-        let is_founded = mark.as_ref() == Some(&description);
-        if !is_founded {
-            std::fs::write(dir.join(MARK), "").and_then(|()| layout.clear()).map_err(wrong)?;
-        }
+        std::fs::write(dir.join(MARK), "").and_then(|()| layout.clear()).map_err(wrong)?;
         layout.write_configs().map_err(wrong)?;
         local::write_secret(&layout.secret())?;
         let secret = std::fs::read_to_string(layout.secret()).map_err(wrong)?.trim().to_owned();
-        let mut servers = Self {
-            layout,
-            children: Children::default(),
-            processes: Vec::new(),
-            secret,
-            description,
-            is_founded,
-            _lock,
-        };
+        let mut servers =
+            Self { layout, children: Children::default(), processes: Vec::new(), secret, is_founded: false, _lock };
         servers.restart().await?;
         Ok(servers)
     }
@@ -96,11 +85,8 @@ impl Servers {
         }
     }
 
-    /// Ends the set-up. The processes start again, so that a first run measures the same as a later one.
-    pub async fn keep(&mut self) -> Result<(), Failure> {
-        let path = self.layout.dir.join(MARK);
-        std::fs::write(&path, &self.description)
-            .map_err(|error| Failure::new(format!("{}: {error}", path.display())))?;
+    /// The processes start again, so that their memory and their caches owe nothing to the set-up.
+    pub async fn end_set_up(&mut self) -> Result<(), Failure> {
         self.is_founded = true;
         self.restart().await
     }
