@@ -474,15 +474,31 @@ measure_ceiling() {
   run ceiling post 64 "$at"
 }
 
+# kill_primary NAME POSITION: measures one failover.
+kill_primary() {
+  local pid="${pids[$2 - 1]}"
+  load failover --target "$1" --at "$all" --pid "$pid" --round "$round" --out "$json"
+  wait "$pid" 2>/dev/null || true
+}
+
+# Each kill gets a new cluster, because a node that crashes repeatedly is put on probation for minutes.
+failover_lockstep() {
+  rm -rf "$work/lockstep"
+  for ((round = 1; round <= kills; round++)); do
+    start_lockstep
+    kill_primary lockstep "$(cat "$work/primary")"
+    stop_all
+    rm -rf "$work/lockstep"
+  done
+}
+
 # failover NAME START-ONE FIND: kills and restarts the primary repeatedly.
 failover() {
-  local start_one="$2" find="$3" position pid
+  local start_one="$2" find="$3" position
   "start_$1"
   for ((round = 1; round <= kills; round++)); do
     position=$(cat "$work/primary")
-    pid="${pids[position - 1]}"
-    load failover --target "$1" --at "$all" --pid "$pid" --round "$round" --out "$json"
-    wait "$pid" 2>/dev/null || true
+    kill_primary "$1" "$position"
     "$start_one" "$position"
     pids[position - 1]="${pids[-1]}"
     unset 'pids[-1]'
@@ -509,7 +525,7 @@ for ((round = 1; round <= rounds; round++)); do
 done
 if wants failover; then
   say "failover (${SECONDS} s)"
-  failover lockstep start_lockstep_node find_lockstep
+  failover_lockstep
   failover etcd start_etcd_member find_etcd
   failover nats start_nats_server find_nats
 fi
