@@ -61,6 +61,8 @@ fn a_team_that_moved_in_reads_its_messages_after_a_restore() {
     let names = r#"const names = document.querySelectorAll("[data-testid=alias], [data-testid=author]");
         return [...names].slice(-3).map((one) => one.innerText).join() === "ann,Deploy,Ship""#;
     ann.until("the name of each program, once", names);
+    let aliases = r#"return [...document.querySelectorAll("[data-testid=alias]")].map((one) => one.innerText).join()"#;
+    assert_eq!(ann.run(aliases), "Ship", "the imported bot has an account of its own name");
     let bots = r#"return document.querySelectorAll("[data-testid=message] [data-testid=bot]").length"#;
     assert_eq!(ann.run(bots), 2, "the messages of the two programs are marked, and those of ann are not");
     let link = r#"return document.querySelector("[data-testid=text] a[target]").href"#;

@@ -18,9 +18,11 @@ export const WEBHOOKS = "webhook";
 
 export const statuses = lazy(() => import("../people/status.js"));
 
-/** The name under which a program posts, if it chose one. @param {Authored} message @returns {string} */
-export const aliasOf = ({ extras, user }) =>
-  typeof extras?.username === "string" && extras.username !== user ? extras.username.trim().slice(0, ALIAS_MAX) : "";
+/** The name under which a program posts, if it differs from its account's. @param {Authored} message @returns {string} */
+export function aliasOf({ extras, user }) {
+  const alias = typeof extras?.username === "string" ? extras.username.trim().slice(0, ALIAS_MAX) : "";
+  return alias && alias !== user && alias !== nameOf(user) ? alias : "";
+}
 
 /** @param {Authored} message */
 const isApp = ({ extras, user }) => typeof extras?.username === "string" || person(user).kind === "bot";
@@ -61,7 +63,7 @@ export function Clock({ at, class: classes }) {
 /** A program can choose any name, so its account stands beside it. @param {{ message: Authored, children?: Child }} props */
 export function MessageHead({ message, children }) {
   const { user } = message;
-  const alias = aliasOf(message) === nameOf(user) ? "" : aliasOf(message);
+  const alias = aliasOf(message);
   const status = !alias && person(user).status && statuses();
   const onClick = (/** @type {any} */ event) => showProfile(event.currentTarget, user);
   const account = h(
