@@ -366,3 +366,73 @@ impl Drop for StreamSlot {
         state.idle_since = Instant::now();
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::fanout::Topic;
+    use super::*;
+    use crate::service::tokens::SessionLimits;
+    use futures_util::FutureExt;
+    use futures_util::future::{BoxFuture, pending};
+    use lockstep_actors::gateway::ClusterReport;
+    use lockstep_chat::ChannelName;
+    use lockstep_protocol::feed::{Event, FeedEvent, Page, Subject};
+
+    struct Silent;
+
+    impl GatewayHandle for Silent {
+        fn call(&self, _: ClientCall) -> BoxFuture<'static, Answer> {
+            pending().boxed()
+        }
+
+        fn cluster(&self) -> BoxFuture<'static, ClusterReport> {
+            pending().boxed()
+        }
+
+        fn view_changes(&self, _: usize) -> BoxFuture<'static, Option<Vec<lockstep_protocol::change::Change>>> {
+            pending().boxed()
+        }
+
+        fn feed(&self, _: Consumer, _: Option<Position>, _: Duration) -> BoxFuture<'static, Option<Feed>> {
+            pending().boxed()
+        }
+
+        fn ready(&self) -> BoxFuture<'static, bool> {
+            pending().boxed()
+        }
+    }
+
+    fn page(entry: u64, change: Change) -> Feed {
+        let id = format!("1-{entry}-0").parse().expect("a position");
+        let event = Event { at: Default::default(), user: UserName::operator(), change };
+        let events = vec![FeedEvent { id, event, subject: Subject::Account, concerned: Vec::new() }];
+        Feed::Page(Page { events, views: Vec::new(), through: id })
+    }
+
+    /// A keep-alive also delivers events, so a test with real clients would only be slower without the wake-up.
+    #[test]
+    fn each_post_wakes_the_whole_of_a_large_audience() {
+        const STREAMS: usize = 1_000;
+        actix_rt::System::new().block_on(async {
+            let service = ClientService::new(Arc::new(Silent), SessionLimits { idle_hours: 0, lifetime_hours: 0 });
+            let Events(shared) = Events::new(Arc::new(Silent), service, STREAMS);
+            let channel = ChannelName::new("all").expect("a name");
+            let post = || Change::MessagePosted { channel: channel.clone(), is_first: false };
+            shared.hear(page(1, post())); // The first page only tells where the log ends.
+            let bells = Vec::from_iter((0..STREAMS).map(|_| {
+                let fanout = &mut shared.state().fanout;
+                let (id, bell) = fanout.add();
+                fanout.set_topics(id, [Topic::Channel(&channel)].into_iter());
+                bell
+            }));
+            for entry in [2, 3] {
+                shared.hear(page(entry, post()));
+                for _ in 0..STREAMS {
+                    tokio::task::yield_now().await;
+                }
+                let woken = bells.iter().filter_map(|bell| bell.notified().now_or_never());
+                assert_eq!(woken.count(), STREAMS);
+            }
+        });
+    }
+}
