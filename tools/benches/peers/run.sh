@@ -474,35 +474,31 @@ measure_ceiling() {
   run ceiling post 64 "$at"
 }
 
-# kill_primary NAME POSITION: measures one failover.
-kill_primary() {
-  local pid="${pids[$2 - 1]}"
-  load failover --target "$1" --at "$all" --pid "$pid" --round "$round" --out "$json"
-  wait "$pid" 2>/dev/null || true
-}
-
-# Each kill gets a new cluster, because a node that crashes repeatedly is put on probation for minutes.
-failover_lockstep() {
+# Lockstep gets a new cluster, because a node that crashes repeatedly is put on probation for minutes.
+renew_lockstep() {
+  stop_all
   rm -rf "$work/lockstep"
-  for ((round = 1; round <= kills; round++)); do
-    start_lockstep
-    kill_primary lockstep "$(cat "$work/primary")"
-    stop_all
-    rm -rf "$work/lockstep"
-  done
+  start_lockstep
 }
 
-# failover NAME START-ONE FIND: kills and restarts the primary repeatedly.
+# restart_member START-ONE FIND POSITION
+restart_member() {
+  "$1" "$3"
+  pids[$3 - 1]="${pids[-1]}"
+  unset 'pids[-1]'
+  "$2"
+}
+
+# failover NAME RECOVER...: kills the primary repeatedly. RECOVER gets its position as the last argument.
 failover() {
-  local start_one="$2" find="$3" position
+  local position pid
   "start_$1"
   for ((round = 1; round <= kills; round++)); do
     position=$(cat "$work/primary")
-    kill_primary "$1" "$position"
-    "$start_one" "$position"
-    pids[position - 1]="${pids[-1]}"
-    unset 'pids[-1]'
-    "$find"
+    pid="${pids[position - 1]}"
+    load failover --target "$1" --at "$all" --pid "$pid" --round "$round" --out "$json"
+    wait "$pid" 2>/dev/null || true
+    "${@:2}" "$position"
   done
   stop_all
 }
@@ -525,9 +521,10 @@ for ((round = 1; round <= rounds; round++)); do
 done
 if wants failover; then
   say "failover (${SECONDS} s)"
-  failover_lockstep
-  failover etcd start_etcd_member find_etcd
-  failover nats start_nats_server find_nats
+  rm -rf "$work/lockstep"
+  failover lockstep renew_lockstep
+  failover etcd restart_member start_etcd_member find_etcd
+  failover nats restart_member start_nats_server find_nats
 fi
 
 if wants fanout; then
