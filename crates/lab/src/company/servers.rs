@@ -28,7 +28,6 @@ pub struct Servers {
     children: Children,
     processes: Vec<Process>,
     secret: String,
-    is_founded: bool,
     _lock: File,
 }
 
@@ -52,14 +51,13 @@ impl Servers {
         layout.write_configs().map_err(wrong)?;
         local::write_secret(&layout.secret())?;
         let secret = std::fs::read_to_string(layout.secret()).map_err(wrong)?.trim().to_owned();
-        let mut servers =
-            Self { layout, children: Children::default(), processes: Vec::new(), secret, is_founded: false, _lock };
-        servers.restart().await?;
+        let mut servers = Self { layout, children: Children::default(), processes: Vec::new(), secret, _lock };
+        servers.restart(None).await?;
         Ok(servers)
     }
 
     /// Waits until the cluster is at rest: whole, with no takeover due, and with its search indexes.
-    async fn restart(&mut self) -> Result<(), Failure> {
+    async fn restart(&mut self, token: Option<String>) -> Result<(), Failure> {
         self.children.kill();
         self.processes.clear();
         for member in &self.layout.members {
@@ -70,7 +68,7 @@ impl Servers {
         let late =
             || Failure::new(format!("the cluster does not get ready; see the logs in {}", self.layout.dir.display()));
         let client = Client::of(self.gateways()?);
-        let client = if self.is_founded { client.with_token(&self.token(0))? } else { client };
+        let client = if let Some(token) = token { client.with_token(&token)? } else { client };
         let watch = Watch::through(vec![client]);
         watch.wait_until(TIMEOUT, is_whole).await.ok_or_else(late)?;
         watch.wait_until(TAKEOVER_MAX, |seen| is_whole(seen) && seen.primary == NODES).await;
@@ -87,8 +85,7 @@ impl Servers {
 
     /// The processes start again, so that their memory and their caches owe nothing to the set-up.
     pub async fn end_set_up(&mut self) -> Result<(), Failure> {
-        self.is_founded = true;
-        self.restart().await
+        self.restart(Some(self.token(0))).await
     }
 
     pub fn config(&self) -> &Path {
