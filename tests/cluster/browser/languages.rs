@@ -115,11 +115,6 @@ fn wait_for_language(browser: &mut Browser, tag: &str) {
     browser.until(tag, &format!("return document.documentElement.lang === {tag:?}"));
 }
 
-fn sign_in(browser: &mut Browser, password: &str) {
-    browser.fill(field("signin", "handle"), "bob");
-    browser.fill(field("signin", "password"), password);
-}
-
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn the_page_takes_the_language_of_the_browser_and_then_that_of_the_account() {
@@ -138,9 +133,11 @@ fn the_page_takes_the_language_of_the_browser_and_then_that_of_the_account() {
 
     let mut second = german_browser();
     second.open(&format!("{address}/settings"));
-    sign_in(&mut second, "not the password");
+    second.fill(field("signin", "handle"), "bob");
+    second.fill(field("signin", "password"), "not the password");
     second.wait_for(css("[data-testid=signin]").showing("Der Benutzername oder das Passwort ist falsch."));
-    sign_in(&mut second, PASSWORD);
+    // Enter in the name's field would send the wrong password again, and a busy form ignores the next Enter.
+    second.fill(field("signin", "password"), PASSWORD);
     wait_for_language(&mut second, "ja");
     second.wait_for(css("main h1").showing("設定"));
 
