@@ -3,6 +3,7 @@
 
 import { t } from "../lib/language.js";
 import { ANSWER_MS, askOverHttp, endPauses, machine, repeatRequests, withQuery } from "./client.js";
+import { Pacer } from "./pacer.js";
 import { Silence } from "./silence.js";
 /** @import { Answer, Options } from "./client.js" */
 /** @import { Cluster, Event } from "./types.js" */
@@ -50,6 +51,7 @@ export class Socket {
   #failures = 0;
   #silence = new Silence();
   #wasSilent = false;
+  #pacer = new Pacer((event) => this.#on.event(event));
   #polledAt = 0;
   #lostAt = Date.now();
   #isLive = false;
@@ -233,6 +235,12 @@ export class Socket {
   /** @param {any} news */
   #hear(news) {
     this.#silence.hear(Date.now());
+    if (news.type === "message_posted") {
+      this.#position = news.id;
+      return this.#pacer.add(news);
+    }
+    // Nothing may overtake the messages that wait.
+    this.#pacer.flush();
     if (news.type === "answer") this.#asked.get(news.n)?.({ body: {}, ...news, retryAfter: news.retry_after });
     else if (news.type === "hello") this.#greet(news);
     else if (news.type === "signed_out") this.#on.signedOut();
