@@ -5,8 +5,8 @@
 #   tests/fuzz/run.sh [--seconds N] [--keep] [TARGET...]
 #
 # --seconds: the time for each target (60 by default); 0 only replays existing inputs. --keep: adds a minimised corpus with
-# the same coverage to the seeds. The script needs cargo-fuzz (`cargo install cargo-fuzz`) and a C++ compiler, but no
-# nightly toolchain: no target has unsafe code of its own, so no sanitizer is asked for.
+# the same coverage to the seeds. The script needs a C++ compiler, but no nightly toolchain: no target has unsafe code
+# of its own, so no sanitizer is asked for.
 set -euo pipefail
 cd "$(dirname "$0")"
 cp ../../Cargo.lock . # The targets must test the versions that the product has.
@@ -24,8 +24,12 @@ while [ $# -gt 0 ]; do
 done
 [ ${#targets[@]} -gt 0 ] || mapfile -t targets < <(sed -n 's|^path = "fuzz_targets/\(.*\)\.rs"$|\1|p' Cargo.toml)
 
+host=$(rustc --print host-tuple)
+RUSTC_WRAPPER="$PWD/instrument.sh" cargo build --release --target "$host" --target-dir target "${targets[@]/#/--bin=}"
+
+# fuzz TARGET ARGUMENT...
 fuzz() {
-    cargo fuzz run --fuzz-dir . --sanitizer none --target "$(rustc -vV | sed -n 's/^host: //p')" "$@"
+    "target/$host/release/$1" -artifact_prefix="artifacts/$1-" "${@:2}"
 }
 
 limits=(-rss_limit_mb=1024 -timeout=20 -max_len=8192 -print_final_stats=1)
@@ -37,14 +41,14 @@ for target in "${targets[@]}"; do
     bound=(-max_total_time="$seconds")
     [ "$seconds" -gt 0 ] || bound=(-runs=0)
     verdict=''
-    fuzz "$target" "corpus/$target" "seeds/$target" -- "${limits[@]}" "${bound[@]}" >"$log" 2>&1 || { failed=1 verdict=' **failed**'; }
+    fuzz "$target" "corpus/$target" "seeds/$target" "${limits[@]}" "${bound[@]}" >"$log" 2>&1 || { failed=1 verdict=' **failed**'; }
     executions=$(sed -n 's/^stat::number_of_executed_units: *//p' "$log" | tail -n 1)
     covered=$(sed -n 's/.* cov: \([0-9]*\) .*/\1/p' "$log" | tail -n 1)
     printf '| %s | %s | %s | %s | %s |\n' "$target$verdict" "$seconds" "${executions:-?}" "${covered:-?}" "$(find "corpus/$target" -type f | wc -l)"
     if [ -n "$keep" ] && [ -z "$verdict" ]; then
         rm -rf "artifacts/kept"
         mkdir -p artifacts/kept
-        fuzz "$target" artifacts/kept "seeds/$target" "corpus/$target" -- -merge=1 -max_len=256 >>"$log" 2>&1
+        fuzz "$target" artifacts/kept "seeds/$target" "corpus/$target" -merge=1 -max_len=256 >>"$log" 2>&1
         find artifacts/kept -type f -size -512c | sort | awk 'NR % 4 == 0 && kept++ < 32' | xargs -r cp -t "seeds/$target"
     fi
 done
