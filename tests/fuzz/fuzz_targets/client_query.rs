@@ -12,8 +12,10 @@ use lockstep_actors::gateway::ClientCall;
 use lockstep_fuzz::client::{NEWEST, OLDEST, Reply, call};
 use lockstep_chat::{PAGE_MAX, Page, Query, ReadChannels, ReadHistory, ReadStars, ReadStarsOf};
 
+/// This list has no cursor, and its only read checks the caller's rights.
+const CHANGES: &str = "/v1/cluster/changes";
 const LISTS: [&str; 5] =
-    ["/v1/channels/general/messages", "/v1/channels/general/stars", "/v1/channels", "/v1/cluster/changes", "/v1/stars"];
+    ["/v1/channels/general/messages", "/v1/channels/general/stars", "/v1/channels", CHANGES, "/v1/stars"];
 
 fn get(path: &str, query: &str) -> Option<Reply> {
     let uri = format!("{path}?{query}");
@@ -69,7 +71,7 @@ fuzz_target!(|data: &[u8]| {
         assert_eq!(reply.status, 400, "{reply:?}");
         return;
     }
-    let Some(asked) = query(&reply) else { return };
+    let Some(asked) = query(&reply).filter(|_| path != CHANGES) else { return };
     if let Some(page) = page(&asked) {
         assert!((1..=PAGE_MAX).contains(&page.limit));
     }

@@ -10,6 +10,7 @@
 #[path = "../../../actors/src/engine/errors.rs"]
 mod errors;
 #[path = "../../../actors/src/engine/journal.rs"]
+#[expect(dead_code, reason = "the target uses only the check")]
 mod journal;
 
 use arbitrary::Unstructured;

@@ -9,8 +9,9 @@ use libfuzzer_sys::fuzz_target;
 use lockstep_fuzz::store;
 use lockstep_protocol::ids::{Attempt, Hash, Index, ViewNumber, WriteId};
 use lockstep_protocol::lock::{Mode, Resource};
-use lockstep_protocol::log::{Entry, LogRecord, RecordError, seal, unseal};
-use lockstep_protocol::storage::{Identity, StorageRequest, PaxosState};
+use lockstep_protocol::log::{Batch, Entry, LogRecord, RecordError, seal, unseal};
+use lockstep_protocol::storage::{Identity, PaxosState, StorageError, StorageRequest};
+use lockstep_protocol::version::{NEWEST, layout};
 use std::sync::Arc;
 
 fn check_seal(record: &LogRecord, data: &[u8]) {
@@ -34,6 +35,12 @@ fn check_applied(record: &LogRecord) {
     let write = StorageRequest::WriteLog { write: WriteId(1), record: record.clone() };
     let disk = store::disk();
     store::open(&disk).0.perform(vec![write]).expect("an entry that follows is written");
+    if let Batch::Upgrade(version) = entry.batch
+        && version > NEWEST
+    {
+        let refusal = StorageError::Format { theirs: layout(version) };
+        return assert_eq!(store::try_open(&disk).err(), Some(refusal), "an unknown layout is refused (R-27)");
+    }
     let (mut first, found) = store::open(&disk);
     assert_eq!(found.tail, [record], "it is in doubt after a restart");
     let (mut second, _) = store::open(&store::disk());
