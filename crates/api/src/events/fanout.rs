@@ -205,8 +205,8 @@ fn topics_of(FeedEvent { event, concerned, .. }: &FeedEvent) -> impl Iterator<It
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::events::tests::feed_event;
     use futures_util::FutureExt;
-    use lockstep_protocol::feed::{Event, Subject};
 
     fn stream(fanout: &mut Fanout, topics: &[Topic<'_>]) -> (StreamId, Arc<Notify>) {
         let (id, bell) = fanout.add();
@@ -215,9 +215,7 @@ mod tests {
     }
 
     fn route(fanout: &mut Fanout, sequence: u64, change: Change) {
-        let event = Event { at: Default::default(), user: UserName::operator(), change };
-        let id = "1-1-0".parse().expect("a position");
-        let one = FeedEvent { id, event, subject: Subject::Account, concerned: Vec::new() };
+        let one = feed_event(1, change);
         fanout.route(sequence..sequence + 1, |_| Some(&one));
     }
 

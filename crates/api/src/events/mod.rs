@@ -402,11 +402,15 @@ mod tests {
         }
     }
 
-    fn page(entry: u64, change: Change) -> Feed {
+    pub(super) fn feed_event(entry: u64, change: Change) -> FeedEvent {
         let id = format!("1-{entry}-0").parse().expect("a position");
         let event = Event { at: Default::default(), user: UserName::operator(), change };
-        let events = vec![FeedEvent { id, event, subject: Subject::Account, concerned: Vec::new() }];
-        Feed::Page(Page { events, views: Vec::new(), through: id })
+        FeedEvent { id, event, subject: Subject::Account, concerned: Vec::new() }
+    }
+
+    fn page(entry: u64, change: Change) -> Feed {
+        let event = feed_event(entry, change);
+        Feed::Page(Page { through: event.id, events: vec![event], views: Vec::new() })
     }
 
     /// A keep-alive also delivers events, so a test with real clients would only be slower without the wake-up.
