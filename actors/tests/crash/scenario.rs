@@ -139,12 +139,15 @@ impl History {
                 state.chain.truncate(index as usize - 1);
                 state.logs(real.hash, index);
             });
-            own.push(Step::Ask(StorageRequest::Apply { entry: real }), |state| state.decided = index);
+            let apply = Step::Ask(StorageRequest::Apply { entry: real });
+            own.push(apply.clone(), |state| state.decided = index);
             if index % WRITTEN_OUT_EVERY == 0 {
                 own.push(Step::WriteOut, |_| {});
             }
             if index % 29 == 0 {
                 own.push(Step::Restart, |state| state.known = state.known.max(index - 1));
+                // A restart may lose the unflushed apply, and the storage would then ignore all later ones.
+                own.push(apply, |_| {});
             }
             if index == SNAPSHOT_AT {
                 own.install(&mut storage);
