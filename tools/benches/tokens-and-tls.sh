@@ -15,7 +15,8 @@
 set -euo pipefail
 
 root=$(cd "$(dirname "$0")/../.." && pwd)
-rounds=9 seconds=4 warm=1 clients=256 offset=20000
+rounds=9 seconds=4 clients=256 offset=20000
+warm=4 # The TLS connections of all clients must be open before the measurement.
 kinds=(plain tokens tls)
 
 usage() {
