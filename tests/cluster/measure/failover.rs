@@ -1,7 +1,7 @@
 //! Figures, printed and not asserted: failover, hand-over, the join of a large store, a channel of a million messages.
 //!
 //! `cargo test --release --test cluster measure::failover:: -- --ignored --nocapture --test-threads=1`.
-//! Takes a quarter of an hour, and about 8 GiB of disk.
+//! Takes half an hour or more, and about 8 GiB of disk.
 
 use crate::support::gate::WIDE;
 use crate::support::harness::{Cluster, DEMO, Plan, SMALL, node_name};
@@ -72,7 +72,8 @@ fn p99(waits: &[(Instant, Duration)], from: Instant, to: Instant) -> Duration {
 fn bar_a_replica_that_becomes_slow() {
     const SLOW: Duration = Duration::from_millis(200);
     let second = |n| Duration::from_secs(n);
-    let mut cluster = Cluster::ready(Plan { relayed: true, ..DEMO });
+    // The empty section gives the product's defaults. The harness's own limit is above the delay.
+    let mut cluster = Cluster::ready(Plan { relayed: true, settings: "[slow_replica]\n", ..DEMO });
     cluster.wait_for_witnesses(2);
     let (_, primary) = cluster.primary();
     let replica = (1..=3).find(|id| *id != primary).expect("another");
