@@ -24,12 +24,13 @@ while [ $# -gt 0 ]; do
 done
 [ ${#targets[@]} -gt 0 ] || mapfile -t targets < <(sed -n 's|^path = "fuzz_targets/\(.*\)\.rs"$|\1|p' Cargo.toml)
 
+built=../../target/fuzz
 host=$(rustc --print host-tuple)
-RUSTC_WRAPPER="$PWD/instrument.sh" cargo build --release --target "$host" --target-dir target "${targets[@]/#/--bin=}"
+RUSTC_WRAPPER="$PWD/instrument.sh" cargo build --release --target "$host" --target-dir "$built" "${targets[@]/#/--bin=}"
 
 # fuzz TARGET ARGUMENT...
 fuzz() {
-    "target/$host/release/$1" -artifact_prefix="artifacts/$1-" "${@:2}"
+    "$built/$host/release/$1" -artifact_prefix="artifacts/$1-" "${@:2}"
 }
 
 limits=(-rss_limit_mb=1024 -timeout=20 -max_len=8192 -print_final_stats=1)
