@@ -33,6 +33,7 @@ fn read(path: &str) -> String {
 }
 
 /// All files below these folders with one of these endings; paths are relative to the root, sorted.
+/// A nested `target` holds generated code, and does not count.
 fn files(folders: &[&str], endings: &[&str]) -> Vec<String> {
     let mut found = Vec::new();
     for folder in folders {
@@ -46,7 +47,7 @@ fn collect(folder: &Path, endings: &[&str], found: &mut Vec<String>) {
     let Ok(entries) = std::fs::read_dir(folder) else { return };
     for entry in entries {
         let path = entry.expect("a folder can be listed").path();
-        if path.is_dir() {
+        if path.is_dir() && !path.ends_with("target") {
             collect(&path, endings, found);
         } else if path.extension().is_some_and(|e| endings.iter().any(|ending| e == *ending)) {
             let relative = path.strip_prefix(root()).expect("it is below the root");
