@@ -76,7 +76,7 @@ fn kill_9_of_all_nodes_at_once() {
     // Section 9: the nodes restart with their durable state, and need a new view to serve.
     let (mut cluster, load) = busy_cluster();
     let (view, _) = cluster.primary();
-    cluster.nodes.values_mut().for_each(crate::support::process::Process::kill);
+    cluster.kill_all_nodes();
     sleep(Duration::from_millis(500));
     cluster.nodes.values_mut().for_each(crate::support::process::Process::start);
     load.wait_for_more(SOME);

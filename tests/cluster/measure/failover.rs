@@ -230,12 +230,12 @@ fn bar_ten_million_small_posts() {
         );
     }
     show("newest 100 of 10,100,000", newest(&cluster, "many"));
-    (1..=3).for_each(|id| cluster.node(id).kill());
+    cluster.kill_all_nodes();
     let (begin, used) = (Instant::now(), used_bytes(&cluster.data_dir(1)));
     (1..=3).for_each(|id| cluster.node(id).start());
     cluster.primary();
     println!("from a start of all after kill -9 until one serves: {:.2?}", begin.elapsed());
-    (1..=3).for_each(|id| cluster.node(id).kill());
+    cluster.kill_all_nodes();
     let live = live_bytes(&cluster.data_dir(1));
     println!("on disk: {} MiB, {:.2} times the {} MiB of live data", used >> 20, used as f64 / live as f64, live >> 20);
 }

@@ -309,14 +309,24 @@ impl Cluster {
         })
     }
 
-    /// Kills all processes at once. They are frozen first, so that none sees another die.
     pub fn kill_all(&mut self) {
-        let all = self.nodes.values_mut().chain(&mut self.gateways);
-        all.filter_map(|process| process.is_running().then_some(process))
-            .for_each(|process| process.signal(Signal::SIGSTOP));
-        self.nodes.values_mut().for_each(Process::kill);
-        self.gateways.iter_mut().for_each(Process::kill);
+        kill_at_once(self.nodes.values_mut().chain(&mut self.gateways).collect());
     }
+
+    /// The gateways keep running.
+    pub fn kill_all_nodes(&mut self) {
+        kill_at_once(self.nodes.values_mut().collect());
+    }
+}
+
+/// The processes are frozen first. Otherwise one could see another die, and begin a view change.
+fn kill_at_once(mut processes: Vec<&mut Process>) {
+    for process in &mut processes {
+        if process.is_running() {
+            process.signal(Signal::SIGSTOP);
+        }
+    }
+    processes.into_iter().for_each(Process::kill);
 }
 
 /// The name that the relays and the peer client use.

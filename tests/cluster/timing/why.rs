@@ -74,7 +74,7 @@ fn kill_9_of_the_primary_is_a_reset_that_the_others_saw() {
 fn an_outage_that_the_new_primary_did_not_see_begin_has_no_known_length() {
     let mut cluster = Cluster::ready(DEMO);
     let (view, _) = cluster.primary();
-    cluster.nodes.values_mut().for_each(Process::kill);
+    cluster.kill_all_nodes();
     cluster.nodes.values_mut().for_each(Process::start);
     let change = after(&cluster, view, "primary_lost");
     assert_eq!(change["stall_ms"], Value::Null, "{change:#}");
