@@ -63,7 +63,7 @@ fn kill_9_of_both_others_at_once() {
     let (mut cluster, load) = busy_cluster();
     let (_, primary) = cluster.primary();
     let others: Vec<u32> = (1..=3).filter(|id| *id != primary).collect();
-    others.iter().for_each(|id| cluster.node(*id).kill());
+    cluster.kill_nodes(&others);
     load.wait_for_more(SOME);
     assert_eq!(cluster.primary().1, primary);
     others.iter().for_each(|id| cluster.node(*id).start());
@@ -146,7 +146,7 @@ fn any_two_data_nodes_at_once() {
         cluster.wait_for_all();
         cluster.wait_for_witnesses(2);
         let dead: Vec<u32> = (1..=3).filter(|id| *id != last).collect();
-        dead.iter().for_each(|id| cluster.node(*id).kill());
+        cluster.kill_nodes(&dead);
         assert_eq!(cluster.primary().1, last);
         told.acked.extend(the_four_calls_work(&cluster, 0, 1, &format!("last-{last:06}")).acked);
         dead.iter().for_each(|id| cluster.node(*id).start());

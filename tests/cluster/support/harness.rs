@@ -313,6 +313,10 @@ impl Cluster {
         kill_at_once(self.nodes.values_mut().chain(&mut self.gateways).collect());
     }
 
+    pub fn kill_nodes(&mut self, ids: &[u32]) {
+        kill_at_once(self.nodes.iter_mut().filter(|(id, _)| ids.contains(id)).map(|(_, node)| node).collect());
+    }
+
     /// The gateways keep running.
     pub fn kill_all_nodes(&mut self) {
         kill_at_once(self.nodes.values_mut().collect());
