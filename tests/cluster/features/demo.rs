@@ -5,8 +5,8 @@ use crate::support::http::{Client, Request};
 use crate::support::process::{BINARY, Process};
 use nix::sys::signal::Signal;
 use std::fs::File;
-use std::io::{BufRead, BufReader};
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::io::{BufRead, BufReader, Write};
+use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use tempfile::TempDir;
@@ -157,6 +157,19 @@ fn the_demo_serves_survives_stops_and_remembers() {
     assert_eq!(demo.texts(1), [""; 0], "--fresh begins with nothing");
     // Under nohup the demo inherits an ignored SIGHUP, and then survives it on purpose.
     demo.stop_with(if is_hangup_ignored() { Signal::SIGTERM } else { Signal::SIGHUP });
+}
+
+#[test]
+fn a_waiting_request_does_not_hold_up_the_stop() {
+    let _turn = gate::enter();
+    let mut demo = Demo::new();
+    demo.start(&[]);
+    let mut waiting = TcpStream::connect((Ipv4Addr::LOCALHOST, 8_080 + demo.offset)).expect("a connection");
+    let head = "POST /v1/channels/general/messages HTTP/1.1\r\nHost: localhost\r\n\
+        Content-Type: application/json\r\nContent-Length: 9\r\n\r\n";
+    waiting.write_all(head.as_bytes()).expect("sent");
+    demo.stop();
+    assert!(!demo.process.lines().contains("is killed"), "{}", demo.process.lines());
 }
 
 /// The variable stands for the moment after the start, in which the primary reports no gateway yet.

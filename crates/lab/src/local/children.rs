@@ -17,6 +17,8 @@ use std::time::{Duration, Instant};
 
 /// How long a process may take to stop before it is killed. Its data survive that.
 const STOP: Duration = Duration::from_secs(10);
+/// How long a gateway may wait for its requests. The data nodes have stopped by then, so no request can succeed.
+const DRAIN: Duration = Duration::from_secs(1);
 
 struct Running {
     name: String,
@@ -139,7 +141,10 @@ impl Children {
                 self.stop_these(&[name]).await;
             }
             let gateways = self.names(Kind::Gateway);
-            self.stop_these(&gateways).await;
+            if tokio::time::timeout(DRAIN, self.stop_these(&gateways)).await.is_err() {
+                // A second signal ends a gateway at once.
+                self.stop_these(&self.names(Kind::Gateway)).await;
+            }
         }
     }
 
@@ -156,7 +161,9 @@ impl Children {
                 say(format_args!("    {name:<10} {how}"));
             }
             if begun.elapsed() > STOP && !std::mem::replace(&mut killed, true) {
-                say(format_args!("    {} did not stop within {} s and is killed", names.join(", "), STOP.as_secs()));
+                for name in names.iter().filter(|name| self.is_running(name)) {
+                    say(format_args!("    {name} did not stop within {} s and is killed", STOP.as_secs()));
+                }
                 self.signal(names, Signal::SIGKILL);
             }
             tokio::time::sleep(LOOK / 4).await;
