@@ -84,3 +84,18 @@ fn accepts_gzip(request: &HttpRequest) -> bool {
         name.trim().eq_ignore_ascii_case("gzip") && weight.is_none_or(|weight| weight > 0.0)
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{SCREENS, covers};
+
+    #[test]
+    fn each_screen_of_the_switcher_survives_a_reload() {
+        let places = include_str!("../app/views/shell/places.js");
+        let paths = Vec::from_iter(places.split('"').skip(1).filter(|text| text.starts_with('/')));
+        assert!(paths.contains(&"/inbox"), "{paths:?}");
+        for path in paths {
+            assert!(SCREENS.iter().any(|screen| covers(screen, path)), "SCREENS lacks {path}");
+        }
+    }
+}

@@ -35,6 +35,7 @@ pub const SCREENS: &[&str] = &[
     "/settings/assistants",
     "/oauth/authorize",
     "/users",
+    "/admin",
     "/admin/",
     "/invite",
     "/later",
