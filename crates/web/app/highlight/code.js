@@ -28,7 +28,9 @@ export function Highlighted({ code, language }) {
       kept.set(key, runs);
       if (kept.size > KEPT_MAX) kept.delete([...kept.keys()][0]);
       if (isWanted) setOwn({ key, runs });
-    }).catch(() => {}); // The code stays plain.
+    }).catch(() => {
+      // The code stays plain.
+    });
     return () => isWanted = false;
   }, [key]);
   return runs ? runs.map(([kind, text]) => kind ? h("span", { class: kind }, text) : text) : code;

@@ -13,8 +13,9 @@ export function loadSheet(path) {
       Object.assign(document.createElement("link"), { rel: "stylesheet", href, onload: done, onerror: done }),
     );
   };
-  if (!sheets.has(path)) sheets.set(path, new Promise(add));
-  return sheets.get(path);
+  const loading = sheets.get(path) ?? new Promise(add);
+  sheets.set(path, loading);
+  return loading;
 }
 
 /**

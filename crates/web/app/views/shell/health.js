@@ -13,7 +13,8 @@ const loadCode = async () => code.value = await import("../machines/attention.js
 export function clusterState() {
   if (!seesHealth()) return null;
   const known = connection.value.isTroubled ? null : cluster.value;
-  if (known && !code.value) loadCode().catch(() => {}); // The next state tries again.
+  // The next state tries again.
+  if (known && !code.value) loadCode().catch(() => {});
   const { level, words } = known && code.value ? code.value.health(known) : { level: "off", words: t("Connecting …") };
   return { level, words, dot: h("span", { class: `dot ${level}` }) };
 }

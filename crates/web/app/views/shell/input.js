@@ -1,6 +1,7 @@
 // Keys, clicks and the modals of apps, which work on every screen.
 
 import { COMMAND } from "../../lib/device.js";
+import { loadSheet } from "../../lib/lazy.js";
 import { viewNews } from "../../store/apps.js";
 import { countIn } from "../../store/inbox.js";
 import { channelPath, go, openChannel } from "../../store/router.js";
@@ -55,7 +56,7 @@ export function listenToApps() {
   let code;
   viewNews.subscribe(async () => {
     const news = viewNews.peek();
-    code ??= import("../apps/modal.js");
+    code ??= loadSheet("views/apps/modal.css").then(() => import("../apps/modal.js"));
     if (!await attempt(code.then(({ hearView }) => hearView(news)))) code = undefined;
   });
 }
