@@ -2,7 +2,9 @@
 
 use crate::support::accounts::{Person, closed, operator};
 use crate::support::browser::{Browser, ESCAPE, LAPTOP, PHONE};
-use crate::support::element::{css, field};
+use crate::support::call_page::{plug_in, team_in_browsers};
+use crate::support::callers::CALL_SETTINGS;
+use crate::support::element::{button, css, field, named};
 use crate::support::harness::SMALL_WITH_EDITS;
 use crate::support::page::{LIVE, PASSWORD, accept, url};
 use serde_json::{Value, json};
@@ -43,6 +45,15 @@ const DIALOGS: &[(&[&str], &str)] = &[
     (&["press('Your menu')", "press('Keyboard shortcuts')"], "[data-testid=keys]"),
 ];
 
+/// The same for the steps of a call, from its ring on.
+const CALL_SCREENS: &[(&[&str], &str)] = &[
+    (&[], "[data-testid=ring]"),
+    (&["press('Join the call')"], "[data-testid=call-dock][data-state=connected]"),
+    (&["press('Expand the call')"], "[data-testid=stage] [data-user=ada]"),
+    (&["press('Mute')", "press('Start camera')", "press('Share')"], "[data-testid=stage] .share.on"),
+    (&["press('Minimise')"], "[data-testid=call][data-state=running]"),
+];
+
 /// `press` takes the English name. It compares names without the accents, doubled vowels and signs of `en-XA`.
 const TOOLS: &str = r#"const bare = (text) => text.normalize("NFD").replace(/[^a-z]/gi, "").replace(/(.)\1+/g, "$1");
     const press = (name) => [...document.querySelectorAll("button, [role=menuitem]")]
@@ -78,7 +89,8 @@ const CUT_OFF: &str = r#"const CONTROLS = "button, a, summary, label, th, h1, [r
         const [{ overflowX, display, position, webkitLineClamp }, box] = [getComputedStyle(it), it.getBoundingClientRect()];
         if (display === "contents") continue;
         if (overflowX === "auto" && !it.matches(".scroll, dialog, dialog > *")) return false;
-        if ((it === control || overflowX !== "visible") && (left < box.left - 1 || right > box.right + 1)) return true;
+        const isFrame = it === control || it.matches(".call-dock") || overflowX !== "visible";
+        if (isFrame && (left < box.left - 1 || right > box.right + 1)) return true;
         if (webkitLineClamp !== "none" && bottom > box.bottom + 2) return true;
         if (position === "fixed") break;
       }
@@ -201,6 +213,32 @@ fn longer_texts_fit_their_controls_and_none_is_untranslated() {
             browser.wait_for_no("dialog");
         }
         report.extend(faults.iter().map(|fault| format!("{} px, {fault}", look.width)));
+    }
+    assert!(report.is_empty(), "{}", report.join("\n"));
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn longer_texts_fit_in_a_call_and_none_is_untranslated() {
+    let (cluster, [mut ada, mut bob], token) = team_in_browsers(CALL_SETTINGS);
+    let direct = Person(&cluster, &token).does("POST", "/v1/conversations", &json!({ "members": ["bob"] }));
+    let direct = direct["channel"]["name"].as_str().expect("a name");
+    ada.click(format!("[data-row={direct:?}] a").as_str());
+    ada.wait_for(named("main", "bob"));
+    bob.run(r#"localStorage["lockstep:language"] = '"en-XA"'"#);
+    bob.open(&format!("{}/c/{direct}", url(cluster.client_ports[0])));
+    wait_for_language(&mut bob, "en-XA");
+    bob.until("live events", LIVE);
+    plug_in(&mut bob, 900, "#00ff00");
+    ada.click(button("Start a call"));
+    bob.wait_for("[data-testid=call][data-state=running]");
+
+    let mut report = Vec::new();
+    for (scripts, selector) in CALL_SCREENS {
+        bob.look_like(LAPTOP);
+        report.extend(faults_after(&mut bob, scripts, selector));
+        bob.look_like(PHONE);
+        report.extend(faults_after(&mut bob, &[], "main").iter().map(|fault| format!("phone, {selector}, {fault}")));
     }
     assert!(report.is_empty(), "{}", report.join("\n"));
 }

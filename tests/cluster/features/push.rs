@@ -41,6 +41,25 @@ fn a_push_has_the_chosen_language_or_else_that_of_the_browser() {
 }
 
 #[test]
+fn a_push_translates_the_stock_texts_of_calls_and_forwards() {
+    let service = PushService::start();
+    let (cluster, tokens) = small(&service, 1);
+    let [ada, bob] = tokens.each_ref().map(|token| Person(&cluster, token));
+    service.subscribe(&bob, "phone");
+    bob.does("PATCH", "/v1/me/notifications", &json!({ "language": "de" }));
+    let direct = conversation(&ada, &json!({ "members": ["bob"] }));
+    for (stored, shown) in [
+        ("Started a call", "Anruf gestartet"),
+        ("Started a call: https://meet.example/a", "Anruf gestartet: https://meet.example/a"),
+        ("Forwarded message", "Weitergeleitete Nachricht"),
+        ("Started a call: nobody came", "Started a call: nobody came"),
+    ] {
+        say(&ada, &direct, stored);
+        assert_eq!(service.wait_for("phone", shown, 201).notification["body"], shown);
+    }
+}
+
+#[test]
 fn each_reason_causes_a_push_and_nothing_else_does() {
     let service = PushService::start();
     let (cluster, [ada, bob]) = small(&service, 1);

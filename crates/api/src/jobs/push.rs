@@ -1,6 +1,6 @@
 //! The push job: tells each device of the newest new item in each conversation.
 
-use super::alerts::{self, Delivered, Medium, ReceiverTask, Span};
+use super::alerts::{self, Delivered, Medium, ReceiverTask, Span, local_text};
 use super::lease::Lease;
 use super::quiet::is_quiet;
 use crate::languages::Language;
@@ -130,7 +130,7 @@ fn words(language: &Language, Missed { channel, title, .. }: &Missed, item: &Exc
         (true, true) => language.text("Reminder: {author}", names),
         (true, false) => language.text("Reminder: {author} in {conversation}", names),
     };
-    (title, item.text.clone())
+    (title, local_text(language, &item.text))
 }
 
 impl Push<'_> {

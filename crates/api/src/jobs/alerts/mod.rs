@@ -3,9 +3,11 @@
 mod groups;
 mod receiver;
 mod span;
+mod stock;
 
 pub(super) use receiver::{Delivered, Medium, ReceiverTask};
 pub(super) use span::Span;
+pub(super) use stock::local_text;
 
 use super::lease::{Lease, Lost};
 use super::retries::RETRIED_FOR;

@@ -3,7 +3,7 @@
 use super::CONNECTIONS_MAX;
 use super::content::{self, Part};
 use crate::error::Failure;
-use crate::jobs::alerts::{Delivered, Medium, ReceiverTask, Span};
+use crate::jobs::alerts::{Delivered, Medium, ReceiverTask, Span, local_text};
 use crate::jobs::quiet::is_quiet;
 use crate::languages::Language;
 use crate::service::ClientService;
@@ -141,7 +141,7 @@ fn compose(api: &ClientApi, News { profile, team, missed, .. }: &News, hides_tex
         parts.extend(has_more.then(|| Part::Paragraph(language.text("Your inbox has earlier ones, too.", &[]))));
         parts.extend(excerpts.iter().map(|item| Part::Message {
             author: item.author.clone(),
-            text: item.text.clone(),
+            text: local_text(language, &item.text),
             link: format!("{url}/c/{channel}/{}", item.id),
         }));
     }

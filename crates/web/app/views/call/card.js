@@ -7,10 +7,11 @@ import { callHere, callService, isStageOpen } from "../../store/calls.js";
 import { isDirect } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
 import { me } from "../../store/session.js";
+import { localText, NO_TITLE } from "../text/stock.js";
 import { Line } from "../text/text.js";
 import { Avatar } from "../ui/avatar.js";
 import { joinCall } from "./entrance.js";
-import { firstName, PLAIN_TEXT, showLength, useLength } from "./words.js";
+import { firstName, showLength, useLength } from "./words.js";
 /** @import { CallState, Message } from "../../api/types.js" */
 
 /** @typedef {{ message: Message, call: CallState }} Props */
@@ -42,7 +43,7 @@ function Running({ message: { channel, id, text, posted_at: postedAt }, call }) 
     h(
       "div",
       { class: "grow" },
-      h("b", { class: "cut" }, h(Line, { text })),
+      h("b", { class: "cut" }, h(Line, { text: localText({ text, call }) })),
       h("p", { class: "meta" }, t("Call · {length}", { length: useLength(Date.parse(postedAt)) })),
     ),
     faces(call.people),
@@ -65,7 +66,7 @@ function Ended({ message: { channel, user, text, posted_at: postedAt }, call }) 
     "p",
     { class: "call-ended", "data-testid": "call", "data-state": isMissed ? "missed" : "ended" },
     icon("call", "s"),
-    text !== PLAIN_TEXT && h("b", null, h(Line, { text })),
+    text !== NO_TITLE && h("b", null, h(Line, { text })),
     words,
     !isUnanswered && faces(call.people),
     isMissed && callService.value !== "off" &&

@@ -16,9 +16,8 @@ const control = (word, picture, classes, onClick) =>
 
 export const MuteButton = () =>
   isOn("microphone")
-    ? control(t("Mute|microphone"), icon("microphone"), "mute", () => toggle("microphone"))
-    // deno-lint-ignore texts/untranslated
-    : control(t("Unmute|microphone"), sign("muted"), "mute off", () => toggle("microphone"));
+    ? control(t("Mute|microphone"), icon("microphone"), "", () => toggle("microphone"))
+    : control(t("Unmute|microphone"), sign("muted"), "off", () => toggle("microphone"));
 
 export const CameraButton = () =>
   control(

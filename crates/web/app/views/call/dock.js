@@ -47,7 +47,8 @@ export function CallDock() {
         "div",
         { class: "grow" },
         h("b", { class: "cut" }, isLost ? t("Reconnecting…") : labelOf(callHere.value)),
-        h("p", { class: "meta cut" }, statusText()),
+        // A warning must keep its end, where Japanese and German have the "not".
+        h("p", { class: isLost ? "meta" : "meta cut" }, statusText()),
       ),
       h("button", {
         type: "button",

@@ -60,7 +60,7 @@ function Ring({ channel: key, id, by, join }) {
       h(
         "button",
         { type: "button", class: "button", onClick: () => attempt(call("DELETE", ringPath(key, me()))) },
-        t("Not now"),
+        t("Not now|join a call"),
       ),
       h("button", { type: "button", class: "button primary", onClick: accept }, icon("call"), t("Join|a call")),
     ),

@@ -5,7 +5,7 @@ import { useEffect, useMemo, useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
 import { calls, isStageOpen } from "../../store/calls.js";
-import { isDirect } from "../../store/channels.js";
+import { isDirect, partnersOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
 import { channelPath, go, route } from "../../store/router.js";
 import { me } from "../../store/session.js";
@@ -144,6 +144,7 @@ function Bar({ channel: key }) {
   const id = calls.get(key)?.id;
   const length = useLength(id ? 1_000 * Number(id) : Date.now());
   const count = people.value.length;
+  const isComplete = isDirect(key) && count > partnersOf(key).length;
   const hasThread = Boolean(id) && route.value.query.get("thread") === id;
   const minimise = () => {
     isStageOpen.value = false;
@@ -162,7 +163,7 @@ function Bar({ channel: key }) {
         count > 1 ? `${plural(count, "{count} person", "{count} people")} · ${length}` : statusText(),
       ),
     ),
-    id && tool(isDirect(key) ? t("Ring again") : t("Invite"), icon("people"), () => openInvitation(key)),
+    id && !isComplete && tool(isDirect(key) ? t("Ring again") : t("Invite"), icon("people"), () => openInvitation(key)),
     id && tool(t("Thread"), icon("thread"), () => go(channelPath(key, null, hasThread ? null : id)), hasThread),
     tool(t("Minimise"), sign("shrink"), minimise),
   );

@@ -5,10 +5,6 @@ import { t } from "../../lib/language.js";
 import { isDirect, labelOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
 
-/** The text that the server gives a call's message. An edit makes it a title. */
-// deno-lint-ignore texts/untranslated
-export const PLAIN_TEXT = "Started a call";
-
 /** @param {string} handle */
 export const firstName = (handle) => nameOf(handle).split(/\s/)[0];
 

@@ -6,16 +6,13 @@
 import { h } from "../../lib/dom.js";
 import { lazy } from "../../lib/lazy.js";
 import { typed } from "../../text/escape.js";
+import { localText, NO_COMMENT } from "../text/stock.js";
 import { Text } from "../text/text.js";
 import { holdsText, isPreview, isSmall, partsOf } from "./extras.js";
 
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Carrier } from "./extras.js" */
-
-/** The text of a forward without a comment. Programs and notifications show it. */
-// deno-lint-ignore texts/untranslated
-export const NO_COMMENT = "Forwarded message";
 
 /** @type {WeakMap<Carrier, boolean>} */
 const known = new WeakMap();
@@ -60,8 +57,9 @@ export function shownText(message) {
   const { text, forwarded, files } = message;
   const names = files?.map(({ name }) => name).join(", ");
   if ((forwarded && text === NO_COMMENT) || (names && typed(text) === names)) return "";
-  return embedsOf(message)?.withoutQuoted(message) ?? text;
+  return embedsOf(message)?.withoutQuoted(message) ?? localText(message);
 }
 
 /** The words that stand for a message in a quote or a label. @param {Message} message */
-export const gistOf = (message) => message.text === NO_COMMENT && message.forwarded?.text || ownText(message);
+export const gistOf = (message) =>
+  message.text === NO_COMMENT && message.forwarded?.text || localText({ ...message, text: ownText(message) });

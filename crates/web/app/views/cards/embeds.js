@@ -16,6 +16,7 @@ import { linkedId } from "../../text/own-links.js";
 import { partsOf } from "../../text/parse.js";
 import { authorOf, viaMark } from "../conversation/author.js";
 import { pathOf } from "../text/known.js";
+import { localText } from "../text/stock.js";
 import { Line, Text } from "../text/text.js";
 import { Avatar } from "../ui/avatar.js";
 import { gistOf } from "./content.js";
@@ -136,7 +137,7 @@ function Quote({ id }) {
 export function withoutQuoted(message) {
   const [, before = "", last] = /^(.*\s)?<?(\S+?)>?$/s.exec(message.text.trimEnd()) ?? [];
   const isQuoted = [...linksOf(message)].some(([id, link]) => link === last?.replaceAll("&amp;", "&") && readable(id));
-  return isQuoted ? before.trimEnd() : message.text;
+  return isQuoted ? before.trimEnd() : localText(message);
 }
 
 /** @param {Message} message */

@@ -9,7 +9,7 @@ import { lazy } from "../../lib/lazy.js";
 import { effect } from "../../lib/signal.js";
 import { canEdit } from "../../store/actions.js";
 import { callHere, isStageOpen } from "../../store/calls.js";
-import { labelOf } from "../../store/channels.js";
+import { isDirect, labelOf } from "../../store/channels.js";
 import { onEvent } from "../../store/events.js";
 import { summary } from "../../store/inbox.js";
 import { isJoinedKnown } from "../../store/joined.js";
@@ -93,7 +93,13 @@ function Thread({ channel: key, thread, reply }) {
         "div",
         { class: "names" },
         h("h2", null, t("Thread")),
-        h("p", { class: "topic cut" }, t("in {conversation}", { conversation: labelOf(key) })),
+        h(
+          "p",
+          { class: "topic cut" },
+          isDirect(key)
+            ? t("with {names}", { names: labelOf(key) })
+            : t("in {conversation}", { conversation: labelOf(key) }),
+        ),
       ),
       follow && h(follow.Follow, { thread }),
       h("button", { ...close, class: "tool wide-only" }, icon("close")),

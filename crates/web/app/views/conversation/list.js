@@ -8,7 +8,7 @@ import { plural, t } from "../../lib/language.js";
 import { lazy } from "../../lib/lazy.js";
 import { daysAgo, showDay, showWeekday } from "../../lib/time.js";
 import { ephemeralsIn } from "../../store/apps.js";
-import { labelOf } from "../../store/channels.js";
+import { isDirect, labelOf } from "../../store/channels.js";
 import { message as messageOf, peekMessage } from "../../store/messages.js";
 import { pendingIn } from "../../store/outbox.js";
 import { route } from "../../store/router.js";
@@ -140,6 +140,8 @@ function Rows({ reader }) {
         role: "feed",
         "aria-label": thread
           ? t("Messages in the thread")
+          : isDirect(channel)
+          ? t("Messages with {names}", { names: labelOf(channel) })
           : t("Messages in {conversation}", { conversation: labelOf(channel) }),
         "aria-busy": !isPlaced,
         onKeyDown: (/** @type {KeyboardEvent} */ event) => keys()?.onListKey(event, reader),

@@ -72,7 +72,7 @@ function Receipt(/** @type {{ copies: number, storedAt: number, isLast: boolean 
 function Origin({ message }) {
   const first = messageOf(message.thread ?? "");
   if (first === null) return h("p", { class: "origin cut" }, t("Replied to a thread that no longer exists"));
-  const excerpt = !first?.deleted_at && h(Line, { text: first?.text.slice(0, 300) ?? "", inert: true });
+  const excerpt = !first?.deleted_at && h(Line, { text: first ? gistOf(first).slice(0, 300) : "", inert: true });
   const b = (/** @type {import("../../lib/dom.js").Child[]} */ text) => h("b", null, text);
   return h(
     "a",

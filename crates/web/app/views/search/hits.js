@@ -13,7 +13,7 @@ import { hits, pieces } from "../../text/found.js";
 import { partsOf } from "../../text/parse.js";
 import { plainText } from "../../text/plain.js";
 import { callViews } from "../call/entrance.js";
-import { Cards, Embeds, hasCards, shownText } from "../cards/content.js";
+import { Cards, Embeds, gistOf, hasCards, shownText } from "../cards/content.js";
 import { MessageAvatar, MessageHead } from "../conversation/author.js";
 import { Attachments } from "../files/attachments.js";
 import { CodeBlock } from "../text/code.js";
@@ -69,7 +69,8 @@ export function content(found, words, isWhole = false) {
 
 /** @param {string} id of the thread's first message */
 function threadWords(id) {
-  const start = plainText(message(id)?.text.slice(0, 200) ?? "", nameOf).trim().split("\n")[0];
+  const first = message(id);
+  const start = plainText(first ? gistOf(first).slice(0, 200) : "", nameOf).trim().split("\n")[0];
   const signs = [...start];
   const title = signs.slice(0, TITLE_MAX).join("") + (signs.length > TITLE_MAX ? "…" : "");
   return start ? t("in the thread “{title}”", { title }) : t("in a thread");

@@ -3,10 +3,11 @@
 import { t } from "../../lib/language.js";
 import { nameOf } from "../../store/people.js";
 import { viaOf } from "../conversation/author.js";
+import { localText } from "../text/stock.js";
 import { spokenText } from "../text/text.js";
 /** @import { Message } from "../../api/types.js" */
 
-/** @typedef {Pick<Message, "id" | "channel" | "user" | "text"> & Partial<Pick<Message, "extras" | "files" | "via">>} Said */
+/** @typedef {Pick<Message, "id" | "channel" | "user" | "text"> & Partial<Pick<Message, "extras" | "files" | "via" | "call" | "forwarded">>} Said */
 
 const TEXT_MAX = 300;
 
@@ -19,5 +20,5 @@ export function senderOf({ user, extras, via }) {
 }
 
 /** @param {Said} message */
-export const gistOf = ({ text, files }) =>
-  (spokenText(text) || (files?.map(({ name }) => name).join(", ") ?? "")).slice(0, TEXT_MAX);
+export const gistOf = (message) =>
+  (spokenText(localText(message)) || (message.files?.map(({ name }) => name).join(", ") ?? "")).slice(0, TEXT_MAX);
