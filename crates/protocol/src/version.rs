@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 pub const FIRST: u16 = 8;
 
 /// The highest cluster version that this program knows.
-pub const NEWEST: u16 = 11;
+pub const NEWEST: u16 = 12;
 
 /// From this version on, the idempotency key `"k"` is the key `k`.
 pub const UNQUOTED_SINCE: u16 = 9;
