@@ -11,6 +11,7 @@ pub mod ldap;
 pub mod mail;
 pub mod openid;
 pub mod options;
+pub mod own_program;
 pub mod preview;
 pub mod push;
 mod secret;

@@ -17,6 +17,7 @@ use lockstep_api::call::Site;
 use lockstep_console::FAIL_FLUSH_VARIABLE;
 use lockstep_console::typed_path;
 use lockstep_outgoing::options::OutgoingOptions;
+use lockstep_outgoing::preview::decoder;
 use lockstep_protocol::ids::{Address, Voter};
 use std::fmt::Display;
 use std::fs::{File, TryLockError};
@@ -63,6 +64,11 @@ pub fn gateway(arguments: &Arguments) -> Result<ExitCode, Failure> {
 /// Runs the media process of a gateway, until that gateway ends.
 pub fn media(listen: std::net::SocketAddr) -> Result<ExitCode, Failure> {
     lockstep_media::process::run(listen).map_err(|error| Failure::new(format!("the media process ends: {error}")))?;
+    Ok(ExitCode::SUCCESS)
+}
+
+pub fn thumbnail() -> Result<ExitCode, Failure> {
+    decoder::run().map_err(|error| Failure::new(format!("the decoder of pictures ends: {error}")))?;
     Ok(ExitCode::SUCCESS)
 }
 

@@ -55,6 +55,24 @@ fn unruly_pages_give_a_plain_preview_or_none_and_reach_no_refused_address() {
 }
 
 #[test]
+fn a_picture_that_ends_its_decoder_ends_no_gateway() {
+    let site = WebSite::start();
+    let (mut cluster, tokens) = closed(Plan { settings: site.settings(), ..SMALL });
+    let ada = Person(&cluster, &tokens["admin"]);
+    ada.does("PATCH", "/v1/team", &json!({ "link_previews": true }));
+
+    for (picture, is_shown) in [("damaged.webp", false), ("greedy.webp", false), ("picture.gif", true)] {
+        let id = ada.posts("general", &json!({ "text": site.link(&format!("/page?/{picture}")) }));
+        let found = awaited(&ada, &id);
+        assert_eq!((&found["title"], found["picture"].is_object()), (&json!("Plain"), is_shown), "{picture}");
+    }
+
+    let gateway = &mut cluster.gateways[0];
+    assert!(gateway.is_running());
+    assert_eq!(gateway.lines().matches("gets no picture, because the decoder").count(), 2);
+}
+
+#[test]
 fn a_preview_follows_an_edit_and_outlasts_the_death_of_its_gateway() {
     let site = WebSite::start();
     let (mut cluster, tokens) = closed(Plan { settings: site.settings(), ..SMALL });

@@ -8,6 +8,20 @@ use std::sync::{Arc, Mutex};
 /// One red pixel.
 const PICTURE: &[u8] = b"GIF89a\x01\0\x01\0\x80\0\0\xff\0\0\0\0\0,\0\0\0\0\x01\0\x01\0\0\x02\x02D\x01\0;";
 
+/// An animated WebP whose header promises one pixel, while its frame has `side` times `side`.
+fn damaged_webp(side: u16) -> Vec<u8> {
+    let chunk = |name: &[u8], content: &[u8]| {
+        let length = u32::try_from(content.len()).expect("a small chunk");
+        [name, &length.to_le_bytes(), content].concat()
+    };
+    let frame =
+        [&[0x10, 0x80, 0, 0x9d, 0x01, 0x2a][..], &side.to_le_bytes(), &side.to_le_bytes(), &[0; 4_000]].concat();
+    let with_alpha = [vec![0; 16], chunk(b"ALPH", &[0, 0xff]), chunk(b"VP8 ", &frame)].concat();
+
+    let header = chunk(b"VP8X", &[0x12, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
+    chunk(b"RIFF", &[b"WEBP".to_vec(), header, chunk(b"ANIM", &[0; 6]), chunk(b"ANMF", &with_alpha)].concat())
+}
+
 pub struct WebSite {
     pub address: SocketAddr,
     requests: Arc<Mutex<Vec<String>>>,
@@ -61,6 +75,8 @@ fn serve(mut stream: TcpStream, requests: &Mutex<Vec<String>>) -> Option<()> {
         "/page" => (html, with_picture.as_bytes()),
         "/picture.gif" => ("200 OK\r\nContent-Type: image/gif", PICTURE),
         "/huge.gif" => ("200 OK\r\nContent-Type: image/gif", &huge),
+        "/damaged.webp" => ("200 OK\r\nContent-Type: image/webp", &damaged_webp(16)),
+        "/greedy.webp" => ("200 OK\r\nContent-Type: image/webp", &damaged_webp(16_383)),
         "/japanese" => ("200 OK\r\nContent-Type: text/html; charset=Shift_JIS", b"<title>\x93\xfa\x96\x7b</title>"),
         "/markup" => (html, b"<title>&lt;img src=x&gt; *@bob* \x1b\xe2\x80\xae!</title>"),
         "/client.json" | "/copy.json" => ("200 OK\r\nContent-Type: application/json", client.as_bytes()),

@@ -2,11 +2,10 @@
 
 use super::addresses::CallPort;
 use lockstep_media::orders::{Order, Report, SILENCE_MAX};
+use lockstep_outgoing::own_program;
 use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
-use std::process::Stdio;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, Lines};
-use tokio::process::{ChildStdin, ChildStdout, Command};
+use tokio::process::{ChildStdin, ChildStdout};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
 
@@ -16,12 +15,6 @@ pub(super) struct Child {
     reports: Lines<BufReader<ChildStdout>>,
     pub(super) heard_at: Instant,
     pub(super) addresses: Vec<SocketAddr>,
-}
-
-/// On Linux, this is still the running program after an upgrade has replaced its file.
-fn program() -> std::io::Result<PathBuf> {
-    let running = Path::new("/proc/self/exe");
-    if running.exists() { Ok(running.to_owned()) } else { std::env::current_exe() }
 }
 
 async fn write_orders(mut input: ChildStdin, mut orders: mpsc::UnboundedReceiver<Order>) -> std::io::Result<()> {
@@ -34,11 +27,7 @@ async fn write_orders(mut input: ChildStdin, mut orders: mpsc::UnboundedReceiver
 impl Child {
     /// Returns when the port is open.
     pub(super) async fn start(port: &CallPort) -> Result<Self, String> {
-        let spawn = || {
-            let mut command = Command::new(program()?);
-            command.arg0("lockstep").arg("media").arg(port.listen.to_string());
-            command.stdin(Stdio::piped()).stdout(Stdio::piped()).kill_on_drop(true).spawn()
-        };
+        let spawn = || own_program::command("media")?.arg(port.listen.to_string()).spawn();
         let mut process = spawn().map_err(|error| format!("the media process does not start: {error}"))?;
         let (Some(input), Some(output)) = (process.stdin.take(), process.stdout.take()) else {
             return Err("the media process has no pipes".to_owned());

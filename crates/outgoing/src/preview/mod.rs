@@ -3,6 +3,7 @@
 //! Each request passes the guard of `http`, also after a redirect and for the picture. The sizes, the time and the
 //! number of redirects have limits, so a page can cost only a bounded amount of work.
 
+pub mod decoder;
 mod picture;
 mod tags;
 
@@ -74,15 +75,17 @@ impl Fetcher {
         None
     }
 
-    async fn decode<T: Send + 'static>(&self, work: impl FnOnce() -> Option<T> + Send + 'static) -> Option<T> {
+    async fn tags(&self, bytes: Vec<u8>, kind: String) -> Option<Tags> {
         let _turn = self.decoder.acquire().await;
-        spawn_blocking(work).await.ok()?
+        spawn_blocking(move || Tags::of(&bytes, &kind)).await.ok()?
     }
 
     async fn thumbnail(&self, mut download: Download) -> Option<Thumbnail> {
         let bytes = beginning(&mut download, PICTURE_BYTES_MAX).await;
         (bytes.len() < PICTURE_BYTES_MAX).then_some(())?;
-        self.decode(move || Thumbnail::of(&bytes)).await
+
+        let _turn = self.decoder.acquire().await;
+        decoder::thumbnail(&bytes).await
     }
 
     async fn picture_at(&self, page: &Url, address: Option<String>) -> Option<Thumbnail> {
@@ -102,7 +105,7 @@ impl Fetcher {
         (kind.is_empty() || kind.contains("html")).then_some(())?;
         let bytes = beginning(&mut download, PAGE_BYTES_MAX).await;
         drop(download);
-        let Tags { title, description, picture } = self.decode(move || Tags::of(&bytes, &kind)).await?;
+        let Tags { title, description, picture } = self.tags(bytes, kind).await?;
         Some(Page { site, title, description, picture: self.picture_at(&url, picture).await })
     }
 }
