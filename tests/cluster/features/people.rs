@@ -3,11 +3,47 @@
 use crate::support::accounts::{Person, closed, operate};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, Plan, SMALL};
+use crate::support::http::{Client, Request};
 use crate::support::streams::events;
 use lockstep_actors::wall_clock::now;
 use lockstep_api::json::instant;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
+
+/// A slow machine may miss a near date, so each try takes a later one.
+fn end_bobs_access_soon(admin: &Person<'_>) {
+    let mut seconds = 2;
+    eventually("the date is set", || {
+        seconds *= 2;
+        let access = json!({ "reach": "guest", "ends_at": instant(Timestamp(now().0 + seconds * 1_000_000)) });
+        (admin.asks("PUT", "/v1/users/bob/access", &access).status == 200).then_some(())
+    });
+}
+
+#[test]
+fn a_guests_loop_of_past_reminders_postpones_neither_their_end_nor_a_colleagues_message() {
+    let (cluster, tokens) = closed(SMALL);
+    let admin = Person(&cluster, &tokens["admin"]);
+    admin.posts("general", &json!({ "text": "first" }));
+    let remind = || {
+        let reminder = json!({ "text": "again", "at": "2001-01-01T00:00:00Z" });
+        let request = Request::with_body("POST", "/v1/reminders", &reminder).with("Authorization", &tokens["member"]);
+        Client::new(cluster.client_ports[0]).send(&request).expect("an answer").status
+    };
+    let is_sent = || admin.does("GET", "/v1/channels/general/messages", &Value::Null)["messages"][0]["text"] == "later";
+
+    // Each look refills the queue, so it is never empty.
+    let refill = || (0..300).map(|_| remind()).find(|status| *status >= 400);
+    refill();
+    admin.does("POST", "/v1/channels/general/scheduled", &json!({ "text": "later", "at": instant(now()) }));
+    eventually("the colleague's message", || {
+        refill();
+        is_sent().then_some(())
+    });
+
+    end_bobs_access_soon(&admin);
+    eventually("the end of the access", || (refill() == Some(401)).then_some(()));
+}
 
 #[test]
 fn a_member_becomes_a_guest_and_the_date_ends_the_stream_after_a_failover() {
@@ -25,13 +61,7 @@ fn a_member_becomes_a_guest_and_the_date_ends_the_stream_after_a_failover() {
             .take_while(|event| event["message"]["text"] != "last")
             .all(|event| !event.to_string().contains("hidden"))
     );
-    // A slow machine may miss a near date, so each try takes a later one.
-    let mut seconds = 2;
-    eventually("the date is set", || {
-        seconds *= 2;
-        let access = json!({ "reach": "guest", "ends_at": instant(Timestamp(now().0 + seconds * 1_000_000)) });
-        (admin.asks("PUT", "/v1/users/bob/access", &access).status == 200).then_some(())
-    });
+    end_bobs_access_soon(&admin);
     let (_, primary) = cluster.primary();
     cluster.node(primary).kill();
     assert!(stream.any(|event| event["type"] == "signed_out"));
