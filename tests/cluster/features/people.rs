@@ -196,3 +196,30 @@ fn scim_adopts_a_person_by_the_address_and_ends_their_access() {
     assert_eq!(scim.asks("GET", "/scim/v2/Users", &Value::Null).status, 401);
     operate(&cluster, "user reset bob").is(0, &[]);
 }
+
+#[test]
+fn scim_gives_a_leavers_account_to_no_newcomer_and_tells_the_admins() {
+    const LEAVER: &str = "/scim/v2/Users/jsmith";
+    let (cluster, _) = closed(SMALL);
+    let token = scim_token(&cluster);
+    let scim = Person(&cluster, &token);
+    let user = |id: Value, active| json!({ "userName": "jsmith@example.org", "externalId": id, "active": active });
+    scim.does("POST", "/scim/v2/Users", &user(json!("nickname"), true));
+    scim.does("PUT", LEAVER, &user(json!("john"), true));
+    scim.does("PUT", LEAVER, &user(json!("john"), false));
+
+    // Neither at once, nor in two steps.
+    for newcomer in [user(json!("jane"), true), user(json!("jane"), false), user(Value::Null, false)] {
+        assert_eq!(scim.asks("PUT", LEAVER, &newcomer).json["scimType"], "uniqueness", "{newcomer}");
+    }
+    assert_eq!(scim.does("GET", LEAVER, &Value::Null)["active"], false);
+    operate(&cluster, "status").is(0, &["wanted to give the account of jsmith"]);
+
+    // The leaver may return. An admin's block counts like a departure.
+    scim.does("PUT", LEAVER, &user(json!("john"), true));
+    operate(&cluster, "user disable jsmith").is(0, &[]);
+    assert_eq!(scim.asks("PUT", LEAVER, &user(json!("jane"), true)).status, 409);
+
+    scim.does("DELETE", LEAVER, &Value::Null);
+    assert_eq!(scim.does("POST", "/scim/v2/Users", &user(json!("jane"), true))["id"], "jsmith2");
+}

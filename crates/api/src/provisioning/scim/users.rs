@@ -5,6 +5,8 @@ use super::{Error, Resources, Scim, parse_stored, with_times};
 use crate::error::Failure;
 use crate::parse::names;
 use crate::provisioning::{self, label, wished_handle};
+use crate::upkeep::directory::Directory;
+use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
     ChangePeople, Listing, PeopleRefusal, Person, PersonChange, ReadListings, Refusal, Source, UserName,
 };
@@ -48,6 +50,22 @@ fn person(user: &Value, was_active: bool) -> Person {
 
 fn is_guest(user: &Value) -> bool {
     user["userType"].as_str().is_some_and(|kind| kind.eq_ignore_ascii_case("guest"))
+}
+
+/// A directory may find a leaver by the user name, and then send a newcomer in their place.
+fn takes_over(listing: &Listing, person: &Person) -> bool {
+    let has_left = !listing.person.is_active || listing.is_blocked;
+    has_left && !listing.person.id.is_empty() && listing.person.id != person.id
+}
+
+/// The directory's error reaches only its own log, so the admins get a problem, too.
+async fn refuse_takeover(scim: &Scim<'_>, user: &UserName) -> Error {
+    let note = |directory: &mut Directory| directory.note_takeover(user, now());
+    let _ = scim.service.change_vault(note).await; // The refusal holds without the note.
+
+    Error::taken(
+        "this user has left, and keeps their `externalId`; for a new person, delete this user or choose another `userName`",
+    )
 }
 
 async fn read(scim: &Scim<'_>, read: ReadListings) -> Result<Option<Listing>, Error> {
@@ -120,6 +138,10 @@ impl Resources for Users {
             let old = stored(&listing);
             let new = with_times(change(&old)?, Some(&old));
             let person = person(&new, listing.person.is_active);
+            if takes_over(&listing, &person) {
+                return Err(refuse_takeover(scim, &listing.user).await);
+            }
+
             // An admin may have made the guest a member since. Only a new type undoes that.
             let is_guest = is_guest(&new) && !is_guest(&old);
             Ok((new != old).then_some(PersonChange::Update {

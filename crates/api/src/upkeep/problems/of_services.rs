@@ -10,7 +10,7 @@ use crate::upkeep::directory::Ldap;
 use crate::upkeep::machines::{live_gateways, live_processes};
 use crate::upkeep::settings::{BackupPlan, MAIL};
 use lockstep_actors::gateway::ClusterReport;
-use lockstep_chat::{JobName, Trouble};
+use lockstep_chat::{JobName, Trouble, UserName};
 use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeSet;
 
@@ -31,6 +31,7 @@ pub(super) fn all(report: &ClusterReport, stored: &Stored, now: Timestamp) -> Ve
     all.extend(bucket(&stored.bucket));
     all.extend(mail(stored, &live));
     all.extend(stored.directory.ldap.as_ref().and_then(ldap));
+    all.extend(stored.directory.takeovers(now).map(takeover));
     all.extend(stored.jobs.get(&JobName::Apps).and_then(|job| job.progress.trouble.as_ref()).map(app));
     all.extend(settings(stored, &live_gateways(report)));
     all
@@ -129,6 +130,12 @@ fn mail(stored: &Stored, live: &BTreeSet<String>) -> Option<Problem> {
 fn ldap(Ldap { problem, .. }: &Ldap) -> Option<Problem> {
     let cause = format!("The team does not follow LDAP, so leavers keep their access: {}", problem.as_ref()?);
     Some(Problem::new(Kind::Directory, "", cause, "`lockstep set ldap --sync` tries again at once"))
+}
+
+fn takeover(user: &UserName) -> Problem {
+    let cause = format!("SCIM wanted to give the account of {user}, who has left, to another person. That was refused");
+    let remedy = "Give the newcomer another user name in the directory, or see docs/run/directory.md";
+    Problem::new(Kind::Directory, &format!("takeover {user}"), cause, remedy)
 }
 
 fn app(Trouble { host, cause, .. }: &Trouble) -> Problem {
