@@ -138,6 +138,43 @@ fn r36_a_lost_object_is_named_and_holds_up_no_other_file() {
     uploader.downloads(&files[1..]);
 }
 
+#[test]
+#[ignore = "needs garage and curl"]
+fn r36_a_changed_object_is_a_problem_after_its_download_until_its_file_is_deleted() {
+    let mut cluster = Cluster::ready(SMALL_WITH_EDITS);
+    let bucket = Bucket::garage(gate::free_address());
+    let uploader = Uploader::of(&cluster);
+    let files = [1_000, 1_000].map(|bytes| uploader.post(bytes));
+    set_bucket(&cluster, &bucket);
+    wait_until_disks_have_only(&mut cluster, &[]);
+
+    bucket.replace(&bucket.objects()[0], &"x".repeat(1_000));
+    let download = cluster.client(0).get(&format!("/v1/files/{}", files[0].id));
+    assert_eq!(download.expect("an answer").status, 503);
+    let changed = format!("has lost or changed file {}", files[0].id);
+    let is_named = || operate(&cluster, "status").text.contains(&changed);
+    eventually("the problem", || is_named().then_some(()));
+    uploader.downloads(&files[1..]);
+
+    uploader.delete(&files[0].message);
+    eventually("its end", || (!is_named()).then_some(()));
+}
+
+#[test]
+#[ignore = "needs seaweedfs and curl"]
+fn a_bucket_that_anybody_can_read_or_list_gets_no_files() {
+    let cluster = Cluster::ready(SMALL);
+    fs::write(cluster.path("right"), SECRET).expect("written");
+
+    for (action, cause) in [("Read", "anybody can read"), ("List", "anybody can list")] {
+        let bucket = Bucket::public_seaweed(gate::free_address(), &[action]);
+        operate(&cluster, &format!("set bucket {} --access-key {WRITER} --secret-file right", bucket.address))
+            .is(1, &[cause, "Nothing was changed"]);
+        assert_eq!(bucket.objects(), [""; 0]);
+    }
+    operate(&cluster, "set").is(0, &["bucket: off"]);
+}
+
 /// Kills and restarts each process, and then the bucket. Before each kill, `progress` must change or have reached 0.
 fn kill_each(cluster: &mut Cluster, bucket: &mut Bucket, progress: impl Fn(&Cluster) -> usize) {
     let mut interrupted = 0;

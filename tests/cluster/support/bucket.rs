@@ -75,9 +75,18 @@ impl Bucket {
     }
 
     pub fn seaweed(port: SocketAddr) -> Self {
+        Self::public_seaweed(port, &[])
+    }
+
+    /// Anybody may do these things without a key.
+    pub fn public_seaweed(port: SocketAddr, actions: &[&str]) -> Self {
         let mut bucket = Self::new(port, Self::seaweed_command);
         let identity = |key, actions: &[&str]| json!({ "name": key, "credentials": [{ "accessKey": key, "secretKey": SECRET }], "actions": actions });
-        let identities = [identity(WRITER, &["Read", "List", "Write"]), identity(READER, &["Read", "List"])];
+        let identities = [
+            identity(WRITER, &["Read", "List", "Write"]),
+            identity(READER, &["Read", "List"]),
+            json!({ "name": "anonymous", "actions": actions }),
+        ];
         std::fs::write(bucket.path("s3.json"), json!({ "identities": identities }).to_string()).expect("written");
         bucket.start();
         let create = format!(
@@ -130,19 +139,23 @@ impl Bucket {
         self.process = None;
     }
 
-    fn curl(key: &str, method: &str, address: &str) -> Ended {
+    fn curl(key: &str, arguments: &[&str]) -> Ended {
         let mut curl = Command::new("curl");
         curl.args(["-sSf", "--noproxy", "*", "--aws-sigv4", "aws:amz:garage:s3", "--user", &format!("{key}:{SECRET}")]);
-        Ended::of(curl.args(["-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD", "-X", method, address]))
+        Ended::of(curl.args(["-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD"]).args(arguments))
     }
 
     pub fn delete(&self, name: &str) {
-        Self::curl(WRITER, "DELETE", &format!("{}/{name}", self.address)).is(0, &[]);
+        Self::curl(WRITER, &["-X", "DELETE", &format!("{}/{name}", self.address)]).is(0, &[]);
+    }
+
+    pub fn replace(&self, name: &str, content: &str) {
+        Self::curl(WRITER, &["-X", "PUT", "--data-raw", content, &format!("{}/{name}", self.address)]).is(0, &[]);
     }
 
     /// The names of the first 1,000 objects, as curl sees them.
     pub fn objects(&self) -> Vec<String> {
-        let listing = Self::curl(READER, "GET", &self.address);
+        let listing = Self::curl(READER, &[&self.address]);
         let names =
             listing.is(0, &[]).split("<Key>").skip(1).filter_map(|rest| Some(rest.split_once('<')?.0.to_owned()));
         names.filter(|name| !name.ends_with('/')).collect()

@@ -6,7 +6,7 @@ use crate::error::Failure;
 use crate::service::ClientService;
 use crate::service::files::bucket::{BucketChoice, BucketError, FileBucket, Phase};
 use crate::upkeep::machines::is_first_gateway;
-use lockstep_chat::{Manifest, ReadManifests, Refusal};
+use lockstep_chat::{Manifest, Piece, PiecePlace, ReadManifests, Refusal};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
 use std::collections::BTreeSet;
@@ -30,13 +30,16 @@ struct Job<'a> {
     unreadable: BTreeSet<Timestamp>,
     /// A file of which the last sweep has missed an object.
     lacking: Option<Timestamp>,
+    /// The suspect that was damaged at its last reading, and the time of the next one.
+    damaged: Option<(Piece, Instant)>,
 }
 
 /// Runs as long as the gateway. Needs an actix thread.
 pub async fn run(service: &ClientService, gateway: &str) {
     let service = &service.clone().with_policy(service.policy.in_background().into());
+    let now = Instant::now();
     let mut job =
-        Job { service, probe_at: Instant::now(), sweep_at: Instant::now(), unreadable: BTreeSet::new(), lacking: None };
+        Job { service, probe_at: now, sweep_at: now, unreadable: BTreeSet::new(), lacking: None, damaged: None };
     loop {
         sleep(POLL).await;
         let Ok((choice, Some(chosen_at))) = service.read_with_time::<BucketChoice>().await else { continue };
@@ -78,7 +81,8 @@ impl Job<'_> {
                 if filled.is_err() && self.service.read_vault::<BucketChoice>().await?.series != choice.series {
                     bucket.sweep(Phase::Emptying).await?;
                 }
-                return filled;
+                filled?;
+                return self.check_suspects(&bucket, choice).await;
             }
             Phase::Returning if self.give_back(&bucket, chosen_at).await? => {
                 BucketChoice { phase: Phase::Emptying, ..choice.clone() }
@@ -87,6 +91,29 @@ impl Job<'_> {
             Phase::Emptying => bucket.sweep(Phase::Emptying).await.map(|()| BucketChoice::default())?,
         };
         Ok(self.service.replace_vault(Some(chosen_at), &next).await?)
+    }
+
+    /// Fails at the first damaged piece. Forgets those before it, which are intact or no longer in the bucket.
+    async fn check_suspects(&mut self, bucket: &FileBucket, choice: &BucketChoice) -> Result<(), BucketError> {
+        for &(id, number) in &choice.suspects {
+            if let Some(PiecePlace::Bucket(piece)) = bucket.place(id, number).await? {
+                self.check(bucket, piece).await?;
+            }
+            self.service.change_vault(|choice: &mut BucketChoice| choice.suspects.remove(&(id, number))).await?;
+        }
+        Ok(())
+    }
+
+    async fn check(&mut self, bucket: &FileBucket, piece: Piece) -> Result<(), BucketError> {
+        if self.damaged.is_some_and(|(known, next_at)| known == piece && Instant::now() < next_at) {
+            return Err(BucketError::Damaged(piece.copy.id));
+        }
+
+        let read = bucket.get(piece).await;
+        if matches!(read, Err(BucketError::Damaged(_))) {
+            self.damaged = Some((piece, Instant::now() + RECHECK_PERIOD));
+        }
+        read.map(drop)
     }
 
     async fn page(&self, is_in_bucket: bool, after: Timestamp) -> Result<Vec<Manifest>, Failure> {

@@ -9,6 +9,7 @@ use crate::fault::{Fault, Next, Step};
 use crate::http::{Client, Method, Policy};
 use crate::secret::Secret;
 use bytes::Bytes;
+use http::StatusCode;
 use refusal::Refusal;
 use rusty_s3::actions::ListObjectsV2;
 use rusty_s3::{Credentials, S3Action};
@@ -60,6 +61,34 @@ impl Bucket {
     pub async fn wanted_region(&self) -> Option<String> {
         let answer = self.client.transfer(Method::GET, &self.listing("", None), Bytes::new(), LISTING_BYTES_MAX).await;
         Refusal::of(&answer.ok()?).region().filter(|region| region != self.bucket.region())
+    }
+
+    /// "read" or "list", if the server allows that without a key. The test writes one object into `folder`, and deletes it.
+    pub async fn public_right(&self, folder: &str) -> Result<Option<&'static str>, Fault> {
+        const CONTENT: &str = "lockstep-test-of-privacy";
+        let name = format!("{folder}/{CONTENT}");
+        self.put(&name, Bytes::from(CONTENT)).await?;
+
+        let object = self.bucket.get_object(None, &self.key(&name)).sign(SIGNATURE_LIFE);
+        let mut listing = self.bucket.list_objects_v2(None);
+        listing.with_prefix(self.key(&format!("{folder}/")));
+        let is_read = self.shows(&object, CONTENT).await;
+        let is_listed = self.shows(&listing.sign(SIGNATURE_LIFE), CONTENT).await;
+        self.delete(&name).await?;
+
+        if is_read? {
+            return Ok(Some("read"));
+        }
+        Ok(is_listed?.then_some("list"))
+    }
+
+    /// A fault of the server is no refusal.
+    async fn shows(&self, url: &Url, text: &str) -> Result<bool, Fault> {
+        let answer = self.client.transfer(Method::GET, url, Bytes::new(), LISTING_BYTES_MAX).await?;
+        if answer.status().is_server_error() || answer.status() == StatusCode::TOO_MANY_REQUESTS {
+            return Err(Refusal::of(&answer).explain(self.host(), "read"));
+        }
+        Ok(answer.status().is_success() && String::from_utf8_lossy(answer.body()).contains(text))
     }
 
     pub async fn put(&self, name: &str, bytes: Bytes) -> Result<(), Fault> {

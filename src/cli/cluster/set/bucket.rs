@@ -8,7 +8,8 @@ use crate::cli::data::repository::Access;
 use clap::Args;
 use lockstep_api::service::files::bucket::{BucketChoice, Phase};
 use lockstep_console::output::{complain, say};
-use lockstep_outgoing::bucket::BucketSettings;
+use lockstep_outgoing::bucket::{Bucket, BucketSettings};
+use lockstep_outgoing::http::Policy;
 use lockstep_repository::{Place, Repository};
 
 const NAME: &str = "bucket";
@@ -34,6 +35,7 @@ impl Arguments {
         let before: BucketChoice = service.read_vault().await?;
         require_no_other(&before, &settings)?;
         Repository::new(&Place::Bucket(settings.clone()), &policy)?.prepare().await.map_err(unchanged)?;
+        require_private(&settings, &policy).await.map_err(unchanged)?;
         if before.settings.as_ref() == Some(&settings) && before.phase == Phase::Filling {
             say(format_args!("Files already go to {}, and it works.", settings.address));
             return Ok(());
@@ -51,10 +53,32 @@ impl Arguments {
         let choose = |choice: &mut BucketChoice| {
             require_no_other(choice, &settings)?;
             let series = if may_have_files(choice) { choice.series } else { fresh };
-            *choice = BucketChoice { settings: Some(settings.clone()), series, phase: Phase::Filling, trouble: None };
+            let suspects = std::mem::take(&mut choice.suspects);
+            *choice = BucketChoice {
+                settings: Some(settings.clone()),
+                series,
+                phase: Phase::Filling,
+                trouble: None,
+                suspects,
+            };
             Ok(())
         };
         service.change_vault(choose).await?
+    }
+}
+
+/// The objects of files are not encrypted.
+async fn require_private(settings: &BucketSettings, policy: &Policy) -> Result<(), Failure> {
+    let bucket = Bucket::new(settings, policy).map_err(Failure::new)?;
+    // A policy may open only some names, so the test's object has one like those of files.
+    let folder = BucketChoice { series: u64::from_le_bytes(lockstep_setup::random()?), ..Default::default() }.folder();
+
+    match bucket.public_right(&folder).await.map_err(|fault| Failure::new(fault.to_string()))? {
+        None => Ok(()),
+        Some(verb) => Err(Failure::new(format!(
+            "anybody can {verb} the objects in {}, without a key. Files need a private bucket: turn its public access off",
+            settings.address
+        ))),
     }
 }
 

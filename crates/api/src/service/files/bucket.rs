@@ -16,9 +16,11 @@ use lockstep_outgoing::bucket::{Bucket, BucketSettings};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 const PIECES_AT_ONCE: usize = 4;
+/// While the bucket is down, each download fails. Only this many of them cause a write.
+const SUSPECTS_MAX: usize = 20;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Phase {
@@ -39,6 +41,8 @@ pub struct BucketChoice {
     pub phase: Phase,
     /// Why the last step has failed.
     pub trouble: Option<String>,
+    /// The pieces that a download could not read, by file and number. The job reads them again.
+    pub suspects: BTreeSet<(Timestamp, u32)>,
 }
 
 impl BucketChoice {
@@ -89,6 +93,15 @@ impl ClientService {
 
     pub async fn present_bucket(&self) -> Result<FileBucket, BucketError> {
         self.bucket(&self.read_vault().await?)
+    }
+
+    pub(super) async fn suspect(&self, piece: Piece) -> Result<(), Failure> {
+        let add = |choice: &mut BucketChoice| {
+            if choice.settings.is_some() && choice.suspects.len() < SUSPECTS_MAX {
+                choice.suspects.insert((piece.copy.id, piece.number));
+            }
+        };
+        self.change_vault(add).await
     }
 }
 
@@ -182,14 +195,21 @@ impl FileBucket {
         }
     }
 
+    /// `None` if the file is removed.
+    pub async fn place(&self, id: Timestamp, number: u32) -> Result<Option<PiecePlace>, Failure> {
+        match self.service.read_as_operator(ReadPiece { id, number, is_operator: true }).await {
+            Err(Failure::Operation(OperationError::Refused(Refusal::FileNotFound(_)))) => Ok(None),
+            read => read.map(Some),
+        }
+    }
+
     /// An obsolete object is never needed again, because generations only grow.
     async fn is_obsolete(&self, copy: CopyName) -> Result<bool, Failure> {
-        match self.service.read_as_operator(ReadPiece { id: copy.id, number: 0, is_operator: true }).await {
-            Ok(PiecePlace::Bucket(piece)) => Ok(copy.generation < piece.copy.generation),
-            Ok(PiecePlace::Beside(piece)) => Ok(copy.generation <= piece.copy.generation),
-            Ok(PiecePlace::Incomplete | PiecePlace::Store) => Ok(false),
-            Err(Failure::Operation(OperationError::Refused(Refusal::FileNotFound(_)))) => Ok(true),
-            Err(failure) => Err(failure),
-        }
+        Ok(match self.place(copy.id, 0).await? {
+            Some(PiecePlace::Bucket(piece)) => copy.generation < piece.copy.generation,
+            Some(PiecePlace::Beside(piece)) => copy.generation <= piece.copy.generation,
+            Some(PiecePlace::Incomplete | PiecePlace::Store) => false,
+            None => true,
+        })
     }
 }

@@ -122,10 +122,15 @@ impl StoredFile {
         }
     }
 
-    /// The job that fills the bucket tells the admins of its faults.
+    /// After a failure, the job that fills the bucket reads the piece again, and tells the admins.
     async fn read_moved(&self, piece: Piece) -> Result<Bytes, Failure> {
         let read = async { self.bucket.get_or_try_init(|| self.service.present_bucket()).await?.get(piece).await };
-        read.await.map_err(|_| refused(Refusal::FileUnreadable(self.id)))
+        if let Ok(bytes) = read.await {
+            return Ok(bytes);
+        }
+
+        let _ = self.service.suspect(piece).await; // The next download tries again.
+        Err(refused(Refusal::FileUnreadable(self.id)))
     }
 
     async fn read_part(&self, offset: u32) -> Result<Bytes, Failure> {
