@@ -486,7 +486,11 @@ impl CallQueue {
     /// Sends one batch, and gives each caller its reply.
     async fn send_batch(&self, request: CallRequest, mut replies: Vec<oneshot::Sender<Reply>>) {
         let size_hint = request.calls.iter().map(|call| CALL_BYTES + text_bytes(call)).sum();
-        let Ok(body) = postcard::to_io(&request, Vec::with_capacity(size_hint)) else { return };
+        let mut body = Vec::with_capacity(size_hint);
+        if crate::encoding::append(&mut body, &request).is_err() {
+            return;
+        }
+
         let url = peer_http::url(&self.to, "calls");
         let answered = {
             let post = peer_http::post(&self.shared.client, &url, Bytes::from(body), CALL_TIMEOUT);

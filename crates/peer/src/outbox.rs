@@ -206,7 +206,7 @@ impl Bundle {
     fn push(&mut self, envelope: &Envelope) {
         let start = self.encoded.len();
         self.encoded.reserve(envelope.size_hint());
-        match postcard::to_io(envelope, &mut self.encoded).map(|encoded| encoded.len() - start) {
+        match crate::encoding::append(&mut self.encoded, envelope).map(|()| self.encoded.len() - start) {
             Ok(bytes) if bytes < crate::server::BODY_BYTES_MAX => return self.count += 1,
             Ok(bytes) => log::error!("dropped a peer message of {bytes} bytes: too large"),
             Err(error) => log::error!("cannot encode a peer message: {error}"),

@@ -240,8 +240,8 @@ fn encoded<T: Serialize>(value: &T) -> Result<HttpResponse, PeerRefused> {
 }
 
 /// Like `encoded`, with a preallocated buffer.
-fn encoded_in<T: Serialize>(buffer: Vec<u8>, value: &T) -> Result<HttpResponse, PeerRefused> {
-    let body = postcard::to_io(value, buffer).map_err(PeerRefused::Malformed)?;
+fn encoded_in<T: Serialize>(mut body: Vec<u8>, value: &T) -> Result<HttpResponse, PeerRefused> {
+    crate::encoding::append(&mut body, value).map_err(PeerRefused::Malformed)?;
     Ok(HttpResponse::Ok().content_type("application/octet-stream").body(body))
 }
 
@@ -588,7 +588,7 @@ mod tests {
         request.insert_header((SECRET_HEADER, SECRET)).insert_header((VERSION_HEADER, PROTOCOL_VERSION.to_string()))
     }
 
-    #[test]
+    #[actix_rt::test]
     async fn section_11_no_caller_without_the_secret() {
         for secret in ["", "a", "a secret of the cluster ", "b secret of the cluster"] {
             let request = post(vec![0]).insert_header((SECRET_HEADER, secret)).insert_header((VERSION_HEADER, "1"));
@@ -599,7 +599,7 @@ mod tests {
         assert_eq!(answer(post(vec![0])).await.0, StatusCode::UNAUTHORIZED);
     }
 
-    #[test]
+    #[actix_rt::test]
     async fn section_11_no_unknown_version() {
         let (older, newer) = ((PROTOCOL_VERSION - 1).to_string(), (PROTOCOL_VERSION + 1).to_string());
         for version in ["", "0", &older, &newer, "one"] {
@@ -610,7 +610,7 @@ mod tests {
         }
     }
 
-    #[test]
+    #[actix_rt::test]
     async fn section_11_a_malformed_body_is_refused() {
         for body in [vec![], vec![9], vec![255; 100], vec![1; 4_000]] {
             let (status, reason) = answer(trusted(post(body))).await;
@@ -619,7 +619,7 @@ mod tests {
         }
     }
 
-    #[test]
+    #[actix_rt::test]
     async fn a_node_that_does_not_run_yet_says_so() {
         let none = postcard::to_stdvec(&Vec::<Envelope>::new()).expect("encodes");
         assert_eq!(answer(trusted(post(none))).await.0, StatusCode::SERVICE_UNAVAILABLE);
@@ -639,7 +639,7 @@ mod tests {
 
     /// An untrusted connection is closed after one to two times `silence_max`. So three in a row outlast that limit for
     /// the trusted one.
-    #[test]
+    #[actix_rt::test]
     async fn section_11_only_a_client_with_the_secret_may_be_silent() {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let address = listener.local_addr().expect("bound");
@@ -659,7 +659,7 @@ mod tests {
         server.stop_at_once().await;
     }
 
-    #[test]
+    #[actix_rt::test]
     async fn a_watch_ends_when_the_process_stops() {
         use futures_util::StreamExt;
         let (api, stop) = api();

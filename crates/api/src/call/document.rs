@@ -30,11 +30,16 @@ impl Schemas {
     pub fn add<T: ToSchema>(&mut self) -> Ref {
         let mut all = vec![(T::name().into_owned(), T::schema())];
         T::schemas(&mut all);
+        self.add_all(all);
+        Ref::from_schema_name(T::name())
+    }
+
+    /// Not generic, so that it is compiled once.
+    fn add_all(&mut self, all: Vec<(String, RefOr<Schema>)>) {
         for (name, schema) in all {
             let known = self.0.entry(name.clone()).or_insert_with(|| schema.clone());
             assert!(*known == schema, "two schemas have the name {name}");
         }
-        Ref::from_schema_name(T::name())
     }
 }
 

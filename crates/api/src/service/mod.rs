@@ -104,13 +104,18 @@ impl ClientService {
         proof: Proof,
         write: W,
     ) -> Result<(W::Answer, Receipt), Failure> {
-        let operation = Operation::new(owner, write).with_proof(proof);
+        let (outcome, receipt) = self.execute_for_client(Operation::new(owner, write).with_proof(proof)).await?;
+        Ok((W::decode(outcome).ok_or(BROKEN_PEER)?, receipt))
+    }
+
+    /// Not generic, so that it is compiled once.
+    async fn execute_for_client(&self, operation: Operation) -> Result<(Outcome, Receipt), Failure> {
         let permit = self.event_bytes.acquire(&operation).await;
         let (outcome, receipt) = self.execute_by_any_name(operation).await?;
         if let Some(permit) = permit {
             event_bytes::release(permit, &outcome);
         }
-        Ok((W::decode(outcome).ok_or(BROKEN_PEER)?, receipt))
+        Ok((outcome, receipt))
     }
 
     async fn execute(&self, operation: Operation) -> Result<(Outcome, Receipt), Failure> {

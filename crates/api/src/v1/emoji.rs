@@ -19,6 +19,7 @@ use utoipa::openapi::schema::ObjectBuilder;
 const PATH: &str = "/v1/emoji/{name}";
 const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_');
 
+#[inline]
 pub(super) fn routes() -> Vec<Route> {
     vec![
         Route::of::<GetPicture>(),

@@ -57,8 +57,25 @@ use crate::call::Route;
 
 /// All calls. The most used come first, because the table is searched from the top. The header `Allow` has this order,
 /// too. A call that is missing here is reported as dead code.
+///
+/// A generic or async handler is compiled in the crate that compiles its list. So `#[inline]` leaves a list to the program's
+/// crate, which the profile `release` does not optimise. That takes minutes off the build.
+#[inline]
 pub fn routes() -> Vec<Route> {
-    let mut all = vec![
+    let mut all = frequent_routes();
+    all.extend(account_routes());
+    all.extend(streams::routes().into_iter().chain(operation_routes()));
+    all.extend(inbox::routes().into_iter().chain(sign_in::routes()));
+    all.extend(everyday_routes().into_iter().chain(later::routes()).chain(emoji::routes()));
+    all.extend(notification_routes().into_iter().chain(invitation_routes()));
+    all.extend(people_routes().into_iter().chain(crate::provisioning::scim::routes()));
+    all
+}
+
+/// These are compiled here, with full optimisation.
+#[inline(never)]
+fn frequent_routes() -> Vec<Route> {
+    vec![
         Route::of::<messages::History>(),
         Route::of::<stars::ChannelStars>(),
         Route::of::<messages::PostMessage>(),
@@ -84,6 +101,12 @@ pub fn routes() -> Vec<Route> {
         Route::of::<search::Search>(),
         Route::of::<events::Follow>(),
         Route::of::<socket::Open>(),
+    ]
+}
+
+#[inline]
+fn account_routes() -> Vec<Route> {
+    vec![
         Route::of::<session::GetSession>(),
         Route::of::<session::SignIn>(),
         Route::of::<session::SignOut>(),
@@ -118,15 +141,10 @@ pub fn routes() -> Vec<Route> {
         Route::of::<webhooks::ListWebhooks>(),
         Route::of::<webhooks::Create>(),
         Route::of::<webhooks::Revoke>(),
-    ];
-    all.extend(streams::routes().into_iter().chain(operation_routes()));
-    all.extend(inbox::routes().into_iter().chain(sign_in::routes()));
-    all.extend(everyday_routes().into_iter().chain(later::routes()).chain(emoji::routes()));
-    all.extend(notification_routes().into_iter().chain(invitation_routes()));
-    all.extend(people_routes().into_iter().chain(crate::provisioning::scim::routes()));
-    all
+    ]
 }
 
+#[inline]
 fn operation_routes() -> Vec<Route> {
     vec![
         Route::of::<cluster::GetCluster>(),
@@ -138,6 +156,7 @@ fn operation_routes() -> Vec<Route> {
     ]
 }
 
+#[inline]
 fn everyday_routes() -> Vec<Route> {
     vec![
         Route::of::<previews::GetPicture>(),
@@ -155,6 +174,7 @@ fn everyday_routes() -> Vec<Route> {
     ]
 }
 
+#[inline]
 fn people_routes() -> Vec<Route> {
     vec![
         Route::of::<groups::ListGroups>(),
@@ -173,6 +193,7 @@ fn people_routes() -> Vec<Route> {
     ]
 }
 
+#[inline]
 fn invitation_routes() -> Vec<Route> {
     vec![
         Route::of::<invitation_lists::InviteList>(),
@@ -184,6 +205,7 @@ fn invitation_routes() -> Vec<Route> {
     ]
 }
 
+#[inline]
 fn notification_routes() -> Vec<Route> {
     vec![
         Route::of::<signals::SetClient>(),

@@ -34,6 +34,7 @@ pub const PATH: &str = "/scim/v2";
 const MEDIA_TYPE: &str = "application/scim+json";
 const MINUTE_US: u64 = 60_000_000;
 
+#[inline]
 pub fn routes() -> Vec<Route> {
     const ALL: &str = "/scim/v2/{resource}";
     const ONE: &str = "/scim/v2/{resource}/{id}";

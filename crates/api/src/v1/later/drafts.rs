@@ -11,6 +11,7 @@ use lockstep_chat::{ChannelName, Draft, DraftPage, DraftPlace, ReadDrafts, SaveD
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+#[inline]
 pub(super) fn routes() -> Vec<Route> {
     vec![Route::of::<Save>(), Route::of::<List>()]
 }

@@ -15,6 +15,7 @@ use lockstep_protocol::ids::Timestamp;
 
 const AHEAD_US_MAX: u64 = 366 * DAY_US;
 
+#[inline]
 pub(super) fn routes() -> Vec<Route> {
     [drafts::routes(), reminders::routes(), scheduled::routes()].into_iter().flatten().collect()
 }
