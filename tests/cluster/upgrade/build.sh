@@ -2,7 +2,9 @@
 # Builds an old release out of this repository's history, once, and prints the path of its binary.
 # The exit code is 3 if the history lacks the release.
 #
-# tests/cluster/upgrade/build.sh 1|2|3 [--commit]
+# The binary is kept in `releases/COMMIT` below LOCKSTEP_CACHE, or else below ~/.cache/lockstep. So it outlasts a clean checkout.
+#
+# tests/cluster/upgrade/build.sh 1|2|3|4 [--commit]
 #
 # With --commit, it only prints the commit of the release.
 set -euo pipefail
@@ -12,15 +14,15 @@ case "${1:-}" in
   1) commit=b1b80317852763ccb5558b16616c6ff4e0a98650 ;;
   2) commit=65e917e52737ba36818cccdd3870dd2487a0e28c ;;
   3) commit=f59d6177129dc857fa947e31a92bc2a1bd6eac5b ;;
-  *) echo "usage: tests/cluster/upgrade/build.sh 1|2|3 [--commit]" >&2 && exit 2 ;;
+  4) commit=86fef62ed581ab85b4954c814371dc23896c6ae4 ;;
+  *) echo "usage: tests/cluster/upgrade/build.sh 1|2|3|4 [--commit]" >&2 && exit 2 ;;
 esac
 release="$1"
 if [[ "${2:-}" == --commit ]]; then
   echo "$commit"
   exit
 fi
-folder="$PWD/target/release-$release"
-binary="$folder/lockstep"
+binary="$(realpath --canonicalize-missing "${LOCKSTEP_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/lockstep}")/releases/$commit/lockstep"
 
 # Starts a new target directory with a copy of our compiled dependencies. Cargo then compiles only those that differ.
 copy_dependencies() {
@@ -56,10 +58,15 @@ if [[ ! -x "$binary" ]]; then
       "\`git fetch --depth 1 origin $commit\`. Or set LOCKSTEP_RELEASE_$release to a binary of that release." >&2
     exit 3
   fi
-  rm -rf "$folder"
-  mkdir -p "$folder"
+  mkdir -p target "${binary%/*}"
+  folder="$(mktemp --directory "$PWD/target/release-$release.XXXXXX")"
+  # The cache may be on another file system, and only a rename within one is atomic.
+  draft="$binary.${folder##*.}"
+  trap 'rm -rf "$folder" "$draft"' EXIT
+
   git archive "$commit" | tar --extract --directory "$folder"
   build
-  ln "$folder/target/debug/lockstep" "$binary"
+  strip -o "$draft" "$folder/target/debug/lockstep"
+  mv "$draft" "$binary"
 fi
 echo "$binary"
