@@ -2,7 +2,7 @@
 //!
 //! Release N wrote `tests/fixtures/releaseN/node-2`; `README.md` there explains it. The tests open a copy.
 
-#[path = "../../tests/fixtures/release3/make/variants.rs"]
+#[path = "../../tests/fixtures/release4/make/variants.rs"]
 mod variants;
 
 /// The types that the old releases had in one module.
@@ -12,6 +12,7 @@ mod operation {
 }
 
 use lockstep_actors::engine::{Engine, FaultPlan};
+use lockstep_chat::{Caller, Found, Manifest, Proof, Query, ReadManifests, Timestamp, UserName, query};
 use lockstep_protocol::ids::{Incarnation, Index, NodeId, Voter};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::storage::kv::{Direction, KeyRange, ReadKv, Table};
@@ -23,7 +24,7 @@ use std::path::{Path, PathBuf};
 use tempfile::TempDir;
 
 /// Each release, with the last committed entry in its directory. The next entry is in doubt.
-const RELEASES: [(u8, usize); 3] = [(1, 19), (2, 124), (3, 425)];
+const RELEASES: [(u8, usize); 4] = [(1, 19), (2, 124), (3, 425), (4, 726)];
 
 fn fixture(release: u8, name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../tests/fixtures/release{release}/{name}"))
@@ -125,19 +126,8 @@ fn the_directory_of_release_2_has_every_kind_of_record() {
     assert_eq!(kinds(&keys(2)), "ABEFHILMPRTUWabcdefghijklmnopqrstuvwxyz");
 }
 
-/// The exception is `O`, which needs 100,000 entries in the audit trail.
-#[test]
-fn the_directory_of_release_3_has_every_kind_of_record() {
-    let keys = keys(3);
-    assert_eq!(kinds(&keys), "ABCDEFGHIJKLMNPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
-    // Several kinds share each of these letters. A name follows the letter.
-    let shared = [
-        ("G", "c f i n r t"),
-        ("Gsign-in\0", "f r s u"),
-        ("I", "b d e f h m o p r s u x"),
-        ("N", "a b c d e f g l o s t u"),
-        ("S", "a app app-progress d i j l q r v w x"),
-    ];
+/// Several kinds share some letters. A name follows such a letter.
+fn has_shared_kinds(keys: &[Vec<u8>], shared: &[(&str, &str)]) {
     let prefixes =
         shared.iter().flat_map(|(letter, names)| names.split(' ').map(move |name| format!("{letter}{name}\0")));
     let missing: Vec<_> =
@@ -145,10 +135,53 @@ fn the_directory_of_release_3_has_every_kind_of_record() {
     assert!(missing.is_empty(), "no key begins with these: {missing:?}");
 }
 
+/// The exception is `O`, which needs 100,000 entries in the audit trail.
+#[test]
+fn the_directory_of_release_3_has_every_kind_of_record() {
+    let keys = keys(3);
+    assert_eq!(kinds(&keys), "ABCDEFGHIJKLMNPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
+    let shared = [
+        ("G", "c f i n r t"),
+        ("Gsign-in\0", "f r s u"),
+        ("I", "b d e f h m o p r s u x"),
+        ("N", "a b c d e f g l o s t u"),
+        ("S", "a app app-progress d i j l q r v w x"),
+    ];
+    has_shared_kinds(&keys, &shared);
+}
+
+#[test]
+fn the_directory_of_release_4_has_every_kind_of_record_that_it_added() {
+    let added = [
+        ("G", "b e h k m o s"),
+        ("G", "activity assistants calls emoji emoji-picture forward grant preview previews reach"),
+        ("Ggroup\0", "a g h m r u x"),
+        ("Glisted\0", "b i l p w"),
+        ("I", "g"),
+        ("N", "m n q r"),
+        ("S", "app-late call count draft keywords keywords-at later once sidebar timer"),
+    ];
+    has_shared_kinds(&keys(4), &added);
+}
+
+#[test]
+fn r34_the_directory_of_release_4_has_the_bytes_of_each_file_beside_its_store() {
+    let folder = directory(4);
+    let engine = Engine::open(folder.path(), FaultPlan::default()).expect("opens");
+    let read = ReadManifests { is_in_bucket: false, after: Timestamp(0) };
+    let read = Query::from(read).by(Caller { user: UserName::operator(), proof: Proof::Operator });
+    let Ok(Found::Manifests(manifests)) = query(&engine, &read) else { panic!("the manifests are readable") };
+
+    assert_eq!(manifests.len(), 13, "the files are found");
+    for piece in manifests.iter().flat_map(Manifest::pieces) {
+        assert!(engine.files.read_copy(&piece).is_some(), "file {} has no intact copy", piece.copy);
+    }
+}
+
 #[test]
 fn section_11_each_enumeration_of_an_old_release_has_new_variants_only_at_its_end() {
     let today: Vec<_> = variants::listed().into_iter().map(|line| line + " ").collect();
-    for release in [2, 3] {
+    for release in [2, 3, 4] {
         let listed = lines(release, "variants.txt");
         let mut changed: Vec<_> = listed.into_iter().map(|words| words.join(" ") + " ").collect();
         assert!(changed.len() > 40, "the enumerations are found");

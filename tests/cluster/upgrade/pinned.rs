@@ -6,6 +6,7 @@
 
 pub mod exchange;
 mod variants;
+mod vault;
 pub mod wire;
 
 use exchange::{Answer, Session, parse};

@@ -4,7 +4,9 @@
 
 use super::read;
 use super::variants::{Seen, see};
+use lockstep_actors::files::{FileAnswer, FileRequest};
 use lockstep_actors::gateway::{CallReplies, CallRequest, Leading, NodeReport, SignalPage, Upkeep};
+use lockstep_peer::files::repair::FileCheck;
 use lockstep_peer::upkeep::Notice;
 use lockstep_protocol::backup::{Copied, CopyFrom, Record};
 use lockstep_protocol::change::Change;
@@ -16,7 +18,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-const RELEASES: [u8; 3] = [1, 2, 3];
+const RELEASES: [u8; 4] = [1, 2, 3, 4];
 
 fn bytes(hex: &str) -> Vec<u8> {
     let byte = |pair: &[u8]| u8::from_str_radix(std::str::from_utf8(pair).expect("ASCII"), 16).expect("hex digits");
@@ -61,6 +63,9 @@ fn checked(release: u8) -> Seen {
             "copy" => same::<CopyFrom>(&body, seen),
             "copied" => same::<Copied>(&body, seen),
             "backup" => same::<Record>(&body, seen),
+            "file-request" => same::<FileRequest>(&body, seen),
+            "file-answer" => same::<FileAnswer>(&body, seen),
+            "file-check" => same::<FileCheck>(&body, seen),
             other => Err(format!("is of a kind without a test: {other}")),
         };
         checked.unwrap_or_else(|error| panic!("wire.txt, line {}: the {kind} of release {release} {error}", place + 1));
@@ -111,24 +116,40 @@ fn section_11_every_report_of_an_old_release_is_written_with_the_same_fields() {
     assert!(RELEASES.into_iter().all(|release| !checked_reports(release).is_empty()), "the examples are found");
 }
 
-#[test]
-fn section_11_the_upkeep_of_release_3_is_written_with_the_same_fields() {
-    fn again<T: Serialize + DeserializeOwned>(body: &str) -> Value {
-        serde_json::to_value(serde_json::from_str::<T>(body).expect("it is readable")).expect("it can be written")
-    }
-    let lines = read(3, "upkeep.txt");
-    assert_eq!(lines.lines().count(), 3, "the examples are found");
+/// Reads a body in JSON, and writes it again.
+pub fn again<T: Serialize + DeserializeOwned>(body: &str) -> Value {
+    let value: T = serde_json::from_str(body).unwrap_or_else(|error| panic!("{error}: {body}"));
+    serde_json::to_value(value).expect("it can be written")
+}
+
+/// Checks a file with a kind and a body in JSON on each line. `again` gets both.
+pub fn keeps_its_fields(release: u8, name: &str, again: fn(&str, &str) -> Value) {
+    let lines = read(release, name);
+    assert!(!lines.is_empty(), "the examples are found");
+
     for (kind, body) in lines.lines().map(|line| line.split_once(' ').expect("a kind and a body")) {
-        let written = if kind == "notice" { again::<Notice>(body) } else { again::<Upkeep>(body) };
-        assert!(extends(&written, &body.parse().expect("JSON")), "release 3 wrote\n{body}\nand today it is\n{written}");
+        let written = again(kind, body);
+        let is_kept = extends(&written, &body.parse().expect("JSON"));
+        assert!(is_kept, "release {release} wrote\n{body}\nand today it is\n{written}");
+    }
+}
+
+#[test]
+fn section_11_the_upkeep_of_an_old_release_is_written_with_the_same_fields() {
+    for release in [3, 4] {
+        keeps_its_fields(release, "upkeep.txt", |kind, body| {
+            if kind == "notice" { again::<Notice>(body) } else { again::<Upkeep>(body) }
+        });
     }
 }
 
 #[test]
 fn section_11_every_variant_of_an_old_release_has_an_example_and_keeps_its_place() {
     let mut missing = Vec::new();
+    // A release needs examples only of the variants that it has added.
+    let mut seen = Seen::default();
     for release in RELEASES {
-        let mut seen = checked(release);
+        seen.extend(checked(release));
         seen.extend(checked_reports(release));
         for line in read(release, "variants.txt").lines() {
             let (name, variants) = line.split_once(' ').expect("a name and variants");
