@@ -1,7 +1,9 @@
-//! Compares today's OpenAPI document with that of release 3. A client that was generated from the old one must keep
-//! working.
+//! Compares today's OpenAPI document with those of old releases. A client that was generated from an old one must keep
+//! working. `names.rs` has the commands, the settings and the metrics.
 //!
 //! The document may grow. It may lose nothing, require no new input, and give no old field of an answer a new type.
+
+mod names;
 
 use lockstep_api::call::document::document;
 use serde_json::{Value, json};
@@ -128,15 +130,23 @@ fn breaks(old: &Contract<'_>, new: &Contract<'_>) -> Vec<String> {
     gone.chain(added.map(|(place, demand)| format!("new: {place} {demand}"))).collect()
 }
 
-fn of_release_3() -> Value {
-    include_str!("../fixtures/release3/openapi.json").parse().expect("JSON")
+fn fixture(release: u8, name: &str) -> String {
+    format!("{}/tests/fixtures/release{release}/{name}", env!("CARGO_MANIFEST_DIR"))
+}
+
+fn of_release(release: u8) -> Value {
+    std::fs::read_to_string(fixture(release, "openapi.json")).expect("the fixture is there").parse().expect("JSON")
 }
 
 #[test]
-fn the_openapi_document_keeps_all_of_release_3_and_requires_no_new_input() {
+fn the_openapi_document_keeps_all_of_the_old_releases_and_requires_no_new_input() {
     let today = serde_json::to_value(document(&lockstep::gateway::routes())).expect("JSON");
-    let found = breaks(&Contract::of(&of_release_3()), &Contract::of(&today));
-    assert!(found.is_empty(), "these changes break a client of release 3:\n{}", found.join("\n"));
+    let today = Contract::of(&today);
+
+    for release in [3, 4] {
+        let found = breaks(&Contract::of(&of_release(release)), &today);
+        assert!(found.is_empty(), "these changes break a client of release {release}:\n{}", found.join("\n"));
+    }
 }
 
 const POST: &str = "/paths/~1v1~1channels~1{channel}~1messages/post";
@@ -167,7 +177,7 @@ fn the_comparison_finds_each_kind_of_break() {
         (format!("{SCHEMAS}/Problem/required"), json!([]), r#"always has "code""#),
         (format!("{SCHEMAS}/Problem/properties/code/type"), json!(["string", "null"]), r#"may have the type "null""#),
     ];
-    let document = of_release_3();
+    let document = of_release(3);
     let old = Contract::of(&document);
     for (pointer, value, expected) in changes {
         let found = breaks_with(&old, &pointer, value);
@@ -178,7 +188,7 @@ fn the_comparison_finds_each_kind_of_break() {
 #[test]
 fn an_optional_input_may_be_added_and_may_have_required_fields() {
     let pointer = format!("{SCHEMAS}/NewMessage/properties");
-    let document = of_release_3();
+    let document = of_release(3);
     let mut fields = document.pointer(&pointer).expect("the fields").clone();
     fields["poll"] = json!({ "type": "object", "required": ["question"], "properties": { "question": {} } });
     assert_eq!(breaks_with(&Contract::of(&document), &pointer, fields), Vec::<String>::new());
