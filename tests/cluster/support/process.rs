@@ -1,6 +1,7 @@
 //! One process of the cluster: started, signalled by its id, and never left behind.
 
 use super::gate;
+use lockstep_protocol::version::{FIRST, NEWEST};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use std::cell::Cell;
@@ -26,6 +27,8 @@ pub enum Release {
     Second,
     /// Commit f59d6177.
     Third,
+    /// Commit 86fef62e.
+    Fourth,
     /// This repository as it is.
     Today,
 }
@@ -48,8 +51,14 @@ impl Release {
             Self::First => Some(1),
             Self::Second => Some(2),
             Self::Third => Some(3),
+            Self::Fourth => Some(4),
             Self::Today => None,
         }
+    }
+
+    /// The highest cluster version that it knows. Each release has raised it by one.
+    pub fn version(self) -> u16 {
+        self.number().map_or(NEWEST, |number| FIRST + u16::from(number) - 1)
     }
 
     /// Builds the binary of an old release if it is missing, which takes minutes. So a test that needs one must be
@@ -121,10 +130,11 @@ impl Process {
         self.release = release;
         let lines = || OpenOptions::new().create(true).append(true).open(&self.log).expect("a file for its lines");
         let mut command = Command::new(release.binary());
-        if release == Release::Today {
+        // Earlier releases refuse these settings.
+        if release >= Release::Fourth {
             command.env("LOCKSTEP__DISK__RESERVE_BYTES", "0"); // Dozens of nodes share this disk.
         }
-        if release == Release::Today && self.is_patient {
+        if release >= Release::Fourth && self.is_patient {
             command.envs(PATIENCE);
         }
         command.args(&self.args).envs(self.variables.iter().cloned()).env_remove("RUST_LOG");

@@ -1,4 +1,5 @@
-//! The files of an old release lie in its store. After the upgrade they move beside it, and can be read all the time.
+//! Files during an upgrade. Up to release 3 they lie in the store, and move beside it afterwards. They can be read all
+//! the time.
 
 use super::finish::finish_the_upgrade;
 use super::rolling::{End, Rolling};
@@ -8,8 +9,11 @@ use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL};
 use crate::support::process::Release::{self, Today};
 use lockstep_peer::disk::used_bytes;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::Duration;
 
 const FILE_BYTES: usize = 3_000_000;
+const UPLOAD_PAUSE: Duration = Duration::from_millis(500);
 
 pub fn move_out_of_the_store(old: Release) {
     let mut rolling = Rolling::start(old);
@@ -59,4 +63,31 @@ fn restore_and_upgrade(backup: &str, authorization: Option<String>, files: &[Pos
     }
     finish_the_upgrade(&cluster);
     wait_until_disks_have_only(&mut cluster, files);
+}
+
+/// For a release with files beside the store. Old and new processes send the bytes to each other.
+pub fn reach_every_disk_at_each_step(old: Release) {
+    let mut rolling = Rolling::start(old);
+    let uploader = Uploader::of(&rolling.cluster);
+    let (end, ended) = mpsc::channel::<()>();
+    let uploads = std::thread::spawn(move || {
+        let mut files = Vec::new();
+        while ended.recv_timeout(UPLOAD_PAUSE) == Err(RecvTimeoutError::Timeout) {
+            files.push(uploader.post(FILE_BYTES / 2));
+            uploader.downloads(&files[files.len() - 1..]);
+        }
+        files
+    });
+
+    for release in [Today, old, Today] {
+        rolling.replace_all(release, End::Stopped);
+    }
+    finish_the_upgrade(&rolling.cluster);
+    drop(end);
+
+    let files = uploads.join().expect("no upload fails");
+    assert!(files.len() > 3, "the uploads ran beside the upgrade");
+    wait_until_disks_have_only(&mut rolling.cluster, &files);
+    Uploader::of(&rolling.cluster).downloads(&files);
+    rolling.finish();
 }

@@ -14,7 +14,7 @@ use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-fn copy(from: &Path, to: &Path) {
+pub fn copy(from: &Path, to: &Path) {
     fs::create_dir_all(to).expect("a folder");
     for found in fs::read_dir(from).expect("a folder can be listed") {
         let path = found.expect("an entry").path();
@@ -56,6 +56,11 @@ pub fn finish_the_upgrade(cluster: &Cluster) {
 
 /// Ends the upgrade, and then starts the old release on the directory of each data node in turn.
 pub fn the_old_release_refuses_a_directory_whose_upgrade_is_finished(cluster: &mut Cluster, old: Release) {
+    // Until today's program raises the version, the last release knows its layout.
+    if old.version() == NEWEST {
+        return finish_the_upgrade(cluster);
+    }
+
     let ids = cluster.running();
     for id in ids {
         let config = cluster.path(&format!("{}.toml", node_name(id)));

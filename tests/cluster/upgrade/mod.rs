@@ -2,20 +2,22 @@
 //! request.
 //!
 //! The tests here need old binaries, so they are ignored, and their names begin with `from_release_`. `build.sh` builds
-//! an old release out of this repository's history, once. `LOCKSTEP_RELEASE_3` and the like name binaries to take instead.
+//! an old release out of this repository's history, once. `LOCKSTEP_RELEASE_4` and the like name binaries to take instead.
 //! The tests in the modules read only fixtures, except those that record them.
 
+mod backups;
 pub mod clients;
 mod files;
 pub mod finish;
 pub mod pinned;
 mod release1;
 pub mod rolling;
+mod slack;
 mod team;
 
 use crate::features::reimport;
 use crate::support::harness::{DEMO, Plan};
-use crate::support::process::Release::{self, First, Second, Third, Today};
+use crate::support::process::Release::{self, First, Fourth, Second, Third, Today};
 use finish::{finish_the_upgrade, the_old_release_refuses_a_directory_whose_upgrade_is_finished};
 use rolling::{End, Rolling};
 use team::every_answer_is_given_at_each_step_of_an_upgrade;
@@ -36,6 +38,18 @@ fn with_kills(old: Release) {
     rolling.kill_the_primary_of_a_mixed_cluster();
     rolling.replace_all(Today, End::KilledTwice);
     the_old_release_refuses_a_directory_whose_upgrade_is_finished(&mut rolling.cluster, old);
+    rolling.finish();
+}
+
+fn while_one_node_is_slow(old: Release) {
+    let plan = Plan { relayed: true, settings: "[slow_replica]\nlimit_ms = 150\n", ..DEMO };
+    let mut rolling = Rolling::start_with(old, plan);
+    rolling.slow_down(Some(1));
+    rolling.replace_all(Today, End::Stopped);
+    finish_the_upgrade(&rolling.cluster);
+    rolling.cluster.wait_for_view_of(&[2, 3].into());
+    rolling.slow_down(None);
+    rolling.cluster.wait_for_members();
     rolling.finish();
 }
 
@@ -86,15 +100,7 @@ fn from_release_3_and_back_a_closed_cluster_fails_no_request() {
 #[test]
 #[ignore = "needs release 3"]
 fn from_release_3_while_one_node_is_slow() {
-    let plan = Plan { relayed: true, settings: "[slow_replica]\nlimit_ms = 150\n", ..DEMO };
-    let mut rolling = Rolling::start_with(Third, plan);
-    rolling.slow_down(Some(1));
-    rolling.replace_all(Today, End::Stopped);
-    finish_the_upgrade(&rolling.cluster);
-    rolling.cluster.wait_for_view_of(&[2, 3].into());
-    rolling.slow_down(None);
-    rolling.cluster.wait_for_members();
-    rolling.finish();
+    while_one_node_is_slow(Third);
 }
 
 #[test]
@@ -113,4 +119,40 @@ fn from_release_3_every_answer_is_given_at_each_step() {
 #[ignore = "needs release 3"]
 fn from_release_3_files_move_out_of_the_store_under_load_and_kills() {
     files::move_out_of_the_store(Third);
+}
+
+#[test]
+#[ignore = "needs release 4"]
+fn from_release_4_and_back_a_closed_cluster_fails_no_request() {
+    there_and_back(Rolling::start(Fourth), Fourth);
+}
+
+#[test]
+#[ignore = "needs release 4"]
+fn from_release_4_while_one_node_is_slow() {
+    while_one_node_is_slow(Fourth);
+}
+
+#[test]
+#[ignore = "needs release 4"]
+fn from_release_4_with_kills() {
+    with_kills(Fourth);
+}
+
+#[test]
+#[ignore = "needs release 4"]
+fn from_release_4_every_answer_is_given_at_each_step() {
+    every_answer_is_given_at_each_step_of_an_upgrade(Fourth);
+}
+
+#[test]
+#[ignore = "needs release 4"]
+fn from_release_4_and_back_every_upload_reaches_every_disk() {
+    files::reach_every_disk_at_each_step(Fourth);
+}
+
+#[test]
+#[ignore = "needs release 4"]
+fn from_release_4_an_encrypted_backup_restores_and_its_series_goes_on() {
+    backups::a_repository_restores_and_its_series_goes_on(Fourth);
 }

@@ -55,15 +55,12 @@ impl Rolling {
     /// Replaces each process, and waits after each until the cluster serves again. An upgrade begins with the data
     /// nodes, and a downgrade with the gateways.
     pub fn replace_all(&mut self, release: Release, end: End) {
-        match release {
-            Release::Today => {
-                self.replace_nodes(release, end);
-                self.replace_gateways(release, end);
-            }
-            Release::First | Release::Second | Release::Third => {
-                self.replace_gateways(release, end);
-                self.replace_nodes(release, end);
-            }
+        if release == Release::Today {
+            self.replace_nodes(release, end);
+            self.replace_gateways(release, end);
+        } else {
+            self.replace_gateways(release, end);
+            self.replace_nodes(release, end);
         }
     }
 

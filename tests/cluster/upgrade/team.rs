@@ -1,56 +1,89 @@
-//! Checks the current program against the client answers and the backups of a closed cluster of release 2 or 3.
+//! Checks the current program against the client answers of a closed cluster of release 2 or later.
 //!
 //! The files `api-*.txt` of a release tell one story. The whole backup follows the first file, and the incremental one
-//! the second. The third file only reads. `pinned.rs` compares the answers.
+//! the second. The third file only reads. `pinned.rs` compares the answers, and `backups.rs` restores the backups.
 
-use super::finish::finish_the_upgrade;
 use super::pinned::exchange::{Session, parse};
-use super::pinned::{Replay, compare, path, read, record};
+use super::pinned::{Replay, compare, read};
 use super::rolling::close;
+use crate::support::callers::CALL_SETTINGS;
 use crate::support::harness::{Cluster, Plan, SMALL};
-use crate::support::process::Release::{self, Second, Third, Today};
+use crate::support::process::Release::{self, Fourth, Second, Third, Today};
 use crate::support::push_service::PushService;
 use crate::support::samples::GIF;
+use crate::support::site::Ended;
+use crate::support::times::in_seconds;
 use serde_json::Value;
+use std::process::Command;
 
-const BACKUPS: [&str; 2] = ["closed-whole.backup", "closed-changes.backup"];
+pub const BACKUPS: [&str; 2] = ["closed-whole.backup", "closed-changes.backup"];
 const STORY: [&str; 3] = ["api-first.txt", "api-second.txt", "api-stored.txt"];
 
-/// A closed cluster, and the token of its admin.
-struct Team {
+/// A closed cluster, and its tokens.
+pub struct Team {
     /// The number of the release whose story the team lives.
-    story: u8,
-    cluster: Cluster,
-    token: String,
+    pub story: u8,
+    pub cluster: Cluster,
+    /// That of its admin.
+    pub token: String,
+    /// Empty before release 4.
+    pub scim_token: String,
     push_service: PushService,
 }
 
 impl Team {
     /// An open cluster of the program `release`, for the story of `old`.
-    fn start(old: Release, release: Release) -> Self {
+    pub fn start(old: Release, release: Release) -> Self {
         release.is_next();
         let push_service = PushService::start();
-        // Release 2 sends no pushes, and refuses their settings.
-        let settings = if old == Second { "" } else { push_service.settings() };
-        let cluster = Cluster::ready(Plan { settings, ..SMALL });
-        Self { story: old.number().expect("an old release"), cluster, token: String::new(), push_service }
+        // A release refuses the settings of later features.
+        let pushes = if old >= Third { push_service.settings() } else { "" };
+        let calls = if old >= Fourth { CALL_SETTINGS } else { "" };
+        let cluster = Cluster::ready(Plan { settings: [pushes, calls].concat().leak(), ..SMALL });
+
+        let story = old.number().expect("an old release");
+        Self { story, cluster, token: String::new(), scim_token: String::new(), push_service }
     }
 
-    fn found(old: Release, release: Release) -> Self {
+    pub fn found(old: Release, release: Release) -> Self {
         let mut team = Self::start(old, release);
         team.use_token(close(&team.cluster, release));
+        if old >= Fourth {
+            team.scim_token = team.secret_of(release, &["set", "scim"], "scim_");
+        }
         team
     }
 
-    fn use_token(&mut self, token: String) {
+    /// Runs an operator's command that has no output in JSON. Returns all that it has printed.
+    pub fn operate(&self, release: Release, arguments: &[&str]) -> String {
+        let mut command = Command::new(release.binary());
+        command.current_dir(self.cluster.path("")).env("LOCKSTEP_CONFIG", "node-1.toml").args(arguments);
+        Ended::of(&mut command).is(0, &[]).to_owned()
+    }
+
+    /// Runs an operator's command, and returns the printed word that begins with `prefix`.
+    pub fn secret_of(&self, release: Release, arguments: &[&str], prefix: &str) -> String {
+        let printed = self.operate(release, arguments);
+        printed.split_whitespace().find(|word| word.starts_with(prefix)).expect("a secret").to_owned()
+    }
+
+    pub fn use_token(&mut self, token: String) {
         self.cluster.authorization = Some(format!("Bearer {token}"));
         self.token = token;
     }
 
-    fn restart_as(&mut self, node: Release, gateway: Release) {
+    pub fn restart_as(&mut self, node: Release, gateway: Release) {
         self.cluster.gateways[0].stop();
         self.cluster.node(1).stop();
         self.start_as(node, gateway);
+    }
+
+    /// Replaces all data with a backup, and starts today's program. `arguments` are those of `lockstep restore`.
+    pub fn restore(&mut self, arguments: &[&str]) {
+        self.cluster.kill_all();
+        self.cluster.wipe(1);
+        self.cluster.command(Today, &[&["restore"], arguments].concat());
+        self.start_as(Today, Today);
     }
 
     fn start_as(&mut self, node: Release, gateway: Release) {
@@ -62,13 +95,20 @@ impl Team {
     fn session(&self) -> Session {
         let mut session = Session::new(self.cluster.client_ports[0]);
         let subscription = PushService::subscription(&self.push_service.endpoint("phone")).to_string();
-        let values = [("ada", &*self.token), ("gif", GIF), ("subscription", &subscription)];
+        let tomorrow = in_seconds(86_400);
+        let values = [
+            ("ada", &*self.token),
+            ("scim", &self.scim_token),
+            ("gif", GIF),
+            ("subscription", &subscription),
+            ("tomorrow", &tomorrow),
+        ];
         session.values.extend(values.map(|(name, value)| (name.to_owned(), value.to_owned())));
         session
     }
 
     /// Replays the story. The commands of `release` make the backups, in the cluster's folder.
-    fn live(&self, release: Release, replay: Replay) {
+    pub fn live(&self, release: Release, replay: Replay) {
         let [whole, changes] = BACKUPS.map(|name| self.cluster.path(name).to_string_lossy().into_owned());
         let mut session = self.session();
         replay(self.story, STORY[0], &mut session);
@@ -78,7 +118,7 @@ impl Team {
         self.read(replay);
     }
 
-    fn read(&self, replay: Replay) {
+    pub fn read(&self, replay: Replay) {
         replay(self.story, STORY[2], &mut self.session());
     }
 }
@@ -93,6 +133,11 @@ fn api_every_answer_of_release_3_is_given_still() {
     Team::found(Third, Today).live(Today, compare);
 }
 
+#[test]
+fn api_every_answer_of_release_4_is_given_still() {
+    Team::found(Fourth, Today).live(Today, compare);
+}
+
 /// Whether the first line of a request calls this method and path of an OpenAPI document.
 fn is_call(request: &str, method: &str, path: &str) -> bool {
     let Some(target) = request.strip_prefix(&format!("{} ", method.to_uppercase())) else { return false };
@@ -102,11 +147,11 @@ fn is_call(request: &str, method: &str, path: &str) -> bool {
 }
 
 #[test]
-fn api_every_call_of_release_3_has_a_recorded_answer() {
-    let stories = [2, 3].into_iter().flat_map(|release| STORY.map(|name| read(release, name)));
+fn api_every_call_of_release_4_has_a_recorded_answer() {
+    let stories = [2, 3, 4].into_iter().flat_map(|release| STORY.map(|name| read(release, name)));
     let first = ["api-cluster.txt", "api-errors.txt"].map(|name| read(1, name));
     let exchanges: Vec<_> = stories.chain(first).flat_map(|text| parse(&text)).collect();
-    let document: Value = read(3, "openapi.json").parse().expect("JSON");
+    let document: Value = read(4, "openapi.json").parse().expect("JSON");
     let mut missing = Vec::new();
     for (path, calls) in document["paths"].as_object().expect("the paths") {
         for method in calls.as_object().expect("the methods").keys() {
@@ -129,50 +174,4 @@ pub fn every_answer_is_given_at_each_step_of_an_upgrade(old: Release) {
         team.restart_as(old, old);
         team.read(compare);
     }
-}
-
-fn the_backups_restore_and_upgrade(old: Release, version: u16) {
-    let mut team = Team::start(old, Today);
-    team.use_token(read(team.story, "token.txt").trim().to_owned());
-    team.cluster.kill_all();
-    team.cluster.wipe(1);
-    let [whole, changes] = BACKUPS.map(|name| path(team.story, name));
-    team.cluster.command(Today, &["restore", &whole, &changes]);
-    team.start_as(Today, Today);
-    assert_eq!(team.cluster.status().expect("a status")["version"], version);
-    team.read(compare);
-    finish_the_upgrade(&team.cluster);
-    team.read(compare);
-}
-
-#[test]
-fn the_backups_of_release_2_restore_with_version_9_and_upgrade() {
-    the_backups_restore_and_upgrade(Second, 9);
-}
-
-#[test]
-fn the_backups_of_release_3_restore_with_version_10_and_upgrade() {
-    the_backups_restore_and_upgrade(Third, 10);
-}
-
-fn record_the_answers_and_the_backups(old: Release) {
-    let team = Team::found(old, old);
-    team.live(old, record);
-    for name in BACKUPS {
-        let backup = std::fs::read(team.cluster.path(name)).expect("a backup");
-        std::fs::write(path(team.story, name), backup).expect("written");
-    }
-    std::fs::write(path(team.story, "token.txt"), format!("{}\n", team.token)).expect("written");
-}
-
-#[test]
-#[ignore = "writes the answers and the backups of release 2 into the fixtures"]
-fn record_release_2() {
-    record_the_answers_and_the_backups(Second);
-}
-
-#[test]
-#[ignore = "writes the answers and the backups of release 3 into the fixtures"]
-fn record_release_3() {
-    record_the_answers_and_the_backups(Third);
 }

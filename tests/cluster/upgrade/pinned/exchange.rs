@@ -3,7 +3,8 @@
 //! In a fixture, `>` begins a line of a request, and `<` a line of its answer. Requests may have placeholders: `{id 1}`
 //! is the first id that an answer had, `{conversation 1}` the first private conversation, and `{x 9}` nine characters.
 //! `{id}`, `{cursor}`, `{token}`, `{link}`, `{cookie}`, `{picture}`, `{secret}` and `{recovery}` are the newest of their
-//! kind. `{position}` is that of the first read, and `{totp}` the current code for `{secret}`. A test may add others.
+//! kind, as `{client}`, `{request}`, `{code}` and `{assistant}` of OAuth are.
+//! `{position}` is that of the first read, and `{totp}` the current code for `{secret}`. A test may add others.
 //!
 //! In answers, placeholders replace ids, times, cursors, secrets and addresses, and `N` replaces counters. Texts for
 //! people may change.
@@ -47,7 +48,7 @@ pub fn parse(text: &str) -> Vec<Exchange> {
 /// Headers that say nothing, or change with the body.
 const LEFT_OUT: [&str; 2] = ["date", "content-length"];
 /// The fields of an error that `docs/build/api.md` leaves free.
-const FOR_PEOPLE: [&str; 3] = ["body.title", "body.detail", "body.response_metadata.messages[0]"];
+const FOR_PEOPLE: [&str; 4] = ["body.title", "body.detail", "body.error.message", "body.response_metadata.messages[0]"];
 
 /// Headers whose value is a number that changes from run to run.
 const COUNTED: [&str; 3] = ["lockstep-view", "lockstep-index", "lockstep-copies"];
@@ -101,6 +102,7 @@ impl Answer {
 fn is_prose(place: &str, name: &str) -> bool {
     match name {
         "title" | "detail" => true,
+        "description" | "instructions" => place.starts_with("body.result"),
         "text" | "cause" => !place.contains(".message"),
         _ => false,
     }
@@ -141,8 +143,19 @@ fn compare(place: &str, old: &Value, new: &Value, missing: &mut Vec<String>) {
 }
 
 /// Fields that differ from run to run, and that no later request needs.
-const RANDOM: [&str; 8] =
-    ["api_url", "app_token", "bot_token", "key", "qr", "signing_secret", "uri", "verification_token"];
+const RANDOM: [&str; 9] = [
+    "api_url",
+    "app_token",
+    "bot_token",
+    "client_id_issued_at",
+    "key",
+    "qr",
+    "signing_secret",
+    "uri",
+    "verification_token",
+];
+
+const OWN_ADDRESS: &str = "an address of the gateway";
 
 /// A stream of events is read up to the message with this text.
 const LAST_TEXT: &str = "the end";
@@ -236,10 +249,16 @@ impl Session {
                 "N".clone_into(value);
             } else if name == "set-cookie" {
                 *value = self.keep("cookie", value.split(';').next().unwrap_or_default());
+            } else if self.is_own_address(value) {
+                OWN_ADDRESS.clone_into(value);
             } else if let Some(id) = self.ids.iter().find(|id| value.contains(*id)) {
                 *value = value.replace(id, "an id");
             }
         }
+    }
+
+    fn is_own_address(&self, text: &str) -> bool {
+        text.starts_with(&format!("http://{}/", self.address))
     }
 
     /// Keeps a value for later requests, and returns its placeholder.
@@ -254,6 +273,16 @@ impl Session {
             // Gateways record the use of a token in the background.
             _ if ["used_at", "seen_at"].contains(&field) => Value::String("a time or null".to_owned()),
             _ if RANDOM.contains(&field) && !value.is_null() => Value::String("a random value".to_owned()),
+            // A later release may have more tools for assistants.
+            Value::Array(tools) if field == "tools" => {
+                let by_name = tools.into_iter().map(|tool| (tool["name"].as_str().expect("a name").to_owned(), tool));
+                Value::Object(by_name.collect())
+            }
+            // The last line of a tool's result is its data.
+            Value::String(text) if field == "text" && text.ends_with('}') => {
+                let data = text.lines().last().and_then(|line| line.parse().ok());
+                data.map_or(Value::String(text), |data| self.replace("", data))
+            }
             Value::Object(fields) => {
                 let replaced = fields.into_iter().map(|(name, value)| (name.clone(), self.replace(&name, value)));
                 Value::Object(replaced.collect())
@@ -270,6 +299,10 @@ impl Session {
         match field {
             "next" => self.keep("cursor", &text),
             "token" => self.keep("token", &text),
+            "client_id" => self.keep("client", &text),
+            "request" => self.keep("request", &text),
+            "url" if text.contains("?code=") => self.keep("code", text.split(['=', '&']).nth(1).unwrap_or_default()),
+            "access_token" => self.keep("assistant", &text),
             "link" | "url" => self.keep("link", text.rsplit(['/', '#']).next().unwrap_or_default()),
             "picture" => self.keep("picture", text.rsplit('/').next().unwrap_or_default()),
             "factor_secret" => self.keep("secret", &text),
@@ -284,6 +317,9 @@ impl Session {
                 format!("conversation {}", number_of(&mut self.conversations, text))
             }
             _ if is_time => "a time".to_owned(),
+            _ if self.is_own_address(&text) => OWN_ADDRESS.to_owned(),
+            "id" if text.len() == 36 && text.split('-').count() == 5 => "a UUID".to_owned(),
+            "text" if text.contains("https://meet.example.org/") => "a link to a room".to_owned(),
             _ if is_address => "an address".to_owned(),
             "id" if text.parse::<Position>().is_ok() => "a position".to_owned(),
             _ => text,

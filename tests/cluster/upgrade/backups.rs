@@ -1,0 +1,123 @@
+//! Restores the backups of an old release with the current program, and records them together with the answers.
+//!
+//! `team.rs` has the cluster that made them. A restored one must give the answers of `api-stored.txt`.
+
+use super::finish::{copy, finish_the_upgrade};
+use super::pinned::{compare, path, read, record};
+use super::team::{BACKUPS, Team};
+use crate::support::files::Uploader;
+use crate::support::process::Release::{self, Fourth, Second, Third, Today};
+use std::fs;
+use std::path::Path;
+
+/// The folder of `lockstep set backups`, and the file with its recovery key.
+const REPOSITORY: &str = "repository";
+const KEY: &str = "recovery-key.txt";
+
+fn restores_and_upgrades(old: Release, arguments: &[&str]) {
+    let mut team = Team::start(old, Today);
+    team.use_token(read(team.story, "token.txt").trim().to_owned());
+    if old >= Fourth {
+        read(team.story, "scim-token.txt").trim().clone_into(&mut team.scim_token);
+    }
+
+    team.restore(arguments);
+    assert_eq!(team.cluster.status().expect("a status")["version"], old.version());
+    team.read(compare);
+
+    finish_the_upgrade(&team.cluster);
+    team.read(compare);
+}
+
+fn the_files_restore_and_upgrade(old: Release) {
+    let [whole, changes] = BACKUPS.map(|name| path(old.number().expect("an old release"), name));
+    restores_and_upgrades(old, &[&whole, &changes]);
+}
+
+#[test]
+fn the_backups_of_release_2_restore_with_version_9_and_upgrade() {
+    the_files_restore_and_upgrade(Second);
+}
+
+#[test]
+fn the_backups_of_release_3_restore_with_version_10_and_upgrade() {
+    the_files_restore_and_upgrade(Third);
+}
+
+#[test]
+fn the_backups_of_release_4_restore_with_version_11_and_upgrade() {
+    the_files_restore_and_upgrade(Fourth);
+}
+
+#[test]
+fn the_encrypted_backup_of_release_4_restores_with_its_files_and_upgrades() {
+    restores_and_upgrades(Fourth, &[&path(4, REPOSITORY), "--key-file", &path(4, KEY)]);
+}
+
+/// Makes the first encrypted backup. The repository and its key are in the cluster's folder.
+fn set_backups(team: &Team, release: Release) {
+    let key = team.secret_of(release, &["set", "backups", REPOSITORY], "AGE-SECRET-KEY-");
+    fs::write(team.cluster.path(KEY), key + "\n").expect("written");
+}
+
+/// Unlike the fixtures, this repository has a file of several parts.
+pub fn a_repository_restores_and_its_series_goes_on(old: Release) {
+    let mut team = Team::found(old, old);
+    let uploader = Uploader::of(&team.cluster);
+    let mut files = vec![uploader.post(9_000_000), uploader.post(1)];
+    set_backups(&team, old);
+    let [repository, of_old, key] =
+        [REPOSITORY, "of-old", KEY].map(|name| team.cluster.path(name).to_string_lossy().into_owned());
+    copy(Path::new(&repository), Path::new(&of_old));
+
+    team.restart_as(Today, Today);
+    finish_the_upgrade(&team.cluster);
+    files.push(uploader.post(1_000));
+    team.operate(Today, &["backup", "--now", "--check-all"]);
+    let newest = &team.cluster.command(Today, &["set"])["backups"]["made"][0];
+    assert!(newest["sent_bytes"].as_u64().is_some_and(|sent| sent < 100_000), "the old parts are used: {newest}");
+
+    for (backup, files) in [(&repository, &files[..]), (&of_old, &files[..2])] {
+        team.restore(&[backup, "--key-file", &key]);
+        uploader.downloads(files);
+    }
+}
+
+fn record_the_answers_and_the_backups(old: Release) {
+    let team = Team::found(old, old);
+    let write = |name, bytes: &[u8]| fs::write(path(team.story, name), bytes).expect("written");
+    let keep = |name| write(name, &fs::read(team.cluster.path(name)).expect("the cluster has made it"));
+    team.live(old, record);
+    BACKUPS.into_iter().for_each(keep);
+    write("token.txt", format!("{}\n", team.token).as_bytes());
+    if old < Fourth {
+        return;
+    }
+
+    // The second backup takes its files over from the first one.
+    set_backups(&team, old);
+    team.operate(old, &["backup", "--now"]);
+    let repository = path(team.story, REPOSITORY);
+    let _ = fs::remove_dir_all(&repository); // The first recording has none.
+    copy(&team.cluster.path(REPOSITORY), Path::new(&repository));
+    keep(KEY);
+    write("scim-token.txt", format!("{}\n", team.scim_token).as_bytes());
+}
+
+#[test]
+#[ignore = "writes the answers and the backups of release 2 into the fixtures"]
+fn record_release_2() {
+    record_the_answers_and_the_backups(Second);
+}
+
+#[test]
+#[ignore = "writes the answers and the backups of release 3 into the fixtures"]
+fn record_release_3() {
+    record_the_answers_and_the_backups(Third);
+}
+
+#[test]
+#[ignore = "writes the answers and the backups of release 4 into the fixtures"]
+fn record_release_4() {
+    record_the_answers_and_the_backups(Fourth);
+}
