@@ -1,12 +1,13 @@
 //! Calls in Chromium. `programs/servers/calls.rs` has those with Firefox, and with real networks.
 
-use crate::support::accounts::Person;
+use crate::support::accounts::{Person, operator};
 use crate::support::axe::faults_of;
 use crate::support::browser::{Browser, ESCAPE, PHONE};
-use crate::support::call_page::{hears, sees_camera, sees_screen, team_in_browsers};
+use crate::support::call_page::{chromium, hears, sees_camera, sees_screen, team_in_browsers};
 use crate::support::callers::{CALL_SETTINGS, media_process};
 use crate::support::element::{button, named};
-use crate::support::page::{picture, picture_in_each_look, url};
+use crate::support::harness::{Cluster, Plan, SMALL};
+use crate::support::page::{LIVE, accept, picture, picture_in_each_look, url};
 use nix::sys::signal::{Signal, kill};
 use serde_json::json;
 
@@ -112,6 +113,82 @@ fn a_direct_call_rings_and_a_refused_microphone_gets_advice() {
     bob.click(button("Start a call"));
     bob.click(button("Mute"));
     bob.until("the closed microphone", r#"allow(); return late.getTracks()[0].readyState === "ended""#);
+}
+
+/// Keeps the tracks that the page opens and the elements that it plays. The browser still chooses the devices.
+const WATCH_DEVICES: &str = r#"window.opened = [];
+    window.players = [];
+    const open = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
+    navigator.mediaDevices.getUserMedia = async (wanted) => {
+      const stream = await open(wanted);
+      opened.push(...stream.getTracks());
+      return stream;
+    };
+    window.Audio = class extends Audio {
+      constructor() { super(); players.push(this); }
+    };"#;
+
+/// Waits until exactly these microphones and cameras are open, in alphabetical order.
+fn uses(browser: &mut Browser, labels: &[&str]) {
+    let live = r#"opened.filter((track) => track.readyState === "live").map((track) => track.label).sort()"#;
+    browser.until(&format!("the devices {labels:?}"), &format!("return String({live}) === String({labels:?})"));
+}
+
+#[test]
+#[ignore = "needs Chromium: run .ci/full browser"]
+fn calls_and_voice_messages_use_the_chosen_devices_or_the_default_ones() {
+    const DEFAULTS: [&str; 2] = ["Fake Default Audio Input", "fake_device_0"];
+    const CHOSEN: [&str; 2] = ["Fake Audio Input 2", "fake_device_1"];
+    const SPEAKER: &str = "Fake Audio Output 2";
+
+    let cluster = Cluster::ready(Plan { settings: CALL_SETTINGS, ..SMALL });
+    let link = operator(&cluster, &["user", "add", "ada", "--admin"]);
+    let token = operator(&cluster, &["token", "create", "ada", "test"]);
+    let token = format!("Bearer {}", token["token"].as_str().expect("a token"));
+    operator(&cluster, &["auth", "on"]);
+    let admin = Person(&cluster, &token);
+    admin.does("PATCH", "/v1/team", &json!({ "calls": "built_in" }));
+    admin.posts("general", &json!({ "text": "Can you hear me?" }));
+
+    let ada = &mut chromium(&["--use-fake-device-for-media-stream=device-count=2"]);
+    accept(ada, &link, "ada");
+    let load = |ada: &mut Browser| {
+        ada.open(&format!("{}/c/general", url(cluster.client_ports[0])));
+        ada.until("live events", LIVE);
+        ada.run(WATCH_DEVICES);
+    };
+    load(ada);
+    ada.click(button("Start a call"));
+    ada.click(button("Expand the call"));
+    ada.click(button("Start camera"));
+    uses(ada, &DEFAULTS);
+
+    ada.click(button("Devices"));
+    for label in [CHOSEN[0], CHOSEN[1], SPEAKER] {
+        ada.click(named("[data-testid=call-devices] label", label));
+    }
+    uses(ada, &CHOSEN);
+    for label in [CHOSEN[0], CHOSEN[1], SPEAKER] {
+        ada.wait_for(named("[data-testid=call-devices] label:has(:checked)", label));
+    }
+    let speaker = r#"JSON.parse(localStorage["lockstep:call-devices"]).speaker"#;
+    ada.until("the speaker", &format!("return players.length > 0 && players.every((one) => one.sinkId === {speaker})"));
+    look(ada, "call-devices-chosen");
+    ada.type_keys(&ESCAPE.to_string());
+
+    ada.click(button("Leave"));
+    ada.click(button("Record a voice message"));
+    uses(ada, &CHOSEN[..1]);
+    ada.click(button("Discard the recording"));
+    uses(ada, &[]);
+
+    ada.run(r#"localStorage["lockstep:call-devices"] = JSON.stringify({ microphone: "gone", camera: "gone" })"#);
+    load(ada);
+    ada.click(button("Start a call"));
+    ada.click(button("Expand the call"));
+    ada.click(button("Start camera"));
+    uses(ada, &DEFAULTS);
+    assert_eq!(ada.console(), [""; 0]);
 }
 
 #[test]

@@ -5,7 +5,8 @@ import { useEffect, useState } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
 import { Check } from "../ui/form.js";
 import { openPopover } from "../ui/popover.js";
-import { choose, chosen, tracks } from "./devices.js";
+import { chosen } from "./chosen.js";
+import { choose, tracks } from "./devices.js";
 import { chime, watchLevel } from "./sounds.js";
 
 const KINDS = /** @type {const} */ ([

@@ -1,7 +1,7 @@
 // The microphone, the camera, the screen and the speaker. Only a click turns one on, and they outlast a connection.
 
 import { effect, signal, Table } from "../../lib/signal.js";
-import { kept } from "../../store/keep.js";
+import { chosen, openChosen } from "./chosen.js";
 /** @import { Source } from "./connection.js" */
 
 /** @type {Record<Source, MediaStreamTrack | null>} */
@@ -9,8 +9,6 @@ const NONE = { microphone: null, camera: null, screen: null };
 
 /** What the others get. */
 export const tracks = signal(NONE);
-/** The ids of the devices that the user has chosen. */
-export const chosen = kept("call-devices", /** @type {Partial<Record<Source | "speaker", string>>} */ ({}));
 /** A device that did not start, with the name of the browser's error. */
 export const failure = signal(/** @type {{ source: Source, name: string } | null} */ (null));
 
@@ -22,14 +20,10 @@ const starting = new Table();
 /** @param {Source} source */
 function capture(source) {
   const { mediaDevices: devices } = navigator;
-  const deviceId = chosen.value[source];
   if (!devices) throw new DOMException("", "InsecureError");
-  if (source === "microphone") {
-    return devices.getUserMedia({ audio: { deviceId, echoCancellation: true, noiseSuppression: true } });
-  }
-  if (source === "camera") {
-    return devices.getUserMedia({ video: { deviceId, width: 1280, height: 720, frameRate: 24 } });
-  }
+
+  if (source === "microphone") return openChosen(source, { echoCancellation: true, noiseSuppression: true });
+  if (source === "camera") return openChosen(source, { width: 1280, height: 720, frameRate: 24 });
   return devices.getDisplayMedia({ video: { width: { max: 1920 }, height: { max: 1200 }, frameRate: 15 } });
 }
 
@@ -97,7 +91,8 @@ export function turnAllOff() {
 export function choose(kind, id) {
   chosen.value = { ...chosen.value, [kind]: id };
   if (kind === "microphone") closeMuted();
-  if (kind === "speaker" || !tracks.peek()[kind]) return;
+  if (kind === "speaker" || !isOn(kind)) return;
+
   // Phones open only one device of a kind.
   put(kind, null);
   turnOn(kind);

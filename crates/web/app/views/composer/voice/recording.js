@@ -2,6 +2,7 @@
 
 import { t } from "../../../lib/language.js";
 import { signal } from "../../../lib/signal.js";
+import { openChosen } from "../../call/chosen.js";
 import { voiceName } from "../../files/describe.js";
 
 const SECONDS_MAX = 300;
@@ -34,7 +35,7 @@ export class Recording {
 
   /** It throws a sentence for the user. */
   async start() {
-    const stream = await navigator.mediaDevices.getUserMedia({ audio: true }).catch(({ name }) => {
+    const stream = await openChosen("microphone").catch(({ name }) => {
       throw new Error(REASONS[name] ?? t("The microphone does not start. Another program may be using it."));
     });
     const release = () => stream.getTracks().forEach((track) => track.stop());
