@@ -463,6 +463,25 @@ fn the_composer_sends_later_and_reminds() {
 
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
+fn a_reminder_with_an_unclear_time_stays_in_the_composer() {
+    let ada = &mut Browser::start(LAPTOP);
+    let team = Team::start(ada);
+    let unclear = "/remind me to plan the Monday call tomorrow at 3pm";
+    send(ada, unclear);
+    ada.wait_for(css(".problem-line").showing(r#""Monday" may belong to the time"#));
+    holds(ada, unclear);
+    assert_eq!(team.get("/v1/scheduled")["scheduled"], json!([]));
+    picture_in_each_look(ada, "reminder-refused");
+
+    ada.type_keys(&BACKSPACE.to_string().repeat(unclear.len() - "/remind me ".len()));
+    send(ada, r#"tomorrow "plan the Monday call" at 3 p.m."#);
+    ada.wait_for(css("[data-testid=toasts]").showing("You will be reminded tomorrow at 3:00"));
+    holds(ada, "");
+    assert_eq!(team.get("/v1/scheduled")["scheduled"][0]["text"], "plan the Monday call");
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
 fn small_commands_quotes_and_the_question_before_a_whole_channel() {
     let ada = &mut Browser::start(LAPTOP);
     let team = Team::start(ada);

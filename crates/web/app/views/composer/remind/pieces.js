@@ -1,0 +1,86 @@
+// The English pieces of a time, such as "tomorrow" and "at 3pm". It takes them from both ends of a sentence.
+// deno-lint-ignore-file texts/untranslated
+
+/** The named groups of the patterns below. @typedef {Record<string, string | undefined>} Parts */
+/** @typedef {{ words: string, parts: Parts }} Piece */
+
+export const COUNTS = "one two three four five six seven eight nine ten eleven twelve".split(" ");
+export const WEEKDAY = "sun(?:day)?|mon(?:day)?|tue(?:s|sday)?|wed(?:s|nesday)?|thu(?:rs?|rsday)?|fri(?:day)?|" +
+  "sat(?:urday)?";
+export const MONTH = "jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|" +
+  "sep(?:t|tember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?";
+export const PART_OF_DAY = "morning|afternoon|evening|night";
+/** A count and its unit, such as "20 minutes". */
+export const AMOUNT = `(\\d{1,6}(?:\\.\\d+)? ?|(?:half an|an?|${COUNTS.join("|")}) )` +
+  "(months?|s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:(?:ou)?rs?)?|d(?:ays?)?|w(?:eeks?)?)(?![a-z])";
+
+const WORDS_MAX = 10;
+const SPAN = `(?<span>${AMOUNT}(?:(?: and)? ?${AMOUNT})*)`;
+const DATE = "(?<date>\\d{1,2})(?:st|nd|rd|th)?";
+const YEAR = "(?: (?<year>20\\d\\d))?";
+const PART = `(?<part>${PART_OF_DAY})`;
+const AT = "(?:at |@ ?)";
+
+/** A part of the day may follow each of these. */
+const DAYS = [
+  "(?<day>(?<near>today|tomorrow|(?:the )?day after tomorrow|next week))",
+  `(?<day>(?:on )?(?:the )?${DATE} (?:of )?(?<month>${MONTH})${YEAR})`,
+  `(?<day>(?:on )?(?<month>${MONTH}) (?:the )?${DATE}${YEAR})`,
+  "(?<day>(?:on )?(?<year>\\d{4})-(?<month>\\d\\d)-(?<date>\\d\\d))",
+  "(?<day>on the (?<date>\\d{1,2})(?:st|nd|rd|th))",
+  // A bare "sun" is more often the star.
+  `(?!sun\\b)(?:on )?(?:(?<which>this|next) )?(?<weekday>${WEEKDAY})`,
+];
+const PATTERNS = [
+  ...DAYS.map((day) => `${day}(?: ${PART})?`),
+  `(?<day>in ${SPAN}(?: from now)?)`,
+  `(?<day>${SPAN} from now)`,
+  `(?<day>(?<near>this)) ${PART}`,
+  "(?<day>(?<near>to))(?<part>night)",
+  `(?:in the|at) ${PART}`,
+  `(?<clock>${AT}?(?:12 )?(?<named>noon|midday|midnight))`,
+  `(?<clock>${AT}(?<hour>\\d{1,2})(?:[:.](?<minute>\\d\\d))?(?: o['’]?clock)?)`,
+  `(?<clock>${AT}?(?<hour>\\d{1,2})(?:[:.](?<minute>\\d\\d))? ?(?<half>[ap]m))`,
+  "(?<clock>(?<hour>\\d{1,2}):(?<minute>\\d\\d))",
+].map((pattern) => new RegExp(`^(?:${pattern})$`));
+
+/** @param {string} word */
+const normalized = (word) => word.toLowerCase().replace(/([ap])\.m\b/, "$1m").replace(/[,.!:]{1,3}$/, "");
+
+/** @param {string[]} words @returns {Piece | undefined} */
+function pieceOf(words) {
+  const phrase = words.map(normalized).join(" ");
+  const groups = PATTERNS.map((pattern) => pattern.exec(phrase)?.groups).find(Boolean);
+  if (!groups) return;
+
+  return { words: words.join(" "), parts: Object.fromEntries(Object.entries(groups).filter(([, part]) => part)) };
+}
+
+/** Removes pieces from one end of `words`, and prefers long ones. @param {RegExpMatchArray[]} words @param {"start" | "end"} side */
+function take(words, side) {
+  const pieces = [];
+  let count = Math.min(WORDS_MAX, words.length);
+
+  while (count > 0) {
+    const from = side === "start" ? 0 : words.length - count;
+    const piece = pieceOf(words.slice(from, from + count).map(([word]) => word));
+    if (piece) {
+      pieces.push(piece);
+      words.splice(from, count);
+      count = Math.min(WORDS_MAX, words.length);
+    } else {
+      count -= 1;
+    }
+  }
+  return pieces;
+}
+
+/** The pieces at both ends, and the range of the text between them. @param {string} sentence */
+export function splitPieces(sentence) {
+  const words = [...sentence.matchAll(/\S+/g)];
+  const before = take(words, "start");
+  const behind = take(words, "end");
+
+  const last = words.at(-1);
+  return { before, behind, start: words[0]?.index ?? 0, end: last ? last.index + last[0].length : 0 };
+}
