@@ -115,6 +115,7 @@ fn slacks_methods_schedule_list_and_delete() {
     assert_eq!(errors, ["time_in_past", "time_too_far"]);
     let daily = json!({ "text": "tea", "time": "600", "recurrence": { "frequency": "daily" } });
     assert_eq!(error("reminders.add", daily), "cannot_parse");
+    assert_eq!(error("reminders.add", json!({ "text": "tea", "time": "1.5 hours" })), "cannot_parse");
     let id = call("chat.scheduleMessage", message(now + FAR_S))["scheduled_message_id"].clone();
     let reminder = call("reminders.add", json!({ "text": "tea", "time": "600" }))["reminder"].clone();
     let listed = call("chat.scheduledMessages.list", json!({ "channel": "general" }))["scheduled_messages"].clone();

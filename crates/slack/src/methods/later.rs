@@ -38,7 +38,8 @@ impl SlackRequest<'_> {
     fn seconds(&self, name: &str) -> Option<u64> {
         let value = self.parameters.0.get(name)?;
         let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-        text.trim().split('.').next()?.parse().ok()
+        let (whole, fraction) = text.trim().split_once('.').unwrap_or((text.trim(), ""));
+        if fraction.bytes().all(|sign| sign.is_ascii_digit()) { whole.parse().ok() } else { None }
     }
 
     pub async fn schedule(&self) -> Answer {
