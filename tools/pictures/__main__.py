@@ -19,7 +19,7 @@ PICTURES = Path(__file__).parents[2] / "docs/pictures"
 
 
 def main() -> None:
-    about = f"Makes the screenshots of the README. It needs these Debian packages: {PACKAGES}"
+    about = f"Makes the screenshots of the README and the manual. It needs these Debian packages: {PACKAGES}"
     parser = argparse.ArgumentParser(prog="python3 -m tools.pictures", description=about)
     parser.add_argument("lockstep", type=Path, help="the program, such as target/debug/lockstep")
     parser.add_argument("--folder", type=Path, default=PICTURES, help="for the pictures (docs/pictures)")

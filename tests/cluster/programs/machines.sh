@@ -3,7 +3,7 @@
 # Usage: unshare --mount --net --pid --fork --kill-child --mount-proc bash machines.sh EMPTY_FOLDER PROGRAM STEPS
 #
 # Each machine is a mount namespace with its own /etc, /usr/local and /var/lib. All changes are in memory, and all
-# processes end with this script. The commands cargo, ssh and systemctl are stand-ins: links to this file.
+# processes end with this script. The commands cargo, scp, ssh and systemctl are stand-ins: links to this file.
 set -euo pipefail
 
 user=installer
@@ -15,7 +15,11 @@ stand_in_cargo() {
   printf '#!/bin/sh\nexec /usr/local/lib/lockstep "$@"\n' >~/.cargo/bin/lockstep
 }
 
-# The manual uses ssh only to write into the home directory of another machine.
+# The manual uses scp and ssh only to write into the home directory of another machine.
+stand_in_scp() {
+  cp "$1" ~/../"${2%:}"
+}
+
 stand_in_ssh() {
   cd ~/../"$1"
   sh -c "$2"
@@ -70,7 +74,7 @@ prepare() {
   mkdir /usr/local/{bin,lib}
   touch /usr/local/lib/lockstep
   mount --bind "$folder/lockstep" /usr/local/lib/lockstep
-  for name in cargo ssh systemctl; do
+  for name in cargo scp ssh systemctl; do
     ln -s "$folder/machines.sh" "/usr/local/bin/$name"
   done
   echo "127.0.0.1 localhost $HOSTNAME" >/etc/hosts

@@ -1,6 +1,6 @@
 //! The paths, ports and settings of a demo.
 //!
-//! The README's cluster (three data nodes and two gateways in `./lockstep-data`) reads the files in `config/`, so edits
+//! The demo's cluster (three data nodes and two gateways in `./lockstep-data`) reads the files in `config/`, so edits
 //! there take effect. Any other cluster gets similar files in its own directory.
 
 use std::path::{Path, PathBuf};
