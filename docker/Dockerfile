@@ -19,7 +19,7 @@ ARG READY=
 WORKDIR /build
 COPY . .
 RUN if [ -n "$READY" ]; then cp "$READY" /lockstep; else \
-      cargo build --release --locked --bin lockstep && strip --strip-debug -o /lockstep target/release/lockstep; \
+      cargo build --profile dist --locked --bin lockstep && strip --strip-debug -o /lockstep target/dist/lockstep; \
     fi && chmod 755 /lockstep
 # Pushes and mails need the public authorities, which the base image lacks.
 RUN cp /etc/ssl/certs/ca-certificates.crt /authorities.pem || touch /authorities.pem

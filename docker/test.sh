@@ -3,20 +3,20 @@
 # compose as a plugin or as docker-compose. Without a registry it needs debootstrap, too. It removes what it creates, except the
 # base image and the engine's build cache.
 #
-# docker/test.sh [release|dev] [NAME...]
+# docker/test.sh [dist|dev] [NAME...]
 #
 # Without a name, all tests run. A name is the beginning of a path below `containers::`, such as `restarts` or `crashes::any_two`.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-profile="${1:-release}"
+profile="${1:-dist}"
 shift || true
 base=debian:bookworm-slim
-# Even without its symbols, a debug build has 2.25 times the size of a release: 104 and 46 MiB. Its limit has about that factor.
+# Even without its symbols, a debug build has 3.1 times the size of `dist`: 144 and 46 MiB. Its limit has about that factor.
 case "$profile" in
-  release) flags=(--release) folder=target/release strip=--strip-debug image_mebibytes_max=60 ;;
-  dev) flags=() folder=target/debug strip=--strip-all image_mebibytes_max=140 ;;
-  *) echo "usage: docker/test.sh [release|dev] [NAME...]" >&2 && exit 2 ;;
+  dist | release) flags=(--profile dist) folder=target/dist strip=--strip-debug image_mebibytes_max=60 ;;
+  dev) flags=() folder=target/debug strip=--strip-all image_mebibytes_max=185 ;;
+  *) echo "usage: docker/test.sh [dist|dev] [NAME...]" >&2 && exit 2 ;;
 esac
 
 # Before the build, which takes minutes.

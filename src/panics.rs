@@ -13,7 +13,7 @@ pub fn halt_on_panic() {
     }));
 }
 
-/// For the other commands. A release build aborts anyway. A debug build would unwind: see `[profile.dev]` in `Cargo.toml`.
+/// For the other commands.
 pub fn abort_on_panic() {
     let report = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |info| {

@@ -36,14 +36,14 @@ programs() {
   [[ -x "$kit/programs/bin/kubelet" ]] || micromamba create --quiet --yes --prefix "$kit/programs" --channel conda-forge \
     kubernetes-server=1.34 kubernetes-node=1.34 kubernetes-client=1.34 kubernetes-helm=4 etcd
   [[ -x "$kit/dns/bin/traefik" ]] || micromamba create --quiet --yes --prefix "$kit/dns" --channel conda-forge coredns traefik
-  [[ -n "$program" ]] || cargo build --release --locked --bin lockstep
+  [[ -n "$program" ]] || cargo build --profile dist --locked --bin lockstep
 }
 
 pod_images() {
   local base=debian:bookworm-slim
   docker/base-image.sh "$base"
   mkdir "$scratch/context"
-  strip -o "$scratch/context/lockstep" "${program:-target/release/lockstep}"
+  strip -o "$scratch/context/lockstep" "${program:-target/dist/lockstep}"
   docker build --quiet --file docker/Dockerfile --tag local/lockstep:test --build-arg BUILDER="$base" \
     --build-arg READY=lockstep "$scratch/context"
   printf 'FROM %s\nENTRYPOINT ["sleep", "infinity"]\n' "$base" | docker build --quiet --tag local/pause:test -

@@ -23,7 +23,7 @@ fail() {
 host=$(rustc --print host-tuple)
 llvm=$(rustc -vV | sed -n 's/^LLVM version: \([0-9]*\).*/\1/p')
 folder="$PWD/target/pgo"
-lockstep="$folder/$host/release/lockstep"
+lockstep="$folder/$host/dist/lockstep"
 offset="${PORT_OFFSET:-21000}"
 
 # Before the first build, which takes minutes. Another version of LLVM cannot read the counts.
@@ -37,7 +37,7 @@ build() {
   local flags
   read -r -a flags <<<"${RUSTFLAGS:-}"
   CARGO_ENCODED_RUSTFLAGS=$(IFS=$'\x1f' && flags+=("$1") && echo "${flags[*]}") \
-    cargo build --quiet --release --locked --bin lockstep --target "$host" --target-dir "$folder" >&2
+    cargo build --quiet --profile dist --locked --bin lockstep --target "$host" --target-dir "$folder" >&2
 }
 
 demo=

@@ -10,7 +10,7 @@
 # --clients      how many clients post at once (256 by default)
 # --port-offset  added to the ports of a demo (20000 by default)
 #
-# The table goes to standard output, progress to standard error. LOCKSTEP names a built program; without it, a release build is made.
+# The table goes to standard output, progress to standard error. LOCKSTEP names a built program; without it, the profile dist is built.
 # BENCH_DIR holds the temporary data (/var/tmp by default). The exit code is 1 if the slowdown exceeds its limit.
 set -euo pipefail
 
@@ -65,8 +65,8 @@ trap 'fail interrupted' INT TERM HUP
 
 if [[ -z "${LOCKSTEP:-}" ]]; then
   say "builds"
-  (cd "$root" && cargo build --quiet --release --locked --bin lockstep)
-  LOCKSTEP="$root/target/release/lockstep"
+  (cd "$root" && cargo build --quiet --profile dist --locked --bin lockstep)
+  LOCKSTEP="$root/target/dist/lockstep"
 fi
 work=$(mktemp -d "${BENCH_DIR:-/var/tmp}/lockstep-bench.XXXXXX")
 

@@ -23,8 +23,8 @@ for tool in cargo dpkg-deb dpkg-shlibdeps strip python3; do
   command -v "$tool" >/dev/null || fail "$tool is missing. Install Rust, and run: apt-get install dpkg-dev python3"
 done
 if [[ -z "$program" ]]; then
-  cargo build --release --locked --bin lockstep --target-dir target
-  program=target/release/lockstep
+  cargo build --profile dist --locked --bin lockstep --target-dir target
+  program=target/dist/lockstep
 fi
 version="$(tools/packaging/version.sh)"
 read -r name found _ < <("$program" --version) || true

@@ -1,5 +1,5 @@
 //! The cost of tools, and of streamed messages. Run by name, while nothing else runs:
-//! `cargo test --release --test cluster measure::agents:: -- --ignored --nocapture`.
+//! `cargo test --profile dist --test cluster measure::agents:: -- --ignored --nocapture`.
 
 use crate::support::accounts::{Person, add_user, closed};
 use crate::support::assistant::{Flow, allow, terms, tool_call};

@@ -1,6 +1,6 @@
 //! Figures, printed and not asserted: failover, hand-over, the join of a large store, a channel of a million messages.
 //!
-//! `cargo test --release --test cluster measure::failover:: -- --ignored --nocapture --test-threads=1`.
+//! `cargo test --profile dist --test cluster measure::failover:: -- --ignored --nocapture --test-threads=1`.
 //! Takes half an hour or more, and about 8 GiB of disk.
 
 use crate::support::gate::WIDE;

@@ -1,5 +1,5 @@
 //! The speed of an import, of Slack's API and of a backup. Run by name, while nothing else runs:
-//! `cargo test --release --test cluster measure::import_export:: -- --ignored --nocapture --test-threads=1`.
+//! `cargo test --profile dist --test cluster measure::import_export:: -- --ignored --nocapture --test-threads=1`.
 
 use super::failover::under_load;
 use super::messages::text;

@@ -1,5 +1,5 @@
 //! The cost of `@channel` in a large channel. Run by name, while nothing else runs:
-//! `cargo test --release --test cluster measure::inbox:: -- --ignored --nocapture`.
+//! `cargo test --profile dist --test cluster measure::inbox:: -- --ignored --nocapture`.
 
 use super::import_export::print_median;
 use crate::support::accounts::{Person, closed, operator};

@@ -1,5 +1,5 @@
 //! The cost of a long thread for its channel. Run by name, while nothing else runs:
-//! `cargo test --release --test cluster measure::messages:: -- --ignored --nocapture`.
+//! `cargo test --profile dist --test cluster measure::messages:: -- --ignored --nocapture`.
 
 use crate::support::fill::fill;
 use crate::support::harness::{Cluster, TWO_GATEWAYS};

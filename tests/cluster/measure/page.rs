@@ -1,5 +1,5 @@
 //! The budgets of the web page. Run by name, while nothing else runs:
-//! `cargo test --release --test cluster measure::page:: -- --ignored --nocapture`.
+//! `cargo test --profile dist --test cluster measure::page:: -- --ignored --nocapture`.
 //!
 //! `LOCKSTEP_PAGE_MESSAGES` sets how many messages are scrolled past. The test prints all figures before it fails.
 

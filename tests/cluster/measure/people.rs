@@ -1,5 +1,5 @@
 //! The cost of groups and of a directory. Run by name, while nothing else runs:
-//! `cargo test --release --test cluster measure::people:: -- --ignored --nocapture --test-threads=1`.
+//! `cargo test --profile dist --test cluster measure::people:: -- --ignored --nocapture --test-threads=1`.
 
 use super::import_export::print_median;
 use crate::features::people::scim_token;

@@ -1,6 +1,6 @@
 //! The long run of pushes under kills, and their latency. Both print their figures:
 //!
-//! `cargo test --release --test cluster measure::push:: -- --ignored --nocapture --test-threads=1`
+//! `cargo test --profile dist --test cluster measure::push:: -- --ignored --nocapture --test-threads=1`
 
 use crate::support::accounts::{Person, add_user, closed, job};
 use crate::support::gate::{self, eventually};

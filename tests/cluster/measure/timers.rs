@@ -1,5 +1,5 @@
 //! The cost of waiting timers. Run by name, while nothing else runs:
-//! `cargo test --release --test cluster measure::timers:: -- --ignored --nocapture`.
+//! `cargo test --profile dist --test cluster measure::timers:: -- --ignored --nocapture`.
 
 use super::import_export::print_median;
 use crate::support::harness::{Cluster, SMALL};

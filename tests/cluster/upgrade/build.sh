@@ -35,6 +35,12 @@ copy_dependencies() {
     tar --extract --directory "$1"
 }
 
+# Gives a manifest today's profile for the dependencies, so that their copies fit. The old release's own crates get level 0.
+copy_profile() {
+  sed --in-place '/^\[profile\./,$d' "$1"
+  awk '/^\[/ { is_dev = /^\[profile\.dev/ } is_dev && !/^lockstep/' Cargo.toml >>"$1"
+}
+
 build() {
   local options
   if ((release == 1)); then
@@ -43,8 +49,9 @@ build() {
   else
     # Later releases have nearly our dependencies. A shared directory would be unsafe: the old crates have our names.
     copy_dependencies "$folder/target"
+    copy_profile "$folder/Cargo.toml"
     # An example turns on the features that the tests need of the dependencies, so that the copies fit.
-    options=(--workspace --example seeds --config profile.dev.package.lockstep-protocol.opt-level=0)
+    options=(--workspace --example seeds)
   fi
   # Today's lints do not apply to an old release.
   unset RUSTC_WORKSPACE_WRAPPER

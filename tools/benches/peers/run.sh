@@ -10,7 +10,7 @@
 #
 # The table goes to standard output, progress to standard error. Missing packages are installed, as root. PEERS_DIR holds the
 # temporary data (/var/tmp by default), and must be on a disk. The script times out after 30 minutes.
-# LOCKSTEP names a built program, such as that of tools/benches/build-pgo.sh. Without it, a release build is made.
+# LOCKSTEP names a built program, such as that of tools/benches/build-pgo.sh. Without it, the profile dist is built.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -181,8 +181,8 @@ build() {
     lockstep=$(realpath "$LOCKSTEP")
     say "measures $lockstep"
   elif wants lockstep || wants failover || wants fanout; then
-    interruptible env --chdir="$root" cargo build --quiet --release --locked --bin lockstep
-    lockstep="$root/target/release/lockstep"
+    interruptible env --chdir="$root" cargo build --quiet --profile dist --locked --bin lockstep
+    lockstep="$root/target/dist/lockstep"
   fi
 }
 place() {

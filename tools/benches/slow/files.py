@@ -294,7 +294,7 @@ ROWS: dict[str, Callable[[Cluster], str]] = {
 def main() -> None:
     parser = argparse.ArgumentParser(prog="python3 -m tools.benches.slow.files")
     parser.add_argument("rows", nargs="*", help=f"there are: {' '.join(ROWS)}")
-    parser.add_argument("--lockstep", type=Path, default="target/release/lockstep", help="the program (%(default)s)")
+    parser.add_argument("--lockstep", type=Path, default="target/dist/lockstep", help="the program (%(default)s)")
     parser.add_argument("--folder", default="/var/tmp", help="for 7 GiB of data, on a real disk (%(default)s)")
     options = parser.parse_args()
     if unknown := set(options.rows) - set(ROWS):

@@ -43,7 +43,7 @@ class Cluster:
 
 
 def declare(parser: argparse.ArgumentParser) -> None:
-    default = os.environ.get("LOCKSTEP", "target/release/lockstep")
+    default = os.environ.get("LOCKSTEP", "target/dist/lockstep")
     parser.add_argument("--lockstep", type=Path, default=default, help="the program (%(default)s)")
     parser.add_argument("--data-nodes", type=int, default=3, help="of a new cluster (%(default)s)")
 

@@ -278,6 +278,7 @@ async fn respond(asked: ForeignRequest<'_>) -> Result<HttpResponse, Error> {
     Ok(success(&scim.query, status, json))
 }
 
+#[inline] // As `v1::routes` explains.
 fn serve(request: ForeignRequest<'_>) -> LocalBoxFuture<'_, HttpResponse> {
     Box::pin(async move { respond(request).await.unwrap_or_else(|error| error.response()) })
 }
