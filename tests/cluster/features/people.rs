@@ -25,24 +25,30 @@ fn a_guests_loop_of_past_reminders_postpones_neither_their_end_nor_a_colleagues_
     let (cluster, tokens) = closed(SMALL);
     let admin = Person(&cluster, &tokens["admin"]);
     admin.posts("general", &json!({ "text": "first" }));
-    let remind = || {
-        let reminder = json!({ "text": "again", "at": "2001-01-01T00:00:00Z" });
-        let request = Request::with_body("POST", "/v1/reminders", &reminder).with("Authorization", &tokens["member"]);
-        Client::new(cluster.client_ports[0]).send(&request).expect("an answer").status
-    };
     let is_sent = || admin.does("GET", "/v1/channels/general/messages", &Value::Null)["messages"][0]["text"] == "later";
 
-    // Each look refills the queue, so it is never empty.
-    let refill = || (0..300).map(|_| remind()).find(|status| *status >= 400);
-    refill();
-    admin.does("POST", "/v1/channels/general/scheduled", &json!({ "text": "later", "at": instant(now()) }));
-    eventually("the colleague's message", || {
-        refill();
-        is_sent().then_some(())
+    // Several writers fill the queue faster than the job can empty it. Each ends with the access, or with the cluster.
+    let writers = [(); 8].map(|()| {
+        let mut client = Client::new(cluster.client_ports[0]);
+        let token = tokens["member"].clone();
+        std::thread::spawn(move || {
+            let reminder = json!({ "text": "again", "at": "2001-01-01T00:00:00Z" });
+            let request = Request::with_body("POST", "/v1/reminders", &reminder).with("Authorization", &token);
+            while client.send(&request).is_ok_and(|reply| reply.status != 401) {}
+        })
     });
+    let bob = Person(&cluster, &tokens["member"]);
+    let more = json!({ "text": "more", "at": "2001-01-01T00:00:00Z" });
+    eventually("a full queue", || (bob.asks("POST", "/v1/reminders", &more).code() == "too_many_kept").then_some(()));
+
+    admin.does("POST", "/v1/channels/general/scheduled", &json!({ "text": "later", "at": instant(now()) }));
+    eventually("the colleague's message", || is_sent().then_some(()));
 
     end_bobs_access_soon(&admin);
-    eventually("the end of the access", || (refill() == Some(401)).then_some(()));
+    eventually("the end of the access", || (bob.asks("GET", "/v1/channels", &Value::Null).status == 401).then_some(()));
+    for writer in writers {
+        writer.join().expect("no panic");
+    }
 }
 
 #[test]
