@@ -5,9 +5,9 @@
 //!
 //! `LOCKSTEP_SIM_FRESH` sets the number of fresh seeds (200 by default).
 
-use lockstep_protocol::sim::coverage::{Case, Totals};
-use lockstep_protocol::sim::plan::Shape;
-use lockstep_protocol::sim::{self, Report};
+use lockstep_sim::coverage::{Case, Totals};
+use lockstep_sim::plan::Shape;
+use lockstep_sim::{self as sim, Report};
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Mutex;

@@ -62,10 +62,10 @@ copy() {
 # Lists the checks for the crates of these files, cheapest first: a name, and cargo's arguments to build and run it. The second
 # argument holds the extra options for liveness runs.
 checks() {
-    local protocol='-p lockstep-protocol --features sim' actors='-p lockstep-actors'
+    local protocol='-p lockstep-protocol -p lockstep-sim' actors='-p lockstep-actors'
     local simulator="simulator:build $protocol --example seeds:run $protocol --example seeds -- 0 $seeds $2"
     if [ "$mode" = simulator ]; then
-        echo "${simulator//--example/--release --example}"
+        echo "${simulator//--example/--profile bench --example}"
         return
     fi
     if grep -qE '^crates/(protocol|chat)/'; then

@@ -123,14 +123,14 @@ fn protocol_reads_no_clock_and_touches_nothing() {
         "eprintln",
     ];
     let mut findings = Vec::new();
-    for source in sources(&["crates/chat/src", "crates/protocol/src"]) {
+    for source in sources(&["crates/chat/src", "crates/protocol/src", "crates/sim/src"]) {
         for (number, line) in source.code.lines().enumerate() {
             for word in banned.iter().filter(|word| has_word(line, word)) {
                 findings.push(format!("{}:{}: {word}", source.path, number + 1));
             }
         }
     }
-    nothing_found("`chat` and `protocol` are pure; these are not:", &findings);
+    nothing_found("`chat`, `protocol` and `sim` are pure; these are not:", &findings);
 }
 
 /// Whether the text holds this path or word, not as part of a longer one.
@@ -318,13 +318,14 @@ fn the_project_speaks_of_itself_alone() {
 /// The text of all test modules, test files and golden scripts.
 fn test_text() -> String {
     let mut text = String::new();
-    for source in
-        sources(&["crates/protocol", "tests"]).iter().filter(|source| !source.path.starts_with("tests/quick/tidy"))
+    for source in sources(&["crates/protocol", "crates/sim", "tests"])
+        .iter()
+        .filter(|source| !source.path.starts_with("tests/quick/tidy"))
     {
         text.push_str(source.tests());
         text.push('\n');
     }
-    for path in files(&["crates/protocol/tests", "tests"], &["txt", "golden", "script"]) {
+    for path in files(&["tests"], &["txt", "golden", "script"]) {
         text.push_str(&read(&path));
         text.push('\n');
     }

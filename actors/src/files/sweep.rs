@@ -100,7 +100,7 @@ mod tests {
     use lockstep_protocol::log::{Batch, Entry};
     use lockstep_protocol::machine::Limits;
     use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
-    use lockstep_protocol::sim::disk::SimDisk;
+    use lockstep_protocol::storage::sim_disk::SimDisk;
     use lockstep_protocol::storage::{Storage, StorageRequest};
     use lockstep_protocol::version::NEWEST;
     use std::time::SystemTime;

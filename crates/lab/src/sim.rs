@@ -1,14 +1,14 @@
 //! `lockstep sim`: runs seeds of the simulator in parallel. Prints the faults and corner cases that they covered, and
 //! the shortest trace of a failure.
 //!
-//! Not here: the simulation and its checks (`lockstep_protocol::sim`).
+//! Not here: the simulation and its checks (`lockstep_sim`).
 
 use clap::Args;
 use lockstep_console::output::{complain, say};
-use lockstep_protocol::sim::coverage::Totals;
-use lockstep_protocol::sim::plan::Shape;
-use lockstep_protocol::sim::trace::Verbosity;
-use lockstep_protocol::sim::{self, Report};
+use lockstep_sim::coverage::Totals;
+use lockstep_sim::plan::Shape;
+use lockstep_sim::trace::Verbosity;
+use lockstep_sim::{self as sim, Report};
 use std::cell::Cell;
 use std::ops::Range;
 use std::process::ExitCode;

@@ -446,7 +446,7 @@ fn short_name(voter: &Voter) -> String {
     }
 }
 
-pub(crate) fn join(items: impl IntoIterator<Item: ToString>, separator: &str) -> String {
+pub fn join(items: impl IntoIterator<Item: ToString>, separator: &str) -> String {
     items.into_iter().map(|item| item.to_string()).collect::<Vec<_>>().join(separator)
 }
 

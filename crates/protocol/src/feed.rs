@@ -14,7 +14,7 @@ mod consumer;
 mod follower;
 mod private;
 mod read;
-#[cfg(all(test, feature = "sim"))]
+#[cfg(test)]
 mod tests;
 
 pub use buffer::{Buffer, BufferLimits, Heard};

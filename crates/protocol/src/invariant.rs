@@ -3,7 +3,7 @@
 //! An observer reports to these types, in order of time, what was prepared, decided, applied, begun and answered. The
 //! first report that breaks an invariant returns a [`Violation`]. A real node does not use this code.
 //!
-//! Not here: the observer, and the expected results of reads (`sim`).
+//! Not here: the observer, and the expected results of reads (`lockstep_sim`).
 //!
 //! Source: Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects", 1990. The decided log
 //! is the linearization order, so a check only compares log indexes.

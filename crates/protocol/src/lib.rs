@@ -27,7 +27,7 @@
 //!   Full disks: [`room`].
 //! - New nodes: [`bootstrap`], [`sync`]. A new address: [`moving`].
 //! - Reports for operators: [`status`], [`outlook`], [`tally`], [`verify`], [`backup`].
-//! - The simulator: [`invariant`], `sim`.
+//! - The checks of the simulator, which is the crate `lockstep-sim`: [`invariant`].
 //!
 //! Rules such as R-5, and section numbers, refer to `docs/internals/protocol.md`. means step 5 of R-12. A view
 //! is *in force* on a node once it is durable there. An entry is *in doubt* while it is logged, but not known to be
@@ -60,8 +60,6 @@ pub mod read;
 pub mod replica;
 pub mod room;
 pub mod route;
-#[cfg(feature = "sim")]
-pub mod sim;
 pub mod status;
 pub mod storage;
 pub mod store;

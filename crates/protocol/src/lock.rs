@@ -33,7 +33,7 @@ pub enum Resource {
 
 impl Resource {
     /// The locks for a write to one channel.
-    pub(crate) fn locks_to_write(channel: ChannelName) -> Vec<(Self, Mode)> {
+    pub fn locks_to_write(channel: ChannelName) -> Vec<(Self, Mode)> {
         vec![(Self::Store, Mode::IntentExclusive), (Self::Channel(channel), Mode::Exclusive)]
     }
 }

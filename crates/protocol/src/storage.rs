@@ -17,9 +17,10 @@ mod backlog;
 mod recover;
 pub mod scan;
 mod serve;
+pub mod sim_disk;
 mod slots;
 mod snapshot;
-#[cfg(all(test, feature = "sim"))]
+#[cfg(test)]
 pub(crate) mod tests;
 
 pub use backlog::BacklogSummary;

@@ -16,7 +16,7 @@ mod answers;
 pub(crate) mod events;
 pub(crate) mod keys;
 mod members;
-#[cfg(all(test, feature = "sim"))]
+#[cfg(test)]
 mod tests;
 mod views;
 

@@ -19,7 +19,7 @@ pub struct Seat {
 }
 
 impl Seat {
-    pub(crate) fn of(peer: &Peer) -> Self {
+    pub fn of(peer: &Peer) -> Self {
         Self { incarnation: peer.incarnation, address: peer.address.clone() }
     }
 

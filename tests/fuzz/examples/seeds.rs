@@ -12,7 +12,7 @@ use lockstep_protocol::ids::{Attempt, ViewNumber};
 use lockstep_protocol::log::LogRecord;
 use lockstep_protocol::machine::{Limits, Timing};
 use lockstep_protocol::message::{Envelope, PeerMessage};
-use lockstep_protocol::sim::stage::Stage;
+use lockstep_sim::stage::Stage;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;

@@ -16,7 +16,7 @@ use lockstep_protocol::operation::Answer;
 use lockstep_chat::{ChannelName, Page, Query, ReadHistory};
 use lockstep_protocol::operator::OperatorCall;
 use lockstep_protocol::route::MachineName;
-use lockstep_protocol::sim::stage::{Observation, Packet, Stage};
+use lockstep_sim::stage::{Observation, Packet, Stage};
 
 const NODES: usize = 5;
 const EVENTS_MAX: usize = 200;

@@ -12,7 +12,7 @@ use lockstep_protocol::ids::{Hash, Index, Timestamp};
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_chat::{Action, ChannelName, CreateChannel, Outcome, Post, Star, Text, Unstar};
 use lockstep_protocol::operation::{IdempotencyKey, KEY_BYTES_MAX, ScopedKey, LoggedOperation, Operation, OperationError};
-use lockstep_protocol::sim::disk::SimDisk;
+use lockstep_protocol::storage::sim_disk::SimDisk;
 use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest, Verdict};
 use std::collections::BTreeMap;
 

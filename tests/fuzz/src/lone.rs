@@ -11,8 +11,8 @@ use lockstep_protocol::machine::{Effect, Limits, Note, Setup, Timing};
 use lockstep_protocol::message::{BallotAnswer, Envelope, PROTOCOL_VERSION, PeerMessage};
 use lockstep_protocol::node::Machines;
 use lockstep_protocol::route::{self, Delivery, LocalView, MachineName};
-use lockstep_protocol::sim::disk::SimDisk;
-use lockstep_protocol::sim::node::{Mirror, WALL_AT_START};
+use lockstep_protocol::storage::sim_disk::SimDisk;
+use lockstep_sim::node::{Mirror, WALL_AT_START};
 use lockstep_protocol::storage::{Storage, StorageRequest};
 use std::collections::{BTreeSet, VecDeque};
 

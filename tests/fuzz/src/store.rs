@@ -8,7 +8,7 @@ use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::machine::Limits;
 use lockstep_chat::{Action, ChannelName, Post, Star, Text};
 use lockstep_protocol::operation::{ScopedKey, LoggedOperation, Operation};
-use lockstep_protocol::sim::disk::SimDisk;
+use lockstep_protocol::storage::sim_disk::SimDisk;
 use lockstep_protocol::storage::{Recovered, Storage, StorageError, StorageRequest};
 use lockstep_protocol::view::{Seat, View};
 use std::collections::BTreeMap;

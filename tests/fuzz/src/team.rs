@@ -13,7 +13,7 @@ use lockstep_protocol::ids::{Index, RequestId, Timestamp, ViewNumber};
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_chat::{Action, AddUser, ChannelName, CloseCluster, CreateChannel, CreateToken, Label, Message, OpenConversation, Opening, Outcome, PRIVATE_ID_DIGITS, Proof, Query, Scope, TokenKind, UserName};
 use lockstep_protocol::operation::{Answer, LoggedOperation, Operation, OperationError, Receipt, ScopedKey};
-use lockstep_protocol::sim::disk::SimDisk;
+use lockstep_protocol::storage::sim_disk::SimDisk;
 use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest, Verdict};
 use lockstep_protocol::version::NEWEST;
 use std::sync::{LazyLock, Mutex, MutexGuard};

@@ -102,10 +102,10 @@ draws! {
         SealFile: 3 => seal_file,
     }
     drawn_elsewhere {
-        // These need accounts, so `crates/protocol/src/sim/access.rs` draws them.
+        // These need accounts, so `crates/sim/src/access.rs` draws them.
         CloseCluster, AddUser, ChangeUser, SetAccountAttribute, OpenConversation, AddMember, AddMemberAsOperator,
         RemoveMember, SetClosed,
-        // These need a record of the caller, so `crates/protocol/src/sim/oracle/later.rs` draws them.
+        // These need a record of the caller, so `crates/sim/src/oracle/later.rs` draws them.
         ScheduleMessage, ChangeScheduled,
         // The primary makes it from an `EditMessage`.
         RichEdit,

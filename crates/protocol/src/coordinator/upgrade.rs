@@ -50,8 +50,8 @@ impl Upgrade {
 }
 
 impl Coordinator {
-    #[cfg(feature = "sim")]
-    pub(crate) fn upgrade_to(&mut self, version: u16) {
+    /// For the simulator, whose clusters also upgrade to versions below `NEWEST`.
+    pub fn upgrade_to(&mut self, version: u16) {
         self.upgrade.target = version;
     }
 

@@ -7,8 +7,8 @@ use super::{
 use crate::ids::{Index, Millis, Timestamp, ViewNumber};
 use crate::log::Batch;
 use crate::operation::Operation;
-use crate::sim::disk::SimDisk;
 use crate::storage::kv::Kv;
+use crate::storage::sim_disk::SimDisk;
 use crate::storage::tests::{History, channel, owner, posting};
 use crate::store::{Hints, apply, state};
 use crate::testing::view;

@@ -41,12 +41,12 @@ pub fn all(kv: &dyn ReadKv) -> Result<Members> {
     scan::all(kv, &keys::members(), |key, value| decode::<Member>(key, value)).map(Members::new)
 }
 
-#[cfg(all(test, feature = "sim"))]
+#[cfg(test)]
 mod tests {
     use super::*;
     use crate::ids::Incarnation;
     use crate::log::Batch;
-    use crate::sim::disk::SimDisk;
+    use crate::storage::sim_disk::SimDisk;
     use crate::store::views::tests::enter;
     use crate::testing::{node, view, witness};
 

@@ -3,9 +3,9 @@
 use crate::ids::{Index, Timestamp};
 use crate::log::Batch;
 use crate::operation::{LoggedOperation, Operation, OperationError};
-use crate::sim::disk::SimDisk;
 use crate::storage::Verdict;
 use crate::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, WriteBatch};
+use crate::storage::sim_disk::SimDisk;
 use crate::storage::tests::{History, channel, owner, posting};
 use crate::store::{Hints, State, apply, digest, query, state, validate};
 use lockstep_chat::table::keys::compose;

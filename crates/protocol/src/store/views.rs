@@ -53,12 +53,12 @@ pub fn last(kv: &dyn ReadKv, limit: usize) -> Result<Vec<Change>> {
     Ok(found)
 }
 
-#[cfg(all(test, feature = "sim"))]
+#[cfg(test)]
 pub(super) mod tests {
     use super::*;
     use crate::ids::{Hash, Index, ViewNumber};
     use crate::log::{Batch, Entry};
-    use crate::sim::disk::SimDisk;
+    use crate::storage::sim_disk::SimDisk;
     use crate::store::{Hints, apply, state};
     use crate::testing::view;
     use lockstep_chat::table::kv::Kv;

@@ -1,0 +1,155 @@
+//! Compares the store with the model after every entry of long histories. A run with faults has only a dozen writes.
+
+use crate::access;
+use crate::oracle::Oracle;
+use fastrand::Rng;
+use lockstep_chat::ops::draw::Targets;
+use lockstep_chat::request::right::Right;
+use lockstep_chat::table::kv::{Direction, KeyRange, Table, Visit};
+use lockstep_chat::{
+    Action, AddMember, Applier, Authorizer, ChannelName, Feature, Hints, Outcome, Overlay, Proof, Query, ReadInbox,
+    ReadJoined, ReadKv, ReadSummary, Result, Segment, UserName, export,
+};
+use lockstep_protocol::ids::{Index, Timestamp};
+use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Default)]
+struct Memory(BTreeMap<Vec<u8>, Vec<u8>>);
+
+impl ReadKv for Memory {
+    fn get(&self, _: Table, key: &[u8]) -> Result<Option<Vec<u8>>> {
+        Ok(self.0.get(key).cloned())
+    }
+
+    fn scan(&self, _: Table, range: &KeyRange, direction: Direction, visit: Visit<'_>) -> Result<()> {
+        let later = self.0.range(range.from.clone()..);
+        let mut pairs = Vec::from_iter(later.take_while(|(key, _)| range.to.as_ref().is_none_or(|to| *key < to)));
+        if direction == Direction::Reverse {
+            pairs.reverse();
+        }
+        for (key, value) in pairs {
+            if visit(key, value)?.is_break() {
+                break;
+            }
+        }
+        Ok(())
+    }
+}
+
+#[derive(Default)]
+struct History {
+    disk: Memory,
+    hints: Hints,
+    segment: Segment,
+    oracle: Oracle,
+    last: Timestamp,
+    ids: Vec<Timestamp>,
+}
+
+impl History {
+    /// An operation that is valid before its entry.
+    fn draw(&self, rng: &mut Rng, users: &[UserName], version: u16) -> Option<(UserName, Action)> {
+        let (user, action) = if rng.u8(0..6) == 0 {
+            access::draw(rng, users, &self.oracle.access, version).map(|(user, _, action)| (user, action))?
+        } else {
+            let user = rng.choice(users)?.clone();
+            let channel = if rng.bool() { ChannelName::new("c0").ok()? } else { access::draw_channel(rng) };
+            let recent = &self.ids[self.ids.len().saturating_sub(8)..];
+            let message = |rng: &mut Rng| rng.choice(recent).copied().unwrap_or_default();
+            let channel_of = |id| self.oracle.channel_of(id).cloned();
+            let targets =
+                Targets { channel: channel.clone(), message: &message, channel_of: &channel_of, file: &|_| None };
+            match rng.u8(0..20) {
+                0 if !channel.is_private() => (user.clone(), AddMember { channel, member: user }.into()),
+                _ => (user, Action::draw(rng, &targets, version)?),
+            }
+        };
+        // The model has no removed private channels.
+        if matches!(&action, Action::RemoveChannel(removed) if removed.channel.is_private()) {
+            return None;
+        }
+        let store = Overlay::new(&self.disk);
+        let proof = if user == UserName::operator() || action.right() == Right::Operator {
+            Proof::Operator
+        } else {
+            Proof::Gateway
+        };
+        Authorizer::of(&store).check((&user, proof), action.right()).ok()?;
+        action.validate(&store, &user, version).ok().map(|_| (user, action))
+    }
+
+    fn apply(&mut self, index: Index, version: u16, mut entry: Vec<(UserName, Action)>) {
+        entry.iter_mut().for_each(|(_, action)| action.enrich(version, None));
+        let (mut store, mut applier) = (Overlay::new(&self.disk), Applier::new(self.last, version));
+        for (user, action) in &entry {
+            self.last = Timestamp(self.last.0 + 20_000);
+            let outcome = applier.apply(&mut store, &mut self.hints, (user, self.last), action).expect("applies");
+            let operation = Operation::new(ScopedKey::new(user.as_str(), "key").expect("a key"), action.clone());
+            let logged = LoggedOperation { operation, channel: ChannelName::accounts(), at: self.last };
+            let expected = self.oracle.apply(index, &logged);
+            assert_eq!(expected.map(|one| one == Outcome::Aborted), Some(outcome == Outcome::Aborted), "{logged:?}");
+            self.ids.extend(outcome.message().map(|message| message.id).filter(|id| *id == self.last));
+        }
+        (self.segment, _) = applier.finish(&mut store, self.segment, &mut self.hints);
+        for (_, key, value) in store.into_batch().writes {
+            match value {
+                Some(value) => self.disk.0.insert(key, value),
+                None => self.disk.0.remove(&key),
+            };
+        }
+    }
+
+    fn compare(&self, user: &UserName, index: Index, seed: u64) {
+        let user = || user.clone();
+        let found = [
+            export::read(&self.disk, &ReadSummary { user: user() }).map(|found| found.map(Into::into)),
+            export::read(&self.disk, &ReadJoined { user: user() }).map(|found| found.map(Into::into)),
+        ];
+        let queries: [Query; 2] = [ReadSummary { user: user() }.into(), ReadJoined { user: user() }.into()];
+        for (query, found) in queries.iter().zip(found) {
+            assert_eq!(
+                found.expect("reads").ok(),
+                self.oracle.query_all(query, index).ok(),
+                "seed {seed}, {index}: {query:?}"
+            );
+        }
+        let page = ReadInbox { user: user(), reasons: Vec::new(), limit: 2, before: None };
+        let found = export::read(&self.disk, &page).expect("reads").map(Into::into);
+        assert_eq!(found.ok(), self.oracle.query_all(&page.into(), index).ok(), "seed {seed}, {index}");
+    }
+}
+
+/// Returns the reasons that occurred.
+fn run(seed: u64) -> BTreeSet<u8> {
+    let (mut rng, mut history, mut reasons) = (Rng::with_seed(seed), History::default(), BTreeSet::new());
+    let users = ["u0", "u1", "u2"].map(|name| UserName::new(name).expect("a name"));
+    let upgrade_at = if rng.bool() { 0 } else { rng.u64(0..80) };
+    history.oracle.is_upgraded = true;
+    for index in (0..200).map(Index) {
+        if index.0 == upgrade_at {
+            history.oracle.set_version(Feature::Inbox.since());
+            history.oracle.inboxes.since = Some(index);
+            continue;
+        }
+        let version = if index.0 > upgrade_at { Feature::Inbox.since() } else { Feature::Inbox.since() - 1 };
+        let entry = (0..rng.u8(1..5)).filter_map(|_| history.draw(&mut rng, &users, version)).collect();
+        history.apply(index, version, entry);
+        for user in &users {
+            history.compare(user, index, seed);
+            reasons.extend(history.oracle.items(user, index).map(|item| item.reason as u8));
+        }
+    }
+    reasons
+}
+
+#[test]
+fn s7_the_store_and_the_model_agree_on_long_histories() {
+    assert_eq!(BTreeSet::from_iter((0..20).flat_map(run)).len(), 5, "every reason occurs");
+}
+
+#[test]
+#[ignore = "takes minutes; run by name"]
+fn s7_they_agree_on_many_histories() {
+    (20..500).map(run).for_each(drop);
+}
