@@ -1,18 +1,18 @@
 //! The requests of a gateway to the cluster, and their answers (section 10).
 
+pub use lockstep_protocol::client_call::{CallRequest, ClientCall};
+
 use crate::files::{FileAnswer, FileRequest};
 use crate::storage::EraseFailure;
 use futures_util::future::BoxFuture;
-use lockstep_chat::{Found, Proof, Query};
+use lockstep_chat::Found;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Address, ClusterId, Peer, Timestamp, ViewNumber, Voter, WitnessName};
 use lockstep_protocol::member::Members;
-use lockstep_protocol::operation::{Answer, Operation};
-use lockstep_protocol::operator::OperatorCall;
+use lockstep_protocol::operation::Answer;
 use lockstep_protocol::status::NodeStatus;
 use lockstep_protocol::storage::BacklogSummary;
-use lockstep_protocol::version::FIRST;
 use lockstep_protocol::view::View;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,64 +20,12 @@ use std::future::ready;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// The cluster version that brought proofs.
-const PROOFS_SINCE: u16 = 9;
-/// The cluster version that brought R-32.
-const SHUTDOWN_SINCE: u16 = 11;
-
-/// A request for the primary. An operation already has its idempotency key.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ClientCall {
-    Write(Operation),
-    Read(Query),
-    /// Comes only from operators, never from clients.
-    Operator(OperatorCall),
-    /// A write with a proof of the caller's identity. The first release cannot read it.
-    ProvenWrite(Proof, Operation),
-}
-
-impl ClientCall {
-    /// A write, with the proof of its caller if there is one.
-    pub fn write(operation: Operation) -> Self {
-        match operation.proof {
-            Proof::Claimed => Self::Write(operation),
-            proof => Self::ProvenWrite(proof, operation),
-        }
-    }
-
-    pub fn operation(&self) -> Option<&Operation> {
-        match self {
-            Self::Write(operation) | Self::ProvenWrite(_, operation) => Some(operation),
-            Self::Read(_) | Self::Operator(_) => None,
-        }
-    }
-
-    /// The cluster version that introduced this call. Older nodes may be unable to read it.
-    pub fn since(&self) -> u16 {
-        match self {
-            Self::Write(operation) => operation.action.since(),
-            Self::ProvenWrite(_, operation) => PROOFS_SINCE.max(operation.action.since()),
-            Self::Read(query) => query.since(),
-            Self::Operator(OperatorCall::PrepareShutdown { .. }) => SHUTDOWN_SINCE,
-            Self::Operator(_) => FIRST,
-        }
-    }
-}
-
 /// A node's answer to a call, and the view when the caller seems to know an older one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CallReply {
     pub answer: Answer,
     /// The last decided view that the node knows.
     pub view: Option<Arc<View>>,
-}
-
-/// Calls that travel together, in one request to one node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CallRequest {
-    /// The last view that the caller knows.
-    pub known: ViewNumber,
-    pub calls: Vec<ClientCall>,
 }
 
 /// The answers to a [`CallRequest`].

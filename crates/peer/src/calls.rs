@@ -36,6 +36,7 @@ use lockstep_protocol::ids::{Address, Hash, Index, ViewNumber};
 use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::verify::{FreezeAnswer, ScanAnswer};
 use lockstep_protocol::version::FIRST;
+use lockstep_protocol::wire::Wire;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::cell::{Cell, RefCell};
@@ -487,7 +488,7 @@ impl CallQueue {
     async fn send_batch(&self, request: CallRequest, mut replies: Vec<oneshot::Sender<Reply>>) {
         let size_hint = request.calls.iter().map(|call| CALL_BYTES + text_bytes(call)).sum();
         let mut body = Vec::with_capacity(size_hint);
-        if crate::encoding::append(&mut body, &request).is_err() {
+        if request.append_to(&mut body).is_err() {
             return;
         }
 

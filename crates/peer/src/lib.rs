@@ -9,7 +9,6 @@ pub mod calls;
 pub mod certificates;
 mod copies;
 pub mod disk;
-mod encoding;
 pub mod files;
 mod frames;
 pub mod http;

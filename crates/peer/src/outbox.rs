@@ -32,6 +32,7 @@ use lockstep_actors::runtime::queue_again;
 use lockstep_actors::{Arbiters, Node};
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::message::{Envelope, Lane};
+use lockstep_protocol::wire::Wire;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
@@ -206,7 +207,7 @@ impl Bundle {
     fn push(&mut self, envelope: &Envelope) {
         let start = self.encoded.len();
         self.encoded.reserve(envelope.size_hint());
-        match crate::encoding::append(&mut self.encoded, envelope).map(|()| self.encoded.len() - start) {
+        match envelope.append_to(&mut self.encoded).map(|()| self.encoded.len() - start) {
             Ok(bytes) if bytes < crate::server::BODY_BYTES_MAX => return self.count += 1,
             Ok(bytes) => log::error!("dropped a peer message of {bytes} bytes: too large"),
             Err(error) => log::error!("cannot encode a peer message: {error}"),
@@ -489,7 +490,7 @@ mod tests {
     type Got = Arc<Mutex<Bundles>>;
 
     async fn take(got: web::Data<Got>, body: Bytes) -> HttpResponse {
-        let envelopes = postcard::from_bytes(&body).expect("letters");
+        let envelopes = Wire::decode(&body).expect("letters");
         let is_first = {
             let mut got = got.lock().expect("no panic");
             got.envelopes.push(envelopes);
@@ -508,7 +509,7 @@ mod tests {
             let _open = session;
             while let Some(Ok(frame)) = frames.next().await {
                 if let actix_ws::Message::Binary(body) = frame {
-                    got.lock().expect("no panic").envelopes.push(postcard::from_bytes(&body).expect("letters"));
+                    got.lock().expect("no panic").envelopes.push(Wire::decode(&body).expect("letters"));
                 }
             }
         });
@@ -618,7 +619,7 @@ mod tests {
         actix_rt::spawn(async move {
             while let Some(frame) = frames.next(&mut session).await {
                 if let actix_ws::Message::Binary(body) = frame {
-                    got.lock().expect("no panic").envelopes.push(postcard::from_bytes(&body).expect("letters"));
+                    got.lock().expect("no panic").envelopes.push(Wire::decode(&body).expect("letters"));
                 } else if let actix_ws::Message::Ping(asked) = frame {
                     let _ = session.pong(&asked).await; // The test may have ended.
                 }
@@ -720,7 +721,7 @@ mod tests {
         let envelopes: Vec<Envelope> = (0..200).map(peer_message).collect();
         let mut bundle = Bundle::default();
         envelopes.iter().for_each(|envelope| bundle.push(envelope));
-        let read: Vec<Envelope> = postcard::from_bytes(&bundle.body()).expect("a list");
+        let read: Vec<Envelope> = Wire::decode(&bundle.body()).expect("a list");
         assert_eq!(read, envelopes);
     }
 }

@@ -60,6 +60,7 @@ use lockstep_protocol::feed::ParsePositionError;
 use lockstep_protocol::ids::{Index, ViewNumber};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION};
 use lockstep_protocol::route::EnvelopeRefused;
+use lockstep_protocol::wire::Wire;
 use postcard::experimental::serialized_size;
 use serde::{Deserialize, Serialize};
 use std::cell::OnceCell;
@@ -229,10 +230,8 @@ async fn authorised(
     }
 }
 
-/// Parses the whole body. Trailing bytes are refused, because this version does not understand them.
-fn parse<'a, T: Deserialize<'a>>(body: &'a [u8]) -> Result<T, PeerRefused> {
-    let (value, rest) = postcard::take_from_bytes(body).map_err(PeerRefused::Malformed)?;
-    if rest.is_empty() { Ok(value) } else { Err(PeerRefused::Malformed(postcard::Error::DeserializeBadEncoding)) }
+fn parse<T: Wire>(body: &[u8]) -> Result<T, PeerRefused> {
+    T::decode(body).map_err(PeerRefused::Malformed)
 }
 
 fn encoded<T: Serialize>(value: &T) -> Result<HttpResponse, PeerRefused> {
@@ -241,7 +240,7 @@ fn encoded<T: Serialize>(value: &T) -> Result<HttpResponse, PeerRefused> {
 
 /// Like `encoded`, with a preallocated buffer.
 fn encoded_in<T: Serialize>(mut body: Vec<u8>, value: &T) -> Result<HttpResponse, PeerRefused> {
-    crate::encoding::append(&mut body, value).map_err(PeerRefused::Malformed)?;
+    postcard::to_io(value, &mut body).map_err(PeerRefused::Malformed)?;
     Ok(HttpResponse::Ok().content_type("application/octet-stream").body(body))
 }
 

@@ -19,7 +19,8 @@
 //!
 //! # Reading order
 //!
-//! - Types: [`ids`], [`view`], [`member`], [`change`], [`log`], [`operation`], [`operator`], [`message`], [`version`].
+//! - Types: [`ids`], [`view`], [`member`], [`change`], [`log`], [`operation`], [`operator`], [`message`], [`version`],
+//!   [`client_call`], [`wire`].
 //! - Framework: [`machine`], [`storage`], [`route`], [`node`].
 //! - Writes: [`lock`], [`replica`], [`coordinator`], [`store`].
 //! - Reads and events: [`read`], [`feed`].
@@ -38,6 +39,7 @@ pub mod backup;
 pub mod bootstrap;
 pub mod campaign;
 pub mod change;
+pub mod client_call;
 pub mod coordinator;
 pub mod delay;
 pub mod election;
@@ -70,5 +72,6 @@ mod testing;
 pub mod verify;
 pub mod version;
 pub mod view;
+pub mod wire;
 
 pub use lockstep_chat::types::{packed, page};

@@ -27,6 +27,7 @@ use lockstep_protocol::operator::OperatorCall;
 use lockstep_protocol::route;
 use lockstep_protocol::storage::{StorageEvent, StorageRequest};
 use lockstep_protocol::view::View;
+use lockstep_protocol::wire::Wire;
 use std::collections::BTreeMap;
 
 pub(super) use super::schedule::Event;
@@ -603,7 +604,8 @@ fn peer(plan: &Plan, index: usize, rng: &mut Rng) -> Peer {
 /// Checks that a peer message survives encoding and decoding.
 fn recoded(envelope: &Envelope) -> Result<Envelope, Violation> {
     let wrong = |what: &str| Violation::new(Invariant::Stopped, format!("{what}: {envelope:?}"));
-    let bytes = postcard::to_stdvec(envelope).map_err(|_| wrong("a peer message cannot be encoded"))?;
-    let read: Envelope = postcard::from_bytes(&bytes).map_err(|_| wrong("a peer message cannot be decoded"))?;
+    let mut bytes = Vec::new();
+    envelope.append_to(&mut bytes).map_err(|_| wrong("a peer message cannot be encoded"))?;
+    let read = Envelope::decode(&bytes).map_err(|_| wrong("a peer message cannot be decoded"))?;
     if read == *envelope { Ok(read) } else { Err(wrong("a peer message differs after decoding")) }
 }
