@@ -8,7 +8,7 @@
 //! Not here: where the numbers come from (`sources.rs`), and their format (`page.rs`).
 
 use lockstep_actors::{gateway, metrics};
-use lockstep_api::upkeep::problems::Kind;
+use lockstep_gateway::upkeep::problems::Kind;
 use lockstep_peer::lanes::LANES;
 use lockstep_protocol::change::KINDS;
 use lockstep_protocol::room::Room;

@@ -13,12 +13,12 @@ use lockstep_actors::Node;
 use lockstep_actors::gateway::metrics::ANSWERS;
 use lockstep_actors::gateway::{GatewayHandle, GatewayMetrics};
 use lockstep_actors::metrics::{Counter, GROUPS, StorageMetrics};
-use lockstep_api::call::metrics::CallMetrics;
-use lockstep_api::events::Events;
-use lockstep_api::outgoing::Counts;
-use lockstep_api::upkeep::Watched;
-use lockstep_api::upkeep::problems::Kind;
 use lockstep_chat::JobName;
+use lockstep_gateway::call::metrics::CallMetrics;
+use lockstep_gateway::events::Events;
+use lockstep_gateway::outgoing::Counts;
+use lockstep_gateway::upkeep::Watched;
+use lockstep_gateway::upkeep::problems::Kind;
 use lockstep_net::Connections;
 use lockstep_peer::certificates::Certificates;
 use lockstep_peer::disk::{DiskUsage, disk_usage};
@@ -253,7 +253,7 @@ fn add_deliveries(page: &mut Page, all: &[Counts]) {
 fn add_gateway(page: &mut Page, source: &GatewaySource, is_ready: bool) {
     let metrics = &source.metrics;
     page.one(names::READY, flag(is_ready));
-    page.one(names::RETENTION_FAILURES, lockstep_api::jobs::retention::failures() as f64);
+    page.one(names::RETENTION_FAILURES, lockstep_jobs::retention::failures() as f64);
     add_deliveries(page, &*source.deliveries);
     let problems = source.watched.findings().problems.clone();
     let count = |place| problems.iter().filter(|kind| **kind as usize == place).count() as f64;

@@ -7,12 +7,12 @@ use futures_util::future::{BoxFuture, ready};
 use lockstep::gateway::site;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
-use lockstep_api::server::listener::serve;
 use lockstep_chat::{
     Action, Channel, ChannelName, CreateChannel, Found, Message, Outcome, Page, Post, Query, ReadChannel, ReadHistory,
     ReadMessage, Star, Text, Unstar, UserName,
 };
 use lockstep_client::Gateway;
+use lockstep_gateway::server::listener::serve;
 use lockstep_lab::bench::{Mix, Plan, Report, Work, measure};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};

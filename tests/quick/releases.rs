@@ -5,7 +5,7 @@
 
 mod names;
 
-use lockstep_api::call::document::document;
+use lockstep_gateway::call::document::document;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

@@ -202,7 +202,14 @@ fn no_function_grows_too_long() {
 fn http_handlers_hold_no_rule() {
     let mut findings = Vec::new();
     let mut calls = 0;
-    for source in sources(&["crates/api/src", "crates/slack/src", "crates/peer/src", "src/metrics"]) {
+    for source in sources(&[
+        "crates/api/src",
+        "crates/gateway/src",
+        "crates/jobs/src",
+        "crates/slack/src",
+        "crates/peer/src",
+        "src/metrics",
+    ]) {
         let handlers = Vec::from_iter(source.functions().into_iter().filter(|f| f.is_handler));
         calls += handlers.iter().filter(|f| f.name == "handle").count();
         let long = handlers.iter().filter(|f| f.lines > HANDLER_LINES_MAX);

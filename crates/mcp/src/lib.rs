@@ -14,7 +14,7 @@ mod oauth;
 mod protocol;
 mod tools;
 
-use lockstep_api::call::Route;
+use lockstep_gateway::call::Route;
 
 pub fn routes() -> Vec<Route> {
     endpoint::routes().into_iter().chain(oauth::routes()).collect()

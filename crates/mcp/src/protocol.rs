@@ -7,7 +7,7 @@ use actix_web::HttpResponse;
 use actix_web::http::StatusCode;
 use actix_web::http::header::HeaderMap;
 use data_encoding::BASE64;
-use lockstep_api::error::brief;
+use lockstep_gateway::error::brief;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};

@@ -13,7 +13,7 @@
 //! | [`talk`], [`orders`] | the messages of the page, and those of the gateway |
 //! | `crypto` | the ciphers for the WebRTC library |
 //!
-//! Not here: rights, and the choice of a call's server (`lockstep_api::media`).
+//! Not here: rights, and the choice of a call's server (`lockstep_gateway::media`).
 
 mod budget;
 #[cfg(any(test, feature = "client"))]

@@ -1,6 +1,6 @@
 //! The base of all ports of a process: [`acceptor`] accepts and closes connections, and [`tls`] reads certificates.
 //!
-//! Not here: the answers. The client port is in `lockstep-api`.
+//! Not here: the answers. The client port is in `lockstep-gateway`.
 
 pub mod acceptor;
 mod connections;

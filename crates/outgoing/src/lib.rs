@@ -1,6 +1,6 @@
 //! Sends one request, push, mail or object to a server outside the cluster, and says why that failed.
 //!
-//! Not here: what is sent, and retries (`lockstep_api::jobs`).
+//! Not here: what is sent, and retries (`lockstep_jobs`).
 
 pub mod acme;
 mod addresses;

@@ -4,7 +4,7 @@
 //! backups stay), `writer`, and `reader`.
 //!
 //! Not here: the content of a backup (`src/backup` of the program), and the choice of the machine that makes it
-//! (`lockstep_api::upkeep::backups`).
+//! (`lockstep_gateway::upkeep::backups`).
 
 mod catalog;
 mod error;

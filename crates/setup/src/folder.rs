@@ -2,7 +2,7 @@
 
 use crate::Failure;
 use crate::authority::Signer;
-use lockstep_api::jobs::watch::outage::Contacts;
+use lockstep_gateway::upkeep::contacts::Contacts;
 use lockstep_net::tls::Certified;
 use lockstep_settings::{Changes, Settings};
 use nix::unistd::geteuid;

@@ -32,15 +32,15 @@ impl From<lockstep_settings::SettingsError> for Failure {
     }
 }
 
-impl From<lockstep_api::error::Failure> for Failure {
-    fn from(failure: lockstep_api::error::Failure) -> Self {
-        Self(lockstep_api::error::ApiError::from(failure).detail())
+impl From<lockstep_gateway::error::Failure> for Failure {
+    fn from(failure: lockstep_gateway::error::Failure) -> Self {
+        Self(lockstep_gateway::error::ApiError::from(failure).detail())
     }
 }
 
 /// Bytes from the system's secure generator.
 pub fn random<const BYTES: usize>() -> Result<[u8; BYTES], Failure> {
-    lockstep_api::auth::secrets::random().map_err(|error| Failure(error.detail()))
+    lockstep_gateway::auth::secrets::random().map_err(|error| Failure(error.detail()))
 }
 
 /// The secret of a new cluster: 32 random bytes, in hexadecimal.

@@ -8,9 +8,9 @@ use crate::{apps, socket};
 use actix_web::http::{Method, StatusCode};
 use actix_web::{HttpResponse, ResponseError};
 use futures_util::future::LocalBoxFuture;
-use lockstep_api::call::route::{Foreign, ForeignRequest, Handler};
-use lockstep_api::call::{Rights, Route, Spec};
-use lockstep_api::error::ApiError;
+use lockstep_gateway::call::route::{Foreign, ForeignRequest, Handler};
+use lockstep_gateway::call::{Rights, Route, Spec};
+use lockstep_gateway::error::ApiError;
 
 /// Frameworks choose their protocol by this list. The token's own scope decides what it may do.
 const SCOPES: &str = "app_mentions:read,assistant:write,\

@@ -51,7 +51,8 @@ function allTexts() {
   const below = (folder, wanted) =>
     readdirSync(new URL(folder, CRATES), { recursive: true }).filter((name) => wanted.test(name)).sort()
       .flatMap((name) => textsIn(readFileSync(new URL(folder + name, CRATES), "utf8"), `crates/${folder}${name}`));
-  return [...below("web/app/", /^(?!vendor\/).*(?<!\.test)\.js$/), ...below("api/src/", /\.rs$/)];
+  const ofServer = ["jobs/src/", "gateway/src/", "api/src/"].flatMap((folder) => below(folder, /\.rs$/));
+  return [...below("web/app/", /^(?!vendor\/).*(?<!\.test)\.js$/), ...ofServer];
 }
 
 const withoutContext = (text) => text.replace(/\|[a-z][a-z ]*$/, "");

@@ -7,11 +7,11 @@ use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{field, moment, print};
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
-use lockstep_api::json::accounts::ReachJson;
 use lockstep_chat::{
     Action, AppChange, AppSecrets, ChangeApp, LimitApp, ReachChange, ReadAccess, ReadApps, SetReach, UserName,
 };
 use lockstep_console::output::complain;
+use lockstep_gateway::json::accounts::ReachJson;
 use lockstep_protocol::feed::Position;
 use lockstep_protocol::operation::Answer;
 use lockstep_slack::apps::admin::{AppJson, is_limited, reaches};

@@ -6,13 +6,14 @@ use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{field, join_non_empty, print};
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
-use lockstep_api::parse::names;
-use lockstep_api::service::groups::GroupEditor;
-use lockstep_api::service::operator;
-use lockstep_api::v1::groups::{GroupJson, handle};
+use lockstep_api::v1::groups::GroupJson;
 use lockstep_chat::{
     AddGroup, GroupChange, GroupOrigin, GroupRole, Label, NewGroup, ReadGroupMembers, ReadGroups, Source, UserName,
 };
+use lockstep_gateway::parse::names;
+use lockstep_gateway::parse::names::group_handle;
+use lockstep_gateway::service::groups::GroupEditor;
+use lockstep_gateway::service::operator;
 use serde_json::{Value, json};
 use std::process::ExitCode;
 
@@ -134,7 +135,7 @@ async fn carry_out(operator: &Operator, what: &GroupCommand) -> Result<Output, F
     else {
         return listed(operator, ReadGroups::All).await;
     };
-    let group = handle(&named.handle)?;
+    let group = group_handle(&named.handle)?;
     let editor = GroupEditor {
         service: &operator.service(),
         caller: operator::caller(),
@@ -149,7 +150,7 @@ async fn carry_out(operator: &Operator, what: &GroupCommand) -> Result<Output, F
             operator.write(AddGroup { group: group.into() }).await?;
         }
         GroupCommand::Change { rename, remove, flags, .. } => {
-            changes.extend(rename.as_deref().map(handle).transpose()?.map(GroupChange::Handle));
+            changes.extend(rename.as_deref().map(group_handle).transpose()?.map(GroupChange::Handle));
             changes.push(GroupChange::Leave(users(operator, remove).await?));
             changes.extend(flags.changes(operator).await?);
         }

@@ -7,14 +7,14 @@ use crate::cli::common::operator::Operator;
 use clap::Args;
 use jiff::tz::TimeZone;
 use lockstep_actors::wall_clock::now;
-use lockstep_api::json::instant;
-use lockstep_api::parse::{days, names};
 use lockstep_api::v1::guests::end_of_access;
 use lockstep_api::v1::leavers::Removal;
 use lockstep_chat::{
     FindUsers, GUEST_CHANNELS_MAX, GuestAccess, ReachChange, ReadLeaving, ReadPersonFacts, SetReach, UserFilter,
     UserName, Window,
 };
+use lockstep_gateway::json::instant;
+use lockstep_gateway::parse::{days, names};
 use serde_json::json;
 
 #[derive(Debug, Args)]

@@ -5,14 +5,14 @@
 use super::target::Output;
 use crate::cli::common::Failure;
 use crate::cli::common::operator::Operator;
-use lockstep_api::auth::{mail_keys, secrets};
-use lockstep_api::service::webhook_account::refuse_handle;
 use lockstep_chat::{
     AccountAttribute, AccountKind, Action, AddGuest, AddUser, ChangeEmail, ChangeUser, EmailAddress, EmailChange,
     GuestAccess, JobName, Label, LinkKind, MailInvitation, Nonce, ReadJobs, SetAccountAttribute, TokenHash, UserChange,
     UserName,
 };
 use lockstep_console::output::complain;
+use lockstep_gateway::auth::{mail_keys, secrets};
+use lockstep_gateway::service::webhook_account::refuse_handle;
 use serde_json::json;
 
 pub struct Link {

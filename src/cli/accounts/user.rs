@@ -12,13 +12,13 @@ use crate::cli::common::terminal::{field, join_non_empty, moment, print};
 use crate::cli::common::{Failure, block_on};
 use crate::cli::data::person;
 use clap::{Args, Subcommand};
-use lockstep_api::parse::names;
 use lockstep_api::v1::users::UserList;
 use lockstep_chat::{
     AccountPage, Action, AddMemberAsOperator, ChangeFactor, ChangeUser, CreatePasswordLink, EraseProfile, FactorChange,
     Label, ReachChange, SetReach, UnblockUser, UserChange, UserName,
 };
 use lockstep_console::typed_path;
+use lockstep_gateway::parse::names;
 use lockstep_protocol::operation::OperationError;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};

@@ -9,12 +9,12 @@ use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::print;
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
-use lockstep_api::auth::secrets::{self, TOKEN_PREFIX};
-use lockstep_api::service::operator as as_operator;
 use lockstep_chat::{
     ChannelName, CreateChannel, CreateToken, FindUsers, ReadJoined, TokenKind, UserFilter, UserName, Window,
 };
 use lockstep_console::output::complain;
+use lockstep_gateway::auth::secrets::{self, TOKEN_PREFIX};
+use lockstep_gateway::service::operator as as_operator;
 use serde_json::json;
 use std::process::ExitCode;
 

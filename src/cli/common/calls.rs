@@ -3,9 +3,9 @@
 use super::Failure;
 use super::operator::Operator;
 use lockstep_actors::gateway::{ClientCall, GatewayHandle};
-use lockstep_api::service::operator as as_operator;
 use lockstep_chat::{Act, Action, Outcome, Query, ReadAccess, RecordAct, Refusal, TypedRead};
 use lockstep_console::output::complain;
+use lockstep_gateway::service::operator as as_operator;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{Answer, OperationError};
 use std::time::Duration;

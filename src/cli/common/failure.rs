@@ -1,10 +1,10 @@
 //! The error of a command, with its exit code.
 
 use super::terminal::safe;
-use lockstep_api::error::ApiError;
-use lockstep_api::provisioning::ldap::SyncError;
-use lockstep_api::service::files::bucket::BucketError;
 use lockstep_chat::Invalid;
+use lockstep_gateway::error::ApiError;
+use lockstep_gateway::provisioning::ldap::SyncError;
+use lockstep_gateway::service::files::bucket::BucketError;
 use lockstep_protocol::operation::OperationError;
 use std::path::Path;
 
@@ -98,9 +98,9 @@ impl From<BucketError> for Failure {
     }
 }
 
-impl From<lockstep_api::error::Failure> for Failure {
-    fn from(failure: lockstep_api::error::Failure) -> Self {
-        use lockstep_api::error::Failure::Operation;
+impl From<lockstep_gateway::error::Failure> for Failure {
+    fn from(failure: lockstep_gateway::error::Failure) -> Self {
+        use lockstep_gateway::error::Failure::Operation;
         Self::new(match failure {
             Operation(OperationError::NotPrimary { .. }) => {
                 "the cluster does not serve. Check it with `lockstep status`".into()

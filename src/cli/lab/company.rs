@@ -3,8 +3,8 @@
 use crate::cli::common::{Failure, block_on};
 use crate::cli::data::import::cluster::Cluster;
 use crate::system::raise_open_files_max;
-use lockstep_api::auth::secrets;
 use lockstep_chat::{Action, TokenHash};
+use lockstep_gateway::auth::secrets;
 use lockstep_lab::company::{self, Operator, Plan};
 use std::path::Path;
 use std::process::ExitCode;

@@ -10,7 +10,7 @@ use crate::support::page::{
 };
 use crate::support::samples::archive;
 use lockstep_actors::wall_clock::now;
-use lockstep_api::json::instant;
+use lockstep_gateway::json::instant;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
 

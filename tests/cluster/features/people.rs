@@ -6,7 +6,7 @@ use crate::support::harness::{Cluster, Plan, SMALL};
 use crate::support::http::{Client, Request};
 use crate::support::streams::events;
 use lockstep_actors::wall_clock::now;
-use lockstep_api::json::instant;
+use lockstep_gateway::json::instant;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
 

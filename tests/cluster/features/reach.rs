@@ -16,8 +16,8 @@ use crate::support::times::in_seconds;
 use crate::support::web_site::WebSite;
 use crate::support::web_socket::Wire;
 use lockstep::gateway::routes;
-use lockstep_api::call::{Rights, Route};
 use lockstep_chat::{ChannelName, UserName, slack};
+use lockstep_gateway::call::{Rights, Route};
 use serde_json::{Value, json};
 
 /// The marks of a private channel, of a public one, and of a person and a group.

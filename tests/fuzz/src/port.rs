@@ -13,7 +13,7 @@ use futures_util::FutureExt;
 use futures_util::future::{LocalBoxFuture, poll_fn};
 use futures_util::stream::poll_fn as stream_of;
 use lockstep::gateway::site;
-use lockstep_api::server::dispatch::configure;
+use lockstep_gateway::server::dispatch::configure;
 use lockstep::settings::{Role, Settings};
 use serde_json::Value;
 use std::pin::Pin;

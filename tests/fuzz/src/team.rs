@@ -6,7 +6,7 @@ use crate::store;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, pending, ready};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
-use lockstep_api::auth::secrets::hash;
+use lockstep_gateway::auth::secrets::hash;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Index, RequestId, Timestamp, ViewNumber};

@@ -2,12 +2,12 @@
 
 use super::fake::{Fake, ID, READ_RECEIPT, RECEIPT, Server, channel_name, operation, stored_channel};
 use lockstep_actors::wall_clock::now;
-use lockstep_api::service::ClientService;
-use lockstep_api::service::tokens::SessionLimits;
 use lockstep_chat::{
     Channel, ChannelName, Conversation, Details, Found, Label, MarkRead, Outcome, Proof, ReadMessage, ReadTokens,
     Refusal, Token, TokenKind, UserName,
 };
+use lockstep_gateway::service::ClientService;
+use lockstep_gateway::service::tokens::SessionLimits;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{Answer, OperationError};
 use std::sync::Arc;

@@ -6,10 +6,10 @@ use lockstep::gateway::{client_api, mount, with_metrics};
 use lockstep::metrics::sources::Sources;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
-use lockstep_api::server::listener::{ClientServer, serve};
 use lockstep_chat::{
     Action, Channel, ChannelKey, ChannelName, Found, Message, Outcome, Query, SignInState, Text, Token, UserName,
 };
+use lockstep_gateway::server::listener::{ClientServer, serve};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Page, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};

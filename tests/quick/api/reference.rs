@@ -3,8 +3,8 @@
 
 use super::fake::Server;
 use crate::reference::{compare, compare_file};
-use lockstep_api::call::document::document;
-use lockstep_api::limits::table;
+use lockstep_gateway::call::document::document;
+use lockstep_gateway::limits::table;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

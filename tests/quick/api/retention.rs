@@ -2,10 +2,10 @@
 
 use super::fake::{Fake, ID, READ_RECEIPT, RECEIPT};
 use lockstep_actors::gateway::ClientCall;
-use lockstep_api::jobs::retention::{check, failures};
-use lockstep_api::service::ClientService;
-use lockstep_api::service::tokens::SessionLimits;
 use lockstep_chat::{Action, ChannelName, Expire, ExpireAt, Found, Outcome, Query, ReadDue, ReadExpired};
+use lockstep_gateway::service::ClientService;
+use lockstep_gateway::service::tokens::SessionLimits;
+use lockstep_jobs::retention::{check, failures};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{Answer, OperationError};
 use std::sync::{Arc, Mutex};

@@ -1,7 +1,7 @@
 //! The table of all routes of a gateway.
 
 use actix_web::http::Method;
-use lockstep_api::call::site::Routes;
+use lockstep_gateway::call::site::Routes;
 use std::collections::BTreeSet;
 
 fn routes() -> Routes {

@@ -1,4 +1,4 @@
-//! No top-level module of `api` or `chat` is in an import circle with another one.
+//! No top-level module of `gateway` or `chat` is in an import circle with another one.
 
 use super::source::Source;
 use super::{nothing_found, sources};
@@ -55,8 +55,8 @@ fn a_circle_is_found_among_other_imports() {
 }
 
 #[test]
-fn no_folder_of_api_or_chat_is_in_a_circle() {
-    for folder in ["crates/api/src", "crates/chat/src"] {
+fn no_folder_of_gateway_or_chat_is_in_a_circle() {
+    for folder in ["crates/gateway/src", "crates/chat/src"] {
         let imports = imports(folder);
         assert!(imports.values().flatten().count() > 40, "the imports of {folder} are found");
         nothing_found(&format!("Move the shared part of these modules of {folder} further down:"), &circles(imports));

@@ -1,17 +1,17 @@
 //! Lists the audit trail.
 
-use crate::call::parameters::Value;
-use crate::call::values::{Cursor, Limit, text};
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::ApiError;
-use crate::json::{Id, Instant};
-use crate::parse::days;
-use crate::parse::instants::{self, DAY_US};
-use crate::service::audit::{Filter, Matches};
 use actix_web::http::Method;
 use jiff::tz::TimeZone;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{AccountChange, Act, AuditEntry, Invalid, TokenKind, UserName};
+use lockstep_gateway::call::parameters::Value;
+use lockstep_gateway::call::values::{Cursor, Limit, text};
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::ApiError;
+use lockstep_gateway::json::{Id, Instant};
+use lockstep_gateway::parse::days;
+use lockstep_gateway::parse::instants::{self, DAY_US};
+use lockstep_gateway::service::audit::{Filter, Matches};
 use lockstep_protocol::ids::Timestamp;
 use serde::Serialize;
 use utoipa::ToSchema;

@@ -1,22 +1,22 @@
 //! Calls: the running ones, joining, rings, links to another service, and the admin's test of the port.
 
 use super::messages::WrittenJson;
-use crate::auth::secrets;
-use crate::call::parameters::Value;
-use crate::call::spec::MESSAGE_BYTES;
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::json::Id;
-use crate::json::calls::CallJson;
-use crate::media;
-use crate::media::entry::{self, Entry};
-use crate::signals::ClientId;
-use crate::signals::calls::Applicant;
 use actix_web::http::Method;
 use lockstep_chat::{
     CallRefusal, CallService, Caller, ChannelName, Invalid, Label, Post, ReadCallToJoin, ReadCalls, SetRing, Text,
     UserName,
 };
+use lockstep_gateway::auth::secrets;
+use lockstep_gateway::call::parameters::Value;
+use lockstep_gateway::call::spec::MESSAGE_BYTES;
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::Id;
+use lockstep_gateway::json::calls::CallJson;
+use lockstep_gateway::media;
+use lockstep_gateway::media::entry::{self, Entry};
+use lockstep_gateway::signals::ClientId;
+use lockstep_gateway::signals::calls::Applicant;
 use lockstep_media::orders::OFFER_BYTES_MAX;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};

@@ -1,17 +1,17 @@
 //! Creates, reads, changes and removes channels.
 
 use super::paging::Place;
-use crate::call::bodies::{only_one, present};
-use crate::call::values::{Cursor, Limit};
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::json::channels::ChannelJson;
-use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
     ChangeChannel, ChannelAttribute, ChannelChange, ChannelName, CreateChannel, Invalid, Label, Purpose, ReadChannel,
     ReadChannels, RemoveChannel, SetChannelAttribute, Topic,
 };
+use lockstep_gateway::call::bodies::{only_one, present};
+use lockstep_gateway::call::values::{Cursor, Limit};
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::channels::ChannelJson;
+use lockstep_gateway::parse::names;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -1,9 +1,9 @@
 //! Closes and reopens a direct conversation for the caller. `GET /v1/me` shows the result (`conversations.rs`).
 
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::Code;
 use actix_web::http::Method;
 use lockstep_chat::{ChannelName, SetClosed};
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::Code;
 use serde::Serialize;
 use utoipa::ToSchema;
 

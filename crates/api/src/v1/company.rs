@@ -1,14 +1,14 @@
 //! Shows admins the state of SCIM and LDAP, and runs a sync. Only an operator's command sets them up.
 
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::json::Instant;
-use crate::provisioning;
-use crate::provisioning::ldap::{self, SyncError};
-use crate::service::ClientService;
-use crate::upkeep::directory::Directory;
 use actix_web::http::Method;
 use lockstep_chat::{Invalid, ReadGroups, Source};
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::Instant;
+use lockstep_gateway::provisioning;
+use lockstep_gateway::provisioning::ldap::{self, SyncError};
+use lockstep_gateway::service::ClientService;
+use lockstep_gateway::upkeep::directory::Directory;
 use serde::Serialize;
 use utoipa::ToSchema;
 

@@ -1,24 +1,21 @@
 //! Lists the caller's conversations, and begins private ones.
 
 use super::paging::Place;
-use crate::auth::secrets;
-use crate::call::values::{Cursor, Limit};
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::json::channels::retention_days;
-use crate::json::{Id, Instant};
-use crate::parse::names::{self, direct_name};
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    Channel, ChannelName, Closings, Conversation, DIRECT_MEMBERS_MAX, Invalid, JoinedFilter, Label, ListedConversation,
-    OpenConversation, Opening, PAGE_MAX, Purpose, ReadClosings, ReadJoined, ReadJoinedPage, Topic, UserName,
+    Channel, ChannelName, Closings, Conversation, Invalid, JoinedFilter, Label, ListedConversation, Opening, PAGE_MAX,
+    Purpose, ReadClosings, ReadJoined, ReadJoinedPage, Topic, UserName,
 };
+use lockstep_gateway::actions::conversations::open_operation;
+use lockstep_gateway::call::values::{Cursor, Limit};
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::channels::retention_days;
+use lockstep_gateway::json::{Id, Instant};
+use lockstep_gateway::parse::names::{self};
 use serde::{Deserialize, Serialize};
 use std::ops::Not;
 use utoipa::ToSchema;
-
-/// The most members that a new private channel may have, including its creator. More can be added later.
-const MEMBERS_MAX: usize = 100;
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = ConversationHead)]
@@ -199,18 +196,4 @@ impl Call for Open {
         let channel = HeadJson::of(&written.channel, new.title.as_deref().map(str::trim));
         Ok(Reply::of(&OpenedConversation { channel })?.created_if(written.created))
     }
-}
-
-/// Names a conversation. A direct conversation of the same users always gets the same name.
-pub fn open_operation(mut opening: Opening) -> Result<OpenConversation, ApiError> {
-    opening.members.sort_unstable();
-    opening.members.dedup();
-    let is_direct = opening.title.is_none();
-    let members_max = if is_direct { DIRECT_MEMBERS_MAX } else { MEMBERS_MAX };
-    if opening.members.len() > members_max {
-        let reason = format!("has {members_max} names at most, with your own. A private channel needs a title");
-        return Err(Invalid::new("members", reason).into());
-    }
-    let channel = if is_direct { direct_name(&opening.members) } else { ChannelName::of_private(secrets::random()?) };
-    Ok(OpenConversation { channel, opening: opening.into() })
 }

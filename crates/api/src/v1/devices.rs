@@ -1,16 +1,16 @@
 //! The devices that get the caller's pushes.
 
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::jobs::push::{Notification, host_of, subscription};
-use crate::json::{Id, Instant};
-use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use data_encoding::BASE64URL_NOPAD;
 use lockstep_chat::{
     AddDevice, Device, Endpoint, Invalid, Label, Packed, ReadAccess, ReadDevices, ReadLanguage, RemoveDevice,
     Subscribed,
 };
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::{Id, Instant};
+use lockstep_gateway::outgoing::push::{Notification, host_of, subscription};
+use lockstep_gateway::parse::names;
 use lockstep_outgoing::Next;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};

@@ -1,18 +1,18 @@
 //! Finds accounts and channels, so that a client never needs the list of all of them.
 
 use super::users::UserJson;
-use crate::call::parameters::Value;
-use crate::call::values::{Cursor, Limit};
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::json::Instant;
-use crate::json::channels::ChannelJson;
-use crate::parse::names;
 use actix_web::http::Method;
 use lockstep_chat::{
     ChannelFacts, ChannelName, FindChannels, FindUsers, FoundChannel, FoundUser, Invalid, LOOKUP_NAMES_MAX, Label,
     Matches, PersonFacts, ReadChannelFacts, ReadPersonFacts, TypedRead, UserFilter, UserName, Window, slack,
 };
+use lockstep_gateway::call::parameters::Value;
+use lockstep_gateway::call::values::{Cursor, Limit};
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::Instant;
+use lockstep_gateway::json::channels::ChannelJson;
+use lockstep_gateway::parse::names;
 use serde::Serialize;
 use utoipa::ToSchema;
 use utoipa::openapi::schema::{ObjectBuilder, Type};
@@ -80,9 +80,12 @@ macro_rules! choice {
 struct Archived(Option<bool>);
 
 choice!(Archived: "active" => Self(Some(false)), "archived" => Self(Some(true)), "all" => Self(None));
-choice!(UserFilter: "active" => Self::Active, "admins" => Self::Admins, "bots" => Self::Bots,
-    "without_password" => Self::WithoutPassword, "disabled" => Self::Disabled, "guests" => Self::Guests,
-    "members" => Self::NoGuests, "all" => Self::All);
+
+struct Shown(UserFilter);
+
+choice!(Shown: "active" => Self(UserFilter::Active), "admins" => Self(UserFilter::Admins), "bots" => Self(UserFilter::Bots),
+    "without_password" => Self(UserFilter::WithoutPassword), "disabled" => Self(UserFilter::Disabled),
+    "guests" => Self(UserFilter::Guests), "members" => Self(UserFilter::NoGuests), "all" => Self(UserFilter::All));
 
 fn window(limit: Limit, cursor: &Cursor) -> Result<Window, Invalid> {
     Ok(Window { skip: cursor.decode(|text| text.parse().ok())?.unwrap_or(0), limit: limit.0 })
@@ -113,7 +116,7 @@ parameters! {
         /// Only these accounts: up to 100 handles or Slack ids, with commas between them.
         names: Option<Names>,
         /// The default is `active`, or `all` with `names`.
-        show: Option<UserFilter>,
+        show: Option<Shown>,
         /// The members of this channel come first.
         channel: Option<ChannelName>,
         /// For admins: `true` adds `details` to the first 100 accounts.
@@ -208,7 +211,8 @@ impl Call for Users {
         let has_channel = self.channel.is_some();
         let names =
             self.names.map(|names| names.parsed(|name| slack::user_of(name).or_else(|| UserName::new(name).ok())));
-        let filter = self.show.unwrap_or(if names.is_some() { UserFilter::All } else { UserFilter::Active });
+        let usual = if names.is_some() { UserFilter::All } else { UserFilter::Active };
+        let filter = self.show.map_or(usual, |shown| shown.0);
         let matches = context.read(FindUsers { words: self.q.0, names, filter, channel: self.channel, window }).await?;
         let users = matches.found.iter().map(|found| found.profile.account.user.clone()).collect();
         let facts = details(context, self.details, ReadPersonFacts { users }).await?;

@@ -1,12 +1,5 @@
 //! Downloads, which the gateway reads piece by piece.
 
-use crate::call::document::Schemas;
-use crate::call::reply::{Answer, RawAnswer};
-use crate::call::{Answered, Call, Context, Http, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::parse::byte_range;
-use crate::parse::file_type::{IMAGES, served_type, served_types};
-use crate::service::files::StoredFile;
 use actix_web::body::SizedStream;
 use actix_web::http::header::{
     ACCEPT_RANGES, CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_RANGE, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG,
@@ -18,6 +11,13 @@ use bytes::Bytes;
 use futures_util::Stream;
 use futures_util::stream::try_unfold;
 use lockstep_chat::{FileInfo, Invalid, PART_BYTES_MAX, PIECE_BYTES, ReadFile, Refusal};
+use lockstep_gateway::call::document::Schemas;
+use lockstep_gateway::call::reply::{Answer, RawAnswer};
+use lockstep_gateway::call::{Answered, Call, Context, Http, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::parse::byte_range;
+use lockstep_gateway::parse::file_type::{IMAGES, served_type, served_types};
+use lockstep_gateway::service::files::StoredFile;
 use lockstep_net::acceptor;
 use lockstep_protocol::ids::Timestamp;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};

@@ -1,19 +1,21 @@
 //! The caller's e-mail address, the mail for a lost password, and the end of mails about missed messages.
 
-use super::passwords::{check, confirm, stored};
 use super::sign_in::gate::require_passwords;
-use crate::auth::{mail_keys, secrets};
-use crate::call::document::Schemas;
-use crate::call::parameters::Value;
-use crate::call::reply::{Answer, RawAnswer};
-use crate::call::{Answered, Body, Call, Context, JsonBody, Reply, Rights, Spec, bodies, parameters, values};
-use crate::error::{ApiError, Code};
-use crate::limits::key::subscriber;
-use crate::parse::names;
 use actix_web::HttpResponse;
 use actix_web::http::{Method, StatusCode, header};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{AccountAttribute, ChangeEmail, EmailChange, Invalid, LinkKind, RequestReset, SetAccountAttribute};
+use lockstep_gateway::actions::passwords::{check, confirm, stored};
+use lockstep_gateway::auth::{mail_keys, secrets};
+use lockstep_gateway::call::document::Schemas;
+use lockstep_gateway::call::parameters::Value;
+use lockstep_gateway::call::reply::{Answer, RawAnswer};
+use lockstep_gateway::call::{
+    Answered, Body, Call, Context, JsonBody, Reply, Rights, Spec, bodies, parameters, values,
+};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::limits::key::subscriber;
+use lockstep_gateway::parse::names;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use utoipa::openapi::Content;

@@ -1,24 +1,20 @@
 //! Lists, adds and removes the team's custom emoji, and serves their pictures.
 
-use super::pictures::{self, PictureBytes, Version};
-use crate::call::parameters::Value;
-use crate::call::values;
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Route, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::parse::names;
+use super::pictures::{self, PictureBytes, SmallPicture, Version};
 use actix_web::http::{Method, StatusCode};
-use lockstep_chat::{
-    ChangeEmoji, CustomEmoji, Emoji, EmojiChange, Picture, ReadEmoji, ReadEmojiPicture, Refusal, UserName,
-};
+use lockstep_chat::{ChangeEmoji, CustomEmoji, Emoji, EmojiChange, ReadEmoji, ReadEmojiPicture, Refusal, UserName};
+use lockstep_gateway::call::parameters::Value;
+use lockstep_gateway::call::values;
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Route, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::emoji::picture_path;
+use lockstep_gateway::parse::names;
 use lockstep_text::emoji_of;
-use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use utoipa::openapi::schema::ObjectBuilder;
 
 const PATH: &str = "/v1/emoji/{name}";
-const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_');
-
 #[inline]
 pub(super) fn routes() -> Vec<Route> {
     vec![
@@ -89,13 +85,6 @@ pub fn alias_of(name: Emoji) -> EmojiChange {
     }
 }
 
-/// `None` for an alias.
-pub fn picture_path(CustomEmoji { name, alias_of, added_at, .. }: &CustomEmoji) -> Option<String> {
-    alias_of
-        .is_none()
-        .then(|| format!("/v1/emoji/{}/picture?v={added_at}", utf8_percent_encode(name.as_str(), ESCAPED)))
-}
-
 #[derive(Serialize, ToSchema)]
 #[schema(as = CustomEmoji)]
 struct EmojiJson<'a> {
@@ -152,10 +141,10 @@ impl Call for Add {
         .statuses(&[StatusCode::CREATED])
         .errors(&[Code::EmojiTaken, Code::TooManyKept, Code::Restricted, Code::FilesFull])
         .answer_bytes(0);
-    type Body = Picture;
+    type Body = SmallPicture;
     type Answer<'a> = ChangedEmoji;
 
-    async fn handle(self, context: &Context<'_>, picture: Picture) -> Answered<Self> {
+    async fn handle(self, context: &Context<'_>, SmallPicture(picture): SmallPicture) -> Answered<Self> {
         Reply::of(&write(context, addition(self.name.0, EmojiChange::Add(picture))?).await?)
     }
 }

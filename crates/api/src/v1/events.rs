@@ -2,16 +2,6 @@
 //!
 //! Source: the HTML standard, section "Server-sent events".
 
-use crate::call::document::Schemas;
-use crate::call::parameters::Value;
-use crate::call::reply::{Answer, RawAnswer};
-use crate::call::{Answered, Call, Context, Http, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::events::{EventJson, NAMED_MAX, StreamItem, Subscription, Wanted};
-use crate::http::caller;
-use crate::limits::cpu::CpuShare;
-use crate::limits::memory::Budget;
-use crate::signals::ClientId;
 use actix_web::HttpResponse;
 use actix_web::body::{self, BodyStream};
 use actix_web::http::Method;
@@ -21,14 +11,22 @@ use futures_util::Stream;
 use futures_util::future::try_join_all;
 use futures_util::stream::unfold;
 use lockstep_chat::{ChannelName, Invalid};
+use lockstep_gateway::call::document::Schemas;
+use lockstep_gateway::call::parameters::Value;
+use lockstep_gateway::call::reply::{Answer, RawAnswer};
+use lockstep_gateway::call::{Answered, Call, Context, Http, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::events::{EventJson, NAMED_MAX, StreamItem, Subscription, Wanted};
+use lockstep_gateway::http::caller;
+use lockstep_gateway::limits::cpu::CpuShare;
+use lockstep_gateway::limits::memory::Budget;
+use lockstep_gateway::signals::ClientId;
 use lockstep_net::acceptor;
-use lockstep_protocol::feed::{ParsePositionError, Position};
+use lockstep_protocol::feed::Position;
 use std::collections::BTreeSet;
 use std::convert::Infallible;
 use std::pin::pin;
 use utoipa::openapi::Content;
-use utoipa::openapi::schema::ObjectBuilder;
-use utoipa::openapi::schema::Type;
 
 /// Tells nginx to pass each event on at once.
 const X_ACCEL_BUFFERING: HeaderName = HeaderName::from_static("x-accel-buffering");
@@ -40,16 +38,6 @@ const LAST_EVENT_ID: HeaderName = HeaderName::from_static("last-event-id");
 const RESOLVED_MAX: usize = 100;
 
 const EVENT_STREAM: &str = "text/event-stream";
-
-impl Value for Position {
-    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
-        text.parse().map_err(|error: ParsePositionError| Invalid::new(name, error.to_string()).into())
-    }
-
-    fn schema() -> ObjectBuilder {
-        ObjectBuilder::new().schema_type(Type::String).pattern(Some("^[0-9]+-[0-9]+(-[0-9]+)?$"))
-    }
-}
 
 parameters! {
     /// The events that a client subscribes to.

@@ -1,18 +1,18 @@
 //! Groups of people: lists, adds, changes and removes them. A guest sees none.
 
 use super::members::MemberList;
-use super::passwords::confirm_admin;
-use crate::call::bodies::present;
-use crate::call::values::{Cursor, Limit};
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::parse::names;
-use crate::service::groups::GroupEditor;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    AddGroup, Caller, DEFAULT_CHANNELS_MAX, FoundGroup, GroupChange, GroupOrigin, GroupRole, Invalid, Label, NewGroup,
+    AddGroup, Caller, DEFAULT_CHANNELS_MAX, FoundGroup, GroupChange, GroupOrigin, GroupRole, Label, NewGroup,
     PeopleRefusal, ReadGroupMembers, ReadGroups, Source, UserName, slack,
 };
+use lockstep_gateway::actions::passwords::confirm_admin;
+use lockstep_gateway::call::bodies::present;
+use lockstep_gateway::call::values::{Cursor, Limit};
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::parse::names::{self, group_handle};
+use lockstep_gateway::service::groups::GroupEditor;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -155,10 +155,6 @@ impl JsonBody for GroupPatch {
     const EXAMPLE: &str = r#"{"handle": "backend", "add": ["ada"]}"#;
 }
 
-pub fn handle(typed: &str) -> Result<UserName, Invalid> {
-    UserName::handle(&typed.trim().trim_start_matches('@').to_ascii_lowercase())
-}
-
 impl GroupPatch {
     /// Members leave before a new role, and join after it. The channels come first, because a new guest keeps them.
     fn changes(&self) -> Result<Vec<GroupChange>, ApiError> {
@@ -168,7 +164,7 @@ impl GroupPatch {
         let channels = self.channels.as_ref().map(|all| all.iter().map(|name| names::channel(name)).collect());
         let role = |role| if let RoleJson::Admin = role { GroupRole::Admin } else { GroupRole::Guest };
         let all = [
-            self.handle.as_deref().map(handle).transpose()?.map(GroupChange::Handle),
+            self.handle.as_deref().map(group_handle).transpose()?.map(GroupChange::Handle),
             title.map(|title| GroupChange::Describe(title, String::new())),
             Some(GroupChange::Leave(users(&self.remove)?)),
             channels.transpose()?.map(GroupChange::Channels),
@@ -212,7 +208,7 @@ impl Call for Create {
     type Answer<'a> = GroupJson;
 
     async fn handle(self, context: &Context<'_>, mut patch: GroupPatch) -> Answered<Self> {
-        let handle = handle(&patch.handle.take().unwrap_or_default())?;
+        let handle = group_handle(&patch.handle.take().unwrap_or_default())?;
         let title = names::line("title", patch.title.take().flatten().as_deref(), Label::new)?;
         let changes = patch.changes()?;
         patch.confirm(context, None).await?;

@@ -1,18 +1,18 @@
 //! Invites a guest, and sets what an account reaches.
 
 use super::invitations::{Invitation, Mailing, invite};
-use super::passwords::confirm_admin;
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::json::accounts::ReachJson;
-use crate::parse::{instants, names};
-use crate::service::webhook_account::refuse_handle;
 use actix_web::http::{Method, StatusCode};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
     AddGuest, AddUser, EmailAddress, GUEST_CHANNELS_MAX, GuestAccess, Invalid, Invitee, ReachChange, ReadInvitee,
     SetReach, TokenHash, UserName,
 };
+use lockstep_gateway::actions::passwords::confirm_admin;
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::accounts::ReachJson;
+use lockstep_gateway::parse::{instants, names};
+use lockstep_gateway::service::webhook_account::refuse_handle;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

@@ -1,10 +1,10 @@
 //! The calls for load balancers and monitoring. They need no token.
 
-use crate::call::document::Schemas;
-use crate::call::reply::{Answer, RawAnswer};
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::ApiError;
 use actix_web::http::Method;
+use lockstep_gateway::call::document::Schemas;
+use lockstep_gateway::call::reply::{Answer, RawAnswer};
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::ApiError;
 use serde::Serialize;
 use utoipa::PartialSchema;
 use utoipa::ToSchema;

@@ -1,13 +1,13 @@
 //! Invites the people of a list. A faulty entry does not affect the others.
 
 use super::invitations::{Invitation, Mailing, invite_by};
-use super::passwords::confirm_admin;
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::ApiError;
-use crate::parse::people_list::{self, Person};
 use actix_web::http::Method;
 use futures_util::StreamExt;
 use lockstep_chat::{AddUser, ChangeUser, CreatePasswordLink, Invitee, ReadInvitee, TokenHash, UserChange, UserName};
+use lockstep_gateway::actions::passwords::confirm_admin;
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::ApiError;
+use lockstep_gateway::parse::people_list::{self, Person};
 use serde::{Deserialize, Serialize};
 use std::collections::HashSet;
 use utoipa::ToSchema;

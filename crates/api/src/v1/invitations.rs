@@ -1,13 +1,13 @@
 //! Makes the link at which a user sets a password, and mails it if the admin wishes.
 
 use super::email::require_mail;
-use super::tokens::is_stored;
-use crate::auth::{mail_keys, secrets};
-use crate::call::Context;
-use crate::error::ApiError;
 use lockstep_chat::{
     ChangeEmail, EmailAddress, EmailChange, LinkKind, MailInvitation, Nonce, TokenHash, TypedWrite, UserName,
 };
+use lockstep_gateway::actions::tokens::is_stored;
+use lockstep_gateway::auth::{mail_keys, secrets};
+use lockstep_gateway::call::Context;
+use lockstep_gateway::error::ApiError;
 use serde::Serialize;
 use std::ops::Not;
 use utoipa::ToSchema;

@@ -1,14 +1,14 @@
 //! Shows admins the state of the outgoing work.
 
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::{Failure, WEBHOOK_ACCOUNT_TAKEN};
-use crate::json::Instant;
-use crate::service::ClientService;
-use crate::upkeep::Stored;
-use crate::upkeep::machines::live_processes;
 use actix_web::http::Method;
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_chat::{Job, JobName, PrepareOwnBot, ReadJobs, Trouble};
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{Failure, WEBHOOK_ACCOUNT_TAKEN};
+use lockstep_gateway::json::Instant;
+use lockstep_gateway::service::ClientService;
+use lockstep_gateway::upkeep::Stored;
+use lockstep_gateway::upkeep::machines::live_processes;
 use serde::Serialize;
 use utoipa::ToSchema;
 

@@ -1,16 +1,16 @@
 //! The team's join link: admins make it, and people make their own accounts with it.
 
-use super::passwords::confirm_admin;
 use super::session::{SignedIn, begin};
 use super::sign_in::gate::{Offered, Pass};
-use crate::auth::secrets;
-use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::json::Instant;
-use crate::parse::instants::DAY_US;
 use actix_web::http::Method;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Invalid, JoinLink, Proof, ReadJoinLink, Refusal, SetJoinLink, UseJoinLink, UserName};
+use lockstep_gateway::actions::passwords::confirm_admin;
+use lockstep_gateway::auth::secrets;
+use lockstep_gateway::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::Instant;
+use lockstep_gateway::parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

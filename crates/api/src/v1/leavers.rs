@@ -2,14 +2,14 @@
 //!
 //! Not here: the removal itself (`users.rs`).
 
-use super::passwords::confirm_admin;
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::Code;
-use crate::json::{Id, Instant};
 use actix_web::http::Method;
 use lockstep_chat::{
     KnownSecret, Label, Leaving, Proof, ReadLeaving, ReadTokens, RevokeToken, TokenKind, UnblockUser, UserName,
 };
+use lockstep_gateway::actions::passwords::confirm_admin;
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::Code;
+use lockstep_gateway::json::{Id, Instant};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

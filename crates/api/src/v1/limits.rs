@@ -1,8 +1,8 @@
 //! The limits that a client must know before it sends. A browser may lose the refusal of a long body.
 
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use actix_web::http::Method;
 use lockstep_chat::{FILES_MAX, ReadThumbnail, SMALL_FILE_BYTES_MAX};
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use lockstep_protocol::ids::Timestamp;
 use serde::Serialize;
 use std::time::Duration;

@@ -4,19 +4,19 @@
 //! exchanges it for its own cookie. A ticket is the sealed token of the session, and works once, for a minute, at one name.
 //! All these cookies have the same token, so they end with the session.
 
-use crate::auth::seals::Sealed;
-use crate::auth::secrets;
-use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::ApiError;
-use crate::http::caller::cookie_secret;
-use crate::http::cookies::{self, Identity};
-use crate::http::hosts::asked_name;
-use crate::service::no_primary;
-use crate::state::ClientApi;
 use actix_web::http::Method;
 use actix_web::http::header::HeaderMap;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Invalid, TokenKind};
+use lockstep_gateway::auth::seals::Sealed;
+use lockstep_gateway::auth::secrets;
+use lockstep_gateway::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::ApiError;
+use lockstep_gateway::http::caller::cookie_secret;
+use lockstep_gateway::http::cookies::{self, Identity};
+use lockstep_gateway::http::hosts::asked_name;
+use lockstep_gateway::service::no_primary;
+use lockstep_gateway::state::ClientApi;
 use lockstep_net::forms::public_name;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};

@@ -1,18 +1,18 @@
 //! Shows admins the machines, the problems and the team's settings, and tests these settings. No call changes them.
 
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::json::Instant;
-use crate::service::files::bucket::Phase;
-use crate::upkeep::backups::Backups;
-use crate::upkeep::machines::{self, Machine};
-use crate::upkeep::problems::{self, Problem};
-use crate::upkeep::settings::{BackupPlan, TeamSettings};
-use crate::upkeep::{Findings, Stored};
 use actix_web::http::Method;
 use lockstep_actors::gateway::{ClusterReport, NodeReport};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::ReadAccess;
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::Instant;
+use lockstep_gateway::service::files::bucket::Phase;
+use lockstep_gateway::upkeep::backups::Backups;
+use lockstep_gateway::upkeep::machines::{self, Machine};
+use lockstep_gateway::upkeep::problems::{self, Problem};
+use lockstep_gateway::upkeep::settings::{BackupPlan, TeamSettings};
+use lockstep_gateway::upkeep::{Findings, Stored};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_repository::Made;
 use serde::Serialize;
@@ -247,7 +247,7 @@ impl Call for TestMail {
         let mailer = context.api.outgoing.mailer.borrow().clone().ok_or(ApiError::MailOff)?;
         let address = context.read(ReadAccess).await?.profile.and_then(|profile| profile.attributes.email);
         let sent_to = address.map(|address| address.to_string());
-        let tested = crate::jobs::mail::test(&mailer, sent_to.as_deref(), &context.api.url).await;
+        let tested = lockstep_gateway::outgoing::mail::test(&mailer, sent_to.as_deref(), &context.api.url).await;
         Reply::of(&MailTest { fault: tested.err().map(|fault| fault.to_string()), sent_to })
     }
 }

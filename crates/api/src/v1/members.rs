@@ -1,11 +1,11 @@
 //! The members of a channel.
 
-use crate::call::values::{Cursor, Limit};
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{AddMember, ChannelName, MemberPage, ReadMembers, Refusal, RemoveMember, UserName};
+use lockstep_gateway::call::values::{Cursor, Limit};
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::parse::names;
 use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

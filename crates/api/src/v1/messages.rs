@@ -3,18 +3,18 @@
 mod bodies;
 
 use super::paging::{List, PageJson, Paging};
-use crate::call::spec::MESSAGE_BYTES;
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::json::messages::MessageJson;
-use crate::json::{Id, plain_json};
-use crate::state::ClientApi;
 use actix_web::http::{Method, StatusCode};
 use bodies::{MessageEdit, NewMessage};
 use lockstep_chat::{
-    AgentRefusal, ChannelName, DeleteMessage, EditMessage, MessagePage, Page, Post, Proof, ReadHistory, ReadMessage,
-    ReadReplies, ReadWithoutHiddenReplies, Refusal, RichPost, WrittenMessage, thread_of,
+    ChannelName, DeleteMessage, EditMessage, Post, ReadHistory, ReadMessage, ReadWithoutHiddenReplies, RichPost,
+    WrittenMessage, thread_of,
 };
+use lockstep_gateway::actions::messages::{may_edit, missed_replies};
+use lockstep_gateway::call::spec::MESSAGE_BYTES;
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::messages::MessageJson;
+use lockstep_gateway::json::{Id, plain_json};
 use lockstep_protocol::ids::Timestamp;
 use serde::Serialize;
 use std::ops::Not;
@@ -164,14 +164,6 @@ async fn rich_post(context: &Context<'_>, post: RichPost) -> Result<WrittenMessa
     Err(ApiError::ThreadMoved { replies, has_more: page.has_more })
 }
 
-/// The first replies that have refused a post, the oldest first. `None` for another error, and if they cannot be read.
-pub async fn missed_replies(context: &Context<'_>, error: &ApiError) -> Option<MessagePage> {
-    const MISSED_MAX: u32 = 20;
-    let Refusal::Agent(AgentRefusal::ThreadMoved { thread, last_seen }) = *error.refusal()? else { return None };
-    let page = Page { limit: MISSED_MAX, before: None, after: Some(last_seen), ascending: true };
-    context.read(ReadReplies { id: thread, page }).await.ok()
-}
-
 parameters! {
     /// Changes the text of one of the caller's messages. The body may also be a form, or plain text.
     pub(super) struct Edit {
@@ -225,12 +217,4 @@ impl Call for Delete {
         may_edit(context.api, context.caller.proof).await?;
         Reply::of(&WrittenJson::from(&context.write(DeleteMessage { id: self.id }).await?))
     }
-}
-
-/// In an open cluster anybody can claim to be the author, so edits and deletions without a proof need the setting
-/// `channels.edit`.
-pub async fn may_edit(api: &ClientApi, proof: Proof) -> Result<(), ApiError> {
-    let is_allowed = proof != Proof::Claimed || api.rules.edits;
-    // In a closed cluster, the primary refuses a caller without a proof. That error tells the caller to sign in.
-    if is_allowed || api.service.refresh_is_closed().await { Ok(()) } else { Err(ApiError::EditsOff) }
 }

@@ -53,7 +53,7 @@ mod uploads;
 pub mod users;
 pub mod webhooks;
 
-use crate::call::Route;
+use lockstep_gateway::call::Route;
 
 /// All calls. The most used come first, because the table is searched from the top. The header `Allow` has this order,
 /// too. A call that is missing here is reported as dead code.
@@ -68,7 +68,7 @@ pub fn routes() -> Vec<Route> {
     all.extend(inbox::routes().into_iter().chain(sign_in::routes()));
     all.extend(everyday_routes().into_iter().chain(later::routes()).chain(emoji::routes()));
     all.extend(notification_routes().into_iter().chain(invitation_routes()));
-    all.extend(people_routes().into_iter().chain(crate::provisioning::scim::routes()));
+    all.extend(people_routes().into_iter().chain(crate::scim::routes()));
     all
 }
 

@@ -1,9 +1,9 @@
 //! Serves the OpenAPI document. `openapi.json` in this crate is a copy, which a test compares.
 
-use crate::call::document::document;
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::ApiError;
 use actix_web::http::Method;
+use lockstep_gateway::call::document::document;
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::ApiError;
 use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
 use std::sync::OnceLock;

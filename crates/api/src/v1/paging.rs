@@ -5,17 +5,17 @@
 //! a different `order` is refused.
 
 use super::inbox::OwnList;
-use crate::call::parameters::Value;
-use crate::call::reply::ANSWER_BYTES;
-use crate::call::values::{Cursor, Limit};
-use crate::call::{Answered, Call, Context, Reply, parameters};
-use crate::error::ApiError;
-use crate::json::messages::{self, MessageJson};
-use crate::parse::instants;
 use data_encoding::HEXLOWER_PERMISSIVE as HEX;
 use lockstep_chat::{
     ChannelName, DraftPlace, During, FindMessages, Invalid, MessagePage, Page, Period, Term, TypedRead, UserName,
 };
+use lockstep_gateway::call::parameters::Value;
+use lockstep_gateway::call::reply::ANSWER_BYTES;
+use lockstep_gateway::call::values::{Cursor, Limit};
+use lockstep_gateway::call::{Answered, Call, Context, Reply, parameters};
+use lockstep_gateway::error::ApiError;
+use lockstep_gateway::json::messages::{self, MessageJson};
+use lockstep_gateway::parse::instants;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize, Serializer};
 use utoipa::ToSchema;

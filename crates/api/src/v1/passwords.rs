@@ -3,27 +3,23 @@
 //! Not here: their rules, hashes and pauses (`auth/passwords.rs`).
 
 use super::session::{SignedIn, begin};
-use super::sign_in;
 use super::sign_in::gate::{Offered, Pass, require_passwords};
-use super::sign_in::logins;
-use crate::auth::passwords::{Attempt, Verdict};
-use crate::auth::{mail_keys, secrets};
-use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code, Failure};
-use crate::http::caller;
-use crate::parse::names;
 use actix_web::http::Method;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    AccountAttributes, By, ChangeEmail, EmailChange, Invalid, Password, PeopleRefusal, Proof, ReadAccess, ReadPassword,
-    ReadSessionStart, ReadSignIn, SetPassword, SignInRefusal, TokenKind, UsePasswordLink, UserName,
+    AccountAttributes, By, ChangeEmail, EmailChange, Invalid, Password, PeopleRefusal, Proof, ReadAccess, SetPassword,
+    TokenKind, UsePasswordLink, UserName,
 };
+use lockstep_gateway::actions::passwords::check_for_session;
+use lockstep_gateway::actions::passwords::stored;
+use lockstep_gateway::auth::{mail_keys, secrets};
+use lockstep_gateway::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::http::caller;
+use lockstep_gateway::parse::names;
 use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
-
-/// For this time after its start, a session of single sign-on may do what others need their password for.
-const RECENT_US: u64 = 10 * 60 * 1_000_000;
 
 parameters! {
     /// Sets a password, and signs the browser in. This ends the user's other sessions.
@@ -182,88 +178,5 @@ impl Call for CheckLink {
         let profile = context.api.service.read(By::trusted(&user, ReadAccess)).await?.profile;
         let display_name = profile.and_then(|profile| profile.account.display_name).map(|name| name.to_string());
         Reply::of(&LinkOwner { handle: user.to_string(), display_name })
-    }
-}
-
-/// Requires the password if the caller is a browser's session. Otherwise a minute at somebody's browser would be enough
-/// for lasting access. Programs and the users of a sign-in proxy have no password to give.
-pub async fn confirm(context: &Context<'_>, password: Option<String>) -> Result<(), ApiError> {
-    let Proof::Token(hash) = context.caller.proof else { return Ok(()) };
-    let service = &context.api.service;
-    if service.resolve_token(hash).await?.kind != TokenKind::Browser {
-        return Ok(());
-    }
-    // The cache may have a revoked session, which must not test passwords.
-    let session = service.valid_token(hash).await?;
-    let state = sign_in::state(context, ReadSignIn::User(session.user.clone())).await?;
-    if state.is_connected && !state.uses_password() {
-        let age_us = match service.read(ReadSessionStart { hash }).await {
-            Err(Failure::Operation(OperationError::UpgradeUnfinished)) => now().0.saturating_sub(session.id.0),
-            start => now().0.abs_diff(start?.0),
-        };
-        return if age_us < RECENT_US { Ok(()) } else { Err(SignInRefusal::NotRecent.into()) };
-    }
-    check(context, &session.user, password.ok_or(ApiError::PasswordNeeded)?).await
-}
-
-/// Like `confirm`, but does not ask for a password that would not help.
-pub(super) async fn confirm_admin(context: &Context<'_>, password: Option<String>) -> Result<(), ApiError> {
-    let confirmed = confirm(context, password).await;
-    if confirmed == Err(ApiError::PasswordNeeded) || confirmed == Err(SignInRefusal::NotRecent.into()) {
-        context.require_admin().await?;
-    }
-    confirmed
-}
-
-pub(super) async fn stored(context: &Context<'_>, user: &UserName) -> Result<Option<Password>, ApiError> {
-    Ok(context.api.service.read(ReadPassword { user: user.clone() }).await?)
-}
-
-/// Checks the password of a user who is signed in.
-pub(super) async fn check(context: &Context<'_>, user: &UserName, typed: String) -> Result<(), ApiError> {
-    let stored = stored(context, user).await?;
-    if stored.is_none() && logins::listing(context, user).await?.is_some() {
-        let found = logins::check(context, user, &typed).await?;
-        return if found.as_ref() == Some(user) { Ok(()) } else { Err(ApiError::WrongPassword) };
-    }
-    compare(context, user, typed, stored).await.map(drop)
-}
-
-/// Returns the account, and its stored hash unless the password is that of LDAP.
-///
-/// A password that may begin no session counts as wrong. So the answer shows neither that it is right, nor who is an admin.
-pub(super) async fn check_for_session(
-    context: &Context<'_>,
-    user: &UserName,
-    typed: String,
-) -> Result<(UserName, Option<Password>), ApiError> {
-    let is_allowed = sign_in::state(context, ReadSignIn::User(user.clone())).await?.allows_password();
-    let stored = stored(context, user).await?;
-    if stored.is_none()
-        && is_allowed
-        && let Some(found) = logins::check(context, user, &typed).await?
-    {
-        let is_active =
-            sign_in::state(context, ReadSignIn::User(found.clone())).await?.account.is_some_and(|one| !one.is_disabled);
-        return if is_active { Ok((found, None)) } else { Err(ApiError::WrongPassword) };
-    }
-    Ok((user.clone(), Some(compare(context, user, typed, stored.filter(|_| is_allowed)).await?)))
-}
-
-async fn compare(
-    context: &Context<'_>,
-    user: &UserName,
-    typed: String,
-    stored: Option<Password>,
-) -> Result<Password, ApiError> {
-    let attempt = Attempt { user: user.clone(), address: context.address, typed, stored: stored.clone() };
-    match context.api.passwords.check(attempt).await? {
-        Verdict::Right => stored.ok_or(ApiError::WrongPassword),
-        Verdict::Wrong { begins_pauses } => {
-            if begins_pauses {
-                context.api.service.report_pause(user, context.address);
-            }
-            Err(ApiError::WrongPassword)
-        }
     }
 }

@@ -2,20 +2,20 @@
 
 use super::downloads::{POLICY, bytes_content};
 use super::uploads::bytes_body;
-use crate::call::bodies::{Source, http_only};
-use crate::call::document::Schemas;
-use crate::call::parameters::Value;
-use crate::call::reply::{Answer, RawAnswer};
-use crate::call::values;
-use crate::call::{Answered, Body, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::json::accounts::picture_path;
-use crate::parse::file_type::{BYTES, IMAGES, kind_of};
-use crate::parse::media_type::MediaType;
 use actix_web::HttpResponse;
 use actix_web::http::Method;
 use actix_web::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY};
 use lockstep_chat::{Invalid, PICTURE_BYTES_MAX, Picture, ReadPicture, SetPicture, UserName};
+use lockstep_gateway::call::bodies::{Source, http_only};
+use lockstep_gateway::call::document::Schemas;
+use lockstep_gateway::call::parameters::Value;
+use lockstep_gateway::call::reply::{Answer, RawAnswer};
+use lockstep_gateway::call::values;
+use lockstep_gateway::call::{Answered, Body, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::accounts::picture_path;
+use lockstep_gateway::parse::file_type::{BYTES, IMAGES, kind_of};
+use lockstep_gateway::parse::media_type::MediaType;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::packed::Packed;
 use serde::Serialize;
@@ -62,7 +62,9 @@ impl Value for Version {
     }
 }
 
-impl Body for Picture {
+pub(super) struct SmallPicture(pub Picture);
+
+impl Body for SmallPicture {
     const NEEDS_HTTP: bool = true;
     const BYTES_MAX: Option<usize> = Some(PICTURE_BYTES_MAX);
 
@@ -70,7 +72,7 @@ impl Body for Picture {
         if !matches!(source, Source::Http(..)) {
             return Err(http_only());
         }
-        small_picture(source.bytes(context).await?.into())
+        small_picture(source.bytes(context).await?.into()).map(Self)
     }
 
     fn describe(_: &mut Schemas) -> Option<RequestBody> {
@@ -106,10 +108,10 @@ impl Call for Set {
     const SPEC: Spec = Spec::new("set_picture", Method::PUT, "/v1/me/picture", Rights::All)
         .errors(&[Code::UserNotFound, Code::FilesFull])
         .answer_bytes(0);
-    type Body = Picture;
+    type Body = SmallPicture;
     type Answer<'a> = ChangedPicture<'a>;
 
-    async fn handle(self, context: &Context<'_>, picture: Picture) -> Answered<Self> {
+    async fn handle(self, context: &Context<'_>, SmallPicture(picture): SmallPicture) -> Answered<Self> {
         let user = context.me()?;
         let done = context.write(SetPicture { user: user.clone(), picture: Some(picture.into()) }).await?;
         Reply::of(&ChangedPicture { handle: user.as_str(), picture: Some(picture_path(done.at)) })

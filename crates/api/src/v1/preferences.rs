@@ -1,14 +1,14 @@
 //! The caller's pause, quiet hours, keywords, language, and wish for mails. `GET /v1/session` shows them.
 
-use crate::call::bodies::{only_one, present};
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::json::accounts::AttributesJson;
-use crate::json::quiet::{QuietDaysJson, QuietHoursJson};
-use crate::languages::Languages;
-use crate::parse::instants;
 use actix_web::http::Method;
 use lockstep_chat::{AccountAttribute, Invalid, KEYWORDS_MAX, Label, ReadAccess, SetAccountAttribute};
+use lockstep_gateway::call::bodies::{only_one, present};
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::accounts::AttributesJson;
+use lockstep_gateway::json::quiet::{QuietDaysJson, QuietHoursJson};
+use lockstep_gateway::languages::Languages;
+use lockstep_gateway::parse::instants;
 use serde::Deserialize;
 use utoipa::ToSchema;
 

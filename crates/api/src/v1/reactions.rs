@@ -1,27 +1,12 @@
 //! Adds and removes reactions.
 
 use super::messages::WrittenJson;
-use crate::call::parameters::Value;
-use crate::call::spec::MESSAGE_BYTES;
-use crate::call::values::text;
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
 use actix_web::http::Method;
 use lockstep_chat::{Emoji, React};
+use lockstep_gateway::call::spec::MESSAGE_BYTES;
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::Code;
 use lockstep_protocol::ids::Timestamp;
-use utoipa::openapi::schema::ObjectBuilder;
-
-/// People may write `:tada:`.
-impl Value for Emoji {
-    fn parse(_: &str, text: &str) -> Result<Self, ApiError> {
-        // In a query, a plus sign is a blank, unless the client encodes it.
-        Ok(Self::new(&text.trim_matches(':').replace(' ', "+").to_ascii_lowercase())?)
-    }
-
-    fn schema() -> ObjectBuilder {
-        text("tada").pattern(Some("^:?[A-Za-z0-9_+-]{1,80}:?$"))
-    }
-}
 
 parameters! {
     /// Adds the caller's reaction to a message. Repeating this is no error.

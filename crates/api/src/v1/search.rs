@@ -1,17 +1,14 @@
 //! Finds messages by their words.
 
-mod shown_names;
-
 use super::paging::{List, PageJson, Paging, Place};
-use crate::call::parameters::Value;
-use crate::call::values::text;
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::parse::names::direct_name;
-use crate::parse::search_terms::{self, Searcher};
 use actix_web::http::Method;
 use jiff::tz::TimeZone;
 use lockstep_chat::{FindMessages, Hits, Invalid, MessageList, MessagePage, Period, ReadSearch, Term};
+use lockstep_gateway::actions::search::terms_of;
+use lockstep_gateway::call::parameters::Value;
+use lockstep_gateway::call::values::text;
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
 use lockstep_protocol::operation::OperationError;
 use utoipa::openapi::schema::ObjectBuilder;
 
@@ -25,18 +22,6 @@ impl Value for Terms {
 
     fn schema() -> ObjectBuilder {
         text("deploy")
-    }
-}
-
-impl Value for TimeZone {
-    const DEFAULT: Option<Self> = Some(Self::UTC);
-
-    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
-        Self::get(text).map_err(|_| Invalid::new(name, "must name a time zone, such as Europe/Berlin").into())
-    }
-
-    fn schema() -> ObjectBuilder {
-        text("Europe/Berlin")
     }
 }
 
@@ -97,12 +82,6 @@ impl Search {
     }
 }
 
-/// The meaning that a typed search has for the caller.
-pub async fn terms_of(context: &Context<'_>, typed: &str, zone: &TimeZone) -> Result<(Vec<Term>, Period), ApiError> {
-    let searcher = Searcher { me: &|| context.me(), direct_name, zone };
-    search_terms::terms(&shown_names::replaced(context, typed).await?, &searcher)
-}
-
 /// Whether a data node of cluster version 9 can decode these terms.
 fn fit_version_9(terms: &[Term]) -> bool {
     terms.iter().all(|term| matches!(term, Term::Words(_) | Term::From(_) | Term::In(_)))
@@ -126,6 +105,7 @@ async fn by_time(context: &Context<'_>, read: FindMessages) -> Answered<Search> 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use lockstep_gateway::parse::names::direct_name;
     use lockstep_chat::{ChannelName, Refusal, UserName};
 
     #[test]

@@ -5,25 +5,25 @@
 //!
 //! Not here: passwords (`passwords.rs`), the cookies (`http/cookies.rs`), and the end of a session (`service/tokens.rs`).
 
-use super::passwords::{check_for_session, stored};
 use super::sign_in;
 use super::sign_in::gate::{Offered, Pass, require_passwords};
-use super::sign_in::logins::resolve_login;
 use super::sign_in::sign_in_rules::RulesJson;
-use crate::auth::secrets;
-use crate::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::http::caller;
-use crate::http::cookies::{self, Identity};
-use crate::json::accounts::AttributesJson;
-use crate::parse::names;
-use crate::service::Caller;
 use actix_web::HttpRequest;
 use actix_web::http::Method;
 use lockstep_chat::{
     Access, CreateToken, Invalid, Label, Password, Proof, ReadAccess, ReadSignIn, ReadTeamName, RevokeToken,
     SignInRules, TokenKind, UserName,
 };
+use lockstep_gateway::actions::logins::resolve_login;
+use lockstep_gateway::actions::passwords::{check_for_session, stored};
+use lockstep_gateway::auth::secrets;
+use lockstep_gateway::call::{Answered, Call, Context, Http, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::http::caller;
+use lockstep_gateway::http::cookies::{self, Identity};
+use lockstep_gateway::json::accounts::AttributesJson;
+use lockstep_gateway::parse::names;
+use lockstep_gateway::service::Caller;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::ops::Not;

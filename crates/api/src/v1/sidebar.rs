@@ -1,11 +1,11 @@
 //! Reads and replaces the sections of the caller's sidebar.
 
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::json::Id;
-use crate::parse::names;
 use actix_web::http::Method;
 use lockstep_chat::{Invalid, Label, ReadSidebar, SaveSidebar, Section, Sidebar};
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::Id;
+use lockstep_gateway::parse::names;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use utoipa::ToSchema;

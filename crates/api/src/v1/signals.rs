@@ -2,32 +2,19 @@
 //!
 //! Both need a proof. In an open cluster, invented names could fill the memory of all gateways.
 
-use crate::call::parameters::Value;
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters, values};
-use crate::error::{ApiError, Code};
-use crate::parse::names;
-use crate::signals::{ClientId, Interest};
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{ChannelName, Invalid, ReadKnownPeople, UserName};
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::parse::names;
+use lockstep_gateway::signals::{ClientId, Interest};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::ops::Not;
 use utoipa::ToSchema;
-use utoipa::openapi::schema::ObjectBuilder;
 
 const PEOPLE_MAX: usize = 200;
-
-impl Value for ClientId {
-    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
-        let id = u64::from_str_radix(text, 16).map(Self);
-        id.map_err(|_| Invalid::new(name, "must be 1 to 16 hexadecimal digits; choose them at random").into())
-    }
-
-    fn schema() -> ObjectBuilder {
-        values::text("5f3a9c").pattern(Some("^[0-9a-fA-F]{1,16}$"))
-    }
-}
 
 parameters! {
     /// Says whether the user is active at a client, and which signals the client shows. Repeat it every 30 s.

@@ -2,11 +2,11 @@
 
 use super::messages::WrittenJson;
 use super::paging::{List, PageJson, Paging};
-use crate::call::spec::MESSAGE_BYTES;
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::Code;
 use actix_web::http::Method;
 use lockstep_chat::{ChannelName, ReadStars, ReadStarsOf, Star, Unstar, UserName};
+use lockstep_gateway::call::spec::MESSAGE_BYTES;
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::Code;
 use lockstep_protocol::ids::Timestamp;
 
 parameters! {

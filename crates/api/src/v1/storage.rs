@@ -1,8 +1,8 @@
 //! Shows admins which files take the room. `cluster/disk_json.rs` has the disks themselves.
 
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use actix_web::http::Method;
 use lockstep_chat::{ChannelName, FileSum, FileUsage, Label, ReadFileUsage, UserName};
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use serde::Serialize;
 use utoipa::ToSchema;
 

@@ -1,16 +1,17 @@
 //! Continues, finishes and stops a streamed message. A post with `streaming` begins one.
 
-use super::messages::{WrittenJson, may_edit};
-use crate::call::spec::MESSAGE_BYTES;
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Route, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::json::Id;
-use crate::parse::{markdown, names};
+use super::messages::WrittenJson;
 use actix_web::http::Method;
 use lockstep_chat::{
     AddPiece, AgentRefusal, ExtrasEdit, FinishMessage, Invalid, ReadMessage, Refusal, StopMessage, StreamEnd,
     TextPiece, WrittenMessage, growing, stream_end,
 };
+use lockstep_gateway::actions::messages::may_edit;
+use lockstep_gateway::call::spec::MESSAGE_BYTES;
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Route, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::Id;
+use lockstep_gateway::parse::{markdown, names};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::num::NonZeroU32;

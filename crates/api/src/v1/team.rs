@@ -1,15 +1,15 @@
 //! The team's settings. `GET /v1/session` also has the name.
 
 use super::calls;
-use crate::call::bodies::{only_one, present};
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::parse::names;
 use actix_web::http::Method;
 use lockstep_chat::{
     AssistantPolicy, ChangeTeam, DEFAULT_CHANNELS_MAX, Invalid, Label, ReadAssistantPolicy, ReadCalls, ReadHasPreviews,
     ReadMailTextHidden, ReadTeam, TeamChange,
 };
+use lockstep_gateway::call::bodies::{only_one, present};
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::parse::names;
 use serde::{Deserialize, Serialize};
 use url::Url;
 use utoipa::ToSchema;

@@ -1,10 +1,10 @@
 //! Reads threads. A reply is an ordinary post (`messages.rs`).
 
 use super::paging::{List, PageJson, Paging};
-use crate::call::{Answered, Call, Context, Rights, Spec, parameters};
-use crate::error::Code;
 use actix_web::http::Method;
 use lockstep_chat::ReadReplies;
+use lockstep_gateway::call::{Answered, Call, Context, Rights, Spec, parameters};
+use lockstep_gateway::error::Code;
 use lockstep_protocol::ids::Timestamp;
 
 parameters! {

@@ -1,12 +1,13 @@
 //! The caller's tokens.
 
-use super::passwords::confirm;
-use crate::auth::secrets;
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::Code;
-use crate::json::{Id, Instant};
 use actix_web::http::{Method, StatusCode};
-use lockstep_chat::{CreateToken, Invalid, Label, ReadTokens, RevokeToken, Scope, Token, TokenHash, TokenKind};
+use lockstep_chat::{CreateToken, Invalid, Label, ReadTokens, RevokeToken, Scope, Token, TokenKind};
+use lockstep_gateway::actions::passwords::confirm;
+use lockstep_gateway::actions::tokens::is_stored;
+use lockstep_gateway::auth::secrets;
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::Code;
+use lockstep_gateway::json::{Id, Instant};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -119,11 +120,6 @@ impl Call for Create {
         let done = context.write(CreateToken { user: context.me()?, token: hash.into(), kind: kind.into() }).await?;
         Reply::of(&CreatedToken { id: Id(done.at), token: is_stored(context, hash).await.then_some(secret) })
     }
-}
-
-/// Whether the cluster has this token. False after a repeated request, and also if the lookup fails. It is no use of the token.
-pub async fn is_stored(context: &Context<'_>, hash: TokenHash) -> bool {
-    context.api.service.valid_token(hash).await.is_ok()
 }
 
 parameters! {

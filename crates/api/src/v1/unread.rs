@@ -1,10 +1,10 @@
 //! Stores how far the caller has read. `GET /v1/me` shows these positions (`conversations.rs`).
 
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::Code;
-use crate::json::Id;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::ChannelName;
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::Code;
+use lockstep_gateway::json::Id;
 use lockstep_protocol::ids::Timestamp;
 use serde::Serialize;
 use utoipa::ToSchema;

@@ -4,24 +4,22 @@
 //! gateway compares the bytes that are stored already. Before cluster version 11, it writes the parts into the log.
 
 use super::downloads::bytes_content;
-use crate::call::bodies::{Source, http_only};
-use crate::call::document::Schemas;
-use crate::call::parameters::Value;
-use crate::call::values::text;
-use crate::call::{Answered, Body, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::http::body::{Parts, media_type};
-use crate::json::messages::FileJson;
-use crate::limits::request::announced_bytes;
-use crate::parse::file_type::{BYTES, kind_of, or_by_name};
-use crate::parse::names::{self, KEY_HEADER, fresh_key};
-use crate::service::files::StoredFile;
 use actix_web::http::{Method, StatusCode};
 use bytes::Bytes;
 use lockstep_chat::{
     AddPart, BeginFile, By, Caller, ChannelName, CreateChannel, File, FileInfo, FileName, Invalid, MimeType,
     PART_BYTES_MAX, Proof, ReadFile, Refusal, SMALL_FILE_BYTES_MAX, TypedRead, UserName,
 };
+use lockstep_gateway::call::bodies::{Source, http_only};
+use lockstep_gateway::call::document::Schemas;
+use lockstep_gateway::call::{Answered, Body, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::http::body::{Parts, media_type};
+use lockstep_gateway::json::messages::FileJson;
+use lockstep_gateway::limits::request::announced_bytes;
+use lockstep_gateway::parse::file_type::{BYTES, kind_of, or_by_name};
+use lockstep_gateway::parse::names::{self, KEY_HEADER, fresh_key};
+use lockstep_gateway::service::files::StoredFile;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
 use lockstep_protocol::packed::Packed;
@@ -29,23 +27,11 @@ use serde::Serialize;
 use utoipa::ToSchema;
 use utoipa::openapi::Required;
 use utoipa::openapi::request_body::{RequestBody, RequestBodyBuilder};
-use utoipa::openapi::schema::ObjectBuilder;
 
 /// The most attempts to store a part while its outcome is unknown.
 const TRIES_MAX: u32 = 5;
 /// How often an upload begins again under one idempotency key.
 const RESTARTS_MAX: u32 = 20;
-
-/// Without the directory that some programs send.
-impl Value for FileName {
-    fn parse(_: &str, text: &str) -> Result<Self, ApiError> {
-        Ok(Self::without_direction_marks(text.rsplit(['/', '\\']).next().unwrap_or_default())?)
-    }
-
-    fn schema() -> ObjectBuilder {
-        text("plan.pdf")
-    }
-}
 
 /// A file whose first part has arrived.
 pub(super) struct IncomingFile {

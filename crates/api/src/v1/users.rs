@@ -3,20 +3,20 @@
 //! Not here: permissions. The primary checks them.
 
 use super::invitations::{Invitation, Mailing, invite};
-use super::passwords::confirm_admin;
-use crate::call::bodies::{only_one, present};
-use crate::call::values::{Cursor, Limit};
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::json::Instant;
-use crate::json::accounts::{AttributesJson, KindJson};
-use crate::parse::{instants, names};
-use crate::service::webhook_account::refuse_handle;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
     Account, AccountAttribute, AccountPage, AddUser, ChangeUser, CreatePasswordLink, DisableUser, Invalid, Label,
     Profile, ReadAccounts, SetAccountAttribute, TokenHash, UserChange, UserName,
 };
+use lockstep_gateway::actions::passwords::confirm_admin;
+use lockstep_gateway::call::bodies::{only_one, present};
+use lockstep_gateway::call::values::{Cursor, Limit};
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::Instant;
+use lockstep_gateway::json::accounts::{AttributesJson, KindJson};
+use lockstep_gateway::parse::{instants, names};
+use lockstep_gateway::service::webhook_account::refuse_handle;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

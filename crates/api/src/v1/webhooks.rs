@@ -2,18 +2,18 @@
 //!
 //! Not here: the posts to a webhook (`lockstep_slack::methods`).
 
-use super::passwords::confirm;
-use super::tokens::is_stored;
-use crate::auth::secrets;
-use crate::call::values::{Cursor, Limit};
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::Code;
-use crate::json::{Id, Instant};
-use crate::parse::names;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
     AddMember, Caller, CreateToken, ReadChannel, ReadTokenMakers, ReadWebhooks, RevokeToken, Token, TokenKind, UserName,
 };
+use lockstep_gateway::actions::passwords::confirm;
+use lockstep_gateway::actions::tokens::is_stored;
+use lockstep_gateway::auth::secrets;
+use lockstep_gateway::call::values::{Cursor, Limit};
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::Code;
+use lockstep_gateway::json::{Id, Instant};
+use lockstep_gateway::parse::names;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

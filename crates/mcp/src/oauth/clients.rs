@@ -3,12 +3,12 @@
 use super::OauthError;
 use actix_web::{HttpRequest, web};
 use lockstep_actors::wall_clock::now;
-use lockstep_api::auth::seals::Sealed;
-use lockstep_api::http::{body, caller};
-use lockstep_api::limits::key::subscriber;
-use lockstep_api::parse::names;
-use lockstep_api::state::ClientApi;
 use lockstep_chat::Label;
+use lockstep_gateway::auth::seals::Sealed;
+use lockstep_gateway::http::{body, caller};
+use lockstep_gateway::limits::key::subscriber;
+use lockstep_gateway::parse::names;
+use lockstep_gateway::state::ClientApi;
 use lockstep_outgoing::http::{Client as HttpClient, TIMEOUT};
 use lockstep_outgoing::is_loopback;
 use lockstep_protocol::ids::Timestamp;

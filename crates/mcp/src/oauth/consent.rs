@@ -8,13 +8,13 @@ use super::{is_own_resource, issuer};
 use actix_web::http::Method;
 use data_encoding::BASE64URL_NOPAD as BASE64;
 use lockstep_actors::wall_clock::now;
-use lockstep_api::auth::seals::Sealed;
-use lockstep_api::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use lockstep_api::error::{ApiError, Code, Failure};
-use lockstep_api::parse::names;
 use lockstep_chat::{
     AgentRefusal, Caller, Consent, Invalid, Label, ReadAssistantPolicy, ReadChannel, Refusal, UserName,
 };
+use lockstep_gateway::auth::seals::Sealed;
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code, Failure};
+use lockstep_gateway::parse::names;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use url::Url;

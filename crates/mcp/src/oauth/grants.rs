@@ -2,11 +2,11 @@
 
 use actix_web::http::Method;
 use lockstep_actors::wall_clock::now;
-use lockstep_api::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use lockstep_api::error::{ApiError, Code};
-use lockstep_api::json::{Id, Instant};
-use lockstep_api::parse::{instants, names};
 use lockstep_chat::{Activity, Assistant, ChangeGrant, ChannelName, GRANTED_MAX, GrantTerms, Invalid, ReadAssistants};
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::{Id, Instant};
+use lockstep_gateway::parse::{instants, names};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

@@ -13,10 +13,10 @@ use actix_web::http::header::{HOST, HeaderValue, RETRY_AFTER};
 use actix_web::http::{Method, StatusCode};
 use actix_web::{HttpRequest, HttpResponse};
 use futures_util::future::LocalBoxFuture;
-use lockstep_api::call::route::{Foreign, ForeignRequest, Handler};
-use lockstep_api::call::{Rights, Route, Spec};
-use lockstep_api::error::{ApiError, brief};
-use lockstep_api::state::ClientApi;
+use lockstep_gateway::call::route::{Foreign, ForeignRequest, Handler};
+use lockstep_gateway::call::{Rights, Route, Spec};
+use lockstep_gateway::error::{ApiError, brief};
+use lockstep_gateway::state::ClientApi;
 use lockstep_net::forms::{origin, public_name};
 use serde_json::{Value, json};
 use std::future::ready;
@@ -61,7 +61,7 @@ fn is_own_resource(issuer: &str, resource: &str) -> bool {
 
 /// The header `WWW-Authenticate` that leads a client to this flow.
 pub fn challenge(api: &ClientApi, request: &HttpRequest) -> Option<HeaderValue> {
-    let has_token = lockstep_api::http::caller::bearers(request.headers()).next().is_some();
+    let has_token = lockstep_gateway::http::caller::bearers(request.headers()).next().is_some();
     let error = if has_token { r#"error="invalid_token", "# } else { "" };
     HeaderValue::from_str(&format!(r#"Bearer {error}resource_metadata="{}{OF_RESOURCE}""#, issuer_for(api, request)))
         .ok()

@@ -1,6 +1,6 @@
 //! Words an error so that a model knows its next step.
 
-use lockstep_api::error::{ApiError, Code, brief};
+use lockstep_gateway::error::{ApiError, Code, brief};
 
 fn next_step(error: &ApiError) -> Option<&'static str> {
     Some(match error.code() {

@@ -2,10 +2,10 @@
 
 use super::{Outcome, Refused, Session, Tool, id};
 use data_encoding::BASE64;
-use lockstep_api::error::{ApiError, Failure};
-use lockstep_api::parse::file_type::IMAGES;
-use lockstep_api::parse::names;
 use lockstep_chat::{Invalid, PART_BYTES_MAX, Refusal};
+use lockstep_gateway::error::{ApiError, Failure};
+use lockstep_gateway::parse::file_type::IMAGES;
+use lockstep_gateway::parse::names;
 use lockstep_protocol::ids::Timestamp;
 use serde::Deserialize;
 use serde_json::json;

@@ -6,15 +6,15 @@ use super::{Outcome, Refused, Session, Tool, limit};
 use data_encoding::BASE64URL_NOPAD as BASE64;
 use jiff::tz::TimeZone;
 use lockstep_actors::wall_clock::now;
-use lockstep_api::call::parameters::Value as _;
-use lockstep_api::error::Failure;
-use lockstep_api::json::Id;
-use lockstep_api::parse::names;
-use lockstep_api::v1::search::terms_of;
 use lockstep_chat::{
     AccountKind, ChannelAttributes, ChannelName, Details, FindChannels, FindMessages, FindUsers, FoundChannel, Hits,
     Invalid, ListedConversation, Matches, Period, Profile, ReadJoined, Refusal, UserFilter, Window, fold,
 };
+use lockstep_gateway::actions::search::terms_of;
+use lockstep_gateway::call::parameters::Value as _;
+use lockstep_gateway::error::Failure;
+use lockstep_gateway::json::Id;
+use lockstep_gateway::parse::names;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use utoipa::ToSchema;

@@ -1,7 +1,7 @@
 //! Messages in the short form that models read.
 
-use lockstep_api::json::{Id, instant};
 use lockstep_chat::{ChannelName, MessagePage, Note, StreamEnd, thread_of};
+use lockstep_gateway::json::{Id, instant};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
 use serde::Serialize;

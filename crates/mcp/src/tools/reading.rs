@@ -2,10 +2,10 @@
 
 use super::messages::{Brief, Form, Replies};
 use super::{Outcome, Refused, Session, Tool, id, limit, optional_id};
-use lockstep_api::error::Code;
-use lockstep_api::json::Id;
-use lockstep_api::v1::inbox::{REASONS, reason_name};
 use lockstep_chat::{Annotated, Invalid, Page, ReadMessage, ReadReplies, ReadWithoutHiddenReplies, thread_of};
+use lockstep_gateway::error::Code;
+use lockstep_gateway::json::Id;
+use lockstep_gateway::json::inbox::{REASONS, reason_name};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use utoipa::ToSchema;

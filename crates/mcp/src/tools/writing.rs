@@ -3,18 +3,18 @@
 use super::messages::{Replies, link, time};
 use super::{Outcome, Refused, Session, Tool, id, optional_id};
 use lockstep_actors::wall_clock::now;
-use lockstep_api::call::parameters::Value as _;
-use lockstep_api::error::{ApiError, Code};
-use lockstep_api::json::Id;
-use lockstep_api::parse::{markdown, names};
-use lockstep_api::v1::conversations::open_operation;
-use lockstep_api::v1::later::due_at;
-use lockstep_api::v1::messages::missed_replies;
 use lockstep_chat::{
     Action, AgentRefusal, ChannelName, Destination, Emoji, Invalid, Label, MARKED_MAX, Mark, MarkItems, MarkThreadRead,
     Note, Once, Opening, Post, PostPart, React, ReadMessage, Refusal, RichPost, Token, TokenKind, TypedWrite,
     thread_of,
 };
+use lockstep_gateway::actions::conversations::open_operation;
+use lockstep_gateway::actions::messages::missed_replies;
+use lockstep_gateway::call::parameters::Value as _;
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::Id;
+use lockstep_gateway::parse::instants::due_at;
+use lockstep_gateway::parse::{markdown, names};
 use lockstep_protocol::ids::Timestamp;
 use serde::Deserialize;
 use serde_json::{Value, json};

@@ -4,7 +4,7 @@
 //! Reading order: `pace` and `pipe` (the connection), [`client`] and `server` (its two ends), [`keeper`] (the work at a
 //! data node), `repair` (missing and damaged copies), and `mover` (the files of earlier releases).
 //!
-//! Not here: the disk (`lockstep_actors::files`), and the steps of an upload (`lockstep_api::service::files`).
+//! Not here: the disk (`lockstep_actors::files`), and the steps of an upload (`lockstep_gateway::service::files`).
 
 pub mod client;
 pub mod keeper;

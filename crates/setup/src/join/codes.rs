@@ -1,8 +1,8 @@
 //! The cluster's record of join codes. It has only their hashes. Times are seconds since 1970.
 
 use super::code::Secret;
-use lockstep_api::service::vault::Vaulted;
 use lockstep_chat::VaultName;
+use lockstep_gateway::service::vault::Vaulted;
 use lockstep_protocol::ids::ClusterId;
 use serde::{Deserialize, Serialize};
 

@@ -6,17 +6,17 @@ use super::manifest::Draft;
 use super::settings::Settings;
 use actix_web::http::{Method, StatusCode};
 use futures_util::future::join_all;
-use lockstep_api::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use lockstep_api::error::{ApiError, Code};
-use lockstep_api::json::Instant;
-use lockstep_api::json::accounts::ReachJson;
-use lockstep_api::service::ClientService;
-use lockstep_api::v1::passwords::confirm;
-use lockstep_api::v1::tokens::is_stored;
 use lockstep_chat::{
     AppChange, AppSecrets, ChangeApp, FindUsers, Invalid, LimitApp, PAGE_MAX, ReadApps, StoredApp, UserFilter,
     UserName, Window,
 };
+use lockstep_gateway::actions::passwords::confirm;
+use lockstep_gateway::actions::tokens::is_stored;
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::Instant;
+use lockstep_gateway::json::accounts::ReachJson;
+use lockstep_gateway::service::ClientService;
 use lockstep_protocol::feed::Position;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;

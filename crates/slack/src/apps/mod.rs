@@ -16,7 +16,7 @@ pub(crate) mod unacknowledged;
 
 pub use delivery::deliver_events;
 
-use lockstep_api::call::Route;
+use lockstep_gateway::call::Route;
 
 pub(crate) fn routes() -> Vec<Route> {
     vec![

@@ -3,7 +3,7 @@
 //! People pack archives again: with a folder around everything, with files of their system, with backslashes, with
 //! names in another encoding. All of that is the same archive. Nothing is unpacked to the disk.
 
-use lockstep_api::parse::plain_bytes::characters;
+use lockstep_gateway::parse::plain_bytes::characters;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{BufReader, Read};

@@ -7,12 +7,12 @@ use super::{OURS, strings, text};
 use crate::methods::blocks::has_known_type;
 use crate::methods::content::Content;
 use crate::methods::parameters::Parameters;
-use lockstep_api::parse::json_guard::has_reserved_key;
-use lockstep_api::parse::post_options;
 use lockstep_chat::{
     Emoji, Extras, FILES_MAX, FileName, ImportedDetail, ImportedMessage, LISTED_FILES_MAX, ListedFile, TEXT_CHARS_MAX,
     Text, UserName, slack,
 };
+use lockstep_gateway::parse::json_guard::has_reserved_key;
+use lockstep_gateway::parse::post_options;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};

@@ -1,7 +1,7 @@
 //! The report of an import: the counts, and every loss with its reason.
 
-use lockstep_api::json::instant;
 use lockstep_chat::{Difference, ImportedDetail, ImportedMessage};
+use lockstep_gateway::json::instant;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;

@@ -6,7 +6,7 @@ use super::message::{instant, parse};
 use super::walk::Walk;
 use super::{OURS, UPLOADS, text};
 use lockstep_actors::wall_clock::now;
-use lockstep_api::parse::instants::DAY_US;
+use lockstep_gateway::parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::Value;
 use serde_json::value::RawValue;

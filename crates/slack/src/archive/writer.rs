@@ -11,12 +11,12 @@ use crate::methods::content::current;
 use crate::methods::json::{Renderer, user};
 use crate::methods::view::{View, referred};
 use lockstep_actors::files::FileFolder;
-use lockstep_api::parse::instants::DAY_US;
 use lockstep_chat::export::{self, ExportedConversation};
 use lockstep_chat::{
     ChannelName, File as Attached, Note, PAGE_MAX, Page, Query, ReadHistory, ReadReferences, ReadReplies, Referred,
     TypedRead, UserName, is_deleted, slack,
 };
+use lockstep_gateway::parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
 use lockstep_protocol::storage::kv::{ReadKv, TableError};
@@ -200,7 +200,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         if channel.messages.is_empty() {
             return Ok(());
         }
-        let day = lockstep_api::json::instant(Timestamp(channel.day * DAY_US));
+        let day = lockstep_gateway::json::instant(Timestamp(channel.day * DAY_US));
         self.zip.start_file(format!("{}/{day:.10}.json", channel.folder), SimpleFileOptions::default())?;
         channel.messages.extend(b"\n]\n");
         Ok(self.zip.write_all(&std::mem::take(&mut channel.messages))?)
@@ -339,7 +339,7 @@ pub fn lines<K: ReadKv>(
         let query = |page| Query::History(ReadHistory { channel: channel.name.clone(), page });
         walk(kv, query, |message, notes| {
             progress.go_on()?;
-            out.write_all(&lockstep_api::json::messages::line(message, notes).map_err(io::Error::from)?)?;
+            out.write_all(&lockstep_gateway::json::messages::line(message, notes).map_err(io::Error::from)?)?;
             out.write_all(b"\n")?;
             count += 1;
             Ok(())

@@ -8,12 +8,12 @@ use super::refused::SlackError;
 use super::request::{SlackRequest, addressee, key_of};
 use super::table::Answer;
 use super::view;
-use lockstep_api::parse::markdown::{Sender, converted};
-use lockstep_api::v1::messages::may_edit;
 use lockstep_chat::{
     Action, ChannelName, DeleteMessage, Destination, EditMessage, ExtrasEdit, KnownEdit, Message, Note, NotedMessage,
     Outcome, Post, PostPart, RichPost, Text, TypedWrite, WrittenMessage, edited_at, slack, thread_of,
 };
+use lockstep_gateway::actions::messages::may_edit;
+use lockstep_gateway::parse::markdown::{Sender, converted};
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Map, Value, json};
 

@@ -8,9 +8,9 @@ use super::blocks::{self, has_known_type};
 use super::parameters::Parameters;
 use super::plain::{labels, shown, with_strings};
 use super::refused::SlackError;
-use lockstep_api::parse::json_guard;
-use lockstep_api::parse::post_options;
 use lockstep_chat::{Called, Extras, TEXT_CHARS_MAX, Text};
+use lockstep_gateway::parse::json_guard;
+use lockstep_gateway::parse::post_options;
 use serde_json::{Map, Value, json};
 use std::borrow::Cow;
 

@@ -5,15 +5,15 @@ use super::json::unname_direct;
 use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
-use lockstep_api::parse::names;
-use lockstep_api::parse::names::direct_name;
-use lockstep_api::v1::conversations::open_operation;
 use lockstep_chat::{
     AddMember, CHANNEL_BYTES_MAX, ChangeChannel, Channel, ChannelAttribute, ChannelAttributes, ChannelChange,
     ChannelName, CreateChannel, DIRECT_MEMBERS_MAX, DescribedChannel, JoinedFilter, Label, ListedConversation, Opening,
     PAGE_MAX, Purpose, ReadChannel, ReadChannels, ReadJoinedPage, ReadMembers, SetChannelAttribute, Topic, UserName,
     slack,
 };
+use lockstep_gateway::actions::conversations::open_operation;
+use lockstep_gateway::parse::names;
+use lockstep_gateway::parse::names::direct_name;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

@@ -4,11 +4,11 @@ use super::json::{unname_direct, user};
 use super::refused::SlackError;
 use super::view::{View, referred};
 use super::{SECOND_US, TEAM};
-use lockstep_api::state::ClientApi;
 use lockstep_chat::{
     AccountChange, By, ChannelEdit, DescribedChannel, Message, Note, NotedMessage, ReadChannel, ReadMembers,
     ReadMessage, Referred, StreamEnd, TypedRead, UserName, mentioned, slack, stream_end, thread_of,
 };
+use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::feed::{Change, Event, FeedEvent, Subject};
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};

@@ -9,12 +9,12 @@ use super::request::{SlackRequest, key_of};
 use super::table::Answer;
 use super::upload;
 use lockstep_actors::wall_clock::now;
-use lockstep_api::parse::file_type::{BYTES, kind_of, or_by_name};
-use lockstep_api::parse::media_type::MediaType;
 use lockstep_chat::{
     BeginFile, Called, Caller, ChannelName, FILES_MAX, FileInfo, FileName, FilePlace, MimeType, PlaceFile, PostPart,
     Proof, ReadFilePlace, slack,
 };
+use lockstep_gateway::parse::file_type::{BYTES, kind_of, or_by_name};
+use lockstep_gateway::parse::media_type::MediaType;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
 

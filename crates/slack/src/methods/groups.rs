@@ -5,15 +5,15 @@ use super::conversations::users_of;
 use super::refused::SlackError;
 use super::request::{self, SlackRequest};
 use super::table::Answer;
-use lockstep_api::error::ApiError;
-use lockstep_api::parse::names;
-use lockstep_api::provisioning::new_group;
-use lockstep_api::service::groups::GroupEditor;
-use lockstep_api::v1::groups::handle;
 use lockstep_chat::slack::{self, TEAM};
 use lockstep_chat::{
     AddGroup, Group, GroupChange, GroupOrigin, Label, NewGroup, PeopleRefusal, ReadGroups, Source, UserName,
 };
+use lockstep_gateway::error::ApiError;
+use lockstep_gateway::parse::names;
+use lockstep_gateway::parse::names::group_handle;
+use lockstep_gateway::provisioning::new_group;
+use lockstep_gateway::service::groups::GroupEditor;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -91,7 +91,7 @@ impl SlackRequest<'_> {
 
     pub async fn create_group(&self) -> Answer {
         let guessed = new_group(Source::Admin, String::new(), self.parameters.needed("name")?).handle;
-        let handle = self.parameters.text("handle").map_or(Ok(guessed), handle)?;
+        let handle = self.parameters.text("handle").map_or(Ok(guessed), group_handle)?;
         let channels = self.default_channels()?;
         let group = NewGroup { handle: handle.clone(), title: self.title()?, origin: GroupOrigin::admin() };
         self.write(AddGroup { group: group.into() }).await?;
@@ -99,7 +99,7 @@ impl SlackRequest<'_> {
     }
 
     pub async fn update_group(&self) -> Answer {
-        let handle = self.parameters.text("handle").map(handle).transpose()?.map(GroupChange::Handle);
+        let handle = self.parameters.text("handle").map(group_handle).transpose()?.map(GroupChange::Handle);
         let title = self.title()?.map(|title| GroupChange::Describe(Some(title), String::new()));
         self.change_group(self.named_group().await?.key, [handle, title, self.default_channels()?]).await
     }

@@ -2,8 +2,8 @@
 
 use actix_web::http::header::LOCATION;
 use actix_web::{HttpResponse, ResponseError};
-use lockstep_api::error::ApiError;
 use lockstep_chat::{ChannelName, slack};
+use lockstep_gateway::error::ApiError;
 use lockstep_protocol::ids::Timestamp;
 
 /// An id without its point, behind a letter.

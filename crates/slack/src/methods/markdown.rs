@@ -1,6 +1,6 @@
 //! Finds the Markdown in the messages of bots and webhooks, and converts it.
 
-use lockstep_api::parse::markdown::{Sender, converted};
+use lockstep_gateway::parse::markdown::{Sender, converted};
 use serde_json::{Map, Value, json};
 
 /// Turns a bot's `markdown` block into a section. Slack also returns other blocks for it.

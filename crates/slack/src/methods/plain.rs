@@ -4,7 +4,7 @@
 //! Source: Slack's documentation of Block Kit, and of attachments.
 
 use super::blocks::{controls, is_only_kept};
-use lockstep_api::parse::markdown::escaped;
+use lockstep_gateway::parse::markdown::escaped;
 use serde_json::Value;
 use std::borrow::Cow;
 

@@ -5,18 +5,18 @@ use super::parameters::Parameters;
 use super::refused::SlackError;
 use super::view::{self, View};
 use actix_web::HttpRequest;
-use lockstep_api::auth::secrets::{self, TOKEN_PREFIX};
-use lockstep_api::error::Failure;
-use lockstep_api::http::caller;
-use lockstep_api::limits::memory::Budget;
-use lockstep_api::parse::names::{self, KEY_HEADER, fresh_key, single};
-use lockstep_api::service::Caller;
-use lockstep_api::service::ClientService;
-use lockstep_api::state::ClientApi;
 use lockstep_chat::{
     By, Caller as QueryCaller, ChannelName, MessagePage, NotedMessage, Proof, ReadChannel, ReadMessage, Referred,
     Refusal, TypedRead, TypedWrite, UserName, is_deleted, slack,
 };
+use lockstep_gateway::auth::secrets::{self, TOKEN_PREFIX};
+use lockstep_gateway::error::Failure;
+use lockstep_gateway::http::caller;
+use lockstep_gateway::limits::memory::Budget;
+use lockstep_gateway::parse::names::{self, KEY_HEADER, fresh_key, single};
+use lockstep_gateway::service::Caller;
+use lockstep_gateway::service::ClientService;
+use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{IdempotencyKey, ScopedKey};
 use std::borrow::Cow;

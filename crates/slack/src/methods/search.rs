@@ -6,10 +6,10 @@ use super::request::SlackRequest;
 use super::table::Answer;
 use super::view::referred;
 use jiff::tz::TimeZone;
-use lockstep_api::limits::memory::Claim;
-use lockstep_api::parse::names::direct_name;
-use lockstep_api::parse::search_terms::{Searcher, terms};
 use lockstep_chat::{FindMessages, Hits, MessagePage, PAGE_MAX, Period};
+use lockstep_gateway::limits::memory::Claim;
+use lockstep_gateway::parse::names::direct_name;
+use lockstep_gateway::parse::search_terms::{Searcher, terms};
 use serde_json::json;
 use std::collections::BTreeMap;
 

@@ -11,13 +11,13 @@ use super::plain::shown;
 use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
-use lockstep_api::error::Failure;
-use lockstep_api::parse::{markdown, names};
-use lockstep_api::v1::messages::may_edit;
 use lockstep_chat::{
     AddPiece, AgentRefusal, ExtrasEdit, FinishMessage, Label, NO_TEXT_YET, NotedMessage, PostPart, Refusal, StreamEnd,
     TextPiece, growing, slack, stream_end,
 };
+use lockstep_gateway::actions::messages::may_edit;
+use lockstep_gateway::error::Failure;
+use lockstep_gateway::parse::{markdown, names};
 use serde_json::{Map, Value, json};
 use std::slice::from_ref;
 

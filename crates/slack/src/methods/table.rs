@@ -6,12 +6,12 @@ use super::request::SlackRequest;
 use super::{TEAM, TEAM_DOMAIN, TEAM_NAME};
 use actix_web::{HttpRequest, web};
 use lockstep_actors::wall_clock::now;
-use lockstep_api::error::ApiError;
-use lockstep_api::http::caller;
-use lockstep_api::parse::json_guard;
-use lockstep_api::state::ClientApi;
-use lockstep_api::v1::emoji::picture_path;
 use lockstep_chat::{CustomEmoji, ReadAccess, ReadEmoji, ReadTeamName, slack};
+use lockstep_gateway::error::ApiError;
+use lockstep_gateway::http::caller;
+use lockstep_gateway::json::emoji::picture_path;
+use lockstep_gateway::parse::json_guard;
+use lockstep_gateway::state::ClientApi;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 

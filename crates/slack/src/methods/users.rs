@@ -5,9 +5,9 @@ use super::json::{bot, user};
 use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
-use lockstep_api::parse::json_guard;
-use lockstep_api::parse::names::page_of_account;
 use lockstep_chat::{EmailAddress, PAGE_MAX, Profile, ReadAccess, ReadAccounts, Referred, UserName, slack};
+use lockstep_gateway::parse::json_guard;
+use lockstep_gateway::parse::names::page_of_account;
 use serde_json::{Value, json};
 
 impl SlackRequest<'_> {

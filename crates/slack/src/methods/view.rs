@@ -6,12 +6,12 @@ use super::blocks;
 use super::json::{self, Renderer};
 use super::links::permalink;
 use super::refused::SlackError;
-use lockstep_api::error::Failure;
-use lockstep_api::state::ClientApi;
 use lockstep_chat::{
     By, ChannelName, Note, NotedMessage, REFERENCES_MAX, ReadReferences, References, Referred, UserName, slack,
     thread_of,
 };
+use lockstep_gateway::error::Failure;
+use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::operation::OperationError;
 use lockstep_protocol::page::MessageRef;
 use lockstep_text::{MENTIONED_MAX, Span, SpanKind, parse, strict};

@@ -17,15 +17,15 @@ use super::view::is_bot;
 use actix_web::http::StatusCode;
 use actix_web::http::header::RETRY_AFTER;
 use actix_web::{HttpRequest, HttpResponse, web};
-use lockstep_api::auth::secrets::{self, TOKEN_PREFIX};
-use lockstep_api::http::caller;
-use lockstep_api::limits::key::ClientKey;
-use lockstep_api::parse::markdown::Sender;
-use lockstep_api::parse::names::{KEY_HEADER, single};
-use lockstep_api::service::Caller;
-use lockstep_api::state::ClientApi;
-use lockstep_api::v1::conversations::open_operation;
 use lockstep_chat::{ChannelName, Opening, Proof, TokenKind, UserName};
+use lockstep_gateway::actions::conversations::open_operation;
+use lockstep_gateway::auth::secrets::{self, TOKEN_PREFIX};
+use lockstep_gateway::http::caller;
+use lockstep_gateway::limits::key::ClientKey;
+use lockstep_gateway::parse::markdown::Sender;
+use lockstep_gateway::parse::names::{KEY_HEADER, single};
+use lockstep_gateway::service::Caller;
+use lockstep_gateway::state::ClientApi;
 
 const PLAIN: &str = "text/plain; charset=utf-8";
 /// The header with the cause of a refusal. The body cannot hold it, because senders compare the whole body.

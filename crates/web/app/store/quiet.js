@@ -1,4 +1,4 @@
-// Decides whether the user wants no notification now. `crates/api/src/jobs/quiet.rs` does the same for pushes and mails.
+// Decides whether the user wants no notification now. `crates/jobs/src/quiet.rs` does the same for pushes and mails.
 
 /** @import { AccountAttributes } from "../api/types.js" */
 

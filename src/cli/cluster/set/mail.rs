@@ -3,12 +3,12 @@
 use super::{Team, unchanged};
 use crate::cli::common::{Failure, secret};
 use clap::Args;
-use lockstep_api::jobs::mail;
-use lockstep_api::jobs::watch::admins::Admins;
-use lockstep_api::parse::names;
-use lockstep_api::upkeep::settings::MAIL;
 use lockstep_console::output::say;
 use lockstep_console::typed_path;
+use lockstep_gateway::outgoing::mail;
+use lockstep_gateway::parse::names;
+use lockstep_gateway::upkeep::settings::MAIL;
+use lockstep_jobs::watch::admins::Admins;
 use lockstep_outgoing::mail::{Mailer, OAuthClient, Security, Server, SignIn, is_sender};
 use std::path::PathBuf;
 

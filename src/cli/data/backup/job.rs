@@ -1,6 +1,6 @@
 //! The nightly backup of `lockstep set backups`. Each gateway waits for its turn, and then works on a thread of its own.
 //!
-//! Not here: the turns (`lockstep_api::upkeep::backups`), and the objects (`lockstep_repository`).
+//! Not here: the turns (`lockstep_gateway::upkeep::backups`), and the objects (`lockstep_repository`).
 
 use super::Source;
 use super::files::Fetched;
@@ -13,12 +13,12 @@ use crate::settings::Settings;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_actors::wall_clock::now;
-use lockstep_api::service::ClientService;
-use lockstep_api::upkeep::backups::Backups;
-use lockstep_api::upkeep::machines::live_gateways;
-use lockstep_api::upkeep::settings::{BackupPlan, TeamSettings};
 use lockstep_chat::{Act, Manifest, Piece, Trouble};
 use lockstep_console::output::say;
+use lockstep_gateway::service::ClientService;
+use lockstep_gateway::upkeep::backups::Backups;
+use lockstep_gateway::upkeep::machines::live_gateways;
+use lockstep_gateway::upkeep::settings::{BackupPlan, TeamSettings};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_repository::{Catalog, Error, PART_BYTES_MAX, Repository, Writer};
 use lockstep_setup::portable::Portable;

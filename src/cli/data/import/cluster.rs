@@ -5,13 +5,13 @@ use crate::cli::common::Failure;
 use crate::cli::common::operator::Operator;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use lockstep_actors::gateway::ClientCall;
-use lockstep_api::service::{ClientService, operator as as_operator};
 use lockstep_chat::{
     Act, Action, ChannelName, EMPTIED, EmailAddress, FILE_BYTES_DEFAULT, File, FoundGroup, IMPORT_ITEMS_MAX,
     ImportAnswer, ImportLink, ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson,
     ListedFile, Outcome, PAGE_MAX, Profile, ReadAccess, ReadAccounts, ReadAddresses, ReadChannelKey, ReadGroups,
     ReadImports, ReadWebhooks, Refusal, TokenKind, TypedRead, UserName,
 };
+use lockstep_gateway::service::{ClientService, operator as as_operator};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{Answer, OperationError};
 use std::collections::BTreeMap;

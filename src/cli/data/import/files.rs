@@ -2,9 +2,9 @@
 
 use super::cluster::{Cluster, stopped};
 use crate::cli::common::Failure;
-use lockstep_api::error::{ApiError, Failure as ServiceFailure};
-use lockstep_api::service::operator;
 use lockstep_chat::{ChannelName, File, ImportFile, ImportedPart, Outcome, PART_BYTES_MAX, Packed, Refusal};
+use lockstep_gateway::error::{ApiError, Failure as ServiceFailure};
+use lockstep_gateway::service::operator;
 use lockstep_protocol::operation::OperationError;
 
 fn failed(failure: ServiceFailure) -> Failure {

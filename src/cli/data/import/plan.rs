@@ -7,9 +7,9 @@
 
 use super::cluster::{CALLS_AT_ONCE, Cluster, at_once};
 use crate::cli::common::Failure;
-use lockstep_api::auth::secrets;
-use lockstep_api::parse::names::direct_name;
 use lockstep_chat::{ChannelName, ImportLink, Label, Origin, Refusal, UserName};
+use lockstep_gateway::auth::secrets;
+use lockstep_gateway::parse::names::direct_name;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_slack::archive::channels::{Kind, Source};
 use lockstep_slack::archive::names::Names;

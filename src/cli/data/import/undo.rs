@@ -10,10 +10,10 @@ use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::{moment, print, safe};
 use crate::cli::common::{Failure, block_on};
 use clap::Args;
-use lockstep_api::json::instant;
 use lockstep_chat::{
     Act, ChannelName, IMPORT_ITEMS_MAX, ImportLink, ImportedArchive, Outcome, ReleaseImport, UndoImport,
 };
+use lockstep_gateway::json::instant;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::json;
 use std::collections::BTreeSet;

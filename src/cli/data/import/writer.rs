@@ -5,14 +5,14 @@ use super::plan::Target;
 use super::progress::Phase;
 use super::undo;
 use crate::cli::common::Failure;
-use lockstep_api::parse::file_type::kind_of;
-use lockstep_api::parse::media_type::MediaType;
 use lockstep_chat::{
     ChangeChannel, ChannelChange, ChannelName, CreateChannel, Difference, File, FileInfo, IMPORT_ITEMS_MAX, Import,
     ImportAnswer, ImportConversation, ImportPeople, ImportQuery, ImportReading, ImportedDetail, ImportedMessage,
     ImportedPart, ImportedPerson, ListedFile, MarkImportRead, Origin, Outcome, Refusal, ReleaseImport, SourceChange,
     Text, UpdateImported, UserName,
 };
+use lockstep_gateway::parse::file_type::kind_of;
+use lockstep_gateway::parse::media_type::MediaType;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::packed::Packed;
 use lockstep_slack::archive::message::Upload;

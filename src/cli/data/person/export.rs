@@ -6,14 +6,14 @@ use crate::cli::data::export::{ExportProgress, copy_to, into_file};
 use crate::cli::data::import::progress::Phase;
 use lockstep_actors::engine::Frozen;
 use lockstep_actors::files::FileFolder;
-use lockstep_api::json::{instant, messages};
-use lockstep_api::service::audit::Filter;
 use lockstep_api::v1::audit::AuditList;
 use lockstep_api::v1::later::{DraftJson, ScheduledJson};
 use lockstep_chat::export::{ExportedConversation, list, own_profile, read};
 use lockstep_chat::{
     Act, File as Attached, Note, PAGE_MAX, Profile, Query, ReadDrafts, ReadHistory, ReadScheduledPage, UserName,
 };
+use lockstep_gateway::json::{instant, messages};
+use lockstep_gateway::service::audit::Filter;
 use lockstep_protocol::storage::kv::TableError;
 use lockstep_slack::archive::content::Content;
 use lockstep_slack::archive::writer::{ExportError, Progress, walk};

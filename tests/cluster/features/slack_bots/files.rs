@@ -5,8 +5,8 @@ use crate::support::accounts::operator;
 use crate::support::bots::{BOT, Team};
 use crate::support::http::Request;
 use crate::support::slack::{Socket, call, history};
-use lockstep_api::auth::mail_keys::MailKeys;
 use lockstep_chat::Caller;
+use lockstep_gateway::auth::mail_keys::MailKeys;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
 

@@ -3,11 +3,11 @@
 //! Most of their fields have a default. So a renamed field would fail nowhere, and its value would be lost.
 
 use super::wire::{again, keeps_its_fields};
-use lockstep_api::service::files::bucket::BucketChoice;
-use lockstep_api::upkeep::alerts::Alerts;
-use lockstep_api::upkeep::backups::Backups;
-use lockstep_api::upkeep::directory::Directory;
-use lockstep_api::upkeep::settings::TeamSettings;
+use lockstep_gateway::service::files::bucket::BucketChoice;
+use lockstep_gateway::upkeep::alerts::Alerts;
+use lockstep_gateway::upkeep::backups::Backups;
+use lockstep_gateway::upkeep::directory::Directory;
+use lockstep_gateway::upkeep::settings::TeamSettings;
 
 #[test]
 fn section_11_the_vault_of_release_4_is_written_with_the_same_fields() {

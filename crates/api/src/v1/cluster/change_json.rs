@@ -2,7 +2,7 @@
 //!
 //! Not here: the sentence itself (`lockstep_protocol::change`).
 
-use crate::json::instant;
+use lockstep_gateway::json::instant;
 use lockstep_protocol::change::{Change, Decision, Fault, Leave, Reason, Symptom};
 use lockstep_protocol::delay::Part;
 use lockstep_protocol::ids::Voter;

@@ -1,8 +1,8 @@
 //! The JSON of slow nodes and of stalls, with the sentences and remedies for operators.
 
-use crate::json::instant;
-use crate::upkeep::problems::slowness_remedy;
 use lockstep_actors::gateway::ClusterReport;
+use lockstep_gateway::json::instant;
+use lockstep_gateway::upkeep::problems::slowness_remedy;
 use lockstep_protocol::delay::{NodeDelays, Part, Slowness, Stall};
 use serde::Serialize;
 use std::cmp::Reverse;

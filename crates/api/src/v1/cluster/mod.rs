@@ -6,11 +6,11 @@ mod delay_json;
 mod disk_json;
 pub mod state_json;
 
-use crate::call::values::Limit;
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use actix_web::http::Method;
 use change_json::ChangesJson;
 use futures_util::future::join;
+use lockstep_gateway::call::values::Limit;
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
 use state_json::ClusterJson;
 
 parameters! {

@@ -5,10 +5,10 @@
 use super::backlog_json::BacklogJson;
 use super::delay_json::{DelayJson, StallJson};
 use super::disk_json::{DiskJson, DiskProblemJson};
-use crate::json::instant;
-use crate::upkeep::problems::{self, Problem};
 use lockstep_actors::gateway::{ClusterReport, GatewaySeen, MissingGateway, NodeAnswer, NodeReport};
 use lockstep_actors::wall_clock::now;
+use lockstep_gateway::json::instant;
+use lockstep_gateway::upkeep::problems::{self, Problem};
 use lockstep_protocol::change::Change;
 use lockstep_protocol::ids::{Timestamp, Voter};
 use lockstep_protocol::member::{Member, Members};

@@ -1,9 +1,9 @@
 //! Stores what the caller wants to hear of a conversation. `summary.rs` shows the choices.
 
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::Code;
 use actix_web::http::Method;
 use lockstep_chat::{ChannelName, Level, SetLevel};
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::Code;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

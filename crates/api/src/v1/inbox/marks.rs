@@ -1,10 +1,10 @@
 //! Marks messages as done, and saves them for later. Only the caller sees these marks.
 
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::parse::names;
 use actix_web::http::Method;
 use lockstep_chat::{Invalid, MARKED_MAX, Mark, MarkItems};
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::parse::names;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

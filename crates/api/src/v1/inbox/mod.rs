@@ -6,13 +6,14 @@ mod summary;
 mod threads;
 
 use super::paging::Place;
-use crate::call::parameters::Value;
-use crate::call::values::{Cursor, Limit};
-use crate::call::{Answered, Call, Context, Reply, Rights, Route, Spec, parameters};
-use crate::error::ApiError;
-use crate::json::messages::MessageJson;
 use actix_web::http::Method;
 use lockstep_chat::{Annotated, Invalid, Mark, MessagePage, ReadInbox, ReadMarked, ReadMentions, Reason};
+use lockstep_gateway::call::parameters::Value;
+use lockstep_gateway::call::values::{Cursor, Limit};
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Route, Spec, parameters};
+use lockstep_gateway::error::ApiError;
+use lockstep_gateway::json::inbox::{REASONS, reason_name};
+use lockstep_gateway::json::messages::MessageJson;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -36,41 +37,6 @@ pub(super) fn routes() -> Vec<Route> {
         Route::of::<marks::RemoveSaved>(),
         Route::of::<choices::Choose>(),
     ]
-}
-
-pub const REASONS: [Reason; 7] = [
-    Reason::Mention,
-    Reason::Direct,
-    Reason::Reply,
-    Reason::Everyone,
-    Reason::Channel,
-    Reason::Keyword,
-    Reason::Reminder,
-];
-
-pub fn reason_name(reason: Reason) -> &'static str {
-    match reason {
-        Reason::Mention => "mention",
-        Reason::Direct => "direct",
-        Reason::Reply => "reply",
-        Reason::Everyone => "everyone",
-        Reason::Channel => "channel",
-        Reason::Keyword => "keyword",
-        Reason::Reminder => "reminder",
-    }
-}
-
-impl Value for Reason {
-    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
-        let found = REASONS.into_iter().find(|reason| reason_name(*reason) == text);
-        found.ok_or_else(|| {
-            Invalid::new(name, "must be mention, direct, reply, everyone, channel, keyword or reminder").into()
-        })
-    }
-
-    fn schema() -> ObjectBuilder {
-        ObjectBuilder::new().schema_type(Type::String).enum_values(Some(REASONS.map(reason_name)))
-    }
 }
 
 /// One of the caller's lists. Cursors hold it, so add variants at the end.

@@ -2,10 +2,10 @@
 
 use super::choices::LevelJson;
 use super::reason_name;
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::json::Id;
 use actix_web::http::Method;
 use lockstep_chat::{Item, ReadSummary};
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::json::Id;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::ops::Not;

@@ -1,13 +1,13 @@
 //! The threads that the caller follows, and how far the caller has read them.
 
 use super::OwnList;
-use crate::call::values::{Cursor, Limit};
-use crate::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
-use crate::error::Code;
-use crate::json::Id;
-use crate::json::messages::MessageJson;
 use actix_web::http::Method;
 use lockstep_chat::{Annotated, FollowThread, MarkThreadRead, MarkThreadUnread, ReadThreadState, ReadThreads};
+use lockstep_gateway::call::values::{Cursor, Limit};
+use lockstep_gateway::call::{Answered, Call, Context, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::Code;
+use lockstep_gateway::json::Id;
+use lockstep_gateway::json::messages::MessageJson;
 use lockstep_protocol::ids::Timestamp;
 use serde::Serialize;
 use utoipa::ToSchema;

@@ -1,13 +1,13 @@
 //! Lists and saves the caller's drafts.
 
-use crate::call::values::Cursor;
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Route, Spec, parameters};
-use crate::error::Code;
-use crate::json::{Id, Instant};
-use crate::parse::names;
 use crate::v1::paging::Place;
 use actix_web::http::Method;
 use lockstep_chat::{ChannelName, Draft, DraftPage, DraftPlace, ReadDrafts, SaveDraft, Text};
+use lockstep_gateway::call::values::Cursor;
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Route, Spec, parameters};
+use lockstep_gateway::error::Code;
+use lockstep_gateway::json::{Id, Instant};
+use lockstep_gateway::parse::names;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

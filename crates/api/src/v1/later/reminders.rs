@@ -1,11 +1,11 @@
 //! Sets and lists the reminders of messages.
 
-use super::due_at;
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Route, Spec, parameters};
-use crate::error::Code;
-use crate::json::{Id, Instant};
 use actix_web::http::Method;
 use lockstep_chat::{ReadLaterMarks, SetReminder};
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Route, Spec, parameters};
+use lockstep_gateway::error::Code;
+use lockstep_gateway::json::{Id, Instant};
+use lockstep_gateway::parse::instants::due_at;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

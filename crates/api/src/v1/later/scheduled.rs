@@ -1,12 +1,5 @@
 //! Schedules messages and reminders with a text, and lists, changes and sends them.
 
-use super::due_at;
-use crate::call::spec::MESSAGE_BYTES;
-use crate::call::values::{Cursor, Limit};
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Route, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::json::{Id, Instant};
-use crate::parse::post_options::PostOptions;
 use crate::v1::messages::WrittenJson;
 use crate::v1::paging::Place;
 use actix_web::http::{Method, StatusCode};
@@ -14,6 +7,13 @@ use lockstep_chat::{
     ChangeScheduled, ChannelName, Destination, Invalid, PostPart, ReadScheduled, ReadScheduledPage, ScheduleMessage,
     Scheduled, ScheduledChange, Text, Unsent,
 };
+use lockstep_gateway::call::spec::MESSAGE_BYTES;
+use lockstep_gateway::call::values::{Cursor, Limit};
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Route, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::{Id, Instant};
+use lockstep_gateway::parse::instants::due_at;
+use lockstep_gateway::parse::post_options::PostOptions;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::ops::Not;

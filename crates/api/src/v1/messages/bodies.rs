@@ -1,17 +1,17 @@
 //! The bodies of a post and of an edit. They may be JSON, a form or plain text, so `parse::posted` reads them, and not
 //! serde. Their schemas show the JSON.
 
-use crate::call::bodies::{Source, json_body};
-use crate::call::document::Schemas;
-use crate::call::ignored::shortened;
-use crate::call::{Body, Context};
-use crate::error::ApiError;
-use crate::parse::markdown;
-use crate::parse::post_options::{OF_EDIT, OF_POST};
-use crate::parse::posted::{self, Posted};
 use actix_web::HttpRequest;
 use actix_web::http::header::{CONTENT_ENCODING, HeaderMap};
 use lockstep_chat::{ExtrasEdit, KnownEdit, PostPart, Text};
+use lockstep_gateway::call::bodies::{Source, json_body};
+use lockstep_gateway::call::document::Schemas;
+use lockstep_gateway::call::ignored::shortened;
+use lockstep_gateway::call::{Body, Context};
+use lockstep_gateway::error::ApiError;
+use lockstep_gateway::parse::markdown;
+use lockstep_gateway::parse::post_options::{OF_EDIT, OF_POST};
+use lockstep_gateway::parse::posted::{self, Posted};
 use utoipa::ToSchema;
 use utoipa::openapi::Required;
 use utoipa::openapi::request_body::RequestBody;

@@ -1,9 +1,9 @@
 //! One-time codes (RFC 6238) and recovery codes: makes them, and reads what people type.
 
-use crate::auth::secrets;
-use crate::error::ApiError;
 use data_encoding::BASE32_NOPAD;
 use lockstep_chat::{Concealed, FactorSecret, Invalid, TokenHash};
+use lockstep_gateway::auth::secrets;
+use lockstep_gateway::error::ApiError;
 
 const RECOVERY_CODES: usize = 10;
 /// 80 bits, so that neither guesses nor a stolen hash reveal a code.

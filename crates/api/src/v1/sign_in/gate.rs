@@ -3,13 +3,13 @@
 //! `session::begin` needs a `Pass`, so no call can forget them.
 
 use super::{codes, state};
-use crate::call::Context;
-use crate::error::ApiError;
 use lockstep_actors::wall_clock::now_s;
 use lockstep_chat::{
     ChangeFactor, Factor, FactorChange, FactorSecret, PasswordUse, Proof, ReadSignIn, SignInRefusal, SignInState,
     UserName,
 };
+use lockstep_gateway::call::Context;
+use lockstep_gateway::error::ApiError;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
 

@@ -4,15 +4,14 @@
 
 mod codes;
 pub(super) mod gate;
-pub(super) mod logins;
 mod second_factor;
 pub mod sign_in_rules;
 pub mod single_sign_on;
 mod visitors;
 
-use crate::call::{Context, Route};
-use crate::error::ApiError;
 use lockstep_chat::{ReadSignIn, SignInState};
+use lockstep_gateway::call::{Context, Route};
+use lockstep_gateway::error::ApiError;
 
 /// Reads with the gateway's own rights.
 pub(super) async fn state(context: &Context<'_>, read: ReadSignIn) -> Result<SignInState, ApiError> {

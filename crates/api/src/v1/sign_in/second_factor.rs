@@ -2,12 +2,13 @@
 
 use super::gate::{self, Enrolment};
 use super::{codes, own_state};
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::{ApiError, Code};
-use crate::parse::names;
-use crate::v1::passwords::{check, confirm_admin, user_of_link};
+use crate::v1::passwords::user_of_link;
 use actix_web::http::Method;
 use lockstep_chat::{ChangeFactor, FactorChange, UserName};
+use lockstep_gateway::actions::passwords::{check, confirm_admin};
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::parse::names;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use qrcode::{Color, QrCode};
 use serde::{Deserialize, Serialize};

@@ -1,12 +1,13 @@
 //! The team's rules for the sign-in, and the caller's own ways in. `GET /v1/session` also has the rules.
 
-use super::{logins, own_state, state};
-use crate::call::bodies::malformed;
-use crate::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
-use crate::error::Code;
-use crate::v1::passwords::confirm_admin;
+use super::{own_state, state};
 use actix_web::http::Method;
 use lockstep_chat::{ChangeSignIn, Invalid, PasswordUse, ReadSignIn, SignInRules};
+use lockstep_gateway::actions::logins;
+use lockstep_gateway::actions::passwords::confirm_admin;
+use lockstep_gateway::call::bodies::malformed;
+use lockstep_gateway::call::{Answered, Call, Context, JsonBody, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::Code;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

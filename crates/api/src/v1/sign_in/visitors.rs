@@ -1,9 +1,9 @@
 //! Reads a person out of the provider's claims, and applies the allowed domains and groups.
 
-use crate::parse::names;
-use crate::provisioning::{label, new_group, wished_handle};
-use crate::upkeep::directory::SignOnOptions;
 use lockstep_chat::{CLAIMED_GROUPS_MAX, EmailAddress, NewGroup, Provider, Source, SubjectHash, TokenHash, Visitor};
+use lockstep_gateway::parse::names;
+use lockstep_gateway::provisioning::{label, new_group, wished_handle};
+use lockstep_gateway::upkeep::directory::SignOnOptions;
 use lockstep_outgoing::openid::Claims;
 use std::collections::BTreeSet;
 

@@ -1,10 +1,10 @@
 //! The message with which a client changes the channels that its socket names. It acts before any later request.
 
-use crate::error::ApiError;
-use crate::events::Subscription;
-use crate::parse::names;
 use crate::v1::events::require_few;
 use lockstep_chat::Invalid;
+use lockstep_gateway::error::ApiError;
+use lockstep_gateway::events::Subscription;
+use lockstep_gateway::parse::names;
 use serde::Deserialize;
 
 /// Room for more than the allowed number of keys.

@@ -1,20 +1,20 @@
 //! Answers one request of a web socket, with the same call as over HTTP.
 
-use crate::call::bodies::{Source, http_only};
-use crate::call::parameters::Sent;
-use crate::call::reply::Output;
-use crate::call::site::Match;
-use crate::call::spec::MESSAGE_BYTES;
-use crate::call::{Context, Rights, Site, ignored};
-use crate::error::ApiError;
-use crate::limits::key::ClientKey;
-use crate::limits::memory::{Budget, Claim};
-use crate::limits::table::SOCKET_ANSWERS_BYTES_MAX;
-use crate::service::Caller;
 use actix_web::http::StatusCode;
 use actix_web::web;
 use bytes::Bytes;
 use bytestring::ByteString;
+use lockstep_gateway::call::bodies::{Source, http_only};
+use lockstep_gateway::call::parameters::Sent;
+use lockstep_gateway::call::reply::Output;
+use lockstep_gateway::call::site::Match;
+use lockstep_gateway::call::spec::MESSAGE_BYTES;
+use lockstep_gateway::call::{Context, Rights, Site, ignored};
+use lockstep_gateway::error::ApiError;
+use lockstep_gateway::limits::key::ClientKey;
+use lockstep_gateway::limits::memory::{Budget, Claim};
+use lockstep_gateway::limits::table::SOCKET_ANSWERS_BYTES_MAX;
+use lockstep_gateway::service::Caller;
 use lockstep_protocol::operation::Receipt;
 use serde::Deserialize;
 use serde_json::json;

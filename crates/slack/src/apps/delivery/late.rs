@@ -5,8 +5,8 @@
 use super::INTERVAL;
 use super::queue::Queue;
 use super::worker::{AppWorker, POLL};
-use lockstep_api::error::ApiError;
 use lockstep_chat::{LateChanges, LateEvent, ReadLateEvents, SaveLateEvents};
+use lockstep_gateway::error::ApiError;
 use lockstep_protocol::feed::FeedEvent;
 use lockstep_protocol::ids::Timestamp;
 use std::time::Instant;

@@ -17,9 +17,9 @@ mod window;
 mod worker;
 
 use actix_web::web;
-use lockstep_api::jobs::lease::{Lease, Lost, compete};
-use lockstep_api::state::ClientApi;
 use lockstep_chat::{AppProgress, JobName, Label, ReadApps, SaveAppProgress, StoredApp};
+use lockstep_gateway::lease::{Lease, Lost, compete};
+use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::{Index, Timestamp};
 use std::cell::RefCell;
 use std::collections::BTreeMap;

@@ -9,7 +9,7 @@ use super::retries::{Reason, Stage};
 use super::worker::{AppWorker, FEED_WAIT, POLL};
 use crate::apps::app::{ACK_TIMEOUT, NO_SOCKET};
 use lockstep_actors::wall_clock::now;
-use lockstep_api::signals::{Serial, SocketReply, SocketRequest};
+use lockstep_gateway::signals::{Serial, SocketReply, SocketRequest};
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Instant;
 use tokio::time::sleep;

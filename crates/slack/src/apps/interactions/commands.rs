@@ -7,9 +7,9 @@ use crate::methods::parameters::Parameters;
 use crate::methods::refused::SlackError;
 use crate::methods::view::View;
 use crate::methods::{TEAM, TEAM_DOMAIN};
-use lockstep_api::error::{ApiError, Code};
-use lockstep_api::parse::names;
 use lockstep_chat::{ChannelName, Invalid, Label, ReadApps, ReadMessage, Referred, Text, UserName, slack};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::parse::names;
 use lockstep_text::{MENTIONED_MAX, SpanKind, parse};
 use serde_json::json;
 

@@ -5,9 +5,9 @@ use super::{Person, invalid_answer, outdated, try_use};
 use crate::apps::app::App;
 use crate::methods::refused::SlackError;
 use crate::methods::table::Answer;
-use lockstep_api::error::ApiError;
-use lockstep_api::parse::json_guard;
-use lockstep_api::signals::{Serial, Step, Surface};
+use lockstep_gateway::error::ApiError;
+use lockstep_gateway::parse::json_guard;
+use lockstep_gateway::signals::{Serial, Step, Surface};
 use serde_json::{Value, json};
 use std::time::Duration;
 

@@ -1,0 +1,161 @@
+//! Stores a user of SCIM as a listing. Its id is the account's handle, which never changes.
+
+use super::schema::Kind;
+use super::{Error, Resources, Scim, parse_stored, with_times};
+use lockstep_actors::wall_clock::now;
+use lockstep_chat::{
+    ChangePeople, Listing, PeopleRefusal, Person, PersonChange, ReadListings, Refusal, Source, UserName,
+};
+use lockstep_gateway::error::Failure;
+use lockstep_gateway::parse::names;
+use lockstep_gateway::provisioning::{self, label, wished_handle};
+use lockstep_gateway::upkeep::directory::Directory;
+use lockstep_protocol::operation::OperationError;
+use serde_json::{Value, json};
+
+/// A change is tried again if another one of the same user came first.
+const TRIES_MAX: usize = 5;
+
+pub(super) struct Users;
+
+fn stored(listing: &Listing) -> Value {
+    parse_stored(&listing.person.data)
+}
+
+fn resource(scim: &Scim<'_>, listing: &Listing) -> Value {
+    scim.resource(Kind::User, listing.user.as_str(), stored(listing))
+}
+
+/// The primary address, or else that of the type `work`, or else the first one. Many directories use one as the user name.
+fn address(user: &Value) -> Option<&str> {
+    let all = user["emails"].as_array().into_iter().flatten().filter(|one| one["value"].is_string());
+    let best = all.min_by_key(|one| (one["primary"] != true, one["type"] != "work"));
+    best.map_or(&user["userName"], |one| &one["value"]).as_str()
+}
+
+/// Without `active`, a known person keeps their state.
+fn person(user: &Value, was_active: bool) -> Person {
+    let parts =
+        Vec::from_iter(["givenName", "familyName"].iter().filter_map(|part| user["name"][part].as_str())).join(" ");
+    let name = user["displayName"].as_str().or(user["name"]["formatted"].as_str()).unwrap_or(&parts);
+    Person {
+        id: user["externalId"].as_str().unwrap_or_default().to_owned(),
+        login: user["userName"].as_str().unwrap_or_default().to_owned(),
+        name: label(name),
+        address: address(user).and_then(|text| names::email(text).ok()),
+        is_active: user["active"].as_bool().unwrap_or(was_active),
+        data: user.to_string(),
+    }
+}
+
+fn is_guest(user: &Value) -> bool {
+    user["userType"].as_str().is_some_and(|kind| kind.eq_ignore_ascii_case("guest"))
+}
+
+/// A directory may find a leaver by the user name, and then send a newcomer in their place.
+fn takes_over(listing: &Listing, person: &Person) -> bool {
+    let has_left = !listing.person.is_active || listing.is_blocked;
+    has_left && !listing.person.id.is_empty() && listing.person.id != person.id
+}
+
+/// The directory's error reaches only its own log, so the admins get a problem, too.
+async fn refuse_takeover(scim: &Scim<'_>, user: &UserName) -> Error {
+    let note = |directory: &mut Directory| directory.note_takeover(user, now());
+    let _ = scim.service.change_vault(note).await; // The refusal holds without the note.
+
+    Error::taken(
+        "this user has left, and keeps their `externalId`; for a new person, delete this user or choose another `userName`",
+    )
+}
+
+async fn read(scim: &Scim<'_>, read: ReadListings) -> Result<Option<Listing>, Error> {
+    Ok(scim.service.read_as_operator(read).await?.pop().filter(|listing| listing.source == Source::Scim))
+}
+
+async fn find(scim: &Scim<'_>, id: &str) -> Result<Listing, Error> {
+    let user = UserName::new(id).map_err(|_| Error::not_found())?;
+    read(scim, ReadListings::OfUser(user)).await?.ok_or_else(Error::not_found)
+}
+
+/// Returns false if another change came first.
+async fn write(scim: &Scim<'_>, change: PersonChange) -> Result<bool, Error> {
+    match scim.service.write_as_operator(ChangePeople { source: Source::Scim, changes: vec![change] }).await {
+        Ok(_) => Ok(true),
+        Err(Failure::Operation(OperationError::Aborted | OperationError::Refused(Refusal::LeaseLost))) => Ok(false),
+        Err(Failure::Operation(OperationError::Refused(Refusal::People(PeopleRefusal::Duplicate)))) => {
+            Err(Error::taken("another user has this `userName` or `externalId`; change that user instead"))
+        }
+        Err(failure) => Err(failure.into()),
+    }
+}
+
+async fn retried(scim: &Scim<'_>, change: impl AsyncFn() -> Result<Option<PersonChange>, Error>) -> Result<(), Error> {
+    for _ in 0..TRIES_MAX {
+        let Some(change) = change().await? else { return Ok(()) };
+        if write(scim, change).await? {
+            return Ok(());
+        }
+    }
+    Err(Failure::Operation(OperationError::Overloaded).into())
+}
+
+impl Resources for Users {
+    const KIND: Kind = Kind::User;
+
+    async fn candidates(scim: &Scim<'_>) -> Result<Vec<Value>, Error> {
+        let by_login = scim.query.requires("userName").map(|login| ReadListings::WithLogin(Source::Scim, login));
+        let by_id = scim.query.requires("externalId").map(|id| ReadListings::WithId(Source::Scim, id));
+        let all = match by_login.or(by_id) {
+            Some(one) => Vec::from_iter(read(scim, one).await?),
+            None => provisioning::listings(scim.service, Source::Scim).await?,
+        };
+        Ok(all.iter().map(|listing| resource(scim, listing)).collect())
+    }
+
+    async fn get(scim: &Scim<'_>, id: &str) -> Result<Value, Error> {
+        Ok(resource(scim, &find(scim, id).await?))
+    }
+
+    async fn create(scim: &Scim<'_>, mut new: Value) -> Result<Value, Error> {
+        new["active"] = json!(new["active"] != false);
+        let new = with_times(new, None);
+        let person = person(&new, true);
+        let texts = [Some(person.login.as_str()), address(&new), person.name.as_ref().map(|name| name.as_str())];
+        let wish = wished_handle(texts.into_iter().flatten(), "user");
+        let by_login = ReadListings::WithLogin(Source::Scim, person.login.clone());
+        let list = PersonChange::List { person, wish, is_guest: is_guest(&new) };
+        retried(scim, async || Ok(Some(list.clone()))).await?;
+        Ok(resource(scim, &read(scim, by_login).await?.ok_or_else(Error::not_found)?))
+    }
+
+    async fn change(
+        scim: &Scim<'_>,
+        id: &str,
+        change: impl Fn(&Value) -> Result<Value, Error>,
+    ) -> Result<Value, Error> {
+        let update = async || {
+            let listing = find(scim, id).await?;
+            let old = stored(&listing);
+            let new = with_times(change(&old)?, Some(&old));
+            let person = person(&new, listing.person.is_active);
+            if takes_over(&listing, &person) {
+                return Err(refuse_takeover(scim, &listing.user).await);
+            }
+
+            // An admin may have made the guest a member since. Only a new type undoes that.
+            let is_guest = is_guest(&new) && !is_guest(&old);
+            Ok((new != old).then_some(PersonChange::Update {
+                person,
+                user: listing.user,
+                is_guest,
+                replaces: listing.person.data,
+            }))
+        };
+        retried(scim, update).await?;
+        Self::get(scim, id).await
+    }
+
+    async fn delete(scim: &Scim<'_>, id: &str) -> Result<(), Error> {
+        retried(scim, async || Ok(Some(PersonChange::Delete(find(scim, id).await?.user)))).await
+    }
+}

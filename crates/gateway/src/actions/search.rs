@@ -1,0 +1,96 @@
+//! Reads a typed search.
+//!
+//! `from:` and `in:` take the names that the page shows. A handle or the name of a public channel always wins.
+
+use crate::call::Context;
+use crate::error::ApiError;
+use crate::parse::names;
+use crate::parse::search_terms::{self, Named, Searcher, named};
+use jiff::tz::TimeZone;
+use lockstep_chat::{FindChannels, FindUsers, Invalid, Label, Period, ReadJoined, Term, UserFilter, Window, fold};
+
+/// Equal names come first, and two are enough to see that a name is ambiguous.
+const WINDOW: Window = Window { skip: 0, limit: 10 };
+
+fn is_shown_as(shown: Option<&Label>, name: &Label) -> bool {
+    shown.is_some_and(|shown| fold(shown.as_str().trim_start_matches('#')) == fold(name.as_str()))
+}
+
+/// The handles of the people with this full name, or else with this first name. Empty if the name is a handle.
+async fn people(context: &Context<'_>, name: &Label) -> Result<Vec<String>, ApiError> {
+    let find = async |words, names| {
+        let read = FindUsers { words, names, filter: UserFilter::All, channel: None, window: WINDOW };
+        Ok::<_, ApiError>(context.read(read).await?.found)
+    };
+    if let Ok(handle) = names::handle(name.as_str())
+        && (name.as_str().eq_ignore_ascii_case("me") || !find(None, Some(vec![handle])).await?.is_empty())
+    {
+        return Ok(Vec::new());
+    }
+    let accounts = Vec::from_iter(find(Some(name.clone()), None).await?.into_iter().map(|found| found.profile.account));
+    let with = |fits: &dyn Fn(&Label) -> bool| {
+        let fitting = accounts.iter().filter(|account| account.display_name.as_ref().is_some_and(fits));
+        Vec::from_iter(fitting.map(|account| account.user.to_string()))
+    };
+    let whole = with(&|shown| is_shown_as(Some(shown), name));
+    let is_first_name = |shown: &Label| fold(shown.as_str()).split(' ').next() == Some(&fold(name.as_str()));
+    Ok(if whole.is_empty() { with(&is_first_name) } else { whole })
+}
+
+/// The keys of the channels with this title that the caller may read. Empty if the name is a channel's own.
+async fn channels(context: &Context<'_>, name: &Label) -> Result<Vec<String>, ApiError> {
+    let user = context.me()?;
+    let find = async |words, names| {
+        let read = FindChannels { words, names, is_archived: None, user: user.clone(), window: WINDOW };
+        Ok::<_, ApiError>(context.read(read).await?.found)
+    };
+    if let Ok(key) = names::channel(name.as_str())
+        && !find(None, Some(vec![key])).await?.is_empty()
+    {
+        return Ok(Vec::new());
+    }
+    let public = find(Some(name.clone()), None).await?.into_iter().map(|found| found.described);
+    let public = public.map(|one| (one.channel.name, one.details.unwrap_or_default().title));
+    let joined =
+        context.read_own(ReadJoined { user: user.clone() }).await?.into_iter().map(|listed| listed.conversation);
+    let private = joined.filter(|one| one.channel.name.is_private()).map(|one| (one.channel.name, one.details.title));
+    Ok(public
+        .chain(private)
+        .filter(|(_, title)| is_shown_as(title.as_ref(), name))
+        .map(|(key, _)| key.to_string())
+        .collect())
+}
+
+/// `None` if the name stays as it is.
+async fn resolve(context: &Context<'_>, Named { name, is_person, .. }: &Named<'_>) -> Result<Option<String>, ApiError> {
+    let Ok(label) = Label::new(name) else { return Ok(None) };
+    let found = if *is_person { people(context, &label).await } else { channels(context, &label).await };
+    let is_key = if *is_person { names::handle(name).is_ok() } else { names::channel(name).is_ok() };
+    match found.as_deref() {
+        Ok([one]) => Ok(Some(one.clone())),
+        Ok([]) if is_key => Ok(Some((*name).to_owned())),
+        Ok([]) => Err(Invalid::new("q", format!("names {name}, which is no person or channel that you know")).into()),
+        Ok(all) => {
+            Err(Invalid::new("q", format!("names {name}, which fits several; write one of {}", all.join(", "))).into())
+        }
+        Err(error) if error.is_upgrade_unfinished() => Ok(None),
+        Err(error) => Err(error.clone()),
+    }
+}
+
+/// The search, with handles and keys in the place of shown names.
+async fn replaced(context: &Context<'_>, typed: &str) -> Result<String, ApiError> {
+    let mut search = typed.to_owned();
+    for one in named(typed).into_iter().rev() {
+        if let Some(key) = resolve(context, &one).await? {
+            search.replace_range(one.place, &format!("{key} "));
+        }
+    }
+    Ok(search)
+}
+
+/// The meaning that a typed search has for the caller.
+pub async fn terms_of(context: &Context<'_>, typed: &str, zone: &TimeZone) -> Result<(Vec<Term>, Period), ApiError> {
+    let searcher = Searcher { me: &|| context.me(), direct_name: names::direct_name, zone };
+    search_terms::terms(&replaced(context, typed).await?, &searcher)
+}

@@ -1,0 +1,13 @@
+//! The JSON that answers and events share. The JSON of a single call stands beside that call.
+
+pub mod accounts;
+pub mod calls;
+pub mod channels;
+pub mod emoji;
+pub mod inbox;
+pub mod messages;
+pub mod plain_json;
+pub mod quiet;
+mod times;
+
+pub use times::{Id, Instant, instant};

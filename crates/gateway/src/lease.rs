@@ -1,0 +1,166 @@
+//! Lets one gateway at a time do a job, and stores the job's progress.
+
+use crate::error::Failure;
+use crate::outgoing::Counts;
+use crate::state::ClientApi;
+use lockstep_actors::wall_clock::now;
+use lockstep_chat::{
+    JobName, Label, Progress, ReadJobs, Refusal, SaveProgress, Saved, TakeLease, Trouble, TypedRead, TypedWrite,
+};
+use lockstep_outgoing::Fault;
+use lockstep_protocol::feed::Position;
+use lockstep_protocol::ids::{Index, Timestamp};
+use lockstep_protocol::operation::OperationError;
+use std::cell::{Cell, RefCell};
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+use tokio::time::sleep;
+
+const HEARTBEAT: Duration = Duration::from_secs(1);
+/// Another gateway takes over after it has listened for this time without a heartbeat.
+const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(8);
+/// How often a gateway asks whether a job has begun.
+const POLL: Duration = Duration::from_secs(2);
+const READ_RETRY: Duration = Duration::from_millis(500);
+const LAG_RETRY: Duration = Duration::from_millis(5);
+/// A lasting trouble is stored and logged again after this time.
+const TROUBLE_RENEWAL_US: u64 = 60_000_000;
+/// A trouble is forgotten after this time, if no delivery waits for a retry.
+const TROUBLE_KEPT_US: u64 = 3_600_000_000;
+
+/// Another gateway has taken the lease.
+pub struct Lost;
+
+/// A job, while this gateway holds its lease.
+pub struct Lease<'a> {
+    pub api: &'a ClientApi,
+    pub job: JobName,
+    pub number: Timestamp,
+    /// As the former holder left it.
+    pub found: Progress,
+    trouble: RefCell<Option<Trouble>>,
+    /// Whether the server of `trouble` has taken a delivery since its last fault.
+    has_recovered: Cell<bool>,
+}
+
+/// Runs `work` under each lease that this gateway gets. `work` is cancelled when the lease is lost.
+pub async fn compete(api: &ClientApi, job: JobName, gateway: &Label, work: impl AsyncFn(&Lease<'_>)) {
+    let mut is_first = true;
+    loop {
+        let Ok(Some(lease)) = acquire(api, job, gateway, &mut is_first).await else {
+            sleep(POLL).await;
+            continue;
+        };
+        log::info!("{}: this gateway sends from now on", job.as_str());
+        let heartbeats = async {
+            while api.signals.last_holder(job) <= Some(lease.number) {
+                api.signals.holds(job, lease.number);
+                sleep(HEARTBEAT).await;
+            }
+        };
+        tokio::select! {
+            () = heartbeats => {}
+            () = work(&lease) => {}
+        }
+        log::info!("{}: this gateway no longer sends", job.as_str());
+    }
+}
+
+/// After a restart, a gateway replaces its own lease at once. Later, that name can only be a twin's.
+async fn acquire<'a>(
+    api: &'a ClientApi,
+    job: JobName,
+    gateway: &Label,
+    is_first: &mut bool,
+) -> Result<Option<Lease<'a>>, Failure> {
+    let read = async || Ok::<_, Failure>(api.service.read_as_operator(ReadJobs).await?.remove(&job));
+    let known = read().await?;
+    // The first use of its feature begins a job, such as the first device. Until then, nothing is written for it.
+    if known.is_none() && job != JobName::Mail {
+        return Ok(None);
+    }
+    let current = known.and_then(|known| known.lease);
+    let is_restart = std::mem::take(is_first);
+    if let Some(current) = current.as_ref().filter(|current| !(is_restart && current.holder == *gateway))
+        && !api.signals.falls_silent(job, current.number, HEARTBEAT_TIMEOUT).await
+    {
+        return Ok(None);
+    }
+    let take = TakeLease { job, holder: gateway.clone(), replaces: current.map(|current| current.number) };
+    let number = api.service.write_as_operator(take).await?.at;
+    let lease = |found: Progress| Lease {
+        api,
+        job,
+        number,
+        trouble: found.trouble.clone().into(),
+        has_recovered: false.into(),
+        found,
+    };
+    Ok(read().await?.map(|stored| lease(stored.progress)))
+}
+
+impl Lease<'_> {
+    /// The place in the events at which the former holder has stopped.
+    pub fn found_position(&self) -> Option<Position> {
+        self.found.position.as_ref()?.as_str().parse().ok()
+    }
+
+    /// Retries until the primary answers from a state that includes `entry`. Replicas can report an entry earlier.
+    pub async fn read<R: TypedRead>(&self, read: R, entry: Index) -> R::Answer {
+        loop {
+            match self.api.service.fetch_as_operator(read.clone()).await {
+                Ok((answer, receipt)) if receipt.index >= entry => return answer,
+                Ok(_) => sleep(LAG_RETRY).await,
+                Err(_) => sleep(READ_RETRY).await,
+            }
+        }
+    }
+
+    /// Retries until it is stored. Returns the timestamp of the write.
+    pub async fn save(&self, saved: Saved) -> Result<Timestamp, Lost> {
+        self.write(SaveProgress { job: self.job, lease: self.number, saved: saved.into() }).await.map(|done| done.at)
+    }
+
+    /// Retries a write that names this lease.
+    pub async fn write<W: TypedWrite + Clone>(&self, write: W) -> Result<W::Answer, Lost> {
+        loop {
+            match self.api.service.write_as_operator(write.clone()).await {
+                Ok(done) => return Ok(done),
+                Err(Failure::Operation(OperationError::Refused(Refusal::LeaseLost))) => return Err(Lost),
+                Err(_) => sleep(HEARTBEAT).await,
+            }
+        }
+    }
+
+    pub fn counts(&self) -> &Counts {
+        &self.api.outgoing.counts[self.job as usize]
+    }
+
+    /// The deliveries that wait for a retry, and the last trouble.
+    pub fn report(&self) -> (u32, Option<Trouble>) {
+        let retrying = self.counts().retrying.load(Ordering::Relaxed).try_into().unwrap_or(u32::MAX);
+        let is_current = |trouble: &Trouble| {
+            retrying > 0 || (!self.has_recovered.get() && now().0.abs_diff(trouble.at.0) < TROUBLE_KEPT_US)
+        };
+        (retrying, self.trouble.borrow().clone().filter(is_current))
+    }
+
+    pub fn record_success(&self, host: &str) {
+        self.counts().sent.fetch_add(1, Ordering::Relaxed);
+        if self.trouble.borrow().as_ref().is_some_and(|trouble| trouble.host == host) {
+            self.has_recovered.set(true);
+        }
+    }
+
+    pub fn record_fault(&self, fault: &Fault) {
+        self.counts().failed.fetch_add(1, Ordering::Relaxed);
+        let mut trouble = self.trouble.borrow_mut();
+        self.has_recovered.set(false);
+        // A changed cause is stored sooner, because an operator may be trying settings.
+        let kept_us = |known: &Trouble| TROUBLE_RENEWAL_US / if known.cause == fault.cause { 1 } else { 12 };
+        if trouble.as_ref().is_none_or(|known| now().0.abs_diff(known.at.0) > kept_us(known)) {
+            log::warn!("{}: {fault}", self.job.as_str());
+            *trouble = Some(Trouble { at: now(), host: fault.host.clone(), cause: fault.cause.clone() });
+        }
+    }
+}

@@ -1,0 +1,51 @@
+//! All that the client protocols and the jobs of a gateway share.
+//!
+//! Not here: the protocols (`lockstep_api`, `lockstep_slack`, `lockstep_mcp`), and the jobs (`lockstep_jobs`).
+//!
+//! An open cluster believes the name that a caller claims. A closed cluster requires a proof, such as a token.
+//! `Proof::Claimed` means no proof. With `Proof::Gateway`, the gateway vouches for the user, for example after a
+//! password check. `Proof::Operator` stands for a caller who knows the cluster's secret.
+//!
+//! Each module imports only modules below it:
+//!
+//! | module | job |
+//! | --- | --- |
+//! | [`server`] | the port, and the way of an HTTP request |
+//! | [`actions`] | the steps of handlers that several protocols share |
+//! | [`lease`] | lets one gateway at a time do a job |
+//! | [`call`] | the trait of a call, routes, and the OpenAPI document |
+//! | [`media`] | the server of calls, and the way to it |
+//! | [`http`] | the caller, cookies and body of a request |
+//! | [`state`] | the state that all requests share |
+//! | [`provisioning`] | people and groups from SCIM, LDAP and the provider's claim |
+//! | [`upkeep`] | the team's settings, its backups, its machines and their problems |
+//! | [`outgoing`] | the settings, keys and formats of pushes and mails |
+//! | [`languages`] | the texts of pushes and mails in each language |
+//! | [`events`] | the feed, and its subscribers |
+//! | [`signals`] | presence and typing, which are never stored |
+//! | [`service`] | typed reads and writes |
+//! | [`auth`] | passwords, secrets, origins and proxies |
+//! | [`limits`] | all limits of clients |
+//! | [`json`] | the JSON that answers and events share |
+//! | [`parse`] | texts and bytes as values |
+//! | [`error`] | errors and their codes |
+
+pub mod actions;
+pub mod auth;
+pub mod call;
+pub mod error;
+pub mod events;
+pub mod http;
+pub mod json;
+pub mod languages;
+pub mod lease;
+pub mod limits;
+pub mod media;
+pub mod outgoing;
+pub mod parse;
+pub mod provisioning;
+pub mod server;
+pub mod service;
+pub mod signals;
+pub mod state;
+pub mod upkeep;

@@ -1,0 +1,87 @@
+//! Limits how many large reads of one user are on their way to the primary.
+//!
+//! The reads of all users share one queue to a data node. So a user's further reads wait here, where they delay nobody.
+
+use super::read_throttle::ReadThrottle;
+use super::semaphore::KeyedSemaphore;
+use super::table::{PAGES_MAX, PAGES_PER_LONG_QUERY};
+use lockstep_chat::{Proof, Query, UserName};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
+use tokio::sync::OwnedSemaphorePermit;
+use tokio::time::sleep;
+
+#[derive(Debug, Default)]
+pub struct ReadPermits {
+    permits: KeyedSemaphore<UserName, PAGES_MAX>,
+    throttle: Option<Arc<Mutex<ReadThrottle>>>,
+}
+
+/// The time until it is dropped counts for its user's throttle.
+#[derive(Debug)]
+pub struct ReadPermit {
+    user: UserName,
+    begun: Instant,
+    throttle: Option<Arc<Mutex<ReadThrottle>>>,
+    _permits: OwnedSemaphorePermit,
+}
+
+fn lock(throttle: &Mutex<ReadThrottle>) -> MutexGuard<'_, ReadThrottle> {
+    throttle.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl Drop for ReadPermit {
+    fn drop(&mut self) {
+        if let Some(throttle) = &self.throttle {
+            lock(throttle).count(self.user.clone(), self.begun, Instant::now());
+        }
+    }
+}
+
+impl ReadPermits {
+    pub(crate) fn throttled() -> Self {
+        Self { throttle: Some(Arc::default()), ..Self::default() }
+    }
+
+    /// Waits until the query may be sent. Keep the result until its answer. Callers without a proof never wait, because
+    /// nothing tells them apart.
+    pub(crate) async fn take(&self, query: &Query) -> Option<ReadPermit> {
+        let caller = query.split().0.filter(|_| query.is_page())?;
+        self.take_pages(caller.user.clone(), caller.proof, if query.is_long() { PAGES_PER_LONG_QUERY } else { 1 }).await
+    }
+
+    /// For small reads that together cost as much as this many pages.
+    pub async fn take_pages(&self, user: UserName, proof: Proof, pages: u32) -> Option<ReadPermit> {
+        if proof == Proof::Claimed {
+            return None;
+        }
+        let throttle = self.throttle.clone().filter(|_| proof != Proof::Operator);
+        let _permits = self.permits.take(user.clone(), pages).await?;
+        let pause = throttle.as_ref().map(|throttle| lock(throttle).pause(&user, Instant::now()));
+        if let Some(pause) = pause.filter(|pause| !pause.is_zero()) {
+            sleep(pause).await;
+        }
+        Some(ReadPermit { user, begun: Instant::now(), throttle, _permits })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures_util::FutureExt;
+    use lockstep_chat::{By, Caller, ReadJoined};
+
+    #[test]
+    fn the_third_long_query_of_a_user_waits_and_that_of_another_user_does_not() {
+        let permits = ReadPermits::default();
+        let take = |name| {
+            let user = UserName::new(name).expect("a name");
+            let caller = Caller { user: user.clone(), proof: Proof::Gateway };
+            permits.take(&By { caller, read: ReadJoined { user } }.into()).now_or_never()
+        };
+        let [first, second, third, other] = ["eve", "eve", "eve", "ada"].map(take);
+        assert_eq!([&first, &second, &third, &other].map(Option::is_some), [true, true, false, true]);
+        drop(first);
+        assert!(take("eve").is_some());
+    }
+}

@@ -1,0 +1,185 @@
+//! The names in a request: its channel or message, its caller, and its idempotency key.
+
+use crate::error::ApiError;
+use actix_web::http::header::HeaderMap;
+use lockstep_chat::{
+    ChannelName, EmailAddress, Emoji, HANDLE_BYTES_MAX, Invalid, Label, ReadAccounts, USER_BYTES_MAX, UserName,
+};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::{IdempotencyKey, ScopedKey};
+use uuid::Uuid;
+
+/// The caller's name. This header proves nothing by itself.
+pub const USER_HEADER: &str = "Lockstep-User";
+pub const KEY_HEADER: &str = "Idempotency-Key";
+
+/// Makes a handle out of a name or an address. It leaves room for a number of four digits.
+pub fn guess_handle(text: &str) -> Option<UserName> {
+    let letters = lockstep_text::fold(text.split('@').next()?).replace([' ', '+'], ".");
+    let kept = letters.chars().filter(|sign| sign.is_ascii_alphanumeric() || "._-".contains(*sign));
+    UserName::handle(String::from_iter(kept.take(HANDLE_BYTES_MAX - 4)).trim_matches(['.', '_', '-'])).ok()
+}
+
+/// The value of a header. A repeated header is refused as ambiguous.
+pub fn single<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a str>, ApiError> {
+    let mut values = headers.get_all(name);
+    match (values.next(), values.next()) {
+        (None, _) => Ok(None),
+        (Some(value), None) => {
+            value.to_str().map(Some).map_err(|_| Invalid::new(name, "must be visible ASCII characters").into())
+        }
+        (Some(_), Some(_)) => Err(Invalid::new(name, "is given twice").into()),
+    }
+}
+
+/// The channel that a path names. `#general` and `General` mean `general`, because no channel can have these names. The
+/// generated names of private conversations keep their capitals.
+pub fn channel(text: &str) -> Result<ChannelName, ApiError> {
+    let text = text.strip_prefix('#').unwrap_or(text);
+    if text.bytes().any(|byte| byte.is_ascii_uppercase()) && ChannelName::new(text).is_err() {
+        return Ok(ChannelName::new(&text.to_ascii_lowercase())?);
+    }
+    Ok(ChannelName::new(text)?)
+}
+
+/// Refuses a list of more than `max` channels in this field.
+pub fn check_channel_count(field: &str, channels: &[String], max: usize) -> Result<(), Invalid> {
+    if channels.len() > max {
+        return Err(Invalid::new(field, format!("has {max} channels at most; leave some out")));
+    }
+    Ok(())
+}
+
+pub fn id(text: &str) -> Result<Timestamp, ApiError> {
+    Timestamp::parse(text).map_err(|reason| Invalid::new("id", reason).into())
+}
+
+pub fn user(name: Option<&str>) -> Result<UserName, ApiError> {
+    let Some(name) = name else { return Ok(UserName::anonymous()) };
+    UserName::new(name).map_err(|invalid| Invalid::new(USER_HEADER, invalid.reason).into())
+}
+
+/// Parses a handle from a request's body or a search. People may write `@ada`.
+pub fn handle(text: &str) -> Result<UserName, ApiError> {
+    let user = UserName::new(text.trim().trim_start_matches('@'));
+    user.map_err(|invalid| Invalid::new("handle", invalid.reason).into())
+}
+
+/// Parses an e-mail address. The domain may be in any script.
+pub fn email(text: &str) -> Result<EmailAddress, Invalid> {
+    let (local, domain) = text.trim().rsplit_once('@').unwrap_or_default();
+    let domain = Some(domain).filter(|domain| domain.len() < 1_000).and_then(|domain| url::Host::parse(domain).ok());
+    EmailAddress::new(&format!("{local}@{}", domain.map(|domain| domain.to_string()).unwrap_or_default()))
+}
+
+/// Parses a title, a topic or a display name. Null or an empty text gives None, which removes the old value.
+pub fn line<T>(field: &str, text: Option<&str>, new: fn(&str) -> Result<T, Invalid>) -> Result<Option<T>, ApiError> {
+    let text = text.map(str::trim).filter(|text| !text.is_empty());
+    text.map(new).transpose().map_err(|invalid| Invalid::new(field, invalid.reason).into())
+}
+
+/// A program's text on one line, cut to the length of a label. `None` if it is blank. Such a text must not fail its call.
+pub fn status(text: &str) -> Option<Label> {
+    const CHARS_MAX: usize = 80;
+    let words = text.split(|sign: char| sign.is_whitespace() || lockstep_text::is_unsafe(sign));
+    let signs = words.filter(|word| !word.is_empty()).flat_map(|word| " ".chars().chain(word.chars()));
+    let mut line = Vec::from_iter(signs.skip(1).take(CHARS_MAX + 1));
+    if line.len() > CHARS_MAX {
+        line.splice(CHARS_MAX - 1.., ['…']);
+    }
+    Label::new(&String::from_iter(line)).ok()
+}
+
+/// A time zone, in the spelling of the IANA database.
+pub fn time_zone(text: &str) -> Result<Label, Invalid> {
+    let zone = jiff::tz::TimeZone::get(text.trim()).ok().and_then(|zone| Label::new(zone.iana_name()?).ok());
+    zone.ok_or_else(|| Invalid::new("time_zone", "must be a name such as Europe/Berlin"))
+}
+
+/// The name of a custom emoji, with or without its colons.
+pub fn custom_emoji(text: &str) -> Result<Emoji, Invalid> {
+    let name = text.trim().trim_matches(':').to_ascii_lowercase();
+    let rule = "an emoji's name is 1 to 80 of a-z, 0-9, _, -, + and ', such as party-parrot";
+    Emoji::new(&name).ok().filter(|_| !name.contains(':')).ok_or_else(|| Invalid::new("name", rule))
+}
+
+/// The caller of a write and its idempotency key. A write without a key gets a unique one.
+pub fn scoped_key(user: UserName, key: Option<&str>) -> Result<ScopedKey, ApiError> {
+    let key = match key {
+        Some(text) => IdempotencyKey::new(text)?,
+        None => IdempotencyKey::new(&fresh_key())?,
+    };
+    Ok(ScopedKey { user, key })
+}
+
+/// A UUID of version 7. It begins with the time, so the store keeps recent keys together, which is cheapest. Slack's
+/// envelopes also use it as their id.
+pub fn fresh_key() -> String {
+    Uuid::now_v7().to_string()
+}
+
+/// The read of one account. If the user has none, the page holds the next account, or nothing.
+pub fn page_of_account(user: &UserName) -> ReadAccounts {
+    ReadAccounts { limit: 1, after: before(user) }
+}
+
+/// The greatest possible name that sorts before `user`. The page after this name begins with the user's account.
+fn before(user: &UserName) -> Option<UserName> {
+    let name = user.as_str();
+    let (rest, last) = name.split_at(name.len() - 1);
+    let last = last.as_bytes()[0];
+    if last == b'!' {
+        return UserName::new(rest).ok();
+    }
+    let name = format!("{rest}{}", char::from(last - 1));
+    UserName::new(&format!("{name:~<USER_BYTES_MAX$}")).ok()
+}
+
+/// The name of a direct conversation. `members` must be sorted, without duplicates.
+pub fn direct_name(members: &[UserName]) -> ChannelName {
+    let names: Vec<_> = members.iter().map(UserName::as_str).collect();
+    let hash = blake3::hash(names.join("\0").as_bytes());
+    ChannelName::of_direct(std::array::from_fn(|place| hash.as_bytes()[place]))
+}
+
+pub fn group_handle(typed: &str) -> Result<UserName, Invalid> {
+    UserName::handle(&typed.trim().trim_start_matches('@').to_ascii_lowercase())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_name_lies_between_a_user_and_the_name_before() {
+        let name = |text: &str| UserName::new(text).expect("a name");
+        let before = |text: &str| before(&name(text));
+        assert_eq!(before("a!"), Some(name("a")));
+        assert_eq!(before("!"), None);
+        let last = before("ada").expect("a name");
+        assert!(last < name("ada") && last > name("ad`~~~") && last.as_str().len() == USER_BYTES_MAX);
+    }
+
+    #[test]
+    fn a_channel_is_found_by_the_name_that_people_write() {
+        for text in ["general", "#general", "General", "#GENERAL"] {
+            assert_eq!(channel(text).expect("a channel").as_str(), "general", "{text}");
+        }
+        for text in ["", "#", "##general", " general", "\u{c4}pfel", "Gen.eral"] {
+            assert!(channel(text).is_err(), "{text}");
+        }
+    }
+
+    #[test]
+    fn the_key_of_a_private_conversation_is_never_folded() {
+        for text in ["GABCDEFGHIJKLMNOPQRST", "D234567ABCDEFGHIJKLMN", "#GABCDEFGHIJKLMNOPQRST"] {
+            let name = channel(text).expect("a private conversation");
+            assert!(name.is_private() && name.as_str() == text.trim_start_matches('#'), "{text}");
+        }
+        for text in ["GABCDEFGHIJKLMNOPQRS", "GABCDEFGHIJKLMNOPQRS1", "CABCDEFGHIJKLMNOPQRST", "GaBCDEFGHIJKLMNOPQRST"]
+        {
+            let name = channel(text).expect("a public channel");
+            assert_eq!(name.as_str(), text.to_lowercase());
+        }
+    }
+}

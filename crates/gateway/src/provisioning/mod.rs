@@ -1,0 +1,69 @@
+//! People and groups from the company's directory: through SCIM (`lockstep_api::scim`), from [`ldap`], or from the provider's claim.
+//!
+//! Not here: how an account follows its listing (`lockstep_chat::provisioning`), and the client of LDAP (`lockstep_outgoing`).
+
+pub mod ldap;
+
+use crate::error::Failure;
+use crate::parse::names;
+use crate::service::groups::GroupEditor;
+use crate::service::{ClientService, operator};
+use lockstep_chat::{
+    ChangePeople, Group, GroupChange, GroupOrigin, LABEL_CHARS_MAX, Label, Listing, NewGroup, PEOPLE_STEP_MAX,
+    PersonChange, ReadGroups, ReadListings, Source, UserName,
+};
+
+/// The beginning of a directory's text, on one line.
+pub fn label(text: &str) -> Option<Label> {
+    Label::new(String::from_iter(text.chars().filter(|sign| !sign.is_control()).take(LABEL_CHARS_MAX)).trim()).ok()
+}
+
+/// The first handle that follows from one of the texts, or else the fallback. The store numbers a taken one.
+pub fn wished_handle<'t>(texts: impl IntoIterator<Item = &'t str>, fallback: &str) -> UserName {
+    let wish = texts.into_iter().find_map(names::guess_handle);
+    let wish = wish.map(|wish| if wish == UserName::webhook() { format!("{wish}2") } else { wish.to_string() });
+    UserName::handle(wish.as_deref().unwrap_or(fallback)).unwrap_or_else(|_| UserName::anonymous())
+}
+
+/// `Backend Team` gets the handle `backend-team`, and Keycloak's `/eng/backend` gets `eng-backend`.
+pub fn new_group(source: Source, id: String, name: &str) -> NewGroup {
+    let handle = wished_handle([name.replace([' ', '/', '@'], "-").as_str()], "group");
+    NewGroup { handle, title: label(name), origin: GroupOrigin { source, id, data: String::new() } }
+}
+
+/// All listings of a source, by user.
+pub async fn listings(service: &ClientService, source: Source) -> Result<Vec<Listing>, Failure> {
+    let mut all = Vec::new();
+    let mut after = None;
+    loop {
+        let page = service.read_as_operator(ReadListings::After(after)).await?;
+        let Some(last) = page.last() else { return Ok(all) };
+        after = Some(last.user.clone());
+        all.extend(page.into_iter().filter(|listing| listing.source == source));
+    }
+}
+
+pub async fn groups(service: &ClientService, source: Source) -> Result<Vec<Group>, Failure> {
+    let all = service.read_as_operator(ReadGroups::All).await?.into_iter().map(|found| found.group);
+    Ok(all.filter(|group| group.origin.source == source).collect())
+}
+
+pub fn editor<'a>(service: &'a ClientService, group: &Group) -> GroupEditor<'a> {
+    GroupEditor { service, caller: operator::caller(), source: group.origin.source, group: group.key.clone() }
+}
+
+async fn change_people(service: &ClientService, source: Source, changes: &[PersonChange]) -> Result<(), Failure> {
+    for step in changes.chunks(PEOPLE_STEP_MAX) {
+        service.write_slowly(&operator::caller(), ChangePeople { source, changes: step.to_vec() }).await?;
+    }
+    Ok(())
+}
+
+/// Hands the people and the groups of a source over to the admins. Nobody's access changes.
+pub async fn release(service: &ClientService, source: Source) -> Result<(), Failure> {
+    for group in groups(service, source).await? {
+        editor(service, &group).change(GroupChange::Release).await?;
+    }
+    let people = listings(service, source).await?.into_iter().map(|listing| PersonChange::Release(listing.user));
+    change_people(service, source, &Vec::from_iter(people)).await
+}

@@ -1,0 +1,260 @@
+//! A gateway's typed reads and writes, independent of the client's protocol.
+//!
+//! Not here: HTTP (`server`), the calls (`lockstep_api`), and retries while there is no primary
+//! (`lockstep_actors::gateway`).
+
+mod aborts;
+mod activity;
+pub mod audit;
+mod batcher;
+mod caller;
+pub mod files;
+pub mod groups;
+pub mod operator;
+mod own_bot;
+pub mod pages;
+pub mod positions;
+mod recent;
+mod renames;
+mod scheduled;
+pub mod tokens;
+pub mod vault;
+pub mod webhook_account;
+
+pub use caller::{Asked, Caller};
+
+use crate::error::Failure;
+use crate::limits::event_bytes::{self, EventBytesLimit};
+use crate::limits::read_permits::ReadPermits;
+use crate::service::pages::{Pages, QueryResult, ReadResult, Reading};
+use crate::service::positions::Positions;
+use crate::service::tokens::{SessionLimits, Tokens};
+use lockstep_actors::gateway::{ClientCall, ClusterReport, GatewayHandle};
+use lockstep_chat::{
+    By, ListedConversation, Outcome, Proof, Query, ReadAccess, ReadJoined, ReadJoinedPage, TypedRead, TypedWrite,
+};
+use lockstep_outgoing::http::Policy;
+use lockstep_protocol::change::Change;
+use lockstep_protocol::ids::{ClusterId, ViewNumber};
+use lockstep_protocol::operation::{Answer, Operation, OperationError, Receipt, ScopedKey};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+use tokio::sync::OnceCell;
+
+/// The common base of all client APIs.
+#[derive(Clone)]
+pub struct ClientService {
+    gateway: Arc<dyn GatewayHandle>,
+    pages: Arc<Pages>,
+    is_leaving: Arc<AtomicBool>,
+    /// Whether the cluster is known to be closed. A closed cluster is never opened again.
+    is_closed: Arc<AtomicBool>,
+    pub tokens: Tokens,
+    pub(crate) positions: Positions,
+    event_bytes: EventBytesLimit,
+    pub batcher: batcher::Batcher,
+    recent: recent::RecentReport,
+    activity: activity::Unrecorded,
+    cluster_id: Arc<OnceCell<ClusterId>>,
+    pub policy: Arc<Policy>,
+}
+
+/// A data node of a fitting version never causes this.
+pub(crate) const BROKEN_PEER: Failure = Failure::Internal("the answer of a data node does not fit the request");
+
+/// The pause between retries in `learn_access`.
+const LEARN_PAUSE: Duration = Duration::from_secs(5);
+/// How long `learn_closed` waits. The page and the cluster's state must also load while there is no primary.
+const LEARN_TIMEOUT: Duration = Duration::from_secs(1);
+
+impl ClientService {
+    pub fn new(gateway: Arc<dyn GatewayHandle>, sessions: SessionLimits) -> Self {
+        Self {
+            gateway,
+            pages: Arc::default(),
+            is_leaving: Arc::default(),
+            is_closed: Arc::default(),
+            tokens: Tokens::new(sessions),
+            positions: Positions::default(),
+            event_bytes: EventBytesLimit::default(),
+            batcher: Default::default(),
+            recent: Default::default(),
+            activity: Default::default(),
+            cluster_id: Arc::default(),
+            policy: Arc::default(),
+        }
+    }
+
+    /// Sets the rules for connections to the bucket for files.
+    #[must_use]
+    pub fn with_policy(self, policy: Arc<Policy>) -> Self {
+        Self { policy, ..self }
+    }
+
+    /// Limits each user's time for pages. Call it before the first clone.
+    pub(crate) fn with_read_throttle(self) -> Self {
+        Self { pages: Pages::with_read_throttle().into(), ..self }
+    }
+
+    /// Executes a write. An error means that the write had no effect, or that its outcome is unknown.
+    pub async fn write<W: TypedWrite>(
+        &self,
+        owner: ScopedKey,
+        proof: Proof,
+        write: W,
+    ) -> Result<(W::Answer, Receipt), Failure> {
+        let (outcome, receipt) = self.execute_for_client(Operation::new(owner, write).with_proof(proof)).await?;
+        Ok((W::decode(outcome).ok_or(BROKEN_PEER)?, receipt))
+    }
+
+    /// Not generic, so that it is compiled once.
+    async fn execute_for_client(&self, operation: Operation) -> Result<(Outcome, Receipt), Failure> {
+        let permit = self.event_bytes.acquire(&operation).await;
+        let (outcome, receipt) = self.execute_by_any_name(operation).await?;
+        if let Some(permit) = permit {
+            event_bytes::release(permit, &outcome);
+        }
+        Ok((outcome, receipt))
+    }
+
+    async fn execute(&self, operation: Operation) -> Result<(Outcome, Receipt), Failure> {
+        match self.gateway.call(ClientCall::write(operation)).await {
+            Answer::Written(Outcome::Aborted, _) => Err(Failure::Operation(OperationError::Aborted)),
+            Answer::Written(outcome, receipt) => Ok((outcome, receipt)),
+            Answer::Failed(error) => {
+                let failure = Failure::Operation(error);
+                if failure.is_unauthenticated() {
+                    // The cluster may just have been closed. Boxed to keep the usual future small.
+                    Box::pin(self.refresh_is_closed()).await;
+                }
+                Err(failure)
+            }
+            Answer::Read(..) | Answer::Operator(_) => Err(BROKEN_PEER),
+        }
+    }
+
+    /// Concurrent requests for the same page share one read. Needs an actix thread.
+    pub async fn read<R: TypedRead>(&self, read: R) -> Result<R::Answer, Failure> {
+        self.fetch(read).await?.answer()
+    }
+
+    /// Like `read`, with the receipt.
+    pub async fn fetch<R: TypedRead>(&self, read: R) -> Result<Reading<R>, Failure> {
+        self.share_by_any_name(read.into()).await.map(Reading::new)
+    }
+
+    /// Like `fetch`, for a read with a fallback. `None` if the cluster version does not have this read yet.
+    pub async fn fetch_if_supported<R: TypedRead>(&self, read: R) -> Result<Option<Reading<R>>, Failure> {
+        match self.fetch(read).await {
+            Err(Failure::Operation(OperationError::UpgradeUnfinished)) => Ok(None),
+            fetched => fetched.map(Some),
+        }
+    }
+
+    /// Reads a page of a user's conversations. Cluster version 9 must read all of them for it.
+    pub async fn joined_page(&self, page: By<ReadJoinedPage>) -> Result<(Vec<ListedConversation>, Receipt), Failure> {
+        if let Some(reading) = self.fetch_if_supported(page.clone()).await? {
+            return reading.with_receipt();
+        }
+        let all = By { caller: page.caller, read: ReadJoined { user: page.read.user.clone() } };
+        self.fetch(all).await?.with_receipt().map(|(all, receipt)| (page.read.select(all), receipt))
+    }
+
+    /// For a read that does not go through this service.
+    pub fn read_permits(&self) -> &ReadPermits {
+        &self.pages.read_permits
+    }
+
+    async fn share(&self, query: Query) -> ReadResult {
+        if !query.is_page() {
+            return self.ask(query).await;
+        }
+        let service = self.clone();
+        self.pages.get(query, async move |query| service.ask(query).await).await
+    }
+
+    async fn ask(&self, query: Query) -> ReadResult {
+        match self.gateway.call(ClientCall::Read(query.clone())).await {
+            Answer::Read(found, receipt) => {
+                if matches!(query.split().1, Query::Access(_)) {
+                    let is_closed = ReadAccess::decode(found.clone()).is_some_and(|access| access.is_closed);
+                    self.is_closed.fetch_or(is_closed, Ordering::Relaxed);
+                }
+                Ok(Arc::new(QueryResult::new(found, receipt)))
+            }
+            Answer::Failed(error) => {
+                let failure = Failure::Operation(error);
+                let has_proof = query.split().0.is_some_and(|caller| caller.proof != Proof::Claimed);
+                // An open cluster refuses some reads with this error, too. It refuses none that the first release had.
+                let is_open_to_all = query.split().1.since() < 9 || matches!(query.split().1, Query::Access(_));
+                if failure.is_unauthenticated() && !has_proof && is_open_to_all {
+                    self.is_closed.store(true, Ordering::Relaxed);
+                }
+                Err(failure)
+            }
+            Answer::Written(..) | Answer::Operator(_) => Err(BROKEN_PEER),
+        }
+    }
+
+    /// Asks whether the cluster is closed, and retries until it answers.
+    pub async fn learn_access(&self) {
+        while self.ask(ReadAccess.into()).await.is_err() {
+            tokio::time::sleep(LEARN_PAUSE).await;
+        }
+    }
+
+    /// Like `refresh_is_closed`, but does not wait for a failover.
+    pub async fn learn_closed(&self) -> bool {
+        self.is_closed() || tokio::time::timeout(LEARN_TIMEOUT, self.refresh_is_closed()).await.unwrap_or(false)
+    }
+
+    /// Whether the cluster is closed now. An open one may have been closed since it was asked last.
+    pub async fn refresh_is_closed(&self) -> bool {
+        if !self.is_closed() {
+            let _ = self.ask(ReadAccess.into()).await; // Without an answer, the cached state applies.
+        }
+        self.is_closed()
+    }
+
+    /// Whether the cluster is known to be closed.
+    pub fn is_closed(&self) -> bool {
+        self.is_closed.load(Ordering::Relaxed)
+    }
+
+    /// The cluster as the gateway sees it now.
+    pub async fn cluster(&self) -> ClusterReport {
+        self.gateway.cluster().await
+    }
+
+    /// A running gateway never changes its cluster, so the nodes are asked only once.
+    pub async fn cluster_id(&self) -> Option<ClusterId> {
+        let ask = async || self.cluster().await.view.map(|view| view.cluster).ok_or(());
+        self.cluster_id.get_or_try_init(ask).await.ok().copied()
+    }
+
+    /// The last view changes, the newest last. Fails if no node answers.
+    pub async fn view_changes(&self, limit: usize) -> Result<Vec<Change>, Failure> {
+        self.gateway.view_changes(limit).await.ok_or_else(no_primary)
+    }
+
+    /// Fails if no primary is known, or if the gateway is about to stop.
+    pub async fn ready(&self) -> Result<(), Failure> {
+        let is_ready = !self.is_leaving.load(Ordering::Relaxed) && self.gateway.ready().await;
+        is_ready.then_some(()).ok_or_else(no_primary)
+    }
+
+    /// False if people would be served better by another machine.
+    pub async fn is_fit(&self) -> bool {
+        self.gateway.fit().await
+    }
+
+    /// Makes `ready` fail from now on. Requests are still served.
+    pub fn leave(&self) {
+        self.is_leaving.store(true, Ordering::Relaxed);
+    }
+}
+
+pub fn no_primary() -> Failure {
+    Failure::Operation(OperationError::NotPrimary { view: ViewNumber::default(), primary: None })
+}

@@ -1,0 +1,30 @@
+//! The direct conversation in which the program's own bot writes to a user.
+
+use super::ClientService;
+use crate::error::Failure;
+use crate::parse::names::direct_name;
+use lockstep_chat::{Caller, ChannelName, OpenConversation, Opening, PrepareOwnBot, Proof, UserName};
+
+pub(super) fn caller() -> Caller {
+    Caller { user: UserName::own_bot(), proof: Proof::Operator }
+}
+
+fn members(user: &UserName) -> Vec<UserName> {
+    let mut members = vec![user.clone(), UserName::own_bot()];
+    members.sort();
+    members
+}
+
+pub(super) fn conversation_with(user: &UserName) -> ChannelName {
+    direct_name(&members(user))
+}
+
+impl ClientService {
+    /// Creates the bot's account and the conversation, as far as they are missing.
+    pub async fn open_with_own_bot(&self, user: &UserName) -> Result<ChannelName, Failure> {
+        self.write_as_operator(PrepareOwnBot).await?;
+        let channel = conversation_with(user);
+        let opening = Opening { title: None, members: members(user) }.into();
+        self.write_by(&caller(), OpenConversation { channel: channel.clone(), opening }).await.map(|_| channel)
+    }
+}

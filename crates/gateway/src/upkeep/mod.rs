@@ -1,0 +1,102 @@
+//! The things that an operator looks after. `docs/internals/problems.md` has the design.
+//!
+//! Reading order: the records in the vault ([`settings`], [`backups`], [`chores`], [`directory`], [`alerts`]), then [`machines`],
+//! [`flushes`] and [`dns`], and last [`problems`], which judges them all.
+//!
+//! Not here: the tasks that keep them current (`lockstep_jobs::watch`).
+
+pub mod alerts;
+pub mod backups;
+pub mod chores;
+pub mod contacts;
+pub mod directory;
+pub mod dns;
+pub mod flushes;
+pub mod machines;
+pub mod problems;
+pub mod settings;
+
+use crate::error::Failure;
+use crate::service::ClientService;
+use crate::service::files::bucket::BucketChoice;
+use crate::upkeep::directory::Directory;
+use alerts::Alerts;
+use backups::Backups;
+use chores::Chores;
+use flushes::Flushes;
+use lockstep_actors::gateway::ClusterReport;
+use lockstep_chat::{Job, JobName, ReadJobs};
+use lockstep_protocol::ids::Timestamp;
+use problems::Kind;
+use settings::TeamSettings;
+use std::collections::BTreeMap;
+use std::sync::atomic::AtomicU32;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// All that the cluster stores about its own operation. Only admins may learn of it.
+#[derive(Default)]
+pub struct Stored {
+    pub is_closed: bool,
+    /// A rehearsal reaches no service, so those have no problems.
+    pub is_rehearsal: bool,
+    pub jobs: BTreeMap<JobName, Job>,
+    pub chores: Chores,
+    pub settings: TeamSettings,
+    pub backups: Backups,
+    pub alerts: Alerts,
+    pub bucket: BucketChoice,
+    pub directory: Directory,
+}
+
+impl Stored {
+    pub async fn read(service: &ClientService) -> Result<Self, Failure> {
+        let (jobs, chores, settings, backups, alerts, bucket, directory) = tokio::try_join!(
+            service.read_as_operator(ReadJobs),
+            service.read_vault(),
+            service.read_vault_if_supported(),
+            service.read_vault_if_supported(),
+            service.read_vault_if_supported(),
+            service.read_vault_if_supported(),
+            service.read_vault_if_supported(),
+        )?;
+        let is_closed = service.refresh_is_closed().await;
+        Ok(Self {
+            is_closed,
+            is_rehearsal: service.policy.is_rehearsal(),
+            jobs,
+            chores,
+            settings,
+            backups,
+            alerts,
+            bucket,
+            directory,
+        })
+    }
+
+    /// The data nodes have heard of the backups that were made before cluster version 11.
+    pub fn last_backup_at(&self, report: &ClusterReport) -> Option<Timestamp> {
+        report.reports().filter_map(|own| own.upkeep.as_ref()?.backup_at).chain(self.backups.last_at).max()
+    }
+}
+
+/// The last findings of this gateway, for its calls and its metrics.
+#[derive(Clone, Default)]
+pub struct Watched {
+    findings: Arc<Mutex<Findings>>,
+    /// The people whose page is connected to this gateway.
+    pub people: Arc<AtomicU32>,
+}
+
+#[derive(Default)]
+pub struct Findings {
+    pub gateway: String,
+    pub problems: Vec<Kind>,
+    pub dns: Option<String>,
+    pub flushes: Flushes,
+}
+
+impl Watched {
+    pub fn findings(&self) -> MutexGuard<'_, Findings> {
+        self.findings.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}

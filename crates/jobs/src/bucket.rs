@@ -1,0 +1,176 @@
+//! Moves the files to the team's bucket, or back. The live gateway with the first name does so.
+//!
+//! The job keeps no record of its progress, because the store lists the files of each place.
+
+use lockstep_chat::{Manifest, Piece, PiecePlace, ReadManifests, Refusal};
+use lockstep_gateway::error::Failure;
+use lockstep_gateway::service::ClientService;
+use lockstep_gateway::service::files::bucket::{BucketChoice, BucketError, FileBucket, Phase};
+use lockstep_gateway::upkeep::machines::is_first_gateway;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::OperationError;
+use std::collections::BTreeSet;
+use std::time::Duration;
+use tokio::time::{Instant, sleep};
+
+const POLL: Duration = Duration::from_secs(2);
+const RETRY: Duration = Duration::from_secs(10);
+/// Without new files, nothing else would notice a bucket that is down.
+const PROBE_PERIOD: Duration = Duration::from_secs(60);
+/// A deleted file must be gone within a day, also if a sweep fails.
+const SWEEP_PERIOD: Duration = Duration::from_secs(6 * 3_600);
+/// The admins should soon hear that a lost object is back.
+const RECHECK_PERIOD: Duration = Duration::from_secs(600);
+
+struct Job<'a> {
+    service: &'a ClientService,
+    probe_at: Instant,
+    sweep_at: Instant,
+    /// The files that no replica has intact. They get another try after each sweep.
+    unreadable: BTreeSet<Timestamp>,
+    /// A file of which the last sweep has missed an object.
+    lacking: Option<Timestamp>,
+    /// The suspect that was damaged at its last reading, and the time of the next one.
+    damaged: Option<(Piece, Instant)>,
+}
+
+/// Runs as long as the gateway. Needs an actix thread.
+pub async fn run(service: &ClientService, gateway: &str) {
+    let service = &service.clone().with_policy(service.policy.in_background().into());
+    let now = Instant::now();
+    let mut job =
+        Job { service, probe_at: now, sweep_at: now, unreadable: BTreeSet::new(), lacking: None, damaged: None };
+    loop {
+        sleep(POLL).await;
+        let Ok((choice, Some(chosen_at))) = service.read_with_time::<BucketChoice>().await else { continue };
+        if choice.settings.is_none() || !is_first_gateway(&*service.recent_cluster().await, gateway) {
+            continue;
+        }
+        let trouble = match job.round(&choice, chosen_at).await {
+            Ok(()) => None,
+            Err(BucketError::Bucket(cause)) => Some(cause),
+            Err(BucketError::Damaged(id)) => {
+                Some(format!("it has lost or changed file {id}. Restore its objects, or delete its message"))
+            }
+            Err(BucketError::Cluster(Failure::Operation(OperationError::Refused(Refusal::NoRoomForFiles)))) => {
+                Some("the disks have no room for its files".to_owned())
+            }
+            Err(BucketError::Cluster(_)) => continue, // An outage is a problem of its own.
+        };
+        let pause = if trouble.is_some() { RETRY } else { Duration::ZERO };
+        if trouble != choice.trouble {
+            log::warn!("the bucket for files: {}", trouble.as_deref().unwrap_or("it works again"));
+            let _ = service.replace_vault(Some(chosen_at), &BucketChoice { trouble, ..choice }).await; // A new choice wins.
+        }
+        sleep(pause).await;
+    }
+}
+
+fn is_refused(result: &Result<(), BucketError>, refusal: Refusal) -> bool {
+    matches!(result, Err(BucketError::Cluster(Failure::Operation(OperationError::Refused(given)))) if *given == refusal)
+}
+
+impl Job<'_> {
+    /// A phase ends only if the choice is still that of `chosen_at`. So no file has moved to the bucket meanwhile.
+    async fn round(&mut self, choice: &BucketChoice, chosen_at: Timestamp) -> Result<(), BucketError> {
+        let bucket = self.service.bucket(choice)?;
+        let next = match choice.phase {
+            Phase::Filling => {
+                let filled = self.fill(&bucket, chosen_at, choice.trouble.is_some()).await;
+                // A gateway that was frozen may have sent pieces to a folder that nobody sweeps any more.
+                if filled.is_err() && self.service.read_vault::<BucketChoice>().await?.series != choice.series {
+                    bucket.sweep(Phase::Emptying).await?;
+                }
+                filled?;
+                return self.check_suspects(&bucket, choice).await;
+            }
+            Phase::Returning if self.give_back(&bucket, chosen_at).await? => {
+                BucketChoice { phase: Phase::Emptying, ..choice.clone() }
+            }
+            Phase::Returning => return Ok(()),
+            Phase::Emptying => bucket.sweep(Phase::Emptying).await.map(|()| BucketChoice::default())?,
+        };
+        Ok(self.service.replace_vault(Some(chosen_at), &next).await?)
+    }
+
+    /// Fails at the first damaged piece. Forgets those before it, which are intact or no longer in the bucket.
+    async fn check_suspects(&mut self, bucket: &FileBucket, choice: &BucketChoice) -> Result<(), BucketError> {
+        for &(id, number) in &choice.suspects {
+            if let Some(PiecePlace::Bucket(piece)) = bucket.place(id, number).await? {
+                self.check(bucket, piece).await?;
+            }
+            self.service.change_vault(|choice: &mut BucketChoice| choice.suspects.remove(&(id, number))).await?;
+        }
+        Ok(())
+    }
+
+    async fn check(&mut self, bucket: &FileBucket, piece: Piece) -> Result<(), BucketError> {
+        if self.damaged.is_some_and(|(known, next_at)| known == piece && Instant::now() < next_at) {
+            return Err(BucketError::Damaged(piece.copy.id));
+        }
+
+        let read = bucket.get(piece).await;
+        if matches!(read, Err(BucketError::Damaged(_))) {
+            self.damaged = Some((piece, Instant::now() + RECHECK_PERIOD));
+        }
+        read.map(drop)
+    }
+
+    async fn page(&self, is_in_bucket: bool, after: Timestamp) -> Result<Vec<Manifest>, Failure> {
+        self.service.read_as_operator(ReadManifests { is_in_bucket, after }).await
+    }
+
+    async fn sweep_if_due(&mut self, bucket: &FileBucket) -> Result<(), BucketError> {
+        if Instant::now() >= self.sweep_at {
+            self.lacking = bucket.sweep_and_check().await?;
+            self.sweep_at = Instant::now() + if self.lacking.is_some() { RECHECK_PERIOD } else { SWEEP_PERIOD };
+            self.unreadable.clear();
+        }
+        Ok(())
+    }
+
+    async fn fill(&mut self, bucket: &FileBucket, chosen_at: Timestamp, has_failed: bool) -> Result<(), BucketError> {
+        if has_failed || Instant::now() >= self.probe_at {
+            bucket.probe().await?;
+            self.probe_at = Instant::now() + PROBE_PERIOD;
+        }
+        let mut after = Timestamp(0);
+        loop {
+            self.sweep_if_due(bucket).await?;
+            let page = self.page(false, after).await?;
+            let Some(last) = page.last() else {
+                return self.lacking.map_or(Ok(()), |id| Err(BucketError::Damaged(id)));
+            };
+            after = last.id;
+            for manifest in &page {
+                let id = manifest.id;
+                let moved = if self.unreadable.contains(&id) { Ok(()) } else { bucket.take(manifest, chosen_at).await };
+                if is_refused(&moved, Refusal::FileUnreadable(id)) {
+                    self.unreadable.insert(id);
+                } else if !is_refused(&moved, Refusal::FileNotFound(id)) {
+                    moved?;
+                }
+            }
+        }
+    }
+
+    /// Returns whether all files are back. One damaged file does not hold up the others.
+    async fn give_back(&mut self, bucket: &FileBucket, chosen_at: Timestamp) -> Result<bool, BucketError> {
+        let mut after = Timestamp(0);
+        let mut result = Ok(true);
+        while self.service.read_with_time::<BucketChoice>().await?.1 == Some(chosen_at) {
+            let _ = self.sweep_if_due(bucket).await; // A bucket that has become read-only must still give its files back.
+            let page = self.page(true, after).await?;
+            let Some(last) = page.last() else { return result };
+            after = last.id;
+            for manifest in &page {
+                match bucket.give_back(manifest).await {
+                    Err(damaged @ BucketError::Damaged(_)) => result = Err(damaged),
+                    returned if is_refused(&returned, Refusal::FileNotFound(manifest.id)) => {}
+                    returned => returned?,
+                }
+            }
+        }
+        Ok(false)
+    }
+}

@@ -1,0 +1,161 @@
+//! Sends a user one mail for all items that have stayed new.
+
+use super::CONNECTIONS_MAX;
+use crate::alerts::{Delivered, Medium, ReceiverTask, Span, local_text};
+use crate::quiet::is_quiet;
+use lockstep_actors::wall_clock::now;
+use lockstep_chat::{Missed, News, Profile, ReadListings, ReadMailTextHidden, ReadSignIn, Receiver};
+use lockstep_gateway::error::Failure;
+use lockstep_gateway::languages::Language;
+use lockstep_gateway::outgoing::mail::{self, Part};
+use lockstep_gateway::service::ClientService;
+use lockstep_gateway::state::ClientApi;
+use lockstep_outgoing::Fault;
+use lockstep_outgoing::mail::{Mail, Mailer};
+use lockstep_outgoing::options::MailTiming;
+use lockstep_protocol::ids::Timestamp;
+use std::time::Duration;
+use tokio::sync::Semaphore;
+
+/// How often the job asks whether a pause or quiet hours have ended.
+const QUIET_POLL: Duration = Duration::from_secs(300);
+const RETRY: Duration = Duration::from_secs(1);
+const CONVERSATIONS_MAX: usize = 20;
+
+pub(super) struct MissedMail<'a> {
+    mailer: &'a Mailer,
+    timing: MailTiming,
+    /// When this gateway got its mail server.
+    since: Timestamp,
+    connections: Semaphore,
+}
+
+impl<'a> MissedMail<'a> {
+    pub(super) fn new(mailer: &'a Mailer, timing: MailTiming, since: Timestamp) -> Self {
+        Self { mailer, timing, since, connections: Semaphore::new(CONNECTIONS_MAX) }
+    }
+}
+
+impl Medium for MissedMail<'_> {
+    const FEED_PAUSE: Duration = Duration::from_secs(1);
+
+    fn delay(&self, _: &Receiver) -> Duration {
+        self.timing.delay
+    }
+
+    fn due_since(&self) -> Option<Timestamp> {
+        Some(self.since)
+    }
+
+    fn interval(&self) -> Duration {
+        self.timing.interval
+    }
+
+    async fn deliver(&self, task: &ReceiverTask<'_>, span: &mut Span) -> Result<Delivered, Fault> {
+        let Some(due) = task.news(span).await.filter(|news| !news.missed.is_empty()) else {
+            return Ok(Delivered::Nothing);
+        };
+        let service = &task.lease.api.service;
+        let Ok((is_admitted, hides_text)) = tokio::try_join!(
+            is_admitted(service, &due.profile),
+            service.read_as_operator_if_supported(ReadMailTextHidden),
+        ) else {
+            return Ok(Delivered::Later(RETRY));
+        };
+        if !is_admitted {
+            return Ok(Delivered::Nothing);
+        }
+        if is_quiet(&due.profile.attributes, now()) {
+            return Ok(Delivered::Later(QUIET_POLL.min(self.timing.delay)));
+        }
+        let _connection = self.connections.acquire().await;
+        // The mail also takes the younger items. Otherwise they would wait for the whole interval.
+        task.widen(span);
+        let Some(mail) = task.news(span).await.and_then(|news| compose(task.lease.api, &news, hides_text)) else {
+            return Ok(Delivered::Nothing);
+        };
+        self.mailer.send(mail).await?;
+        task.lease.record_success(self.mailer.host());
+        Ok(Delivered::Sent)
+    }
+}
+
+/// The provider may no longer admit a person. So their mails end when a session from their last sign-in would have ended.
+async fn is_admitted(service: &ClientService, Profile { account, attributes }: &Profile) -> Result<bool, Failure> {
+    let lifetime_us = service.tokens.lifetime_s().saturating_mul(1_000_000);
+    let last = attributes.signed_on_at.or(account.seen_at);
+    if last.is_none_or(|at| now().0.saturating_sub(at.0) <= lifetime_us) {
+        return Ok(true);
+    }
+    let state = service.sign_in_state(ReadSignIn::User(account.user.clone())).await?;
+    // SCIM and LDAP say when a person leaves.
+    let is_listed =
+        !service.read_as_operator_if_supported(ReadListings::OfUser(account.user.clone())).await?.is_empty();
+    Ok(!state.is_connected || state.uses_password() || is_listed)
+}
+
+fn subject(language: &Language, first: &Missed, others: usize) -> String {
+    let names = &[("names", first.title.as_str())];
+    let channel = &[("channel", first.title.as_str())];
+    match (first.channel.is_direct(), first.excerpts.len(), others) {
+        (true, 1, 0) => language.text("New message from {names}", names),
+        (true, _, 0) => language.text("New messages from {names}", names),
+        (true, ..) => language.plural(
+            others,
+            "New messages from {names} and {count} other conversation",
+            "New messages from {names} and {count} other conversations",
+            names,
+        ),
+        (false, 1, 0) => language.text("New message in {channel}", channel),
+        (false, _, 0) => language.text("New messages in {channel}", channel),
+        (false, ..) => language.plural(
+            others,
+            "New messages in {channel} and {count} other conversation",
+            "New messages in {channel} and {count} other conversations",
+            channel,
+        ),
+    }
+}
+
+/// `None` without a new item.
+fn compose(api: &ClientApi, News { profile, team, missed, .. }: &News, hides_text: bool) -> Option<Mail> {
+    let url = &api.url;
+    let team = team.name.as_ref().map_or("Lockstep", |name| name.as_str());
+    let language = api.outgoing.languages.get(profile.attributes.spoken());
+    let (subject, lead, shown) = match (missed.first()?, hides_text) {
+        (_, true) => (
+            language.text("New messages", &[]),
+            language.text("You have new messages in {team}.", &[("team", team)]),
+            &[][..],
+        ),
+        (first, false) => (
+            subject(language, first, missed.len() - 1),
+            language.text("You have not seen these messages in {team} yet.", &[("team", team)]),
+            &missed[..],
+        ),
+    };
+    let subject = format!("[{team}] {subject}");
+    let mut parts = vec![Part::Paragraph(lead)];
+    for Missed { channel, title, excerpts, has_more } in shown.iter().take(CONVERSATIONS_MAX) {
+        parts.push(Part::Heading(title.clone()));
+        parts.extend(has_more.then(|| Part::Paragraph(language.text("Your inbox has earlier ones, too.", &[]))));
+        parts.extend(excerpts.iter().map(|item| Part::Message {
+            author: item.author.clone(),
+            text: local_text(language, &item.text),
+            link: format!("{url}/c/{channel}/{}", item.id),
+        }));
+    }
+    if shown.len() > CONVERSATIONS_MAX {
+        parts.push(Part::Paragraph(language.text("Your inbox has further conversations.", &[])));
+    }
+    let code = api.outgoing.mail_keys.unsubscribe_code(&profile.account.user);
+    parts.push(Part::Button { label: language.text("Open your inbox", &[]), link: format!("{url}/inbox") });
+    parts.push(Part::Footer(
+        language.text("Replies to this mail reach nobody.", &[]),
+        Some((language.text("Unsubscribe", &[]), format!("{url}/unsubscribe#{code}"))),
+    ));
+    let arrivals = missed.iter().flat_map(|one| &one.excerpts).flat_map(|item| item.arrived_at.0.to_be_bytes());
+    let address = profile.attributes.email.as_ref()?.as_str();
+    let mail = mail::mail(address, language, subject, &parts, &Vec::from_iter(arrivals));
+    Some(Mail { unsubscribe: Some(format!("{url}/v1/mail/unsubscribe/{code}")), ..mail })
+}

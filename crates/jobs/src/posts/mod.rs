@@ -1,0 +1,140 @@
+//! The job for the work that a post does not wait for: keywords and link previews.
+//!
+//! It follows the events, and stores its position behind finished work only. Both writes are idempotent, so the next
+//! holder of the lease may repeat some.
+
+mod keywords;
+mod previews;
+
+use super::{BUSY_PAGE_EVENTS, FEED_WAIT, SAVE_INTERVAL};
+use futures_util::StreamExt;
+use futures_util::stream::FuturesUnordered;
+use keywords::Keywords;
+use lockstep_chat::{Label, Progress, ReadPostWork, Saved, TypedWrite};
+use lockstep_gateway::error::Failure;
+use lockstep_gateway::lease::{Lease, Lost};
+use lockstep_protocol::feed::{Consumer, Feed, Page, Position};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::operation::OperationError;
+use previews::{Previews, Wanted};
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::time::Duration;
+use tokio::sync::mpsc;
+use tokio::time::sleep;
+
+/// The pause after a few events. It collects the next ones into one page.
+const FEED_PAUSE: Duration = Duration::from_millis(100);
+const RETRY: Duration = Duration::from_millis(500);
+/// Events that cause no fetch are cheap to read again, so the position is stored only after this many.
+const UNSAVED_EVENTS_MAX: usize = 2_000;
+
+/// The position, and the time of the last event before it.
+type Cursor = (Option<Position>, Timestamp);
+
+struct Posts<'a> {
+    lease: &'a Lease<'a>,
+    previews: Previews<'a>,
+    cursor: Cell<Cursor>,
+    /// The cursor before the event of each running fetch, by the event's time.
+    fetching: RefCell<BTreeMap<Timestamp, Cursor>>,
+    /// The events since the last save. A finished fetch counts as `UNSAVED_EVENTS_MAX`.
+    unsaved: Cell<usize>,
+}
+
+/// Retries a write until it is stored or refused. A refusal means that the message has changed, or has the result already.
+async fn write(lease: &Lease<'_>, write: impl TypedWrite + Clone) {
+    while let Err(Failure::Operation(error)) = lease.api.service.write_as_operator(write.clone()).await
+        && (error.is_retryable() || error == OperationError::Aborted)
+    {
+        sleep(RETRY).await;
+    }
+}
+
+/// Runs until the lease is lost.
+pub(super) async fn run(lease: &Lease<'_>) {
+    let position = lease.found_position();
+    let cursor = Cell::new((position, lease.found.through));
+    let posts =
+        Posts { lease, previews: Previews::new(lease), cursor, fetching: RefCell::default(), unsaved: Cell::default() };
+    let (started, mut new) = mpsc::unbounded_channel();
+    let fetches = async {
+        let mut running = FuturesUnordered::new();
+        loop {
+            tokio::select! {
+                Some(wanted) = new.recv() => running.push(posts.fetch(wanted)),
+                Some(()) = running.next() => {}
+            }
+        }
+    };
+    tokio::select! {
+        () = posts.follow(&started) => {}
+        _ = posts.keep_progress() => {}
+        () = fetches => {}
+    }
+}
+
+impl Posts<'_> {
+    async fn follow(&self, started: &mpsc::UnboundedSender<(Timestamp, Wanted)>) {
+        let mut keywords = Keywords::default();
+        loop {
+            let (after, through) = self.cursor.get();
+            // Without a position, this consumer begins with the oldest kept event.
+            match self.lease.api.gateway.feed(Consumer::App, after, FEED_WAIT).await {
+                Some(Feed::Page(page)) => {
+                    self.handle(&page, &mut keywords, started).await;
+                    let newest = page.events.last().map_or(through, |last| through.max(last.event.at));
+                    self.cursor.set((Some(page.through), newest));
+                    self.unsaved.update(|count| count.saturating_add(page.events.len()));
+                    if page.events.len() >= BUSY_PAGE_EVENTS {
+                        continue;
+                    }
+                }
+                Some(Feed::Reset) => self.cursor.set((None, through)),
+                Some(Feed::Behind | Feed::NoEvents) | None => {}
+            }
+            sleep(FEED_PAUSE).await;
+        }
+    }
+
+    async fn handle(&self, page: &Page, keywords: &mut Keywords, started: &mpsc::UnboundedSender<(Timestamp, Wanted)>) {
+        let cursor = self.cursor.get();
+        let events =
+            Vec::from_iter(page.events.iter().filter(|one| one.event.at > cursor.1 && one.event.message().is_some()));
+        if events.is_empty() {
+            return;
+        }
+        let work = self.lease.read(ReadPostWork, page.through.index).await;
+        keywords.refresh(self.lease, work.keywords_changed_at).await;
+        for one in events {
+            for note in keywords.found_in(one) {
+                write(self.lease, note).await;
+            }
+            if let Some(wanted) = work.has_previews.then(|| self.previews.admit(one)).flatten() {
+                self.fetching.borrow_mut().insert(one.event.at, cursor);
+                let _ = started.send((one.event.at, wanted)); // `run` keeps the other end.
+            }
+        }
+    }
+
+    async fn fetch(&self, (at, wanted): (Timestamp, Wanted)) {
+        if let Some(add) = self.previews.fetch(wanted).await {
+            write(self.lease, add).await;
+        }
+        self.fetching.borrow_mut().remove(&at);
+        self.unsaved.set(UNSAVED_EVENTS_MAX);
+    }
+
+    async fn keep_progress(&self) -> Result<(), Lost> {
+        loop {
+            sleep(SAVE_INTERVAL).await;
+            if self.unsaved.get() >= UNSAVED_EVENTS_MAX {
+                self.unsaved.set(0);
+                let (position, through) = self.fetching.borrow().values().next().copied().unwrap_or(self.cursor.get());
+                let position = position.and_then(|at| Label::new(&at.to_string()).ok());
+                let progress = Progress { position, through, ..Progress::default() };
+                self.lease.save(Saved { progress, receivers: Vec::new() }).await?;
+            }
+        }
+    }
+}

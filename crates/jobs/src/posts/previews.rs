@@ -1,0 +1,143 @@
+//! Chooses the link of a message that gets a preview, and shares the fetches fairly among the authors.
+
+use lockstep_chat::{
+    AccountKind, AddPreview, By, Caller, FetchedPreview, MimeType, Note, Packed, Picture, Preview, Proof, ReadAccess,
+    UserName, edited_at, lacks_preview,
+};
+use lockstep_gateway::lease::Lease;
+use lockstep_gateway::limits::semaphore::KeyedSemaphore;
+use lockstep_outgoing::preview::{Fetcher, Page};
+use lockstep_protocol::feed::{Change, FeedEvent, Subject};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_text::{Span, SpanKind, harmless};
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use url::Url;
+
+const URL_BYTES_MAX: usize = 2_048;
+const FETCHES_MAX: usize = 16;
+const FETCHES_OF_AUTHOR_MAX: usize = 2;
+/// An author's further links get no preview while this many wait.
+const WAITING_OF_AUTHOR_MAX: usize = 50;
+/// The same for all authors together.
+const WAITING_MAX: usize = 5_000;
+
+pub(super) struct Wanted {
+    id: Timestamp,
+    author: UserName,
+    url: String,
+    edited_at: Option<Timestamp>,
+}
+
+pub(super) struct Previews<'a> {
+    lease: &'a Lease<'a>,
+    fetcher: Fetcher,
+    waiting: RefCell<BTreeMap<UserName, usize>>,
+    of_authors: KeyedSemaphore<UserName, FETCHES_OF_AUTHOR_MAX>,
+    of_all: KeyedSemaphore<(), FETCHES_MAX>,
+}
+
+/// The page also links a bare `www.` address.
+fn address_in(span: &Span) -> Option<String> {
+    let bare =
+        || span.text.split_whitespace().find(|word| word.starts_with("www.")).filter(|_| span.kind == SpanKind::Text);
+    let completed = || Some(format!("https://{}", bare()?.trim_end_matches(['.', ',', ';', ':', '!', '?', ')'])));
+    span.link.as_deref().map(str::to_owned).or_else(completed)
+}
+
+/// The first link to another site. `own` is the address of this team, whose machines have subdomains of it.
+fn first_link(text: &str, own: &str) -> Option<String> {
+    let own = Url::parse(own).ok()?;
+    let is_own = |url: &Url| {
+        let rest = url.host_str().zip(own.host_str()).and_then(|(host, own)| host.strip_suffix(own));
+        rest.is_some_and(|rest| rest.is_empty() || rest.ends_with('.')) && url.port() == own.port()
+    };
+    let is_foreign = |url: Url| matches!(url.scheme(), "http" | "https") && !is_own(&url);
+    let may_have_one = ["://", "www."].iter().any(|sign| text.contains(sign));
+    let parts = may_have_one.then(|| lockstep_text::parse(text))?;
+    parts
+        .spans()
+        .filter_map(address_in)
+        .find(|link| link.len() <= URL_BYTES_MAX && Url::parse(link).is_ok_and(is_foreign))
+}
+
+fn fetched(Wanted { url, edited_at, .. }: Wanted, page: Page) -> Option<FetchedPreview> {
+    let pixels = page.picture.as_ref().map(|picture| picture.pixels);
+    let description = page.description.as_deref().map(harmless);
+    let preview = Preview { url, site: page.site, title: harmless(&page.title), description, pixels };
+    let kind = MimeType::new("image/jpeg").ok()?;
+    let picture = page.picture.map(|picture| Picture { kind, content: Packed(picture.jpeg) });
+    Some(FetchedPreview { preview, picture, edited_at })
+}
+
+impl<'a> Previews<'a> {
+    pub(super) fn new(lease: &'a Lease<'a>) -> Self {
+        let outgoing = &lease.api.outgoing;
+        let fetcher = Fetcher::new(outgoing.policy.clone(), outgoing.previews_any_host);
+        Self {
+            lease,
+            fetcher,
+            waiting: RefCell::default(),
+            of_authors: KeyedSemaphore::default(),
+            of_all: KeyedSemaphore::default(),
+        }
+    }
+
+    /// Each result must be passed to `fetch`. A message with extras is a program's, which draws its own cards.
+    pub(super) fn admit(&self, FeedEvent { event, subject, .. }: &FeedEvent) -> Option<Wanted> {
+        let Subject::Message(message, notes) = subject else { return None };
+        (subject.arrives_with(event) || matches!(event.change, Change::MessageEdited { .. })).then_some(())?;
+        // A later edit has an event of its own.
+        let is_current = edited_at(notes).is_none_or(|at| at == event.at);
+        (is_current && lacks_preview(notes) && !notes.iter().any(|note| matches!(note, Note::Extras(_))))
+            .then_some(())?;
+        let url = first_link(message.text.as_str(), &self.lease.api.url)?;
+        let mut waiting = self.waiting.borrow_mut();
+        let has_room =
+            waiting.get(&message.user) < Some(&WAITING_OF_AUTHOR_MAX) && waiting.values().sum::<usize>() < WAITING_MAX;
+        has_room.then(|| *waiting.entry(message.user.clone()).or_default() += 1)?;
+        Some(Wanted { id: message.id, author: message.user.clone(), url, edited_at: edited_at(notes) })
+    }
+
+    async fn is_bot(&self, user: &UserName) -> bool {
+        let caller = Caller { user: user.clone(), proof: Proof::Operator };
+        let profile =
+            self.lease.api.service.read(By { caller, read: ReadAccess }).await.ok().and_then(|access| access.profile);
+        *user == UserName::webhook() || profile.is_some_and(|profile| profile.attributes.kind == Some(AccountKind::Bot))
+    }
+
+    async fn page(&self, wanted: &Wanted) -> Option<Page> {
+        let _own = self.of_authors.take(wanted.author.clone(), 1).await;
+        let _shared = self.of_all.take((), 1).await;
+        if self.is_bot(&wanted.author).await { None } else { self.fetcher.fetch(&wanted.url).await }
+    }
+
+    /// A page that fails is not tried again.
+    pub(super) async fn fetch(&self, wanted: Wanted) -> Option<AddPreview> {
+        let page = self.page(&wanted).await;
+        let mut waiting = self.waiting.borrow_mut();
+        waiting.entry(wanted.author.clone()).and_modify(|count| *count -= 1);
+        waiting.retain(|_, count| *count > 0);
+        Some(AddPreview { id: wanted.id, fetched: fetched(wanted, page?)?.into() })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_link_to_another_site_counts() {
+        for (text, expected) in [
+            (
+                "https://2.chat.example/c/a `https://code.example` [x](https://b.example/?a&amp;b)",
+                Some("https://b.example/?a&b"),
+            ),
+            ("see www.example.org/a.", Some("https://www.example.org/a")),
+            ("https://chat.example/c/a https://mychat.example", Some("https://mychat.example")),
+            ("[a](mailto:a@b.example) `www.example.org`", None),
+        ] {
+            assert_eq!(first_link(text, "https://chat.example").as_deref(), expected, "{text}");
+        }
+    }
+}

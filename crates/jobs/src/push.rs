@@ -1,0 +1,176 @@
+//! The push job: tells each device of the newest new item in each conversation.
+
+use super::alerts::{self, Delivered, Medium, ReceiverTask, Span, local_text};
+use super::quiet::is_quiet;
+use lockstep_actors::wall_clock::now;
+use lockstep_chat::{Device, Excerpt, Missed, News, Reason, Receiver, RemoveDevice, Team};
+use lockstep_gateway::languages::Language;
+use lockstep_gateway::lease::Lease;
+use lockstep_gateway::limits::semaphore::KeyedSemaphore;
+use lockstep_gateway::outgoing::push::{Notification, host_of};
+use lockstep_outgoing::push::Pusher;
+use lockstep_outgoing::{Fault, Next, Step};
+use lockstep_protocol::ids::Timestamp;
+use serde_json::json;
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+use tokio::time::Instant;
+use url::{Origin, Url};
+
+/// An active user has this long to see an item on an open page.
+pub(super) const ACTIVE_DELAY: Duration = Duration::from_secs(60);
+const REQUESTS_PER_HOST_MAX: usize = 64;
+/// After this time, the items are read again before the next push. With the request's timeout, that is below 15 s.
+const FRESH_FOR: Duration = Duration::from_secs(2);
+
+/// A device is forgotten if its service has refused the signature for this long. That is time to mend a wrong clock.
+const REFUSED_FOR: Duration = Duration::from_secs(3 * 24 * 3_600);
+
+/// Since when the service of each device refuses the signature, by the device's id.
+#[derive(Default)]
+struct Refusals(RefCell<BTreeMap<Timestamp, Instant>>);
+
+impl Refusals {
+    /// Notes the result of a push, and tells whether to forget the device.
+    fn ends(&self, device: Timestamp, fault: Option<&Fault>, now: Instant) -> bool {
+        let mut all = self.0.borrow_mut();
+        let ends = match fault {
+            Some(fault) if fault.step == Step::SignIn => now - *all.entry(device).or_insert(now) >= REFUSED_FOR,
+            Some(fault) => fault.next == Next::Forget,
+            None => false,
+        };
+        if ends || fault.is_none() {
+            all.remove(&device);
+        }
+        ends
+    }
+}
+
+struct Push<'a> {
+    lease: &'a Lease<'a>,
+    pusher: Pusher,
+    /// By origin. Without the port, a dead port of a vendor's host would take the places of its real service.
+    services: KeyedSemaphore<Option<Origin>, REQUESTS_PER_HOST_MAX>,
+    refusals: Refusals,
+}
+
+pub(super) async fn run(lease: &Lease<'_>) {
+    let api = lease.api;
+    loop {
+        match api.outgoing.pusher(&api.service, &api.url).await {
+            Ok(pusher) => {
+                return alerts::run(
+                    lease,
+                    &Push { lease, pusher, services: KeyedSemaphore::default(), refusals: Refusals::default() },
+                )
+                .await;
+            }
+            Err(_) => tokio::time::sleep(FRESH_FOR).await,
+        }
+    }
+}
+
+/// The title and the body of a push.
+fn words(language: &Language, Missed { channel, title, .. }: &Missed, item: &Excerpt, team: &Team) -> (String, String) {
+    if team.hides_push_text {
+        let name = team.name.as_ref().map_or("Lockstep", |name| name.as_str());
+        return (name.to_owned(), language.text("New message", &[]));
+    }
+    let is_author_alone = channel.is_direct() && *title == item.author;
+    let names = &[("author", item.author.as_str()), ("conversation", title)];
+    let title = match (item.reason == Reason::Reminder, is_author_alone) {
+        (false, true) => title.clone(),
+        (false, false) => language.text("{author} in {conversation}", names),
+        (true, true) => language.text("Reminder: {author}", names),
+        (true, false) => language.text("Reminder: {author} in {conversation}", names),
+    };
+    (title, local_text(language, &item.text))
+}
+
+impl Push<'_> {
+    /// The news of a device that may get pushes now.
+    async fn news(&self, task: &ReceiverTask<'_>, span: &Span) -> Option<(Device, Box<News>)> {
+        let mut news = task.news(span).await.filter(|news| !news.missed.is_empty())?;
+        let (device, token) = news.device.take()?;
+        let has_ended = token.is_some_and(|token| self.lease.api.service.tokens.has_ended(&token));
+        (!has_ended && !is_quiet(&news.profile.attributes, now())).then_some((device, news))
+    }
+
+    async fn send(&self, device: &Device, missed: &Missed, news: &News) -> Result<(), Fault> {
+        let Some(item) = missed.excerpts.last() else { return Ok(()) };
+        let language = self.lease.api.outgoing.languages.get(news.profile.attributes.spoken());
+        let (title, body) = words(language, missed, item, &news.team);
+        let channel = missed.channel.as_str();
+        let data = json!({ "id": item.id.to_string(), "arrived": item.arrived_at.to_string() });
+        let notification =
+            Notification { title: &title, body: &body, tag: channel, path: &format!("/c/{channel}/{}", item.id), data };
+        notification.send(&self.pusher, &device.subscribed, &self.lease.api.url).await
+    }
+}
+
+impl Medium for Push<'_> {
+    const FEED_PAUSE: Duration = Duration::from_millis(30);
+
+    fn delay(&self, receiver: &Receiver) -> Duration {
+        if self.lease.api.signals.is_active(&receiver.user) { ACTIVE_DELAY } else { Duration::ZERO }
+    }
+
+    fn interval(&self) -> Duration {
+        Duration::ZERO
+    }
+
+    async fn deliver(&self, task: &ReceiverTask<'_>, span: &mut Span) -> Result<Delivered, Fault> {
+        let Some((device, mut news)) = self.news(task, span).await else { return Ok(Delivered::Nothing) };
+        let mut read_at = Instant::now();
+        let host = host_of(&device.subscribed);
+        let origin = Url::parse(device.subscribed.endpoint.as_str()).ok().map(|url| url.origin());
+        let _permit = self.services.take(origin, 1).await;
+        while !news.missed.is_empty() {
+            span.channels = news.missed.iter().map(|missed| missed.channel.clone()).collect();
+            if read_at.elapsed() > FRESH_FOR {
+                let Some((_, fresh)) = self.news(task, span).await else { break };
+                news = fresh;
+                read_at = Instant::now();
+            }
+            let Some(missed) = news.missed.pop() else { break };
+            let sent = self.send(&device, &missed, &news).await;
+            let ends = self.refusals.ends(device.id, sent.as_ref().err(), Instant::now());
+            match sent {
+                Ok(()) => self.lease.record_success(&host),
+                Err(_) if ends => {
+                    let remove = RemoveDevice { user: task.receiver.user.clone(), id: device.id };
+                    let _ = self.lease.api.service.write_as_operator(remove).await; // The next push tries again.
+                    break;
+                }
+                // A push that can never pass must not hold up the other conversations.
+                Err(fault) if fault.next == Next::GiveUp && fault.step == Step::Answer => {
+                    self.lease.record_fault(&fault);
+                    self.lease.counts().given_up.fetch_add(1, Ordering::Relaxed);
+                }
+                Err(fault) => return Err(fault),
+            }
+        }
+        Ok(Delivered::Nothing)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_device_is_forgotten_after_days_of_refusals_without_a_success() {
+        let refusals = Refusals::default();
+        let begun = Instant::now();
+        let refused = Fault::new("push.example", Step::SignIn, "403");
+        let ends = |(days, is_refused): (u64, bool)| {
+            refusals.ends(Timestamp(1), is_refused.then_some(&refused), begun + Duration::from_secs(days * 86_400))
+        };
+        assert_eq!(
+            [(0, true), (2, false), (3, true), (5, true), (6, true)].map(ends),
+            [false, false, false, false, true]
+        );
+    }
+}

@@ -1,0 +1,80 @@
+//! Finds the admins, and writes to each in a direct conversation with the program's own bot. Pushes follow from there.
+
+use lockstep_chat::{
+    AccountKind, By, Caller, PAGE_MAX, Post, Proof, ReadAccess, ReadAccounts, Text, TypedWrite, UserName,
+};
+use lockstep_gateway::error::Failure;
+use lockstep_gateway::service::ClientService;
+use lockstep_gateway::upkeep::alerts::Alert;
+use lockstep_protocol::operation::{IdempotencyKey, OperationError, ScopedKey};
+
+const ATTEMPTS_MAX: u32 = 20;
+const UNFIT: Failure = Failure::Internal("an alert does not fit into a message");
+
+pub struct Admins<'a> {
+    service: &'a ClientService,
+    users: Vec<UserName>,
+}
+
+impl<'a> Admins<'a> {
+    /// The active people with that role.
+    pub async fn read(service: &'a ClientService) -> Result<Self, Failure> {
+        let mut users = Vec::new();
+        let mut after = None;
+        loop {
+            let page = service.read_as_operator(ReadAccounts { limit: PAGE_MAX, after }).await?;
+            after = page.profiles.last().filter(|_| page.has_more).map(|last| last.account.user.clone());
+            let people = page.profiles.into_iter().filter(|profile| profile.attributes.kind != Some(AccountKind::Bot));
+            let accounts = people.map(|profile| profile.account);
+            users.extend(accounts.filter(|account| account.is_admin && !account.is_disabled).map(|admin| admin.user));
+            if after.is_none() {
+                return Ok(Self { service, users });
+            }
+        }
+    }
+
+    /// Their confirmed addresses.
+    pub async fn addresses(&self) -> Result<Vec<String>, Failure> {
+        let mut addresses = Vec::new();
+        for user in &self.users {
+            let caller = Caller { user: user.clone(), proof: Proof::Operator };
+            let profile = self.service.read(By { caller, read: ReadAccess }).await?.profile;
+            addresses.extend(profile.and_then(|profile| profile.attributes.email).map(|address| address.to_string()));
+        }
+        Ok(addresses)
+    }
+
+    /// A repeat gives no admin a second message. One admin's failure does not keep the message from the others.
+    pub async fn post(&self, alert: &Alert) -> Result<(), Failure> {
+        // A cause may quote another server, which must not write links with a text of its choice.
+        let text = format!(
+            "*{}:* {}",
+            alert.title,
+            alert.text.replace('&', "&amp;").replace('<', "&lt;").replace("](", "] (")
+        );
+        let text = Text::new(&text).map_err(|_| UNFIT)?;
+        let mut result = Ok(());
+        for admin in &self.users {
+            result = self.post_to(admin, &alert.id, text.clone()).await.and(result);
+        }
+        result
+    }
+
+    async fn post_to(&self, admin: &UserName, id: &str, text: Text) -> Result<(), Failure> {
+        let channel = self.service.open_with_own_bot(admin).await?;
+        // An abort uses a key up for good, so each try has the next one. All gateways try them in the same order.
+        let mut attempt = 0;
+        loop {
+            let post = Post { channel: channel.clone(), text: text.clone(), create_channel: false };
+            match self.write(&format!("{id}-{channel}-{attempt}"), post).await {
+                Err(Failure::Operation(OperationError::Aborted)) if attempt < ATTEMPTS_MAX => attempt += 1,
+                written => return written,
+            }
+        }
+    }
+
+    async fn write(&self, key: &str, write: impl TypedWrite) -> Result<(), Failure> {
+        let owner = ScopedKey { user: UserName::own_bot(), key: IdempotencyKey::new(key).map_err(|_| UNFIT)? };
+        self.service.write(owner, Proof::Operator, write).await.map(drop)
+    }
+}
