@@ -19,7 +19,7 @@ const RETRY: Duration = Duration::from_secs(10);
 const PROBE_PERIOD: Duration = Duration::from_secs(60);
 /// A deleted file must be gone within a day, also if a sweep fails.
 const SWEEP_PERIOD: Duration = Duration::from_secs(6 * 3_600);
-/// The admins should soon hear that a lost object is back.
+/// The admins should soon hear that a damaged object is whole again.
 const RECHECK_PERIOD: Duration = Duration::from_secs(600);
 
 struct Job<'a> {
@@ -28,8 +28,6 @@ struct Job<'a> {
     sweep_at: Instant,
     /// The files that no replica has intact. They get another try after each sweep.
     unreadable: BTreeSet<Timestamp>,
-    /// A file of which the last sweep has missed an object.
-    lacking: Option<Timestamp>,
     /// The suspect that was damaged at its last reading, and the time of the next one.
     damaged: Option<(Piece, Instant)>,
 }
@@ -38,8 +36,7 @@ struct Job<'a> {
 pub async fn run(service: &ClientService, gateway: &str) {
     let service = &service.clone().with_policy(service.policy.in_background().into());
     let now = Instant::now();
-    let mut job =
-        Job { service, probe_at: now, sweep_at: now, unreadable: BTreeSet::new(), lacking: None, damaged: None };
+    let mut job = Job { service, probe_at: now, sweep_at: now, unreadable: BTreeSet::new(), damaged: None };
     loop {
         sleep(POLL).await;
         let Ok((choice, Some(chosen_at))) = service.read_with_time::<BucketChoice>().await else { continue };
@@ -76,13 +73,18 @@ impl Job<'_> {
         let bucket = self.service.bucket(choice)?;
         let next = match choice.phase {
             Phase::Filling => {
+                // A move can take days, so the admins hear of new damage first.
+                let checked = self.check_suspects(&bucket, choice).await;
+                if checked.is_err() && choice.trouble.is_none() {
+                    return checked;
+                }
+
                 let filled = self.fill(&bucket, chosen_at, choice.trouble.is_some()).await;
                 // A gateway that was frozen may have sent pieces to a folder that nobody sweeps any more.
                 if filled.is_err() && self.service.read_vault::<BucketChoice>().await?.series != choice.series {
                     bucket.sweep(Phase::Emptying).await?;
                 }
-                filled?;
-                return self.check_suspects(&bucket, choice).await;
+                return filled.and(checked);
             }
             Phase::Returning if self.give_back(&bucket, chosen_at).await? => {
                 BucketChoice { phase: Phase::Emptying, ..choice.clone() }
@@ -100,6 +102,11 @@ impl Job<'_> {
                 self.check(bucket, piece).await?;
             }
             self.service.change_vault(|choice: &mut BucketChoice| choice.suspects.remove(&(id, number))).await?;
+
+            // A sweep names only the first lost piece, and there may be more.
+            if self.damaged.take().is_some() {
+                self.sweep_at = Instant::now();
+            }
         }
         Ok(())
     }
@@ -122,8 +129,8 @@ impl Job<'_> {
 
     async fn sweep_if_due(&mut self, bucket: &FileBucket) -> Result<(), BucketError> {
         if Instant::now() >= self.sweep_at {
-            self.lacking = bucket.sweep_and_check().await?;
-            self.sweep_at = Instant::now() + if self.lacking.is_some() { RECHECK_PERIOD } else { SWEEP_PERIOD };
+            bucket.sweep_and_check().await?;
+            self.sweep_at = Instant::now() + SWEEP_PERIOD;
             self.unreadable.clear();
         }
         Ok(())
@@ -138,9 +145,7 @@ impl Job<'_> {
         loop {
             self.sweep_if_due(bucket).await?;
             let page = self.page(false, after).await?;
-            let Some(last) = page.last() else {
-                return self.lacking.map_or(Ok(()), |id| Err(BucketError::Damaged(id)));
-            };
+            let Some(last) = page.last() else { return Ok(()) };
             after = last.id;
             for manifest in &page {
                 let id = manifest.id;

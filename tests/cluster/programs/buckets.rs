@@ -161,6 +161,30 @@ fn r36_a_changed_object_is_a_problem_after_its_download_until_its_file_is_delete
 }
 
 #[test]
+#[ignore = "needs garage and curl"]
+fn r36_each_lost_object_is_named_in_turn_while_new_files_move() {
+    let mut cluster = Cluster::ready(SMALL_WITH_EDITS);
+    let bucket = Bucket::garage(gate::free_address());
+    let uploader = Uploader::of(&cluster);
+    let files = [1_000, 1_000].map(|bytes| uploader.post(bytes));
+    set_bucket(&cluster, &bucket);
+    wait_until_disks_have_only(&mut cluster, &[]);
+
+    bucket.objects().iter().for_each(|name| bucket.delete(name));
+    cluster.gateways[0].stop();
+    cluster.gateways[0].start();
+
+    for file in &files {
+        let lost = format!("has lost or changed file {}", file.id);
+        eventually("the problem", || operate(&cluster, "status").text.contains(&lost).then_some(()));
+        uploader.post(1_000);
+        wait_until_disks_have_only(&mut cluster, &[]);
+        uploader.delete(&file.message);
+    }
+    eventually("its end", || (!operate(&cluster, "status").text.contains("has lost")).then_some(()));
+}
+
+#[test]
 #[ignore = "needs seaweedfs and curl"]
 fn a_bucket_that_anybody_can_read_or_list_gets_no_files() {
     let cluster = Cluster::ready(SMALL);

@@ -9,8 +9,8 @@ use crate::fault::{Fault, Next, Step};
 use crate::http::{Client, Method, Policy};
 use crate::secret::Secret;
 use bytes::Bytes;
-use http::StatusCode;
-use refusal::Refusal;
+use http::Response;
+use refusal::{Refusal, is_server_fault};
 use rusty_s3::actions::ListObjectsV2;
 use rusty_s3::{Credentials, S3Action};
 use serde::{Deserialize, Serialize};
@@ -59,7 +59,8 @@ impl Bucket {
 
     /// The region that the server names when it refuses the present one.
     pub async fn wanted_region(&self) -> Option<String> {
-        let answer = self.client.transfer(Method::GET, &self.listing("", None), Bytes::new(), LISTING_BYTES_MAX).await;
+        let listing = self.listing(Some(&self.credentials), "", None);
+        let answer = self.client.transfer(Method::GET, &listing, Bytes::new(), LISTING_BYTES_MAX).await;
         Refusal::of(&answer.ok()?).region().filter(|region| region != self.bucket.region())
     }
 
@@ -70,10 +71,9 @@ impl Bucket {
         self.put(&name, Bytes::from(CONTENT)).await?;
 
         let object = self.bucket.get_object(None, &self.key(&name)).sign(SIGNATURE_LIFE);
-        let mut listing = self.bucket.list_objects_v2(None);
-        listing.with_prefix(self.key(&format!("{folder}/")));
+        let listing = self.listing(None, &format!("{folder}/"), None);
         let is_read = self.shows(&object, CONTENT).await;
-        let is_listed = self.shows(&listing.sign(SIGNATURE_LIFE), CONTENT).await;
+        let is_listed = self.shows(&listing, CONTENT).await;
         self.delete(&name).await?;
 
         if is_read? {
@@ -82,12 +82,8 @@ impl Bucket {
         Ok(is_listed?.then_some("list"))
     }
 
-    /// A fault of the server is no refusal.
     async fn shows(&self, url: &Url, text: &str) -> Result<bool, Fault> {
-        let answer = self.client.transfer(Method::GET, url, Bytes::new(), LISTING_BYTES_MAX).await?;
-        if answer.status().is_server_error() || answer.status() == StatusCode::TOO_MANY_REQUESTS {
-            return Err(Refusal::of(&answer).explain(self.host(), "read"));
-        }
+        let answer = self.final_answer("read", Method::GET, url, Bytes::new(), LISTING_BYTES_MAX).await?;
         Ok(answer.status().is_success() && String::from_utf8_lossy(answer.body()).contains(text))
     }
 
@@ -124,8 +120,8 @@ impl Bucket {
     pub async fn page(&self, folder: &str, token: Option<&str>) -> Result<Page, Fault> {
         let prefix = format!("{folder}/");
         let whole_prefix = self.key(&prefix);
-        let xml =
-            self.send("list", Method::GET, &self.listing(&prefix, token), Bytes::new(), LISTING_BYTES_MAX).await?;
+        let listing = self.listing(Some(&self.credentials), &prefix, token);
+        let xml = self.send("list", Method::GET, &listing, Bytes::new(), LISTING_BYTES_MAX).await?;
         let page = ListObjectsV2::parse_response(&String::from_utf8_lossy(&xml.unwrap_or_default()))
             .map_err(|_| self.unexpected())?;
         let mut sizes = BTreeMap::new();
@@ -145,10 +141,12 @@ impl Bucket {
         self.bucket.base_url().host_str().unwrap_or_default()
     }
 
-    fn listing(&self, prefix: &str, token: Option<&str>) -> Url {
-        let mut action = self.bucket.list_objects_v2(Some(&self.credentials));
+    fn listing(&self, credentials: Option<&Credentials>, prefix: &str, token: Option<&str>) -> Url {
+        let mut action = self.bucket.list_objects_v2(credentials);
         action.with_prefix(self.key(prefix));
-        token.into_iter().for_each(|token| action.with_continuation_token(token.to_owned()));
+        if let Some(token) = token {
+            action.with_continuation_token(token.to_owned());
+        }
         action.sign(SIGNATURE_LIFE)
     }
 
@@ -165,17 +163,36 @@ impl Bucket {
         body: Bytes,
         bytes_max: usize,
     ) -> Result<Option<Vec<u8>>, Fault> {
+        let answer = self.final_answer(verb, method, url, body, bytes_max).await?;
+        if answer.status().is_success() {
+            return Ok(Some(answer.into_body()));
+        }
+
+        let refusal = Refusal::of(&answer);
+        if refusal.is_missing_object() { Ok(None) } else { Err(refusal.explain(self.host(), verb)) }
+    }
+
+    /// A success or a refusal. A fault of the server is neither, and is retried if it may pass.
+    async fn final_answer(
+        &self,
+        verb: &str,
+        method: Method,
+        url: &Url,
+        body: Bytes,
+        bytes_max: usize,
+    ) -> Result<Response<Vec<u8>>, Fault> {
         let mut pauses = PAUSES.into_iter();
         loop {
             let fault = match self.client.transfer(method.clone(), url, body.clone(), bytes_max).await {
-                Ok(answer) if answer.status().is_success() => return Ok(Some(answer.into_body())),
-                Ok(answer) if Refusal::of(&answer).is_missing_object() => return Ok(None),
-                Ok(answer) => Refusal::of(&answer).explain(self.host(), verb),
+                Ok(answer) if is_server_fault(answer.status().as_u16()) => {
+                    Refusal::of(&answer).explain(self.host(), verb)
+                }
+                Ok(answer) => return Ok(answer),
                 Err(fault) => fault,
             };
-            match pauses.next().filter(|_| fault.next != Next::GiveUp) {
-                Some(pause) => tokio::time::sleep(pause).await,
-                None => return Err(fault),
+            match pauses.next() {
+                Some(pause) if fault.next != Next::GiveUp => tokio::time::sleep(pause).await,
+                _ => return Err(fault),
             }
         }
     }

@@ -9,6 +9,10 @@ use std::time::SystemTime;
 /// Servers tolerate 15 minutes. A smaller difference explains no refusal.
 const CLOCK_ERROR_S_MAX: u64 = 840;
 
+pub(super) fn is_server_fault(status: u16) -> bool {
+    status >= 500 || status == 429
+}
+
 pub(super) struct Refusal {
     status: u16,
     body: String,
@@ -63,7 +67,7 @@ impl Refusal {
             "the bucket is full; raise its quota, or keep fewer backups".to_owned()
         } else if code == "AccessDenied" {
             format!("the access key may not {verb} objects in this bucket; give it this right")
-        } else if self.status >= 500 || self.status == 429 {
+        } else if is_server_fault(self.status) {
             return Fault::new(host, Step::Answer, format!("the server has a fault at the moment ({})", said.trim()));
         } else {
             format!("the server refuses to {verb} objects; check the address and its port")

@@ -1,6 +1,6 @@
 //! The team's bucket for files: moves one file there or back, and deletes the objects that no file needs.
 //!
-//! Each step is safe if two gateways take it at once. Not here: the order of the steps (`jobs::bucket`).
+//! Each step is safe if two gateways take it at once. Not here: the order of the steps (`lockstep_jobs::bucket`).
 
 use super::Upload;
 use crate::error::Failure;
@@ -41,7 +41,7 @@ pub struct BucketChoice {
     pub phase: Phase,
     /// Why the last step has failed.
     pub trouble: Option<String>,
-    /// The pieces that a download could not read, by file and number. The job reads them again.
+    /// The pieces that a download or a sweep has missed, by file and number. The job reads them again.
     pub suspects: BTreeSet<(Timestamp, u32)>,
 }
 
@@ -95,14 +95,19 @@ impl ClientService {
         self.bucket(&self.read_vault().await?)
     }
 
-    pub(super) async fn suspect(&self, piece: Piece) -> Result<(), Failure> {
+    pub(super) async fn suspect(&self, id: Timestamp, number: u32) -> Result<(), Failure> {
         let add = |choice: &mut BucketChoice| {
             if choice.settings.is_some() && choice.suspects.len() < SUSPECTS_MAX {
-                choice.suspects.insert((piece.copy.id, piece.number));
+                choice.suspects.insert((id, number));
             }
         };
         self.change_vault(add).await
     }
+}
+
+fn parse_name(object: &str) -> Option<(CopyName, u32)> {
+    let (copy, number) = object.rsplit_once('_')?;
+    Some((CopyName::parse(copy)?, number.parse().ok()?))
 }
 
 impl FileBucket {
@@ -145,44 +150,46 @@ impl FileBucket {
 
     /// Deletes the objects of removed files, and of earlier generations. In the last phase, it deletes all.
     pub async fn sweep(&self, phase: Phase) -> Result<(), BucketError> {
-        self.sweep_and_count(phase, |_, _| {}).await
+        self.sweep_and_tick_off(phase, &mut BTreeSet::new()).await
     }
 
-    /// Like `sweep`. Also returns a file that lacks an object.
-    pub async fn sweep_and_check(&self) -> Result<Option<Timestamp>, BucketError> {
-        let mut lacking = BTreeMap::<CopyName, usize>::new();
+    /// Like `sweep`. The first piece that lacks its object becomes a suspect.
+    pub async fn sweep_and_check(&self) -> Result<(), BucketError> {
+        let mut lacking = BTreeSet::new();
+        let mut after = Timestamp(0);
         loop {
-            let after = lacking.last_key_value().map_or(Timestamp(0), |(last, _)| last.id);
             let page = self.service.read_as_operator(ReadManifests { is_in_bucket: true, after }).await?;
-            if page.is_empty() {
-                break;
-            }
-            lacking.extend(page.iter().map(|manifest| (manifest.name(), manifest.hashes.len())));
+            let Some(last) = page.last() else { break };
+            after = last.id;
+            lacking.extend(page.iter().flat_map(Manifest::pieces).map(|piece| (piece.copy, piece.number)));
         }
-        let found = |copy, objects| {
-            lacking.entry(copy).and_modify(|pieces| *pieces = pieces.saturating_sub(objects));
-        };
-        self.sweep_and_count(Phase::Filling, found).await?;
-        for (copy, _) in lacking.into_iter().filter(|(_, pieces)| *pieces > 0) {
+
+        self.sweep_and_tick_off(Phase::Filling, &mut lacking).await?;
+
+        for (copy, number) in lacking {
             if !self.is_obsolete(copy).await? {
-                return Ok(Some(copy.id));
+                return Ok(self.service.suspect(copy.id, number).await?);
             }
         }
-        Ok(None)
+        Ok(())
     }
 
-    async fn sweep_and_count(&self, phase: Phase, mut found: impl FnMut(CopyName, usize)) -> Result<(), BucketError> {
+    async fn sweep_and_tick_off(
+        &self,
+        phase: Phase,
+        lacking: &mut BTreeSet<(CopyName, u32)>,
+    ) -> Result<(), BucketError> {
         let mut token = None;
         loop {
             let page = self.bucket.page(&self.folder, token.as_deref()).await?;
             let mut files = BTreeMap::<_, Vec<_>>::new();
             for name in page.sizes.keys() {
                 // Objects with other names stay: they are not ours.
-                let Some(copy) = name.rsplit_once('_').and_then(|(copy, _)| CopyName::parse(copy)) else { continue };
+                let Some((copy, number)) = parse_name(name) else { continue };
+                lacking.remove(&(copy, number));
                 files.entry(copy).or_default().push(format!("{}/{name}", self.folder));
             }
             for (copy, names) in files {
-                found(copy, names.len());
                 if phase == Phase::Emptying || self.is_obsolete(copy).await? {
                     let deletions = stream::iter(&names).map(|name| self.bucket.delete(name));
                     deletions.buffer_unordered(PIECES_AT_ONCE).try_collect::<()>().await?;

@@ -129,7 +129,7 @@ impl StoredFile {
             return Ok(bytes);
         }
 
-        let _ = self.service.suspect(piece).await; // The next download tries again.
+        let _ = self.service.suspect(self.id, piece.number).await; // The next download tries again.
         Err(refused(Refusal::FileUnreadable(self.id)))
     }
 
