@@ -1,7 +1,7 @@
 //! Fires the timers that are due by the median of the machines' wall clocks. So one wrong clock of three does no harm.
 //!
 //! Every gateway does this. It needs no lease, because a timer fires only once (`lockstep_chat::timers`).
-//! A round reads all due timers, ends the rights among them, and then gives each user's queue one turn.
+//! A round reads all due timers, ends the rights among them, and then serves the users' queues in turns.
 
 use futures_util::{StreamExt, stream};
 use lockstep_actors::gateway::ClusterReport;
@@ -11,7 +11,7 @@ use lockstep_gateway::service::ClientService;
 use lockstep_gateway::upkeep::machines;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
 const POLL: Duration = Duration::from_secs(2);
@@ -19,6 +19,8 @@ const POLL: Duration = Duration::from_secs(2);
 const READING_LIFE: Duration = Duration::from_secs(30);
 /// One user delays the timers of the others by at most this many writes.
 const TURN_TIMERS_MAX: usize = 20;
+/// A round begins no turn after this time, because other timers have become due.
+const ROUND_MAX: Duration = Duration::from_secs(1);
 const AT_ONCE_MAX: usize = 100;
 
 /// Of two clocks in the middle, the earlier one counts. A timer may be late, but not early.
@@ -48,9 +50,7 @@ enum Queue {
 struct Round {
     /// Of guests' access, and of grants.
     ends: Vec<Timer>,
-    turns: BTreeMap<Queue, Vec<Timer>>,
-    /// The queues that have more than one turn.
-    longer: BTreeSet<Queue>,
+    queues: BTreeMap<Queue, VecDeque<Timer>>,
 }
 
 impl Round {
@@ -62,48 +62,49 @@ impl Round {
             Task::CheckStream(_) => Queue::Streams,
         };
 
-        let turn = self.turns.entry(queue.clone()).or_default();
-        if turn.len() < TURN_TIMERS_MAX {
-            turn.push(timer);
-        } else {
-            self.longer.insert(queue);
-        }
+        self.queues.entry(queue).or_default().push_back(timer);
     }
 
-    /// Reads all timers up to `now`, before any of them fires.
-    async fn read(service: &ClientService, now: Timestamp) -> Result<Self, Failure> {
+    /// Reads all timers up to `now`, before any of them fires. `page` has the earliest ones.
+    async fn read(service: &ClientService, mut page: Vec<Timer>, now: Timestamp) -> Result<Self, Failure> {
         let mut round = Self::default();
-        let mut after = None;
         loop {
-            let mut page = service.read_as_operator(ReadTimers { after }).await?;
             page.retain(|timer| timer.due_at <= now);
-            after = page.get(TIMERS_MAX - 1).cloned();
-
+            let after = page.get(TIMERS_MAX - 1).cloned();
             for timer in page {
                 round.add(timer);
             }
+
             if after.is_none() {
                 return Ok(round);
             }
+            page = service.read_as_operator(ReadTimers { after }).await?;
         }
     }
 
-    /// Returns whether a queue can go on at once. A timer that fails holds up only its own queue.
-    async fn fire(self, service: &ClientService, now: Timestamp) -> bool {
-        let end = async |timer| drop(fire(service, timer, now).await); // The next round tries again.
-        stream::iter(self.ends).for_each_concurrent(AT_ONCE_MAX, end).await;
+    /// Returns whether a queue can go on at once. A timer that fails holds up only its own queue, until the next round.
+    async fn serve(self, time_max: Duration, fire: impl AsyncFn(Timer) -> Result<(), Failure>) -> bool {
+        let begun = Instant::now();
+        stream::iter(self.ends).for_each_concurrent(AT_ONCE_MAX, async |timer| drop(fire(timer).await)).await;
 
         // The timers of a queue fire one after the other, so that a user's messages keep their order.
-        let take_turn = async |(queue, turn): (Queue, Vec<Timer>)| {
-            for timer in turn {
-                if fire(service, timer, now).await.is_err() {
-                    return false;
+        let take_turn = async |mut queue: VecDeque<Timer>| {
+            for timer in queue.drain(..queue.len().min(TURN_TIMERS_MAX)) {
+                if fire(timer).await.is_err() {
+                    return VecDeque::new();
                 }
             }
-            self.longer.contains(&queue)
+            queue
         };
-        let go_on: Vec<bool> = stream::iter(self.turns).map(take_turn).buffer_unordered(AT_ONCE_MAX).collect().await;
-        go_on.contains(&true)
+
+        let mut queues = Vec::from_iter(self.queues.into_values());
+        loop {
+            queues = stream::iter(queues).map(&take_turn).buffer_unordered(AT_ONCE_MAX).collect().await;
+            queues.retain(|queue| !queue.is_empty());
+            if queues.is_empty() || begun.elapsed() >= time_max {
+                return !queues.is_empty();
+            }
+        }
     }
 }
 
@@ -120,49 +121,68 @@ async fn fire(service: &ClientService, timer: Timer, now: Timestamp) -> Result<(
     }
 }
 
+/// Returns whether due timers remain. `reading` is the team's clock, and when it was read.
+async fn fire_due(service: &ClientService, reading: &mut Option<(Timestamp, Instant)>) -> Result<bool, Failure> {
+    let page = service.read_as_operator(ReadTimers { after: None }).await?;
+    let Some(first) = page.first() else { return Ok(false) };
+    if let Some((clock, at)) = *reading
+        && at.elapsed() < READING_LIFE
+        && u128::from(clock.0) + at.elapsed().as_micros() < first.due_at.0.into()
+    {
+        return Ok(false);
+    }
+
+    *reading = team_clock(&service.cluster().await).map(|clock| (clock, Instant::now()));
+    let Some((now, _)) = *reading else { return Ok(false) };
+
+    let round = Round::read(service, page, now).await?;
+    Ok(round.serve(ROUND_MAX, async |timer| fire(service, timer, now).await).await)
+}
+
 /// Runs as long as the gateway.
 pub async fn run(service: ClientService) {
-    let mut reading: Option<(Timestamp, Instant)> = None;
+    let mut reading = None;
     loop {
         tokio::time::sleep(POLL).await;
-        let Ok(timers) = service.read_as_operator(ReadTimers { after: None }).await else { continue };
-        let estimate = reading.filter(|(_, at)| at.elapsed() < READING_LIFE);
-        let estimate = estimate.map(|(clock, at)| u128::from(clock.0) + at.elapsed().as_micros());
-        if timers.first().is_none_or(|first| estimate.is_some_and(|now| now < first.due_at.0.into())) {
-            continue;
-        }
-
-        // Each round reads the clocks again, so it also has the timers that became due during the last one.
-        loop {
-            reading = team_clock(&service.cluster().await).map(|clock| (clock, Instant::now()));
-            let Some((now, _)) = reading else { break };
-            let Ok(round) = Round::read(&service, now).await else { break };
-            if !round.fire(&service, now).await {
-                break;
-            }
-        }
+        while let Ok(true) = fire_due(&service, &mut reading).await {}
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use futures_util::FutureExt;
+    use std::cell::RefCell;
 
-    #[test]
-    fn a_long_queue_gets_one_turn_and_displaces_no_later_timer() {
-        let [guest, ada] = ["guest", "ada"].map(|name| UserName::new(name).expect("a name"));
-        let flood = (0..1_000).map(|id| Task::Send(guest.clone(), Timestamp(id)));
-        let later = [Task::Send(ada.clone(), Timestamp(0)), Task::EndAccess(guest.clone())];
+    /// Serves 50 messages of ada, one of bob, and the end of an access. Their times are 0 to 51.
+    fn fired(time_max: Duration, failing: Option<u64>) -> (Vec<u64>, bool) {
+        let [ada, bob] = ["ada", "bob"].map(|name| UserName::new(name).expect("a name"));
+        let flood = (0..50).map(|id| Task::Send(ada.clone(), Timestamp(id)));
+        let later = [Task::Send(bob, Timestamp(0)), Task::EndAccess(ada.clone())];
         let mut round = Round::default();
         for (task, due_at) in flood.chain(later).zip(0..) {
             round.add(Timer { due_at: Timestamp(due_at), task });
         }
 
-        let times = |timers: &[Timer]| Vec::from_iter(timers.iter().map(|timer| timer.due_at.0));
-        assert_eq!(times(&round.ends), [1_001]);
-        assert_eq!(times(&round.turns[&Queue::Messages(ada)]), [1_000]);
-        assert_eq!(times(&round.turns[&Queue::Messages(guest.clone())]), Vec::from_iter(0..20));
-        assert_eq!(round.longer, [Queue::Messages(guest)].into());
+        let times = RefCell::new(Vec::new());
+        let fire = async |timer: Timer| {
+            times.borrow_mut().push(timer.due_at.0);
+            if failing == Some(timer.due_at.0) { Err(Failure::Internal("planted")) } else { Ok(()) }
+        };
+        let goes_on = round.serve(time_max, fire).now_or_never().expect("nothing waits");
+        (times.take(), goes_on)
+    }
+
+    #[test]
+    fn a_long_queue_gets_one_turn_and_displaces_no_later_timer() {
+        let all = Vec::from_iter([51].into_iter().chain(0..20).chain([50]).chain(20..50));
+        assert_eq!(fired(Duration::ZERO, None), (all[..22].to_vec(), true));
+        assert_eq!(fired(Duration::MAX, None), (all, false));
+    }
+
+    #[test]
+    fn a_failed_timer_holds_up_only_its_own_queue() {
+        assert_eq!(fired(Duration::MAX, Some(1)), (vec![51, 0, 1, 50], false));
     }
 
     #[test]
