@@ -115,6 +115,27 @@ fn a_direct_call_rings_and_a_refused_microphone_gets_advice() {
     bob.until("the closed microphone", r#"allow(); return late.getTracks()[0].readyState === "ended""#);
 }
 
+#[test]
+#[ignore = "needs Chromium: run .ci/full browser"]
+fn a_first_offer_is_repeated_twice_before_the_page_names_the_cause() {
+    const REFUSE_OFFERS: &str = r#"window.refusals = 4;
+        const send = fetch;
+        window.fetch = async (address, options) => {
+          if (!String(address).endsWith("/call") || !refusals) return send(address, options);
+          refusals -= 1;
+          return Response.json({ code: "calls_unavailable" }, { status: 424 });
+        };"#;
+    let (_cluster, [mut ada, _], _) = team_in_browsers(CALL_SETTINGS);
+    ada.run(REFUSE_OFFERS);
+
+    ada.click(button("Start a call"));
+    ada.until("the cause", r#"return document.body.innerText.includes("No server can carry the call now")"#);
+    assert_eq!(ada.run("return refusals"), 1);
+
+    ada.click(button("Start a call"));
+    ada.until("the connection", r#"return peers.at(-1).connectionState === "connected""#);
+}
+
 /// Keeps the tracks that the page opens and the elements that it plays. The browser still chooses the devices.
 const WATCH_DEVICES: &str = r#"window.opened = [];
     window.players = [];

@@ -15,6 +15,8 @@ import { sendOffer } from "./offers.js";
 
 const GIVE_UP_MS = 30_000;
 const RETRY_MS = 300;
+/** A busy server may miss a first offer. But a person should soon learn why a call cannot begin. */
+const FIRST_RETRIES_MAX = 2;
 /** A slow network gets more time at each attempt. */
 const CONNECT_MS = 3_000;
 const HANG_UP_MS = 1_000;
@@ -118,7 +120,8 @@ async function keepConnected(own) {
   for (let failures = 0; stay === own && Date.now() < own.givesUpAt; failures += 1) {
     const reason = await connect(own, CONNECT_MS + 1_000 * Math.min(failures, 4)).catch((error) => {
       if (error instanceof ApiError && ENDINGS[error.code ?? ""]) return error.code ?? "";
-      if (own.number === undefined || !isPassing(error)) throw error;
+      if (!isPassing(error)) throw error;
+      if (own.number === undefined && failures >= FIRST_RETRIES_MAX) throw error;
       return "";
     });
     if (stay !== own) return;
