@@ -20,6 +20,7 @@
 
 use super::{at, damaged_file, sync_directory};
 use lockstep_protocol::storage::kv::TableError;
+use rustix::io::Errno;
 use std::fs::{self, File};
 use std::io::{self, BufReader, Read, Seek, Take, Write};
 use std::path::{Path, PathBuf};
@@ -122,10 +123,16 @@ fn intact_part(journal: &Path, after: Option<u64>) -> io::Result<Intact> {
 fn has_rest(journal: &Path, end: u64) -> io::Result<bool> {
     let mut file = File::open(journal)?;
     file.seek(io::SeekFrom::Start(end))?;
-    // Compares whole buffers for speed: most of 64 MiB may be zeros.
     let zeros = vec![0; COPY_BYTES as usize];
     let mut buffer = zeros.clone();
+
     loop {
+        // Most of 64 MiB may be a hole, which would fill the page cache. After any other error, the hole is read.
+        let position = file.stream_position()?;
+        if rustix::fs::seek(&file, rustix::fs::SeekFrom::Data(position)) == Err(Errno::NXIO) {
+            return Ok(false);
+        }
+
         match file.read(&mut buffer)? {
             0 => return Ok(false),
             count if buffer[..count] != zeros[..count] => return Ok(true),
@@ -203,5 +210,25 @@ impl Reader {
         let checksum = self.hasher.digest().to_le_bytes();
         let is_intact = self.take()? == [END] && self.take()? == checksum && self.take()? == MAGIC;
         Ok(is_intact.then_some(batch))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_byte_behind_a_hole_is_a_rest() {
+        use std::os::unix::fs::FileExt;
+
+        let journal = tempfile::NamedTempFile::new().expect("a file");
+        let file = journal.as_file();
+        file.set_len(64 << 20).expect("grows");
+        file.write_all_at(b"intact", 0).expect("writes");
+        file.write_all_at(&[0], 20 << 20).expect("writes");
+        assert!(!has_rest(journal.path(), 6).expect("reads"));
+
+        file.write_all_at(&[1], 40 << 20).expect("writes");
+        assert!(has_rest(journal.path(), 6).expect("reads"));
     }
 }
