@@ -456,7 +456,12 @@ pub struct Gateway(Arc<OnceLock<Addr<GatewayActor>>>);
 impl Gateway {
     /// Starts the actor on this thread, unless it runs already.
     pub fn start_here(&self, make: impl FnOnce() -> GatewayActor) {
-        self.0.get_or_init(|| make().start());
+        self.0.get_or_init(|| Self::start(make()));
+    }
+
+    /// Must not be generic, or the caller's crate would compile the actor's loop without optimisation.
+    fn start(actor: GatewayActor) -> Addr<GatewayActor> {
+        actor.start()
     }
 
     /// Returns `None` if the actor is not running.

@@ -8,7 +8,7 @@
 use crate::metrics::page::TEXT_FORMAT;
 use crate::metrics::sources::Sources;
 use actix_web::http::Method;
-use actix_web::{App, HttpRequest, HttpResponse, web};
+use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_gateway::call::path::Variables;
 use lockstep_net::Connections;
 use lockstep_net::acceptor::{self, Port, PortLimits, Server, Serving};
@@ -32,7 +32,10 @@ pub fn serve(listener: TcpListener, sources: Sources) -> std::io::Result<Server>
 
 fn serve_within(limits: PortLimits, listener: TcpListener, sources: Sources) -> std::io::Result<Server> {
     let port = Port { listener, limits, connections: Connections::default(), tls: None, is_closed: Arc::default() };
-    acceptor::serve(port, || {}, || App::new().app_data(web::Data::new(sources)).default_service(web::to(metrics)))
+    let app = |config: &mut web::ServiceConfig| {
+        config.app_data(web::Data::new(sources)).default_service(web::to(metrics));
+    };
+    acceptor::serve(port, || {}, app)
 }
 
 async fn metrics(sources: web::Data<Sources>, request: HttpRequest) -> HttpResponse {

@@ -211,6 +211,11 @@ impl Client {
         pool
     }
 
+    /// Must not be async, or each crate that awaits it would compile its own HTTP client.
+    fn begin(&self, url: &Url, request: http::Request<Full<Bytes>>) -> legacy::ResponseFuture {
+        self.pool(url).request(request)
+    }
+
     /// Returns when the head of the final answer has come. The library skips interim answers, such as 100 and 103.
     async fn request(
         &self,
@@ -229,7 +234,7 @@ impl Client {
         }
         let request = request.method(method).body(Full::from(body));
         let request = request.map_err(|error| Fault::new(&host, Step::Address, format!("no request fits: {error}")))?;
-        let response = self.pool(url).request(request).await.map_err(|error| fault_of(&host, &error))?;
+        let response = self.begin(url, request).await.map_err(|error| fault_of(&host, &error))?;
         let broken =
             move |error| Fault::new(&host, Step::Answer, format!("its answer broke off: {}", root_cause(&error)));
         Ok(response.map(|body| body.into_data_stream().map_err(broken).boxed()))

@@ -45,7 +45,7 @@ use actix_web::dev::{ServiceRequest, ServiceResponse};
 use actix_web::http::StatusCode;
 use actix_web::http::header::HeaderMap;
 use actix_web::middleware::{Next, from_fn};
-use actix_web::{App, FromRequest, HttpRequest, HttpResponse, ResponseError, web};
+use actix_web::{FromRequest, HttpRequest, HttpResponse, ResponseError, web};
 use actix_ws::{Message as Frame, Session};
 use bytes::Bytes;
 use constant_time_eq::constant_time_eq;
@@ -548,13 +548,14 @@ fn serve_within(
         tls: api.key.server(),
         is_closed: Arc::default(),
     };
-    acceptor::serve(port, on_thread, || App::new().app_data(web::Data::new(api)).configure(configure))
+    let app = |config: &mut web::ServiceConfig| configure(config.app_data(web::Data::new(api)));
+    acceptor::serve(port, on_thread, app)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use actix_web::test;
+    use actix_web::{App, test};
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::TcpStream;
 

@@ -104,9 +104,16 @@ macro_rules! operations {
         }
 
         /// A write of any kind: one variant for each type that implements [`Operation`].
-        #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+        #[derive(Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
         pub enum Action {
             $(#[doc = concat!("See [`", stringify!($operation), "`].")] $operation($operation),)*
+        }
+
+        // A derived `clone` is inline, so each crate would compile it again, with all operations.
+        impl Clone for Action {
+            fn clone(&self) -> Self {
+                match self { $(Self::$operation(operation) => Self::$operation(Clone::clone(operation))),* }
+            }
         }
 
         impl Action {

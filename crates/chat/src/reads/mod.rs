@@ -92,7 +92,7 @@ macro_rules! reads {
         $($third:ident($third_read:ident) since $third_version:literal $($third_mark:ident)?,)*
     ) => {
         /// A read of any kind. Each `limit` is 1 to `PAGE_MAX`. The bounds `before` and `after` are exclusive.
-        #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+        #[derive(Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
         pub enum Query {
             $($first($first_read),)*
             /// Wraps a query with its caller.
@@ -101,6 +101,19 @@ macro_rules! reads {
             /// Wraps a query for a page of messages, and keeps only those that were posted in this period.
             During(Period, #[serde(deserialize_with = "wrapped")] Box<Self>),
             $($third($third_read),)*
+        }
+
+        // A derived `clone` is inline, so each crate would compile it again, with all reads.
+        impl Clone for Query {
+            fn clone(&self) -> Self {
+                match self {
+                    $(Self::$first(read) => Self::$first(Clone::clone(read)),)*
+                    Self::By(caller, query) => Self::By(caller.clone(), query.clone()),
+                    $(Self::$second(read) => Self::$second(Clone::clone(read)),)*
+                    Self::During(period, query) => Self::During(*period, query.clone()),
+                    $(Self::$third(read) => Self::$third(Clone::clone(read)),)*
+                }
+            }
         }
 
         dispatch! {

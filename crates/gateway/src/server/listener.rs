@@ -7,7 +7,7 @@ use crate::events::Events;
 use crate::limits::request::ClientLimits;
 use crate::server::dispatch::configure;
 use crate::service::ClientService;
-use actix_web::{App, web};
+use actix_web::web;
 use lockstep_net::acceptor::tls::Tls;
 use lockstep_net::acceptor::{self, Port, PortLimits, Server};
 use std::io;
@@ -67,6 +67,6 @@ pub fn serve(
     let connections = api.clients.clone();
     let is_closed = api.is_port_closed.clone();
     let port = Port { listener, limits, connections, tls, is_closed };
-    let app = || App::new().app_data(web::Data::new(site)).configure(configure);
+    let app = |config: &mut web::ServiceConfig| configure(config.app_data(web::Data::new(site)));
     Ok(ClientServer { server: acceptor::serve(port, on_thread, app)?, service, events, stop_delay })
 }

@@ -7,7 +7,7 @@ use crate::http::hosts::wants_html;
 use crate::service::no_primary;
 use actix_web::http::ConnectionType;
 use actix_web::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, ContentType, HeaderValue};
-use actix_web::{App, HttpRequest, HttpResponse, ResponseError, web};
+use actix_web::{HttpRequest, HttpResponse, ResponseError, web};
 use lockstep_net::Connections;
 use lockstep_net::acceptor::tls::Tls;
 use lockstep_net::acceptor::{self, Port, PortLimits, Server};
@@ -30,7 +30,10 @@ const LIMITS: PortLimits = PortLimits {
 /// Needs an actix system.
 pub fn serve(listener: TcpListener, tls: Option<Arc<Tls>>) -> std::io::Result<Server> {
     let port = Port { listener, limits: LIMITS, connections: Connections::default(), tls, is_closed: Arc::default() };
-    acceptor::serve(port, || {}, || App::new().default_service(web::to(answer)))
+    let app = |config: &mut web::ServiceConfig| {
+        config.default_service(web::to(answer));
+    };
+    acceptor::serve(port, || {}, app)
 }
 
 async fn answer(request: HttpRequest) -> HttpResponse {

@@ -2,7 +2,7 @@
 
 use super::Certificates;
 use actix_web::http::header::LOCATION;
-use actix_web::{App, HttpRequest, HttpResponse, web};
+use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_gateway::http::hosts::own_address;
 use lockstep_gateway::state::ClientApi;
 use lockstep_net::Connections;
@@ -26,7 +26,10 @@ const LIMITS: PortLimits = PortLimits {
 pub fn serve(listener: TcpListener, api: web::Data<ClientApi>) -> std::io::Result<Server> {
     let port =
         Port { listener, limits: LIMITS, connections: Connections::default(), tls: None, is_closed: Arc::default() };
-    acceptor::serve(port, || {}, || App::new().app_data(api).default_service(web::to(answer)))
+    let app = |config: &mut web::ServiceConfig| {
+        config.app_data(api).default_service(web::to(answer));
+    };
+    acceptor::serve(port, || {}, app)
 }
 
 async fn answer(api: web::Data<ClientApi>, request: HttpRequest) -> HttpResponse {

@@ -7,7 +7,7 @@
 //! client port closes its connection. In the opposite order, a client could reconnect just before the port closes, and
 //! lose its request. The web framework's own server also drops clients that are connected but not yet served.
 //!
-//! Not here: the answers (`api`, `peer/server.rs`, `metrics/server.rs`).
+//! Not here: the answers (`gateway`, `peer/server.rs`, `metrics/server.rs`).
 
 mod connection;
 mod pipelining;
@@ -17,18 +17,19 @@ mod upgraded;
 pub use connection::{Serving, count_activity, keep_alive, trust};
 
 use crate::Connections;
-use actix_http::body::{BoxBody, MessageBody};
+use actix_http::body::BoxBody;
 use actix_http::{HttpService, Request, Response};
 use actix_rt::Arbiter;
 use actix_rt::net::{TcpListener, TcpStream};
 use actix_service::{IntoServiceFactory, Service, ServiceFactory, fn_service};
+use actix_web::App;
 use actix_web::dev::{AppConfig, Extensions};
+use actix_web::web::ServiceConfig;
 use connection::{Connection, Open, begin_request};
 use futures_util::FutureExt;
 use pipelining::GatedStream;
 use std::cell::Cell;
 use std::convert::Infallible;
-use std::fmt::Debug;
 use std::future::poll_fn;
 use std::io;
 use std::net::SocketAddr;
@@ -116,21 +117,18 @@ impl Server {
 ///
 /// The thread calls `on_thread` first, so that the actor behind the app can run there too. A wake-up across threads
 /// costs more than a request.
-pub fn serve<A, S, B>(
+pub fn serve(
     port: Port,
     on_thread: impl FnOnce() + Send + 'static,
-    app: impl FnOnce() -> A + Send + 'static,
-) -> io::Result<Server>
-where
-    A: IntoServiceFactory<S, Request> + 'static,
-    S: ServiceFactory<Request, Config = AppConfig> + 'static,
-    S::Error: Into<Response<BoxBody>> + 'static,
-    S::InitError: Debug,
-    S::Response: Into<Response<B>> + 'static,
-    S::Service: 'static,
-    <S::Service as Service<Request>>::Future: 'static,
-    B: MessageBody + 'static,
-{
+    configure: impl FnOnce(&mut ServiceConfig) + Send + 'static,
+) -> io::Result<Server> {
+    start(port, Box::new(on_thread), Box::new(configure))
+}
+
+type Configure = Box<dyn FnOnce(&mut ServiceConfig) + Send>;
+
+/// Must not be generic. Each caller would compile its own HTTP server, and the program's crate would not optimise it.
+fn start(port: Port, on_thread: Box<dyn FnOnce() + Send>, configure: Configure) -> io::Result<Server> {
     port.listener.set_nonblocking(true)?;
     // After the death of a gateway, all its clients come at once. The kernel lowers this to `net.core.somaxconn`.
     socket2::SockRef::from(&port.listener).listen(i32::from(u16::MAX))?;
@@ -139,7 +137,7 @@ where
     Arbiter::new().spawn_fn(move || {
         on_thread();
         actix_rt::spawn(async move {
-            if let Err(error) = serve_here(port, app(), stop_requested).await {
+            if let Err(error) = serve_here(port, configure, stop_requested).await {
                 log::error!("a port closed after an error: {error}");
             }
             let _ = tell.send(()); // The handle may have been dropped.
@@ -149,20 +147,11 @@ where
     Ok(Server { stop, stopped })
 }
 
-async fn serve_here<A, S, B>(port: Port, app: A, stop_requested: oneshot::Receiver<Stop>) -> io::Result<()>
-where
-    A: IntoServiceFactory<S, Request>,
-    S: ServiceFactory<Request, Config = AppConfig> + 'static,
-    S::Error: Into<Response<BoxBody>> + 'static,
-    S::InitError: Debug,
-    S::Response: Into<Response<B>> + 'static,
-    S::Service: 'static,
-    <S::Service as Service<Request>>::Future: 'static,
-    B: MessageBody + 'static,
-{
+async fn serve_here(port: Port, configure: Configure, stop_requested: oneshot::Receiver<Stop>) -> io::Result<()> {
     let Port { listener, limits, connections, tls, is_closed } = port;
     let failed = || io::Error::other("cannot create the HTTP service");
-    let app = Rc::new(app.into_factory().new_service(AppConfig::default()).await.map_err(|_| failed())?);
+    let factory = App::new().configure(configure).into_factory();
+    let app = Rc::new(factory.new_service(AppConfig::default()).await.map_err(|_| failed())?);
     let call = move |mut request: Request| {
         begin_request(&mut request);
         app.call(request)
@@ -170,8 +159,7 @@ where
     let answer = call.clone();
     let upgrade = move |(request, framed)| {
         let answer = answer.clone();
-        let respond =
-            async move |request| answer(request).await.map_or_else(Into::into, |ok| ok.into().map_into_boxed_body());
+        let respond = async move |request| answer(request).await.map_or_else(Response::<BoxBody>::from, Response::from);
         // An error concerns only the client.
         upgraded::serve(request, framed, respond).map(|_| Ok::<(), Infallible>(()))
     };

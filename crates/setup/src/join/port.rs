@@ -5,7 +5,7 @@ use super::{Grant, PATH, RELEASE, Request};
 use crate::folder::Folder;
 use crate::portable::Portable;
 use crate::{Failure, network};
-use actix_web::{App, HttpResponse, web};
+use actix_web::{HttpResponse, web};
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_actors::wall_clock::now_s;
 use lockstep_chat::{Act, Label};
@@ -55,11 +55,11 @@ pub fn serve(
         is_closed: Arc::default(),
     };
     let source = web::Data::new(Source { folder, secret: settings.secret()?.as_str().to_owned(), service, cluster });
-    let app = || {
-        App::new()
+    let app = |config: &mut web::ServiceConfig| {
+        config
             .app_data(source)
             .app_data(web::JsonConfig::default().limit(REQUEST_BYTES_MAX))
-            .route(PATH, web::post().to(answer))
+            .route(PATH, web::post().to(answer));
     };
     acceptor::serve(port, || {}, app).map_err(|error| Failure(format!("the join port: {error}")))
 }
