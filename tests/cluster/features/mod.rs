@@ -7,6 +7,7 @@ mod assistants;
 mod attributes;
 mod backups;
 mod basic_calls;
+mod bench;
 mod calls;
 mod client_port;
 mod commands;

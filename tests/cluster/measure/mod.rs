@@ -3,7 +3,6 @@
 //! The benchmarks are ignored by default. They print their figures, and assert none.
 
 mod agents;
-mod bench;
 mod calls;
 mod company;
 mod failover;

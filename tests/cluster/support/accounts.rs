@@ -2,8 +2,13 @@
 
 use super::harness::{Cluster, Plan};
 use super::http::{Reply, Request};
+use super::peer_port::as_operator;
 use super::process::BINARY;
 use super::site::Ended;
+use lockstep_chat::{AddUser, CloseCluster, CreateToken, Label, Scope, TokenKind, UserName};
+use lockstep_gateway::auth::secrets;
+use lockstep_gateway::error::Failure;
+use lockstep_gateway::service::ClientService;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::process::Command;
@@ -20,17 +25,37 @@ pub fn operator(cluster: &Cluster, arguments: &[&str]) -> Value {
 /// A closed cluster with the admin ada and the member bob. Also returns an `Authorization` value for each role.
 pub fn closed(plan: Plan) -> (Cluster, BTreeMap<&'static str, String>) {
     let cluster = Cluster::ready(plan);
-    operator(&cluster, &["user", "add", "ada", "--admin"]);
-    operator(&cluster, &["user", "add", "bob"]);
+    let roles = [
+        ("admin", "ada", Scope::All),
+        ("member", "bob", Scope::All),
+        ("read", "bob", Scope::Read),
+        ("post", "bob", Scope::Post),
+    ];
     let mut tokens = BTreeMap::new();
-    for (name, user, scope) in
-        [("admin", "ada", "all"), ("member", "bob", "all"), ("read", "bob", "read"), ("post", "bob", "post")]
-    {
-        let made = operator(&cluster, &["token", "create", user, name, "--scope", scope]);
-        tokens.insert(name, format!("Bearer {}", made["token"].as_str().expect("a token")));
-    }
-    operator(&cluster, &["auth", "on"]);
+
+    as_operator(&cluster, async |service| {
+        create_user(service, "ada", true).await?;
+        create_user(service, "bob", false).await?;
+        for (role, user, scope) in roles {
+            tokens.insert(role, format!("Bearer {}", create_token(service, user, role, scope).await?));
+        }
+        service.write_as_operator(CloseCluster {}).await
+    });
     (cluster, tokens)
+}
+
+async fn create_user(service: &ClientService, user: &str, is_admin: bool) -> Result<(), Failure> {
+    let user = UserName::handle(user).expect("a handle");
+    let link = secrets::hash(&secrets::generate_link_secret().expect("a secret")).into();
+    service.write_as_operator(AddUser { user, is_admin, link }).await.map(drop)
+}
+
+async fn create_token(service: &ClientService, user: &str, name: &str, scope: Scope) -> Result<String, Failure> {
+    let user = UserName::handle(user).expect("a handle");
+    let secret = secrets::generate_token().expect("a secret");
+    let kind = TokenKind::Program { name: Label::new(name).expect("a name"), scope }.into();
+    service.write_as_operator(CreateToken { user, token: secrets::hash(&secret).into(), kind }).await?;
+    Ok(secret)
 }
 
 /// A signed-in user.
@@ -116,6 +141,8 @@ pub fn send(cluster: &Cluster, bearer: &str, (method, path): (&'static str, &str
 
 /// Returns the user's token.
 pub fn add_user(cluster: &Cluster, name: &str) -> String {
-    operator(cluster, &["user", "add", name]);
-    operator(cluster, &["token", "create", name, "phone"])["token"].as_str().expect("a token").to_owned()
+    as_operator(cluster, async |service| {
+        create_user(service, name, false).await?;
+        create_token(service, name, "phone", Scope::All).await
+    })
 }

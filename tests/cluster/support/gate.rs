@@ -14,15 +14,15 @@ use tokio::net::TcpSocket;
 /// The default timeout. It is generous, because the tests check results and not speed.
 pub const WIDE: Duration = Duration::from_secs(90);
 
-/// The processes that may run at once: on two cores, two clusters like the demo and a small one. With 1, the tests run
+/// The processes that may run at once: on two cores, three clusters like the demo. With 1, the tests run
 /// one at a time.
-const BUDGET: usize = 12;
+const BUDGET: usize = 15;
 
 /// The folders whose tests take the whole budget. They depend on timing, or use all cores themselves.
 const ALONE: [&str; 3] = ["containers::", "measure::", "timing::"];
 
 /// The share of the budget for the browsers of one test.
-const BROWSERS: usize = 3;
+const BROWSERS: usize = 4;
 
 static GATE: Gate = Gate::new(BUDGET);
 

@@ -45,6 +45,8 @@ pub const SMALL_WITH_EDITS: Plan = Plan { settings: "[channels]\nedit = true\n",
 /// One data node and two gateways.
 pub const TWO_GATEWAYS: Plan = Plan { gateways: 2, ..SMALL };
 
+pub(super) const SECRET: &str = "a-secret-of-these-tests-alone";
+
 /// Enough posts to show that the cluster serves.
 pub const SOME: u64 = 50;
 
@@ -77,7 +79,7 @@ pub struct Cluster {
     /// The header `Authorization` for the status and the final check. A closed cluster needs it.
     pub authorization: Option<String>,
     places: BTreeMap<u32, Place>,
-    seeds: Vec<SocketAddr>,
+    pub(super) seeds: Vec<SocketAddr>,
     // In the order of dropping: processes first, then their folder, then the next test's turn.
     folder: TempDir,
     _turn: gate::Turn,
@@ -88,8 +90,7 @@ impl Cluster {
     pub fn start(plan: Plan) -> Self {
         let turn = gate::enter_with(plan.nodes as usize + plan.gateways);
         let folder = TempDir::with_prefix("lockstep-test-").expect("a folder for the cluster");
-        std::fs::write(folder.path().join("secret"), "a secret of these tests alone\n".replace(' ', "-"))
-            .expect("secret");
+        std::fs::write(folder.path().join("secret"), format!("{SECRET}\n")).expect("secret");
         let mut cluster = Self {
             plan,
             nodes: BTreeMap::new(),

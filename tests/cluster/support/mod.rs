@@ -21,6 +21,7 @@ pub mod http;
 pub mod load;
 pub mod mailpit;
 pub mod page;
+pub mod peer_port;
 pub mod process;
 pub mod push_service;
 pub mod relay;

@@ -8,16 +8,12 @@ use crate::support::accounts::{Person, closed, job, operator};
 use crate::support::gate::{WIDE, enter_alone, eventually};
 use crate::support::harness::{Cluster, DEMO, Plan, SMALL, SMALL_WITH_EDITS, gateway_name};
 use crate::support::http::Request;
+use crate::support::peer_port::as_operator;
 use crate::support::process::{Process, Release};
 use crate::support::slack::{Socket, call};
 use awc::ws::Frame;
 use futures_util::{StreamExt, future::join_all};
-use lockstep_actors::gateway::{ClientCall, NodePort};
 use lockstep_chat::{ReadApps, ReadLateEvents, StoredApp, TypedRead, UserName};
-use lockstep_gateway::service::operator::caller;
-use lockstep_peer::calls::CallClient;
-use lockstep_protocol::ids::{Address, ViewNumber};
-use lockstep_protocol::operation::Answer;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -145,20 +141,9 @@ fn an_event_comes_again_after_its_conversation_has_gone_on() {
     web.texts_through("edited");
 }
 
-/// Asks the only data node at its peer port, because no call shows positions or late events.
-fn read_as_operator<R: TypedRead>(cluster: &Cluster, read: R) -> R::Answer {
-    let file = |name| std::fs::read_to_string(cluster.path(name)).expect("a file of the cluster");
-    let settings = file("node-1.toml");
-    let address = settings.lines().find_map(|line| line.strip_prefix("address = ")).expect("an address");
-    let call = ClientCall::Read(read.into().by(caller()));
-    let reply = actix_rt::System::new().block_on(async {
-        let client = CallClient::new(file("secret").trim(), "operator", None);
-        client.call(&Address::new(address.trim_matches('"')), ViewNumber(0), call).await
-    });
-    match reply.expect("a reply").answer {
-        Answer::Read(found, _) => R::decode(found).expect("the answer of this read"),
-        answer => panic!("{answer:?}"),
-    }
+/// No endpoint shows positions or late events.
+fn read_as_operator<R: TypedRead + Send>(cluster: &Cluster, read: R) -> R::Answer {
+    as_operator(cluster, async |service| service.read_as_operator(read).await)
 }
 
 /// The first post of `said` that the program has heard.
