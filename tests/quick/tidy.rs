@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
 mod circles;
 pub mod source;
@@ -61,9 +62,9 @@ fn sources(folders: &[&str]) -> Vec<Source> {
 }
 
 fn all_sources() -> Vec<Source> {
-    let all = sources(&["actors", "crates", "src", "tests", "tools"]);
-    assert!(all.len() > 20, "the sources are found, or this file checks nothing");
-    all
+    static ALL: LazyLock<Vec<Source>> = LazyLock::new(|| sources(&["actors", "crates", "src", "tests", "tools"]));
+    assert!(ALL.len() > 20, "the sources are found, or this file checks nothing");
+    ALL.clone()
 }
 
 /// Fails with every finding on a line of its own.

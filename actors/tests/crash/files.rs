@@ -6,23 +6,24 @@ use lockstep_protocol::ids::Timestamp;
 use std::fs::{self, File};
 use std::io;
 use std::path::Path;
+use std::sync::LazyLock;
 
 pub const COUNT: usize = 3;
 
 /// The second file is flushed once while it is written.
-fn files() -> [(Manifest, Vec<u8>); COUNT] {
+static FILES: LazyLock<[(Manifest, Vec<u8>); COUNT]> = LazyLock::new(|| {
     [10, 4 * PIECE_BYTES + 10, 20].map(|bytes| {
         let content = Vec::from_iter((0..bytes).map(|at| (at % 251) as u8));
         (Manifest::of(Timestamp(bytes.into()), &content), content)
     })
-}
+});
 
 /// Stores all files in `below/data`, and calls `acknowledge` after each. Stops at the first error.
 pub fn run(below: &Path, mut acknowledge: impl FnMut()) -> io::Result<()> {
     fs::create_dir(below.join("data"))?;
     File::open(below)?.sync_all()?;
     let folder = FileFolder::open(&below.join("data"))?;
-    for (manifest, content) in files() {
+    for (manifest, content) in FILES.iter() {
         for (number, piece) in (0..).zip(content.chunks(PIECE_BYTES as usize)) {
             folder.write(manifest.id, number, piece)?;
         }
@@ -39,5 +40,5 @@ pub fn objection(directory: &Path, acknowledged: usize) -> Option<String> {
         let is_due = number < acknowledged || folder.has_copy(&manifest.name());
         is_due && manifest.pieces().any(|piece| folder.read_copy(&piece).is_none())
     };
-    files().iter().enumerate().position(is_wrong).map(|number| format!("file {number} is not whole"))
+    FILES.iter().enumerate().position(is_wrong).map(|number| format!("file {number} is not whole"))
 }

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeSet;
 
+#[derive(Clone)]
 pub struct Source {
     /// Relative to the root.
     pub path: String,

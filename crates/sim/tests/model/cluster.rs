@@ -98,16 +98,6 @@ const FIRST_VIEW: u64 = 2;
 /// How long the cluster runs before the model begins.
 const BEFORE_US: u64 = 6_000_000;
 
-/// Feeds text to a hash.
-struct Print(blake3::Hasher);
-
-impl fmt::Write for Print {
-    fn write_str(&mut self, text: &str) -> fmt::Result {
-        self.0.update(text.as_bytes());
-        Ok(())
-    }
-}
-
 /// A peer message and its fingerprint.
 #[derive(Clone)]
 struct Posted {
@@ -116,9 +106,10 @@ struct Posted {
 }
 
 fn print(write: impl FnOnce(&mut dyn fmt::Write) -> fmt::Result) -> blake3::Hash {
-    let mut print = Print(blake3::Hasher::new());
-    write(&mut print).expect("hashing cannot fail");
-    print.0.finalize()
+    // BLAKE3 is several times faster on one long input than on its pieces.
+    let mut text = String::new();
+    write(&mut text).expect("a String takes all");
+    blake3::hash(text.as_bytes())
 }
 
 impl Step {
