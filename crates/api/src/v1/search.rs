@@ -105,8 +105,8 @@ async fn by_time(context: &Context<'_>, read: FindMessages) -> Answered<Search> 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lockstep_gateway::parse::names::direct_name;
     use lockstep_chat::{ChannelName, Refusal, UserName};
+    use lockstep_gateway::parse::names::direct_name;
 
     #[test]
     fn only_a_missing_direct_conversation_counts_as_no_hits() {
