@@ -123,7 +123,7 @@ fn a_first_offer_is_repeated_twice_before_the_page_names_the_cause() {
         window.fetch = async (address, options) => {
           if (!String(address).endsWith("/call") || !refusals) return send(address, options);
           refusals -= 1;
-          return Response.json({ code: "calls_unavailable" }, { status: 424 });
+          return Response.json({ code: "calls_unavailable", detail: "No server can carry the call now" }, { status: 424 });
         };"#;
     let (_cluster, [mut ada, _], _) = team_in_browsers(CALL_SETTINGS);
     ada.run(REFUSE_OFFERS);
