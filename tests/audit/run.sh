@@ -63,7 +63,7 @@ copy() {
 # argument holds the extra options for liveness runs.
 checks() {
     local protocol='-p lockstep-protocol -p lockstep-sim' actors='-p lockstep-actors'
-    local simulator="simulator:build $protocol --example seeds:run $protocol --example seeds -- 0 $seeds $2"
+    local simulator="simulator:build -p lockstep-sim --example seeds:run -p lockstep-sim --example seeds -- 0 $seeds $2"
     if [ "$mode" = simulator ]; then
         echo "${simulator//--example/--profile bench --example}"
         return
