@@ -94,7 +94,7 @@ fn flood(port: SocketAddr, token: &str, slots: &[&Kind], begun: Instant) -> Vec<
     while begun.elapsed() < FLOOD + 3 * TAIL {
         let kind = kind_at(slots, begun.elapsed());
         let request = Request::with_body(&kind.method, &kind.path, &Value::Null).spelt(kind.body.clone());
-        let status = client.send(&request.with("Authorization", token)).map_or(0, |reply| reply.status);
+        let status = client.send_unparsed(&request.with("Authorization", token)).map_or(0, |reply| reply.status);
         if begun.elapsed() < FLOOD {
             answers.push((kind.name, status));
         }

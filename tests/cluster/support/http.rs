@@ -117,6 +117,13 @@ impl Client {
 
     /// Asks once. After an error the next request takes a new connection.
     pub fn send(&mut self, request: &Request<'_>) -> Result<Reply> {
+        let mut reply = self.send_unparsed(request)?;
+        reply.json = serde_json::from_slice(&reply.body).unwrap_or(Value::Null);
+        Ok(reply)
+    }
+
+    /// Leaves `json` null. A load that parses large answers takes the cores from the servers that it measures.
+    pub fn send_unparsed(&mut self, request: &Request<'_>) -> Result<Reply> {
         let mut stream = match self.open.take() {
             Some(stream) => stream,
             None => self.connect(self.timeout)?,
@@ -163,7 +170,6 @@ fn read_reply(stream: &mut BufReader<TcpStream>) -> Result<Reply> {
     }
     let mut reply = Reply { status, headers, json: Value::Null, body: Vec::new() };
     reply.body = read_body(stream, &reply)?;
-    reply.json = serde_json::from_slice(&reply.body).unwrap_or(Value::Null);
     Ok(reply)
 }
 
