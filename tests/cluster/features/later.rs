@@ -103,6 +103,24 @@ fn reminders_and_keywords_reach_the_inbox_and_the_phone() {
 }
 
 #[test]
+fn a_burst_of_posts_with_keywords_loses_no_item() {
+    const POSTS: usize = 60;
+    let (cluster, tokens) = closed(SMALL);
+    let ada = Person(&cluster, &tokens["admin"]);
+    let bob = Person(&cluster, &tokens["member"]);
+    ada.posts("general", &json!({ "text": "first" }));
+    bob.does("POST", "/v1/channels/general/members", &json!({ "handle": "bob" }));
+    bob.does("PATCH", "/v1/me/notifications", &json!({ "keywords": ["deploy"] }));
+
+    // Scheduled messages fire together, so a page of events has more of them than their author's share.
+    let post = json!({ "text": "deploy", "at": in_seconds(3) });
+    for _ in 0..POSTS {
+        ada.does("POST", "/v1/channels/general/scheduled", &post);
+    }
+    eventually("an item for each post", || (bob.inbox("&list=mentions").len() == POSTS).then_some(()));
+}
+
+#[test]
 fn slacks_methods_schedule_list_and_delete() {
     let (cluster, tokens) = closed(SMALL);
     let bob = Person(&cluster, &tokens["member"]);

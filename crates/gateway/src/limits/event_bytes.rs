@@ -3,6 +3,7 @@
 //! An event carries its whole message, so a small request for a star can cause a large event. All events reach a gateway
 //! through one feed. Without this limit, one user could delay the events of everybody.
 
+use super::key::ClientKey;
 use super::semaphore::KeyedSemaphore;
 use super::table::{LARGE_WRITE_BYTES, LARGE_WRITE_HELD_PER_BYTE, LARGE_WRITES_MAX};
 use lockstep_chat::{Note, Outcome, Proof, UserName};
@@ -13,7 +14,7 @@ use tokio::sync::OwnedSemaphorePermit;
 /// The writes that a job makes for a user count apart. Otherwise a scheduled message would wait behind all requests of
 /// its author, and the timers of the others would wait for it.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct EventBytesLimit(Arc<KeyedSemaphore<(UserName, bool), LARGE_WRITES_MAX>>);
+pub(crate) struct EventBytesLimit(Arc<KeyedSemaphore<(ClientKey, bool), LARGE_WRITES_MAX>>);
 
 impl EventBytesLimit {
     /// Waits until the operation may be sent. Callers without a proof never wait, because nothing tells them apart.
@@ -21,7 +22,13 @@ impl EventBytesLimit {
         if operation.proof == Proof::Claimed || operation.action.weight() < LARGE_WRITE_BYTES {
             return None;
         }
-        self.0.take((operation.owner.user.clone(), operation.proof == Proof::Operator), 1).await
+
+        let user = &operation.owner.user;
+        let client = match operation.proof {
+            Proof::Token(hash) if *user == UserName::webhook() => ClientKey::Webhook(hash),
+            Proof::Token(_) | Proof::Claimed | Proof::Gateway | Proof::Operator => ClientKey::User(user.clone()),
+        };
+        self.0.take((client, operation.proof == Proof::Operator), 1).await
     }
 }
 
@@ -47,7 +54,7 @@ pub(crate) fn release(permit: OwnedSemaphorePermit, outcome: &Outcome) {
 mod tests {
     use super::*;
     use futures_util::FutureExt;
-    use lockstep_chat::{ChannelName, Message, Star, Text};
+    use lockstep_chat::{ChannelName, Message, Star, Text, TokenHash};
     use lockstep_protocol::ids::Timestamp;
     use lockstep_protocol::operation::ScopedKey;
 
@@ -59,6 +66,20 @@ mod tests {
 
         let _held = [Proof::Gateway; LARGE_WRITES_MAX].map(permit);
         assert!(permit(Proof::Gateway).is_none() && permit(Proof::Operator).is_some());
+    }
+
+    #[test]
+    fn each_webhook_has_places_of_its_own_and_the_tokens_of_a_person_share_theirs() {
+        for (name, is_free) in [("webhook", true), ("eve", false)] {
+            let limit = EventBytesLimit::default();
+            let star = Operation::new(ScopedKey::new(name, "key").expect("a key"), Star { id: Timestamp(1) });
+            let permit = |token: u8| {
+                limit.acquire(&star.clone().with_proof(Proof::Token(TokenHash([token; 32])))).now_or_never()
+            };
+
+            let _held = [1; LARGE_WRITES_MAX].map(permit);
+            assert_eq!([permit(1).is_some(), permit(2).is_some()], [false, is_free]);
+        }
     }
 
     #[test]

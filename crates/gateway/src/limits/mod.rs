@@ -8,6 +8,7 @@
 mod buckets;
 pub mod cpu;
 pub(crate) mod event_bytes;
+pub mod fair_map;
 pub mod key;
 pub mod logins;
 mod map;

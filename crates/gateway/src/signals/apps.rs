@@ -3,7 +3,7 @@
 //! Unlike presence, they are sent at once, and none replaces another.
 
 use super::seal_records::{SealRecords, Serial, Step, Surface, Verdict};
-use super::{ClientId, Notice, Signal, Signals, State};
+use super::{ClientId, Notice, Signal, Signals, State, packet};
 use crate::error::{ApiError, Failure};
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_chat::UserName;
@@ -111,7 +111,7 @@ impl Apps {
             self.unsent_bytes -= bytes;
             signals.push(signal);
         }
-        postcard::to_stdvec(&(SENDER, &signals)).ok().filter(|_| !signals.is_empty())
+        if signals.is_empty() { None } else { packet::encode(SENDER, signals) }
     }
 }
 
@@ -133,9 +133,10 @@ impl State {
             }
             AppSignal::Reply { call, reply } => answer(&mut apps.replies, call, reply),
             AppSignal::Step { call, step, shown } => {
+                let app = if let Step::Put { surface, .. } = &step { Some(surface.app.clone()) } else { None };
                 let verdict = apps.seal_records.apply(step);
                 if let Some(Shown { user, client, json }) = shown.filter(|_| verdict == Verdict::Done) {
-                    clients.tell(&Notice::OfApp { user, client, json: json.into() });
+                    clients.tell(&Notice::OfApp { app, user, client, json: json.into() });
                 }
                 answer(&mut apps.verdicts, call, verdict);
             }

@@ -1,14 +1,10 @@
 //! The clients at this gateway that send or want signals. A client is one tab or one app of a user.
 
-use super::AgentStatus;
-use bytestring::ByteString;
-use futures_channel::mpsc;
+use super::notices::{self, Notice};
 use lockstep_chat::{ChannelName, UserName};
-use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::{BuildHasher, RandomState};
-use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 /// A client repeats its state every 30 s.
@@ -17,8 +13,6 @@ pub(super) const ACTIVE_FOR: Duration = Duration::from_secs(75);
 const LASTING_FOR: Duration = Duration::from_secs(360);
 /// A further client of a user replaces the one that was silent for longest.
 const CLIENTS_MAX: usize = 20;
-/// A stream that is further behind loses notices.
-const NOTICES_MAX: usize = 64;
 
 /// A client chooses its id. Each user has ids of their own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -34,31 +28,6 @@ pub struct Interest {
     pub channel: Option<ChannelName>,
     /// The users whose presence the client shows.
     pub people: BTreeSet<UserName>,
-}
-
-/// A signal, as a client gets it.
-#[derive(Clone, Debug)]
-pub enum Notice {
-    Presence {
-        user: UserName,
-        is_active: bool,
-    },
-    Typing {
-        user: UserName,
-        channel: ChannelName,
-        thread: Option<Timestamp>,
-    },
-    /// For one client of the user, or for all.
-    OfApp {
-        user: UserName,
-        client: Option<ClientId>,
-        json: ByteString,
-    },
-    AppsChanged,
-    Status {
-        status: Arc<AgentStatus>,
-        lasts: Duration,
-    },
 }
 
 /// The hash of a user or of a conversation.
@@ -82,7 +51,7 @@ fn is_active(clients: &OfUser) -> bool {
 #[derive(Default)]
 struct Receivers {
     by_topic: BTreeSet<(Topic, u64)>,
-    streams: HashMap<u64, (UserName, mpsc::UnboundedSender<Notice>)>,
+    streams: HashMap<u64, (UserName, notices::Sender)>,
 }
 
 impl Receivers {
@@ -153,8 +122,8 @@ impl Clients {
         self.by_user.iter().filter(|(_, all)| is_active(all)).map(|(user, _)| user)
     }
 
-    pub(super) fn attach(&mut self, key: (&UserName, ClientId), now: Instant) -> mpsc::UnboundedReceiver<Notice> {
-        let (sender, notices) = mpsc::unbounded();
+    pub(super) fn attach(&mut self, key: (&UserName, ClientId), now: Instant) -> notices::Receiver {
+        let (sender, notices) = notices::channel();
         let (client, receivers) = self.entry(key, now);
         receivers.streams.insert(client.number, (key.0.clone(), sender));
         notices
@@ -209,8 +178,8 @@ impl Clients {
 
     fn send<'a>(&self, numbers: impl Iterator<Item = &'a u64>, except: Option<&UserName>, notice: &Notice) {
         let all = numbers.filter_map(|number| self.receivers.streams.get(number));
-        for (_, stream) in all.filter(|(owner, stream)| Some(owner) != except && stream.len() < NOTICES_MAX) {
-            let _ = stream.unbounded_send(notice.clone()); // A signal may be lost.
+        for (_, stream) in all.filter(|(owner, _)| Some(owner) != except) {
+            stream.send(notice.clone());
         }
     }
 }

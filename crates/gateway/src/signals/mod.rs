@@ -6,18 +6,19 @@
 mod apps;
 pub mod calls;
 mod clients;
+mod notices;
+mod packet;
 mod questions;
 mod seal_records;
 mod statuses;
 
 pub use apps::{Repeat, Shown, SocketLine, SocketReply, SocketRequest};
-pub use clients::{ClientId, Interest, Notice};
+pub use clients::{ClientId, Interest};
+pub use notices::Notice;
 pub use seal_records::{Serial, Step, Surface, Verdict};
 pub use statuses::{AgentStatus, Prompt, StatusPlace};
 
 use clients::{ACTIVE_FOR, Clients};
-use futures_channel::mpsc;
-use futures_util::StreamExt;
 use lockstep_actors::gateway::{GatewayHandle, SIGNAL_WAIT, SignalCursor};
 use lockstep_chat::{ChannelName, JobName, UserName};
 use lockstep_protocol::ids::Timestamp;
@@ -254,7 +255,7 @@ impl Signals {
             };
             // A longer gap means that this process stood still.
             self.state().listened += std::mem::replace(&mut since, Instant::now()).elapsed().min(SIGNAL_WAIT + RETRY);
-            let packets = page.packets.iter().filter_map(|packet| postcard::from_bytes(packet).ok());
+            let packets = page.packets.iter().filter_map(|packet| packet::decode(packet));
             let mut pause = PAUSE;
             for (from, signals) in packets.filter(|(from, _)| *from != self.0.id) {
                 self.hear_all(from, signals);
@@ -270,7 +271,7 @@ impl Signals {
 pub struct Listener {
     signals: Signals,
     user: UserName,
-    notices: mpsc::UnboundedReceiver<Notice>,
+    notices: notices::Receiver,
 }
 
 impl Listener {

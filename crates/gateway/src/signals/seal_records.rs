@@ -1,16 +1,17 @@
 //! The facts about seals that change: how often one was used, and which version of a view is current.
 //!
 //! Each gateway has a copy, and applies all steps in the order of the relay. So the copies agree without an owner.
-//! A gateway knows nothing from before its start. It then trusts the seal.
+//! A gateway knows nothing from before its start. It then trusts the seal, as after the loss of a record.
+//! Each record counts for the user who has caused it, and a full table drops from the user with the most.
 
 use super::ClientId;
+use crate::limits::fair_map::{Capacity, FairMap};
 use lockstep_chat::UserName;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 
-/// For each of the two tables. A further record displaces the oldest.
-const RECORDS_MAX: usize = 50_000;
+/// For each of the two tables.
+const RECORDS: Capacity = Capacity { entries_max: 50_000, share: 1_000 };
 const RANDOM_BITS: u32 = 10;
 
 /// An id that tells its time of creation, and sorts by it.
@@ -18,6 +19,9 @@ const RANDOM_BITS: u32 = 10;
 pub struct Serial(pub u64);
 
 impl Serial {
+    /// Older than each version. A new ephemeral message replaces only this one.
+    pub const NONE: Self = Self(0);
+
     pub fn fresh() -> Self {
         Self(lockstep_actors::wall_clock::now().0 << RANDOM_BITS | fastrand::u64(..1 << RANDOM_BITS))
     }
@@ -58,12 +62,12 @@ pub enum Step {
     Use {
         id: Serial,
         uses_max: u8,
+        /// The person of the seal. It is no part of the released encoding, so it travels behind it (`packet.rs`).
+        #[serde(skip)]
+        user: Option<UserName>,
     },
     /// Stores a surface, unless it has a later version than `replaces`.
-    Put {
-        surface: Surface,
-        replaces: Option<Serial>,
-    },
+    Put { surface: Surface, replaces: Option<Serial> },
     /// Also closes the views above it.
     Close(Serial),
     /// Takes back the uses of an id.
@@ -81,47 +85,92 @@ pub enum Verdict {
 
 #[derive(Default)]
 pub(super) struct SealRecords {
-    uses: BTreeMap<Serial, u8>,
-    /// `None` marks a closed one.
-    surfaces: BTreeMap<Serial, Option<Surface>>,
-}
-
-fn trim<T>(records: &mut BTreeMap<Serial, T>) {
-    while records.len() > RECORDS_MAX {
-        records.pop_first();
-    }
+    uses: FairMap<Option<UserName>, Serial, u8>,
+    /// The value `None` marks a closed one.
+    surfaces: FairMap<Option<UserName>, Serial, Option<Surface>>,
 }
 
 impl SealRecords {
     pub(super) fn apply(&mut self, step: Step) -> Verdict {
-        trim(&mut self.uses);
-        trim(&mut self.surfaces);
         match step {
             Step::CatchUp => {}
             Step::Release(id) => drop(self.uses.remove(&id)),
-            Step::Use { id, uses_max } => match self.uses.entry(id).or_default() {
-                uses if *uses >= uses_max => return Verdict::Ended,
-                uses => *uses += 1,
+            Step::Use { id, uses_max, user } => match self.uses.get(&id).copied().unwrap_or_default() {
+                uses if uses >= uses_max => return Verdict::Ended,
+                uses => self.uses.insert_within(RECORDS, user, id, uses + 1),
             },
             Step::Put { surface, replaces } => match self.surfaces.get(&surface.id) {
                 Some(None) => return Verdict::Ended,
                 Some(Some(known)) if replaces.is_some_and(|old| known.version > old) => {
                     return Verdict::Replaced(known.version);
                 }
-                Some(Some(_)) | None => drop(self.surfaces.insert(surface.id, Some(surface))),
+                Some(Some(_)) | None => self.put(surface, replaces),
             },
-            Step::Close(id) => {
-                self.surfaces.insert(id, None);
-                for (_, later) in self.surfaces.range_mut(id..) {
-                    later.take_if(|surface| surface.below.contains(&id));
-                }
-            }
+            Step::Close(id) => self.close(id),
         }
         Verdict::Done
+    }
+
+    /// An ephemeral message can come unasked. So it counts for its sender, until the person uses it.
+    fn put(&mut self, surface: Surface, replaces: Option<Serial>) {
+        let owner = if replaces == Some(Serial::NONE) { surface.app.clone() } else { surface.user.clone() };
+        self.surfaces.insert_within(RECORDS, Some(owner), surface.id, Some(surface));
+    }
+
+    fn close(&mut self, id: Serial) {
+        let owner = self.surfaces.entries().get(&id).and_then(|(owner, _)| owner.clone());
+        self.surfaces.insert_within(RECORDS, owner, id, None);
+
+        for later in self.surfaces.values_from(id) {
+            later.take_if(|surface| surface.below.contains(&id));
+        }
     }
 
     /// The newest first.
     pub(super) fn open_surfaces(&self) -> impl Iterator<Item = &Surface> {
         self.surfaces.values().rev().flatten()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const FLOOD: std::ops::Range<u64> = 2..2 + RECORDS.entries_max as u64;
+
+    fn put(id: u64, app_and_user: [&str; 2], replaces: Option<Serial>) -> Step {
+        let id = Serial(id);
+        let [app, user] = app_and_user.map(|name| UserName::new(name).expect("a name"));
+        let surface =
+            Surface { id, version: id, app, user, client: None, below: Vec::new(), external_id: String::new() };
+        Step::Put { surface, replaces }
+    }
+
+    #[test]
+    fn a_used_seal_stays_used_during_a_flood_of_another_user() {
+        let mut records = SealRecords::default();
+        let mut use_once =
+            |id, name: &str| records.apply(Step::Use { id: Serial(id), uses_max: 1, user: UserName::new(name).ok() });
+        use_once(1, "ada");
+        for id in FLOOD {
+            use_once(id, "eve");
+        }
+
+        assert_eq!([use_once(1, "ada"), use_once(2, "eve")], [Verdict::Ended, Verdict::Done]);
+    }
+
+    #[test]
+    fn a_closed_view_outlasts_the_views_and_ephemeral_messages_of_another_user() {
+        for (names, replaces) in [(["bot", "eve"], None), (["eve", "ada"], Some(Serial::NONE))] {
+            let mut records = SealRecords::default();
+            records.apply(put(1, ["bot", "ada"], None));
+            records.apply(Step::Close(Serial(1)));
+            for id in FLOOD {
+                records.apply(put(id, names, replaces));
+            }
+
+            assert_eq!(records.apply(put(1, ["bot", "ada"], None)), Verdict::Ended);
+            assert_eq!(records.surfaces.entries().len(), RECORDS.entries_max);
+        }
     }
 }

@@ -3,6 +3,7 @@
 //! Each gateway keeps these for a while, so that a person who opens the thread later sees them, too.
 
 use super::{ClientId, Notice, Signal, Signals, State, Topic};
+use crate::limits::fair_map::{Capacity, FairMap};
 use lockstep_chat::{ChannelName, Label, NotedMessage, UserName, thread_of};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -12,8 +13,8 @@ use std::time::{Duration, Instant};
 
 /// As in Slack.
 const STATUS_LIFE: Duration = Duration::from_secs(120);
-/// In one conversation. A further one replaces that of the oldest thread.
-const STATUSES_MAX: usize = 30;
+/// In one conversation. The agent with the most loses that of its oldest thread.
+const STATUSES: Capacity = Capacity { entries_max: 30, share: 2 };
 
 /// An agent in a thread.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -37,14 +38,16 @@ pub struct AgentStatus {
     pub prompts: Vec<Prompt>,
 }
 
+type OfConversation = FairMap<UserName, StatusPlace, (Arc<AgentStatus>, Instant)>;
+
 #[derive(Default)]
-pub(super) struct Statuses(BTreeMap<ChannelName, BTreeMap<StatusPlace, (Arc<AgentStatus>, Instant)>>);
+pub(super) struct Statuses(BTreeMap<ChannelName, OfConversation>);
 
 impl Statuses {
     pub(super) fn sweep(&mut self, now: Instant) {
         self.0.retain(|_, all| {
-            all.retain(|_, (_, ends_at)| *ends_at > now);
-            !all.is_empty()
+            all.retain(|(_, ends_at)| *ends_at > now);
+            !all.entries().is_empty()
         });
     }
 }
@@ -55,16 +58,14 @@ impl State {
         let all = self.statuses.0.entry(status.place.channel.clone()).or_default();
         all.remove(&status.place);
         if status.text.is_some() || !status.prompts.is_empty() {
-            if all.len() == STATUSES_MAX {
-                all.pop_first();
-            }
-            all.insert(status.place.clone(), (status.clone(), now + STATUS_LIFE));
+            let agent = status.place.user.clone();
+            all.insert_within(STATUSES, agent, status.place.clone(), (status.clone(), now + STATUS_LIFE));
         }
         self.clients.tell(&Notice::Status { status, lasts: STATUS_LIFE });
     }
 
     pub(super) fn repeat_statuses(&self, client: (&UserName, ClientId), channel: &ChannelName) {
-        for (status, ends_at) in self.statuses.0.get(channel).into_iter().flat_map(BTreeMap::values) {
+        for (status, ends_at) in self.statuses.0.get(channel).into_iter().flat_map(FairMap::values) {
             let lasts = ends_at.saturating_duration_since(Instant::now());
             self.clients.tell_one(client, &Notice::Status { status: status.clone(), lasts });
         }
@@ -95,5 +96,26 @@ impl Signals {
         if self.status_at(&place).is_some_and(|status| status.text.is_some()) {
             self.change_status(place, |status| status.text = None);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_agent_with_many_statuses_displaces_only_its_own() {
+        let signals = Signals::default();
+        let place = |thread| StatusPlace {
+            channel: ChannelName::new("general").expect("a name"),
+            thread: Some(Timestamp(thread)),
+            user: UserName::new(if thread == 0 { "ada" } else { "eve" }).expect("a name"),
+        };
+        for thread in 0..100 {
+            let status = AgentStatus { place: place(thread), text: Label::new("thinks").ok(), prompts: Vec::new() };
+            signals.state().hear_status(status, Instant::now());
+        }
+
+        assert_eq!([0, 70, 71].map(|thread| signals.status_at(&place(thread)).is_some()), [true, false, true]);
     }
 }

@@ -3,22 +3,24 @@
 //! It follows the events, and stores its position behind finished work only. Both writes are idempotent, so the next
 //! holder of the lease may repeat some.
 
+mod backlog;
 mod keywords;
 mod previews;
 
 use crate::pace::{BUSY_PAGE_EVENTS, FEED_WAIT, SAVE_INTERVAL};
+use backlog::Backlog;
 use futures_util::StreamExt;
 use futures_util::stream::{self, FuturesUnordered};
 use keywords::Keywords;
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_chat::JobName;
-use lockstep_chat::{Label, Progress, ReadPostWork, Saved, TypedWrite};
+use lockstep_chat::{Label, NoteKeywords, Progress, ReadPostWork, Saved, TypedWrite, UserName};
 use lockstep_gateway::error::Failure;
 use lockstep_gateway::job::lease::{Lease, Lost};
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn, due_event};
 use lockstep_gateway::service::setbacks::{Item, bug_apart};
 use lockstep_gateway::upkeep::Stored;
-use lockstep_protocol::feed::{Consumer, Feed, FeedEvent, Position, Subject};
+use lockstep_protocol::feed::{Consumer, Feed, FeedEvent, Page, Position, Subject};
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::OperationError;
 use lockstep_protocol::walls::Panicked;
@@ -47,6 +49,7 @@ struct Posts<'a> {
     lease: &'a Lease<'a>,
     previews: Previews<'a>,
     cursor: Cell<Cursor>,
+    backlog: RefCell<Backlog>,
     /// The cursor before the event of each running fetch, by the event's time.
     fetching: RefCell<BTreeMap<Timestamp, Cursor>>,
     /// The events since the last save. A finished fetch counts as `UNSAVED_EVENTS_MAX`.
@@ -83,6 +86,7 @@ impl Job for PostsJob {
             lease,
             previews: Previews::new(lease),
             cursor,
+            backlog: RefCell::default(),
             fetching: RefCell::default(),
             unsaved: Cell::default(),
         };
@@ -100,6 +104,7 @@ impl Job for PostsJob {
 
         tokio::select! {
             () = posts.follow(&started) => {}
+            () = posts.follow_backlog() => {}
             _ = posts.keep_progress() => {}
             () = fetches => {}
         }
@@ -123,9 +128,7 @@ impl Posts<'_> {
                     let new = page.events.iter().filter(|one| one.event.at > through && one.event.message().is_some());
                     self.handle(&Vec::from_iter(new), (page.through.index, (after, through)), &mut keywords, started)
                         .await;
-                    let newest = page.events.last().map_or(through, |last| through.max(last.event.at));
-                    self.cursor.set((Some(page.through), newest));
-                    self.unsaved.update(|count| count.saturating_add(page.events.len()));
+                    self.cursor.set(self.finish_page(&page, through));
                     if page.events.len() >= BUSY_PAGE_EVENTS {
                         continue;
                     }
@@ -135,6 +138,36 @@ impl Posts<'_> {
             }
             sleep(FEED_PAUSE).await;
         }
+    }
+
+    /// The second reader of `backlog.rs`.
+    async fn follow_backlog(&self) {
+        let mut keywords = Keywords::default();
+        loop {
+            let cursor = self.backlog.borrow_mut().resume();
+            let Some((after, through)) = cursor else {
+                sleep(FEED_PAUSE).await;
+                continue;
+            };
+
+            match self.lease.api.gateway.feed(Consumer::App, after, FEED_WAIT).await {
+                Some(Feed::Page(page)) => {
+                    let work = self.lease.read(ReadPostWork, page.through.index).await;
+                    keywords.refresh(self.lease, work.keywords_changed_at).await;
+                    let events = stream::iter(&page.events);
+                    events.for_each_concurrent(POSTS_AT_ONCE_MAX, |one| self.search_deferred(one, &keywords)).await;
+                    self.backlog.borrow_mut().pass(self.finish_page(&page, through));
+                }
+                Some(Feed::Reset) if after.is_some() => self.backlog.borrow_mut().pass((None, through)),
+                Some(Feed::Reset | Feed::Behind | Feed::NoEvents) | None => sleep(FEED_PAUSE).await,
+            }
+        }
+    }
+
+    /// Returns the cursor behind the page. `through` is the time of the last event before it.
+    fn finish_page(&self, page: &Page, through: Timestamp) -> Cursor {
+        self.unsaved.update(|count| count.saturating_add(page.events.len()));
+        (Some(page.through), page.events.last().map_or(through, |last| through.max(last.event.at)))
     }
 
     /// `entry` includes the events. The stored position stays at `cursor` until their previews are fetched.
@@ -154,6 +187,7 @@ impl Posts<'_> {
             return;
         }
 
+        self.backlog.borrow_mut().begin_page();
         let keywords = &*keywords;
         let searches = stream::iter(events).map(|one| self.search(one, keywords, work.has_previews));
         let mut searches = searches.buffered(POSTS_AT_ONCE_MAX);
@@ -169,7 +203,7 @@ impl Posts<'_> {
         let Subject::Message(message, _) = &one.subject else { return None };
         let item = Item::Post { author: message.user.clone(), event: one.id };
         let once = async || -> Result<Option<Wanted>, Panicked> {
-            for note in keywords.found_in(one) {
+            for note in self.found_in_turn(one, &message.user, keywords) {
                 write(self.lease, note).await?;
             }
             Ok(has_previews.then(|| self.previews.admit(one)).flatten())
@@ -177,6 +211,37 @@ impl Posts<'_> {
 
         let wanted = self.lease.api.service.setbacks.attempt(&item, once).await??;
         Some((one.event.at, item, wanted))
+    }
+
+    /// Finds nothing in a post beyond its author's share, and defers it.
+    fn found_in_turn(&self, one: &FeedEvent, author: &UserName, keywords: &Keywords) -> Vec<NoteKeywords> {
+        let mut backlog = self.backlog.borrow_mut();
+        if !backlog.has_turn(author) {
+            backlog.defer(author, one.id, self.cursor.get());
+            return Vec::new();
+        }
+
+        let notes = keywords.found_in(one);
+        if !notes.is_empty() {
+            backlog.count(author);
+        }
+        notes
+    }
+
+    async fn search_deferred(&self, one: &FeedEvent, keywords: &Keywords) {
+        let Subject::Message(message, _) = &one.subject else { return };
+        if !self.backlog.borrow().is_in_round(&message.user, one.id) {
+            return;
+        }
+
+        let item = Item::Post { author: message.user.clone(), event: one.id };
+        let once = async || -> Result<(), Panicked> {
+            for note in keywords.found_in(one) {
+                write(self.lease, note).await?;
+            }
+            Ok(())
+        };
+        self.lease.api.service.setbacks.attempt(&item, once).await;
     }
 
     async fn fetch(&self, (at, item, wanted): Fetch) {
@@ -193,7 +258,9 @@ impl Posts<'_> {
 
     /// All work before this cursor is done.
     fn finished(&self) -> Cursor {
-        self.fetching.borrow().values().next().copied().unwrap_or(self.cursor.get())
+        let fetched = self.fetching.borrow().values().next().copied().unwrap_or(self.cursor.get());
+        let order = |(position, through): &Cursor| (*through, position.as_ref().map(Position::sort_key));
+        self.backlog.borrow().cursors().chain([fetched]).min_by_key(order).unwrap_or(fetched)
     }
 
     async fn keep_progress(&self) -> Result<(), Lost> {

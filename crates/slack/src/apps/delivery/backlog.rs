@@ -8,7 +8,7 @@ use super::queue::Event;
 use crate::apps::app::App;
 use crate::methods::refused::SlackError;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{AppProgress, ChannelName};
+use lockstep_chat::{AppProgress, ChannelName, UserName};
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::feed::{Consumer, Feed, Page};
 use std::cell::RefCell;
@@ -45,7 +45,7 @@ impl<'a> Backlog<'a> {
     pub(super) async fn next(
         &mut self,
         wait: Duration,
-        has_room: impl Fn(&ChannelName) -> bool,
+        has_room: impl Fn(&ChannelName, &UserName) -> bool,
     ) -> Result<Vec<Event>, String> {
         self.advance();
         tokio::time::sleep(PAUSE).await;
@@ -88,7 +88,7 @@ impl<'a> Backlog<'a> {
         &mut self,
         mut page: Page,
         parked: Option<&ChannelName>,
-        has_room: impl Fn(&ChannelName) -> bool,
+        has_room: impl Fn(&ChannelName, &UserName) -> bool,
     ) -> Result<Vec<Event>, String> {
         if let Some(name) = parked {
             self.cursors.trim_for_parked(&mut page, name);

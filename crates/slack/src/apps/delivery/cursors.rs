@@ -5,7 +5,7 @@
 //! The app's position is that of the slowest cursor, so a crash loses nothing.
 
 use super::window::Window;
-use lockstep_chat::{AppProgress, ChannelName};
+use lockstep_chat::{AppProgress, ChannelName, UserName};
 use lockstep_protocol::feed::{Page, Position};
 use lockstep_protocol::ids::{Index, Timestamp};
 use std::collections::BTreeMap;
@@ -44,7 +44,8 @@ impl Cursor {
 
 pub(super) struct Cursors {
     main: Cursor,
-    parked: BTreeMap<ChannelName, Cursor>,
+    /// Each with the user whose change has found no room.
+    parked: BTreeMap<ChannelName, (UserName, Cursor)>,
     /// The unfinished events of cursors that have ended.
     rests: Vec<Window>,
 }
@@ -67,7 +68,7 @@ impl Cursors {
 
     /// The cursor of a parked conversation, or the main one.
     pub(super) fn of(&mut self, conversation: Option<&ChannelName>) -> &mut Cursor {
-        conversation.and_then(|name| self.parked.get_mut(name)).unwrap_or(&mut self.main)
+        conversation.and_then(|name| self.parked.get_mut(name)).map_or(&mut self.main, |(_, cursor)| cursor)
     }
 
     pub(super) fn has_parked(&self) -> bool {
@@ -80,17 +81,17 @@ impl Cursors {
     }
 
     /// The parked conversation that can go on, and is furthest behind.
-    pub(super) fn next_parked(&self, has_room: impl Fn(&ChannelName) -> bool) -> Option<ChannelName> {
-        let ready = self.parked.iter().filter(|(name, _)| has_room(name));
-        ready.min_by_key(|(_, cursor)| sort_key(cursor.after)).map(|(name, _)| name.clone())
+    pub(super) fn next_parked(&self, has_room: impl Fn(&ChannelName, &UserName) -> bool) -> Option<ChannelName> {
+        let ready = self.parked.iter().filter(|(name, (user, _))| has_room(name, user));
+        ready.min_by_key(|(_, (_, cursor))| sort_key(cursor.after)).map(|(name, _)| name.clone())
     }
 
     /// Parks the page's conversations that have no room, and takes the changes of all parked ones out.
-    pub(super) fn trim_for_main(&mut self, page: &mut Page, has_room: impl Fn(&ChannelName) -> bool) {
+    pub(super) fn trim_for_main(&mut self, page: &mut Page, has_room: impl Fn(&ChannelName, &UserName) -> bool) {
         page.events.retain(|change| {
             let name = change.event.change.channel();
-            if !self.parked.contains_key(name) && !has_room(name) {
-                self.parked.insert(name.clone(), self.main.fork());
+            if !self.parked.contains_key(name) && !has_room(name, &change.event.user) {
+                self.parked.insert(name.clone(), (change.event.user.clone(), self.main.fork()));
             }
             !self.parked.contains_key(name)
         });
@@ -108,12 +109,12 @@ impl Cursors {
     /// Ends the conversation's cursor if it has reached the main one.
     pub(super) fn unpark_if_current(&mut self, name: &ChannelName) {
         if sort_key(self.of(Some(name)).after) >= sort_key(self.main.after) {
-            self.rests.extend(self.parked.remove(name).map(|cursor| cursor.window));
+            self.rests.extend(self.parked.remove(name).map(|(_, cursor)| cursor.window));
         }
     }
 
     fn windows(&mut self) -> impl Iterator<Item = &mut Window> {
-        let cursors = self.parked.values_mut().chain([&mut self.main]);
+        let cursors = self.parked.values_mut().map(|(_, cursor)| cursor).chain([&mut self.main]);
         cursors.map(|cursor| &mut cursor.window).chain(&mut self.rests)
     }
 

@@ -1,6 +1,6 @@
 //! The job that delivers events. The holder of its lease runs one `worker` for each app, and stores their progress.
 //!
-//! Reading order: `retries` and `queue` (when an event comes), `backlog`, `cursors`, `window` and `listener` (where it
+//! Reading order: `retries`, `queue` and `turns` (when an event comes), `backlog`, `cursors`, `window` and `listener` (where it
 //! comes from), `late` (where it waits), `breaker`, `dispatcher` and `http` (to an address), `socket` (to a socket).
 
 mod backlog;
@@ -13,6 +13,7 @@ mod listener;
 pub(crate) mod queue;
 pub(crate) mod retries;
 mod socket;
+mod turns;
 mod window;
 mod worker;
 

@@ -3,20 +3,23 @@
 //! Not here: the pauses (`retries.rs`), and whether the app can take a try now (`breaker.rs`, `../unacknowledged.rs`).
 
 use super::retries::{Reason, RetryState, Stage};
-use lockstep_chat::ChannelName;
+use super::turns::Turns;
+use lockstep_chat::{ChannelName, UserName};
+use lockstep_gateway::limits::fair_map::FairMap;
 use lockstep_protocol::feed::FeedEvent;
 use lockstep_protocol::ids::Timestamp;
-use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 
-/// Reading stops at this many unfinished events, or at this many conversations with a waiting one.
+/// Reading stops at this many unfinished events.
 pub(crate) const EVENTS_MAX: usize = 25_000;
-const CONVERSATIONS_MAX: usize = 100;
 /// From this many unfinished events on, each conversation has only its share. So a failing one cannot fill the queue.
 const CROWDED: usize = 20_000;
-const SHARE: usize = (EVENTS_MAX - CROWDED) / CONVERSATIONS_MAX;
-/// Beyond this many late events, the oldest are given up. Bolt never acknowledges an event without a listener.
+const SHARE: usize = 50;
+/// A user's part of the places beyond `CROWDED`, in all conversations together, and of the late events.
+const SHARE_OF_USER: usize = 1_000;
+/// Beyond this many late events, some are given up. Bolt never acknowledges an event without a listener.
 const LATE_MAX: usize = 10_000;
 /// Even then an event stays late for this time, so that a short fault of a busy app loses nothing.
 const LATE_FOR_MIN: Duration = Duration::from_secs(600);
@@ -46,7 +49,7 @@ struct Pending {
     /// With the time of its reading. Only an event that is due at once has it, which bounds the memory.
     payload: Option<(String, Instant)>,
     retries: RetryState,
-    /// None during a try, and behind another event of its conversation.
+    /// None during a try, and before its turn.
     due: Option<(Stage, Instant)>,
     is_stored: bool,
 }
@@ -59,12 +62,14 @@ pub(crate) struct Queue {
     added: u64,
     /// How many events each conversation has, late ones included.
     counts: HashMap<ChannelName, usize>,
+    /// The events that have entered a crowded queue within the share of their conversation.
+    reserve: FairMap<UserName, u64, ()>,
     /// For each stage: the times of the next tries, with the events' numbers.
     due: [BTreeSet<(Instant, u64)>; 3],
     /// The events that are not late. None if no event waits for an earlier one, because a socket keeps their order.
-    conversations: Option<HashMap<ChannelName, VecDeque<u64>>>,
+    turns: Option<Turns>,
     /// When each late event became late.
-    late: BTreeMap<u64, Instant>,
+    late: FairMap<UserName, u64, Instant>,
     /// The numbers of the late events that the store lacks.
     unsaved: BTreeSet<u64>,
     /// The ids of finished events that the store may still have.
@@ -74,7 +79,7 @@ pub(crate) struct Queue {
 impl Queue {
     /// A queue in which an event waits for the earlier ones of its conversation, unless those are late.
     pub(super) fn by_conversation() -> Self {
-        Self { conversations: Some(HashMap::new()), ..Self::default() }
+        Self { turns: Some(Turns::default()), ..Self::default() }
     }
 
     pub(crate) fn count(&self) -> usize {
@@ -82,11 +87,15 @@ impl Queue {
     }
 
     pub(super) fn is_full(&self) -> bool {
-        self.count() >= EVENTS_MAX || self.conversations.as_ref().is_some_and(|all| all.len() >= CONVERSATIONS_MAX)
+        self.count() >= EVENTS_MAX || self.turns.as_ref().is_some_and(Turns::is_full)
     }
 
-    pub(super) fn has_room(&self, conversation: &ChannelName) -> bool {
-        self.count() < CROWDED || self.counts.get(conversation).is_none_or(|count| *count < SHARE)
+    pub(super) fn has_room(&self, conversation: &ChannelName, user: &UserName) -> bool {
+        self.count() < CROWDED || (self.is_below_share(conversation) && self.reserve.count_of(user) < SHARE_OF_USER)
+    }
+
+    fn is_below_share(&self, conversation: &ChannelName) -> bool {
+        self.counts.get(conversation).is_none_or(|count| *count < SHARE)
     }
 
     /// Whether each event has a time for its next try, so that no try is under way.
@@ -112,37 +121,48 @@ impl Queue {
         self.due[stage as usize].first().map(|(at, _)| *at)
     }
 
-    /// Returns the event's number, unless the event is known.
-    fn insert(&mut self, event: Pending) -> Option<u64> {
-        if self.numbers.contains_key(&event.id) {
+    /// Returns no number for a known event.
+    fn next_number(&mut self, id: u64) -> Option<u64> {
+        if self.numbers.contains_key(&id) {
             return None;
         }
         self.added += 1;
-        *self.counts.entry(event.change.event.change.channel().clone()).or_default() += 1;
-        self.numbers.insert(event.id, self.added);
-        self.events.insert(self.added, event);
         Some(self.added)
     }
 
-    pub(crate) fn add(&mut self, Event { id, payload, change }: Event, now: Instant) {
-        let channel = change.event.change.channel().clone();
-        let waits = self.conversations.as_ref().is_some_and(|all| all.contains_key(&channel));
-        let payload = (!waits).then_some((payload, now));
-        let event = Pending { id, change, payload, retries: RetryState::default(), due: None, is_stored: false };
-        let Some(number) = self.insert(event) else { return };
-        if let Some(conversations) = &mut self.conversations {
-            conversations.entry(channel).or_default().push_back(number);
+    fn insert(&mut self, number: u64, pending: Pending) {
+        let event = &pending.change.event;
+        if self.count() >= CROWDED && self.is_below_share(event.change.channel()) {
+            self.reserve.insert(event.user.clone(), number, ());
         }
-        if !waits {
+
+        *self.counts.entry(event.change.channel().clone()).or_default() += 1;
+        self.numbers.insert(pending.id, number);
+        self.events.insert(number, pending);
+    }
+
+    pub(crate) fn add(&mut self, Event { id, payload, change }: Event, now: Instant) {
+        let Some(number) = self.next_number(id) else { return };
+        let begins = match &mut self.turns {
+            Some(turns) => turns.enter(number, change.event.change.channel(), &change.event.user),
+            None => true,
+        };
+
+        let payload = begins.then_some((payload, now));
+        let event = Pending { id, change, payload, retries: RetryState::default(), due: None, is_stored: false };
+        self.insert(number, event);
+        if begins {
             self.schedule(number, Some((Stage::First, now)));
         }
     }
 
     /// Adds a late event from the store. It is due at once.
     pub(super) fn restore(&mut self, id: u64, change: Rc<FeedEvent>, now: Instant) {
+        let Some(number) = self.next_number(id) else { return };
+        self.late.insert(change.event.user.clone(), number, now);
+
         let event = Pending { id, change, payload: None, retries: RetryState::late(), due: None, is_stored: true };
-        let Some(number) = self.insert(event) else { return };
-        self.late.insert(number, now);
+        self.insert(number, event);
         self.schedule(number, Some((Stage::Late, now)));
     }
 
@@ -183,9 +203,10 @@ impl Queue {
         let age = Duration::from_micros(wall.0.saturating_sub(event.change.event.at.0));
         let Some(pause) = event.retries.fail(id, reason, age) else { return false };
         let stage = event.retries.stage();
+        let user = event.change.event.user.clone();
         self.schedule(number, Some((stage, from + pause)));
-        if stage == Stage::Late && !self.late.contains_key(&number) {
-            self.late.insert(number, from);
+        if stage == Stage::Late && self.late.get(&number).is_none() {
+            self.late.insert(user, number, from);
             self.unsaved.insert(number);
             self.obsolete.remove(&id);
             self.leave_conversation(number, from);
@@ -193,15 +214,11 @@ impl Queue {
         true
     }
 
-    /// Lets the next event of the conversation begin.
+    /// Lets the next events of the conversation and of the user begin.
     fn leave_conversation(&mut self, number: u64, now: Instant) -> Option<()> {
         let channel = self.events.get(&number)?.change.event.change.channel();
-        let conversations = self.conversations.as_mut()?;
-        let waiting = conversations.get_mut(channel)?;
-        waiting.pop_front_if(|first| *first == number)?;
-        match waiting.front().copied() {
-            Some(next) => self.schedule(next, Some((Stage::First, now))),
-            None => drop(conversations.remove(channel)),
+        for next in self.turns.as_mut()?.leave(number, channel) {
+            self.schedule(next, Some((Stage::First, now)));
         }
         Some(())
     }
@@ -213,6 +230,7 @@ impl Queue {
         if let Some(event) = self.events.remove(&number) {
             self.count_out(event.change.event.change.channel());
         }
+        self.reserve.remove(&number);
         self.unsaved.remove(&number);
         if self.late.remove(&number).is_some() {
             self.obsolete.insert(id);
@@ -226,10 +244,20 @@ impl Queue {
         }
     }
 
-    /// The id of a late event that must make room.
+    /// The id of a late event that must make room. The user with the most loses first.
+    ///
+    /// While the events of that user are too young, the others lose one only if they are too many by themselves.
     pub(super) fn surplus(&self, now: Instant) -> Option<u64> {
-        let (number, since) = self.late.first_key_value().filter(|_| self.late.len() > LATE_MAX)?;
-        self.events.get(number).filter(|_| now >= *since + LATE_FOR_MIN).map(|event| event.id)
+        let count = self.late.entries().len();
+        if count <= LATE_MAX {
+            return None;
+        }
+
+        let oldest = if count - self.late.count_of_largest() > LATE_MAX { self.late.oldest() } else { None };
+        let mut candidates = self.late.next_to_drop(SHARE_OF_USER).into_iter().chain(oldest).copied();
+        let number =
+            candidates.find(|number| self.late.get(number).is_some_and(|since| now >= *since + LATE_FOR_MIN))?;
+        self.events.get(&number).map(|event| event.id)
     }
 
     /// Begins again for another socket: in their order with the events that are not late. No try counts.

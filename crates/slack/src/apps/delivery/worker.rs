@@ -60,7 +60,7 @@ impl AppWorker {
             sleep(POLL).await;
             return Ok(());
         }
-        let batch = backlog.next(wait, |conversation| self.queue.borrow().has_room(conversation)).await?;
+        let batch = backlog.next(wait, |conversation, user| self.queue.borrow().has_room(conversation, user)).await?;
         let mut queue = self.queue.borrow_mut();
         let progress = &mut *self.progress.borrow_mut();
         for event in batch {
@@ -118,7 +118,7 @@ impl AppWorker {
         }
     }
 
-    /// Gives up the oldest of too many late events. Call it only after a failed try, so that an outage costs none.
+    /// Gives up the surplus of late events. Call it only after a failed try, so that an outage costs none.
     pub(super) fn make_room(&self) {
         let surplus = || self.queue.borrow().surplus(Instant::now());
         while let Some(id) = surplus() {

@@ -108,7 +108,7 @@ impl SlackRequest<'_> {
         });
         let shown = Shown { user: user.clone(), client: None, json: signal.to_string() };
         charge_for(self.api, &self.me, user, shown.json.len())?;
-        let step = Step::Put { surface: kept.surface, replaces: (!replaces).then_some(Serial(0)) };
+        let step = Step::Put { surface: kept.surface, replaces: (!replaces).then_some(Serial::NONE) };
         match self.api.signals.agree(step, Some(shown)).await? {
             Verdict::Ended if replaces => Err(SlackError::new("message_not_found")),
             Verdict::Done | Verdict::Ended | Verdict::Replaced(_) => Ok(()),

@@ -213,8 +213,8 @@ fn charge_for(api: &ClientApi, sender: &UserName, person: &UserName, bytes: usiz
 }
 
 /// Counts one use of `id` at all gateways. Returns false if it is used up.
-async fn try_use(api: &ClientApi, id: Serial, uses_max: u8) -> Result<bool, ApiError> {
-    Ok(api.signals.agree(Step::Use { id, uses_max }, None).await? == Verdict::Done)
+async fn try_use(api: &ClientApi, person: &UserName, id: Serial, uses_max: u8) -> Result<bool, ApiError> {
+    Ok(api.signals.agree(Step::Use { id, uses_max, user: Some(person.clone()) }, None).await? == Verdict::Done)
 }
 
 /// One interaction of a person who may write.

@@ -174,7 +174,7 @@ impl Grant {
 
     /// Sets a mark at all gateways. Returns whether it is new.
     async fn mark(&self, api: &ClientApi, mark: Mark) -> Result<bool, ApiError> {
-        try_use(api, Serial(self.id.0 + mark as u64), 1).await
+        try_use(api, &self.user, Serial(self.id.0 + mark as u64), 1).await
     }
 
     /// Unlike `chat.update`, it keeps no old blocks or attachments.
@@ -245,7 +245,7 @@ async fn receive(ForeignRequest { api, variables, request, payload }: ForeignReq
     }
     caller::admit(api, request, Some(client_key(&grant.app)))?;
     let sent = Parameters::of_webhook(api, request, payload).await?;
-    if !try_use(api, grant.id, USES_MAX).await? {
+    if !try_use(api, &grant.user, grant.id, USES_MAX).await? {
         return Err(SlackError::new("used_url"));
     }
     grant.respond(&grant.request(api, sent)).await

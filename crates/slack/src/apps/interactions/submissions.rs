@@ -32,7 +32,7 @@ impl Person<'_> {
             json!({ "view": view, "response_urls": [], "trigger_id": self.trigger(&app, stack_of(&surface))? });
         // The version is taken before the app is asked, so that only one of several submissions at once reaches it.
         let version = surface.version;
-        if !try_use(self.api, version, 1).await? {
+        if !try_use(self.api, &self.user, version, 1).await? {
             return Err(outdated());
         }
         let submitted = self.send_submission(&app, surface, payload).await;

@@ -172,7 +172,7 @@ impl SlackRequest<'_> {
         let below = if is_pushed { stack } else { Vec::new() };
         let surface = Surface { id, version: id, app, user, client: Some(client), below, external_id: String::new() };
         let view = View::new(surface, &self.sent_view().await?)?;
-        if !try_use(self.api, id, 1).await? {
+        if !try_use(self.api, &view.surface.user, id, 1).await? {
             return Err(SlackError::new("exchanged_trigger_id"));
         }
         let signal = view.signal(self.api, if is_pushed { "push" } else { "open" })?;

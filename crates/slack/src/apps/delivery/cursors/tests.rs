@@ -29,7 +29,7 @@ impl Reader {
     }
 
     /// Reads one page, and returns the ids of its events.
-    fn read(&mut self, parked: Option<&ChannelName>, has_room: impl Fn(&ChannelName) -> bool) -> Vec<u64> {
+    fn read(&mut self, parked: Option<&ChannelName>, has_room: impl Fn(&ChannelName, &UserName) -> bool) -> Vec<u64> {
         let after = self.cursors.of(parked).after.expect("a position");
         let changes = (1..).zip(&self.history).skip(after.index.0 as usize).take(PAGE);
         let events = Vec::from_iter(changes.map(|(number, at)| FeedEvent { id: position(number), ..change(*at) }));
@@ -57,18 +57,18 @@ impl Reader {
 #[test]
 fn a_conversation_without_room_waits_alone_and_holds_the_position() {
     let mut reader = Reader::new(&[0, 1, 0, 1, 0, 1, 0, 1, 1, 0]);
-    let is_other = |one: &ChannelName| *one != name(0);
-    assert_eq!(reader.read(None, |_| true), [1, 2, 3, 4]);
+    let is_other = |one: &ChannelName, _: &UserName| *one != name(0);
+    assert_eq!(reader.read(None, |_, _| true), [1, 2, 3, 4]);
     assert_eq!(reader.read(None, is_other), [6, 8]);
-    assert_eq!(reader.read(None, |_| true), [9], "a later change must not overtake the skipped ones");
+    assert_eq!(reader.read(None, |_, _| true), [9], "a later change must not overtake the skipped ones");
     assert_eq!(reader.finish(&[1, 2, 3, 4, 6, 8, 9]), 4);
     assert_eq!(reader.cursors.next_parked(is_other), None);
-    assert_eq!(reader.cursors.next_parked(|_| true), Some(name(0)));
+    assert_eq!(reader.cursors.next_parked(|_, _| true), Some(name(0)));
 
     reader.history.extend([0, 1]);
-    assert_eq!(reader.read(Some(&name(0)), |_| true), [5, 7]);
-    assert_eq!(reader.read(Some(&name(0)), |_| true), [10]);
-    assert_eq!(reader.read(None, |_| true), [11, 12]);
+    assert_eq!(reader.read(Some(&name(0)), |_, _| true), [5, 7]);
+    assert_eq!(reader.read(Some(&name(0)), |_, _| true), [10]);
+    assert_eq!(reader.read(None, |_, _| true), [11, 12]);
     assert_eq!(reader.finish(&[5, 7, 11, 12]), 8, "the ended cursor has an unfinished event");
     assert!(!reader.cursors.is_settled());
     assert_eq!(reader.finish(&[10]), 12);
@@ -86,7 +86,7 @@ fn each_change_is_read_once_and_in_order_whenever_conversations_have_room() {
         let mut stored = 0;
         for _ in 0..2_000 {
             let full = name(random.usize(..4));
-            let has_room = |one: &ChannelName| *one != full;
+            let has_room = |one: &ChannelName, _: &UserName| *one != full;
             let parked = reader.cursors.next_parked(has_room).filter(|_| random.bool());
             let ids = reader.read(parked.as_ref(), has_room);
             read.extend(&ids);

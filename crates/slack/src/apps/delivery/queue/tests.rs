@@ -1,7 +1,7 @@
 //! Tests of the queue's order and limits. All events happen at the time 0.
 
+use super::super::turns::PLACES_OF_USER;
 use super::*;
-use lockstep_chat::UserName;
 use lockstep_protocol::feed::{Change, Event as StoredEvent, Subject};
 
 const MINUTE: Duration = Duration::from_secs(60);
@@ -15,6 +15,13 @@ pub(crate) fn change(conversation: usize) -> FeedEvent {
 
 pub(crate) fn event(id: u64, conversation: usize) -> Event {
     Event { id, payload: String::new(), change: change(conversation).into() }
+}
+
+/// An event in a conversation of its own.
+fn event_of(user: &str, id: usize) -> Event {
+    let mut change = change(id);
+    change.event.user = UserName::new(user).expect("a name");
+    Event { id: id as u64, payload: String::new(), change: change.into() }
 }
 
 fn take_all(queue: &mut Queue, stage: Stage, now: Instant) -> Vec<u64> {
@@ -69,7 +76,8 @@ fn only_events_that_are_late_for_ten_minutes_make_room() {
 fn a_crowded_queue_has_room_only_for_conversations_below_their_share() {
     let mut queue = Queue::by_conversation();
     let now = Instant::now();
-    let room = |queue: &Queue| [0, 1, 2].map(|n| queue.has_room(change(n).event.change.channel()));
+    let room =
+        |queue: &Queue| [0, 1, 2].map(|n| queue.has_room(change(n).event.change.channel(), &UserName::anonymous()));
     (0..SHARE as u64).for_each(|id| queue.add(event(id, 1), now));
     (SHARE..CROWDED - 1).for_each(|id| queue.add(event(id as u64, 0), now));
     assert_eq!(room(&queue), [true; 3]);
@@ -104,4 +112,49 @@ fn an_event_that_has_waited_keeps_no_text() {
     queue.remove(1, now);
     assert!(queue.take(Stage::First, now).is_some_and(|second| second.id == 2 && second.payload.is_none()));
     assert!(queue.take(Stage::First, now + 2 * FRESH_FOR).is_some_and(|third| third.payload.is_none()));
+}
+
+#[test]
+fn a_user_with_many_conversations_takes_half_of_the_places() {
+    let mut queue = Queue::by_conversation();
+    let now = Instant::now();
+    (0..200).for_each(|id| queue.add(event_of("eve", id), now));
+    assert_eq!((take_all(&mut queue, Stage::First, now).len(), queue.is_full()), (PLACES_OF_USER, false));
+
+    queue.add(event_of("ada", 200), now);
+    queue.add(event(201, 7), now);
+    assert_eq!(take_all(&mut queue, Stage::First, now), [200]);
+    queue.remove(7, now);
+    assert_eq!(take_all(&mut queue, Stage::First, now), [PLACES_OF_USER as u64, 201]);
+
+    (300..400).for_each(|id| queue.add(event_of("bob", id), now));
+    assert!(queue.is_full());
+}
+
+#[test]
+fn a_user_with_many_conversations_cannot_fill_a_crowded_queue() {
+    let mut queue = Queue::default();
+    let now = Instant::now();
+    let has_room = |queue: &Queue, user: &str| {
+        queue.has_room(change(0).event.change.channel(), &UserName::new(user).expect("a name"))
+    };
+    (0..CROWDED + SHARE_OF_USER).for_each(|id| queue.add(event_of("eve", id), now));
+    assert_eq!([has_room(&queue, "eve"), has_room(&queue, "ada")], [false, true]);
+
+    queue.remove(CROWDED as u64, now);
+    assert!(has_room(&queue, "eve"));
+}
+
+#[test]
+fn the_user_with_the_most_late_events_loses_first() {
+    let mut queue = Queue::default();
+    let start = Instant::now();
+    let later = start + LATE_FOR_MIN;
+    let add = |queue: &mut Queue, user: &str, id: usize, at| queue.restore(id as u64, event_of(user, id).change, at);
+    add(&mut queue, "ada", 0, start);
+    (1..=LATE_MAX).for_each(|id| add(&mut queue, "eve", id, later));
+    assert_eq!([queue.surplus(later), queue.surplus(later + LATE_FOR_MIN)], [None, Some(1)]);
+
+    (1..=LATE_MAX).for_each(|id| add(&mut queue, "bob", LATE_MAX + id, later));
+    assert_eq!(queue.surplus(later), Some(0), "the others are too many by themselves");
 }
