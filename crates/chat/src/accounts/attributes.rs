@@ -109,6 +109,11 @@ impl AccountAttribute {
         }
     }
 
+    /// No profile shows `RefusesGuests`. Its event would be a failed delivery for a new app, which does not run yet.
+    fn is_announced(&self) -> bool {
+        self.rules().is_public && !matches!(self, Self::RefusesGuests(_))
+    }
+
     /// Whether the attribute changes together with other records, so that `SetAccountAttribute` must not set it.
     pub(crate) fn has_own_operation(&self) -> bool {
         matches!(self, Self::Picture(_) | Self::Email(_) | Self::NewEmail(_))
@@ -149,10 +154,10 @@ pub(crate) fn set(
 ) -> Result<()> {
     let mut attributes = of(context.store, user)?;
     let changed = changes.into_iter().filter(|change| attributes.set(change.clone()));
-    let Some(is_public) = changed.map(|change| change.rules().is_public).max() else { return Ok(()) };
+    let Some(is_announced) = changed.map(|change| change.is_announced()).max() else { return Ok(()) };
     context.store.set(keys::account_attributes(user), (!attributes.is_empty()).then(|| encode(&attributes)));
     let user = user.clone();
-    context.emit(if is_public { Change::UserChanged { user } } else { Change::PreferencesChanged { user } });
+    context.emit(if is_announced { Change::UserChanged { user } } else { Change::PreferencesChanged { user } });
     Ok(())
 }
 

@@ -30,6 +30,15 @@ fn an_admin_sets_the_kind_of_an_account_and_every_read_of_the_account_shows_it()
     assert_eq!((kinds(&cluster, 10, None), cluster.count(b'D')), (vec![None; 3], 0));
 }
 
+#[test]
+fn keeping_guests_from_an_app_is_no_change_of_a_profile() {
+    let mut cluster = Cluster::team(12);
+    let attribute = AccountAttribute::RefusesGuests(Some(true)).into();
+    cluster.by("ada", SetAccountAttribute { user: user("bob"), attribute }).expect("set");
+
+    assert_eq!(cluster.changes(), [Change::PreferencesChanged { user: user("bob") }]);
+}
+
 /// Programs of cluster version 9 know neither the wrapper nor the operation.
 #[test]
 fn answers_without_attributes_have_no_wrapper() {

@@ -14,6 +14,7 @@ import { More, usePages } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
 import { useWatch } from "../ui/watch.js";
 import { AppDetails, appState, manifestField, showCredentials } from "./app.js";
+import { canKeepGuestsFromApps } from "./compat/v11.js";
 import { AdminTable, column, Lead } from "./parts.js";
 /** @import { App } from "../../api/types.js" */
 
@@ -63,7 +64,8 @@ function NewApp({ close, onCreated }) {
         onChange: () => setSeesAll(true),
       }),
     ),
-    seesAll && h(Check, { name: "noGuests", value: "on", label: t("Keep guests from the app"), defaultChecked: true }),
+    seesAll && canKeepGuestsFromApps() &&
+      h(Check, { name: "noGuests", value: "on", label: t("Keep guests from the app"), defaultChecked: true }),
   );
 }
 
