@@ -27,8 +27,10 @@ impl Operator {
     /// Lets a command of several steps fail before its first one.
     pub async fn require_version(&self, version: u16) -> Result<(), Failure> {
         let report = self.report_when(|report| report.primary().is_some()).await;
-        let primary = report.primary().ok_or_else(|| Failure::unavailable(&report))?;
+        if report.primary().is_none() {
+            return Err(Failure::unavailable(&report));
+        }
 
-        if primary.cluster_version < version { Err(Failure::needs_upgrade()) } else { Ok(()) }
+        Ok(lockstep_gateway::compat::require_version(&report, version)?)
     }
 }

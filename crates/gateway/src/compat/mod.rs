@@ -10,9 +10,10 @@ pub(crate) mod v9;
 
 use crate::endpoint::Context;
 use crate::error::{ApiError, Failure};
-use crate::service::ClientService;
 use crate::service::vault::Vaulted;
-use lockstep_chat::TypedRead;
+use crate::service::{ClientService, no_primary};
+use lockstep_actors::gateway::ClusterReport;
+use lockstep_chat::{ReadAccess, TypedRead};
 use lockstep_protocol::operation::OperationError;
 
 /// A read, or a record of the vault, whose data an older cluster version cannot have.
@@ -43,7 +44,19 @@ pub fn if_supported<T, E: Unsupported>(result: Result<T, E>) -> Result<Option<T>
     }
 }
 
+/// Lets work of several steps fail before its first one.
+pub fn require_version(report: &ClusterReport, version: u16) -> Result<(), Failure> {
+    let primary = report.primary().ok_or_else(no_primary)?;
+    if primary.cluster_version < version { Err(Failure::Operation(OperationError::UpgradeUnfinished)) } else { Ok(()) }
+}
+
 impl ClientService {
+    /// Like the function of this name, but it waits through a failover.
+    pub async fn require_version(&self, version: u16) -> Result<(), Failure> {
+        self.read_as_operator(ReadAccess).await?;
+        require_version(&self.cluster().await, version)
+    }
+
     pub async fn read_or_empty<R>(&self, read: R) -> Result<R::Answer, Failure>
     where
         R: TypedRead<Answer: Default> + EmptyBefore,

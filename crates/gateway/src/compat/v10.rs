@@ -43,7 +43,7 @@ impl EmptyBefore for TeamSettings {}
 
 /// Version 10 has no bot that could tell the admins of a problem.
 pub fn has_own_bot(report: &ClusterReport) -> bool {
-    report.primary().is_some_and(|primary| primary.cluster_version >= PrepareOwnBot::SINCE)
+    super::require_version(report, PrepareOwnBot::SINCE).is_ok()
 }
 
 impl TeamSettings {

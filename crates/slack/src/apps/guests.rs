@@ -2,8 +2,7 @@
 //!
 //! `methods/events.rs` enforces it for events, and `interactions` for clicks and views.
 
-use crate::compat::v11;
-use lockstep_chat::{AccountAttribute, SetAccountAttribute, UserName};
+use lockstep_chat::{AccountAttribute, Action, SetAccountAttribute, UserName};
 use lockstep_gateway::error::Failure;
 use lockstep_gateway::service::ClientService;
 
@@ -17,7 +16,7 @@ impl GuestRule {
         let attribute = AccountAttribute::RefusesGuests((!serves_guests).then_some(true)).into();
         let rule = SetAccountAttribute { user: app.clone(), attribute };
 
-        v11::require_guest_rule(service, &rule).await?;
+        service.require_version(Action::from(rule.clone()).since()).await?;
         Ok(Self(Some(rule)))
     }
 

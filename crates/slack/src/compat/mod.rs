@@ -1,4 +1,3 @@
 //! The answers of Slack's API for a cluster whose upgrade is unfinished. `lockstep_gateway::compat` has the rules.
 
 pub(crate) mod v10;
-pub(crate) mod v11;

@@ -13,6 +13,7 @@ use crate::cli::data::repository::Access;
 use clap::Args;
 use lockstep_console::output::{complain, say};
 use lockstep_console::typed_path;
+use lockstep_gateway::compat::v11::REPLACE_BUCKET_SINCE;
 use lockstep_gateway::service::files::bucket::{BucketChoice, Phase};
 use lockstep_outgoing::bucket::{Bucket, BucketSettings};
 use lockstep_outgoing::http::Policy;
@@ -52,10 +53,10 @@ impl Arguments {
         let policy = team.own.outgoing_policy()?;
         let settings = self.access.bucket(address, &policy).await?;
         let before: BucketChoice = service.read_vault().await?;
-        if !self.replace {
+        if self.replace {
+            team.operator.require_version(REPLACE_BUCKET_SINCE).await?;
+        } else {
             require_no_other(&before, &settings)?;
-        } else if !service.can_replace_bucket().await? {
-            return Err(Failure::new("--replace needs a finished upgrade. Run `lockstep upgrade` first"));
         }
 
         prepare(&Place::Bucket(settings.clone()), &policy, "deleted files").await?;
