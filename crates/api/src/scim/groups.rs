@@ -2,11 +2,15 @@
 
 use super::schema::Kind;
 use super::{Error, Resources, Scim, parse_stored, with_times};
+use futures_util::future::try_join_all;
 use lockstep_chat::{AddGroup, Group, GroupChange, ReadGroups, ReadListings, Source, UserName};
 use lockstep_gateway::parse::names::fresh_key;
 use lockstep_gateway::provisioning::{self, editor, label, new_group};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
+
+/// Reads that run together share their round trip.
+const READS_AT_ONCE: usize = 32;
 
 pub(super) struct Groups;
 
@@ -44,12 +48,13 @@ async fn take_members(
 ) -> Result<BTreeSet<UserName>, Error> {
     let listed = resource.as_object_mut().and_then(|all| all.remove("members")).unwrap_or_default();
     let named = listed.as_array().into_iter().flatten().filter_map(|one| UserName::new(one["value"].as_str()?).ok());
-    let mut members = BTreeSet::new();
-    for user in named {
-        let is_listed = async || scim.service.read_as_operator(ReadListings::OfUser(user.clone())).await;
-        if present.binary_search(&user).is_ok() || is_listed().await?.iter().any(|one| one.source == Source::Scim) {
-            members.insert(user);
-        }
+    let (known, new): (Vec<_>, Vec<_>) = named.partition(|user| present.binary_search(user).is_ok());
+
+    let mut members = BTreeSet::from_iter(known);
+    for users in new.chunks(READS_AT_ONCE) {
+        let reads = users.iter().map(|user| scim.service.read_as_operator(ReadListings::OfUser(user.clone())));
+        let listings = try_join_all(reads).await?.into_iter().flatten();
+        members.extend(listings.filter(|one| one.source == Source::Scim).map(|one| one.user));
     }
     Ok(members)
 }

@@ -102,6 +102,9 @@ async fn write(scim: &Scim<'_>, change: PersonChange) -> Result<bool, Error> {
     let operation = |change| ChangePeople { source: Source::Scim, changes: vec![change] };
     let mut written = scim.service.write_as_operator(operation(change.clone())).await;
     if written.as_ref().is_err_and(is_duplicate) {
+        if !scim.service.can_share_ids().await? {
+            return Err(Error::taken("another user has this `userName` or `externalId`; change that user instead"));
+        }
         written = scim.service.write_as_operator(operation(with_unique_id(change))).await;
     }
 
@@ -129,15 +132,12 @@ impl Resources for Users {
     const KIND: Kind = Kind::User;
 
     async fn candidates(scim: &Scim<'_>) -> Result<Vec<Value>, Error> {
-        let by_login = scim.query.requires("userName").map(|login| ReadListings::WithLogin(Source::Scim, login));
-        let all = match by_login {
-            Some(one) => Vec::from_iter(read(scim, one).await?),
-            None => {
-                let id = scim.query.requires("externalId").unwrap_or_default();
-                let mut all = provisioning::listings(scim.service, Source::Scim).await?;
-                all.retain(|listing| listing.person.id.starts_with(&id));
-                all
-            }
+        let all = if let Some(login) = scim.query.requires("userName") {
+            Vec::from_iter(read(scim, ReadListings::WithLogin(Source::Scim, login)).await?)
+        } else if let Some(id) = scim.query.requires("externalId").filter(|id| !id.is_empty()) {
+            provisioning::listings_with_id(scim.service, Source::Scim, &id).await?
+        } else {
+            provisioning::listings(scim.service, Source::Scim).await?
         };
 
         Ok(all.iter().map(|listing| resource(scim, listing)).collect())

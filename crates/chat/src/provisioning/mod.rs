@@ -8,6 +8,7 @@
 //! | --- | --- |
 //! | `p`, user | the user's listing |
 //! | `i` or `l`, source, hash | the user with this stable id, or with this login in lower case |
+//! | `s`, source, hash, user | a further user with this id, whose own is made unique by a zero byte and a suffix |
 //! | `b`, source, hash | the user with this stable id, who was blocked when the directory was turned off |
 //! | `w`, source, hash | the user who waits for this address, which another account has |
 
@@ -61,6 +62,10 @@ fn id_key(source: Source, id: &str) -> Vec<u8> {
     index_key("i", source, id)
 }
 
+fn sharers_prefix(source: Source, id: &str) -> Vec<u8> {
+    index_key("s", source, id)
+}
+
 fn blocked_key(source: Source, id: &str) -> Vec<u8> {
     index_key("b", source, id)
 }
@@ -97,7 +102,7 @@ pub(crate) fn after_link(context: &mut Context<'_, '_, '_>, user: &UserName) -> 
 /// Removes the user's listing, if there is one. The account stays as it is.
 pub(crate) fn forget(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
     let Some(listing) = find(store, user)? else { return Ok(()) };
-    for index in listing.index_keys() {
+    for index in listing.index_keys().into_iter().chain(listing.sharer_key()) {
         // In LDAP, another person may have got the login since.
         if store.read::<UserName>(&index)?.as_ref() == Some(user) {
             store.delete(index);
@@ -113,9 +118,22 @@ impl Listing {
         id.into_iter().chain([login_key(self.source, &self.person.login)]).collect()
     }
 
+    /// `ChangePeople` adds this key from `Feature::SharedIds` on, and `put` only keeps it.
+    fn sharer_key(&self) -> Option<Vec<u8>> {
+        let (shared, _) = self.person.id.split_once('\0')?;
+        Some([sharers_prefix(self.source, shared).as_slice(), self.user.as_str().as_bytes()].concat())
+    }
+
     fn put(&self, store: &mut Overlay<'_>) -> Result<()> {
+        let mut indexes = self.index_keys();
+        if let Some(key) = self.sharer_key()
+            && store.has(&key)?
+        {
+            indexes.push(key);
+        }
+
         forget(store, &self.user)?;
-        self.index_keys().into_iter().for_each(|index| store.put(index, encode(&self.user)));
+        indexes.into_iter().for_each(|index| store.put(index, encode(&self.user)));
         store.put(keys::listing(&self.user), encode(self));
         Ok(())
     }

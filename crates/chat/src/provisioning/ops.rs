@@ -12,6 +12,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::people::{PeopleRefusal, Reach, Source};
 use crate::types::refusal::Refusal;
@@ -79,6 +80,11 @@ impl PersonChange {
                 };
                 let listing = Listing { user, source, person: person.clone(), is_blocked };
                 listing.put(context.store)?;
+                if let Some(key) = listing.sharer_key()
+                    && context.has(Feature::SharedIds)
+                {
+                    context.store.put(key, encode(&listing.user));
+                }
                 if *is_guest && !reach::is_guest(context.store, &listing.user)? {
                     groups::roles::make_guest(context, &listing.user)?;
                 }

@@ -1,6 +1,6 @@
 //! Read the listings of the company's directory. For gateways and operators.
 
-use super::{Listing, find, id_key, login_key};
+use super::{Listing, find, id_key, login_key, sharers_prefix};
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
@@ -8,6 +8,7 @@ use crate::table::keys::{self, compose, under};
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::scan;
+use crate::types::feature::Feature;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::UserName;
 use crate::types::people::Source;
@@ -21,6 +22,15 @@ pub enum ReadListings {
     OfUser(UserName),
     WithId(Source, String),
     WithLogin(Source, String),
+    /// A page of those who share this id with its first holder, by user. That one may have gone.
+    Sharing(Source, String, Option<UserName>),
+}
+
+fn sharers(store: &Overlay<'_>, prefix: &[u8], after: Option<&UserName>) -> Result<Vec<Listing>> {
+    let range = under(prefix, after.map(|user| [prefix, user.as_str().as_bytes()].concat()));
+    let users: Vec<UserName> =
+        scan::page(store.kv(), &range, (PAGE_MAX, Direction::Forward), |key, value| decode(key, value))?.0;
+    users.iter().filter_map(|user| find(store, user).transpose()).collect()
 }
 
 impl Read for ReadListings {
@@ -28,8 +38,12 @@ impl Read for ReadListings {
 
     const COST: Cost = Cost::Scan;
 
+    fn content_since(&self) -> u16 {
+        if matches!(self, Self::Sharing(..)) { Feature::SharedIds.since() } else { 0 }
+    }
+
     fn cost(&self) -> Cost {
-        if matches!(self, Self::After(_)) { Self::COST } else { Cost::Record }
+        if matches!(self, Self::After(_) | Self::Sharing(..)) { Self::COST } else { Cost::Record }
     }
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
@@ -44,6 +58,9 @@ impl Read for ReadListings {
                     decode(key, value)
                 })?
                 .0);
+            }
+            Self::Sharing(source, id, after) => {
+                return Ok(sharers(store, &sharers_prefix(*source, id), after.as_ref())?);
             }
             Self::OfUser(user) => Some(user.clone()),
             Self::WithId(source, id) => store.read(&id_key(*source, id))?,

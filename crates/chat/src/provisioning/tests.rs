@@ -61,3 +61,24 @@ fn a_block_outlasts_a_pause_of_the_directory_and_no_erasure_ends_it() {
     assert_eq!(list(&mut cluster, ("1", "kim"), "kim@example.org", true), "kim");
     assert!(profile(&cluster, "kim").account.is_disabled);
 }
+
+#[test]
+fn the_index_of_a_shared_id_outlasts_a_block_and_ends_with_the_listing() {
+    let sharers = |cluster: &Cluster, after: Option<&str>| {
+        let read = ReadListings::Sharing(Source::Ldap, "anna".into(), after.map(user));
+        export::read(&cluster.disk, &read).expect("reads").expect("an answer").len()
+    };
+    let mut cluster = Cluster::team(11);
+    list(&mut cluster, ("anna\0kim", "kim"), "kim@example.org", true);
+    assert_eq!(sharers(&cluster, None), 0, "version 11 has no such key");
+
+    cluster.upgrade(12);
+    list(&mut cluster, ("anna\0lea", "lea"), "lea@example.org", true);
+    cluster.by("ada", DisableUser { user: user("lea") }).expect("blocked");
+    assert_eq!([None, Some("lea")].map(|after| sharers(&cluster, after)), [1, 0]);
+
+    let person = Person { id: "other".into(), login: "lea".into(), ..Person::default() };
+    let update = PersonChange::Update { person, user: user("lea"), is_guest: false, replaces: String::new() };
+    cluster.operate(ChangePeople { source: Source::Ldap, changes: vec![update] });
+    assert_eq!(sharers(&cluster, None), 0);
+}

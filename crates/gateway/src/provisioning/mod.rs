@@ -33,10 +33,25 @@ pub fn new_group(source: Source, id: String, name: &str) -> NewGroup {
 
 /// All listings of a source, by user.
 pub async fn listings(service: &ClientService, source: Source) -> Result<Vec<Listing>, Failure> {
+    all_pages(source, async |after| service.read_as_operator(ReadListings::After(after)).await).await
+}
+
+/// All listings that have or share this id.
+pub async fn listings_with_id(service: &ClientService, source: Source, id: &str) -> Result<Vec<Listing>, Failure> {
+    let sharing = |after| ReadListings::Sharing(source, id.to_owned(), after);
+    let mut all = service.read_as_operator(ReadListings::WithId(source, id.to_owned())).await?;
+    all.extend(all_pages(source, async |after| service.read_as_operator_or_empty(sharing(after)).await).await?);
+    Ok(all)
+}
+
+async fn all_pages(
+    source: Source,
+    read: impl AsyncFn(Option<UserName>) -> Result<Vec<Listing>, Failure>,
+) -> Result<Vec<Listing>, Failure> {
     let mut all = Vec::new();
     let mut after = None;
     loop {
-        let page = service.read_as_operator(ReadListings::After(after)).await?;
+        let page = read(after).await?;
         let Some(last) = page.last() else { return Ok(all) };
         after = Some(last.user.clone());
         all.extend(page.into_iter().filter(|listing| listing.source == source));
