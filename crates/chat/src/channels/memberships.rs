@@ -67,24 +67,15 @@ pub(crate) fn require_room(
     channel: &ChannelName,
     user: &UserName,
     by: &UserName,
-) -> Result<(), Failure> {
-    require(has_room(store, channel, user, by)?, Refusal::TooManyConversations(user.clone()))
-}
-
-/// Like `require_room`, from `Feature::Shares` on.
-pub(crate) fn require_room_or_reserve(
-    store: &Overlay<'_>,
-    channel: &ChannelName,
-    user: &UserName,
-    by: &UserName,
+    version: u16,
 ) -> Result<(), Failure> {
     if has_room(store, channel, user, by)? {
         return Ok(());
     }
 
-    let has_reserve = !channel.is_direct() && used_reserve(user, by).get(store)? < RESERVE;
-    require(has_reserve, Refusal::TooManyConversations(user.clone()))?;
-    require_room(store, channel, user, user)
+    let has_reserve =
+        Feature::Shares.is_in(version) && !channel.is_direct() && used_reserve(user, by).get(store)? < RESERVE;
+    require(has_reserve && has_room(store, channel, user, user)?, Refusal::TooManyConversations(user.clone()))
 }
 
 fn used_reserve(user: &UserName, by: &UserName) -> Count {

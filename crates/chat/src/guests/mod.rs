@@ -217,8 +217,11 @@ impl Operation for AddGuest {
     fn validate(&self, store: &Overlay<'_>, caller: &UserName) -> Validated {
         require(!self.add.is_admin, PeopleRefusal::GuestAsAdmin(self.add.user.clone()).into())?;
         self.access.keys(store, caller)?;
-        self.add.check_limits(store, caller)?;
         self.add.validate(store, caller)
+    }
+
+    fn check_limits(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Result<(), Failure> {
+        self.add.check_limits(store, user, version)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {

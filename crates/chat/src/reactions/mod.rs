@@ -5,16 +5,13 @@
 
 pub mod ops;
 
-use crate::table::failure::{Failure, require};
+use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::table::user_list::{UserBitmap, UserList};
-use crate::table::{blocks, keys};
 use crate::types::model::{MessageKey, STARS_MAX};
 use crate::types::names::{EMOJI_BYTES_MAX, Emoji, UserName};
 use crate::types::notes::{NAME_OVERHEAD_BYTES, Reaction};
-use crate::types::refusal::Refusal;
-use crate::types::time::Timestamp;
 
 /// Distinct reactions per message.
 pub const NAMES_MAX: usize = 50;
@@ -66,31 +63,27 @@ pub(crate) fn lacking<'u>(
     Ok(users.iter().filter(is_lacking).collect())
 }
 
-/// Whether there is room for this user and this name.
+/// Whether there is room for this user and this name. `NAMES_OF_USER_MAX` counts only with `has_shares`.
 pub(crate) fn has_room_for(
     store: &Overlay<'_>,
     message: MessageKey<'_>,
     user: &UserName,
     name: &Emoji,
+    has_shares: bool,
 ) -> Result<bool> {
-    let stored = stored(store, message)?;
-    let name_fits = stored.len() < NAMES_MAX || stored.iter().any(|(known, _)| known == name);
-    Ok(name_fits && user_list(message).has_room_for(store, user)?)
-}
-
-/// Refuses a new name beyond `NAMES_OF_USER_MAX`.
-pub(crate) fn require_share(store: &Overlay<'_>, id: Timestamp, user: &UserName, name: &Emoji) -> Result<(), Failure> {
-    let Some(block) = blocks::find_block(store, id)? else { return Ok(()) };
-    let message = (&block.channel, id);
     let all = stored(store, message)?;
-    if all.len() < NAMES_OF_USER_MAX || all.iter().any(|(known, _)| known == name) {
-        return Ok(());
+    let is_new = all.iter().all(|(known, _)| known != name);
+    if is_new && all.len() >= NAMES_MAX {
+        return Ok(false);
     }
 
-    let users = user_list(message).users(store, &UserBitmap::default())?;
-    let Some(index) = users.iter().position(|known| known == user) else { return Ok(()) };
-    let own = all.iter().filter(|(_, bitmap)| bitmap.has(index)).count();
-    require(own < NAMES_OF_USER_MAX, Refusal::TooManyReactions(id))
+    if is_new && has_shares && all.len() >= NAMES_OF_USER_MAX {
+        let users = user_list(message).users(store, &UserBitmap::default())?;
+        if let Some(index) = users.iter().position(|known| known == user) {
+            return Ok(all.iter().filter(|(_, bitmap)| bitmap.has(index)).count() < NAMES_OF_USER_MAX);
+        }
+    }
+    user_list(message).has_room_for(store, user)
 }
 
 /// The result of `set`.

@@ -12,6 +12,7 @@ use crate::table::kv::Result;
 use crate::table::notes;
 use crate::table::overlay::Overlay;
 use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::names::{Emoji, UserName};
 use crate::types::notes::Note;
 use crate::types::refusal::Refusal;
@@ -29,7 +30,7 @@ pub struct React {
 }
 
 impl React {
-    fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<MessageToChange, Failure> {
+    fn check(&self, store: &Overlay<'_>, user: &UserName, has_shares: bool) -> Result<MessageToChange, Failure> {
         let message = MessageToChange::find(store, self.id, user)?;
         require(!notes::is_deleted(&message.notes), Refusal::MessageDeleted(self.id))?;
         conversations::require_unarchived(store, &message.block.channel)?;
@@ -37,7 +38,8 @@ impl React {
         if self.refuse_if_unchanged {
             require(reactions::has(store, target, user, name)? != self.on, Refusal::NothingToChange(self.id))?;
         }
-        require(!self.on || reactions::has_room_for(store, target, user, name)?, Refusal::TooManyReactions(self.id))?;
+        let has_room = !self.on || reactions::has_room_for(store, target, user, name, has_shares)?;
+        require(has_room, Refusal::TooManyReactions(self.id))?;
         Ok(message)
     }
 
@@ -64,11 +66,16 @@ impl Operation for React {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        Ok(self.check(store, user)?.block.channel)
+        self.validate_in(store, user, Feature::Shares.since())
+    }
+
+    fn validate_in(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Validated {
+        Ok(self.check(store, user, Feature::Shares.is_in(version))?.block.channel)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
-        let MessageToChange { block, mut notes, .. } = self.check(context.store, context.user)?;
+        let MessageToChange { block, mut notes, .. } =
+            self.check(context.store, context.user, context.has(Feature::Shares))?;
         let Self { id, ref name, on, .. } = *self;
         let update = reactions::set(context.store, (&block.channel, id), (context.user, name, on))?;
         let Update { is_changed, has_any } = update.ok_or(Refusal::TooManyReactions(id))?;

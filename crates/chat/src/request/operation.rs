@@ -57,8 +57,13 @@ pub trait Operation: Sized {
     /// because other waiting operations may still be aborted.
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated;
 
-    /// Checks the limits of `Feature::StoreLimits`. Runs after `validate`, and again before `apply`.
-    fn check_limits(&self, _store: &Overlay<'_>, _user: &UserName) -> Result<(), Failure> {
+    /// Replaces `validate` if a limit depends on the cluster version, and `check_limits` would have to repeat reads.
+    fn validate_in(&self, store: &Overlay<'_>, user: &UserName, _version: u16) -> Validated {
+        self.validate(store, user)
+    }
+
+    /// Checks the limits of `Feature::StoreLimits` and later. Runs after `validate`, and again before `apply`.
+    fn check_limits(&self, _store: &Overlay<'_>, _user: &UserName, _version: u16) -> Result<(), Failure> {
         Ok(())
     }
 
@@ -110,3 +115,6 @@ pub(crate) fn channel_request(kind: &[u8], channel: &ChannelName, text: &str) ->
 pub(crate) fn whole_request(tag: &[u8], request: &impl Serialize) -> Vec<u8> {
     [tag, &xxhash_rust::xxh3::xxh3_128(&encode(request)).to_be_bytes()].concat()
 }
+
+#[cfg(test)]
+mod tests;

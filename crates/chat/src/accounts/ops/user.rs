@@ -47,7 +47,7 @@ impl Operation for AddUser {
         Ok(ChannelName::accounts())
     }
 
-    fn check_limits(&self, _: &Overlay<'_>, _: &UserName) -> Result<(), Failure> {
+    fn check_limits(&self, _: &Overlay<'_>, _: &UserName, _: u16) -> Result<(), Failure> {
         require(self.user != UserName::operator(), Refusal::HandleReserved(self.user.clone()))
     }
 

@@ -152,6 +152,13 @@ impl Operation for OpenConversation {
         if fits { Ok(channel) } else { Err(Refusal::ChannelNotFound(channel).into()) }
     }
 
+    fn check_limits(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Result<(), Failure> {
+        for member in &self.opening.members {
+            memberships::require_room(store, &self.channel, member, user, version)?;
+        }
+        Ok(())
+    }
+
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<WrittenChannel, Failure> {
         self.validate(context.store, context.user)?;
         let (channel, created) = channels::find_or_create(context, &self.channel, context.user)?;

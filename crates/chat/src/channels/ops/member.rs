@@ -68,6 +68,10 @@ impl Operation for AddMember {
         Ok(self.channel.clone())
     }
 
+    fn check_limits(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Result<(), Failure> {
+        memberships::require_room(store, &self.channel, &self.member, user, version)
+    }
+
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         memberships::count_reserve(context, &self.channel, &self.member)?;
