@@ -191,7 +191,7 @@ impl BucketJob {
             bucket.probe().await?;
             self.probe_at = Instant::now() + PROBE_PERIOD;
         }
-        self.checker.step(bucket, choice).await?;
+        self.checker.step(bucket, choice, chosen_at).await?;
         if choice.paused_at.is_some() {
             return Ok(());
         }
@@ -210,7 +210,7 @@ impl BucketJob {
                 } else if !is_refused(&moved, Refusal::FileNotFound(id)) {
                     moved?;
                 }
-                self.checker.step(bucket, choice).await?;
+                self.checker.step(bucket, choice, chosen_at).await?;
             }
         }
     }

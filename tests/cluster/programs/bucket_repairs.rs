@@ -167,6 +167,9 @@ fn the_check_finds_a_changed_object_without_a_download() {
 
     let age = |check: &mut BucketCheck| check.ended_at = Some(Timestamp(0));
     as_operator(&cluster, async |service| service.change_vault(age).await);
+    // Any write of the choice wakes an idle check.
+    let touch = |choice: &mut BucketChoice| choice.paused_at = Some(Timestamp(0));
+    as_operator(&cluster, async |service| service.change_vault(touch).await);
 
     let changed = format!("has lost or changed file {}", files[1].id);
     eventually("the problem", || operate(&cluster, "status").text.contains(&changed).then_some(()));

@@ -16,6 +16,8 @@ const PIECES_PER_S: u64 = 4;
 /// New files wait during a step.
 const STEP_PIECES_MAX: u64 = 64;
 const SAVE_PERIOD: Duration = Duration::from_secs(300);
+/// Between two passes, the record is read this seldom, and after each write of the team's choice.
+const IDLE_PERIOD: Duration = Duration::from_secs(600);
 
 pub(super) struct Checker {
     service: ClientService,
@@ -24,6 +26,19 @@ pub(super) struct Checker {
     written_at: Option<Timestamp>,
     rests_since: Instant,
     saved_at: Instant,
+    idle: Option<Idle>,
+}
+
+#[derive(Clone, Copy)]
+struct Idle {
+    since: Instant,
+    chosen_at: Timestamp,
+}
+
+impl Idle {
+    fn lasts(self, chosen_at: Timestamp, now: Instant) -> bool {
+        self.chosen_at == chosen_at && now < self.since + IDLE_PERIOD
+    }
 }
 
 fn pieces_after(rest: Duration) -> u64 {
@@ -40,7 +55,14 @@ fn is_due(check: &BucketCheck, choice: &BucketChoice, now: Timestamp) -> bool {
 impl Checker {
     pub(super) fn new(service: ClientService) -> Self {
         let begin = Instant::now();
-        Self { service, check: BucketCheck::default(), written_at: None, rests_since: begin, saved_at: begin }
+        Self {
+            service,
+            check: BucketCheck::default(),
+            written_at: None,
+            rests_since: begin,
+            saved_at: begin,
+            idle: None,
+        }
     }
 
     /// Keeps the problem up while faulty files are known that are no suspects.
@@ -51,14 +73,24 @@ impl Checker {
         Err(BucketError::Bucket("its check has found many unreadable files. Run `lockstep repair`".into()))
     }
 
-    pub(super) async fn step(&mut self, bucket: &FileBucket, choice: &BucketChoice) -> Result<(), BucketError> {
+    pub(super) async fn step(
+        &mut self,
+        bucket: &FileBucket,
+        choice: &BucketChoice,
+        chosen_at: Timestamp,
+    ) -> Result<(), BucketError> {
         let pieces = pieces_after(self.rests_since.elapsed());
-        if pieces == 0 {
+        if pieces == 0 || self.idle.is_some_and(|idle| idle.lasts(chosen_at, Instant::now())) {
             return Ok(());
         }
 
         let result = self.advance(bucket, choice, pieces).await;
         self.rests_since = Instant::now();
+
+        // While files are faulty, `lockstep repair` may rewrite the record at any time.
+        let is_whole = choice.suspects.is_empty() && self.require_none_unlisted().is_ok();
+        let is_idle = result.is_ok() && self.check.next.is_none() && is_whole;
+        self.idle = is_idle.then_some(Idle { since: self.rests_since, chosen_at });
         result
     }
 
@@ -117,6 +149,15 @@ mod tests {
     #[test]
     fn the_check_keeps_its_rate_also_after_a_long_rest() {
         assert_eq!([900, 2_000, 3_600_000].map(|ms| pieces_after(Duration::from_millis(ms))), [0, 8, 64]);
+    }
+
+    #[test]
+    fn an_idle_check_wakes_after_its_period_or_for_a_new_choice() {
+        let idle = Idle { since: Instant::now(), chosen_at: Timestamp(1) };
+
+        assert!(idle.lasts(Timestamp(1), idle.since + IDLE_PERIOD / 2));
+        assert!(!idle.lasts(Timestamp(1), idle.since + IDLE_PERIOD));
+        assert!(!idle.lasts(Timestamp(2), idle.since));
     }
 
     #[test]
