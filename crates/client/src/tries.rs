@@ -19,6 +19,8 @@ pub enum Try<T> {
     Aborted(Problem),
     /// Sending the request again is no use.
     Refused(Problem),
+    /// A bug refuses this write, also if it is sent again. That says nothing about an earlier try.
+    Failed(Problem),
     /// This gateway can never answer.
     Unusable(String),
     /// This gateway accepts no connection. Nothing was sent.
@@ -37,6 +39,7 @@ impl<T> Try<T> {
         let problem = Problem::read(status, body).at(gateway);
         let in_doubt = match status {
             409 if problem.code == "aborted" => return Self::Aborted(problem),
+            500 if problem.code == "write_failed" => return Self::Failed(problem),
             408 | 429 | 503 => false,
             500 | 502 | 504.. => true,
             _ => return Self::Refused(problem),
@@ -102,7 +105,8 @@ impl RetryState {
         self.was_reached |= !matches!(tried, Try::Unreachable(_));
         let (error, retry_after) = match tried {
             Try::Done(answer) => return Next::End(Ok(answer)),
-            Try::Refused(problem) => return Next::End(Err(Error::Refused(problem))),
+            Try::Failed(problem) if self.in_doubt => return Next::End(Err(self.unavailable(problem.to_string()))),
+            Try::Refused(problem) | Try::Failed(problem) => return Next::End(Err(Error::Refused(problem))),
             Try::Aborted(problem) if self.is_own_key => return Next::End(Err(Error::Refused(problem))),
             Try::Aborted(problem) => {
                 self.key = Some(fresh_key());
@@ -217,6 +221,17 @@ mod tests {
             };
             assert_eq!(in_doubt, tries.key.filter(|_| is_in_doubt), "{first}");
         }
+    }
+
+    #[test]
+    fn s3_a_write_that_a_bug_refuses_ends_at_once_and_keeps_only_an_earlier_doubt() {
+        let end = tries(2, None).on_try(answer(500, "write_failed"), Duration::ZERO);
+        assert!(matches!(end, Next::End(Err(Error::Refused(_)))), "{end:?}");
+
+        let mut doubtful = tries(2, None);
+        doubtful.on_try(answer(504, "outcome_unknown"), Duration::ZERO);
+        let end = doubtful.on_try(answer(500, "write_failed"), Duration::ZERO);
+        assert!(matches!(end, Next::End(Err(Error::Unavailable { in_doubt: Some(_), .. }))), "{end:?}");
     }
 
     #[test]

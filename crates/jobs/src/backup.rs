@@ -6,7 +6,7 @@ use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::Trouble;
 use lockstep_gateway::error::Failure;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
+use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn, until_stored};
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::Stored;
@@ -75,7 +75,7 @@ impl Job for BackupJob {
         let Some(attempt) = self.claim(owed, &turn.api.service).await? else { return Ok(()) };
 
         let made = attempt.on_own_thread(self.make.clone()).await;
-        attempt.record(&made).await;
+        attempt.record(&made).await?;
 
         let place = &attempt.plan.place;
         made.map_err(|cause| JobError::Failed(format!("the backup to {place} has failed: {cause}")))?;
@@ -145,7 +145,7 @@ impl Attempt {
         }
     }
 
-    async fn record(&self, made: &Result<(Timestamp, u64), String>) {
+    async fn record(&self, made: &Result<(Timestamp, u64), String>) -> Result<(), JobError> {
         let record = |backups: &mut Backups| match made {
             Ok((at, lost_files)) => backups.succeed(self.id, &self.plan, *at, *lost_files),
             Err(cause) => {
@@ -153,8 +153,7 @@ impl Attempt {
             }
         };
 
-        while self.service.change_vault(record).await.is_err() {
-            sleep(POLL).await;
-        }
+        let stored = until_stored(&self.service, BACKUP, async || self.service.change_vault(record).await).await;
+        stored.ok_or_else(|| JobError::Failed("a bug keeps the cluster from storing the result".into()))
     }
 }

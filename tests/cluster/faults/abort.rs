@@ -115,7 +115,7 @@ fn the_recipe_aborts_the_write_that_halts_every_replica_and_keeps_all_others() {
     assert_eq!(sender.join().expect("it ends"), 500, "after 409, a client would send it with a new key");
     let again = Request::post(BUSY, POISON).with("Idempotency-Key", "new");
     let reply = eventually("an answer", || Client::new(gateway).send(&again).ok().filter(|reply| reply.status <= 500));
-    assert_eq!(reply.status, 500);
+    assert_eq!((reply.status, reply.code()), (500, "write_failed"));
 
     // The joiner has the bug, and no mark.
     cluster.add_node(4);

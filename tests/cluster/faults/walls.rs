@@ -121,7 +121,8 @@ fn a_panic_ends_only_its_request_its_read_or_its_validation() {
         team.plant(&format!("{wall} poison"));
 
         let reply = team.bob_sends(request());
-        assert_eq!((reply.status, reply.code()), (500, "internal"), "{wall} {path}");
+        let code = if wall == "validation" { "write_failed" } else { "internal" };
+        assert_eq!((reply.status, reply.code()), (500, code), "{wall} {path}");
         socket.say(&json!({ "n": 1, "method": method, "path": path, "body": body }));
         assert_eq!(socket.hear("answer")["status"], 500, "{wall} {path}");
         assert!(team.panics(wall) >= before + 2, "{wall} {path}");
@@ -176,6 +177,19 @@ fn each_job_begins_anew_after_a_panic() {
     team.plant("");
     eventually("the timers run", || (count("runs", "timers") > 0).then_some(()));
     team.ends_whole_with_one_problem();
+}
+
+#[test]
+fn a_job_goes_on_without_a_write_that_a_bug_refuses() {
+    let team = Team::start(SMALL, "validation SaveAppProgress");
+    let first = Program::over_http(&team.cluster, "first");
+    team.ada_posts("one");
+    first.texts_through("one");
+    eventually("a refused write", || (team.panics("validation") > 0).then_some(()));
+
+    let second = Program::over_http(&team.cluster, "second");
+    team.ada_posts("two");
+    second.texts_through("two");
 }
 
 #[test]

@@ -188,7 +188,7 @@ const COMMON: &[Code] = &[
     Code::UpgradeUnfinished,
 ];
 const OF_WRITES: &[Code] =
-    &[Code::Aborted, Code::KeyReused, Code::DiskFull, Code::TooFewReplicas, Code::OutcomeUnknown];
+    &[Code::Aborted, Code::KeyReused, Code::DiskFull, Code::TooFewReplicas, Code::OutcomeUnknown, Code::WriteFailed];
 const OF_BODIES: &[Code] = &[Code::RequestTimeout, Code::UnsupportedMediaType];
 
 /// The errors that an endpoint has without listing them.

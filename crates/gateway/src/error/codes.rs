@@ -138,6 +138,9 @@ codes! {
     TooManyMails: TOO_MANY_REQUESTS, "too_many_mails", "The account has asked for three such mails lately. Try again in 20 minutes.";
     HeaderTooLarge: REQUEST_HEADER_FIELDS_TOO_LARGE, "too_large", "The header is larger than the limit.";
     Internal: INTERNAL_SERVER_ERROR, "internal", "The gateway failed. A write may have taken effect.";
+    WriteFailed: INTERNAL_SERVER_ERROR, "write_failed",
+        "A bug keeps the cluster from taking this write, so a repeat is no use. It had no effect, but an earlier one with \
+         the same key may have.";
     NoPrimary: SERVICE_UNAVAILABLE, "no_primary",
         "No data node leads. This request had no effect, but an earlier one with the same key may have. Try again after \
          `Retry-After` seconds.";

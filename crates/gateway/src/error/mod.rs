@@ -189,6 +189,10 @@ impl ApiError {
             Self::WebhookAccountTaken => (Code::WebhookAccountTaken, "A person has the account of webhooks"),
             Self::JoinForOther => (Code::UserNotFound, "This user cannot be added"),
             Self::Unfit => (Code::NoPrimary, "Another machine would serve better"),
+            // A read that has panicked stays `internal`, because it may follow a write that has taken effect.
+            Self::Operation { error: OperationError::Panicked, key: Some(_) } => {
+                (Code::WriteFailed, "The cluster cannot take this write")
+            }
             Self::Operation { error, .. } => operation_row(error),
             Self::Internal(_) => (Code::Internal, "The gateway failed"),
         }

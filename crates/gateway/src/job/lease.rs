@@ -1,5 +1,6 @@
 //! Lets one gateway at a time do a job, and stores the job's progress.
 
+use super::until_stored;
 use crate::error::Failure;
 use crate::outgoing::Counts;
 use crate::state::ClientApi;
@@ -111,20 +112,21 @@ impl Lease<'_> {
         }
     }
 
-    /// Retries until it is stored. Returns the timestamp of the write.
-    pub async fn save(&self, saved: Saved) -> Result<Timestamp, Lost> {
-        self.write(SaveProgress { job: self.job, lease: self.number, saved: saved.into() }).await.map(|done| done.at)
+    /// Like `write`. Returns the timestamp of the write.
+    pub async fn save(&self, saved: Saved) -> Result<Option<Timestamp>, Lost> {
+        let done = self.write(SaveProgress { job: self.job, lease: self.number, saved: saved.into() }).await?;
+        Ok(done.map(|done| done.at))
     }
 
-    /// Retries a write that names this lease.
-    pub async fn write<W: TypedWrite + Clone>(&self, write: W) -> Result<W::Answer, Lost> {
-        loop {
-            match self.api.service.write_as_operator(write.clone()).await {
-                Ok(done) => return Ok(done),
-                Err(Failure::Operation(OperationError::Refused(Refusal::LeaseLost))) => return Err(Lost),
-                Err(_) => sleep(HEARTBEAT).await,
-            }
-        }
+    /// Retries a write that names this lease. `None` if a bug refuses it.
+    ///
+    /// The job then keeps its lease, because a new holder would repeat all deliveries since the last write.
+    pub async fn write<W: TypedWrite + Clone>(&self, write: W) -> Result<Option<W::Answer>, Lost> {
+        let once = async || match self.api.service.write_as_operator(write.clone()).await {
+            Err(Failure::Operation(OperationError::Refused(Refusal::LeaseLost))) => Ok(Err(Lost)),
+            written => written.map(Ok),
+        };
+        until_stored(&self.api.service, self.job.as_str(), once).await.transpose()
     }
 
     pub fn counts(&self) -> &Counts {

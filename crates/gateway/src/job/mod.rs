@@ -7,10 +7,12 @@
 mod driver;
 mod events;
 pub mod lease;
+mod retry;
 
 pub use crate::upkeep::jobs::{JobSpec, Runner, Schedule, Status};
 pub use driver::{PANIC_PAUSE, drive};
 pub use events::due_event;
+pub use retry::until_stored;
 
 use crate::error::Failure;
 use crate::state::ClientApi;

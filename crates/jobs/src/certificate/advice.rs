@@ -26,7 +26,9 @@ pub(super) async fn follow(api: &ClientApi, wanted: Wanted) {
 
 /// Returns the pause before the next question.
 async fn ask(api: &ClientApi, wanted: &Wanted) -> Result<Duration, Box<dyn Error>> {
-    let Some((account, issued)) = super::store(api, |all| all.ordered_for(wanted)).await else { return Ok(PAUSE_MIN) };
+    let Some((account, issued)) = super::store(api, |all| all.ordered_for(wanted)).await.flatten() else {
+        return Ok(PAUSE_MIN);
+    };
     let advice = acme::advice(wanted, &api.outgoing.policy, &account, &issued.chain).await?;
     let Some(Advice { window, pause }) = advice else { return Ok(PAUSE_MAX) };
     let valid_from = Certified::from_pem(&issued.chain, &issued.key)?.validity.start;

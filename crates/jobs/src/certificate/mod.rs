@@ -16,7 +16,7 @@ use futures_util::future::join_all;
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::wall_clock::now_s;
 use lockstep_chat::Trouble;
-use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
+use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn, until_stored};
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::Stored;
 use lockstep_gateway::upkeep::chores::{self, CERTIFICATE};
@@ -33,7 +33,7 @@ use tokio::time::sleep;
 
 /// How often a gateway looks for a renewed certificate, and whether an order is due.
 const POLL: Duration = Duration::from_secs(5);
-/// The pause while there is no certificate, or no primary.
+/// The pause while there is no certificate.
 const RETRY: Duration = Duration::from_millis(500);
 const SECOND_US: u64 = 1_000_000;
 
@@ -76,7 +76,10 @@ impl CertificateJob {
                 let fault = self.own().find_map(|wanted| all.fault_of(&wanted).map(|it| (wanted.host, it)));
                 (begun, all.issued_by_host(&self.wanted), fault)
             };
-            let (begun, issued, fault) = store(api, look).await;
+            let Some((begun, issued, fault)) = store(api, look).await else {
+                sleep(POLL).await;
+                continue;
+            };
             restarted.retain(|host| begun.as_ref().is_some_and(|(_, wanted)| wanted.host != *host));
             let mut fresh = Vec::from_iter(issued.iter().filter(|(host, issued)| shown.get(*host) != Some(*issued)));
             // The own one comes last, because each waiting handshake takes it if its host has none.
@@ -147,14 +150,9 @@ async fn report(api: &ClientApi, gateway: &str, fault: Option<(String, (String, 
     chores::report(&api.service, CERTIFICATE, gateway, Some(result)).await.is_ok()
 }
 
-/// Retries until the change is stored.
-async fn store<R>(api: &ClientApi, change: impl Fn(&mut Certificates) -> R) -> R {
-    loop {
-        match api.service.change_vault(&change).await {
-            Ok(result) => return result,
-            Err(_) => sleep(RETRY).await,
-        }
-    }
+/// Retries until the change is stored. `None` if a bug refuses it: a later order then makes up for this one.
+async fn store<R>(api: &ClientApi, change: impl Fn(&mut Certificates) -> R) -> Option<R> {
+    until_stored(&api.service, CERTIFICATE, async || api.service.change_vault(&change).await).await
 }
 
 /// The parts of earlier orders that a new one uses.
@@ -171,9 +169,11 @@ impl Kept {
 }
 
 async fn order(api: &ClientApi, wanted: &Wanted, Kept { account, chain }: Kept) -> Result<Issued, Fault> {
-    let keep = async |kept: Keep| match kept {
-        Keep::Account(account) => store(api, |all| all.state(wanted).account = Some(account.clone())).await,
-        Keep::Challenge(answer) => store(api, |all| all.state(wanted).challenge = Some(answer.clone())).await,
+    let keep = async |kept: Keep| {
+        match kept {
+            Keep::Account(account) => store(api, |all| all.state(wanted).account = Some(account.clone())).await,
+            Keep::Challenge(answer) => store(api, |all| all.state(wanted).challenge = Some(answer.clone())).await,
+        };
     };
     let (chain, key) = acme::order(wanted, &api.outgoing.policy, account.as_deref(), chain.as_deref(), keep).await?;
     let unusable = |reason| Fault::new(&wanted.host, Step::Answer, format!("{reason}; check `acme.directory`"));

@@ -8,6 +8,7 @@ use lockstep_actors::wall_clock::now;
 use lockstep_chat::{FinishLinkMail, LinkKind, LinkMail, PAGE_MAX, ReadLanguage, ReadLinkMails, ReadTeamName};
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::job::lease::Lease;
+use lockstep_gateway::job::until_stored;
 use lockstep_gateway::languages::Language;
 use lockstep_gateway::outgoing::mail::{self, Part};
 use lockstep_gateway::service::setbacks::Item;
@@ -112,10 +113,22 @@ async fn send<'a>(
             }
         }
     }
-    while lease.api.service.write_as_operator(FinishLinkMail { mail: mail.clone().into() }).await.is_err() {
+    finish(lease, mail).await;
+    None
+}
+
+/// Returns only when the mail is removed or set aside, because it would otherwise be sent again.
+async fn finish(lease: &Lease<'_>, mail: &LinkMail) {
+    let service = &lease.api.service;
+    let remove = async || service.write_as_operator(FinishLinkMail { mail: mail.clone().into() }).await;
+
+    while until_stored(service, lease.job.as_str(), &remove).await.is_none() {
+        service.setbacks.set_aside(item_of(mail));
+        if service.setbacks.has(&item_of(mail)) {
+            return;
+        }
         tokio::time::sleep(POLL).await;
     }
-    None
 }
 
 fn compose(api: &ClientApi, language: &Language, mail: &LinkMail, team: &str) -> Mail {

@@ -143,6 +143,7 @@ impl<M: Medium> Notifications<'_, M> {
         };
         // The timestamp of this write is later than those of all events before `end`.
         let until = self.lease.save(Saved { progress: self.progress(), receivers: Vec::new() }).await?;
+        let until = until.ok_or(Lost)?; // Only a new lease makes it another write.
         let oldest = until.0.saturating_sub(RETRIED_FOR.as_secs() * 1_000_000);
         let mut groups = self.groups.borrow_mut();
         let since = Timestamp(oldest.max(groups.cursor().through.0));
@@ -206,14 +207,36 @@ impl<M: Medium> Notifications<'_, M> {
             if changes.is_empty() && !has_moved && !has_news {
                 continue;
             }
-            while changes.len() > RECEIVERS_MAX {
-                let receivers = changes.split_off(changes.len() - RECEIVERS_MAX);
-                self.lease.save(Saved { progress: saved.clone(), receivers }).await?;
+            if self.save(changes, (&saved, &progress), &mut stored).await? {
+                saved = progress;
+                saved_when = when;
             }
-            self.lease.save(Saved { progress: progress.clone(), receivers: changes }).await?;
-            stored = waiting;
-            saved = progress;
-            saved_when = when;
+        }
+    }
+
+    /// Only the last write has the new progress. Returns false if a bug has refused one. `stored` follows each write.
+    async fn save(
+        &self,
+        mut changes: Vec<(Receiver, Option<Waiting>)>,
+        (old, new): (&Progress, &Progress),
+        stored: &mut BTreeMap<Receiver, Waiting>,
+    ) -> Result<bool, Lost> {
+        loop {
+            let receivers = changes.split_off(changes.len().saturating_sub(RECEIVERS_MAX));
+            let progress = if changes.is_empty() { new } else { old };
+            if self.lease.save(Saved { progress: progress.clone(), receivers: receivers.clone() }).await?.is_none() {
+                return Ok(false);
+            }
+
+            for (receiver, waiting) in receivers {
+                match waiting {
+                    Some(waiting) => stored.insert(receiver, waiting),
+                    None => stored.remove(&receiver),
+                };
+            }
+            if changes.is_empty() {
+                return Ok(true);
+            }
         }
     }
 

@@ -183,7 +183,7 @@ export async function ask(method, path, options = {}) {
 
 /** Whether the same request may succeed later. An unfinished upgrade can take days. @param {Answer} answer */
 export const isPassing = ({ status, body }) =>
-  (status >= 500 || status === 408 || status === 429) && body?.code !== "upgrade_unfinished";
+  (status >= 500 || status === 408 || status === 429) && !["upgrade_unfinished", "write_failed"].includes(body?.code);
 
 /** @param {number} failures @param {Answer | null} [answer] */
 export const pauseAfter = (failures, answer) =>

@@ -73,6 +73,7 @@ const COMPLETE = {
   too_many_requests: t("There were too many requests. Wait a moment, and try again."),
   too_many_mails: t("You have asked for several such mails. Try again in 20 minutes."),
   internal: t("The server has failed. Check whether your change was saved."),
+  write_failed: t("The server has failed. Check whether your change was saved."),
   no_primary: t("The server is not available at the moment. Try again soon."),
   too_few_replicas: t("The server is not available at the moment. Try again soon."),
   overloaded: t("The server is busy. Try again soon."),

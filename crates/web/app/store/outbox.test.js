@@ -63,6 +63,15 @@ test("the messages of two tabs are stored in the order in which they were writte
   assert.deepEqual(stored(gateway), ["first", "second", "third"]);
 });
 
+test("a message that a bug refuses does not hold up the next", async () => {
+  const gateway = await sending("poison", "next");
+  await gateway.requests[0].answer({ status: 500, body: { code: "write_failed" } });
+  assert.equal(states()[0], "poison failed");
+  await gateway.requests[0].answer();
+  assert.deepEqual(stored(gateway), ["next"]);
+  discard(outbox.peek()[0]);
+});
+
 test("only the code `aborted` gives a new key", async () => {
   const gateway = await sending("again");
   const { key } = gateway.requests[0];
