@@ -24,6 +24,7 @@
 //! | [`languages`] | the texts of pushes and mails in each language |
 //! | [`events`] | the feed, and its subscribers |
 //! | [`signals`] | presence and typing, which are never stored |
+//! | `audiences` | the subscribers of each topic |
 //! | [`service`] | typed reads and writes |
 //! | [`auth`] | passwords, secrets, origins and proxies |
 //! | [`limits`] | all limits of clients |
@@ -32,6 +33,7 @@
 //! | [`error`] | errors and their codes |
 
 pub mod actions;
+mod audiences;
 pub mod auth;
 pub mod compat;
 pub mod endpoint;

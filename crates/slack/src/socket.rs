@@ -262,7 +262,7 @@ impl Socket {
     /// gateway.
     async fn send_item(&mut self, item: StreamItem) -> Result<Option<CloseCode>, Closed> {
         match item {
-            StreamItem::Position(_) | StreamItem::Signal(_) => {}
+            StreamItem::Position(_) | StreamItem::Signal(_) | StreamItem::Present { .. } => {}
             StreamItem::SignedOut => return Ok(Some(CloseCode::Policy)),
             StreamItem::Stopping | StreamItem::Reset(_) => {
                 let is_app = self.envelopes.is_some();

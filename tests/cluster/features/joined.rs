@@ -69,6 +69,41 @@ fn a_joined_stream_has_only_own_and_named_conversations_and_the_inbox() {
 }
 
 #[test]
+fn a_socket_takes_people_and_presence_as_its_hello_says() {
+    let (cluster, tokens) = closed(TWO_GATEWAYS);
+    let open = |role: &str, query: &str, takes: Value| {
+        let path = format!("/v1/socket?{query}");
+        let mut socket = Wire::open(cluster.client_ports[0], &path, &[("Authorization", tokens[role].as_str())]);
+        assert_eq!(socket.hear("hello")["takes"], takes, "{role} {query}");
+        socket
+    };
+    let refuses = |socket: &mut Wire, setting: &Value| {
+        socket.say(setting);
+        let answer = socket.hear("answer");
+        assert_eq!(json!([answer["n"], answer["body"]["code"]]), json!([null, "invalid_argument"]), "{setting}");
+    };
+    let presence = json!({ "presence": { "active": true, "people": ["nobody", "ada"] } });
+
+    refuses(&mut open("read", "joined=true&signals=1", json!(["people"])), &presence);
+    refuses(&mut open("member", "events=false&joined=true&signals=2", Value::Null), &presence);
+    let mut ada = open("admin", "signals=3", json!(["presence"]));
+    refuses(&mut ada, &json!({ "people": [] }));
+
+    let mut bob = open("member", "joined=true&signals=4", json!(["people", "presence"]));
+    bob.say(&presence);
+    assert_eq!(bob.hear("present"), json!({ "type": "present", "people": ["nobody", "ada"], "active": [] }));
+    ada.say(&presence);
+    assert_eq!(bob.hear("presence"), json!({ "type": "presence", "user": "ada", "active": true }));
+
+    bob.say(&json!({ "people": ["nobody"] }));
+    refuses(&mut bob, &json!({ "people": ["ada", "no handle"] }));
+    for role in ["admin", "member"] {
+        Person(&cluster, &tokens[role]).does("PATCH", "/v1/me", &json!({ "status": "busy" }));
+    }
+    assert_eq!(bob.hear("user_changed")["account"]["handle"], "bob");
+}
+
+#[test]
 fn the_pages_of_a_users_conversations_add_up_to_the_whole_list() {
     let (cluster, tokens) = closed(TWO_GATEWAYS);
     let ada = Person(&cluster, &tokens["admin"]);

@@ -43,7 +43,7 @@ pub(super) struct ClientState {
     channel: Option<String>,
     /// Up to 200 handles, for whose presence the stream gets signals.
     #[serde(default)]
-    people: Vec<String>,
+    pub(super) people: Vec<String>,
 }
 
 impl JsonBody for ClientState {
@@ -51,7 +51,7 @@ impl JsonBody for ClientState {
 }
 
 impl ClientState {
-    fn interest(&self) -> Result<Interest, ApiError> {
+    pub(super) fn interest(&self) -> Result<Interest, ApiError> {
         if self.people.len() > PEOPLE_MAX {
             return Err(Invalid::new(
                 "people",

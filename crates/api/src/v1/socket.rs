@@ -9,17 +9,17 @@
 //!
 //! Not here: frames (`http/websocket.rs`), one request (`socket/requests.rs`), and which events come next (`events`).
 
-mod follow;
 mod requests;
+mod settings;
 
 use super::events::Filter;
 use actix_http::ws::CloseCode;
 use actix_web::http::{Method, StatusCode};
 use actix_web::web;
 use bytestring::ByteString;
-use futures_util::StreamExt;
 use futures_util::future::LocalBoxFuture;
 use futures_util::stream::FuturesUnordered;
+use futures_util::{FutureExt, StreamExt};
 use lockstep_gateway::endpoint::document::Schemas;
 use lockstep_gateway::endpoint::reply::{Answer, RawAnswer};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Http, Reply, Rights, Spec, parameters};
@@ -35,6 +35,7 @@ use lockstep_gateway::service::Caller;
 use lockstep_gateway::state::ClientApi;
 use requests::{Client, Ready};
 use serde_json::json;
+use settings::{Setting, Takes};
 use std::collections::VecDeque;
 use std::pin::pin;
 use std::rc::Rc;
@@ -63,6 +64,7 @@ struct Socket {
     client: Rc<Client>,
     writer: Writer,
     news: News,
+    takes: Takes,
     in_flight: FuturesUnordered<LocalBoxFuture<'static, Ready>>,
     /// The answers that became ready while the client did not read.
     ready: VecDeque<Ready>,
@@ -105,10 +107,14 @@ impl Endpoint for Open {
             Some(false) => News::without_events(&context.site.api, &caller).await?,
             Some(true) | None => News::Events(self.filter.follow(context, None, &budget).await?.into()),
         };
+        let takes = news.takes(context).await?;
+
         let (response, writer, reader) = websocket::accept(&request, body, context.api.limits.body_bytes_max, &budget)?;
         let key = caller::client_key(context.api, &request);
         let client = Client::new(context, caller, key.clone(), budget);
-        context.api.spawn_for(key, Socket::new(client, writer, news).serve(reader));
+        let socket = Socket::new(client, writer, news, takes);
+        socket.greet().await;
+        context.api.spawn_for(key, socket.serve(reader));
         Ok(Reply::raw(response))
     }
 }
@@ -126,6 +132,13 @@ impl News {
         match self {
             Self::Events(events) => events.next(items).await,
             Self::End { last, .. } => items.push(last.await),
+        }
+    }
+
+    async fn takes(&self, context: &Context<'_>) -> Result<Takes, ApiError> {
+        match self {
+            Self::Events(events) => Takes::of(context, events).await,
+            Self::End { .. } => Ok(Takes::default()),
         }
     }
 
@@ -154,50 +167,63 @@ async fn last_item(api: Api, caller: Caller<'static>) -> StreamItem {
 }
 
 impl Socket {
-    fn new(client: Client, writer: Writer, news: News) -> Self {
+    fn new(client: Client, writer: Writer, news: News, takes: Takes) -> Self {
         Self {
             client: Rc::new(client),
             writer,
             news,
+            takes,
             in_flight: FuturesUnordered::new(),
             ready: VecDeque::new(),
             request_bytes: 0,
         }
     }
 
-    async fn serve(mut self, reader: Reader) {
-        let code = self.serve_until_closed(reader).await.unwrap_or_default();
-        self.writer.close(code).await;
+    /// Comes before the handshake's answer, so that one write carries both.
+    async fn greet(&self) {
+        let position = self.news.position();
+        let user = &self.client.caller.user;
+        let mut hello =
+            json!({ "type": "hello", "position": position, "user": user, "page": self.client.site.page.version });
+        let takes = self.takes.names();
+        if !takes.is_empty() {
+            hello["takes"] = json!(takes);
+        }
+
+        let _ = self.writer.text(hello.to_string()).await; // A new writer is open.
+    }
+
+    async fn serve(mut self, mut reader: Reader) {
+        let writer = self.writer.clone();
+        let code = writer.directly(pin!(self.serve_until_closed(&mut reader))).await.unwrap_or_default();
+        drop(reader);
+        writer.close(code).await;
     }
 
     /// Returns the close code, or an error if the client has disconnected.
-    async fn serve_until_closed(&mut self, mut reader: Reader) -> Result<Option<CloseCode>, Closed> {
-        let position = self.news.position();
-        let user = &self.client.caller.user;
-        let hello =
-            json!({ "type": "hello", "position": position, "user": user, "page": self.client.site.page.version });
-        self.writer.text(hello.to_string()).await?;
+    async fn serve_until_closed(&mut self, reader: &mut Reader) -> Result<Option<CloseCode>, Closed> {
         let mut items = Vec::new();
         loop {
             self.send_ready().await?;
             // Most sockets are idle, and must not keep the room of their busiest moment.
             items.shrink_to(ITEMS_KEPT);
-            let has_room = self.in_flight.is_empty()
+            let is_busy = !self.in_flight.is_empty();
+            let has_room = !is_busy
                 || self.in_flight.len() < SOCKET_REQUESTS_MAX
                     && self.request_bytes < SOCKET_REQUESTS_BYTES_MAX
                     && !self.client.budget.is_full();
             tokio::select! {
                 incoming = reader.next(), if has_room => match incoming {
-                    Ok(Incoming::Text(text)) => self.ask(text),
+                    Ok(Incoming::Text(text)) => self.hear(text).await,
                     Ok(Incoming::Binary(bytes)) => match String::from_utf8(bytes) {
-                        Ok(text) => self.ask(text),
+                        Ok(text) => self.hear(text).await,
                         Err(_) => return Ok(Some(CloseCode::Invalid)),
                     },
                     Ok(Incoming::Ping(asked)) => meanwhile(self.writer.pong(asked), &mut self.in_flight, &mut self.ready).await?,
                     Ok(Incoming::Close) => return Ok(None),
                     Err(code) => return Ok(Some(code)),
                 },
-                Some(ready) = self.in_flight.next() => self.ready.push_back(ready),
+                Some(ready) = self.in_flight.next(), if is_busy => self.ready.push_back(ready),
                 () = self.news.next(&mut items) => {
                     for item in items.drain(..) {
                         self.send(item.message()).await?;
@@ -221,21 +247,41 @@ impl Socket {
         }
     }
 
-    fn ask(&mut self, text: String) {
-        if let Some(follow) = follow::parse(&text) {
-            let events = if let News::Events(events) = &mut self.news { Some(&mut **events) } else { None };
-            return self.ready.extend(
-                self.client
-                    .count(Instant::now())
-                    .and_then(|()| follow.apply(events))
-                    .err()
-                    .map(|error| self.client.refusal(error)),
-            );
+    async fn hear(&mut self, text: String) {
+        if let Some(setting) = settings::parse(&text) {
+            // Boxed to keep the task of each socket small.
+            if let Err(error) = Box::pin(self.set(setting)).await {
+                self.ready.push_back(self.client.refusal(error));
+            }
+            return;
         }
+        self.ask(text);
+    }
+
+    /// A setting counts as a request, also as a use of the session. A hidden page may send nothing else.
+    async fn set(&mut self, setting: Setting<'_>) -> Result<(), ApiError> {
+        self.client.count(Instant::now())?;
+        let noted = pin!(self.client.site.api.service.note_use(self.client.caller.proof));
+        let _ = meanwhile(in_steps(noted), &mut self.in_flight, &mut self.ready).await; // The stream ends with its session.
+
+        let events = if let News::Events(events) = &mut self.news { Some(&mut **events) } else { None };
+        setting.apply(self.takes, events)
+    }
+
+    fn ask(&mut self, text: String) {
         let client = self.client.clone();
         self.request_bytes += text.len();
         let claim = client.budget.claim(text.len() + WAITING_BYTES);
-        self.in_flight.push(Box::pin(async move { in_steps(pin!(client.answer(&text, claim))).await }));
+        let mut answer = async move { in_steps(pin!(client.answer(&text, claim))).await }.boxed_local();
+
+        // The request of a quiet socket is mostly a probe, which need not wait.
+        if self.in_flight.is_empty()
+            && let Some(ready) = answer.as_mut().now_or_never()
+        {
+            self.ready.push_back(ready);
+        } else {
+            self.in_flight.push(answer);
+        }
     }
 
     async fn send_ready(&mut self) -> Result<(), Closed> {

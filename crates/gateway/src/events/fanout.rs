@@ -2,9 +2,10 @@
 //!
 //! Not here: whether a stream gets the event (`scope.rs`).
 
-use lockstep_chat::{ChannelName, UserName};
-use lockstep_protocol::feed::{ACCOUNTS, Change, FeedEvent};
-use std::collections::{BTreeSet, HashMap, VecDeque};
+use crate::audiences::Audiences;
+use lockstep_chat::{ChannelName, Reach, UserName};
+use lockstep_protocol::feed::{ACCOUNTS, Change, FeedEvent, Subject};
+use std::collections::{HashMap, VecDeque};
 use std::hash::{BuildHasher, RandomState};
 use std::ops::Range;
 use std::sync::Arc;
@@ -22,13 +23,16 @@ const TURN_STREAMS: usize = 32;
 #[derive(Clone, Copy, Hash)]
 pub(super) enum Topic<'t> {
     Channel(&'t ChannelName),
+    /// Has personal events, so it is only for that user, or for the members of that group.
     User(&'t str),
+    Profile(&'t UserName),
+    AllProfiles,
     AllPublic,
     /// Every stream has it.
     Team,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct StreamId(usize);
 
 #[derive(Default)]
@@ -57,7 +61,7 @@ pub(super) struct Fanout {
     hasher: RandomState,
     streams: Vec<Stream>,
     free: Vec<StreamId>,
-    by_topic: BTreeSet<(u64, StreamId)>,
+    by_topic: Audiences<StreamId>,
     queue: VecDeque<StreamId>,
     /// The sequence number and the topics of each buffered event. It is much faster to read than the events.
     history: VecDeque<(u64, u64)>,
@@ -84,14 +88,8 @@ impl Fanout {
     }
 
     pub(super) fn set_topics<'t>(&mut self, id: StreamId, topics: impl Iterator<Item = Topic<'t>>) {
-        let mut new = Vec::from_iter(topics.map(|topic| self.hasher.hash_one(topic)));
-        new.sort_unstable();
-        let old = &mut self.streams[id.0].topics;
-        for gone in old.iter().filter(|topic| new.binary_search(topic).is_err()) {
-            self.by_topic.remove(&(*gone, id));
-        }
-        self.by_topic.extend(new.iter().filter(|topic| old.binary_search(topic).is_err()).map(|topic| (*topic, id)));
-        *old = new;
+        let new = topics.map(|topic| self.hasher.hash_one(topic)).collect();
+        self.by_topic.replace(id, &mut self.streams[id.0].topics, new);
     }
 
     /// The stream's next range that ends after `place`. Empty if there is none.
@@ -143,8 +141,7 @@ impl Fanout {
         let (mut topics, is_prompt) = (Vec::from_iter(topics), self.len() <= PROMPT_STREAMS_MAX);
         topics.sort_unstable_by_key(|(_, (events, _))| events.start);
         for (topic, (events, is_urgent)) in topics {
-            let receivers = self.by_topic.range((topic, StreamId(0))..=(topic, StreamId(usize::MAX)));
-            for (number, (_, id)) in receivers.enumerate() {
+            for (number, id) in self.by_topic.of(topic).enumerate() {
                 let stream = &mut self.streams[id.0];
                 stream.add_due(events.clone());
                 if !is_urgent && !is_prompt {
@@ -178,6 +175,7 @@ fn can_wait(change: &Change, topic: Topic<'_>) -> bool {
     matches!(
         (change, topic),
         (Change::ConversationRead { .. }, _)
+            | (_, Topic::Profile(_) | Topic::AllProfiles)
             | (Change::UserChanged { .. } | Change::TeamChanged | Change::GroupChanged { .. }, Topic::Team)
     )
 }
@@ -191,15 +189,26 @@ pub(super) fn members_of(change: &Change) -> &[UserName] {
     }
 }
 
-fn topics_of(FeedEvent { event, concerned, .. }: &FeedEvent) -> impl Iterator<Item = Topic<'_>> {
-    let change = &event.change;
+/// The person whom a stream must name to get this event, if it names people. Everybody hears of a guest, because a page
+/// also warns of guests whom it does not show yet.
+pub(super) fn person_to_name(one: &FeedEvent) -> Option<&UserName> {
+    let Change::UserChanged { user } = &one.event.change else { return None };
+    let is_guest = matches!(&one.subject, Subject::Profile(profile) if profile.attributes.reach == Some(Reach::Guest));
+    (!is_guest).then_some(user)
+}
+
+fn topics_of(one: &FeedEvent) -> impl Iterator<Item = Topic<'_>> {
+    let change = &one.event.change;
     let only_for = change.only_for().or_else(|| change.account()?.user());
     let changed = if let Change::UserChanged { user } = change { Some(user) } else { None };
-    let users = only_for.into_iter().chain(changed).chain(members_of(change)).chain(concerned);
+    let users = only_for.into_iter().chain(changed).chain(members_of(change)).chain(&one.concerned);
+
+    let profile = person_to_name(one).map(Topic::Profile);
+    let team = if profile.is_some() { Topic::AllProfiles } else { Topic::Team };
     let channel = Some(change.channel()).filter(|_| only_for.is_none());
     let all = channel.filter(|channel| !channel.is_private()).map(|_| Topic::AllPublic);
-    let channel = channel.map(|channel| if *channel == *ACCOUNTS { Topic::Team } else { Topic::Channel(channel) });
-    users.map(|user| Topic::User(user.as_str())).chain(channel).chain(all)
+    let channel = channel.map(|channel| if *channel == *ACCOUNTS { team } else { Topic::Channel(channel) });
+    users.map(|user| Topic::User(user.as_str())).chain(channel).chain(all).chain(profile)
 }
 
 #[cfg(test)]
@@ -239,7 +248,24 @@ mod tests {
         route(&mut fanout, 8, read);
         assert_eq!(streams.each_ref().map(has_woken), [false, false, true, false]);
         streams.into_iter().for_each(|(id, _)| fanout.remove(id));
-        assert!(fanout.by_topic.is_empty() && fanout.len() == 0);
+        assert_eq!(fanout.by_topic.of(fanout.hasher.hash_one(Topic::AllPublic)).count(), 0);
+        assert_eq!(fanout.len(), 0);
+    }
+
+    #[test]
+    fn a_changed_profile_is_due_only_where_it_is_shown_and_wakes_no_crowd() {
+        let mut fanout = Fanout::default();
+        let ada = UserName::new("ada").expect("a name");
+        for _ in 0..PROMPT_STREAMS_MAX {
+            fanout.add();
+        }
+        let topics = [Topic::User("ada"), Topic::Profile(&ada), Topic::AllProfiles, Topic::Team];
+        let streams = topics.map(|topic| stream(&mut fanout, &[topic]));
+
+        route(&mut fanout, 7, Change::UserChanged { user: ada });
+
+        assert_eq!(streams.each_ref().map(has_woken), [true, false, false, false]);
+        assert_eq!(streams.map(|(id, _)| fanout.due(id, 0).contains(&7)), [true, true, true, false]);
     }
 
     #[test]

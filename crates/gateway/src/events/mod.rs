@@ -11,6 +11,7 @@
 //! Not here: which events come next (`lockstep_protocol::feed`), how they are sent (`v1/events.rs`, `v1/socket.rs`).
 
 mod access_end;
+mod edits;
 mod fanout;
 mod frame;
 mod scope;
@@ -26,6 +27,7 @@ use crate::limits::slots::{Slot, Slots};
 use crate::parse::names;
 use crate::service::Caller;
 use crate::service::{BROKEN_PEER, ClientService};
+use edits::Edits;
 use fanout::{Fanout, StreamId};
 use lockstep_actors::gateway::{ClientRequest, GatewayHandle};
 use lockstep_chat::{Proof, ReadAccess, ReadVisibility, TypedRead, UserName};
@@ -35,6 +37,7 @@ use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::walls::lock;
 use scope::{Joined, Scope};
 use std::collections::HashMap;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::{Duration, Instant};
 use tokio::sync::{Notify, Semaphore, oneshot, watch};
@@ -65,7 +68,10 @@ pub(crate) struct Shared {
     state: Mutex<State>,
     /// Changes with each answer of the feed. Only streams without a place in the buffer wait for it.
     news: watch::Sender<()>,
-    is_stopping: watch::Sender<bool>,
+    is_stopping: AtomicBool,
+    stopped: Notify,
+    /// Counts the changes of `State::accounts`, so that a delivery needs no lookup there.
+    account_changes: AtomicU64,
     begun: Instant,
     slots: Slots,
     /// The reads of clients that are behind the buffer. Each takes a thread of a data node.
@@ -75,6 +81,7 @@ pub(crate) struct Shared {
 struct State {
     buffer: Buffer<Frame>,
     fanout: Fanout,
+    edits: Edits,
     /// The last entry that changed each account.
     accounts: HashMap<String, Index>,
     /// Whether the cluster version supports events. None while no data node has said so.
@@ -93,6 +100,7 @@ impl Events {
         let state = State {
             buffer,
             fanout: Fanout::default(),
+            edits: Edits::default(),
             accounts: HashMap::new(),
             profiles: HashMap::new(),
             has_events: None,
@@ -104,7 +112,9 @@ impl Events {
             service,
             state: Mutex::new(state),
             news: watch::Sender::default(),
-            is_stopping: watch::Sender::default(),
+            is_stopping: AtomicBool::new(false),
+            stopped: Notify::new(),
+            account_changes: AtomicU64::new(0),
             begun,
             slots: Slots::new(streams_max),
             fetches: Semaphore::new(FETCHES_MAX),
@@ -141,9 +151,11 @@ impl Events {
             }
             if let Some(through) = through {
                 let joined = self.0.authorize(&caller, through.index, wanted.is_joined).await?;
+                // The primary is often ahead of the buffer, and so is the position of a page that has just opened.
+                let checked = through.index.max(joined.as_of());
                 let scope = Scope::new(wanted, joined);
                 let follower = Follower::after(after.unwrap_or(through));
-                return Ok(Subscription::new(slot, (follower, through.index), (caller, scope), news, budget.claim(0)));
+                return Ok(Subscription::new(slot, (follower, checked), (caller, scope), news, budget.claim(0)));
             }
             if !matches!(timeout_at(deadline, news.changed()).await, Ok(Ok(()))) {
                 return Err(operation_error(OperationError::NotPrimary { view: ViewNumber(0), primary: None }));
@@ -158,13 +170,17 @@ impl Events {
 
     /// Tells all clients to connect elsewhere. The notices are spread over a few seconds.
     pub fn stop(&self) {
-        self.0.is_stopping.send_replace(true);
+        self.0.is_stopping.store(true, SeqCst);
+        self.0.stopped.notify_waiters();
         self.0.state().fanout.tell_all(u64::MAX);
     }
 
     /// Returns after `stop`. Web sockets without a subscription learn of the stop in this way.
     pub async fn until_stopping(&self) {
-        let _ = self.0.is_stopping.subscribe().wait_for(|is_stopping| *is_stopping).await; // `self` keeps the sender alive.
+        let stopped = self.0.stopped.notified();
+        if !self.0.is_stopping.load(SeqCst) {
+            stopped.await;
+        }
     }
 }
 
@@ -177,8 +193,8 @@ impl Shared {
         lock(&self.state)
     }
 
-    fn now(&self) -> Millis {
-        Millis(u64::try_from(self.begun.elapsed().as_millis()).unwrap_or(u64::MAX))
+    fn millis(&self, now: Instant) -> Millis {
+        Millis(u64::try_from((now - self.begun).as_millis()).unwrap_or(u64::MAX))
     }
 
     /// Like `authorize`, but retries until a primary answers. None if the caller may no longer read.
@@ -267,7 +283,7 @@ impl Shared {
 
     /// Adds a data node's answer to the buffer. Wakes the streams that may want its events.
     fn hear(self: &Arc<Self>, feed: Feed) -> Heard {
-        let now = self.now();
+        let now = self.millis(Instant::now());
         let mut state = self.state();
         let had_events = state.has_events;
         match feed {
@@ -276,9 +292,8 @@ impl Shared {
             Feed::Reset | Feed::Behind => {}
         }
         let is_news = state.has_events != had_events;
-        let State { buffer, fanout, accounts, profiles, .. } = &mut *state;
+        let State { buffer, fanout, edits, accounts, profiles, .. } = &mut *state;
         let old_end = buffer.end();
-        let mut changed = HashMap::new();
         let heard = buffer.on_feed(now, feed, |feed_event| {
             let id = feed_event.id;
             let frame = Frame::of(feed_event);
@@ -287,9 +302,7 @@ impl Shared {
             }
             if let Some(user) = frame.change().account().and_then(|change| change.user()) {
                 accounts.insert(user.as_str().to_owned(), id.index);
-            }
-            if let Change::MessageEdited { id, .. } | Change::MessageDeleted { id, .. } = frame.change() {
-                changed.insert(*id, frame.clone());
+                self.account_changes.fetch_add(1, SeqCst);
             }
             let bytes = frame.bytes();
             (frame, bytes)
@@ -303,14 +316,7 @@ impl Shared {
         if buffer.has_evicted(old_end) {
             fanout.tell_all(buffer.end());
         }
-        if !changed.is_empty() {
-            // Earlier events must not show the old text of an edited or deleted message.
-            buffer.revise(|frame| {
-                let frame = frame.with_message_from(changed.get(&frame.message()?)?);
-                let bytes = frame.bytes();
-                Some((frame, bytes))
-            });
-        }
+        edits.apply(buffer, old_end);
         state.buffer.trim(now);
         if is_news { Heard::More } else { heard }
     }
@@ -332,6 +338,7 @@ impl Shared {
         state.buffer = Buffer::new(BufferLimits::default());
         state.profiles.clear();
         state.fanout = Fanout::default();
+        state.edits = Edits::default();
         (state.has_events, state.is_followed) = (None, false);
         false
     }
@@ -382,14 +389,22 @@ mod tests {
     use futures_util::FutureExt;
     use futures_util::future::{BoxFuture, pending};
     use lockstep_actors::gateway::ClusterReport;
-    use lockstep_chat::ChannelName;
+    use lockstep_chat::{ChannelName, Query};
     use lockstep_protocol::feed::{Event, FeedEvent, Page, Subject};
+    use std::collections::VecDeque;
 
-    struct Silent;
+    /// Has prepared answers for the checks of rights, and is silent otherwise.
+    #[derive(Default)]
+    pub(super) struct Primary(pub(super) Mutex<VecDeque<Answer>>);
 
-    impl GatewayHandle for Silent {
-        fn call(&self, _: ClientRequest) -> BoxFuture<'static, Answer> {
-            pending().boxed()
+    impl GatewayHandle for Primary {
+        fn call(&self, request: ClientRequest) -> BoxFuture<'static, Answer> {
+            let is_check =
+                matches!(&request, ClientRequest::Read(query) if matches!(query.split().1, Query::Visibility(_)));
+            match lock(&self.0).pop_front_if(|_| is_check) {
+                Some(answer) => std::future::ready(answer).boxed(),
+                None => pending().boxed(),
+            }
         }
 
         fn cluster(&self) -> BoxFuture<'static, ClusterReport> {
@@ -415,9 +430,21 @@ mod tests {
         FeedEvent { id, event, subject: Subject::Account, concerned: Vec::new() }
     }
 
-    fn page(entry: u64, change: Change) -> Feed {
-        let event = feed_event(entry, change);
-        Feed::Page(Page { through: event.id, events: vec![event], views: Vec::new() })
+    pub(super) fn page(entry: u64, change: Change) -> Feed {
+        page_of(vec![feed_event(entry, change)])
+    }
+
+    pub(super) fn page_of(events: Vec<FeedEvent>) -> Feed {
+        let through = Position { event: None, ..events.last().expect("an event").id };
+        Feed::Page(Page { through, events, views: Vec::new() })
+    }
+
+    /// The buffer begins after entry 1.
+    pub(super) fn events_over(primary: Arc<Primary>) -> Events {
+        let service = ClientService::new(primary.clone(), SessionLimits { idle_hours: 0, lifetime_hours: 0 });
+        let events = Events::new(primary, service, 1_000);
+        events.0.hear(page(1, Change::TeamChanged));
+        events
     }
 
     /// A keep-alive also delivers events, so a test with real clients would only be slower without the wake-up.
@@ -425,11 +452,9 @@ mod tests {
     fn each_post_wakes_the_whole_of_a_large_audience() {
         const STREAMS: usize = 1_000;
         actix_rt::System::new().block_on(async {
-            let service = ClientService::new(Arc::new(Silent), SessionLimits { idle_hours: 0, lifetime_hours: 0 });
-            let Events(shared) = Events::new(Arc::new(Silent), service, STREAMS);
+            let Events(shared) = events_over(Arc::default());
             let channel = ChannelName::new("all").expect("a name");
             let post = || Change::MessagePosted { channel: channel.clone(), is_first: false };
-            shared.hear(page(1, post())); // The first page only tells where the log ends.
             let bells = Vec::from_iter((0..STREAMS).map(|_| {
                 let fanout = &mut shared.state().fanout;
                 let (id, bell) = fanout.add();

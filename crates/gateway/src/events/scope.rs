@@ -1,11 +1,11 @@
 //! Decides which events one stream gets: those that its client wants, and may see.
 
-use super::fanout::{Topic, members_of};
+use super::fanout::{Topic, members_of, person_to_name};
 use super::{Frame, StreamItem};
 use lockstep_chat::{ChannelName, Reach, UserName, Visibility};
 use lockstep_protocol::feed::{ACCOUNTS, Change, Consumer, FeedEvent, Memberships, Subject};
 use lockstep_protocol::ids::Index;
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 
 /// With `is_joined`, a client may name this many channels.
 pub const NAMED_MAX: usize = 100;
@@ -24,7 +24,7 @@ pub(super) struct Joined {
     /// `None` for a caller without a proof.
     user: Option<UserName>,
     private: Memberships,
-    public: BTreeSet<ChannelName>,
+    public: HashSet<ChannelName>,
     is_limited: bool,
     groups: Vec<UserName>,
     /// The people whom a guest knows.
@@ -47,6 +47,10 @@ impl Joined {
         Self { user: Some(user), private, public, is_limited, groups, people, as_of }
     }
 
+    pub(super) fn as_of(&self) -> Index {
+        self.as_of
+    }
+
     pub(super) fn is_limited(&self) -> bool {
         self.is_limited
     }
@@ -55,13 +59,15 @@ impl Joined {
 pub(super) struct Scope {
     wanted: Wanted,
     joined: Joined,
+    /// The people whose profiles the client wants, sorted. `None` for everybody.
+    named_people: Option<Vec<UserName>>,
     /// Whether the fanout has older topics.
     pub(super) has_changed: bool,
 }
 
 impl Scope {
     pub(super) fn new(wanted: Wanted, joined: Joined) -> Self {
-        Self { wanted, joined, has_changed: true }
+        Self { wanted, joined, named_people: None, has_changed: true }
     }
 
     pub(super) fn is_joined(&self) -> bool {
@@ -74,6 +80,19 @@ impl Scope {
 
     pub(super) fn set_channels(&mut self, channels: BTreeSet<ChannelName>) {
         (self.wanted.channels, self.has_changed) = (channels, true);
+    }
+
+    pub(super) fn set_people(&mut self, people: Option<Vec<UserName>>) {
+        self.named_people = people;
+        if let Some(people) = &mut self.named_people {
+            people.sort_unstable();
+        }
+        self.has_changed = true;
+    }
+
+    fn wants_profile(&self, user: &UserName) -> bool {
+        self.joined.user.as_ref() == Some(user)
+            || self.named_people.as_ref().is_none_or(|people| people.binary_search(user).is_ok())
     }
 
     pub(super) fn may_see(&self, channel: &ChannelName) -> bool {
@@ -105,6 +124,8 @@ impl Scope {
             .map(Topic::Channel)
             .chain(groups)
             .chain(self.wants_all().then_some(Topic::AllPublic))
+            .chain(self.named_people.iter().flatten().map(Topic::Profile))
+            .chain(self.named_people.is_none().then_some(Topic::AllProfiles))
             .chain([Topic::Team])
     }
 
@@ -177,6 +198,10 @@ impl Scope {
         let is_told = is_removed && (self.is_joined() || self.joined.is_limited);
         let may_see = self.joined.private.admits(one.id.index, change) || is_told;
         if !may_see || change.account().is_some() {
+            return None;
+        }
+        // The fanout is not enough: its ranges merge, and fetched pages skip it.
+        if person_to_name(one).is_some_and(|user| !self.wants_profile(user)) {
             return None;
         }
         let frame = if self.joined.is_limited { self.censor(frame, is_removed)? } else { frame.clone() };

@@ -1,4 +1,11 @@
 //! The events of one client, in order and independent of the transport.
+//!
+//! A stream that has caught up is idle. It looks at the buffer and at its rights again only after its bell, its timer or
+//! a new setting. So the requests of its socket, which cancel each wait, cause no work here.
+
+mod settings;
+#[cfg(test)]
+mod tests;
 
 use super::access_end::AccessEnd;
 use super::fanout::Topic;
@@ -9,12 +16,13 @@ use crate::limits::memory::Claim;
 use crate::service::Caller;
 use crate::signals::{Listener, Notice};
 use futures_util::future::{BoxFuture, FutureExt, OptionFuture, Shared};
-use lockstep_chat::{AccountChange, ChannelName};
+use lockstep_chat::{AccountChange, ChannelName, UserName};
 use lockstep_protocol::feed::{Change, Feed, FeedEvent, Follower, Position, Step};
 use lockstep_protocol::ids::Index;
 use lockstep_protocol::walls;
-use std::collections::BTreeSet;
+use settings::Presence;
 use std::pin::Pin;
+use std::sync::atomic::Ordering::SeqCst;
 use std::time::{Duration, Instant};
 use tokio::sync::{oneshot, watch};
 use tokio::time::{Sleep, sleep, sleep_until};
@@ -46,6 +54,11 @@ pub enum StreamItem {
     Reset(Position),
     /// It has no position.
     Signal(Notice),
+    /// The answer to `Subscription::set_presence`. It has no position.
+    Present {
+        people: Vec<String>,
+        active: Vec<UserName>,
+    },
     /// The gateway is stopping. Ends the stream.
     Stopping,
     /// The client may no longer read. Ends the stream.
@@ -65,6 +78,8 @@ pub struct Subscription {
     checked: Option<oneshot::Receiver<Option<Joined>>>,
     /// The caller could still read after this entry.
     allowed_at: Index,
+    /// `allowed_at` covers this many of the gateway's `account_changes`.
+    account_changes: u64,
     /// The pending result of `is_still_allowed`, with its entry.
     allowed: Option<(Index, oneshot::Receiver<Option<Joined>>)>,
     /// The fetch of `read`, until its events are passed on. A busy socket cancels `read` often, and must not restart it.
@@ -73,19 +88,23 @@ pub struct Subscription {
     is_fetch_outdated: bool,
     access_end: AccessEnd,
     news: watch::Receiver<()>,
-    last_sent_at: Instant,
-    /// Moving a timer is much cheaper than making one for each wait.
+    is_idle: bool,
+    /// Putting off a timer is one atomic write. Letting it fire in vain would wake the task.
     keep_alive: Pin<Box<Sleep>>,
     leaves_at: Option<Instant>,
     /// Counts the items that `next` gave last, or the fetch.
     claim: Claim,
+    /// Counts the named people.
+    people_claim: Claim,
     signals: Option<Listener>,
+    /// The client's newest state, until it is applied.
+    presence: Option<Box<Presence>>,
 }
 
 /// Why `take` stopped reading the buffer.
 enum Blocked {
-    /// The buffer has no next event, `items` is full, or the client got a reset.
     CaughtUp,
+    ItemsFull,
     BehindBuffer,
     NeedsAccessCheck,
 }
@@ -108,15 +127,18 @@ impl Subscription {
             recheck_at: None,
             checked: None,
             allowed_at: checked_through,
+            account_changes: 0,
             allowed: None,
             fetch: None,
             is_fetch_outdated: false,
             news,
-            last_sent_at: Instant::now(),
+            is_idle: false,
             keep_alive: Box::pin(sleep(QUIET_MAX)),
             leaves_at: None,
+            people_claim: claim.budget().claim(0),
             claim,
             signals: None,
+            presence: None,
         }
     }
 
@@ -129,33 +151,46 @@ impl Subscription {
         self.scope.is_in_public(channel)
     }
 
-    /// Replaces the named channels, for the events after the current position. False unless the stream is a joined one.
-    pub fn name_channels(&mut self, channels: BTreeSet<ChannelName>) -> bool {
-        if self.scope.is_joined() {
-            self.scope.set_channels(channels);
-            self.is_fetch_outdated = self.fetch.is_some();
+    /// Waits for a reason to look at the buffer again, or appends a signal. The rights are current.
+    async fn wait(&mut self, items: &mut Vec<StreamItem>) {
+        while self.is_idle && items.is_empty() {
+            let signal = OptionFuture::from(self.signals.as_mut().map(Listener::next));
+            let notice = tokio::select! {
+                biased;
+                () = self.slot.bell.notified() => None,
+                Ok(()) = self.news.changed(), if self.follower.place().is_none() || self.unchecked_start.is_some() => None,
+                () = &mut self.keep_alive => None,
+                Some(Some(notice)) = signal => Some(notice),
+            };
+
+            match notice {
+                Some(notice) if self.may_hear(&notice) => items.push(StreamItem::Signal(notice)),
+                Some(_) => {}
+                None => self.is_idle = false,
+            }
         }
-        self.scope.is_joined()
     }
 
-    /// Waits for an event or for the next keep-alive, or appends a signal. The rights are current.
-    async fn wait(&mut self, items: &mut Vec<StreamItem>) {
-        let quiet_until = self.last_sent_at + QUIET_MAX;
-        let into_slot = (quiet_until - self.slot.shared.begun).subsec_micros() % KEEP_ALIVE_SLOT_US;
-        let due_at = quiet_until + Duration::from_micros((KEEP_ALIVE_SLOT_US - into_slot).into());
-        self.keep_alive.as_mut().reset(due_at.into());
-        let signal = OptionFuture::from(self.signals.as_mut().map(Listener::next));
-        tokio::select! {
-            biased;
-            () = self.slot.bell.notified() => {}
-            Ok(()) = self.news.changed(), if self.follower.place().is_none() || self.unchecked_start.is_some() => {}
-            Some(Some(notice)) = signal => match &notice {
-                Notice::Typing { channel, .. } if !self.scope.may_see(channel) => {}
-                Notice::Typing { user, .. } | Notice::Presence { user, .. } if !self.scope.knows(user) => {}
-                Notice::Status { status, .. } if !(self.scope.may_see(&status.place.channel) && self.scope.knows(&status.place.user)) => {}
-                Notice::Typing { .. } | Notice::Presence { .. } | Notice::OfApp { .. } | Notice::AppsChanged | Notice::Status { .. } => items.push(StreamItem::Signal(notice)),
-            },
-            () = &mut self.keep_alive => {}
+    fn may_hear(&self, notice: &Notice) -> bool {
+        let scope = &self.scope;
+        match notice {
+            Notice::Presence { user, .. } => scope.knows(user),
+            Notice::Typing { user, channel, .. } => scope.may_see(channel) && scope.knows(user),
+            Notice::Status { status, .. } => scope.may_see(&status.place.channel) && scope.knows(&status.place.user),
+            Notice::OfApp { .. } | Notice::AppsChanged => true,
+        }
+    }
+
+    /// Appends a keep-alive if one is due. Any item puts off the next one.
+    fn tend_keep_alive(&mut self, items: &mut Vec<StreamItem>, now: Instant) {
+        if items.is_empty() && now >= self.keep_alive.deadline().into_std() {
+            items.push(StreamItem::Position(self.position()));
+        }
+        if !items.is_empty() {
+            let quiet_until = now + QUIET_MAX;
+            let into_slot = (quiet_until - self.slot.shared.begun).subsec_micros() % KEEP_ALIVE_SLOT_US;
+            let due_at = quiet_until + Duration::from_micros((KEEP_ALIVE_SLOT_US - into_slot).into());
+            self.keep_alive.as_mut().reset(due_at.into());
         }
     }
 
@@ -180,11 +215,16 @@ impl Subscription {
 
     async fn next_of_feed(&mut self, items: &mut Vec<StreamItem>) {
         loop {
+            self.wait(items).await;
+            if !items.is_empty() {
+                return;
+            }
+
             self.news.mark_unchanged();
             if self.access_end.has_come() {
                 return;
             }
-            if *self.slot.shared.is_stopping.borrow() {
+            if self.slot.shared.is_stopping.load(SeqCst) {
                 let share = Duration::from_millis(fastrand::u64(0..LEAVING_MAX_MS));
                 let leaves_at = *self.leaves_at.get_or_insert_with(|| Instant::now() + share);
                 sleep_until(leaves_at.into()).await;
@@ -204,23 +244,23 @@ impl Subscription {
             if !self.is_still_allowed().await {
                 return items.push(StreamItem::SignedOut);
             }
-            let blocked = if self.fetch.is_some() { Blocked::BehindBuffer } else { self.take(items) };
+
+            let mut now = Instant::now();
+            let blocked = if self.fetch.is_some() { Blocked::BehindBuffer } else { self.take(items, now) };
             match blocked {
-                Blocked::CaughtUp => {}
-                Blocked::BehindBuffer => self.read(items).await,
+                Blocked::CaughtUp => self.is_idle = true,
+                Blocked::BehindBuffer => {
+                    self.read(items).await;
+                    self.is_idle = items.is_empty();
+                    now = Instant::now();
+                }
                 Blocked::NeedsAccessCheck if items.is_empty() => continue,
-                Blocked::NeedsAccessCheck => {}
+                Blocked::NeedsAccessCheck | Blocked::ItemsFull => {}
             }
-            if items.is_empty() && self.last_sent_at.elapsed() >= QUIET_MAX {
-                items.push(StreamItem::Position(self.position()));
-            }
-            if !items.is_empty() {
-                self.last_sent_at = Instant::now();
-                return;
-            }
-            self.wait(items).await;
-            if !items.is_empty() {
-                return;
+
+            self.tend_keep_alive(items, now);
+            if matches!(blocked, Blocked::CaughtUp) {
+                self.apply_presence(items);
             }
         }
     }
@@ -251,8 +291,16 @@ impl Subscription {
         loop {
             let shared = &self.slot.shared;
             let caller = &self.caller;
+            let changes = shared.account_changes.load(SeqCst);
+            if changes == self.account_changes {
+                return true;
+            }
+
             let changed_at = caller.proven().and_then(|user| shared.state().accounts.get(user).copied());
-            let Some(entry) = changed_at.filter(|entry| *entry > self.allowed_at) else { return true };
+            let Some(entry) = changed_at.filter(|entry| *entry > self.allowed_at) else {
+                self.account_changes = changes;
+                return true;
+            };
             let (entry, check) =
                 self.allowed.get_or_insert_with(|| (entry, shared.clone().start_check(caller.clone(), entry)));
             let entry = *entry;
@@ -284,8 +332,8 @@ impl Subscription {
     }
 
     /// Takes the next events from the buffer.
-    fn take(&mut self, items: &mut Vec<StreamItem>) -> Blocked {
-        let now = self.slot.shared.now();
+    fn take(&mut self, items: &mut Vec<StreamItem>, now: Instant) -> Blocked {
+        let now = self.slot.shared.millis(now);
         let id = self.slot.id;
         let mut bytes = 0;
         let State { buffer, fanout, profiles, .. } = &mut *self.slot.shared.state();
@@ -321,16 +369,16 @@ impl Subscription {
                     }
                 }
                 Step::Wait if self.scope.has_changed && self.follower.place().is_some() => {}
-                Step::Wait => break,
+                Step::Wait => return Blocked::CaughtUp,
                 Step::Read => return Blocked::BehindBuffer,
                 Step::Reset => {
                     items.push(StreamItem::Reset(self.follower.position()));
                     self.recheck_at = Some(self.follower.position().index); // Skipped events may have changed rights.
-                    break;
+                    return Blocked::NeedsAccessCheck;
                 }
             }
         }
-        Blocked::CaughtUp
+        Blocked::ItemsFull
     }
 
     /// Fetches from a data node the events that the buffer no longer has.

@@ -1,11 +1,10 @@
 //! A queue whose limit is in bytes. A limit in items would let a few large items take much memory.
 //!
-//! An empty channel of tokio keeps room for 32 items or more, and this one keeps none. Each socket has a queue.
+//! An empty channel of tokio keeps room for 32 items or more, and this one keeps none.
 
 use futures_channel::mpsc;
 use futures_util::StreamExt;
 use std::sync::Arc;
-use std::task::{Context, Poll};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 /// The bytes that each item counts in addition to its content, so that empty items fill the queue, too.
@@ -38,19 +37,9 @@ impl<T> Sender<T> {
     }
 }
 
-impl<T> Clone for Sender<T> {
-    fn clone(&self) -> Self {
-        Self { items: self.items.clone(), room: self.room.clone(), bytes_max: self.bytes_max }
-    }
-}
-
 impl<T> Receiver<T> {
     /// None after all senders are gone.
     pub async fn recv(&mut self) -> Option<T> {
         self.0.next().await.map(|(item, _room)| item)
-    }
-
-    pub fn poll_recv(&mut self, context: &mut Context<'_>) -> Poll<Option<T>> {
-        self.0.poll_next_unpin(context).map(|next| next.map(|(item, _room)| item))
     }
 }

@@ -1,29 +1,28 @@
 //! The transport of all web sockets (RFC 6455), with a bound on the memory in both directions.
 //!
 //! The codec is actix-http's. It compares a frame with its limit only after it has buffered the whole frame. So this
-//! file checks the announced length first. It also joins fragments, and counts outgoing bytes instead of messages.
+//! file checks the announced length first. It also joins fragments.
 //!
-//! Not here: what the messages mean (`v1/socket.rs`, and the sockets of `lockstep_slack`).
+//! Not here: sending (`websocket/writer.rs`), and what the messages mean (`v1/socket.rs`, `lockstep_slack`).
+
+mod writer;
+
+pub use writer::Writer;
 
 use crate::error::ApiError;
-use crate::http::queue::{self, Closed};
 use crate::limits::memory::{Budget, Claim};
-use actix_codec::{Decoder, Encoder};
-use actix_http::ws::{self, CloseCode, Codec, Frame, Item, Message, ProtocolError};
+use actix_codec::Decoder;
+use actix_http::ws::{self, CloseCode, Codec, Frame, Item};
 use actix_web::body::BodyStream;
-use actix_web::{HttpRequest, HttpResponse, web};
+use actix_web::{HttpMessage, HttpRequest, HttpResponse, web};
 use bytes::{Bytes, BytesMut};
-use bytestring::ByteString;
-use futures_util::{Stream, StreamExt, stream};
-use lockstep_net::acceptor;
+use futures_util::StreamExt;
+use lockstep_net::acceptor::{self, Shortcut};
 use std::mem::take;
-use std::task::Poll;
 use std::time::Instant;
 
 /// The most fragments of one message. Empty fragments would never reach the limit in bytes.
 const FRAGMENTS_MAX: usize = 65_536;
-/// How many bytes may wait for a client that does not read. A larger message waits alone.
-const OUTGOING_BYTES_MAX: u32 = 64 * 1_024;
 /// After a message of this size, the read buffer is given back, also if it has the next message.
 const BUFFER_BYTES_KEPT: usize = 64 * 1_024;
 /// The longest payload of a ping, a pong or a close frame.
@@ -172,7 +171,9 @@ impl Reader {
                 self.claim.set(self.assembler.bytes());
                 return Ok(Some(incoming));
             }
-            self.claim.try_set(self.assembler.bytes()).map_err(|_| CloseCode::Again)?;
+            if self.claim.bytes() != self.assembler.bytes() {
+                self.claim.try_set(self.assembler.bytes()).map_err(|_| CloseCode::Again)?;
+            }
             if self.last_pong() != known {
                 return Ok(None);
             }
@@ -185,41 +186,6 @@ impl Reader {
     }
 }
 
-/// The messages to the client. Each method waits while the client does not read.
-#[derive(Clone)]
-pub struct Writer(queue::Sender<(Message, Claim)>, Budget);
-
-impl Writer {
-    async fn send(&self, message: Message, bytes: usize) -> Result<(), Closed> {
-        self.0.send((message, self.1.claim(bytes)), bytes).await
-    }
-
-    pub async fn text(&self, text: impl Into<ByteString>) -> Result<(), Closed> {
-        let text = text.into();
-        let bytes = text.len();
-        self.send(Message::Text(text), bytes).await
-    }
-
-    pub async fn ping(&self) -> Result<(), Closed> {
-        self.send(Message::Ping(Bytes::new()), 0).await
-    }
-
-    /// The number goes as text, because some clients decode it.
-    pub async fn numbered_ping(&self, number: u64) -> Result<(), Closed> {
-        self.send(Message::Ping(number.to_string().into()), 0).await
-    }
-
-    pub async fn pong(&self, asked: Bytes) -> Result<(), Closed> {
-        let bytes = asked.len();
-        self.send(Message::Pong(asked), bytes).await
-    }
-
-    /// Sends the last frame, also for the clones of this writer.
-    pub async fn close(&self, code: Option<CloseCode>) {
-        let _ = self.send(Message::Close(code.map(Into::into)), 0).await; // The client may have gone.
-    }
-}
-
 /// Answers the handshake. `bytes_max` is the size of the largest incoming message.
 pub fn accept(
     request: &HttpRequest,
@@ -229,29 +195,10 @@ pub fn accept(
 ) -> Result<(HttpResponse, Writer, Reader), ApiError> {
     let mut response = ws::handshake(request.head())
         .map_err(|error| ApiError::Malformed(format!("this path is for web sockets: {error}")))?;
-    let (sender, receiver) = queue::channel(OUTGOING_BYTES_MAX);
-    let body = acceptor::keep_alive(BodyStream::new(encoded(receiver)));
+    let (writer, parts) = writer::open(request.extensions_mut().remove::<Shortcut>(), budget);
+    let body = acceptor::keep_alive(BodyStream::new(parts));
     let response = HttpResponse::from(response.finish().set_body(body)).map_into_boxed_body();
     let reader =
         Reader { payload, assembler: Assembler::new(bytes_max), claim: budget.claim(0), heard_at: Instant::now() };
-    Ok((response, Writer(sender, budget.clone()), reader))
-}
-
-/// The frames of all waiting messages come in one part, so that one write carries them.
-fn encoded(mut messages: queue::Receiver<(Message, Claim)>) -> impl Stream<Item = Result<Bytes, ProtocolError>> {
-    let mut codec = Codec::new();
-    let mut has_ended = false;
-    stream::poll_fn(move |context| {
-        let mut frames = BytesMut::new();
-        while !has_ended && let Poll::Ready(message) = messages.poll_recv(context) {
-            let message = message.map(|(message, _claim)| message);
-            has_ended = matches!(message, Some(Message::Close(_)) | None);
-            codec.encode(message.unwrap_or(Message::Nop), &mut frames)?;
-        }
-        match (frames.is_empty(), has_ended) {
-            (false, _) => Poll::Ready(Some(Ok(frames.freeze()))),
-            (true, true) => Poll::Ready(None),
-            (true, false) => Poll::Pending,
-        }
-    })
+    Ok((response, writer, reader))
 }

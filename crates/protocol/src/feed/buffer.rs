@@ -125,16 +125,19 @@ impl<T> Buffer<T> {
         (self.span, self.bytes, self.is_lost) = (Some((at, at)), 0, false);
     }
 
-    /// Replaces each buffered event for which `revise` returns a new form and its size in bytes. The gateway uses this
-    /// to remove the old text of an edited or deleted message.
-    pub fn revise(&mut self, mut revise: impl FnMut(&T) -> Option<(T, usize)>) {
-        for kept in &mut self.kept {
-            if let Some((item, bytes)) = revise(&kept.item) {
-                assert!(kept.bytes <= self.bytes, "the size of the buffer includes each event");
-                self.bytes = self.bytes - kept.bytes + bytes;
-                (kept.item, kept.bytes) = (item, bytes);
-            }
-        }
+    /// Gives an event a new form of this size, unless it is evicted. The gateway uses this to remove the old text of an
+    /// edited or deleted message.
+    pub fn revise(&mut self, sequence: u64, item: T, bytes: usize) {
+        let Some(kept) = self.offset_of(sequence).and_then(|offset| self.kept.get_mut(offset)) else { return };
+        assert!(kept.bytes <= self.bytes, "the size of the buffer includes each event");
+
+        self.bytes = self.bytes - kept.bytes + bytes;
+        kept.item = item;
+        kept.bytes = bytes;
+    }
+
+    fn offset_of(&self, sequence: u64) -> Option<usize> {
+        usize::try_from(sequence.checked_sub(self.first)?).ok()
     }
 
     /// Evicts events beyond the limits of size and age.
@@ -183,7 +186,7 @@ impl<T> Buffer<T> {
     }
 
     pub fn get(&self, sequence: u64) -> Option<(Position, &T)> {
-        let kept = self.kept.get(usize::try_from(sequence.checked_sub(self.first)?).ok()?)?;
+        let kept = self.kept.get(self.offset_of(sequence)?)?;
         Some((kept.id, &kept.item))
     }
 }

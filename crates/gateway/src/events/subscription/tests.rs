@@ -1,0 +1,156 @@
+//! Ada's stream, over a primary with prepared answers.
+
+use super::{ITEMS_MAX, StreamItem, Subscription};
+use crate::events::tests::{Primary, events_over, feed_event, page, page_of};
+use crate::events::{Events, Wanted};
+use crate::limits::key::ClientKey;
+use crate::limits::memory::Memory;
+use crate::limits::table::USER_BYTES_MAX;
+use crate::service::Caller;
+use crate::signals::{ClientId, Interest, Signals};
+use futures_util::FutureExt;
+use lockstep_chat::{Account, AccountChange, Found, Profile, Proof, Reach, Refusal, UserName, Visibility};
+use lockstep_protocol::feed::{Change, FeedEvent, Position, Subject};
+use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
+use lockstep_protocol::operation::{Answer, Receipt};
+use serde_json::{Value, json};
+use std::sync::{Arc, Mutex};
+
+/// The first check of rights is as of this entry. A second one signs Ada out.
+const CHECKED: u64 = 3;
+
+fn user(name: &str) -> UserName {
+    UserName::new(name).expect("a name")
+}
+
+async fn follow(after: u64, visibility: Visibility) -> (Events, Subscription) {
+    let receipt = Receipt { view: ViewNumber(1), index: Index(CHECKED), copies: 0 };
+    let answers =
+        [Answer::Read(Found::Visibility(visibility.into()), receipt), Answer::Failed(Refusal::Unauthenticated.into())];
+    let events = events_over(Arc::new(Primary(Mutex::new(answers.into()))));
+
+    let caller = Caller { user: Some("ada".into()), proof: Proof::Gateway, needs_origin_check: false };
+    let after = Position::after_entry(ViewNumber(1), Index(after));
+    let wanted = Wanted { is_joined: true, ..Wanted::default() };
+    let budget = Memory::default().budget(ClientKey::User(user("ada")));
+    let mut stream = events.follow(caller, Some(after), wanted, &budget).await.expect("a stream");
+
+    assert!(stream.next(&mut Vec::new()).now_or_never().is_none());
+    (events, stream)
+}
+
+fn guest_who_knows(name: &str) -> Visibility {
+    Visibility { reach: Reach::Guest, people: Some([user("ada"), user(name)].into()), ..Visibility::default() }
+}
+
+/// One field of each of the next items.
+async fn next(stream: &mut Subscription, pointer: &str) -> Vec<Value> {
+    let mut items = Vec::new();
+    stream.next(&mut items).await;
+
+    let parse = |item: &StreamItem| serde_json::from_str::<Value>(&item.message()).expect("JSON");
+    items.iter().map(|item| parse(item).pointer(pointer).cloned().unwrap_or_default()).collect()
+}
+
+fn changed(entry: u64, name: &str) -> FeedEvent {
+    let account = Account {
+        user: user(name),
+        added_at: Timestamp(1),
+        is_admin: false,
+        is_disabled: false,
+        has_password: false,
+        display_name: None,
+        seen_at: None,
+    };
+    let mut profile = Profile { account, attributes: Default::default() };
+    profile.attributes.reach = (name == "guest").then_some(Reach::Guest);
+    FeedEvent {
+        subject: Subject::Profile(profile.into()),
+        ..feed_event(entry, Change::UserChanged { user: user(name) })
+    }
+}
+
+/// Changes four profiles, and returns those that arrive. Eve's event lies within the range of Bob's two.
+async fn profiles(events: &Events, stream: &mut Subscription) -> Vec<Value> {
+    let all = (stream.position().index.0 + 1..).zip(["ada", "bob", "eve", "bob", "guest"]);
+    events.0.hear(page_of(all.map(|(entry, name)| changed(entry, name)).collect()));
+    next(stream, "/account/handle").await
+}
+
+#[actix_rt::test]
+async fn only_a_start_beyond_the_first_check_needs_a_second_one() {
+    for (after, first) in [(CHECKED, "team_changed"), (CHECKED + 1, "signed_out")] {
+        let (events, mut stream) = follow(after, Visibility::default()).await;
+        events.0.hear(page(9, Change::TeamChanged));
+        events.0.news.send_replace(());
+
+        assert_eq!(next(&mut stream, "/type").await, [first]);
+    }
+}
+
+#[actix_rt::test]
+async fn a_stream_gets_the_profiles_of_named_people_of_its_caller_and_of_guests() {
+    let (events, mut stream) = follow(1, Visibility::default()).await;
+    assert_eq!(profiles(&events, &mut stream).await, ["ada", "eve", "bob", "guest"]);
+
+    for (people, expected) in [
+        (Some(vec![user("zoe"), user("max"), user("bob")]), vec!["ada", "bob", "guest"]),
+        (Some(Vec::new()), vec!["ada", "guest"]),
+        (None, vec!["ada", "eve", "bob", "guest"]),
+    ] {
+        stream.name_people(people).expect("room");
+        assert!(stream.next(&mut Vec::new()).now_or_never().is_none());
+        assert_eq!(profiles(&events, &mut stream).await, expected);
+    }
+}
+
+#[actix_rt::test]
+async fn naming_shows_a_guest_no_stranger_and_needs_room_in_the_budget() {
+    let (events, mut stream) = follow(1, guest_who_knows("bob")).await;
+    stream.name_people(Some(vec![user("bob"), user("eve")])).expect("room");
+
+    let all = stream.claim.budget().claim(USER_BYTES_MAX);
+    assert!(stream.name_people(Some(vec![user("zoe"); 500])).is_err());
+    drop(all);
+
+    assert_eq!(profiles(&events, &mut stream).await, ["ada", "bob"]);
+}
+
+#[actix_rt::test]
+async fn presence_is_answered_among_events_and_with_the_rights_of_the_stream() {
+    let (events, mut stream) = follow(1, guest_who_knows("bob")).await;
+    let signals = Signals::default();
+    actix_rt::spawn(signals.clone().run(Arc::new(Primary::default())));
+    for name in ["bob", "eve"] {
+        signals.update(&user(name), ClientId(1), &Interest { is_active: true, ..Interest::default() });
+    }
+    while !signals.is_active(&user("eve")) {
+        tokio::task::yield_now().await;
+    }
+    stream.add_signals(signals.listen(user("ada"), ClientId(1)));
+    let interest = || Interest { people: ["ada", "bob", "eve"].map(user).into(), ..Interest::default() };
+
+    stream.set_presence(interest(), Vec::new()).expect("room");
+    assert_eq!(next(&mut stream, "/active").await, [json!(["bob"])]);
+
+    stream.set_presence(interest(), Vec::new()).expect("room");
+    events.0.hear(page(4, Change::TeamChanged));
+    assert_eq!(next(&mut stream, "/type").await, ["team_changed", "present"]);
+
+    // The check comes even before the events that precede the change of the account.
+    stream.set_presence(interest(), Vec::new()).expect("room");
+    events.0.hear(page(5, Change::TeamChanged));
+    events.0.hear(page(6, Change::Account(AccountChange::Disabled { user: user("ada") })));
+    assert_eq!(next(&mut stream, "/type").await, ["signed_out"]);
+}
+
+#[actix_rt::test]
+async fn a_stream_is_idle_only_after_it_has_caught_up() {
+    let (events, mut stream) = follow(1, Visibility::default()).await;
+    events.0.hear(page_of((2..).take(ITEMS_MAX + 1).map(|entry| feed_event(entry, Change::TeamChanged)).collect()));
+
+    for (count, is_idle) in [(ITEMS_MAX, false), (1, true)] {
+        assert_eq!(next(&mut stream, "/type").await.len(), count);
+        assert_eq!(stream.is_idle, is_idle);
+    }
+}
