@@ -6,7 +6,7 @@ use crate::signalling::{CAMERA_SLOTS, LAYER_NAMES, Notice, PageState, VOICE_SLOT
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
-use str0m::change::{SdpAnswer, SdpOffer, SdpPendingOffer};
+use str0m::change::{SdpAnswer, SdpPendingOffer};
 use str0m::channel::ChannelId;
 use str0m::format::Codec;
 use str0m::media::{Direction, MediaKind, Mid, Rid, Simulcast, SimulcastLayer};
@@ -54,9 +54,8 @@ pub struct Client {
     own: SocketAddr,
     mark: u8,
     pending: Option<SdpPendingOffer>,
-    /// Without it, the page's state holds at once.
-    channel: Option<ChannelId>,
-    microphone: Option<Mid>,
+    channel: ChannelId,
+    microphone: Mid,
     layers: Vec<Layer>,
     /// Sounds and frames so far, and the time of the first.
     made: (u32, u32, Instant),
@@ -69,74 +68,43 @@ pub struct Client {
 }
 
 impl Client {
-    fn without_streams(own: SocketAddr, mark: u8, now: Instant) -> Self {
+    /// Has the streams of a page. Also returns the offer.
+    pub fn new(own: SocketAddr, mark: u8, now: Instant) -> (Self, String) {
         let mut rtc = with_codecs(crypto::config().expect("a certificate")).build(now);
         rtc.add_local_candidate(Candidate::host(own, "udp").expect("an address"));
-        Self {
+
+        let mut changes = rtc.sdp_api();
+        let microphone = changes.add_media(MediaKind::Audio, Direction::SendOnly, None, None, None);
+        let mut layers = Vec::new();
+        for (is_screen, count) in [(false, CAMERA_FRAGMENTS.len()), (true, SCREEN_FRAGMENTS.len())] {
+            let mut simulcast = Simulcast::new();
+            LAYER_NAMES[..count].iter().for_each(|name| simulcast.add_send_layer(SimulcastLayer::new(name)));
+            let mid = changes.add_media(MediaKind::Video, Direction::SendOnly, None, None, Some(simulcast));
+            let layer = |number: usize| Layer::new(mid, Some(LAYER_NAMES[number].into()), number, is_screen);
+            layers.extend((0..count).map(layer));
+        }
+        for kind in [[MediaKind::Audio; VOICE_SLOTS].as_slice(), &[MediaKind::Video; 1 + CAMERA_SLOTS]].concat() {
+            changes.add_media(kind, Direction::RecvOnly, None, None, None);
+        }
+        let channel = changes.add_channel_with_config(channel_config());
+        let (offer, pending) = changes.apply().expect("changes");
+
+        let client = Self {
             rtc,
             own,
             mark,
-            pending: None,
-            channel: None,
-            microphone: None,
-            layers: Vec::new(),
+            pending: Some(pending),
+            channel,
+            microphone,
+            layers,
             made: (0, 0, now),
             told: None,
             page_state: PageState::default(),
             ignores_mute: false,
             received: Received::default(),
             outgoing: Vec::new(),
-        }
-    }
-
-    /// Has the streams of a page. Also returns the offer.
-    pub fn new(own: SocketAddr, mark: u8, now: Instant) -> (Self, String) {
-        let mut client = Self::without_streams(own, mark, now);
-        let mut changes = client.rtc.sdp_api();
-        client.microphone = Some(changes.add_media(MediaKind::Audio, Direction::SendOnly, None, None, None));
-        for (is_screen, count) in [(false, CAMERA_FRAGMENTS.len()), (true, SCREEN_FRAGMENTS.len())] {
-            let mut simulcast = Simulcast::new();
-            LAYER_NAMES[..count].iter().for_each(|name| simulcast.add_send_layer(SimulcastLayer::new(name)));
-            let mid = changes.add_media(MediaKind::Video, Direction::SendOnly, None, None, Some(simulcast));
-            let layer = |number: usize| Layer::new(mid, Some(LAYER_NAMES[number].into()), number, is_screen);
-            client.layers.extend((0..count).map(layer));
-        }
-        for kind in [[MediaKind::Audio; VOICE_SLOTS].as_slice(), &[MediaKind::Video; 1 + CAMERA_SLOTS]].concat() {
-            changes.add_media(kind, Direction::RecvOnly, None, None, None);
-        }
-        client.channel = Some(changes.add_channel_with_config(channel_config()));
-        let (offer, pending) = changes.apply().expect("changes");
-        client.pending = Some(pending);
+        };
         (client, offer.to_sdp_string())
-    }
-
-    /// For another server: only sends, first a microphone and then the fast screen. Also returns the offer.
-    pub fn publisher(own: SocketAddr, mark: u8, now: Instant) -> (Self, String) {
-        let mut client = Self::without_streams(own, mark, now);
-        let mut changes = client.rtc.sdp_api();
-        client.microphone = Some(changes.add_media(MediaKind::Audio, Direction::SendOnly, None, None, None));
-        let screen = changes.add_media(MediaKind::Video, Direction::SendOnly, None, None, None);
-        client.layers.push(Layer::new(screen, None, SCREEN_FRAGMENTS.len() - 1, true));
-        let (offer, pending) = changes.apply().expect("changes");
-        client.pending = Some(pending);
-        (client, offer.to_sdp_string())
-    }
-
-    /// For another server: only receives the streams of that server's offer. Also returns the answer.
-    pub fn subscriber(own: SocketAddr, offer: &str, now: Instant) -> (Self, String) {
-        let mut client = Self::without_streams(own, 0, now);
-        let offer = SdpOffer::from_sdp_string(offer).expect("SDP");
-        let answer = client.rtc.sdp_api().accept_offer(offer).expect("a valid offer");
-        (client, answer.to_sdp_string())
-    }
-
-    /// Sends the fast screen as the only layer, so that the server cannot choose a smaller load.
-    pub fn drop_slow_screen(&mut self) {
-        self.layers.retain(|layer| !layer.is_screen || layer.number > 0);
-        self.layers
-            .iter_mut()
-            .filter(|layer| layer.is_screen)
-            .for_each(|layer| layer.rid = Some(LAYER_NAMES[0].into()));
     }
 
     pub fn accept(&mut self, answer: &str) {
@@ -155,8 +123,7 @@ impl Client {
     pub fn advance(&mut self, now: Instant) {
         if self.told != Some(self.page_state) {
             let json = serde_json::to_vec(&self.page_state).expect("JSON");
-            let send = |channel| self.rtc.channel(channel).is_some_and(|mut open| open.write(false, &json).is_ok());
-            let is_sent = self.channel.is_none_or(send);
+            let is_sent = self.rtc.channel(self.channel).is_some_and(|mut open| open.write(false, &json).is_ok());
             self.told = is_sent.then_some(self.page_state);
         }
         while self.made.2 + SOUND_INTERVAL * self.made.0 <= now {
@@ -180,7 +147,7 @@ impl Client {
         if self.told.is_some_and(|told| told.microphone || self.ignores_mute) {
             self.rtc
                 .direct_api()
-                .stream_tx_by_mid(self.microphone.expect("a microphone"), None)
+                .stream_tx_by_mid(self.microphone, None)
                 .expect("a stream")
                 .write_rtp(packet.ext_vals(level));
         }

@@ -1,4 +1,4 @@
-//! The long run of pushes under kills, and their latency. Both print their figures:
+//! The long run of pushes under kills. It prints its figures:
 //!
 //! `cargo test --profile dist --test cluster measure::push:: -- --ignored --nocapture --test-threads=1`
 
@@ -7,7 +7,7 @@ use crate::support::gate::{self, eventually};
 use crate::support::harness::{Cluster, DEMO, Plan};
 use crate::support::http::Request;
 use crate::support::push_service::{Push, PushService};
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
@@ -136,20 +136,4 @@ fn judge(service: &PushService, all: &[Mention]) {
         pushes.len()
     );
     assert!(read > 0 && latest < READ_NOTICE);
-}
-
-#[test]
-#[ignore = "a measurement"]
-fn from_the_answered_post_to_the_push_service() {
-    let (service, _alone) = (PushService::start(), gate::enter_alone());
-    let (cluster, admin, _) = team(&service);
-    let measure = |number: u32| {
-        let Mention { device, .. } = mention(&cluster, &admin, (number as usize % PEOPLE, 0), number);
-        let answered = Instant::now();
-        service.wait_for(&device, &format!("@{device} {number}"), 201).at.duration_since(answered)
-    };
-    measure(0);
-    let mut times = Vec::from_iter((1..=200).map(measure));
-    times.sort();
-    println!("{}", json!({ "p50_ms": times[100].as_secs_f64() * 1e3, "p99_ms": times[198].as_secs_f64() * 1e3 }));
 }

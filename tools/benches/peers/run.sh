@@ -1,42 +1,25 @@
 #!/usr/bin/env bash
-# Compares Lockstep with Debian's etcd, PostgreSQL, NATS and Redis. Each runs in turn, with three replicas on this machine.
-# The workload and the measuring code are the same for all. README.md beside this file explains the method.
+# Runs the same work on Lockstep, etcd and PostgreSQL in turn, with three replicas each. README.md beside this file explains
+# the method. `python3 -m tools.figures rates failover` installs the servers, builds the load generator, and calls this script.
 #
-#   tools/benches/peers/run.sh [--quick] [--rounds N] [--only NAME[,NAME]] [--json FILE]
+#   tools/benches/peers/run.sh PROGRAM FOLDER rates ROUNDS WINDOW_MS MESSAGES
+#   tools/benches/peers/run.sh PROGRAM FOLDER failover ROUNDS
 #
-# --quick   one short round with small channels, to see that all of it works; its figures mean little
-# --only    of lockstep, etcd, postgres, nats, redis, floor, ceiling, failover, fanout
-# --json    where the figures go, a line of JSON each (target/peers.json by default)
-#
-# The table goes to standard output, progress to standard error. Missing packages are installed, as root. PEERS_DIR holds the
-# temporary data (/var/tmp by default), and must be on a disk. The script times out after 30 minutes.
-# LOCKSTEP names a built program, such as that of tools/benches/build-pgo.sh. Without it, the profile dist is built.
+# FOLDER takes the data. It must be empty, and the user postgres must be able to enter it. Each figure is printed as a line of JSON.
 set -euo pipefail
 
-here=$(cd "$(dirname "$0")" && pwd)
-root=$(cd "$here/../../.." && pwd)
-rounds=3 warm=1000 window=4000 seconds_max=1800 kills=5
-lockstep_messages=1000000 postgres_messages=1000000 etcd_messages=20000
-only=lockstep,etcd,postgres,nats,redis,floor,ceiling,failover,fanout
-json="$root/target/peers.json"
-
-usage() {
-  sed -n 's/^# \{0,1\}//;2,13p' "$0" >&2
+if [[ "${3:-} $#" != "rates 6" && "${3:-} $#" != "failover 4" ]]; then
+  sed -n 's/^# \{0,1\}//;2,8p' "$0" >&2
   exit 2
-}
-while (($#)); do
-  case "$1" in
-    --quick) rounds=1 warm=300 window=1000 kills=1 lockstep_messages=20000 postgres_messages=100000 ;;
-    --rounds) rounds="${2:?}" && shift ;;
-    --only) only="${2:?}" && shift ;;
-    --json) json="${2:?}" && shift ;;
-    *) usage ;;
-  esac
-  shift
-done
-for name in ${only//,/ }; do
-  [[ ,lockstep,etcd,postgres,nats,redis,floor,ceiling,failover,fanout, == *,"$name",* ]] || usage
-done
+fi
+lockstep=$(realpath "$1")
+work=$(realpath "$2")
+load=$(realpath "$(dirname "$0")/../../../target/peers/release/load")
+json="$work/figures.json"
+rounds="$4" window="${5:-0}" messages="${6:-0}"
+warm=$((window / 4))
+etcd_messages=20000 # KEYS in load/src/etcd.rs.
+cd "$work"
 
 say() {
   echo "--- $*" >&2
@@ -45,16 +28,11 @@ fail() {
   echo "!!! $*" >&2
   exit 1
 }
-wants() {
-  [[ ,$only, == *,"$1",* ]]
-}
 
 # Processes: every one that is started is in pids until it has ended, and none outlives this script.
 
 pids=()
 loading=
-watchdog=
-work=
 
 # Waits until all of them have ended: asks first, and after 10 s kills. A postmaster ends at SIGINT without waiting for its clients.
 stop_all() {
@@ -79,17 +57,15 @@ finish() {
   trap - EXIT
   trap '' INT TERM HUP PIPE
   [[ -z "$loading" ]] || kill "$loading" 2>/dev/null || true
-  [[ -z "$watchdog" ]] || kill "$watchdog" 2>/dev/null || true
   stop_all
-  if ((code != 0)) && [[ -n "$work" ]]; then
+  if ((code != 0)); then
     echo "!!! ended with $code; the last lines of what the servers said:" >&2
     tail -n 5 "$work"/*.log >&2 2>/dev/null || true
   fi
-  [[ -z "$work" ]] || rm -rf "$work"
   exit "$code"
 }
 trap finish EXIT
-trap 'fail "interrupted, or out of time"' INT TERM HUP
+trap 'fail interrupted' INT TERM HUP
 
 # start NAME COMMAND...: its output goes to NAME.log, its pid to pids.
 start() {
@@ -113,15 +89,6 @@ interruptible() {
 load() {
   interruptible timeout --kill-after=5 600 "$load" "$@"
 }
-# Ends the script when its time is up.
-watch_time() {
-  local sleeper
-  sleep "$seconds_max" &
-  sleeper=$!
-  trap 'kill "$sleeper"; exit' TERM
-  wait "$sleeper"
-  kill -TERM "$$"
-}
 # run TARGET WORK CLIENTS AT [OPTION...]: one figure, of the processes that run now.
 run() {
   local target="$1" kind="$2" clients="$3" at="$4"
@@ -131,7 +98,7 @@ run() {
 }
 posts() {
   local clients
-  for clients in 256 64 1; do
+  for clients in 256 1; do
     run "$1" post "$clients" "${@:2}"
   done
 }
@@ -143,54 +110,6 @@ free_ports() {
   local line
   line=$(load ports "$1") # It has ended when this returns, and holds none of them any more.
   read -r -a ports <<<"$line"
-}
-
-# Prerequisites.
-
-# Debian starts a server as soon as its package is there, unless a policy says no.
-install_packages() {
-  local missing=("$@") policy=/usr/sbin/policy-rc.d made_policy=
-  say "installs ${missing[*]}"
-  ((EUID == 0)) || fail "these packages are missing, and only root can install them: ${missing[*]}"
-  if [[ ! -e "$policy" ]]; then
-    printf '#!/bin/sh\nexit 101\n' >"$policy"
-    chmod +x "$policy"
-    made_policy=yes
-  fi
-  apt-get update -qq >&2
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends --no-upgrade "${missing[@]}" >&2
-  [[ -z "$made_policy" ]] || rm "$policy"
-}
-require() {
-  local missing=()
-  command -v protoc >/dev/null || missing+=(protobuf-compiler)
-  [[ -e /usr/include/google/protobuf/descriptor.proto ]] || missing+=(libprotobuf-dev)
-  ! wants etcd && ! wants failover || command -v etcd >/dev/null || missing+=(etcd-server)
-  ! wants nats && ! wants failover || command -v nats-server >/dev/null || missing+=(nats-server)
-  ! wants redis || command -v redis-server >/dev/null || missing+=(redis-server)
-  ! wants fanout || command -v prosody >/dev/null || missing+=(prosody)
-  ! wants postgres || compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || missing+=(postgresql)
-  ((${#missing[@]} == 0)) || install_packages "${missing[@]}"
-}
-build() {
-  say "builds"
-  interruptible env --chdir="$here/load" cargo build --quiet --release --locked # There, for .cargo/config.toml.
-  load="$root/target/peers/release/load"
-  if [[ -v LOCKSTEP ]]; then
-    [[ -f "$LOCKSTEP" && -x "$LOCKSTEP" ]] || fail "LOCKSTEP is \"$LOCKSTEP\", which is no program. Name a built one, or unset it."
-    lockstep=$(realpath "$LOCKSTEP")
-    say "measures $lockstep"
-  elif wants lockstep || wants failover || wants fanout; then
-    interruptible env --chdir="$root" cargo build --quiet --profile dist --locked --bin lockstep
-    lockstep="$root/target/dist/lockstep"
-  fi
-}
-place() {
-  work=$(mktemp -d "${PEERS_DIR:-/var/tmp}/lockstep-peers.XXXXXX")
-  chmod 755 "$work"
-  case "$(stat --file-system --format %T "$work")" in
-    tmpfs | ramfs | overlayfs) say "WARNING: $work may not be on a disk: what is durable there costs nothing" ;;
-  esac
 }
 
 # start_X starts system X on its existing data. It sets `at` to the preferred address, and `all` to all addresses.
@@ -255,61 +174,6 @@ find_etcd() {
   at="${etcd_at[$(cat "$work/primary") - 1]}"
 }
 
-start_nats() {
-  local i
-  if [[ ! -d "$work/nats" ]]; then
-    mkdir -p "$work/nats"
-    free_ports 9
-    nats_ports=("${ports[@]}")
-    local p=("${nats_ports[@]}")
-    for i in 1 2 3; do
-      cat >"$work/nats/n$i.conf" <<END
-server_name: n$i
-listen: 127.0.0.1:${p[i - 1]}
-http: 127.0.0.1:${p[i + 5]}
-jetstream: {store_dir: "$work/nats/n$i", max_file_store: 20GB}
-cluster: {name: peers, listen: 127.0.0.1:${p[i + 2]}, routes: ["nats://127.0.0.1:${p[3]}", "nats://127.0.0.1:${p[4]}", "nats://127.0.0.1:${p[5]}"]}
-END
-    done
-    nats_at=("127.0.0.1:${p[0]}" "127.0.0.1:${p[1]}" "127.0.0.1:${p[2]}")
-    nats_monitors="127.0.0.1:${p[6]},127.0.0.1:${p[7]},127.0.0.1:${p[8]}"
-  fi
-  all=$(join "${nats_at[@]}")
-  for i in 1 2 3; do
-    start_nats_server "$i"
-  done
-  if [[ ! -e "$work/nats/filled" ]]; then
-    until_port "${nats_ports[0]}"
-    load fill --target nats --count 0 --at "${nats_at[0]}"
-    touch "$work/nats/filled"
-  fi
-  find_nats
-}
-start_nats_server() {
-  start "nats-$1" nats-server --config "$work/nats/n$1.conf"
-}
-find_nats() {
-  load primary --target nats --at "$nats_monitors" >"$work/primary"
-  at="${nats_at[$(cat "$work/primary") - 1]}"
-}
-
-start_redis() {
-  local i replica
-  if [[ ! -d "$work/redis" ]]; then
-    mkdir -p "$work/redis"/{n1,n2,n3}
-    free_ports 3
-    redis_ports=("${ports[@]}")
-  fi
-  for i in 1 2 3; do
-    replica=()
-    ((i == 1)) || replica=(--replicaof 127.0.0.1 "${redis_ports[0]}")
-    start "redis-$i" redis-server --bind 127.0.0.1 --port "${redis_ports[i - 1]}" --dir "$work/redis/n$i" --appendonly yes \
-      --appendfsync always --auto-aof-rewrite-percentage 0 --save "" --repl-diskless-sync-delay 0 --client-output-buffer-limit "replica 0 0 0" "${replica[@]}"
-  done
-  at="127.0.0.1:${redis_ports[0]}"
-  load primary --target redis --at "$at" >"$work/primary"
-}
-
 # It refuses to run as root.
 as_postgres() {
   if ((EUID == 0)); then
@@ -356,7 +220,7 @@ start_postgres() {
   at="127.0.0.1:${postgres_ports[0]}"
   until_postgres "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND sync_state IN ('sync', 'quorum')" 2
   if [[ ! -e "$work/postgres-filled" ]]; then
-    load fill --target postgres --count "$postgres_messages" --at "$at"
+    load fill --target postgres --count "$messages" --at "$at"
     touch "$work/postgres-filled"
   fi
 }
@@ -386,62 +250,12 @@ END
 }
 postgres_names="FIRST 2 (n2, n3)"
 
-# Without the module `limits`, and without anything else that a room does not need.
-start_prosody() {
-  mkdir -p "$work/prosody"
-  free_ports 1
-  cat >"$work/prosody.cfg.lua" <<END
-run_as_root = true
-data_path = "$work/prosody"
-modules_enabled = { "saslauth" }
-modules_disabled = { "s2s" }
-interfaces = { "127.0.0.1" }
-c2s_ports = { ${ports[0]} }
-c2s_require_encryption = false
-log = { { levels = { min = "error" }, to = "console" } }
-VirtualHost "localhost"
-  authentication = "anonymous"
-Component "rooms.localhost" "muc"
-  muc_room_locking = false
-  muc_room_default_presence_broadcast = { visitor = false, participant = false, moderator = false }
-END
-  start prosody prosody -F --config "$work/prosody.cfg.lua"
-  at="127.0.0.1:${ports[0]}"
-  until_port "${ports[0]}"
-}
-
-start_floor() {
-  local i
-  free_ports 4
-  for i in 1 2; do
-    start "floor-replica-$i" "$load" floor --listen "127.0.0.1:${ports[i + 1]}" --file "$work/floor-$i"
-  done
-  start floor-primary "$load" floor --listen "127.0.0.1:${ports[1]}" --file "$work/floor-3" \
-    --next "127.0.0.1:${ports[2]},127.0.0.1:${ports[3]}"
-  start floor-gateway "$load" floor --listen "127.0.0.1:${ports[0]}" --next "127.0.0.1:${ports[1]}"
-  at="127.0.0.1:${ports[0]}"
-  until_port "${ports[0]}"
-}
-start_ceiling() {
-  free_ports 1
-  start ceiling "$load" ceiling --listen "127.0.0.1:${ports[0]}"
-  at="127.0.0.1:${ports[0]}"
-  until_port "${ports[0]}"
-}
-until_port() {
-  for _ in {1..100}; do
-    ! (: <"/dev/tcp/127.0.0.1/$1") 2>/dev/null || return 0
-    sleep 0.1
-  done
-  fail "nobody listens on port $1"
-}
-
 # The workloads.
 
 measure_lockstep() {
   if [[ ! -e "$work/lockstep-filled" ]]; then
-    say "fills a channel of Lockstep with $lockstep_messages messages"
-    load fill --target lockstep --count "$lockstep_messages" --at "$at"
+    say "fills a channel of Lockstep with $messages messages"
+    load fill --target lockstep --count "$messages" --at "$at"
     touch "$work/lockstep-filled"
   fi
   posts lockstep "$at"
@@ -459,19 +273,6 @@ measure_etcd() {
 measure_postgres() {
   posts postgres "$at"
   reads postgres "$at"
-}
-measure_nats() {
-  posts nats "$at"
-}
-measure_redis() {
-  posts redis "$at"
-}
-measure_floor() {
-  run floor post 1 "$at"
-}
-measure_ceiling() {
-  run ceiling post 256 "$at"
-  run ceiling post 64 "$at"
 }
 
 # Lockstep gets a new cluster, because a node that crashes repeatedly is put on probation for minutes.
@@ -493,7 +294,7 @@ restart_member() {
 failover() {
   local position pid
   "start_$1"
-  for ((round = 1; round <= kills; round++)); do
+  for ((round = 1; round <= rounds; round++)); do
     position=$(cat "$work/primary")
     pid="${pids[position - 1]}"
     load failover --target "$1" --at "$all" --pid "$pid" --round "$round" --out "$json"
@@ -503,42 +304,17 @@ failover() {
   stop_all
 }
 
-require
-build
-watch_time >/dev/null 2>&1 &
-watchdog=$!
-place
-mkdir -p "$(dirname "$json")"
-: >"$json"
-for ((round = 1; round <= rounds; round++)); do
-  for name in lockstep etcd postgres nats redis floor ceiling; do
-    wants "$name" || continue
-    say "round $round: $name (${SECONDS} s)"
-    "start_$name"
-    "measure_$name"
-    stop_all
-  done
-done
-if wants failover; then
-  say "failover (${SECONDS} s)"
-  rm -rf "$work/lockstep"
+if [[ "$3" == failover ]]; then
   failover lockstep renew_lockstep
   failover etcd restart_member start_etcd_member find_etcd
-  failover nats restart_member start_nats_server find_nats
-fi
-
-if wants fanout; then
+else
   for ((round = 1; round <= rounds; round++)); do
-    say "fan-out, round $round (${SECONDS} s)"
-    for name in lockstep prosody; do
+    for name in lockstep etcd postgres; do
+      say "round $round: $name"
       "start_$name"
-      load fanout --target "$name" --at "$at" --round "$round" --out "$json"
+      "measure_$name"
       stop_all
     done
   done
-fi
-
-echo "$rounds rounds of $((window / 1000)) s each, $(nproc) cores, $(date --utc +%F); load average at the end: $(cut -d ' ' -f 1 /proc/loadavg)"
-echo
-load report "$json"
-say "done after ${SECONDS} s; every figure: $json"
+fi >&2
+cat "$json"

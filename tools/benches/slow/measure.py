@@ -23,7 +23,7 @@ ADAPT_S = 15
 READ_EVERY_S = 0.2
 HEAD = (
     "| row | p99 before | posts | reads | longest post | failed | views | first at | takeovers | named | whole after | check "
-    "| etcd: posts | failed | elections |"
+    "| etcd: posts | etcd: failed | elections |"
 )
 
 

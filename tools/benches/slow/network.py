@@ -19,8 +19,6 @@ from dataclasses import dataclass
 from typing import cast
 
 MACHINES = (1, 2, 3)
-# A fourth host, for a bucket.
-OUTSIDE = 4
 
 TUNSETIFF = 0x400454CA
 IFF_TUN_WITHOUT_HEADER = 0x1001
@@ -93,10 +91,10 @@ def add_machine(network: Network, machine: int, stack: ExitStack) -> int:
 @contextmanager
 def three_machines() -> Iterator[Network]:
     """Leaves the calling thread on the last machine."""
-    shared = [cast(MutableSequence[float], multiprocessing.RawArray("d", OUTSIDE + 1)) for _ in range(3)]
+    shared = [cast(MutableSequence[float], multiprocessing.RawArray("d", max(MACHINES) + 1)) for _ in range(3)]
     network = Network(f"lockstep-slow-{os.getpid()}", *shared)
     with ExitStack() as stack:
-        devices = {machine: add_machine(network, machine, stack) for machine in (OUTSIDE, *MACHINES)}
+        devices = {machine: add_machine(network, machine, stack) for machine in MACHINES}
         router = multiprocessing.get_context("fork").Process(target=route, args=(network, devices), daemon=True)
         router.start()
         stack.callback(router.kill)

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Parser, Subcommand, ValueEnum};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 /// Drives and measures Lockstep and its peers. `run.sh` calls it.
 #[derive(Parser)]
@@ -47,30 +47,8 @@ pub enum Command {
         #[arg(long)]
         out: PathBuf,
     },
-    /// Measures how many messages a second reach the clients of one channel, and appends the figure to a file.
-    Fanout {
-        #[arg(long)]
-        target: Target,
-        #[arg(long, default_value_t = 1_000)]
-        followers: usize,
-        #[arg(long)]
-        round: u32,
-        #[arg(long)]
-        out: PathBuf,
-        #[command(flatten)]
-        at: Addresses,
-    },
-    /// An HTTP server that does nothing, on one thread.
-    Ceiling {
-        #[arg(long)]
-        listen: String,
-    },
-    /// One of the four processes of the floor.
-    Floor(FloorPart),
     /// Prints free ports.
     Ports { count: usize },
-    /// Prints the table of a file of figures.
-    Report { file: PathBuf },
 }
 
 /// One figure.
@@ -114,32 +92,14 @@ pub struct Addresses {
     pub at: Vec<String>,
 }
 
-/// A process of the floor: a gateway has `next` alone, a replica `file` alone, the primary both.
-#[derive(clap::Args)]
-pub struct FloorPart {
-    #[arg(long)]
-    pub listen: String,
-    /// The file to which each record is appended and flushed.
-    #[arg(long)]
-    pub file: Option<PathBuf>,
-    /// The processes that receive each record before it is answered.
-    #[arg(long, value_delimiter = ',')]
-    pub next: Vec<String>,
-}
-
-/// The measured system, in the order of the report.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum, Serialize, Deserialize)]
+/// The measured system.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Target {
     Lockstep,
     Sockets,
     Etcd,
     Postgres,
-    Nats,
-    Redis,
-    Prosody,
-    Floor,
-    Ceiling,
 }
 
 impl Target {
@@ -148,15 +108,14 @@ impl Target {
         match self {
             Self::Sockets => crate::sockets::CONNECTIONS_MAX.min(clients),
             Self::Etcd => crate::etcd::CONNECTIONS_MAX.min(clients),
-            Self::Nats => crate::nats::CONNECTIONS_MAX.min(clients),
             Self::Postgres => crate::postgres::CONNECTIONS_MAX.min(clients),
-            Self::Lockstep | Self::Redis | Self::Prosody | Self::Floor | Self::Ceiling => clients,
+            Self::Lockstep => clients,
         }
     }
 }
 
-/// The workload, in the order of the report.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum, Serialize, Deserialize)]
+/// The workload.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Work {
     /// One message of 256 bytes is stored.

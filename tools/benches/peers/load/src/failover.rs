@@ -10,11 +10,11 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, Result, bail, ensure};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 use crate::args::{Target, Work};
 use crate::work::Client;
-use crate::{etcd, lockstep, nats};
+use crate::{etcd, lockstep};
 
 const WRITERS: usize = 8;
 /// How long the writers run before the kill.
@@ -27,7 +27,7 @@ const PAUSE: Duration = Duration::from_millis(5);
 const LIMIT: Duration = Duration::from_secs(30);
 
 /// One kill: a line in the file.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize)]
 pub struct Failover {
     pub target: Target,
     pub round: u32,
@@ -49,8 +49,7 @@ pub async fn measure(target: Target, at: &[String], pid: u32, round: u32) -> Res
             observe(pid, at, async |at| lockstep::connect(&[at], 1, Work::Post).await).await?
         }
         Target::Etcd => observe(pid, at, async |at| etcd::connect(&[at], 1, 1).await).await?,
-        Target::Nats => observe(pid, at, async |at| nats::connect(&[at], 1, 1).await).await?,
-        Target::Postgres | Target::Redis | Target::Prosody | Target::Floor | Target::Ceiling => {
+        Target::Postgres => {
             bail!("{target:?} does not fail over by itself")
         }
     };

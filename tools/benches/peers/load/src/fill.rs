@@ -3,11 +3,11 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use anyhow::{Result, bail};
+use anyhow::Result;
 
 use crate::args::{Target, Work};
 use crate::work::Client as _;
-use crate::{etcd, lockstep, nats, postgres};
+use crate::{etcd, lockstep, postgres};
 
 /// The number of concurrent clients that fill Lockstep with ordinary posts.
 const FILLERS: usize = 256;
@@ -17,10 +17,6 @@ pub async fn fill(target: Target, count: u64, at: &[String]) -> Result<()> {
         Target::Lockstep | Target::Sockets => fill_lockstep(at, count).await,
         Target::Etcd => etcd::fill(at, count).await,
         Target::Postgres => postgres::fill(at, count).await,
-        Target::Nats => nats::fill(at).await,
-        Target::Redis | Target::Prosody | Target::Floor | Target::Ceiling => {
-            bail!("{target:?} has nothing to be filled")
-        }
     }
 }
 

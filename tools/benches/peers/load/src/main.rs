@@ -1,27 +1,21 @@
 //! `load` runs the same workloads against Lockstep and its peers, and measures all with the same code.
 //!
 //! `tools/benches/peers/run.sh` starts the servers, and calls this program once for each figure. A figure is one line of
-//! JSON, and `report` turns these lines into a table. Each peer's module defines its requests and its number of
+//! JSON, and `tools/figures` turns these lines into a table. Each peer's module defines its requests and its number of
 //! connections.
 
 #![forbid(unsafe_code)]
 
 mod args;
-mod ceiling;
 mod etcd;
 mod failover;
-mod fanout;
 mod fill;
-mod floor;
 mod http;
 mod lockstep;
 mod measure;
-mod nats;
 mod ports;
 mod postgres;
 mod primary;
-mod redis_stream;
-mod report;
 mod sockets;
 mod usage;
 mod work;
@@ -47,13 +41,7 @@ fn main() -> Result<()> {
         Command::Failover { target, at, pid, round, out } => {
             append(&out, &runtime(1)?.block_on(failover::measure(target, &at.at, pid, round))?)
         }
-        Command::Fanout { target, followers, round, out, at } => {
-            append(&out, &runtime(1)?.block_on(fanout::measure(target, &at.at, followers, round))?)
-        }
-        Command::Ceiling { listen } => ceiling::serve(&listen),
-        Command::Floor(part) => floor::serve(&part),
         Command::Ports { count } => ports::print(count),
-        Command::Report { file } => report::print(&file),
     }
 }
 
@@ -79,11 +67,6 @@ async fn measure_target(run: &args::Run) -> Result<Outcome> {
         Target::Sockets => measure::measure(sockets::connect(at, count, connections).await?, &plan).await,
         Target::Etcd => measure::measure(etcd::connect(at, count, connections).await?, &plan).await,
         Target::Postgres => measure::measure(postgres::connect(at, count, connections).await?, &plan).await,
-        Target::Nats => measure::measure(nats::connect(at, count, connections).await?, &plan).await,
-        Target::Redis => measure::measure(redis_stream::connect(at, count).await?, &plan).await,
-        Target::Prosody => anyhow::bail!("Prosody is measured by `fanout` alone"),
-        Target::Floor => measure::measure(floor::connect(at, count).await?, &plan).await,
-        Target::Ceiling => measure::measure(ceiling::connect(at, count).await?, &plan).await,
     }
 }
 

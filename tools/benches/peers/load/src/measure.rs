@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
 use hdrhistogram::Histogram;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 use crate::args::{Run, Target, Work};
 use crate::usage;
@@ -46,7 +46,7 @@ impl Plan {
 }
 
 /// One figure: a line in the file.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize)]
 pub struct Outcome {
     pub target: Target,
     pub work: Work,

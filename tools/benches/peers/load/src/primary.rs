@@ -6,9 +6,8 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, Result, bail, ensure};
 use serde_json::Value;
 
-use crate::args::{Target, Work};
-use crate::work::Client as _;
-use crate::{http, nats, redis_stream};
+use crate::args::Target;
+use crate::http;
 
 /// The timeout for the whole cluster to serve. Lockstep's highest node asks to take over only every 30 s, and one
 /// request may fail.
@@ -39,15 +38,7 @@ async fn find(target: Target, at: &[String]) -> Result<u64> {
     match target {
         Target::Lockstep | Target::Sockets => find_lockstep(at).await,
         Target::Etcd => find_etcd(at).await,
-        Target::Nats => find_nats(at).await,
-        Target::Redis => {
-            let clients = redis_stream::connect(at, 1).await?;
-            clients.into_iter().next().context("no client")?.call(Work::Post).await?;
-            Ok(1)
-        }
-        Target::Postgres | Target::Prosody | Target::Floor | Target::Ceiling => {
-            bail!("nobody is asked about {target:?}")
-        }
+        Target::Postgres => bail!("{target:?} has a fixed primary"),
     }
 }
 
@@ -75,21 +66,4 @@ async fn find_etcd(at: &[String]) -> Result<u64> {
     ensure!(same("leader") && same("raftAppliedIndex"), "they do not agree yet");
     let position = states.iter().position(|state| state["header"]["member_id"] == state["leader"]);
     Ok(position.context("it is none of them")? as u64 + 1)
-}
-
-/// Succeeds if the stream's primary reports both other replicas as current. `at` lists the monitoring ports of the
-/// servers `n1`, `n2` and so on.
-async fn find_nats(at: &[String]) -> Result<u64> {
-    for position in 1..=at.len() {
-        let state = http::ask(&at[position - 1], &http::get("/jsz?accounts=true&streams=true")).await?;
-        let streams = state["account_details"].as_array().into_iter().flatten();
-        let mut streams = streams.flat_map(|account| account["stream_detail"].as_array().into_iter().flatten());
-        let Some(stream) = streams.find(|stream| stream["name"] == nats::STREAM) else { continue };
-        let others = stream["cluster"]["replicas"].as_array().map(Vec::as_slice).unwrap_or_default();
-        let is_current = |other: &Value| other["current"] == true && other["offline"] != true;
-        if stream["cluster"]["leader"] == format!("n{position}") && others.len() == 2 && others.iter().all(is_current) {
-            return Ok(position as u64);
-        }
-    }
-    bail!("nobody leads the stream with two current replicas")
 }

@@ -1,1 +1,0 @@
-"""Scenarios that compare Lockstep with other systems. `compare.sh` runs them."""

@@ -1,1 +1,0 @@
-"""The same searches in Lockstep, SQLite and PostgreSQL."""

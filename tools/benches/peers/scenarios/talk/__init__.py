@@ -1,1 +1,0 @@
-"""The talk of a company, on other chat servers."""

@@ -1,0 +1,1 @@
+"""Renews the figures of the manual. README.md explains the parts."""

@@ -1,0 +1,125 @@
+"""Measures the parts in turn, and writes each one's section as soon as it has ended.
+
+A failed part keeps its old section, and the others still run. The exit code is then 1.
+"""
+
+import argparse
+import os
+import resource
+import shutil
+import signal
+import sys
+import tempfile
+import time
+import traceback
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+
+from . import calls, company, origin, page, peers, slow, store
+from .run import ROOT, Failure, Run, say
+
+PAGE = ROOT / "docs/internals/figures.md"
+QUICK_PAGE = ROOT / "target/figures-quick.md"
+
+
+@dataclass(frozen=True)
+class Part:
+    heading: str
+    # Returns Markdown that begins with a table.
+    measure: Callable[[Run], str]
+    has_quick_form: bool = True
+
+
+PARTS = {
+    "team": Part("A small team", company.small),
+    "company": Part("A large company", company.large),
+    "store": Part("Stored messages", store.measure),
+    "calls": Part("Calls", calls.measure, has_quick_form=False),
+    "rates": Part("Posts and reads", peers.rates),
+    "failover": Part("Failover", peers.failover),
+    "slow": Part("Slow machines", slow.measure),
+}
+
+
+def parse(arguments: list[str]) -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="python3 -m tools.figures", description=f"Renews {PAGE.relative_to(ROOT)}.")
+    parser.add_argument("parts", nargs="*", metavar="PART", help=f"{', '.join(PARTS)} (all)")
+    parser.add_argument("--program", type=Path, default=ROOT / "target/dist/lockstep", help="(target/dist/lockstep)")
+    parser.add_argument("--commit", help="of the program (HEAD, if it lies in this repository's folder target)")
+    parser.add_argument("--profile", help="of the program (its folder below target)")
+    parser.add_argument("--dir", type=Path, default="/var/tmp", help="for temporary data, on a disk (%(default)s)")
+    parser.add_argument("--quick", action="store_true", help=f"a smoke run; writes {QUICK_PAGE.relative_to(ROOT)}")
+    options = parser.parse_intermixed_args(arguments)
+
+    options.program = options.program.resolve()
+    if unknown := [name for name in options.parts if name not in PARTS]:
+        parser.error(f"there is no part {unknown[0]}. The parts are: {', '.join(PARTS)}")
+    if not shutil.which(options.program):
+        parser.error(f"{options.program} is no program. Build it, or name another one with --program")
+    if not options.dir.is_dir():
+        parser.error(f"{options.dir} is no folder. Name another one with --dir")
+
+    options.parts = options.parts or [name for name, part in PARTS.items() if part.has_quick_form or not options.quick]
+    return options
+
+
+def renew(part: Part, options: argparse.Namespace, path: Path, source: str) -> None:
+    page.locate(path.read_text(), part.heading)  # Fails before the measurement, and not after it.
+    with tempfile.TemporaryDirectory(prefix="figures.", dir=options.dir) as name:
+        folder = Path(name).resolve()
+        folder.chmod(0o755)  # The user postgres must enter it.
+        figures = part.measure(Run(options.program, folder, options.quick))
+
+    print(f"## {part.heading}\n\n{figures}\n", flush=True)
+    page.rewrite(path, part.heading, f"{figures}\n\n*{source}*")
+
+
+def main(arguments: list[str]) -> int:
+    options = parse(arguments)
+    if options.quick:
+        QUICK_PAGE.parent.mkdir(exist_ok=True)
+        path = shutil.copyfile(PAGE, QUICK_PAGE)
+        source = "A smoke run. Do not quote its figures."
+    else:
+        path = PAGE
+        source = f"{origin.build(options.program, options.commit, options.profile)} {origin.machine(options.dir)}"
+
+    failed = []
+    for name in options.parts:
+        say(f"{name} begins")
+        begun = time.monotonic()
+        try:
+            renew(PARTS[name], options, path, source)
+        except Exception as error:  # noqa: BLE001 - No mistake of one part may cost the figures of the next.
+            say(f"{name} failed: {error if isinstance(error, Failure) else traceback.format_exc()}")
+            failed.append(name)
+        say(f"{name} took {time.monotonic() - begun:.0f} s")
+
+    say(f"FAILED, and unchanged in {path}: {' '.join(failed)}" if failed else f"wrote {path}")
+    return 1 if failed else 0
+
+
+def prepare_process() -> None:
+    # These variables could change the settings, or lead the load to a real cluster.
+    for name in [name for name in os.environ if name.startswith("LOCKSTEP")]:
+        del os.environ[name]
+
+    _, files_max = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (files_max, files_max))
+
+    # These signals unwind the stack, which stops the servers.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:
+        signal.signal(signal.SIGHUP, signal.default_int_handler)
+
+
+if __name__ == "__main__":
+    prepare_process()
+    try:
+        sys.exit(main(sys.argv[1:]))
+    except Failure as failure:
+        sys.exit(str(failure))
+    except KeyboardInterrupt:
+        sys.exit(130)

@@ -1,0 +1,63 @@
+"""The parts `rates` and `failover`: Lockstep beside etcd and PostgreSQL, by `tools/benches/peers`."""
+
+import json
+from statistics import median
+from typing import Any
+
+from .page import number, spread, table
+from .processes import BUILD_SECONDS, install, output
+from .run import ROOT, Run, say
+
+PEERS = ROOT / "tools/benches/peers"
+SYSTEMS = {
+    "lockstep": "**Lockstep**",
+    "sockets": "**Lockstep**, 4 web sockets",
+    "etcd": "etcd",
+    "postgres": "PostgreSQL",
+}
+# By kind and number of clients.
+WORKS = {
+    ("post", 256): "post, 256 clients",
+    ("post", 1): "post, 1 client",
+    ("newest", 64): "newest 100 of a channel, 64 clients",
+    ("one", 64): "one message by id, 64 clients",
+}
+
+
+def rates(run: Run) -> str:
+    rounds, window_ms, messages = (1, 500, 1_000) if run.is_quick else (3, 4_000, 100_000)
+    install("postgresql")
+    figures = _compare(run, "rates", rounds, window_ms, messages)
+
+    rows = []
+    for work, title in WORKS.items():
+        of_work = [one for one in figures if (one["work"], one["clients"]) == work]
+        for place, (system, ones) in enumerate(_by_system(of_work).items()):
+            medians = [number(median(one[key] for one in ones)) for key in ("p50_ms", "p99_ms", "server_cpu_s")]
+            rows.append(["" if place else title, system, spread([one["ops_per_s"] for one in ones]), *medians])
+
+    head = ["work", "system", "requests/s", "p50 ms", "p99 ms", "servers' CPU ms for a request"]
+    sizes = f"Lockstep and PostgreSQL begin with {messages:,} messages, and etcd with 20,000."
+    return f"{table(head, rows)}\n\nMedians of {rounds} rounds of {window_ms / 1000:g} s. {sizes}"
+
+
+def failover(run: Run) -> str:
+    systems = _by_system(_compare(run, "failover", 1 if run.is_quick else 5))
+    rows = [[name, spread([one["failover_ms"] / 1000 for one in ones]), len(ones)] for name, ones in systems.items()]
+    return table(["system", "seconds", "failovers"], rows)
+
+
+def _compare(run: Run, *arguments: object) -> list[Any]:
+    install("etcd-server", "protobuf-compiler", "libprotobuf-dev")
+    say("builds the load generator")
+    places = ["--manifest-path", PEERS / "load/Cargo.toml", "--target-dir", ROOT / "target/peers"]
+    output("cargo", "build", "--quiet", "--release", "--locked", *places, limit_s=BUILD_SECONDS)
+
+    return [json.loads(line) for line in output(PEERS / "run.sh", run.program, run.folder, *arguments).splitlines()]
+
+
+def _by_system(figures: list[Any]) -> dict[str, list[Any]]:
+    systems: dict[str, list[Any]] = {}
+    for one in figures:
+        systems.setdefault(SYSTEMS[one["target"]], []).append(one)
+    return systems
