@@ -270,8 +270,17 @@ pub fn with_metrics(mut site: Site, metrics: Arc<GatewayMetrics>, others: Source
     let events = api.events.clone();
     let deliveries = api.outgoing.counts.clone();
     let watched = api.watched.clone();
-    let gateway =
-        GatewaySource { handle: api.gateway.clone(), metrics, endpoints, clients, events, deliveries, watched };
+    let arrivals = api.arrivals.clone();
+    let gateway = GatewaySource {
+        handle: api.gateway.clone(),
+        metrics,
+        endpoints,
+        clients,
+        events,
+        deliveries,
+        watched,
+        arrivals,
+    };
     let sources = Sources { gateway: Some(gateway), ..others };
     let shown = sources.clone();
     site.metrics = Some(Box::new(move || {

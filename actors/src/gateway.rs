@@ -67,7 +67,7 @@ pub struct GatewayConfig {
     pub request_timeout: Duration,
     /// How often each node is asked whether it leads.
     pub refresh: Duration,
-    /// The limit of requests in flight or held. Further requests get `overloaded`.
+    /// The limit of requests in flight or held. Further requests get `overloaded`. Reads leave the last tenth free.
     pub requests_max: usize,
     /// The peer address of a voter on the gateway's own machine.
     pub machine: Option<Address>,
@@ -267,7 +267,10 @@ impl Shared {
             }
             _ => false, // All writes come from clients.
         };
-        let is_full = self.metrics.under_way.get() >= self.config.requests_max as u64;
+
+        // Otherwise waiting reads would refuse posts.
+        let reserved = if matches!(call, ClientRequest::Read(_)) { self.config.requests_max / 10 } else { 0 };
+        let is_full = self.metrics.under_way.get() >= (self.config.requests_max - reserved) as u64;
         let answer = if is_full { Answer::Failed(OperationError::Overloaded) } else { self.hold(call).await };
         if !is_own {
             self.metrics.answered(is_write, &answer);
@@ -473,12 +476,39 @@ impl Gateway {
         let asked = self.0.get().map(|actor| actor.send(Run(run)));
         OptionFuture::from(asked).map(|answer| answer?.ok())
     }
+
+    /// Like `ask`, but the work ends when the returned future is dropped.
+    fn ask_while_wanted<F, R, T>(&self, run: F) -> impl Future<Output = Option<T>> + Send + use<F, R, T>
+    where
+        F: FnOnce(Rc<Shared>) -> R + Send + 'static,
+        R: Future<Output = T> + 'static,
+        T: Send + 'static,
+    {
+        let (wanted, gone) = oneshot::channel::<()>();
+        let asked = self.ask(move |shared| async move {
+            tokio::select! {
+                biased;
+                _ = gone => None,
+                answer = run(shared) => Some(answer),
+            }
+        });
+
+        asked.map(move |answer| {
+            drop(wanted);
+            answer.flatten()
+        })
+    }
 }
 
 impl GatewayHandle for Gateway {
+    /// A read ends with its caller. A write that has begun goes on.
     fn call(&self, call: ClientRequest) -> BoxFuture<'static, Answer> {
-        let unknown = Answer::Failed(OperationError::OutcomeUnknown);
-        self.ask(|shared| shared.answer(call)).map(|answer| answer.unwrap_or(unknown)).boxed()
+        let or_unknown = |answer: Option<Answer>| answer.unwrap_or(Answer::Failed(OperationError::OutcomeUnknown));
+        if matches!(call, ClientRequest::Read(_)) {
+            self.ask_while_wanted(|shared| shared.answer(call)).map(or_unknown).boxed()
+        } else {
+            self.ask(|shared| shared.answer(call)).map(or_unknown).boxed()
+        }
     }
 
     fn cluster(&self) -> BoxFuture<'static, ClusterReport> {
@@ -499,14 +529,7 @@ impl GatewayHandle for Gateway {
 
     /// The request ends with its caller. Otherwise pieces would pile up for a node whose disk hangs.
     fn ask_for_file(&self, to: Option<Address>, request: FileRequest) -> BoxFuture<'static, Option<FileAnswer>> {
-        let (mut reply, answered) = oneshot::channel();
-        let asked = self.ask(move |shared| async move {
-            tokio::select! {
-                answer = shared.ask_for_file(to, request) => drop(reply.send(answer)),
-                () = reply.closed() => {}
-            }
-        });
-        asked.then(|_| answered.map(|answer| answer.ok().flatten())).boxed()
+        self.ask_while_wanted(move |shared| shared.ask_for_file(to, request)).map(Option::flatten).boxed()
     }
 
     fn send_signals(&self, packet: Vec<u8>) -> BoxFuture<'static, ()> {
@@ -818,6 +841,32 @@ mod tests {
         assert_eq!(third, Answer::Failed(OperationError::Overloaded));
         fake.set(1, Node::Serves, 1);
         assert_eq!(gateway.call(read()).await, answer(), "the count goes down again");
+    }
+
+    #[actix_rt::test]
+    async fn waiting_reads_leave_the_last_tenth_to_writes() {
+        let (gateway, metrics) = counting(&Fake::default(), 600_000, 10);
+        let _reads = [(); 10].map(|()| gateway.call(read()));
+        gateway.ready().await; // The actor begins its requests in order.
+        assert_eq!(metrics.under_way.get(), 9);
+
+        let _write = gateway.call(write());
+        assert_eq!(gateway.call(write()).await, Answer::Failed(OperationError::Overloaded));
+        assert_eq!(metrics.under_way.get(), 10);
+    }
+
+    #[actix_rt::test]
+    async fn a_read_ends_with_its_caller_and_a_write_goes_on() {
+        for (request, left) in [(read(), 0), (write(), 1)] {
+            let (gateway, metrics) = counting(&Fake::default(), 600_000, 10);
+            let called = gateway.call(request);
+            gateway.ready().await; // The actor begins its requests in order.
+            assert_eq!(metrics.under_way.get(), 1);
+
+            drop(called);
+            gateway.ready().await;
+            assert_eq!(metrics.under_way.get(), left);
+        }
     }
 
     #[actix_rt::test]

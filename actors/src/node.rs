@@ -270,6 +270,7 @@ impl PendingRequests<'_> {
     fn open(&mut self, calls: Vec<ClientRequest>) -> Vec<Delivery> {
         let mut deliveries = Vec::new();
         let mut writes = Vec::with_capacity(calls.iter().filter_map(ClientRequest::operation).count());
+        let mut queries = Vec::new();
         for call in calls {
             let is_write = !matches!(call, ClientRequest::Read(_));
             let (request, receiver) = self.executor.pending.open();
@@ -277,13 +278,14 @@ impl PendingRequests<'_> {
             match call {
                 ClientRequest::Write(operation) => writes.push((request, operation)),
                 ClientRequest::ProvenWrite(proof, operation) => writes.push((request, operation.with_proof(proof))),
-                ClientRequest::Read(query) => deliveries.push(route::query(request, query)),
+                ClientRequest::Read(query) => queries.push((request, query)),
                 ClientRequest::Operator(OperatorRequest::Upgrade) => {
                     deliveries.push(route::upgrade(Some(request), self.executor.heard.versions()))
                 }
                 ClientRequest::Operator(call) => deliveries.push(route::operator(request, call)),
             }
         }
+        deliveries.extend((!queries.is_empty()).then(|| route::query_all(queries)));
         deliveries.extend((!writes.is_empty()).then(|| route::submit_all(writes)));
         deliveries
     }

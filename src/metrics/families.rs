@@ -203,6 +203,8 @@ families! {
             label("call", "the name of the endpoint, or `other` for a request without a route", &[]),
             label("class", "the class of the answer's status", &["2xx", "3xx", "4xx", "5xx"]),
         ];
+        ARRIVALS_WAITING = GAUGE("lockstep_arrivals_waiting", "Opening pages that the gateway holds until their turn");
+        ARRIVALS_DEFERRED = COUNTER("lockstep_arrivals_deferred_total", "Requests of opening pages that got `wait_your_turn`");
         UNDER_WAY = GAUGE("lockstep_calls_under_way", "Clients' reads and writes that wait for the cluster");
         ON_HOLD = GAUGE("lockstep_calls_on_hold", "Reads and writes that wait because no primary is known");
         HELD = COUNTER("lockstep_calls_held_total", "Reads and writes that had to wait for a primary");

@@ -18,6 +18,7 @@ use lockstep_chat::JobName;
 use lockstep_gateway::endpoint::metrics::EndpointMetrics;
 use lockstep_gateway::events::Events;
 use lockstep_gateway::job::Job;
+use lockstep_gateway::limits::arrivals::Arrivals;
 use lockstep_gateway::outgoing::Counts;
 use lockstep_gateway::upkeep::Watched;
 use lockstep_gateway::upkeep::problems::Kind;
@@ -60,6 +61,7 @@ pub struct GatewaySource {
     pub events: Events,
     pub deliveries: Arc<[Counts; JobName::ALL.len()]>,
     pub watched: Watched,
+    pub arrivals: Arc<Arrivals>,
 }
 
 /// All metric sources of one process.
@@ -278,6 +280,8 @@ fn add_gateway(page: &mut Page, source: &GatewaySource, is_ready: bool) {
     );
     page.one(names::STREAMS, source.events.streams() as f64);
     page.distributions(names::REQUESTS, 1e6, source.endpoints.read());
+    page.one(names::ARRIVALS_WAITING, source.arrivals.waiting() as f64);
+    page.one(names::ARRIVALS_DEFERRED, source.arrivals.deferred.get() as f64);
     page.one(names::UNDER_WAY, metrics.under_way.get() as f64);
     page.one(names::ON_HOLD, metrics.on_hold.get() as f64);
     page.one(names::HELD, metrics.held.get() as f64);

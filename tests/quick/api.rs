@@ -8,6 +8,7 @@ pub mod fake;
 pub mod habits;
 pub mod jobs;
 pub mod machine_names;
+pub mod overload;
 pub mod port;
 pub mod proxies;
 pub mod reference;

@@ -62,32 +62,74 @@ impl<T> FairQueue<T> {
     }
 }
 
-/// While other queries wait, an inbox gets one of this many turns.
+/// While streams wait to start, all other queries together get one of this many turns.
+const TURNS_PER_OTHER: usize = 4;
+/// Among those, an inbox gets one of this many turns.
 const TURNS_PER_INBOX: usize = 16;
 
-/// The page shows a conversation without its inbox. So under overload, inboxes wait longer than the rest.
+/// Under overload, the start of a stream comes first, because its user gets no messages meanwhile. Inboxes come last,
+/// because the page shows a conversation without them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Rank {
+    Stream,
+    Other,
+    Inbox,
+}
+
+impl Rank {
+    fn of(query: &Query) -> Self {
+        if matches!(query.split().1, Query::Visibility(_)) {
+            Self::Stream
+        } else if query.cost() == Cost::Inbox {
+            Self::Inbox
+        } else {
+            Self::Other
+        }
+    }
+}
+
 struct Queue<T> {
-    inboxes: FairQueue<T>,
+    streams: FairQueue<T>,
     others: FairQueue<T>,
+    inboxes: FairQueue<T>,
     turn: usize,
+    /// Counts only the turns that the streams leave.
+    other_turn: usize,
 }
 
 impl<T> Queue<T> {
     fn new() -> Self {
-        Self { inboxes: FairQueue::default(), others: FairQueue::default(), turn: 0 }
+        Self {
+            streams: FairQueue::default(),
+            others: FairQueue::default(),
+            inboxes: FairQueue::default(),
+            turn: 0,
+            other_turn: 0,
+        }
     }
 
     fn is_empty(&self) -> bool {
-        self.inboxes.is_empty() && self.others.is_empty()
+        self.streams.is_empty() && self.others.is_empty() && self.inboxes.is_empty()
     }
 
-    fn push(&mut self, cost: Cost, caller: Option<UserName>, job: T) {
-        if cost == Cost::Inbox { self.inboxes.push(caller, job) } else { self.others.push(caller, job) }
+    fn push(&mut self, rank: Rank, caller: Option<UserName>, job: T) {
+        match rank {
+            Rank::Stream => self.streams.push(caller, job),
+            Rank::Other => self.others.push(caller, job),
+            Rank::Inbox => self.inboxes.push(caller, job),
+        }
     }
 
     fn pop(&mut self) -> Option<T> {
-        self.turn = (self.turn + 1) % TURNS_PER_INBOX;
-        let is_inbox_due = self.others.is_empty() || (self.turn == 0 && !self.inboxes.is_empty());
+        self.turn = (self.turn + 1) % TURNS_PER_OTHER;
+        let do_others_wait = !self.others.is_empty() || !self.inboxes.is_empty();
+        let is_other_due = self.streams.is_empty() || (self.turn == 0 && do_others_wait);
+        if !is_other_due {
+            return self.streams.pop();
+        }
+
+        self.other_turn = (self.other_turn + 1) % TURNS_PER_INBOX;
+        let is_inbox_due = self.others.is_empty() || (self.other_turn == 0 && !self.inboxes.is_empty());
         if is_inbox_due { self.inboxes.pop() } else { self.others.pop() }
     }
 }
@@ -126,7 +168,7 @@ impl Walks {
             while !stop.load(Ordering::Relaxed) {
                 let first = if turns.is_empty() { waiting.recv().ok() } else { None };
                 for walk in first.into_iter().chain(waiting.try_iter()) {
-                    turns.push(walk.query.cost(), walk.query.split().0.map(|caller| caller.user.clone()), walk);
+                    turns.push(Rank::of(&walk.query), walk.query.split().0.map(|caller| caller.user.clone()), walk);
                 }
                 let Some(Walk { request, query, frozen, team_time, search, index }) = turns.pop() else { return };
                 memo.as_of = frozen.as_of;
@@ -175,11 +217,11 @@ mod tests {
     #[test]
     fn inboxes_yield_to_other_queries_and_do_not_starve() {
         let mut queue = Queue::new();
-        for cost in [[Cost::Inbox; 20], [Cost::Scan; 20]].concat() {
-            queue.push(cost, None, cost);
+        for rank in [[Rank::Inbox; 20], [Rank::Other; 20]].concat() {
+            queue.push(rank, None, rank);
         }
         let order = Vec::from_iter(std::iter::from_fn(|| queue.pop()));
-        assert_eq!((order.len(), order.iter().position(|cost| *cost == Cost::Inbox)), (40, Some(TURNS_PER_INBOX - 1)));
+        assert_eq!((order.len(), order.iter().position(|rank| *rank == Rank::Inbox)), (40, Some(TURNS_PER_INBOX - 1)));
     }
 
     #[test]
@@ -189,5 +231,16 @@ mod tests {
             turns.push(UserName::new(caller).ok(), job);
         }
         assert_eq!(Vec::from_iter(std::iter::from_fn(|| turns.pop())), [1, 4, 2, 5, 3]);
+    }
+
+    #[test]
+    fn streams_start_first_and_starve_nobody() {
+        let stream = Rank::of(&lockstep_chat::ReadVisibility.into());
+        let mut queue = Queue::new();
+        for (job, rank) in [Rank::Inbox, Rank::Other].into_iter().chain([stream; 10]).enumerate() {
+            queue.push(rank, None, job);
+        }
+
+        assert_eq!(Vec::from_iter(std::iter::from_fn(|| queue.pop())), [2, 3, 4, 1, 5, 6, 7, 0, 8, 9, 10, 11]);
     }
 }

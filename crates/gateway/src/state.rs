@@ -7,6 +7,7 @@ use crate::auth::seals::Seals;
 use crate::auth::tickets::Tickets;
 use crate::error::ApiError;
 use crate::events::Events;
+use crate::limits::arrivals::Arrivals;
 use crate::limits::cpu::{CpuBudget, CpuShare};
 use crate::limits::key::ClientKey;
 use crate::limits::memory::Memory;
@@ -16,6 +17,7 @@ use crate::limits::request::ClientLimits;
 use crate::limits::table;
 use crate::outgoing::Outgoing;
 use crate::service::ClientService;
+use crate::service::batcher::Batcher;
 use crate::service::tokens::SessionLimits;
 use crate::signals::Signals;
 use crate::signals::calls::Media;
@@ -46,6 +48,9 @@ pub struct ClientApi {
     pub events: Events,
     pub passwords: Passwords,
     pub rates: RequestRate,
+    pub arrivals: Arc<Arrivals>,
+    /// Apart from the service's, so that only many arrivals delay an arrival.
+    pub(crate) arrival_batcher: Batcher,
     pub memory: Memory,
     cpu: CpuBudget,
     pub proxies: Proxies,
@@ -112,6 +117,8 @@ impl ClientApi {
             service,
             passwords: Passwords::default(),
             rates,
+            arrivals: Arc::new(Arrivals::new(table::arrivals_max(&options.limits))),
+            arrival_batcher: Batcher::default(),
             memory: Memory::default(),
             cpu: CpuBudget::default(),
             tickets: Tickets::new(&options.secret),

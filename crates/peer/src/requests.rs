@@ -16,7 +16,7 @@ use crate::files::repair::FileCheck;
 use crate::http::{self as peer_http, Refusals, RequestFailed};
 use crate::key::PeerKey;
 use crate::upkeep::{MACHINE_URL_HEADER, Notice, PANICKED_HEADER, PEOPLE_HEADER, REFRESH_HEADER, TLS_OPTIONAL_HEADER};
-use actix_rt::time::timeout;
+use actix_rt::time::{sleep, timeout};
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
 use futures_util::FutureExt;
@@ -27,8 +27,8 @@ use lockstep_actors::gateway::{
     SignalPage, Unanswered,
 };
 use lockstep_chat::{
-    Cost, EXTRAS_BYTES_MAX, FILES_MAX, NAMES_BYTES_MAX, PAGE_BYTES_MAX, STARS_MAX, TEXT_CHARS_MAX, USER_BYTES_MAX,
-    USERS_BYTES_MAX,
+    CHANNEL_BYTES_MAX, Cost, EXTRAS_BYTES_MAX, FILES_MAX, NAMES_BYTES_MAX, PAGE_BYTES_MAX, Query, STARS_MAX,
+    TEXT_CHARS_MAX, USER_BYTES_MAX, USERS_BYTES_MAX,
 };
 use lockstep_protocol::backup::{Copied, CopyFrom};
 use lockstep_protocol::change::Change;
@@ -53,6 +53,9 @@ const IN_FLIGHT_MAX: usize = 4;
 /// An older batch no longer counts for `IN_FLIGHT_MAX`, but for `OLD_MAX`.
 const YOUNG: Duration = Duration::from_millis(50);
 const OLD_MAX: usize = 28;
+/// A batch of reads keeps its place this long after its last caller has gone. The node works on, so more batches would
+/// only lengthen its queue.
+const ABANDONED_WAIT: Duration = Duration::from_secs(5);
 
 /// A batch is full when it reaches one of these limits on requests, text and pages. The limits keep the batch and its
 /// answer below `BODY_BYTES_MAX`.
@@ -75,6 +78,12 @@ const _: () = assert!(
     BATCH_PAGES_MAX * (PAGE_ANSWER_BYTES_MAX + MESSAGE_BYTES_MAX) + BATCH_REQUESTS_MAX * MESSAGE_BYTES_MAX
         < crate::server::BODY_BYTES_MAX
 );
+
+/// Replaces `BATCH_PAGES_MAX` for the starts of streams. Their answers have only names.
+const BATCH_STREAMS_MAX: usize = 32;
+/// The answer to a guest with 10,000 conversations, 2,000 groups, and 60,000 known people.
+const STREAM_ANSWER_BYTES: usize = 10_000 * (CHANNEL_BYTES_MAX + 1) + 62_000 * (USER_BYTES_MAX + 1);
+const _: () = assert!(BATCH_STREAMS_MAX * STREAM_ANSWER_BYTES < crate::server::BODY_BYTES_MAX);
 
 /// The typical encoded size of a request, without its text.
 const REQUEST_BASE_BYTES: usize = 128;
@@ -105,6 +114,8 @@ struct Waiting {
 enum Lane {
     Writes,
     Reads,
+    /// The read with which a stream starts. A reconnection must not wait behind sidebars.
+    Streams,
     Scans,
     Inboxes,
     Searches,
@@ -113,12 +124,22 @@ enum Lane {
 impl Lane {
     fn of(call: &ClientRequest) -> Self {
         match call {
+            ClientRequest::Read(query) if matches!(query.split().1, Query::Visibility(_)) => Self::Streams,
             ClientRequest::Read(query) if query.cost() == Cost::Search => Self::Searches,
             ClientRequest::Read(query) if query.cost() == Cost::Inbox => Self::Inboxes,
             ClientRequest::Read(query) if query.is_long() => Self::Scans,
             _ if call.operation().is_some() => Self::Writes,
             _ => Self::Reads,
         }
+    }
+
+    /// 0 for requests that cost much work. More of them at once would only make the node slower for everybody.
+    fn old_max(self) -> usize {
+        if matches!(self, Self::Writes | Self::Reads) { OLD_MAX } else { 0 }
+    }
+
+    fn pages_max(self) -> usize {
+        if self == Self::Streams { BATCH_STREAMS_MAX } else { BATCH_PAGES_MAX }
     }
 }
 
@@ -129,8 +150,7 @@ struct RequestQueue {
     waiting: RefCell<VecDeque<Waiting>>,
     in_flight: Cell<usize>,
     old: Cell<usize>,
-    /// 0 for requests that cost much work. More of them at once would only make the node slower for everybody.
-    old_max: usize,
+    lane: Lane,
 }
 
 struct Shared {
@@ -207,14 +227,13 @@ impl RequestClient {
         let make = || {
             let shared = self.shared.clone();
             let to = to.clone();
-            let old_max = if matches!(lane, Lane::Writes | Lane::Reads) { OLD_MAX } else { 0 };
             Rc::new(RequestQueue {
                 shared,
                 to,
                 waiting: RefCell::default(),
                 in_flight: Cell::new(0),
                 old: Cell::new(0),
-                old_max,
+                lane,
             })
         };
         self.queues.borrow_mut().entry((to.clone(), lane)).or_insert_with(make).clone()
@@ -454,7 +473,7 @@ impl RequestQueue {
         while let Some((request, replies)) = self.next_batch() {
             let queue = self.clone();
             let mut sending = Box::pin(async move { queue.send_batch(request, replies).await });
-            if self.old.get() >= self.old_max {
+            if self.old.get() >= self.lane.old_max() {
                 sending.await;
             } else if timeout(YOUNG, &mut sending).await.is_err() {
                 let queue = self.clone();
@@ -473,7 +492,7 @@ impl RequestQueue {
         let (mut bytes, mut pages) = (0, 0);
         while request.calls.len() < BATCH_REQUESTS_MAX
             && bytes < BATCH_BYTES
-            && pages < BATCH_PAGES_MAX
+            && pages < self.lane.pages_max()
             && let Some(next) = waiting.pop_front()
         {
             if next.reply.is_closed() {
@@ -499,10 +518,13 @@ impl RequestQueue {
         let url = peer_http::url(&self.to, "calls");
         let answered = {
             let post = peer_http::post(&self.shared.client, &url, Bytes::from(body), CLIENT_REQUEST_TIMEOUT);
-            // A hanging node must not occupy this slot after all callers have gone.
+            // A hanging node must not occupy this slot long after all callers have gone.
             let all_gone = async {
                 for reply in &mut replies {
                     reply.closed().await;
+                }
+                if self.lane != Lane::Writes {
+                    sleep(ABANDONED_WAIT).await;
                 }
             };
             tokio::select! {
@@ -583,4 +605,50 @@ fn unreadable_answer() -> Unanswered {
 
 fn text_bytes(call: &ClientRequest) -> usize {
     call.operation().map_or(0, |operation| operation.action.text_bytes())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lockstep_chat::{ReadJoined, ReadVisibility, UserName};
+    use std::net::TcpListener;
+
+    /// A queue with 100 such reads, to a node that never answers. Also returns their callers.
+    fn filled(node: &TcpListener, query: Query) -> (Rc<RequestQueue>, Vec<oneshot::Receiver<Reply>>) {
+        let call = ClientRequest::Read(query);
+        let to = Address::new(&node.local_addr().expect("an address").to_string());
+        let queue = RequestClient::new("secret", "test", None).queue(&to, Lane::of(&call));
+
+        let mut callers = Vec::new();
+        for _ in 0..100 {
+            let (reply, caller) = oneshot::channel();
+            queue.waiting.borrow_mut().push_back(Waiting { call: call.clone(), known: ViewNumber(1), reply });
+            callers.push(caller);
+        }
+        (queue, callers)
+    }
+
+    fn sidebar() -> Query {
+        ReadJoined { user: UserName::anonymous() }.into()
+    }
+
+    #[actix_rt::test]
+    async fn streams_start_in_larger_batches_of_their_own() {
+        let node = TcpListener::bind("127.0.0.1:0").expect("a port");
+        for (query, size) in [(sidebar(), 8), (ReadVisibility.into(), 32)] {
+            let (queue, _callers) = filled(&node, query);
+            assert_eq!(queue.next_batch().expect("a batch").0.calls.len(), size);
+        }
+    }
+
+    #[actix_rt::test]
+    async fn abandoned_reads_keep_their_place_if_they_were_sent_and_are_dropped_if_not() {
+        let node = TcpListener::bind("127.0.0.1:0").expect("a port");
+        let (queue, callers) = filled(&node, sidebar());
+        let (batch, replies) = queue.next_batch().expect("a batch");
+        drop(callers);
+
+        assert!(queue.send_batch(batch, replies).now_or_never().is_none());
+        assert!(queue.next_batch().is_none());
+    }
 }

@@ -67,8 +67,8 @@ pub enum Input {
     Storage(StorageEvent),
     /// Clients' writes that arrived together, in order.
     Writes(Vec<(RequestId, Operation)>),
-    /// A client's query.
-    Read { request: RequestId, query: Query },
+    /// Clients' queries that arrived together.
+    Reads(Vec<(RequestId, Query)>),
     /// An operator's call: a removal, a drain, or the preparation of a shutdown.
     Operator { request: RequestId, call: OperatorRequest },
     /// raise the cluster version. `versions` are the processes that this node heard from recently. Without a

@@ -113,6 +113,14 @@ impl Reads {
         Answer::Failed(OperationError::NotPrimary { view, primary })
     }
 
+    /// The round begins after the last of these reads, so that they share it.
+    fn on_reads(&mut self, now: Now, queries: Vec<(RequestId, Query)>, out: &mut Effects) {
+        for (request, query) in queries {
+            self.on_read(now, request, query, out);
+        }
+        self.begin_round(now, out);
+    }
+
     fn on_read(&mut self, now: Now, request: RequestId, query: Query, out: &mut Effects) {
         if self.serving_view().is_none() {
             return out.answer(request, self.not_primary());
@@ -120,7 +128,7 @@ impl Reads {
         if self.reads.len() >= self.setup.limits.queue_ops_max {
             return out.answer(request, Answer::Failed(OperationError::Overloaded));
         }
-        self.confirm(now, request, Stage::Query(query), out);
+        self.enqueue(now, request, Stage::Query(query));
     }
 
     fn on_answer_when_confirmed(&mut self, now: Now, request: RequestId, answer: Answer, out: &mut Effects) {
@@ -128,14 +136,14 @@ impl Reads {
             return out.answer(request, self.not_primary());
         }
         // `queue_ops_max` does not apply. The answer is already known, and `overloaded` would hide it from the caller.
-        self.confirm(now, request, Stage::Answer(answer), out);
+        self.enqueue(now, request, Stage::Answer(answer));
+        self.begin_round(now, out);
     }
 
     /// Makes the read wait for a confirmation that begins now or later.
-    fn confirm(&mut self, now: Now, request: RequestId, stage: Stage, out: &mut Effects) {
+    fn enqueue(&mut self, now: Now, request: RequestId, stage: Stage) {
         self.put(request, stage, Some(now.elapsed.plus(self.setup.timing.heartbeat_timeout_ms)));
         self.ready.push(request);
-        self.begin_round(now, out);
     }
 
     /// When the next round may begin, if a read waits for it.
@@ -298,7 +306,7 @@ impl Reads {
 impl Machine for Reads {
     fn on_input(&mut self, now: Now, input: Input, out: &mut Effects) {
         match input {
-            Input::Read { request, query } => self.on_read(now, request, query, out),
+            Input::Reads(queries) => self.on_reads(now, queries, out),
             Input::Peer(from, P::Confirmed { view, round, refusal }) => {
                 if self.serving == Some(view) {
                     self.on_confirmed(now, &from, round, refusal, out);

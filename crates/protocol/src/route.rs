@@ -287,7 +287,11 @@ pub fn submit_all(writes: Vec<(RequestId, Operation)>) -> Delivery {
 }
 
 pub fn query(request: RequestId, query: Query) -> Delivery {
-    Reads.gets(Input::Read { request, query })
+    query_all(vec![(request, query)])
+}
+
+pub fn query_all(queries: Vec<(RequestId, Query)>) -> Delivery {
+    Reads.gets(Input::Reads(queries))
 }
 
 pub fn operator(request: RequestId, call: OperatorRequest) -> Delivery {

@@ -44,6 +44,7 @@ pub struct Spec {
     pub is_lenient: bool,
     pub is_for_any_site: bool,
     pub is_for_any_host: bool,
+    pub is_arrival: bool,
     /// For a foreign route whose body is a file. Its handler limits the size, and holds one part at a time.
     pub takes_file: bool,
 }
@@ -62,6 +63,7 @@ impl Spec {
             is_lenient: false,
             is_for_any_site: false,
             is_for_any_host: false,
+            is_arrival: false,
             takes_file: false,
         }
     }
@@ -104,6 +106,12 @@ impl Spec {
     pub const fn for_any_host(mut self) -> Self {
         self.is_for_any_host = true;
         self
+    }
+
+    /// For the page's first request, which may wait in the line of arrivals. The endpoint must check its caller's token.
+    pub const fn arrival(mut self) -> Self {
+        self.is_arrival = true;
+        self.errors(&[Code::WaitYourTurn])
     }
 
     /// `errors`, and those of a confirmation.

@@ -8,7 +8,7 @@
 //! cache alone. It is derived once, and changes only when the primary has judged the request's token.
 
 use crate::auth::secrets::{TOKEN_PREFIX, hash, without_slack_prefix};
-use crate::error::ApiError;
+use crate::error::{ApiError, Failure};
 use crate::http::cookies;
 use crate::limits::key::{ClientKey, subscriber};
 use crate::limits::memory::Budget;
@@ -70,6 +70,10 @@ pub async fn of<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<Caller<
         let user = named.map(Cow::Borrowed).or(in_cookie.map(Cow::Owned));
         return Ok(Caller { user, proof: Proof::Claimed, needs_origin_check });
     };
+    if let Ok(Some(failure)) = CLIENT.try_with(|client| client.borrow_mut().failed_lookup.take()) {
+        return Err((*failure).into());
+    }
+
     let user = service.user_of_token(hash).await?;
     count_for_token(api, &user, hash);
     if named.is_some_and(|named| named != user.as_str()) {
@@ -83,6 +87,8 @@ struct Client {
     key: ClientKey,
     /// The token of the headers, if it is not in the cache.
     unknown_token: Option<TokenHash>,
+    /// The failure of `look_up`, so that `of` does not ask the primary again.
+    failed_lookup: Option<Box<Failure>>,
     /// A client that the handler has found in the path or the body. Only the request's memory counts for it, because
     /// the work of finding it comes first, and `confirm_token` does not know it.
     proven: Option<ClientKey>,
@@ -100,7 +106,7 @@ impl Client {
         let known = token.and_then(|hash| Some(ClientKey::Token(api.service.seen_user(&hash)?, hash)));
         let unknown_token = token.filter(|_| known.is_none());
         let key = known.or_else(|| named_by_proxy(api, request)).unwrap_or_else(|| address_key(api, request));
-        Self { key, unknown_token, proven: None }
+        Self { key, unknown_token, failed_lookup: None, proven: None }
     }
 }
 
@@ -140,6 +146,22 @@ fn count_for_token(api: &ClientApi, user: &UserName, hash: TokenHash) {
     });
 }
 
+/// The token of a request that counts for its address because this gateway has not seen the token.
+pub(crate) fn unseen_token() -> Option<TokenHash> {
+    let unseen = |client: &Client| client.unknown_token.filter(|_| matches!(client.key, ClientKey::Address { .. }));
+    CLIENT.try_with(|client| unseen(&client.borrow())).ok().flatten()
+}
+
+/// Asks the primary about the `unseen_token`. Returns whether the request now counts for it. `of` reports a failure.
+pub(crate) async fn look_up(api: &ClientApi, hash: TokenHash) -> bool {
+    let found = api.service.user_of_token(hash).await;
+    match &found {
+        Ok(user) => count_for_token(api, user, hash),
+        Err(failure) => change_client(|client| client.failed_lookup = Some(Box::new(failure.clone()))),
+    }
+    found.is_ok()
+}
+
 /// The budget that the request's memory counts in.
 pub fn budget(api: &ClientApi, request: &HttpRequest) -> Budget {
     let proven = CLIENT.try_with(|client| client.borrow().proven.clone()).ok().flatten();
@@ -164,6 +186,9 @@ pub async fn confirm_token(api: &ClientApi, request: &HttpRequest) {
     let Some((hash, _)) = token(api, request.headers()) else { return };
     Box::pin(api.service.forget_if_revoked(hash)).await; // Boxed to keep the usual future small.
     if !api.service.has_seen(&hash) {
-        change_client(|client| *client = Client { proven: client.proven.take(), ..Client::of(api, request) });
+        change_client(|client| {
+            let failed_lookup = client.failed_lookup.take();
+            *client = Client { failed_lookup, proven: client.proven.take(), ..Client::of(api, request) };
+        });
     }
 }

@@ -4,9 +4,13 @@
 
 use super::key::ClientKey;
 use super::quotas::Quotas;
-use super::table::{Quota, REQUEST_BURST_S, REQUESTS_PER_SECOND};
-use crate::error::ApiError;
+use super::semaphore::KeyedSemaphore;
+use super::table::{LOOKUPS_OF_ADDRESS, Quota, REQUEST_BURST_S, REQUESTS_PER_SECOND, TURN_WAIT_MAX};
+use crate::error::{ApiError, Failure};
+use lockstep_protocol::operation::OperationError;
 use std::time::{Duration, Instant};
+use tokio::sync::OwnedSemaphorePermit;
+use tokio::time::timeout;
 
 pub struct RequestRate {
     /// `gateway.requests_per_second_max`.
@@ -14,6 +18,7 @@ pub struct RequestRate {
     /// In requests a second.
     max: u32,
     quotas: Quotas<ClientKey>,
+    lookups: KeyedSemaphore<ClientKey, LOOKUPS_OF_ADDRESS>,
 }
 
 impl RequestRate {
@@ -21,7 +26,7 @@ impl RequestRate {
     pub fn new(setting: u32) -> Self {
         let max = if setting == 0 { REQUESTS_PER_SECOND } else { setting };
         let quota = Quota { burst: max.saturating_mul(REQUEST_BURST_S), step: Duration::from_secs(1) / max };
-        Self { setting, max, quotas: Quotas::new(quota) }
+        Self { setting, max, quotas: Quotas::new(quota), lookups: KeyedSemaphore::default() }
     }
 
     /// Whether requests and the time of the thread (`cpu.rs`) are limited at all.
@@ -38,6 +43,17 @@ impl RequestRate {
     /// Counts a request. Fails if the client is over its limit.
     pub fn count(&self, client: ClientKey, now: Instant) -> Result<(), ApiError> {
         self.quotas.count(client, now).map_err(|_| ApiError::TooManyRequests { max: self.max })
+    }
+
+    /// Waits until an address may look up another unseen token, and then counts the request. Keep the result until the
+    /// answer. The lookups under way take at most half of the burst, so valid tokens alone never reach the limit.
+    pub(crate) async fn count_lookup(&self, address: ClientKey) -> Result<Option<OwnedSemaphorePermit>, ApiError> {
+        let weight = (LOOKUPS_OF_ADDRESS as u32).div_ceil(self.max);
+        let turn = timeout(TURN_WAIT_MAX, self.lookups.take(address.clone(), weight)).await;
+        let turn = turn.map_err(|_| Failure::Operation(OperationError::Overloaded))?;
+
+        self.count(address, Instant::now())?;
+        Ok(turn)
     }
 
     /// Takes a counted request back.

@@ -5,7 +5,7 @@
 use super::read_throttle::ReadThrottle;
 use super::semaphore::KeyedSemaphore;
 use super::table::{PAGES_MAX, PAGES_PER_LONG_QUERY};
-use lockstep_chat::{Proof, Query, UserName};
+use lockstep_chat::{Cost, Proof, Query, UserName};
 use lockstep_protocol::walls::lock;
 use std::sync::{Arc, Mutex};
 use std::time::Instant;
@@ -16,6 +16,8 @@ use tokio::time::sleep;
 pub struct ReadPermits {
     permits: KeyedSemaphore<UserName, PAGES_MAX>,
     throttle: Option<Arc<Mutex<ReadThrottle>>>,
+    /// Each permit of the backlog has a clone.
+    backlog: Arc<()>,
 }
 
 /// The time until it is dropped counts for its user's throttle.
@@ -25,6 +27,7 @@ pub struct ReadPermit {
     begun: Instant,
     throttle: Option<Arc<Mutex<ReadThrottle>>>,
     _permits: OwnedSemaphorePermit,
+    _backlog: Option<Arc<()>>,
 }
 
 impl Drop for ReadPermit {
@@ -40,11 +43,23 @@ impl ReadPermits {
         Self { throttle: Some(Arc::default()), ..Self::default() }
     }
 
+    /// The reads that hold a permit now. Searches have their own thread at the primary, so they do not count. Neither
+    /// do the operator's reads.
+    pub fn backlog(&self) -> usize {
+        Arc::strong_count(&self.backlog) - 1
+    }
+
     /// Waits until the query may be sent. Keep the result until its answer. Callers without a proof never wait, because
     /// nothing tells them apart.
     pub(crate) async fn take(&self, query: &Query) -> Option<ReadPermit> {
         let caller = query.split().0.filter(|_| query.is_page())?;
-        self.take_pages(caller.user.clone(), caller.proof, if query.is_long() { PAGES_PER_LONG_QUERY } else { 1 }).await
+        let pages = if query.is_long() { PAGES_PER_LONG_QUERY } else { 1 };
+
+        let mut permit = self.take_pages(caller.user.clone(), caller.proof, pages).await?;
+        if query.cost() == Cost::Search {
+            permit._backlog = None;
+        }
+        Some(permit)
     }
 
     /// For small reads that together cost as much as this many pages.
@@ -58,7 +73,9 @@ impl ReadPermits {
         if let Some(pause) = pause.filter(|pause| !pause.is_zero()) {
             sleep(pause).await;
         }
-        Some(ReadPermit { user, begun: Instant::now(), throttle, _permits })
+
+        let _backlog = (proof != Proof::Operator).then(|| self.backlog.clone());
+        Some(ReadPermit { user, begun: Instant::now(), throttle, _permits, _backlog })
     }
 }
 
@@ -80,5 +97,16 @@ mod tests {
         assert_eq!([&first, &second, &third, &other].map(Option::is_some), [true, true, false, true]);
         drop(first);
         assert!(take("eve").is_some());
+    }
+
+    #[test]
+    fn the_backlog_has_the_live_permits_of_users() {
+        let permits = ReadPermits::default();
+        let take = |proof| permits.take_pages(UserName::anonymous(), proof, 1).now_or_never();
+        let held = [Proof::Gateway, Proof::Gateway, Proof::Operator, Proof::Claimed].map(take);
+        assert_eq!(permits.backlog(), 2);
+
+        drop(held);
+        assert_eq!(permits.backlog(), 0);
     }
 }

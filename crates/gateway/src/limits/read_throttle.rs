@@ -3,12 +3,9 @@
 //! `cpu.rs` sees only the gateway's work, but most of a read's work is at the primary.
 
 use super::buckets::Buckets;
-use super::table::{READ_DEBT_FREE, READ_DEBT_PER_TIME};
+use super::table::{READ_COUNTED_MAX, READ_DEBT_FREE, READ_DEBT_PER_TIME};
 use lockstep_chat::UserName;
 use std::time::{Duration, Instant};
-
-/// A longer read has mostly waited, as for a failover.
-const COUNTED_MAX: Duration = Duration::from_millis(250);
 
 /// The state of a bucket is the end of the last read. Reads that overlap count once.
 #[derive(Debug, Default)]
@@ -22,7 +19,7 @@ impl ReadThrottle {
     pub(super) fn count(&mut self, user: UserName, begun: Instant, now: Instant) {
         let bucket = self.0.get_mut(user, now);
         let begun = bucket.state.replace(now).map_or(begun, |counted_until| begun.max(counted_until));
-        let spent = (now - begun).min(COUNTED_MAX);
+        let spent = (now - begun).min(READ_COUNTED_MAX);
         bucket.fill(READ_DEBT_PER_TIME * spent, now - spent);
     }
 }

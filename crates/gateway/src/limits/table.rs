@@ -24,6 +24,8 @@ pub const CLIENTS_MAX: usize = 100_000;
 pub const REQUESTS_PER_SECOND: u32 = 1_000;
 /// A client may send a burst of this many seconds' worth of requests.
 pub const REQUEST_BURST_S: u32 = 2;
+/// The lookups of unseen tokens that one address has under way. A lower request rate lowers it.
+pub const LOOKUPS_OF_ADDRESS: usize = 1_000;
 /// A client may be this far ahead of its half of the thread's time.
 pub const CPU_BURST: Duration = Duration::from_millis(100);
 
@@ -43,6 +45,18 @@ pub const PAGES_PER_LONG_QUERY: u32 = 4;
 pub const READ_DEBT_PER_TIME: u32 = 5;
 /// A user with less debt does not wait. This allows more than a second of reading without a pause.
 pub const READ_DEBT_FREE: Duration = Duration::from_secs(5);
+/// A longer read has mostly waited, as for a failover.
+pub const READ_COUNTED_MAX: Duration = Duration::from_millis(250);
+
+pub const ARRIVAL_TICK: Duration = Duration::from_millis(100);
+/// In users.
+pub const ARRIVALS_PER_TICK: usize = 40;
+/// With this many pages under way, only one user arrives in a tick.
+pub const BACKLOG_MAX: usize = 64;
+/// The held requests of one user, such as the tabs of a browser that starts.
+pub const ARRIVALS_OF_USER: usize = 8;
+/// A user keeps a place in the line this long after a request.
+pub const PLACE_KEPT: Duration = Duration::from_secs(60);
 
 pub const LARGE_WRITES_MAX: usize = 8;
 /// A lighter write never waits. Every change of a stored message has at least this weight.
@@ -89,6 +103,11 @@ pub fn streams_max(limits: &ClientLimits) -> usize {
     (limits.connections_max / 4 * 3).max(1)
 }
 
+/// Held arrivals take at most half of the connections that the streams leave.
+pub fn arrivals_max(limits: &ClientLimits) -> usize {
+    (limits.connections_max / 8).clamp(1, 2_000)
+}
+
 /// The table of all limits. The arguments are those that come from settings.
 pub fn markdown(limits: &ClientLimits, file_bytes_max: u32) -> String {
     format!(
@@ -108,6 +127,9 @@ pub fn markdown(limits: &ClientLimits, file_bytes_max: u32) -> String {
 | reads and writes under way | user, with all tokens | {REQUESTS_OF_USER} | the request waits, and gets 503 `overloaded` after {TURN_WAIT_MAX:?} | |
 | pieces of files under way | signed-in user | {PIECES_OF_USER} | the transfer waits | |
 | reads of missed events under way | user | {FETCHES_OF_USER} | the stream waits | |
+| lookups of unseen tokens under way | address | {LOOKUPS_OF_ADDRESS} | the request waits, and gets 503 `overloaded` after {turn_wait} | at most `gateway.requests_per_second_max` |
+| arrivals | gateway | {ARRIVALS_PER_TICK} users in {arrival_tick}; one while {BACKLOG_MAX} pages are under way | the request waits, then 429 `wait_your_turn` | |
+| waiting arrivals | gateway | {arrivals}; {ARRIVALS_OF_USER} of one user | 429 `wait_your_turn` | at most an eighth of `gateway.connections_max` |
 | memory | token or webhook | {token} | 429 `too_many_requests`; 503 for a webhook | |
 | memory | user, with all tokens | {user} | 429 `too_many_requests` | |
 | memory | address | {stranger}; in an open cluster {token} | 429 `too_many_requests` | |
@@ -140,6 +162,9 @@ pub fn markdown(limits: &ClientLimits, file_bytes_max: u32) -> String {
         read_burst = time(READ_DEBT_FREE / READ_DEBT_PER_TIME),
         large = size(LARGE_WRITE_BYTES),
         large_mb = LARGE_WRITES_MAX as u128 / LARGE_WRITE_HELD_PER_BYTE.as_micros(),
+        turn_wait = time(TURN_WAIT_MAX),
+        arrival_tick = time(ARRIVAL_TICK),
+        arrivals = arrivals_max(limits),
         token = size(TOKEN_BYTES_MAX),
         user = size(USER_BYTES_MAX),
         stranger = size(STRANGER_BYTES_MAX),

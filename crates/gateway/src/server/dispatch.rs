@@ -14,6 +14,7 @@ use crate::http::{caller, hosts, metered};
 use crate::limits::memory::Budget;
 use crate::limits::request::announced_bytes;
 use crate::parse::names::{KEY_HEADER, single};
+use crate::server::admission;
 use crate::service::Caller;
 use crate::state::ClientApi;
 use actix_web::body::{BodySize, MessageBody};
@@ -76,7 +77,12 @@ async fn answer_within_limits(
 
 /// Nobody checks the token of such a request, so it may be revoked. The request counts for its address.
 fn is_public(route: &Route) -> bool {
-    route.spec.rights == Rights::Everybody
+    route.spec.rights == Rights::Everybody && !route.spec.is_arrival
+}
+
+/// A public endpoint that writes gets no caller.
+fn has_caller(spec: &Spec) -> bool {
+    spec.rights != Rights::Everybody || spec.is_read()
 }
 
 fn budget(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) -> Budget {
@@ -109,13 +115,28 @@ async fn admit(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) ->
     api.limits.check(request, route.and_then(own_body_limit))?;
     // The route's own path, because a request can spell it in several ways.
     if is_counted(route.map_or(request.path(), |route| route.spec.path)) {
-        api.count_request(caller::client_key(api, request), Instant::now())?;
+        count(api, request, route).await?;
     }
     match route {
         Some(Route { spec, .. }) if !spec.is_for_any_host => hosts::check(api, request, spec.opens_socket()).await,
         // The page's files are the same for everybody.
         _ => Ok(()),
     }
+}
+
+/// Counts a request for the rate of its client.
+async fn count(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) -> Result<(), ApiError> {
+    if let Some(token) = caller::unseen_token()
+        && let Some(route) = route
+        && route.endpoint().is_some()
+        && has_caller(&route.spec)
+        && api.rates.is_on(api.service.is_closed())
+    {
+        // Boxed to keep the usual future small.
+        return Box::pin(admission::count_unseen(api, request, &route.spec, token)).await;
+    }
+
+    api.count_request(caller::client_key(api, request), Instant::now())
 }
 
 /// An error in the form that the clients of this route know.
@@ -202,6 +223,8 @@ async fn run(
     let query = request.query_string();
     let unused = ignored::unused_parameters(spec, call, query, announced_bytes(request) > 0)?;
     let (caller, caller_error) = identify(&site.api, request, spec).await?;
+    admission::wait_for_turn(&site.api, request, spec, &caller).await?;
+
     let key = if spec.takes_key() { single(request.headers(), KEY_HEADER)? } else { None };
     let mut context = Context::new(site, &caller, key, site.api.proxies.client(request));
     context.caller_error = caller_error;
@@ -226,7 +249,7 @@ async fn identify<'a>(
 ) -> Result<(Caller<'a>, Option<ApiError>), ApiError> {
     let headers = request.headers();
     let is_public = spec.rights == Rights::Everybody;
-    let caller = if is_public && !spec.is_read() { Ok(Caller::default()) } else { caller::of(api, request).await };
+    let caller = if has_caller(spec) { caller::of(api, request).await } else { Ok(Caller::default()) };
     let has_proof = || api.proxies.signs_in(request) || caller::token(api, headers).is_some();
     let caller = match caller {
         Err(error) if spec.is_read() && (is_public || !has_proof()) => return Ok((Caller::default(), Some(error))),

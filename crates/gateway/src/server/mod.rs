@@ -1,5 +1,6 @@
 //! Serves the client port.
 
+mod admission;
 pub mod dispatch;
 pub mod listener;
 pub mod waiting;

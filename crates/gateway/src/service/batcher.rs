@@ -1,46 +1,63 @@
-//! Lets requests that nobody waits for leave a busy gateway together, such as read positions and presence.
+//! Lets requests that can wait leave a busy gateway together, such as read positions, presence and arrivals.
 //!
 //! A request alone costs the cluster a round of messages, and perhaps a flush. Requests at the same moment share both.
 
-use lockstep_chat::UserName;
 use lockstep_protocol::walls::lock_cache;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher, Hash};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::{Instant, sleep_until};
 
 const WINDOW: Duration = Duration::from_millis(100);
-/// The gateway is busy with more callers in a window. A program that calls in a loop counts once.
-const CALLERS_MAX: usize = 4;
+/// The gateway is busy if callers come more often. A program that calls in a loop counts once in a window.
+const CALLER_INTERVAL_MS: u128 = 25;
 
 #[derive(Default)]
 struct Window {
     end: Option<Instant>,
-    callers: Vec<UserName>,
+    /// Their hashes.
+    callers: Vec<u64>,
     was_busy: bool,
 }
 
 impl Window {
     /// When the request may leave. `None` for at once.
-    fn join(&mut self, user: &UserName, now: Instant) -> Option<Instant> {
+    fn join(&mut self, caller: u64, length: Duration, now: Instant) -> Option<Instant> {
+        let callers_max = (length.as_millis() / CALLER_INTERVAL_MS) as usize;
         if self.end.is_none_or(|end| end <= now) {
-            let was_busy = self.callers.len() > CALLERS_MAX && self.end.is_some_and(|end| now < end + WINDOW);
-            *self = Self { end: Some(now + WINDOW), callers: Vec::new(), was_busy };
+            let was_busy = self.callers.len() > callers_max && self.end.is_some_and(|end| now < end + length);
+            *self = Self { end: Some(now + length), callers: Vec::new(), was_busy };
         }
-        if self.callers.len() <= CALLERS_MAX && !self.callers.contains(user) {
-            self.callers.push(user.clone());
+
+        if self.callers.len() <= callers_max && !self.callers.contains(&caller) {
+            self.callers.push(caller);
         }
         self.end.filter(|_| self.was_busy)
     }
 }
 
 /// Clones share the state.
-#[derive(Clone, Default)]
-pub struct Batcher(Arc<Mutex<Window>>);
+#[derive(Clone)]
+pub struct Batcher {
+    length: Duration,
+    window: Arc<Mutex<Window>>,
+}
+
+impl Default for Batcher {
+    fn default() -> Self {
+        Self::every(WINDOW)
+    }
+}
 
 impl Batcher {
-    /// Waits until the request may leave.
-    pub async fn wait(&self, user: &UserName) {
-        let leaves_at = lock_cache(&self.0).join(user, Instant::now());
+    pub(super) fn every(length: Duration) -> Self {
+        Self { length, window: Arc::default() }
+    }
+
+    /// Waits until the request may leave. `caller` is its user, or else its token.
+    pub async fn wait(&self, caller: &impl Hash) {
+        let caller = BuildHasherDefault::<DefaultHasher>::default().hash_one(caller);
+        let leaves_at = lock_cache(&self.window).join(caller, self.length, Instant::now());
         if let Some(leaves_at) = leaves_at {
             sleep_until(leaves_at).await;
         }
@@ -50,15 +67,29 @@ impl Batcher {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::collections::BTreeSet;
 
     #[test]
     fn calls_wait_only_after_a_window_with_many_callers() {
         let mut window = Window::default();
         let begun = Instant::now();
-        let mut waiting = |number: u32, users: u32| {
-            let names = (0..20).map(|call| UserName::new(&format!("u{}", call % users)).expect("a name"));
-            names.filter_map(|user| window.join(&user, begun + number * WINDOW)).count()
+        let mut waiting = |number: u32, users: u64| {
+            (0..20).filter_map(|call| window.join(call % users, WINDOW, begun + number * WINDOW)).count()
         };
         assert_eq!([waiting(0, 1), waiting(1, 9), waiting(2, 9), waiting(9, 9)], [0, 0, 20, 0]);
+    }
+
+    #[test]
+    fn eighty_callers_a_second_leave_once_in_a_window_and_twenty_do_not_wait() {
+        let second = Duration::from_secs(1);
+        let groups_in_3_s = |rate: u32, length: Duration| {
+            let mut window = Window::default();
+            let begun = Instant::now();
+            let ends = (0..3 * rate).filter_map(|call| window.join(call.into(), length, begun + call * second / rate));
+            BTreeSet::from_iter(ends).len()
+        };
+
+        assert_eq!([groups_in_3_s(80, WINDOW), groups_in_3_s(80, second)], [29, 2]);
+        assert_eq!([groups_in_3_s(20, WINDOW), groups_in_3_s(20, second)], [0, 0]);
     }
 }

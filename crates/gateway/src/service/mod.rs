@@ -6,7 +6,7 @@
 mod aborts;
 mod activity;
 pub mod audit;
-mod batcher;
+pub(crate) mod batcher;
 mod caller;
 pub mod files;
 pub mod groups;
@@ -40,6 +40,7 @@ use lockstep_protocol::ids::{ClusterId, ViewNumber};
 use lockstep_protocol::operation::{Answer, Operation, OperationError, Receipt, ScopedKey};
 use lockstep_protocol::version::FIRST;
 use lockstep_protocol::walls::lock_cache;
+use std::pin::pin;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -73,6 +74,9 @@ pub(crate) const BROKEN_PEER: Failure = Failure::Internal("the answer of a data 
 const LEARN_PAUSE: Duration = Duration::from_secs(5);
 /// How long `learn_closed` waits. The page and the cluster's state must also load while there is no primary.
 const LEARN_TIMEOUT: Duration = Duration::from_secs(1);
+/// `while_fit` waits in steps of this length.
+const FIT_STEP: Duration = Duration::from_secs(1);
+const FIT_STEPS_MAX: usize = 5;
 
 impl ClientService {
     pub fn new(gateway: Arc<dyn GatewayHandle>, sessions: SessionLimits) -> Self {
@@ -254,13 +258,31 @@ impl ClientService {
 
     /// Fails if no primary is known, or if the gateway is about to stop.
     pub async fn ready(&self) -> Result<(), Failure> {
-        let is_ready = !self.is_leaving.load(Ordering::Relaxed) && self.gateway.ready().await;
+        let is_ready = !self.is_leaving() && self.gateway.ready().await;
         is_ready.then_some(()).ok_or_else(no_primary)
     }
 
     /// False if people would be served better by another machine.
     pub async fn is_fit(&self) -> bool {
         self.gateway.fit().await
+    }
+
+    /// For a read that its caller can do without. Waits 1 s, and up to 5 s for a primary that is only busy.
+    pub async fn while_fit<T>(&self, read: impl Future<Output = T>) -> Option<T> {
+        let mut read = pin!(read);
+        for _ in 0..FIT_STEPS_MAX {
+            if let Ok(answer) = tokio::time::timeout(FIT_STEP, read.as_mut()).await {
+                return Some(answer);
+            }
+            if !self.is_fit().await {
+                break;
+            }
+        }
+        None
+    }
+
+    pub(crate) fn is_leaving(&self) -> bool {
+        self.is_leaving.load(Ordering::Relaxed)
     }
 
     /// Makes `ready` fail from now on. Requests are still served.

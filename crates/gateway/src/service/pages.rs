@@ -5,11 +5,12 @@
 //! next read begins after all its requests have arrived, so each client sees what it would have seen alone (S2). The
 //! usual "single flight" pattern would give the late requests stale data.
 //!
-//! A slow read delays later requests by 50 ms at most.
+//! A slow read delays later requests by 50 ms at most. It is cancelled when all its requests have gone.
 
 use super::BROKEN_PEER;
 use crate::error::{ApiError, Failure};
 use crate::limits::read_permits::{ReadPermit, ReadPermits};
+use crate::limits::table::READ_COUNTED_MAX;
 use bytes::Bytes;
 use lockstep_chat::{Found, Query, TypedRead};
 use lockstep_protocol::operation::Receipt;
@@ -21,7 +22,7 @@ use std::rc::Rc;
 use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 use tokio::sync::oneshot;
-use tokio::time::timeout;
+use tokio::time::{Instant, sleep_until, timeout};
 
 /// How long later requests wait for a running read. Then their own read starts in parallel.
 const TIMEOUT: Duration = Duration::from_millis(50);
@@ -130,7 +131,12 @@ impl Pages {
                     permit = pages.read_permits.take(&query) => permit.map(Arc::new),
                     () = all_gone(&mut waiters) => return,
                 };
-                let result = read(query).await;
+                let result = tokio::select! {
+                    biased;
+                    result = read(query) => result,
+                    () = abandoned(&mut waiters) => return,
+                };
+
                 for waiter in waiters {
                     let _ = waiter.send((result.clone(), permit.clone())); // Its client may have gone.
                 }
@@ -150,6 +156,13 @@ impl Pages {
         }
         Some(take(waiters))
     }
+}
+
+/// A read first counts in full for its user's throttle. Otherwise a client could escape its limits by leaving at once.
+async fn abandoned(waiters: &mut Waiters) {
+    let counted_at = Instant::now() + READ_COUNTED_MAX;
+    all_gone(waiters).await;
+    sleep_until(counted_at).await;
 }
 
 async fn all_gone(waiters: &mut Waiters) {
@@ -284,5 +297,17 @@ mod tests {
         cluster.answer(true).await;
         assert_eq!(result_of(first), Some(Ok(reading(0))));
         assert!(cluster.readings.borrow().is_empty());
+    }
+
+    #[actix_rt::test]
+    async fn an_abandoned_read_is_cancelled_when_it_has_counted_in_full() {
+        let pages = Arc::default();
+        let cluster = Rc::new(Cluster::default());
+        let begun = Instant::now();
+        ask(&pages, &cluster, "general").await.abort();
+
+        let (_, mut reading) = cluster.readings.take().pop_front().expect("somebody reads");
+        timeout(Duration::from_secs(60), reading.closed()).await.expect("the read is cancelled");
+        assert!(begun.elapsed() >= READ_COUNTED_MAX);
     }
 }

@@ -9,6 +9,7 @@ use crate::error::Failure;
 use crate::parse::instants::HOUR_US;
 use crate::parse::names;
 use crate::service::ClientService;
+use crate::service::batcher::Batcher;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Proof, ReadToken, RecordTokenUse, Refusal, Token, TokenHash, TokenKind, UserName};
 use lockstep_protocol::ids::Timestamp;
@@ -23,6 +24,8 @@ use tokio::time::sleep;
 const USE_PAUSE_US: u64 = HOUR_US;
 /// How often a gateway checks that a token's use is recorded. Another gateway may have recorded it.
 const USE_CHECK_INTERVAL: Duration = Duration::from_secs(600);
+/// While many people arrive, the records of use share one flush in this time.
+const USE_WINDOW: Duration = Duration::from_secs(1);
 /// The cache is cleared when it would exceed this size.
 const TOKENS_MAX: usize = 100_000;
 /// How often a stream compares the end of its session with the clock. The clock may have been set meanwhile.
@@ -45,6 +48,7 @@ pub struct Tokens {
     /// The owner and the kind of a token never change. Its `used_at` may be older than in the cluster.
     cached: Arc<Mutex<HashMap<TokenHash, CachedToken>>>,
     sessions: SessionLimits,
+    uses: Batcher,
 }
 
 struct CachedToken {
@@ -55,7 +59,7 @@ struct CachedToken {
 
 impl Tokens {
     pub(crate) fn new(sessions: SessionLimits) -> Self {
-        Self { cached: Arc::default(), sessions }
+        Self { cached: Arc::default(), sessions, uses: Batcher::every(USE_WINDOW) }
     }
 
     fn cached(&self) -> MutexGuard<'_, HashMap<TokenHash, CachedToken>> {
@@ -187,6 +191,8 @@ impl ClientService {
         if is_noted || known.kind == TokenKind::Link {
             return;
         }
+
+        self.tokens.uses.wait(&known.user).await;
         self.batcher.wait(&known.user).await;
         if let Ok(owner) = names::scoped_key(known.user.clone(), None) {
             // After a failure, the gateway checks again soon.

@@ -209,6 +209,15 @@ impl<B: MessageBody> MessageBody for KeepAlive<B> {
     }
 }
 
+/// Returns when the client of this task's connection has closed its side. That ends no handler by itself, because a
+/// script may still read the answer. Never returns outside the task of a connection.
+pub async fn until_gone() {
+    match CONNECTION.try_with(|connection| connection.gate.clone()) {
+        Ok(gate) => gate.until_input_ends().await,
+        Err(_) => pending().await,
+    }
+}
+
 /// Exempts this task's connection from `silence_max`. Only the peer port does this, for an authenticated caller.
 pub fn trust() {
     let _ = CONNECTION.try_with(|connection| connection.is_trusted.set(true)); // There is none in tests.

@@ -14,7 +14,7 @@ mod pipelining;
 pub mod tls;
 mod upgraded;
 
-pub use connection::{Serving, count_activity, keep_alive, trust};
+pub use connection::{Serving, count_activity, keep_alive, trust, until_gone};
 
 use crate::Connections;
 use actix_http::body::BoxBody;
@@ -50,8 +50,10 @@ const DISCONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// The pause after `accept` fails for lack of file descriptors or memory.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(500);
 
-/// After this many new connections, the open ones get their turn.
-const ACCEPTS_PER_TURN: usize = 16;
+/// After this many new connections, the open ones get their turn. A small port takes the lower number, or it would
+/// fill up and close connections before their first turn.
+const ACCEPTS_PER_TURN_MIN: usize = 16;
+const ACCEPTS_PER_TURN_MAX: usize = 64;
 /// A full port closes 1 % of its connections. With a lower limit than this, it would close those that it has just accepted.
 const SHEDS_FROM: usize = 10;
 
@@ -219,6 +221,7 @@ impl<S: Service<(GatedStream<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
     async fn accept_all(&self, listener: &TcpListener) -> Infallible {
         let connections_max = self.limits.connections_max;
         let shed_count = if connections_max < SHEDS_FROM { 0 } else { connections_max.div_ceil(100) };
+        let accepts_per_turn = shed_count.clamp(ACCEPTS_PER_TURN_MIN, ACCEPTS_PER_TURN_MAX);
         let mut logged_at = None::<Instant>;
         let mut accepted = 0;
         loop {
@@ -236,7 +239,7 @@ impl<S: Service<(GatedStream<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
             match listener.accept().await {
                 Ok((stream, _)) => {
                     self.take(stream).await;
-                    accepted = (accepted + 1) % ACCEPTS_PER_TURN;
+                    accepted = (accepted + 1) % accepts_per_turn;
                     if accepted == 0 {
                         tokio::task::yield_now().await;
                     }

@@ -17,6 +17,7 @@ use std::pin::Pin;
 use std::rc::Rc;
 use std::task::{Context, Poll, Waker, ready};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::sync::Notify;
 
 /// After this many chunks, other connections get their turn.
 const CHUNKS_PER_TURN: usize = 64;
@@ -135,12 +136,25 @@ pub(super) struct PipelineGate {
     part: Cell<Part>,
     /// The task whose read was held back.
     held: Cell<Option<Waker>>,
+    has_input_ended: Cell<bool>,
+    input_end: Notify,
 }
 
 impl PipelineGate {
     pub(super) fn begin(&self, request: &mut Request) {
         self.part.set(Part::behind_head(request));
         self.wake();
+    }
+
+    pub(super) async fn until_input_ends(&self) {
+        if !self.has_input_ended.get() {
+            self.input_end.notified().await;
+        }
+    }
+
+    fn end_input(&self) {
+        self.has_input_ended.set(true);
+        self.input_end.notify_waiters();
     }
 
     fn wake(&self) {
@@ -189,6 +203,10 @@ impl<T: AsyncRead + Unpin> AsyncRead for GatedStream<T> {
         if this.early.is_empty() {
             let before = buffer.filled().len();
             ready!(Pin::new(&mut this.stream).poll_read(context, buffer))?;
+            if buffer.filled().len() == before && buffer.remaining() > 0 {
+                this.gate.end_input();
+            }
+
             let end = before + part.pass(&buffer.filled()[before..], &mut this.chunks);
             this.early = Bytes::copy_from_slice(&buffer.filled()[end..]);
             buffer.set_filled(end);

@@ -102,7 +102,7 @@ impl Story {
     }
 
     fn read(&mut self, ms: u64, request: u64, query: Query) -> Vec<String> {
-        self.hears(ms, Input::Read { request: RequestId(request), query })
+        self.hears(ms, Input::Reads(vec![(RequestId(request), query)]))
     }
 
     fn says(&mut self, ms: u64, from: Peer, round: u64, refusal: Option<Refusal>) -> Vec<String> {
@@ -136,6 +136,16 @@ fn section_6_a_read_takes_no_lock_and_is_confirmed_before_it_is_answered() {
     assert_eq!(story.queried(15, 1), ["answer 1: read at 42 in view 5, 0"]);
     assert_eq!(story.queried(16, 1), NONE, "told twice");
     assert_eq!((story.waiting(), story.0.deadline()), (0, None));
+}
+
+#[test]
+fn section_6_the_reads_of_a_batch_share_a_confirmation_and_a_later_read_does_not() {
+    let mut story = Story::serving(&view(5, 3, &[3], &[]));
+    let batch = vec![(RequestId(1), history("a")), (RequestId(2), history("b"))];
+
+    assert_eq!(story.hears(0, Input::Reads(batch)), ["confirm n3 view 5 round 1"]);
+    assert_eq!(story.read(0, 3, history("c")), NONE);
+    assert_eq!(story.says(1, peer(3), 1, None), ["query 1", "query 2", "confirm n3 view 5 round 2"]);
 }
 
 #[test]
