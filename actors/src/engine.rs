@@ -33,8 +33,8 @@ use crate::files::{self, FileFolder};
 use errors::{at, damaged_file};
 use fault::engine_error;
 use fjall::{CompressionType, Database, Guard, Keyspace, PersistMode, Readable, Snapshot};
-use lockstep_chat::CopyName;
-use lockstep_chat::table::memo::Stamps;
+use lockstep_chat::table::stamps::{SLOTS, Stamps};
+use lockstep_chat::{CopyName, changes};
 use lockstep_protocol::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, Visit, WriteBatch};
 use lockstep_protocol::walls::{self, halting};
 use mark::Mark;
@@ -209,7 +209,7 @@ impl Engine {
             tables,
             database,
             writing: Arc::default(),
-            stamps: Arc::default(),
+            stamps: new_stamps()?.into(),
             rows: Rows::default(),
             faults,
             flush_times: Vec::new(),
@@ -321,6 +321,13 @@ impl Engine {
         }
         Ok(())
     }
+}
+
+fn new_stamps() -> Result<Stamps, TableError> {
+    let mut run = [0; 16];
+    getrandom::fill(&mut run)
+        .map_err(|error| TableError::Engine(format!("no random numbers from the system: {error}")))?;
+    Ok(Stamps::new(run, SLOTS))
 }
 
 /// The kernel releases the lock when the process ends, even after a crash.
@@ -454,8 +461,7 @@ impl Kv for Engine {
             }
         }
         let _writing = crate::lock(&self.writing);
-        self.stamps
-            .before_write(batch.writes.iter().filter(|(table, ..)| *table == Table::Store).map(|(_, key, _)| &key[..]));
+        changes::stamp(&self.stamps, &*self, &batch)?;
         let mut writes = self.database.batch();
         for (table, key, value) in batch.writes {
             self.rows.forget(table, &key);

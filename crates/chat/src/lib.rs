@@ -20,6 +20,7 @@
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`].
 //! 4. Features that find something: [`inbox`], [`notifications`], [`unread`], [`search`], [`directory`], [`drafts`], [`sidebar`].
 //! 5. Whole messages: [`previews`], [`calls`], [`messages`], [`later`], [`imports`], [`retention`], [`erasure`].
+//!    [`changes`] reads the lists of several features at once.
 //! 6. The numbered lists, and their users: [`ops`], [`reads`], [`mod@recall`], [`export`], [`events`].
 //! 7. The rules of old releases: `compat`.
 //!
@@ -37,6 +38,7 @@ pub mod accounts;
 pub mod apps;
 pub mod assistants;
 pub mod calls;
+pub mod changes;
 pub mod channels;
 mod compat;
 pub mod directory;

@@ -9,7 +9,8 @@
 //! - The simulation: `world`, `schedule`, `node`, `mirror`, `network`, `faults`, [`slowdown`], `client`,
 //!   `draw`, `copies`.
 //! - Safety: [`checker`], [`oracle`], [`access`] and `uploads` (S1 to S5), `followers` and `event_checker` (S6),
-//!   `observe` (the rules behind them), `reference` (every operation) and `team` (guests, groups, timers).
+//!   `observe` (the rules behind them), `reference` (every operation), `team` (guests, groups, timers)
+//!   and `browsers` (answers that have only the changes).
 //! - Liveness: [`recovery`] (after the faults), `liveness` (under permanent faults), `bars` (how long posts wait
 //!   beside a slow machine).
 //! - Reports: [`coverage`] and `corners`, [`trace`].
@@ -20,6 +21,8 @@
 pub mod access;
 #[cfg(test)]
 mod bars;
+#[cfg(test)]
+mod browsers;
 pub mod checker;
 mod client;
 mod copies;

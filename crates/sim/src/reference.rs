@@ -67,7 +67,7 @@ impl Reference {
         })
     }
 
-    fn store(&self) -> &SimDisk {
+    pub(crate) fn store(&self) -> &SimDisk {
         &self.stores[self.stores.len() - 1]
     }
 

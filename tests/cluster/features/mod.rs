@@ -9,6 +9,7 @@ mod backups;
 mod basic_endpoints;
 mod bench;
 mod calls;
+mod changes;
 mod client_port;
 mod commands;
 mod demo;

@@ -3,8 +3,8 @@
 use super::messages::WrittenJson;
 use actix_web::http::Method;
 use lockstep_chat::{
-    CallRefusal, CallService, Caller, ChannelName, Invalid, Label, Post, ReadCallToJoin, ReadCalls, SetRing, Text,
-    UserName,
+    CallRefusal, CallService, Caller, Calls, ChannelName, Invalid, Label, Post, ReadCallToJoin, ReadCalls, SetRing,
+    Text, UserName,
 };
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::endpoint::parameters::Value;
@@ -109,6 +109,17 @@ struct RunningJson<'a> {
     call: CallJson<'a>,
 }
 
+impl<'a> From<&'a Calls> for RunningCalls<'a> {
+    fn from(found: &'a Calls) -> Self {
+        let calls = found.running.iter().map(|one| RunningJson {
+            channel: one.channel.as_str(),
+            id: Id(one.id),
+            call: (&one.note).into(),
+        });
+        Self { service: service_text(&found.service), calls: calls.collect() }
+    }
+}
+
 impl Endpoint for List {
     const SPEC: Spec = Spec::new("calls", Method::GET, "/v1/calls", Rights::Read);
     type Body = ();
@@ -116,12 +127,7 @@ impl Endpoint for List {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let found = context.read_or_empty(ReadCalls).await?;
-        let calls = found.running.iter().map(|one| RunningJson {
-            channel: one.channel.as_str(),
-            id: Id(one.id),
-            call: (&one.note).into(),
-        });
-        Reply::of(&RunningCalls { service: service_text(&found.service), calls: calls.collect() })
+        Reply::of(&RunningCalls::from(&found))
     }
 }
 

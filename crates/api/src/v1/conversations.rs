@@ -45,7 +45,7 @@ impl<'a> HeadJson<'a> {
 
 #[derive(Serialize, ToSchema)]
 #[schema(as = Conversation)]
-struct ConversationJson<'a> {
+pub(super) struct ConversationJson<'a> {
     #[serde(flatten)]
     head: HeadJson<'a>,
     /// The name to show, after a rename.
@@ -73,7 +73,7 @@ struct ConversationJson<'a> {
 }
 
 impl<'a> ConversationJson<'a> {
-    fn of(listed: &'a ListedConversation, closings: &Closings) -> Self {
+    pub(super) fn of(listed: &'a ListedConversation, closed: bool) -> Self {
         let Conversation { channel, details, members, newest, read, mentions } = &listed.conversation;
         Self {
             head: HeadJson::of(channel, details.title.as_ref().map(Label::as_str)),
@@ -87,7 +87,7 @@ impl<'a> ConversationJson<'a> {
             read: read.map(Id),
             mentions: *mentions,
             current_name: listed.attributes.name.as_ref().map(ChannelName::as_str),
-            closed: closings.hides(&channel.name, *newest),
+            closed,
         }
     }
 }
@@ -148,7 +148,9 @@ impl Endpoint for ListOwn {
         let next = last.and_then(|after| Place::Joined { after }.encode());
         let has_direct = all.iter().any(|listed| listed.conversation.channel.name.is_direct());
         let closings = if has_direct { context.read_or_empty(ReadClosings).await? } else { Closings::default() };
-        let conversations = all.iter().map(|listed| ConversationJson::of(listed, &closings)).collect();
+        let is_closed = |one: &Conversation| closings.hides(&one.channel.name, one.newest);
+        let conversations =
+            all.iter().map(|listed| ConversationJson::of(listed, is_closed(&listed.conversation))).collect();
         Reply::of(&OwnConversations { user: user.as_str(), conversations, next, has_more })
     }
 }

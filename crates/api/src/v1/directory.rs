@@ -35,12 +35,16 @@ impl Value for Words {
 }
 
 /// Names or Slack ids, with commas between them.
-struct Names(String);
+pub(super) struct Names(String);
 
 impl Names {
     /// A name that nothing can have is left out, as an unknown one is.
     fn parsed<T>(&self, parse: impl Fn(&str) -> Option<T>) -> Vec<T> {
         self.0.split(',').filter_map(|name| parse(name.trim())).collect()
+    }
+
+    pub(super) fn users(&self) -> Vec<UserName> {
+        self.parsed(|name| slack::user_of(name).or_else(|| UserName::new(name).ok()))
     }
 }
 
@@ -210,8 +214,7 @@ impl Endpoint for Users {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let window = window(self.limit, &self.cursor)?;
         let has_channel = self.channel.is_some();
-        let names =
-            self.names.map(|names| names.parsed(|name| slack::user_of(name).or_else(|| UserName::new(name).ok())));
+        let names = self.names.as_ref().map(Names::users);
         let usual = if names.is_some() { UserFilter::All } else { UserFilter::Active };
         let filter = self.show.map_or(usual, |shown| shown.0);
         let matches = context.read(FindUsers { words: self.q.0, names, filter, channel: self.channel, window }).await?;

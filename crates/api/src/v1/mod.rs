@@ -2,6 +2,7 @@
 
 pub mod audit;
 mod calls;
+mod changes;
 mod channels;
 mod closing;
 pub mod cluster;
@@ -101,13 +102,17 @@ fn frequent_routes() -> Vec<Route> {
         Route::of::<search::Search>(),
         Route::of::<events::Follow>(),
         Route::of::<socket::Open>(),
+        Route::of::<changes::GetChanges>(),
+        Route::of::<session::GetSession>(),
+        Route::of::<members::ListMembers>(),
+        Route::of::<directory::Users>(),
+        Route::of::<directory::Channels>(),
     ]
 }
 
 #[inline]
 fn account_routes() -> Vec<Route> {
     vec![
-        Route::of::<session::GetSession>(),
         Route::of::<session::SignIn>(),
         Route::of::<session::SignOut>(),
         Route::of::<machine_names::CreateTickets>(),
@@ -125,12 +130,9 @@ fn account_routes() -> Vec<Route> {
         Route::of::<audit::ListAudit>(),
         Route::of::<conversations::ListOwn>(),
         Route::of::<conversations::Open>(),
-        Route::of::<members::ListMembers>(),
         Route::of::<members::Add>(),
         Route::of::<members::Remove>(),
         Route::of::<channels::Change>(),
-        Route::of::<directory::Users>(),
-        Route::of::<directory::Channels>(),
         Route::of::<pictures::GetPicture>(),
         Route::of::<pictures::Set>(),
         Route::of::<pictures::Remove>(),

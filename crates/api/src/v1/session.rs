@@ -46,6 +46,10 @@ async fn rules(context: &Context<'_>) -> Option<RulesJson> {
     (rules != SignInRules::default()).then(|| RulesJson::from(&rules))
 }
 
+async fn has_changes(context: &Context<'_>, access: Option<&Access>) -> bool {
+    access.is_some_and(|access| access.is_closed && access.profile.is_some()) && context.api.service.has_changes().await
+}
+
 parameters! {
     /// Shows who the caller is, and whether the cluster is closed. An invalid token counts as none.
     pub(super) struct GetSession {}
@@ -72,6 +76,9 @@ pub(super) struct Session<'a> {
     /// Whether the machines have names of their own. `POST /v1/session/tickets` lists them.
     #[serde(skip_serializing_if = "Not::not")]
     machine_names: bool,
+    /// Whether the caller can use `GET /v1/me/changes` and `PUT /v1/me/read`.
+    #[serde(skip_serializing_if = "Not::not")]
+    changes: bool,
     /// Left out if the team has only passwords, and requires no second factor.
     #[serde(skip_serializing_if = "Option::is_none")]
     sign_in: Option<RulesJson>,
@@ -100,6 +107,7 @@ impl<'a> Session<'a> {
             cluster: if is_closed { "closed" } else { "open" },
             team: None,
             sign_in: None,
+            changes: false,
             machine_names: context.api.machine_url.is_some(),
             mail: context.api.outgoing.has_mail(),
             attributes,
@@ -128,7 +136,8 @@ impl Endpoint for GetSession {
             known => (context.caller, known?),
         };
         let team = team.as_ref().map(Label::as_str);
-        Reply::of(&Session { team, sign_in, ..Session::of(context, caller, access.as_ref()) })
+        let changes = has_changes(context, access.as_ref()).await;
+        Reply::of(&Session { team, changes, sign_in, ..Session::of(context, caller, access.as_ref()) })
     }
 }
 

@@ -58,6 +58,13 @@ impl From<Section> for SectionJson {
     }
 }
 
+impl From<Sidebar> for SidebarJson {
+    fn from(Sidebar { sections, revision }: Sidebar) -> Self {
+        let sections = sections.into_iter().map(SectionJson::from).collect();
+        Self { sections, revision: revision.map(|at| at.to_string()) }
+    }
+}
+
 impl SectionJson {
     fn parse(&self) -> Result<Section, ApiError> {
         Ok(Section {
@@ -91,9 +98,8 @@ impl Endpoint for Get {
     type Answer<'a> = SidebarJson;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let Sidebar { sections, revision } = context.read_own(ReadSidebar { user: context.me()? }).await?;
-        let sections = sections.into_iter().map(SectionJson::from).collect();
-        Reply::of(&SidebarJson { sections, revision: revision.map(|at| at.to_string()) })
+        let sidebar = context.read_own(ReadSidebar { user: context.me()? }).await?;
+        Reply::of(&SidebarJson::from(sidebar))
     }
 }
 

@@ -147,7 +147,7 @@ impl Read for ReadMembers {
 }
 
 /// A conversation in a list, with its attributes.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListedConversation {
     pub conversation: Conversation,
     pub attributes: ChannelAttributes,

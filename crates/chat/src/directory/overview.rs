@@ -9,8 +9,9 @@ use crate::request::right::Right;
 use crate::sign_in::identity;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::{Overlay, decode};
-use crate::table::{blocks, keys, notes};
+use crate::table::{blocks, keys, notes, stamps};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::people::{Reach, Source};
 use crate::types::time::Timestamp;
@@ -90,15 +91,36 @@ pub struct ReadChannelFacts {
 impl ReadChannelFacts {
     /// Guests are few, and have few conversations. So this costs less than a look at all members.
     fn add_guests(store: &Overlay<'_>, all: &mut [ChannelFacts]) -> Result<()> {
-        for (key, value) in store.pairs(&keys::all_reaches())? {
-            let user = keys::name_of(&key, 1, UserName::new)?;
-            if decode::<Reach>(&key, &value)? == Reach::Guest && crate::accounts::find_active(store, &user)?.is_some() {
-                let own = reach::conversations(store, &user)?;
-                all.iter_mut().filter(|one| own.contains(&one.channel)).for_each(|one| one.guests.push(user.clone()));
+        for guest in guests(store)? {
+            let own = reach::conversations(store, &guest)?;
+            for one in all.iter_mut().filter(|one| own.contains(&one.channel)) {
+                if crate::accounts::find_active(store, &guest)?.is_some() {
+                    one.guests.push(guest.clone());
+                }
             }
         }
         Ok(())
     }
+}
+
+/// Also the disabled ones.
+fn guests(store: &Overlay<'_>) -> Result<Vec<UserName>> {
+    memo::recall(store.memo(), (Fact::Guests, stamps::GUESTS), || {
+        let mut guests = Vec::new();
+        for (key, value) in store.pairs(&keys::all_reaches())? {
+            if decode::<Reach>(&key, &value)? == Reach::Guest {
+                guests.push(keys::name_of(&key, 1, UserName::new)?);
+            }
+        }
+        Ok(guests)
+    })
+}
+
+fn last_post_at(store: &Overlay<'_>, channel: &ChannelName) -> Result<Option<Timestamp>> {
+    memo::recall(store.memo(), (Fact::LastPostTime, channel), || {
+        let Some(id) = blocks::newest(store.kv(), channel, None)? else { return Ok(None) };
+        Ok(Some(notes::posted_at(id, &notes::of(store, channel, id)?)))
+    })
 }
 
 impl Read for ReadChannelFacts {
@@ -110,8 +132,7 @@ impl Read for ReadChannelFacts {
         let mut all = Vec::new();
         for channel in self.channels.iter().take(LOOKUP_NAMES_MAX) {
             if reader.may_see(store, channel)? {
-                let posted_at = |id| notes::of(store, channel, id).map(|notes| notes::posted_at(id, &notes));
-                let last_post_at = blocks::newest(store.kv(), channel, None)?.map(posted_at).transpose()?;
+                let last_post_at = last_post_at(store, channel)?;
                 all.push(ChannelFacts { channel: channel.clone(), guests: Vec::new(), last_post_at });
             }
         }

@@ -45,7 +45,7 @@ fn all_of(user: &UserName, after: Option<&DraftPlace>) -> KeyRange {
     under(&compose(b'S', &["draft", user.as_str()], None), after.map(|place| key(user, place)))
 }
 
-fn count(user: &UserName) -> Count {
+pub(crate) fn count(user: &UserName) -> Count {
     Count::of("drafts", user.as_str())
 }
 

@@ -22,8 +22,9 @@ use crate::request::context::Context;
 use crate::table::failure::{Failure, require};
 use crate::table::keys::{self, compose, under};
 use crate::table::kv::{Direction, KeyRange, Result};
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::{Overlay, decode, encode};
-use crate::table::scan;
+use crate::table::{scan, stamps};
 use crate::types::audit::AccountChange;
 use crate::types::events::Change;
 use crate::types::names::{ChannelName, Label, UserName};
@@ -128,7 +129,7 @@ fn find_by_origin(store: &Overlay<'_>, source: Source, id: &str) -> Result<Optio
 }
 
 fn all(store: &Overlay<'_>) -> Result<Vec<Group>> {
-    store.records(&under(&key("g", &[]), None))
+    memo::recall(store.memo(), (Fact::Groups, stamps::GROUPS), || store.records(&under(&key("g", &[]), None)))
 }
 
 fn require_room(store: &Overlay<'_>) -> Result<(), Failure> {
@@ -137,8 +138,10 @@ fn require_room(store: &Overlay<'_>) -> Result<(), Failure> {
 
 /// The keys of a user's groups, each with the time of joining.
 pub(crate) fn of_user(store: &Overlay<'_>, user: &UserName) -> Result<Vec<(UserName, Timestamp)>> {
-    let all = store.pairs(&under(&key("u", &[user]), None))?;
-    all.iter().map(|(key, value)| Ok((keys::name_of(key, 3, UserName::new)?, decode(key, value)?))).collect()
+    memo::recall(store.memo(), (Fact::JoinedGroups, user), || {
+        let all = store.pairs(&under(&key("u", &[user]), None))?;
+        all.iter().map(|(key, value)| Ok((keys::name_of(key, 3, UserName::new)?, decode(key, value)?))).collect()
+    })
 }
 
 pub(crate) fn records_of(store: &Overlay<'_>, user: &UserName) -> Result<Vec<Group>> {

@@ -1,6 +1,6 @@
 //! Read the groups, their members, and all that decides which events a user gets. A guest sees no group.
 
-use super::{Group, all, find, find_by_origin, joined_at, members, of_user};
+use super::{Group, all, find, find_by_origin, members, of_user};
 use crate::channels::reads::MemberPage;
 use crate::request::reach;
 use crate::request::read::{Cost, Read, Reader};
@@ -48,12 +48,14 @@ impl Read for ReadGroups {
             Self::FromSource(source, id) => Vec::from_iter(find_by_origin(store, *source, id)?),
         };
         let own = reader.limited_to(store)?;
+        let joined = if let Reader::User(Some(user)) = reader { of_user(store, user)? } else { Vec::new() };
+
         let complete = |mut group: Group| {
             group.channels.retain(|channel| own.as_ref().is_none_or(|own| own.contains(channel)));
-            let is_joined = matches!(reader, Reader::User(Some(user)) if joined_at(store, &group.key, user)?.is_some());
-            Ok(FoundGroup { group, is_joined })
+            let is_joined = joined.binary_search_by(|(key, _)| key.cmp(&group.key)).is_ok();
+            FoundGroup { group, is_joined }
         };
-        groups.into_iter().map(complete).collect()
+        Ok(groups.into_iter().map(complete).collect())
     }
 }
 

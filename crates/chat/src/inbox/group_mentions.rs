@@ -4,7 +4,6 @@
 //! records of the user's groups. A hidden reply outlasts the conversation's read position, so a member follows its thread
 //! from the moment at which that position passes it.
 
-use super::places::Walk;
 use super::{follows, keys};
 use crate::request::context::Context;
 use crate::request::reach;
@@ -16,7 +15,6 @@ use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
 use crate::{accounts, groups};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 
 /// The most mentions of one group that a move of a read position, or a count, examines.
 const EXAMINED_MAX: usize = 200;
@@ -75,18 +73,6 @@ pub(crate) fn reaches(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Re
         }
     }
     Ok(false)
-}
-
-/// The visible conversations in which a group of the user was ever mentioned, each with these groups.
-pub(crate) fn places(store: &Overlay<'_>, user: &UserName) -> Result<BTreeMap<ChannelName, Vec<Joined>>> {
-    let mut places = BTreeMap::<_, Vec<_>>::new();
-    let mut walk = Walk::of(store, user)?;
-    for joined in groups::of_user(store, user)? {
-        for channel in walk.conversations(&keys::all_of_group(&joined.0))? {
-            places.entry(channel).or_default().push(joined.clone());
-        }
-    }
-    Ok(places)
 }
 
 /// The newest messages between two ids, both exclusive, that mention the user through one of these groups.

@@ -118,6 +118,10 @@ pub(super) fn choice(user: &UserName, channel: &ChannelName) -> Vec<u8> {
     compose(b'N', &["c", user.as_str(), channel.as_str()], None)
 }
 
+pub(super) fn all_choices(user: &UserName) -> KeyRange {
+    List::of("c", user.as_str()).all()
+}
+
 pub(super) fn followers(thread: Timestamp) -> Vec<u8> {
     compose(b'N', &["t"], Some(thread.0))
 }

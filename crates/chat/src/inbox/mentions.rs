@@ -3,7 +3,6 @@
 use super::follows;
 use super::keys::between;
 use super::marks::{self, Pending};
-use super::places::Walk;
 use crate::accounts;
 use crate::channels::conversations;
 use crate::inbox::group_mentions::{self, Joined};
@@ -206,33 +205,6 @@ pub(crate) fn keep_old_replies(
         }
     }
     Ok(())
-}
-
-/// The visible conversations in which the user was ever mentioned.
-pub(super) fn channels(store: &Overlay<'_>, user: &UserName) -> Result<Vec<ChannelName>> {
-    Walk::of(store, user)?.conversations(&keys::all_mentions(user))
-}
-
-/// Tells in which conversations a user was ever mentioned. Most have no mention, and then cost no seek.
-pub(crate) struct Places<'p> {
-    kv: &'p dyn ReadKv,
-    user: &'p UserName,
-    next: Option<ChannelName>,
-}
-
-impl<'p> Places<'p> {
-    pub(crate) fn of(kv: &'p dyn ReadKv, user: &'p UserName) -> Result<Self> {
-        Ok(Self { kv, user, next: first_channel(kv, &keys::all_mentions(user))? })
-    }
-
-    /// The calls must come in the order of the keys.
-    pub(crate) fn has(&mut self, channel: &ChannelName) -> Result<bool> {
-        if self.next.as_ref().is_some_and(|next| next < channel) {
-            let from = keys::mentions(self.user, channel, &between(None, None)).from;
-            self.next = first_channel(self.kv, &KeyRange { from, ..keys::all_mentions(self.user) })?;
-        }
-        Ok(self.next.as_ref() == Some(channel))
-    }
 }
 
 fn first_channel(kv: &dyn ReadKv, mentions: &KeyRange) -> Result<Option<ChannelName>> {

@@ -4,6 +4,7 @@
 //! costs the same in a channel of any size. `docs/internals/inbox.md` has the design.
 
 pub(crate) mod arrivals;
+pub(crate) mod candidates;
 pub mod choices;
 pub(crate) mod follows;
 pub(crate) mod group_mentions;

@@ -1,7 +1,7 @@
 //! Lists the messages that mention a user, whether they are new or not.
 
 use super::keys::between;
-use super::{group_mentions, mentions};
+use super::{group_mentions, places};
 use crate::channels::conversations;
 use crate::request::read::{Cost, Read, Reader, Selection};
 use crate::request::right::Right;
@@ -29,19 +29,15 @@ impl ReadMentions {
     /// The newest `count` records in the conversations that the user may read.
     fn newest(&self, store: &Overlay<'_>, count: usize) -> Result<BTreeMap<Timestamp, ChannelName>> {
         let user = &self.user;
-        let mut places = group_mentions::places(store, user)?;
-        for channel in mentions::channels(store, user)? {
-            places.entry(channel).or_default();
-        }
         let mut newest = BTreeMap::new();
-        for (channel, groups) in places {
+        for (channel, mentioned) in places::of(store, user)? {
             if !conversations::may_see(store, &channel, user)? {
                 continue;
             }
             let after = newest.keys().next().copied().filter(|_| newest.len() == count);
             let range = keys::mentions(user, &channel, &between(after, self.before));
             let mut ids = scan::take(store.kv(), &range, (count, Direction::Forward), |key, _| keys::id_of(key))?;
-            ids.extend(group_mentions::between(store, (user, &channel), &groups, (after, self.before))?);
+            ids.extend(group_mentions::between(store, (user, &channel), &mentioned.groups, (after, self.before))?);
             newest.extend(ids.into_iter().map(|id| (id, channel.clone())));
             while newest.len() > count {
                 newest.pop_first();

@@ -1,5 +1,6 @@
 //! Read a user's new items, marked messages and followed threads. Only that user and the operator may.
 
+use super::candidates::{self, Candidate};
 use super::choices::Level;
 use super::follows;
 use super::keys::{self, between};
@@ -50,10 +51,19 @@ impl Read for ReadSummary {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Summary, Failure> {
+        let mut all = candidates::all(store, &self.user)?;
+        candidates::read_positions(store, &self.user, &mut all)?;
+        Ok(Summary::of(store, &self.user, &all)?)
+    }
+}
+
+impl Summary {
+    /// It also has the pending mentions and the reminders of other conversations than these.
+    pub(crate) fn of(store: &Overlay<'_>, user: &UserName, all: &[Candidate]) -> Result<Self> {
         let wanted = Wanted::newest(SUMMARY_SOURCE_MAX, SUMMARY_ITEMS_MAX);
-        let Collected { items, complete_from, levels } = sources::collect(store, &self.user, wanted)?;
+        let Collected { items, complete_from, levels } = sources::collect_in(store, user, wanted, all)?;
         let has_more = complete_from.is_some() || items.len() == SUMMARY_ITEMS_MAX;
-        Ok(Summary { items: items.into_values().rev().collect(), has_more, levels })
+        Ok(Self { items: items.into_values().rev().collect(), has_more, levels })
     }
 }
 

@@ -1,15 +1,15 @@
 //! Finds the messages that may be new for a user. Each *source* lists ids, newest first, and `rules.rs` judges them.
 
+use super::candidates::{self, Candidate};
 use super::choices::{Choice, Level};
 use super::keys::{self, between};
 use super::mentions::Call;
 use super::rules::{Item, Standing};
-use super::{follows, mentions, reminders};
+use super::{follows, reminders};
 use crate::channels::conversations;
-use crate::channels::memberships::JOINED_MAX;
-use crate::inbox::group_mentions::{self, Joined};
+use crate::inbox::group_mentions::Joined;
 use crate::table::blocks;
-use crate::table::keys::{all_joined, id_of, name_of, read_position, replies};
+use crate::table::keys::{id_of, replies};
 use crate::table::kv::{Direction, KeyRange, Result};
 use crate::table::memo::{self, Fact};
 use crate::table::overlay::{Overlay, decode};
@@ -79,6 +79,22 @@ struct Collector<'a> {
 }
 
 pub(crate) fn collect(store: &Overlay<'_>, user: &UserName, wanted: Wanted<'_>) -> Result<Collected> {
+    let mut all = if wanted.channels.is_empty() {
+        candidates::all(store, user)?
+    } else {
+        candidates::named(store, user, wanted.channels.to_vec())?
+    };
+    candidates::read_positions(store, user, &mut all)?;
+    collect_in(store, user, wanted, &all)
+}
+
+/// The items of these candidates, and the pending mentions and reminders of all conversations.
+pub(super) fn collect_in(
+    store: &Overlay<'_>,
+    user: &UserName,
+    wanted: Wanted<'_>,
+    all: &[Candidate],
+) -> Result<Collected> {
     let mut collector = Collector {
         store,
         user,
@@ -88,30 +104,16 @@ pub(crate) fn collect(store: &Overlay<'_>, user: &UserName, wanted: Wanted<'_>) 
         newest_marked: None,
         found: Collected::default(),
     };
-    collector.pending()?;
-    let mut mentioned = mentions::Places::of(store.kv(), user)?;
-    let of_groups = group_mentions::places(store, user)?;
-    let mut all = conversations_of(store, user, &collector.wanted)?;
-    for channel in of_groups.keys().filter(|channel| collector.wanted.covers(channel)) {
-        all.entry(channel.clone()).or_default();
+
+    if collector.newest_own(Fact::NewestPending, keys::pending)?.is_some() {
+        collector.pending()?;
     }
-    let own =
-        |key: fn(&UserName, &ChannelName) -> Vec<u8>| Vec::from_iter(all.keys().map(|channel| key(user, channel)));
-    let positions = scan::each(store.kv(), &own(read_position))?;
-    let choices = scan::each::<Choice>(store.kv(), &own(keys::choice))?;
-    for (((channel, may_watch), read), choice) in all.into_iter().zip(positions).zip(choices) {
-        let groups = of_groups.get(&channel).map_or(&[][..], Vec::as_slice);
-        let has_mentions = mentioned.has(&channel)? || !groups.is_empty();
-        if !may_watch && choice.is_none() && !has_mentions && newest_call(store, &channel)? <= read {
-            continue;
-        }
-        let standing = Standing::with(store, user, channel, (read.unwrap_or_default(), choice.unwrap_or_default()))?;
-        if standing.joined_at.is_some() || conversations::may_see(store, &standing.channel, user)? {
-            let watched = if may_watch { collector.watched(&standing.channel)? } else { Some(Vec::new()) };
-            collector.conversation(&standing, watched.as_deref(), (has_mentions, groups))?;
-        }
+    for (candidate, choice) in all.iter().zip(candidates::choices(store, user, all)?) {
+        collector.candidate(candidate, choice)?;
     }
-    collector.reminded()?;
+    if collector.newest_own(Fact::NewestReminded, keys::reminded)?.is_some() {
+        collector.reminded()?;
+    }
     Ok(collector.found)
 }
 
@@ -133,26 +135,33 @@ pub(super) fn readable(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> R
     Ok(conversations::may_see(store, &block.channel, user)?.then_some(block.channel))
 }
 
-/// The conversations that may have items, and for each whether it may have watched threads.
-fn conversations_of(store: &Overlay<'_>, user: &UserName, wanted: &Wanted<'_>) -> Result<BTreeMap<ChannelName, bool>> {
-    if !wanted.channels.is_empty() {
-        return Ok(wanted.channels.iter().map(|channel| (channel.clone(), true)).collect());
-    }
-    let kv = store.kv();
-    let mut watching = Vec::new();
-    while watching.len() < JOINED_MAX
-        && let Some(next) = keys::next_watched(kv, user, watching.last())?
-    {
-        watching.push(next);
-    }
-    let joined = |key: &[u8], _: &[u8]| name_of(key, 2, ChannelName::new);
-    let joined = scan::take(kv, &all_joined(user), (JOINED_MAX, Direction::Forward), joined)?;
-    let is_cut = watching.len() == JOINED_MAX;
-    let others = joined.into_iter().chain(mentions::channels(store, user)?).map(|channel| (channel, is_cut));
-    Ok(others.chain(watching.into_iter().map(|channel| (channel, true))).collect())
-}
-
 impl Collector<'_> {
+    fn newest_own(&self, fact: Fact, list: fn(&UserName) -> keys::List) -> Result<Option<Timestamp>> {
+        memo::recall(self.store.memo(), (fact, self.user), || newest_in(self.store, list(self.user)))
+    }
+
+    fn candidate(&mut self, candidate: &Candidate, choice: Option<Choice>) -> Result<()> {
+        let store = self.store;
+        let user = self.user;
+        let Candidate { channel, may_watch, mentioned, read, .. } = candidate;
+
+        // A mention before the position can be new only in a watched thread, or if it is pending.
+        let has_mentions = if *may_watch { mentioned.newest.is_some() } else { candidate.has_later_mention() };
+        if !may_watch && choice.is_none() && !has_mentions && newest_call(store, channel)? <= *read {
+            return Ok(());
+        }
+
+        let standing =
+            Standing::with(store, user, channel.clone(), (read.unwrap_or_default(), choice.unwrap_or_default()))?;
+        if standing.joined_at.is_none() && !conversations::may_see(store, channel, user)? {
+            return Ok(());
+        }
+
+        let watched = if *may_watch { self.watched(channel)? } else { Some(Vec::new()) };
+        let groups: &[Joined] = if has_mentions { &mentioned.groups } else { &[] };
+        self.conversation(&standing, watched.as_deref(), (has_mentions, groups))
+    }
+
     fn pending(&mut self) -> Result<()> {
         let store = self.store;
         let user = self.user;
@@ -222,7 +231,8 @@ impl Collector<'_> {
         // A read position never passes the hidden replies at the end, so each read would judge them again.
         if choice.level == Level::All
             && !channel.is_direct()
-            && let Some(newest) = threads::newest_shown(self.store, channel)?
+            && let Some(newest) = threads::recall_newest(self.store, channel)?
+            && newest > after
         {
             self.history(standing, after.max(choice.chosen_at), newest)?;
         }
@@ -262,7 +272,10 @@ impl Collector<'_> {
     /// No later message is done, or has a pending mention.
     fn newest_marked(&mut self) -> Result<Timestamp> {
         let newest = match self.newest_marked {
-            None => newest_in(self.store, keys::done(self.user))?.max(newest_in(self.store, keys::pending(self.user))?),
+            None => {
+                let done = self.newest_own(Fact::NewestDone, keys::done)?;
+                done.max(self.newest_own(Fact::NewestPending, keys::pending)?)
+            }
             known => known,
         };
         Ok(*self.newest_marked.insert(newest.unwrap_or_default()))

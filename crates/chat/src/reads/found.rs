@@ -14,6 +14,7 @@ use crate::apps::StoredApp;
 use crate::apps::late::LateEvent;
 use crate::assistants::reads::Assistant;
 use crate::calls::reads::{Calls, Hosting};
+use crate::changes::{OwnChanges, OwnPage};
 use crate::channels::attributes::ChannelAttributes;
 use crate::channels::closing::Closings;
 use crate::channels::conversations::{Conversation, Details};
@@ -186,6 +187,8 @@ pub enum Found {
     Hosting(Box<Hosting>),
     Assistants(Vec<Assistant>),
     AssistantPolicy(AssistantPolicy),
+    Changes(Box<OwnChanges>),
+    OwnPage(OwnPage),
 }
 
 impl Found {
@@ -411,6 +414,8 @@ plain_answers! {
     Hosting(Box<Hosting>),
     Assistants(Vec<Assistant>),
     AssistantPolicy(AssistantPolicy),
+    Changes(Box<OwnChanges>),
+    OwnPage(OwnPage),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

@@ -14,6 +14,9 @@ pub use crate::apps::ReadApps;
 pub use crate::apps::late::ReadLateEvents;
 pub use crate::assistants::reads::*;
 pub use crate::calls::reads::*;
+pub use crate::changes::{
+    Extent, OwnChanges, OwnConversation, OwnPage, ReadChanges, ReadOwnPage, Since, SmallLists, Unread,
+};
 pub use crate::channels::bindings::{ReadBinding, TypedName};
 pub use crate::channels::closing::{Closings, ReadClosings};
 pub use crate::channels::reads::*;
@@ -296,6 +299,8 @@ reads! {
     Assistants(ReadAssistants) since 11 unsimulated,
     AssistantPolicy(ReadAssistantPolicy) since 11 unsimulated,
     Language(ReadLanguage) since 11 unsimulated,
+    Changes(ReadChanges) since 12 unsimulated,
+    OwnPage(ReadOwnPage) since 12 unsimulated,
 }
 
 impl Query {

@@ -8,6 +8,7 @@
 use crate::table::blocks::{self, BlockRef};
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::Overlay;
 use crate::table::{keys, scan};
 use crate::types::events::ACCOUNTS;
@@ -18,7 +19,7 @@ use crate::types::time::Timestamp;
 use std::collections::BTreeSet;
 
 pub(crate) fn of(store: &Overlay<'_>, user: &UserName) -> Result<Reach> {
-    Ok(store.read(&keys::reach(user))?.unwrap_or_default())
+    memo::recall(store.memo(), (Fact::Reach, user), || Ok(store.read(&keys::reach(user))?.unwrap_or_default()))
 }
 
 pub(crate) fn is_guest(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
@@ -126,5 +127,7 @@ impl<'a> Reader<'a> {
 
 /// The conversations in a user's list, by key.
 pub(crate) fn conversations(store: &Overlay<'_>, user: &UserName) -> Result<Vec<ChannelName>> {
-    store.pairs(&keys::all_joined(user))?.keys().map(|key| keys::name_of(key, 2, ChannelName::new)).collect()
+    memo::recall(store.memo(), (Fact::Joined, user), || {
+        store.pairs(&keys::all_joined(user))?.keys().map(|key| keys::name_of(key, 2, ChannelName::new)).collect()
+    })
 }

@@ -373,6 +373,18 @@ pub(crate) fn newest(kv: &dyn ReadKv, channel: &ChannelName, before: Option<Time
     first(kv, channel, &Page { limit: 1, before, after: None, ascending: false })
 }
 
+pub(crate) fn newest_in_segment(
+    kv: &dyn ReadKv,
+    segment: Timestamp,
+    channel: &ChannelName,
+) -> Result<Option<Timestamp>> {
+    let range = keys::blocks(segment, channel, Timestamp(u64::MAX));
+    let found = scan::first(kv, &range, Direction::Forward, |key, block| {
+        Ok(records(key, block).next().transpose()?.map(|((id, ..), _)| id))
+    })?;
+    Ok(found.flatten())
+}
+
 pub(crate) fn oldest(kv: &dyn ReadKv, channel: &ChannelName) -> Result<Option<Timestamp>> {
     first(kv, channel, &Page { limit: 1, before: None, after: None, ascending: true })
 }

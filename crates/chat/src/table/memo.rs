@@ -1,153 +1,228 @@
-//! Remembers facts about conversations across reads. Without it, a user's list costs about ten lookups for each one.
+//! Remembers facts about conversations and users across reads. Without it, a user's list costs hundreds of lookups.
 //!
-//! The writer of the store stamps the facts that a key belongs to, before the key changes. A remembered fact holds in a
-//! snapshot if it has no stamp since the older of the two. So a read with the memo gives the same answer as without.
+//! Each fact depends on one part of the store (`stamps.rs`). A remembered fact holds in a snapshot if that part has no stamp
+//! since the older of the two. So a read with the memo gives the same answer as without.
 
-use crate::types::names::ChannelName;
+pub use crate::table::stamps::Stamps;
+
+use crate::table::stamps::Part;
+use crate::types::names::{ChannelName, UserName};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use smol_str::SmolStr;
 use std::cell::RefCell;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
-/// Facts that share a stamp are only read again more often.
-const STAMPS: usize = 1 << 18;
-/// Enough for about 200,000 conversations.
-const BYTES_MAX: usize = 64 << 20;
+/// Enough for about 200,000 conversations and 10,000 users.
+const BYTES_MAX: usize = 96 << 20;
 const ENTRY_BYTES: usize = 100;
+/// A memo up to `SMALL_BYTES_MAX` has few buckets, because all of them take 6 MiB.
+const BUCKETS_MIN: usize = 1 << 12;
+const BUCKETS_MAX: usize = 1 << 18;
+const SMALL_BYTES_MAX: usize = 1 << 20;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Fact {
-    /// The record, the details, the attributes, and the members of a direct conversation.
+    /// See `unread/heads.rs`, as for the next one.
     Head,
+    ReadAhead,
     /// The conversation as an event shows it.
     Subject,
     NewestShown,
-    /// The newest message for all members.
+    LastPostTime,
+    /// The newest message for all members. Not for a direct conversation.
     NewestCall,
     MemberCount,
+    Reach,
+    Joined,
+    JoinedGroups,
+    Closings,
+    /// The conversations with mentions of a user, or of the user's groups.
+    Mentioned,
+    /// The conversations in which a user watches a thread.
+    Watching,
+    Choices,
+    NewestDone,
+    NewestPending,
+    NewestReminded,
+    Groups,
+    Guests,
 }
 
 impl Fact {
-    fn hash(self, channel: &[u8]) -> u64 {
-        xxh3_64_with_seed(channel, self as u64)
-    }
-
-    /// The facts that depend on a key of the store, and the rest of the key from the conversation on. See `keys.rs`.
-    fn of_key(key: &[u8]) -> (&'static [Self], &[u8]) {
-        match key {
-            [b'd' | b'C', b'+' | b'-', 0, rest @ ..] | [b'c' | b'd' | b'l', rest @ ..] => {
-                (&[Self::Head, Self::Subject], rest)
+    fn part(self) -> Part {
+        match self {
+            Self::Head | Self::Subject => Part::Head,
+            Self::NewestShown | Self::LastPostTime => Part::Activity,
+            Self::NewestCall => Part::Calls,
+            Self::MemberCount => Part::Members,
+            Self::Reach | Self::Joined | Self::JoinedGroups | Self::Closings => Part::Access,
+            Self::Mentioned => Part::Mentions,
+            Self::Watching | Self::Choices | Self::NewestDone | Self::NewestPending | Self::NewestReminded => {
+                Part::Marks
             }
-            [b'G', b'r', 0, rest @ ..] => (&[Self::Subject], rest),
-            [b'r', b'm', 0, rest @ ..] => (&[Self::Head, Self::MemberCount], rest),
-            [b'm', _, _, _, _, _, _, _, _, rest @ ..] | [b'h' | b'H', rest @ ..] => (&[Self::NewestShown], rest),
-            [b'N', b'a', 0, rest @ ..] => (&[Self::NewestCall], rest),
-            _ => (&[], key),
-        }
-    }
-}
-
-/// Counts the changes of one store.
-pub struct Stamps {
-    now: AtomicU64,
-    cleared: AtomicU64,
-    by_hash: Box<[AtomicU64]>,
-}
-
-impl Default for Stamps {
-    fn default() -> Self {
-        Self { now: 0.into(), cleared: 0.into(), by_hash: (0..STAMPS).map(|_| 0.into()).collect() }
-    }
-}
-
-impl Stamps {
-    /// The time of a snapshot that is taken now, while no write is under way.
-    pub fn now(&self) -> u64 {
-        self.now.load(SeqCst)
-    }
-
-    pub fn before_write<'k>(&self, keys: impl Iterator<Item = &'k [u8]>) {
-        let now = self.now.fetch_add(1, SeqCst) + 1;
-        for (facts, rest) in keys.map(Fact::of_key) {
-            let channel = rest.split(|byte| *byte == 0).next().unwrap_or_default();
-            facts.iter().for_each(|fact| self.of(fact.hash(channel)).store(now, SeqCst));
+            Self::Groups | Self::Guests | Self::ReadAhead => Part::Team,
         }
     }
 
-    pub fn before_clear(&self) {
-        self.cleared.store(self.now.fetch_add(1, SeqCst) + 1, SeqCst);
-    }
-
-    fn of(&self, hash: u64) -> &AtomicU64 {
-        &self.by_hash[hash as usize % STAMPS]
+    fn bucket(self, name: &str, buckets: usize) -> usize {
+        xxh3_64_with_seed(name.as_bytes(), self as u64) as usize % buckets.max(1)
     }
 }
 
-struct Kept {
-    about: (Fact, ChannelName),
+/// The thing that a fact is about.
+pub(crate) trait Name {
+    fn text(&self) -> &str;
+}
+
+impl Name for ChannelName {
+    fn text(&self) -> &str {
+        self.as_str()
+    }
+}
+
+impl Name for UserName {
+    fn text(&self) -> &str {
+        self.as_str()
+    }
+}
+
+impl Name for str {
+    fn text(&self) -> &str {
+        self
+    }
+}
+
+struct Entry {
+    fact: Fact,
+    name: SmolStr,
     as_of: u64,
     encoded: Box<[u8]>,
 }
 
-/// The facts of one thread.
-pub struct Memo {
-    stamps: Arc<Stamps>,
-    /// The time of the snapshot that is being read.
-    pub as_of: u64,
-    /// In the order of their stamps, and their size.
-    kept: RefCell<(Vec<Vec<Kept>>, usize)>,
+impl Entry {
+    fn is(&self, fact: Fact, name: &str) -> bool {
+        self.fact == fact && self.name.as_str() == name
+    }
+
+    fn bytes(&self) -> usize {
+        ENTRY_BYTES + self.encoded.len()
+    }
 }
 
-impl Memo {
-    pub fn new(stamps: Arc<Stamps>) -> Self {
-        Self { stamps, as_of: 0, kept: RefCell::default() }
+#[derive(Default)]
+struct Entries {
+    buckets: Vec<Vec<Entry>>,
+    bytes: usize,
+}
+
+impl Entries {
+    fn grow(&mut self) {
+        let count = if self.bytes > SMALL_BYTES_MAX { BUCKETS_MAX } else { BUCKETS_MIN };
+        if self.buckets.len() >= count {
+            return;
+        }
+
+        let former = std::mem::take(&mut self.buckets);
+        self.buckets.resize_with(count, Vec::new);
+        for entry in former.into_iter().flatten() {
+            let place = entry.fact.bucket(&entry.name, count);
+            self.buckets[place].push(entry);
+        }
     }
 
-    pub fn clear(&self) {
-        self.kept.take();
-    }
+    /// A full memo drops the other entries of the bucket.
+    fn insert(&mut self, new: Entry) {
+        self.grow();
+        let place = new.fact.bucket(&new.name, self.buckets.len());
+        let bucket = &mut self.buckets[place];
 
-    fn get<T: DeserializeOwned>(&self, hash: u64, about: &(Fact, ChannelName)) -> Option<T> {
-        let (all, changed) =
-            (self.kept.borrow(), self.stamps.of(hash).load(SeqCst).max(self.stamps.cleared.load(SeqCst)));
-        let kept = all
-            .0
-            .get(hash as usize % STAMPS)?
-            .iter()
-            .find(|kept| kept.about == *about && changed <= kept.as_of.min(self.as_of))?;
-        postcard::from_bytes(&kept.encoded).ok()
-    }
+        let is_full = self.bytes + new.bytes() > BYTES_MAX;
+        for old in bucket.extract_if(.., |old| is_full || old.is(new.fact, &new.name)) {
+            self.bytes -= old.bytes();
+        }
 
-    fn put(&self, hash: u64, new: Kept) {
-        let ((all, bytes), size) = (&mut *self.kept.borrow_mut(), |kept: &Kept| ENTRY_BYTES + kept.encoded.len());
-        all.resize_with(STAMPS, Vec::new);
-        let (neighbours, is_full) = (&mut all[hash as usize % STAMPS], *bytes + size(&new) > BYTES_MAX);
-        *bytes -=
-            neighbours.extract_if(.., |old| is_full || old.about == new.about).map(|old| size(&old)).sum::<usize>();
-        if *bytes + size(&new) <= BYTES_MAX {
-            *bytes += size(&new);
-            neighbours.reserve_exact(1);
-            neighbours.push(new);
+        if self.bytes + new.bytes() <= BYTES_MAX {
+            self.bytes += new.bytes();
+            bucket.reserve_exact(1);
+            bucket.push(new);
         }
     }
 }
 
-/// The result of `read`, which must use only the keys of this fact. A debug build checks each remembered result.
-pub(crate) fn recall<T: Serialize + DeserializeOwned + PartialEq, E>(
+/// The facts of one thread.
+pub struct Memo {
+    pub(crate) stamps: Arc<Stamps>,
+    /// The time of the snapshot that is being read.
+    pub as_of: u64,
+    /// Whether each remembered fact is read again and compared, as in a debug build. Tests that count reads turn it off.
+    pub is_checked: bool,
+    entries: RefCell<Entries>,
+}
+
+impl Memo {
+    pub fn new(stamps: Arc<Stamps>) -> Self {
+        Self { stamps, as_of: 0, is_checked: cfg!(debug_assertions), entries: RefCell::default() }
+    }
+
+    pub fn clear(&self) {
+        self.entries.take();
+    }
+
+    /// Whether it can take facts that no read has asked for yet.
+    pub(crate) fn has_free_space(&self) -> bool {
+        self.entries.borrow().bytes < BYTES_MAX / 2
+    }
+
+    /// The fact also depends on the same part of `others`.
+    pub(crate) fn get<T: DeserializeOwned>(&self, fact: Fact, name: &str, others: &[&str]) -> Option<T> {
+        let entries = self.entries.borrow();
+        let bucket = entries.buckets.get(fact.bucket(name, entries.buckets.len()))?;
+        let entry = bucket.iter().find(|entry| entry.is(fact, name))?;
+
+        let has_changed = |name: &str| self.stamps.get(fact.part(), name) > entry.as_of.min(self.as_of);
+        if has_changed(name) || others.iter().copied().any(has_changed) {
+            return None;
+        }
+        postcard::from_bytes(&entry.encoded).ok()
+    }
+
+    pub(crate) fn put(&self, fact: Fact, name: &str, value: &impl Serialize) {
+        self.entries.borrow_mut().insert(Entry { fact, name: name.into(), as_of: self.as_of, encoded: encoded(value) });
+    }
+}
+
+fn encoded(value: &impl Serialize) -> Box<[u8]> {
+    postcard::to_stdvec(value).unwrap_or_default().into()
+}
+
+/// The result of `read`, which must use only the keys of this fact's part.
+pub(crate) fn recall<T: Serialize + DeserializeOwned, E>(
     memo: Option<&Memo>,
-    (fact, channel): (Fact, &ChannelName),
+    (fact, name): (Fact, &(impl Name + ?Sized)),
+    read: impl Fn() -> Result<T, E>,
+) -> Result<T, E> {
+    recall_with(memo, (fact, name.text()), &[], read)
+}
+
+/// Like `recall`, for a fact that also depends on the same part of other names.
+pub(crate) fn recall_with<T: Serialize + DeserializeOwned, E>(
+    memo: Option<&Memo>,
+    (fact, name): (Fact, &str),
+    others: &[&str],
     read: impl Fn() -> Result<T, E>,
 ) -> Result<T, E> {
     let Some(memo) = memo else { return read() };
-    let (hash, about) = (fact.hash(channel.as_str().as_bytes()), (fact, channel.clone()));
-    if let Some(known) = memo.get(hash, &about) {
-        debug_assert!(known == read()?, "{fact:?} of {channel} has changed without a stamp");
+    if let Some(known) = memo.get::<T>(fact, name, others) {
+        if memo.is_checked {
+            assert!(encoded(&known) == encoded(&read()?), "{fact:?} of {name} has changed without a stamp");
+        }
         return Ok(known);
     }
+
     let value = read()?;
-    memo.put(hash, Kept { about, as_of: memo.as_of, encoded: postcard::to_stdvec(&value).unwrap_or_default().into() });
+    memo.put(fact, name, &value);
     Ok(value)
 }
 
@@ -157,19 +232,33 @@ mod tests {
 
     #[test]
     fn a_fact_holds_only_between_two_writes_of_its_keys() {
-        let (stamps, ops) = (Arc::<Stamps>::default(), ChannelName::new("ops").expect("a name"));
-        let (mut memo, hash) = (Memo::new(stamps.clone()), Fact::Head.hash(b"ops"));
+        let stamps = Arc::new(Stamps::new([1; 16], 1 << 12));
+        let mut memo = Memo::new(stamps.clone());
         let mut was_known = |as_of| {
             memo.as_of = as_of;
-            let was_known = memo.get::<u8>(hash, &(Fact::Head, ops.clone())).is_some();
-            assert_eq!(recall(Some(&memo), (Fact::Head, &ops), || Ok::<u8, ()>(7)), Ok(7));
+            let was_known = memo.get::<u8>(Fact::Head, "ops", &[]).is_some();
+            assert_eq!(recall(Some(&memo), (Fact::Head, "ops"), || Ok::<u8, ()>(7)), Ok(7));
             was_known
         };
-        stamps.before_write([&b"cdev\0"[..], b"hops\0"].into_iter());
+
+        stamps.set(Part::Activity, b"ops", stamps.advance());
         assert_eq!([0, 1].map(&mut was_known), [false, true]);
-        stamps.before_write([&b"d+\0ops\0"[..]].into_iter());
+
+        stamps.set(Part::Head, b"ops", stamps.advance());
         assert_eq!([2, 2, 1, 2, 2].map(&mut was_known), [false, true, false, false, true]);
+
         stamps.before_clear();
         assert!(!was_known(3));
+    }
+
+    #[test]
+    fn a_memo_keeps_its_facts_when_it_gets_more_buckets() {
+        let memo = Memo::new(Stamps::new([1; 16], 16).into());
+        memo.put(Fact::Head, "ops", &7u8);
+        memo.put(Fact::Head, "large", &"x".repeat(SMALL_BYTES_MAX));
+        memo.put(Fact::Head, "dev", &8u8);
+
+        assert_eq!(memo.entries.borrow().buckets.len(), BUCKETS_MAX);
+        assert_eq!(["ops", "dev"].map(|name| memo.get::<u8>(Fact::Head, name, &[])), [Some(7), Some(8)]);
     }
 }

@@ -11,4 +11,5 @@ pub mod memo;
 pub(crate) mod notes;
 pub mod overlay;
 pub mod scan;
+pub mod stamps;
 pub mod user_list;

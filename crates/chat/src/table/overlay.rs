@@ -4,6 +4,7 @@
 //! New messages enter the overlay only after the last operation (`ops/apply.rs`). All writes reach the disk atomically.
 
 use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table, TableError, WriteBatch};
+use crate::table::memo::Memo;
 use crate::table::scan;
 use crate::types::names::Invalid;
 use serde::{Deserialize, Serialize};
@@ -149,6 +150,11 @@ impl<'a> Overlay<'a> {
     /// The table without the changes.
     pub fn kv(&self) -> &'a dyn ReadKv {
         self.kv
+    }
+
+    /// `None` once there are changes, because the memo does not know them.
+    pub(crate) fn memo(&self) -> Option<&'a Memo> {
+        self.kv.memo().filter(|_| self.writes.is_empty())
     }
 
     pub fn into_batch(self) -> WriteBatch {

@@ -101,3 +101,47 @@ pub(crate) fn each<T: DeserializeOwned>(kv: &dyn ReadKv, keys: &[Vec<u8>]) -> Re
     })?;
     Ok(found)
 }
+
+/// The keys in each of these sorted ranges. Takes one scan of at most `pairs_max` pairs, so the last ranges may be missing.
+pub(crate) fn each_range<T>(
+    kv: &dyn ReadKv,
+    ranges: &[KeyRange],
+    pairs_max: usize,
+    read: impl Fn(&[u8]) -> Result<T>,
+) -> Result<Vec<Vec<T>>> {
+    let mut found: Vec<Vec<T>> = ranges.iter().map(|_| Vec::new()).collect();
+    let (Some(first), Some(last)) = (ranges.first(), ranges.last()) else { return Ok(found) };
+    let all = KeyRange { from: first.from.clone(), to: last.to.clone() };
+
+    let mut pairs = 0;
+    kv.scan(Table::Store, &all, Direction::Forward, &mut |key, _| {
+        let index = ranges.partition_point(|range| range.to.as_deref().is_some_and(|to| to <= key));
+        pairs += 1;
+        if pairs > pairs_max {
+            found.truncate(index);
+        } else if ranges.get(index).is_some_and(|range| range.from.as_slice() <= key) {
+            found[index].push(read(key)?);
+        }
+        Ok(stop_if(pairs > pairs_max))
+    })?;
+    Ok(found)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::MemoryTable;
+
+    #[test]
+    fn a_scan_of_ranges_gives_only_complete_ones() {
+        let table = MemoryTable([b"a1", b"b1", b"d1", b"d2"].map(|key| (key.to_vec(), Vec::new())).into());
+        let ranges = [b"a", b"c", b"d"].map(|prefix| keys::under(prefix, None));
+        let lengths = |pairs_max| {
+            let found = each_range(&table, &ranges, pairs_max, |_| Ok(())).expect("reads");
+            Vec::from_iter(found.iter().map(Vec::len))
+        };
+
+        assert_eq!(lengths(4), [1, 0, 2]);
+        assert_eq!(lengths(3), [1, 0]);
+    }
+}

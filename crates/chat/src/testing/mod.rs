@@ -20,8 +20,10 @@ use crate::table::blocks::Segment;
 use crate::table::failure::Failure;
 use crate::table::hints::Hints;
 use crate::table::overlay::Overlay;
+use crate::table::stamps::Stamps;
 use crate::types::events::Event;
 use prelude::*;
+use std::sync::Arc;
 pub(crate) use table::MemoryTable;
 
 /// An operation with its caller.
@@ -44,6 +46,7 @@ pub(crate) struct Cluster {
     pub(crate) at: u64,
     /// The events of the last entry.
     pub(crate) events: Vec<Event>,
+    pub(crate) stamps: Option<Arc<Stamps>>,
     version: u16,
     last: Timestamp,
     segment: Segment,
@@ -58,7 +61,7 @@ fn not_fatal<T>(result: Result<T, Failure>) -> Result<T, Refusal> {
 impl Cluster {
     pub(crate) fn of_version(version: u16) -> Self {
         let (disk, events, last, segment, hints, applied) = Default::default();
-        Self { disk, at: 10, events, version, last, segment, hints, applied }
+        Self { disk, at: 10, events, stamps: None, version, last, segment, hints, applied }
     }
 
     pub(crate) fn version(&self) -> u16 {
@@ -91,6 +94,9 @@ impl Cluster {
         }
         (self.segment, self.events) = applier.finish(&mut store, self.segment, &mut self.hints);
         let batch = store.into_batch();
+        if let Some(stamps) = &self.stamps {
+            crate::changes::stamp(stamps, &self.disk, &batch).expect("reads");
+        }
         self.disk.write(batch);
         self.applied.extend(requests.into_iter().zip(stored));
         outcomes

@@ -1,22 +1,19 @@
 //! Read a user's conversations, with their unread messages.
 
-use crate::channels::attributes::ChannelAttributes;
+use super::heads::{self, Head};
 use crate::channels::conversations::{self, Conversation, Details};
 use crate::channels::memberships::{self, JOINED_MAX};
 use crate::channels::reads::ListedConversation;
-use crate::inbox::group_mentions;
+use crate::inbox::candidates::{self, Candidate};
 use crate::inbox::mentions;
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
+use crate::table::keys;
 use crate::table::kv::{KeyRange, Result};
-use crate::table::memo::{self, Fact};
 use crate::table::overlay::Overlay;
-use crate::table::{keys, scan};
-use crate::types::model::{Channel, PAGE_MAX};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
-use crate::{channels, threads};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -38,41 +35,46 @@ impl Read for ReadJoined {
     }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Vec<ListedConversation>, Failure> {
-        let mut names = memberships::listed(store.kv(), &keys::all_joined(&self.user), JOINED_MAX)?;
+        let mut names = candidates::joined(store, &self.user)?;
         names.retain(|name| reader.is_granted(name));
         Ok(describe(store, &self.user, names)?)
     }
 }
 
-type Head = (Channel, Details, ChannelAttributes, Vec<UserName>);
+fn describe(store: &Overlay<'_>, user: &UserName, names: Vec<ChannelName>) -> Result<Vec<ListedConversation>> {
+    if names.is_empty() {
+        return Ok(Vec::new());
+    }
 
-fn head(store: &Overlay<'_>, name: &ChannelName) -> Result<Option<Head>> {
-    memo::recall(store.kv().memo(), (Fact::Head, name), || {
-        let Some(channel) = channels::find(store, name)? else { return Ok(None) };
-        let members =
-            if name.is_direct() { conversations::members(store.kv(), name, PAGE_MAX, None)?.0 } else { Vec::new() };
-        Ok(Some((channel, conversations::details(store, name)?, conversations::attributes(store, name)?, members)))
-    })
+    heads::read_ahead(store, names.iter())?;
+    let mut all = candidates::named(store, user, names)?;
+    candidates::read_positions(store, user, &mut all)?;
+    all.iter().filter_map(|candidate| describe_one(store, user, candidate).transpose()).collect()
 }
 
-/// `names` are sorted.
-fn describe(store: &Overlay<'_>, user: &UserName, names: Vec<ChannelName>) -> Result<Vec<ListedConversation>> {
-    let kv = store.kv();
-    let mut listed = Vec::new();
-    let mut mentioned = mentions::Places::of(store.kv(), user)?;
-    let positions = scan::each(kv, &Vec::from_iter(names.iter().map(|name| keys::read_position(user, name))))?;
-    let of_groups = group_mentions::places(store, user)?;
-    for (name, read) in names.into_iter().zip(positions) {
-        let Some((channel, details, attributes, members)) = head(store, &name)? else { continue };
-        let newest = threads::recall_newest(store, &name)?;
-        let mut mentions = if mentioned.has(&name)? { mentions::count_unread(kv, user, &name, read)? } else { 0 };
-        if let Some(groups) = of_groups.get(&name) {
-            mentions = mentions::add_unread_of_groups(store, (user, &name), (groups, read), mentions)?;
-        }
-        let conversation = Conversation { channel, details, members, newest, read, mentions };
-        listed.push(ListedConversation { conversation, attributes });
+/// `None` for a channel that was removed before cluster version 10, and is still in the user's list.
+pub(crate) fn describe_one(
+    store: &Overlay<'_>,
+    user: &UserName,
+    candidate: &Candidate,
+) -> Result<Option<ListedConversation>> {
+    let Some(head) = Head::of(store, &candidate.channel)? else { return Ok(None) };
+    let newest = head.newest_shown(store)?;
+    let mentions = count_mentions(store, user, candidate)?;
+
+    let Head { channel, details, attributes, members, .. } = head;
+    let conversation = Conversation { channel, details, members, newest, read: candidate.read, mentions };
+    Ok(Some(ListedConversation { conversation, attributes }))
+}
+
+fn count_mentions(store: &Overlay<'_>, user: &UserName, candidate: &Candidate) -> Result<u32> {
+    if !candidate.has_later_mention() {
+        return Ok(0);
     }
-    Ok(listed)
+
+    let Candidate { channel, mentioned, read, .. } = candidate;
+    let own = mentions::count_unread(store.kv(), user, channel, *read)?;
+    mentions::add_unread_of_groups(store, (user, channel), (mentioned.groups.as_slice(), *read), own)
 }
 
 /// The keys of the conversations that a user is in.
@@ -91,7 +93,7 @@ impl Read for ReadMemberships {
     }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Vec<ChannelName>, Failure> {
-        Ok(memberships::listed(store.kv(), &keys::all_joined(&self.user), JOINED_MAX)?)
+        Ok(candidates::joined(store, &self.user)?)
     }
 }
 

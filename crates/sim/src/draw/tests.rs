@@ -1,15 +1,17 @@
 //! Runs long histories on the reference alone, and shows that the draws reach every operation.
 
+use crate::browsers::Browsers;
 use crate::node::WALL_AT_START;
 use crate::plan::{MS, Plan, Shape, Workload};
 use crate::reference::Reference;
 use crate::trace::Trace;
 use crate::world::World;
 use fastrand::Rng;
-use lockstep_chat::{Applier, ChannelName, Feature, OperationKind as Kind, Outcome, Timestamp};
+use lockstep_chat::{Applier, ChannelName, Feature, Hints, OperationKind as Kind, Outcome, Timestamp, UserName};
 use lockstep_protocol::invariant::{Checked, Violation};
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::operation::LoggedOperation;
+use lockstep_protocol::store;
 use lockstep_protocol::version::NEWEST;
 use std::collections::BTreeSet;
 
@@ -18,10 +20,19 @@ struct Seen {
     done: BTreeSet<Kind>,
     odd: BTreeSet<Kind>,
     refused: BTreeSet<Kind>,
+    /// For one history.
+    browsers: Option<Browsers>,
 }
 
-fn decide(reference: &mut Reference, batch: Batch) -> Result<Vec<Outcome>, Violation> {
-    reference.apply(&Entry::new(reference.state.index.next(), reference.state.hash, batch))
+fn decide(reference: &mut Reference, batch: Batch, browsers: Option<&mut Browsers>) -> Result<Vec<Outcome>, Violation> {
+    let entry = Entry::new(reference.state.index.next(), reference.state.hash, batch);
+    let Some(browsers) = browsers else { return reference.apply(&entry) };
+
+    let trial = store::apply(reference.store(), &reference.state, &entry, &[], &mut Hints::default()).expect("applies");
+    browsers.before_write(reference.store(), &trial.changes);
+    let outcomes = reference.apply(&entry)?;
+    browsers.check(reference.store());
+    Ok(outcomes)
 }
 
 /// Plays the primary: validates a few operations against one state, and applies them as one entry.
@@ -29,7 +40,7 @@ fn history(workload: Workload, seed: u64, version: u16, seen: &mut Seen) -> Chec
     let rng = &mut Rng::with_seed(seed);
     let reference = &mut Reference::new(workload, seed).expect("the oracle does not check it");
     Applier::forbid_late_refusals();
-    decide(reference, Batch::Upgrade(version))?;
+    decide(reference, Batch::Upgrade(version), None)?;
 
     let mut at = Timestamp(WALL_AT_START);
     for _ in 0..100 {
@@ -51,7 +62,7 @@ fn history(workload: Workload, seed: u64, version: u16, seen: &mut Seen) -> Chec
 
         if !operations.is_empty() {
             let batch = Batch::Operations { operations, keys_at: at, expire_keys_before: Timestamp(0) };
-            let outcomes = decide(reference, batch)?.into_iter().zip(kinds);
+            let outcomes = decide(reference, batch, seen.browsers.as_mut())?.into_iter().zip(kinds);
             seen.done.extend(outcomes.filter(|(outcome, _)| *outcome != Outcome::Aborted).flat_map(|(_, kinds)| kinds));
         }
     }
@@ -88,11 +99,27 @@ fn guests_groups_timers_and_ends_agree_with_their_model() {
     assert_eq!(missing(crate::team::KINDS, &seen.refused), [], "these were never refused");
 }
 
+/// Returns the number of differences.
+fn history_with_browsers(seed: u64) -> usize {
+    let users = ["u0", "u1", "u2", "u3"].map(|name| UserName::new(name).expect("a name"));
+    let workload = if seed.is_multiple_of(4) { Workload::Team } else { Workload::Everything };
+    let mut seen = Seen { browsers: Some(Browsers::new(seed, &users)), ..Seen::default() };
+
+    assert_eq!(history(workload, seed, NEWEST, &mut seen), Ok(()), "seed {seed}");
+    seen.browsers.map_or(0, |browsers| browsers.differences)
+}
+
 #[test]
-#[ignore = "takes a minute"]
+fn merged_changes_equal_the_whole_answer_under_all_operations() {
+    assert!((0..12).map(history_with_browsers).sum::<usize>() >= 10, "differences occur");
+}
+
+#[test]
+#[ignore = "takes minutes"]
 fn many_histories_keep_every_promise() {
     histories(Workload::Everything, NEWEST, 500);
     histories(Workload::Team, NEWEST, 200);
+    (12..150).map(history_with_browsers).for_each(drop);
 }
 
 #[test]

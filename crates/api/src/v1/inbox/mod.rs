@@ -5,6 +5,8 @@ mod marks;
 mod summary;
 mod threads;
 
+pub(super) use summary::InboxSummary;
+
 use super::paging::Place;
 use actix_web::http::Method;
 use lockstep_chat::{Annotated, Invalid, Mark, MessagePage, ReadInbox, ReadMarked, ReadMentions, Reason};

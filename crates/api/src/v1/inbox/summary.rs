@@ -3,7 +3,7 @@
 use super::choices::LevelJson;
 use super::reason_name;
 use actix_web::http::Method;
-use lockstep_chat::{Item, ReadSummary};
+use lockstep_chat::{Item, ReadSummary, Summary};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spec, parameters};
 use lockstep_gateway::json::Id;
 use serde::Serialize;
@@ -47,13 +47,21 @@ impl<'a> From<&'a Item> for NewItem<'a> {
 }
 
 #[derive(Serialize, ToSchema)]
-pub(super) struct InboxSummary<'a> {
+pub(in crate::v1) struct InboxSummary<'a> {
     /// Newest first. Up to 100 of each thread and of each reason in a conversation, and 5,000 in all.
     items: Vec<NewItem<'a>>,
     /// Whether there may be more than these.
     has_more: bool,
     /// The caller's conversations whose level is not `mentions`.
     levels: BTreeMap<&'a str, LevelJson>,
+}
+
+impl<'a> From<&'a Summary> for InboxSummary<'a> {
+    fn from(summary: &'a Summary) -> Self {
+        let levels = summary.levels.iter().map(|(channel, level)| (channel.as_str(), (*level).into())).collect();
+        let items = summary.items.iter().map(NewItem::from).collect();
+        Self { items, has_more: summary.has_more, levels }
+    }
 }
 
 impl Endpoint for GetSummary {
@@ -64,8 +72,6 @@ impl Endpoint for GetSummary {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         context.api.service.batcher.wait(&context.me()?).await;
         let summary = context.read_own(ReadSummary { user: context.me()? }).await?;
-        let levels = summary.levels.iter().map(|(channel, level)| (channel.as_str(), (*level).into())).collect();
-        let items = summary.items.iter().map(NewItem::from).collect();
-        Reply::of(&InboxSummary { items, has_more: summary.has_more, levels })
+        Reply::of(&InboxSummary::from(&summary))
     }
 }

@@ -54,11 +54,19 @@ impl<'a> From<&'a Draft> for DraftJson<'a> {
 }
 
 #[derive(Serialize, ToSchema)]
-struct DraftList<'a> {
+pub(in crate::v1) struct DraftList<'a> {
     drafts: Vec<DraftJson<'a>>,
     /// The `cursor` of the next page, if there is one.
     next: Option<String>,
     has_more: bool,
+}
+
+impl<'a> From<&'a DraftPage> for DraftList<'a> {
+    fn from(DraftPage { drafts, has_more }: &'a DraftPage) -> Self {
+        let next =
+            drafts.last().filter(|_| *has_more).and_then(|last| Place::Drafts { after: last.place.clone() }.encode());
+        Self { drafts: drafts.iter().map(DraftJson::from).collect(), next, has_more: *has_more }
+    }
 }
 
 impl Endpoint for List {
@@ -69,10 +77,8 @@ impl Endpoint for List {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let decode = |text: &str| if let Place::Drafts { after } = Place::decode(text)? { Some(after) } else { None };
         let read = ReadDrafts { user: context.me()?, after: self.cursor.decode(decode)? };
-        let DraftPage { drafts, has_more } = context.read_own(read).await?;
-        let next =
-            drafts.last().filter(|_| has_more).and_then(|last| Place::Drafts { after: last.place.clone() }.encode());
-        Reply::of(&DraftList { drafts: drafts.iter().map(DraftJson::from).collect(), next, has_more })
+        let page = context.read_own(read).await?;
+        Reply::of(&DraftList::from(&page))
     }
 }
 

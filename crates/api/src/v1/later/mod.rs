@@ -5,7 +5,10 @@ mod reminders;
 mod scheduled;
 
 pub use drafts::DraftJson;
+pub(super) use drafts::DraftList;
+pub(super) use reminders::Later;
 pub use scheduled::ScheduledJson;
+pub(super) use scheduled::ScheduledList;
 
 use lockstep_gateway::endpoint::Route;
 

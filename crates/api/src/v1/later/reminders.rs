@@ -1,7 +1,7 @@
 //! Sets and lists the reminders of messages.
 
 use actix_web::http::Method;
-use lockstep_chat::{ReadLaterMarks, SetReminder};
+use lockstep_chat::{LaterMarks, ReadLaterMarks, SetReminder};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
 use lockstep_gateway::error::Code;
 use lockstep_gateway::json::{Id, Instant};
@@ -42,13 +42,21 @@ struct Reminder {
 }
 
 #[derive(Serialize, ToSchema)]
-struct Later {
+pub(in crate::v1) struct Later {
     /// The newest 1,000, newest first.
     saved: Vec<Id>,
     /// Soonest first.
     reminders: Vec<Reminder>,
     /// Whether more messages are saved.
     has_more: bool,
+}
+
+impl From<LaterMarks> for Later {
+    fn from(marks: LaterMarks) -> Self {
+        let reminders = marks.reminders.into_iter().map(|(at, id)| Reminder { message: Id(id), at: Some(Instant(at)) });
+        let saved = marks.saved.into_iter().map(Id).collect();
+        Self { saved, reminders: reminders.collect(), has_more: marks.has_more }
+    }
 }
 
 impl Endpoint for GetLater {
@@ -58,9 +66,7 @@ impl Endpoint for GetLater {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let marks = context.read_own(ReadLaterMarks { user: context.me()? }).await?;
-        let reminders = marks.reminders.into_iter().map(|(at, id)| Reminder { message: Id(id), at: Some(Instant(at)) });
-        let saved = marks.saved.into_iter().map(Id).collect();
-        Reply::of(&Later { saved, reminders: reminders.collect(), has_more: marks.has_more })
+        Reply::of(&Later::from(marks))
     }
 }
 

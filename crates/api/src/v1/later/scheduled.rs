@@ -5,7 +5,7 @@ use crate::v1::paging::Place;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
     ChangeScheduled, ChannelName, Destination, Invalid, PostPart, ReadScheduled, ReadScheduledPage, ScheduleMessage,
-    Scheduled, ScheduledChange, Text, Unsent,
+    Scheduled, ScheduledChange, ScheduledPage, Text, Unsent,
 };
 use lockstep_gateway::endpoint::spec::MESSAGE_BYTES;
 use lockstep_gateway::endpoint::values::{Cursor, Limit};
@@ -134,11 +134,20 @@ impl<'a> ScheduledJson<'a> {
 }
 
 #[derive(Serialize, ToSchema)]
-struct ScheduledList<'a> {
+pub(in crate::v1) struct ScheduledList<'a> {
     scheduled: Vec<ScheduledJson<'a>>,
     /// The `cursor` of the next page, if there is one.
     next: Option<String>,
     has_more: bool,
+}
+
+impl<'a> From<&'a ScheduledPage> for ScheduledList<'a> {
+    fn from(page: &'a ScheduledPage) -> Self {
+        let next =
+            page.all.last().filter(|_| page.has_more).and_then(|last| Place::Scheduled { after: last.id }.encode());
+        let scheduled = page.all.iter().filter_map(ScheduledJson::of).collect();
+        Self { scheduled, next, has_more: page.has_more }
+    }
 }
 
 impl Endpoint for List {
@@ -151,10 +160,7 @@ impl Endpoint for List {
             |text: &str| if let Place::Scheduled { after } = Place::decode(text)? { Some(after) } else { None };
         let read = ReadScheduledPage { user: context.me()?, limit: self.limit.0, after: self.cursor.decode(decode)? };
         let page = context.read_own(read).await?;
-        let next =
-            page.all.last().filter(|_| page.has_more).and_then(|last| Place::Scheduled { after: last.id }.encode());
-        let scheduled = page.all.iter().filter_map(ScheduledJson::of).collect();
-        Reply::of(&ScheduledList { scheduled, next, has_more: page.has_more })
+        Reply::of(&ScheduledList::from(&page))
     }
 }
 

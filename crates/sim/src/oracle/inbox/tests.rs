@@ -1,6 +1,7 @@
 //! Compares the store with the model after every entry of long histories. A run with faults has only a dozen writes.
 
 use crate::access;
+use crate::browsers::Browsers;
 use crate::oracle::Oracle;
 use crate::oracle::draw::Targets;
 use fastrand::Rng;
@@ -12,6 +13,7 @@ use lockstep_chat::{
 };
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
+use lockstep_protocol::version::NEWEST;
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
@@ -45,6 +47,10 @@ struct History {
     oracle: Oracle,
     last: Timestamp,
     ids: Vec<Timestamp>,
+    /// From the upgrade to the newest version on.
+    browsers: Option<Browsers>,
+    /// Those that occurred.
+    reasons: BTreeSet<u8>,
 }
 
 impl History {
@@ -92,7 +98,12 @@ impl History {
             self.ids.extend(outcome.message().map(|message| message.id).filter(|id| *id == self.last));
         }
         (self.segment, _) = applier.finish(&mut store, self.segment, &mut self.hints);
-        for (_, key, value) in store.into_batch().writes {
+
+        let batch = store.into_batch();
+        if let Some(browsers) = &self.browsers {
+            browsers.before_write(&self.disk, &batch);
+        }
+        for (_, key, value) in batch.writes {
             match value {
                 Some(value) => self.disk.0.insert(key, value),
                 None => self.disk.0.remove(&key),
@@ -120,36 +131,50 @@ impl History {
     }
 }
 
-/// Returns the reasons that occurred.
-fn run(seed: u64) -> BTreeSet<u8> {
-    let (mut rng, mut history, mut reasons) = (Rng::with_seed(seed), History::default(), BTreeSet::new());
+/// The history begins without an inbox, and is upgraded to `upgraded`.
+fn run(seed: u64, upgraded: u16) -> History {
+    let mut rng = Rng::with_seed(seed);
+    let mut history = History::default();
     let users = ["u0", "u1", "u2"].map(|name| UserName::new(name).expect("a name"));
     let upgrade_at = if rng.bool() { 0 } else { rng.u64(0..80) };
     history.oracle.is_upgraded = true;
     for index in (0..200).map(Index) {
         if index.0 == upgrade_at {
-            history.oracle.set_version(Feature::Inbox.since());
+            history.oracle.set_version(upgraded);
+            history.browsers = (upgraded == NEWEST).then(|| Browsers::new(seed, &users));
             history.oracle.inboxes.since = Some(index);
             continue;
         }
-        let version = if index.0 > upgrade_at { Feature::Inbox.since() } else { Feature::Inbox.since() - 1 };
+        let version = if index.0 > upgrade_at { upgraded } else { Feature::Inbox.since() - 1 };
         let entry = (0..rng.u8(1..5)).filter_map(|_| history.draw(&mut rng, &users, version)).collect();
         history.apply(index, version, entry);
         for user in &users {
             history.compare(user, index, seed);
-            reasons.extend(history.oracle.items(user, index).map(|item| item.reason as u8));
+            history.reasons.extend(history.oracle.items(user, index).map(|item| item.reason as u8));
+        }
+        if let Some(browsers) = &mut history.browsers {
+            browsers.check(&history.disk);
         }
     }
-    reasons
+    history
 }
 
 #[test]
 fn s7_the_store_and_the_model_agree_on_long_histories() {
-    assert_eq!(BTreeSet::from_iter((0..20).flat_map(run)).len(), 5, "every reason occurs");
+    let reasons = (0..20).flat_map(|seed| run(seed, Feature::Inbox.since()).reasons);
+    assert_eq!(BTreeSet::from_iter(reasons).len(), 5, "every reason occurs");
+}
+
+#[test]
+fn s7_the_merged_changes_and_the_model_agree_on_long_histories() {
+    let browsers = (0..6).filter_map(|seed| run(seed, NEWEST).browsers);
+    assert!(browsers.map(|browsers| browsers.differences).sum::<usize>() >= 10, "differences occur");
 }
 
 #[test]
 #[ignore = "takes minutes; run by name"]
 fn s7_they_agree_on_many_histories() {
-    (20..500).map(run).for_each(drop);
+    for seed in 20..500_u64 {
+        run(seed, if seed.is_multiple_of(4) { NEWEST } else { Feature::Inbox.since() });
+    }
 }

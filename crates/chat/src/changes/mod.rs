@@ -1,0 +1,191 @@
+//! Reads a user's conversations and inbox together, and leaves out all that the caller has already.
+//!
+//! The rule: the old answer, merged with a *difference*, equals the whole answer. A difference has the conversations with a
+//! later stamp or a moved read position, and all their items. It also has all items outside the user's conversations, because
+//! no stamp of that list covers them. In any doubt, the answer is whole. `docs/internals/changes.md` has the design.
+
+mod conversations;
+mod lists;
+mod since;
+mod stamping;
+
+pub use conversations::{OwnConversation, OwnPage, ReadOwnPage};
+pub use lists::SmallLists;
+pub use since::Since;
+pub use stamping::stamp;
+
+use crate::groups::reads::{FoundGroup, ReadGroups};
+use crate::inbox::candidates::{self, Candidate};
+use crate::inbox::reads::Summary;
+use crate::request::reach;
+use crate::request::read::{Cost, Read, Reader};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::overlay::Overlay;
+use crate::table::stamps::{GROUPS, Part};
+use crate::types::names::UserName;
+use crate::types::time::Timestamp;
+use conversations::CONVERSATIONS_MAX;
+use serde::{Deserialize, Serialize};
+use since::Base;
+
+/// How much of the caller's copy an answer replaces.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Extent {
+    Whole,
+    /// The conversations in the answer, and the whole inbox.
+    WholeInbox,
+    /// The conversations in the answer, their items, and the items outside the user's list. The levels stay.
+    Difference,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Unread {
+    pub since: Since,
+    pub extent: Extent,
+    /// Only a whole answer has further pages.
+    pub page: OwnPage,
+    pub inbox: Summary,
+}
+
+impl Unread {
+    fn whole(store: &Overlay<'_>, user: &UserName) -> Result<Self, Failure> {
+        let mut all = candidates::all(store, user)?;
+        candidates::read_positions(store, user, &mut all)?;
+
+        let page = OwnPage::of(store, user, &Vec::from_iter(all.iter().filter(|one| one.is_joined)))?;
+        let inbox = Summary::of(store, user, &all)?;
+        let since = Since::now(store, user, highest_revision(&all), inbox.has_more);
+        Ok(Self { since, extent: Extent::Whole, page, inbox })
+    }
+
+    /// `None` if the answer must be whole.
+    fn after(store: &Overlay<'_>, user: &UserName, base: &Base<'_>) -> Result<Option<Self>, Failure> {
+        if base.has_changed(Part::Access, user.as_str()) {
+            return Ok(None);
+        }
+        let has_marked = base.has_changed(Part::Marks, user.as_str());
+        // Conversations share the limits of an inbox, so reading one can uncover the items of another.
+        let extent = if has_marked || base.since.is_cut { Extent::WholeInbox } else { Extent::Difference };
+
+        let mut all = candidates::all(store, user)?;
+        let mut unchanged = Vec::new();
+        if extent == Extent::Difference && !base.has_changed(Part::Positions, user.as_str()) {
+            unchanged.extend(all.extract_if(.., |one| one.is_joined && !base.is_active(one)));
+        }
+        candidates::read_positions(store, user, &mut all)?;
+        let read_revision = highest_revision(&all).max(base.since.read_revision);
+
+        // The number of unread mentions depends on the user's positions in threads.
+        let has_changed =
+            |one: &Candidate| base.is_active(one) || base.has_moved(one) || (has_marked && one.has_later_mention());
+        if extent == Extent::Difference {
+            unchanged.extend(all.extract_if(.., |one| one.is_joined && !has_changed(one)));
+        }
+
+        let changed = Vec::from_iter(all.iter().filter(|one| one.is_joined && has_changed(one)));
+        let Some(page) = complete_page(store, user, &changed)? else { return Ok(None) };
+
+        let mut inbox = Summary::of(store, user, &all)?;
+        if extent == Extent::Difference {
+            if inbox.has_more {
+                return Ok(None);
+            }
+            leave_out(&mut inbox, unchanged);
+        }
+        Ok(Some(Self { since: Since::now(store, user, read_revision, inbox.has_more), extent, page, inbox }))
+    }
+}
+
+fn highest_revision(all: &[Candidate]) -> Option<Timestamp> {
+    all.iter().filter_map(|one| one.read_revision).max()
+}
+
+/// `None` if they need several pages, or if one of them was removed.
+fn complete_page(store: &Overlay<'_>, user: &UserName, changed: &[&Candidate]) -> Result<Option<OwnPage>, Failure> {
+    if changed.len() > CONVERSATIONS_MAX {
+        return Ok(None);
+    }
+
+    let page = OwnPage::of(store, user, changed)?;
+    Ok((page.conversations.len() == changed.len()).then_some(page))
+}
+
+/// Removes the parts that the caller keeps: the levels, and the pending mentions and reminders of these conversations.
+fn leave_out(inbox: &mut Summary, mut unchanged: Vec<Candidate>) {
+    unchanged.sort_by(|one, other| one.channel.cmp(&other.channel));
+    inbox.items.retain(|item| unchanged.binary_search_by(|one| one.channel.cmp(&item.channel)).is_err());
+    inbox.levels.clear();
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OwnChanges {
+    pub unread: Unread,
+    /// `None` if they are unchanged.
+    pub groups: Option<Vec<FoundGroup>>,
+    /// Those of `ReadChanges::people` whose profile may have changed.
+    pub stale_people: Vec<UserName>,
+    pub lists: Option<SmallLists>,
+}
+
+/// An assistant may not send it, because grants have no stamps.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadChanges {
+    pub user: UserName,
+    /// Boxed to keep `Query` small.
+    pub since: Option<Box<Since>>,
+    pub has_lists: bool,
+    /// The profiles that the caller has read after the answer `people_since`.
+    pub people: Vec<UserName>,
+    pub people_since: Option<Box<Since>>,
+}
+
+impl ReadChanges {
+    /// Without lists and people.
+    pub fn of(user: UserName, since: Option<Since>) -> Self {
+        Self { user, since: since.map(Box::new), has_lists: false, people: Vec::new(), people_since: None }
+    }
+
+    /// A guest gets all back. Stamps would tell of strangers, and would miss people whom the guest no longer knows.
+    fn stale_people(&self, store: &Overlay<'_>) -> Result<Vec<UserName>, Failure> {
+        let mut stale = self.people.clone();
+        if let Some(base) = Base::of(store, &self.user, self.people_since.as_deref())
+            && !reach::is_guest(store, &self.user)?
+        {
+            stale.retain(|person| base.has_changed(Part::Person, person.as_str()));
+        }
+        Ok(stale)
+    }
+}
+
+impl Read for ReadChanges {
+    type Output = Box<OwnChanges>;
+
+    /// An opening page waits for it, so it does not yield as other inboxes do.
+    const COST: Cost = Cost::Scan;
+
+    fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::owner_or_operator(caller, &self.user))
+    }
+
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Self::Output, Failure> {
+        let user = &self.user;
+        let base = Base::of(store, user, self.since.as_deref());
+        let unread = if let Some(base) = &base
+            && let Some(difference) = Unread::after(store, user, base)?
+        {
+            difference
+        } else {
+            Unread::whole(store, user)?
+        };
+
+        let has_groups =
+            unread.extent == Extent::Whole || base.is_some_and(|base| base.has_changed(Part::Team, GROUPS));
+        let groups = if has_groups { Some(ReadGroups::All.answer(store, reader)?) } else { None };
+        let lists = if self.has_lists { Some(SmallLists::of(store, reader, user)?) } else { None };
+        Ok(Box::new(OwnChanges { unread, groups, stale_people: self.stale_people(store)?, lists }))
+    }
+}
+
+#[cfg(test)]
+mod tests;
