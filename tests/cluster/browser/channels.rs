@@ -76,11 +76,11 @@ fn a_channel_is_described_and_archived_while_others_watch() {
     wait_for_sidebar(&mut bob, &["Für alle"]);
 }
 
-/// Holds back the socket's next answer to `GET /v1/me`, until the test calls `release()`.
+/// Holds back the socket's next answer to `GET /v1/me/changes`, until the test calls `release()`.
 const HOLD_OWN_CONVERSATIONS: &str = r#"const { send } = WebSocket.prototype;
     WebSocket.prototype.send = function (text) {
       const { n, path } = JSON.parse(text);
-      if (path?.startsWith("/v1/me?")) {
+      if (path?.startsWith("/v1/me/changes")) {
         WebSocket.prototype.send = send;
         this.addEventListener("message", (event) => {
           if (window.isHeld || JSON.parse(event.data).n !== n) return;
@@ -149,7 +149,7 @@ fn wait_for_list(browser: &mut Browser, names: &[&str]) {
 
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
-fn the_list_of_channels_is_live_and_a_creator_looks_after_a_channel() {
+fn the_list_of_channels_is_renewed_on_focus_and_a_creator_looks_after_a_channel() {
     let cluster = Cluster::ready(SMALL);
     let links = ["ada", "bob"].map(|user| operator(&cluster, &["user", "add", user]));
     assert_eq!(cluster.post("general", "welcome").status, 201);
@@ -161,6 +161,7 @@ fn the_list_of_channels_is_live_and_a_creator_looks_after_a_channel() {
     ada.until("live events", LIVE);
     wait_for_list(&mut ada, &["general"]);
     ada.run(r#"return fetch("/v1/channels/lunch", { method: "PUT" }).then(({ status }) => status)"#);
+    ada.run(r#"dispatchEvent(new Event("focus"))"#);
     wait_for_list(&mut ada, &["general", "lunch"]);
     ada.run(r#"document.querySelector("main [type=search]").focus()"#);
     ada.type_keys("lun");

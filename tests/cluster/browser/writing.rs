@@ -524,7 +524,8 @@ fn an_own_message_that_was_stored_without_an_answer_is_read() {
     let ada = &mut Browser::start(LAPTOP);
     let team = Team::start(ada);
     let read_up_to = |ada: &mut Browser, id: &Value| {
-        ada.until("the position", &format!(r#"return JSON.parse(localStorage["lockstep:read:ada"]).general === {id}"#));
+        let kept = r#"const { move, stored } = JSON.parse(localStorage["lockstep:positions:ada"]).general"#;
+        ada.until("the position", &format!("{kept}; return (move?.id ?? stored.read) === {id}"));
     };
     read_up_to(ada, &team.newest()["id"]);
     set_offline(ada, true);

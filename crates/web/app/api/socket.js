@@ -2,7 +2,7 @@
 // position. Some proxies do not pass on web sockets: then the events come as a stream, and requests go over HTTP.
 
 import { t } from "../lib/language.js";
-import { ANSWER_MS, askOverHttp, endPauses, machine, repeatRequests, withQuery } from "./client.js";
+import { ANSWER_MS, askOverHttp, endPauses, isPassing, machine, repeatRequests, withQuery } from "./client.js";
 import { Pacer } from "./pacer.js";
 import { Silence } from "./silence.js";
 /** @import { Answer, Options } from "./client.js" */
@@ -19,7 +19,16 @@ const POLL_MS = 5_000;
 const FIRST_VERSION_WITH_EVENTS = 9;
 const FIRST_VERSION_WITH_SIGNALS = 10;
 /** These have no position. */
-const SIGNALS = ["typing", "presence", "ephemeral", "ephemeral_deleted", "view", "apps_changed", "agent_status"];
+const SIGNALS = [
+  "typing",
+  "presence",
+  "present",
+  "ephemeral",
+  "ephemeral_deleted",
+  "view",
+  "apps_changed",
+  "agent_status",
+];
 /** These endpoints carry bytes or set cookies. */
 const HTTP_ONLY = /^\/v1\/(session|password|files|pictures|me\/picture|channels\/[^/]+\/files)\b/;
 
@@ -32,6 +41,7 @@ const HTTP_ONLY = /^\/v1\/(session|password|files|pictures|me\/picture|channels\
  * @property {(key: string) => void} gap Events of this channel may be missing, unless the user has joined it.
  * @property {(status: Status) => void} status
  * @property {(hello: { page?: string, user?: string | null }) => void} hello
+ * @property {() => void} untold A busy gateway has refused a setting.
  * @property {() => void} signedOut
  */
 
@@ -65,6 +75,10 @@ export class Socket {
   #channels;
   /** Those that the gateway knows. @type {string[] | null} */
   #told = null;
+  /** The settings that this gateway takes. @type {string[]} */
+  #takes = [];
+  /** @type {Set<Promise<Answer>>} */
+  #answers = new Set();
 
   /** @param {Listener} on @param {{ client: string, position: string, channels: string[] | null }} start */
   constructor(on, { client, position, channels }) {
@@ -95,6 +109,18 @@ export class Socket {
     }
   }
 
+  /** Sends a setting, which lasts as long as this line. Gives whether the line takes it. @param {"people" | "presence"} name @param {unknown} value */
+  tell(name, value) {
+    if (!this.#isLive || !(this.#line instanceof WebSocket) || !this.#takes.includes(name)) return false;
+    this.#line.send(JSON.stringify({ [name]: value }));
+    return true;
+  }
+
+  /** Resolves when the requests that are under way have ended. */
+  answers() {
+    return Promise.allSettled(this.#answers);
+  }
+
   #untold() {
     return this.#channels?.filter((key) => this.#told && !this.#told.includes(key)) ?? [];
   }
@@ -108,15 +134,19 @@ export class Socket {
     if (!this.#isLive || !(this.#line instanceof WebSocket) || body instanceof Blob || HTTP_ONLY.test(path)) return;
     const n = ++this.#lastRequest;
     this.#line.send(JSON.stringify({ n, method, path, key, body }));
-    return new Promise((resolve, reject) => {
+    /** @type {Promise<Answer>} */
+    const answered = new Promise((resolve, reject) => {
       const late = setTimeout(() => this.#asked.get(n)?.(null), ANSWER_MS);
       this.#asked.set(n, (answer) => {
         clearTimeout(late);
         this.#asked.delete(n);
+        this.#answers.delete(answered);
         if (answer) resolve(answer);
         else reject(new Error(t("The server does not answer.")));
       });
     });
+    this.#answers.add(answered);
+    return answered;
   }
 
   #connect() {
@@ -167,7 +197,7 @@ export class Socket {
   /** A browser does not say why a socket was refused. */
   async #findOut() {
     /** @type {Answer<Cluster> | null} */
-    const answer = await askOverHttp("GET", "/v1/cluster").catch(() => null);
+    const answer = await askOverHttp("GET", "/v1/cluster?recent=true").catch(() => null);
     if (this.#isLive) return;
     this.#isReachable = answer !== null && ![502, 504].includes(answer.status);
     if (!answer || !this.#isReachable) return;
@@ -220,6 +250,7 @@ export class Socket {
     this.#hadStream ||= this.#line instanceof EventSource;
     this.#isLive = this.#isReachable = this.#hasEvents = true;
     this.#failures = 0;
+    this.#takes = hello.takes ?? [];
     const missed = this.#untold();
     this.follow(this.#channels ?? []);
     missed.forEach(this.#on.gap);
@@ -241,7 +272,8 @@ export class Socket {
     }
     // Nothing may overtake the messages that wait.
     this.#pacer.flush();
-    if (news.type === "answer") this.#asked.get(news.n)?.({ body: {}, ...news, retryAfter: news.retry_after });
+    if (news.type === "answer" && !news.n && isPassing(news)) this.#on.untold();
+    else if (news.type === "answer") this.#asked.get(news.n)?.({ body: {}, ...news, retryAfter: news.retry_after });
     else if (news.type === "hello") this.#greet(news);
     else if (news.type === "signed_out") this.#on.signedOut();
     else if (SIGNALS.includes(news.type)) this.#on.signal(news);

@@ -11,6 +11,7 @@ import { CLIENT } from "./signals.js";
 /** @typedef {Place & { id: string, user: string, text: string, extras?: any, seal: string, posted_at: string }} Ephemeral */
 
 const EPHEMERALS_MAX = 100;
+const INPUTS = ["pointermove", "click", "keydown"];
 
 /** Null until it is loaded. */
 export const apps = signal(/** @type {AppOffer[] | null} */ (null));
@@ -41,7 +42,18 @@ export function loadApps() {
 }
 
 /** A running read may be older than the change. */
-export const refreshApps = () => void (isUsed && Promise.resolve(loading).then(loadApps));
+const refreshApps = () => void (isUsed && Promise.resolve(loading).then(loadApps));
+
+/** A change may have been missed. The list is read at the user's next input, so a reconnection costs nothing. */
+export function doubtApps() {
+  if (isUsed && !apps.peek()) refreshApps();
+  else if (isUsed) { for (const type of INPUTS) addEventListener(type, endDoubt, true); }
+}
+
+function endDoubt() {
+  for (const type of INPUTS) removeEventListener(type, endDoubt, true);
+  refreshApps();
+}
 
 /** @param {string} type "global" or "message" */
 export const shortcutsOf = (type) =>

@@ -5,14 +5,18 @@ const NAMES_MAX = 100;
 /**
  * Each name is asked once, until `forget`.
  * @param {(names: string[]) => Promise<void>} lookUp
+ * @param {() => unknown} [ready] Names are collected until its promise resolves.
  */
-export function batched(lookUp) {
+export function batched(lookUp, ready) {
   /** @type {Set<string>} */
   const asked = new Set();
-  /** @type {string[]} */
-  const waiting = [];
-  const send = () => {
-    while (waiting.length) lookUp(waiting.splice(0, NAMES_MAX));
+  /** @type {Set<string>} */
+  const waiting = new Set();
+  const send = async () => {
+    await ready?.();
+    const names = [...waiting];
+    waiting.clear();
+    while (names.length) lookUp(names.splice(0, NAMES_MAX));
   };
   return {
     /** @param {string} name */
@@ -20,10 +24,14 @@ export function batched(lookUp) {
       // The names of a request are separated by commas.
       if (asked.has(name) || !/^[^,\s]{1,80}$/.test(name)) return;
       asked.add(name);
-      if (waiting.push(name) === 1) setTimeout(send);
+      if (!waiting.size) setTimeout(send);
+      waiting.add(name);
     },
-    /** @param {string} name */
-    have: (name) => void asked.add(name),
+    /** Another request answers for this name. @param {string} name */
+    have(name) {
+      asked.add(name);
+      waiting.delete(name);
+    },
     /** @param {string} [name] all, if there is none */
     forget: (name) => void (name ? asked.delete(name) : asked.clear()),
   };
@@ -31,20 +39,21 @@ export function batched(lookUp) {
 
 /**
  * Runs `work` once at a time. Any number of calls during a run cause one more run, and wait for it.
- * @param {() => Promise<void>} work
+ * @template T
+ * @param {() => Promise<T>} work
+ * @param {() => unknown} [ready] Each run first waits for its promise, and serves all calls until then.
  */
-export function coalesced(work) {
-  /** @type {Promise<void> | null} */
+export function coalesced(work, ready) {
+  /** @type {Promise<T> | null} */
   let running = null;
-  /** @type {Promise<void> | null} */
+  /** @type {Promise<T> | null} */
   let next = null;
-  /** @returns {Promise<void>} */
   const run = () => {
-    if (!running) return running = work().finally(() => running = null);
-    return next ??= running.then(() => {
-      next = null;
-      return run();
-    });
+    next = null;
+    return running = work().finally(() => running = null);
   };
-  return run;
+  return () => {
+    if (running || ready) next ??= Promise.allSettled([running]).then(ready).then(run);
+    return next ?? run();
+  };
 }

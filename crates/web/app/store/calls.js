@@ -1,7 +1,8 @@
 // The running calls, and the one that this page is in. `views/call` has all the rest, and loads on demand.
 
-import { getOrNull } from "../api/client.js";
 import { signal, Table } from "../lib/signal.js";
+import { coalesced } from "./batch.js";
+import { readList } from "./changes.js";
 import { keepLoaded, onEvent } from "./events.js";
 import { me, session } from "./session.js";
 /** @import { RunningCall, RunningCalls } from "../api/types.js" */
@@ -25,16 +26,17 @@ function learn(running) {
   calls.set(running.channel, running);
 }
 
-export async function loadCalls() {
+/** @type {() => Promise<void>} */
+export const loadCalls = coalesced(async () => {
   const before = changes;
   /** @type {RunningCalls | null} */
-  const found = session.peek()?.account ? await getOrNull("/v1/calls") : null;
+  const found = session.peek()?.account ? await readList("calls") : null;
   if (!found) return;
   callService.value = found.service;
   if (changes !== before) return void loadCalls();
   for (const key of calls.keys()) calls.delete(key);
   found.calls.forEach(learn);
-}
+});
 
 export function startCalls() {
   keepLoaded(["team_changed"], loadCalls);

@@ -61,6 +61,21 @@ export async function reloadChannel(key) {
   if (answer) learnChannel(answer.channel);
 }
 
+/** Reads a channel with its guests, in place of its plain lookup. @param {string} key @returns {Promise<string[] | null>} */
+export async function readGuests(key) {
+  batch.have(key);
+  const page = await getOrNull(withQuery("/v1/directory/channels", { names: key, details: true }));
+  if (!page) {
+    // A gateway of an older release refuses `details`.
+    refreshChannel(key);
+    return null;
+  }
+
+  const { details, ...found } = page.channels[0] ?? {};
+  if (found.name) learnChannel(found);
+  return details?.guests ?? [];
+}
+
 /** Asks for a channel again if it is on the screen, or when it is shown next. @param {string} key */
 export function refreshChannel(key) {
   batch.forget(key);

@@ -1,21 +1,27 @@
 // The state of the connection, and what the page knows of the cluster.
+// Only those who see the cluster's health poll it. Other pages read it when they need it.
 
 import { ask } from "../api/client.js";
 import { signal } from "../lib/signal.js";
 import { isAdmin, isGuest, session } from "./session.js";
-/** @import { Status } from "../api/socket.js" */
+/** @import { Socket, Status } from "../api/socket.js" */
 /** @import { Cluster, Gateway } from "../api/types.js" */
 
 const WATCH_EVERY_MS = 30_000;
 /** Those who do not see the cluster's health need only its machines, which seldom change. */
-const MACHINES_EVERY_MS = 600_000;
+const GATEWAYS_AGE_MAX_MS = 7 * 86_400_000;
+const NODES_AGE_MAX_MS = 600_000;
 
-let loadedAt = 0;
+let askedAt = 0;
 
+/** Null until the page connects. */
+export const socket = signal(/** @type {Socket | null} */ (null));
 export const connection = signal(/** @type {Status} */ ({ state: "connecting", isTroubled: false, hasEvents: true }));
 /** Whether the gateway has a newer version of the page. */
 export const isPageOld = signal(false);
 export const gateways = signal(/** @type {Gateway[]} */ ([]));
+/** When `gateways` was read. */
+export const gatewaysAt = signal(0);
 /** Null until the gateway has told it. */
 export const cluster = signal(/** @type {Cluster | null} */ (null));
 /** Counts the times that events were missed. A view with a list of its own reads it again then. */
@@ -25,11 +31,12 @@ export const resets = signal(0);
 export function hearCluster(next) {
   gateways.value = next.gateways ?? [];
   cluster.value = next;
-  loadedAt = Date.now();
+  gatewaysAt.value = Date.now();
 }
 
 export async function loadCluster() {
   if (isGuest()) return;
+  askedAt = Date.now();
   const answer = await ask("GET", "/v1/cluster?recent=true").catch(() => null);
   if (answer?.body.nodes) hearCluster(answer.body);
 }
@@ -37,7 +44,21 @@ export async function loadCluster() {
 /** Members could not mend anything. */
 export const seesHealth = () => isAdmin() || session.value?.cluster === "open";
 
-export function keepCluster() {
-  const isDue = () => seesHealth() || Date.now() - loadedAt > MACHINES_EVERY_MS;
-  setInterval(() => !document.hidden && connection.peek().state === "live" && isDue() && loadCluster(), WATCH_EVERY_MS);
+/** Whether a page that has just connected reads the cluster. @param {boolean} isStart */
+export const needsCluster = (isStart) =>
+  seesHealth() || (isStart && Date.now() - gatewaysAt.peek() > GATEWAYS_AGE_MAX_MS);
+
+/** The number of data nodes, or 0 while the server is asked. */
+export function countNodes() {
+  if (Date.now() - askedAt > NODES_AGE_MAX_MS) loadCluster();
+  return cluster.value?.nodes.length ?? 0;
+}
+
+export function watchHealth() {
+  const watch = () => {
+    if (seesHealth() && !document.hidden && connection.peek().state === "live") loadCluster();
+  };
+  setInterval(watch, WATCH_EVERY_MS);
+  // A member has become an admin.
+  session.subscribe(() => cluster.peek() || watch());
 }

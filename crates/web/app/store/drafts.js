@@ -3,7 +3,7 @@
 
 import { signal, Table } from "../lib/signal.js";
 import { moveToTab, names, onOtherTab, read, takeFromTab, write } from "./keep.js";
-import { confirmed, isShared, me, session } from "./session.js";
+import { me, session } from "./session.js";
 
 /** @typedef {{ channel: string, thread?: string | null }} Place */
 /** What the cluster had at last, and the later saves without an answer. @typedef {{ text: string, revision: unknown, unanswered: string[] }} Base */
@@ -122,7 +122,6 @@ function loadIfDraft(stored) {
 
 names().forEach(loadIfDraft);
 onOtherTab(loadIfDraft);
-confirmed.then(() => isShared() && import("./shared-drafts.js")).catch(() => {});
 
 // The server does not say whether a session has expired or its account was removed. So drafts wait in this tab for the
 // next sign-in, and end with the tab.

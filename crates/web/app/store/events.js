@@ -2,6 +2,7 @@
 
 import { guarded } from "../lib/dom.js";
 import { endStatus } from "./agents.js";
+import { renew } from "./changes.js";
 import {
   channels,
   isDirect,
@@ -13,7 +14,7 @@ import {
 } from "./channels.js";
 import { resets } from "./connection.js";
 import { dropDrafts } from "./drafts.js";
-import { loadGroupsSoon } from "./groups.js";
+import { loadGroups, loadGroupsSoon } from "./groups.js";
 import { loadInbox, skipUnread, summary } from "./inbox.js";
 import {
   isJoined,
@@ -26,12 +27,12 @@ import {
 } from "./joined.js";
 import { mayBeForMe, mentionsMe } from "./mentions.js";
 import { hearOfChange, hearOfPiece, hearOfReply, isInChannel } from "./messages.js";
-import { learnPerson, refreshPeople, refreshPerson, UNSET } from "./people.js";
+import { learnPerson, refreshPerson, UNSET } from "./people.js";
 import { confirmed, isGuest, isShared, loadSession, loadTeam, me, restart } from "./session.js";
 import { endTyping } from "./signals.js";
 import { arrivesWith } from "./streams.js";
 import { addMessage, countArrival, dropTimelines, resetTimelines } from "./timelines.js";
-import { hasUnread, hearOfMention, hearOfNewest, hearOfRead, markRead, mayGoBack } from "./unread.js";
+import { hasUnread, hearOfMention, hearOfNewest, hearOfRead, hearOfReset, markRead } from "./unread.js";
 /** @import { Channel, Event, Message } from "../api/types.js" */
 
 /** `isArrival`: the event brings a whole new message. @typedef {Event & { isArrival: boolean }} Heard */
@@ -102,9 +103,9 @@ function hearMember({ type, member }, key) {
 
 /** @param {Event} event @param {Channel} channel */
 function hearChannel(event, channel) {
-  const { type, read } = event;
+  const { type } = event;
   const key = channel.name;
-  if (type === "conversation_read" && read) hearOfRead(key, read);
+  if (type === "conversation_read") hearOfRead(event);
   else if (type === "conversation_opened") loadJoined();
   else if (type === "conversation_closed" || type === "conversation_reopened") {
     patchChannel({ name: key, closed: type === "conversation_closed" });
@@ -123,11 +124,7 @@ function hearChannel(event, channel) {
 
 /** @param {Event} event */
 function changesInbox(event) {
-  const { type, message, member, channel, read } = event;
-  if (type === "conversation_read" && channel && read) {
-    const { items = [], has_more } = summary.peek() ?? {};
-    return mayGoBack(channel.name, read) || has_more || items.some((item) => item.channel === channel.name);
-  }
+  const { type, message, member } = event;
   if (!message) return type === "inbox_changed" || type === "inbox_item" || member === me();
   if (type === "message_posted") return mayBeForMe(message, event);
   const isListed = summary.peek()?.items.some(({ id }) => id === message.id);
@@ -142,7 +139,7 @@ export function hearEvent(event) {
   if (message && type === "message_grown") return hearOfPiece(message);
   const heard = { ...event, isArrival: arrivesWith(event) };
   if (message && type === "message_posted") {
-    if (event.channel_created) [refreshChannel, resetTimelines].forEach((renew) => renew(message.channel));
+    if (event.channel_created) [refreshChannel, resetTimelines].forEach((refresh) => refresh(message.channel));
     hearPost(message);
   } else if (message) {
     hearOfChange(message.id, message);
@@ -162,12 +159,19 @@ export function hearEvent(event) {
   for (const hear of [...listeners]) guarded(() => hear(heard));
 }
 
+/** Reads the user's conversations, inbox, groups and people: in one request, if the gateway can. */
+export async function loadOwn() {
+  const renewal = renew();
+  reloadJoined();
+  loadGroups();
+  if (!await renewal) loadInbox();
+}
+
 /** Events may have been missed, so all that is shown is read again. */
 export function hearReset() {
   resetTimelines();
-  reloadJoined();
-  loadInbox();
-  refreshPeople();
+  hearOfReset();
+  loadOwn();
   channels.keys().forEach(refreshChannel);
   resets.value += 1;
 }

@@ -2,6 +2,8 @@
 
 import { getOrNull } from "../api/client.js";
 import { signal } from "../lib/signal.js";
+import { coalesced } from "./batch.js";
+import { dueRenewal } from "./changes.js";
 import { isGuest, isShared, me } from "./session.js";
 /** @import { Group } from "../api/types.js" */
 
@@ -11,11 +13,11 @@ const PAUSE_MS = 1_000;
 export const groups = signal(/** @type {Group[]} */ ([]));
 let timer = 0;
 
-export async function loadGroups() {
+export const loadGroups = coalesced(async () => {
   timer = 0;
-  const next = isShared() && !isGuest() && (await getOrNull("/v1/groups"))?.groups;
+  const next = isShared() && !isGuest() && (await dueRenewal() ?? await getOrNull("/v1/groups"))?.groups;
   if (next && JSON.stringify(next) !== JSON.stringify(groups.peek())) groups.value = next;
-}
+});
 
 export const loadGroupsSoon = () => timer ||= setTimeout(loadGroups, PAUSE_MS);
 

@@ -4,17 +4,18 @@
 import { channelApi, getOrNull, pause, reasonOf, request, withQuery } from "../api/client.js";
 import { computed, signal, Table } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
+import { loadChanges, merges, mirror } from "./changes.js";
 import { peekMessage } from "./messages.js";
+import { ITEMS_MAX, newestFirst } from "./mirror.js";
 import { need } from "./named.js";
 import { notify } from "./notice.js";
 import { isShared } from "./session.js";
 import { isGrowing } from "./streams.js";
-import { findNewest, justBefore, markRead, mentionsIn, readUpTo, unread } from "./unread.js";
+import { findNewest, justBefore, markRead, mentionsIn, onStoredRead, readUpTo, unread } from "./unread.js";
 /** @import { InboxPage, InboxSummary, Level, NewItem } from "../api/types.js" */
 
-/** The cluster lists this many items of one thread, and this many in all. */
+/** The cluster lists this many items of one thread. */
 const LISTED_MAX = 100;
-const ITEMS_MAX = 5_000;
 const MARKED_MAX = 100;
 /** A busy channel causes no more reads than one in this time. */
 const PAUSE_MS = 400;
@@ -25,6 +26,8 @@ export const summary = signal(/** @type {InboxSummary | null} */ (null));
 const hidden = new Table();
 
 let pausing = Promise.resolve();
+/** Resolves when `summary` has the last answer. */
+let showing = Promise.resolve();
 
 /** Hundreds of done messages can hide older items from the summary. The pages reach them. @param {NewItem[]} items */
 async function olderToo(items) {
@@ -37,19 +40,34 @@ async function olderToo(items) {
     }
     if (!(cursor = page?.next ?? "")) break;
   }
-  return [...all.values()].sort((a, b) => a.id < b.id ? 1 : -1);
+  return newestFirst([...all.values()]);
 }
+
+/** @param {InboxSummary | null} answer It may belong to the mirror, so it stays unchanged. */
+async function show(answer) {
+  const lacksOlder = answer?.has_more && answer.items.length < LISTED_MAX;
+  const next = lacksOlder ? { ...answer, items: await olderToo(answer.items) } : answer;
+  summary.value = next;
+
+  const fromAnywhere = next?.items.filter((one) => one.reason === "mention" || isReminder(one)) ?? [];
+  need("inbox", fromAnywhere.map(({ channel }) => channel));
+}
+
+const showMirror = coalesced(() => show(mirror.peek()?.inbox ?? summary.peek()));
+merges.subscribe(() => showing = showMirror());
 
 export const loadInbox = coalesced(async () => {
   if (!isShared()) return;
-  await pausing;
-  /** @type {InboxSummary | null} */
-  const next = await getOrNull("/v1/inbox/summary");
-  if (next?.has_more && next.items.length < LISTED_MAX) next.items = await olderToo(next.items);
-  summary.value = next;
-  const fromAnywhere = next?.items.filter((one) => one.reason === "mention" || isReminder(one)) ?? [];
-  need("inbox", fromAnywhere.map(({ channel }) => channel));
+  const isMirrored = await loadChanges();
+  await showing;
+  if (!isMirrored) await show(await getOrNull("/v1/inbox/summary"));
   pausing = pause(PAUSE_MS);
+}, () => pausing);
+
+// `isNew` hides the items that a position has passed, so most moves need no read. A passed reply can change its thread.
+onStoredRead((key, mayBeBack) => {
+  const { items = [], has_more } = summary.peek() ?? {};
+  if (mayBeBack || has_more || items.some(({ channel, thread }) => channel === key && thread)) loadInbox();
 });
 
 /** @param {{ reason: string }} item */

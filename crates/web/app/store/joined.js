@@ -3,11 +3,12 @@
 import { channelApi, getOrNull, request, withQuery } from "../api/client.js";
 import { signal } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
+import { loadChanges } from "./changes.js";
 import { channels, isDirect, isPrivate, learnChannel, patchChannel } from "./channels.js";
 import { draftedChannels, dropDrafts } from "./drafts.js";
 import { read, write } from "./keep.js";
 import { isGuest, isShared, me } from "./session.js";
-import { findNewest, learnUnread } from "./unread.js";
+import { expectUnread, findNewest } from "./unread.js";
 /** @import { OwnConversations } from "../api/types.js" */
 
 const PAGE = 500;
@@ -41,14 +42,23 @@ export function setJoined(key, isIn) {
   if (!isShared()) write(keptName(), [...next].sort());
 }
 
-/** A gateway of version 0.2.0 has no pages. @returns {Promise<OwnConversations | null>} */
+/** For a gateway without changes. One of version 0.2.0 has no pages. @returns {Promise<OwnConversations | null>} */
 async function readJoined() {
+  const learnUnread = expectUnread();
   const all = await getOrNull(`/v1/me?limit=${PAGE}`) ?? await getOrNull("/v1/me");
   for (let page = all; page?.next; all.conversations.push(...page.conversations)) {
     page = await getOrNull(withQuery("/v1/me", { limit: PAGE, cursor: page.next }));
     if (!page) return null;
   }
+
+  if (all) learnUnread(all.conversations, true);
   return all;
+}
+
+/** @param {OwnConversations["conversations"][number] & { read_revision?: unknown }} conversation */
+function channelOf(conversation) {
+  const { newest: _newest, read: _read, read_revision: _revision, mentions: _mentions, ...channel } = conversation;
+  return { closed: false, ...channel };
 }
 
 export const loadJoined = coalesced(async () => {
@@ -59,12 +69,9 @@ export const loadJoined = coalesced(async () => {
     return;
   }
   const [before, drafted] = [changes, draftedChannels()];
-  const answer = await readJoined();
+  const answer = await loadChanges() ?? await readJoined();
   if (before !== changes) loadJoined();
-  for (const { newest, read, mentions, ...conversation } of answer?.conversations ?? []) {
-    learnChannel({ closed: false, read_only: false, ...conversation });
-    learnUnread(conversation.name, { newest, read, mentions });
-  }
+  for (const one of answer?.conversations ?? []) learnChannel(channelOf(one));
   listed = new Set(answer?.conversations.map(({ name }) => name));
   if (answer && before === changes) {
     joined.value = listed;

@@ -1,8 +1,9 @@
 // The user's saved messages, their reminders, and scheduled messages. The writes throw an `ApiError`.
 
-import { channelApi, getOrNull, request, withQuery } from "../api/client.js";
+import { channelApi, request } from "../api/client.js";
 import { signal, Table } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
+import { readList } from "./changes.js";
 import { keepLoaded } from "./events.js";
 import { isShared } from "./session.js";
 /** @import { Later, Scheduled } from "../api/types.js" */
@@ -17,7 +18,7 @@ const marks = new Table();
 
 const loadLater = coalesced(async () => {
   /** @type {Later | null} */
-  const next = later.value = isShared() ? await getOrNull("/v1/later") : null;
+  const next = later.value = isShared() ? await readList("later") : null;
   const times = new Map(next?.saved.map((id) => [id, ""]));
   for (const { message, at } of next?.reminders ?? []) times.set(message, at ?? "");
   for (const id of marks.keys()) if (!times.has(id)) marks.delete(id);
@@ -28,7 +29,7 @@ export const loadScheduled = coalesced(async () => {
   /** @type {Scheduled[]} */
   const all = [];
   for (let cursor = ""; isShared();) {
-    const page = await getOrNull(withQuery("/v1/scheduled", { cursor }));
+    const page = await readList("scheduled", cursor);
     all.push(...page?.scheduled ?? []);
     if (!(cursor = page?.has_more && page.next)) break;
   }

@@ -2,16 +2,20 @@
 
 import { ANSWER_MS, ask, machine } from "../api/client.js";
 import { Failover } from "../api/failover.js";
+import { sleep } from "../lib/time.js";
+import { coalesced } from "./batch.js";
 import { kept } from "./keep.js";
 import { confirmed, me } from "./session.js";
 /** @import { Socket } from "../api/socket.js" */
 
-/** A new machine, or one that was down, gets its cookie after this time at the latest. */
-const SHARE_EVERY_MS = 600_000;
+/** No event tells of a new machine. So the page shares again when its user comes back to it, at most this often. */
+const FRESH_MS = 3_600_000;
 const RETRY_MS = 30_000;
+const RETRY_MAX_MS = 600_000;
 const SEARCH_MS = 5_000;
 
 const origins = kept("machines", /** @type {string[]} */ ([]));
+let sharedAt = Date.now();
 
 /** @param {{ url: string, ticket: string }} offer */
 async function signInAt({ url, ticket }) {
@@ -37,14 +41,11 @@ async function share() {
   return (await Promise.all(usable.map(signInAt))).every(Boolean);
 }
 
-async function keepSharing() {
+const shareWithAll = coalesced(async () => {
   await confirmed;
-  for (let failures = 0;;) {
-    failures = await share() ? 0 : failures + 1;
-    const pauseMs = failures ? Math.min(SHARE_EVERY_MS, RETRY_MS * failures) : SHARE_EVERY_MS;
-    await new Promise((resolve) => setTimeout(resolve, pauseMs));
-  }
-}
+  for (let failures = 1; !await share(); failures += 1) await sleep(Math.min(RETRY_MAX_MS, RETRY_MS * failures));
+  sharedAt = Date.now();
+});
 
 /** Rejects unless the machine is fit, and its cookie is this user's. @param {string} origin @param {AbortSignal} signal */
 async function check(origin, signal) {
@@ -67,6 +68,13 @@ const isFit = () => ask("GET", "/readyz?strict=true").then(({ status }) => statu
 
 /** @param {Socket} socket */
 export function start(socket) {
-  socket.failover = new Failover({ isFit, find, move: (origin) => socket.move(origin) });
-  keepSharing();
+  const move = (/** @type {string} */ origin) => {
+    socket.move(origin);
+    // The machines may have changed. Thousands of pages move at once.
+    setTimeout(shareWithAll, RETRY_MS + Math.random() * RETRY_MAX_MS);
+  };
+  socket.failover = new Failover({ isFit, find, move });
+
+  shareWithAll();
+  addEventListener("focus", () => Date.now() - sharedAt > FRESH_MS && shareWithAll());
 }

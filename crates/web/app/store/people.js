@@ -1,9 +1,13 @@
 // People. The page never loads all: it asks for those that it shows, and lets the server search.
+// The socket brings changes only of the people whom the page has named. So the page names a person first, and then reads.
 
 import { get, withQuery } from "../api/client.js";
 import { t } from "../lib/language.js";
 import { Table } from "../lib/signal.js";
-import { batched } from "./batch.js";
+import { sleep } from "../lib/time.js";
+import { batched, coalesced } from "./batch.js";
+import { socket } from "./connection.js";
+import { KeptPeople } from "./kept-people.js";
 import { isShared } from "./session.js";
 /** @import { User } from "../api/types.js" */
 
@@ -18,22 +22,56 @@ export const UNSET = Object.fromEntries(
 );
 /** Timers stand still while a computer sleeps, so none waits longer. */
 const STATUS_CHECK_MS = 60_000;
+const NAMED_MAX = 500;
+const RETELL_AFTER_MS = 5_000;
+/** After a renewal, lookups wait this long for other answers, which may show more people. */
+const GATHER_MS = 500;
 
 /** By handle. @type {Table<Person>} */
 export const people = new Table();
 /** Handles by Slack id. @type {Table<string>} */
 const handles = new Table();
 
-/** @param {string[]} names at most 100 */
-async function lookUp(names) {
-  await searchPeople({ names: names.join(",") }).catch(() => null);
+export const keptPeople = new KeptPeople((handle) => people.isWatched(handle));
+/** Those whose changes the socket brings. @type {Set<string>} */
+const named = new Set();
+/** Lookups wait for it. @type {Promise<void> | null} */
+let renewing = null;
+
+/** A new socket brings the changes of everybody, until this call. */
+export function tellPeople() {
+  if (named.size) socket.peek()?.tell("people", named.size > NAMED_MAX ? null : [...named]);
 }
 
-const batch = batched(lookUp);
+/** @param {string[]} names */
+function addNamed(names) {
+  // One impossible name would make the gateway refuse the list.
+  const added = names.filter((name) => !named.has(name) && /^[!-~]{1,80}$/.test(name));
+  if (!added.length) return;
+  for (const name of added) named.add(name);
+
+  for (const name of named) {
+    if (named.size <= NAMED_MAX || people.isWatched(name) || names.includes(name)) continue;
+    named.delete(name);
+    refreshPerson(name);
+  }
+  tellPeople();
+}
+
+/** @param {string[]} names at most 100 */
+async function lookUp(names) {
+  addNamed(names);
+  const keep = keptPeople.expect();
+  const page = await searchPeople({ names: names.join(",") }).catch(() => null);
+  keep(page?.users.filter(({ handle }) => named.has(handle)) ?? []);
+}
+
+const batch = batched(lookUp, () => renewing);
 
 /** For work that cannot be done again when a name arrives. @param {string[]} names at most 100 handles */
 export async function loadPeople(names) {
-  const unknown = names.filter((name) => !people.peek(name)?.slack_id);
+  const unknown = names.filter((name) => !named.has(name) || !people.peek(name)?.slack_id);
+  unknown.forEach(batch.have);
   if (unknown.length) await lookUp(unknown);
 }
 
@@ -61,14 +99,14 @@ export function learnPerson(fields) {
 
 /** @param {Person} user */
 function learnWhole({ member: _, ...user }) {
-  batch.have(user.handle);
   learnPerson({ ...UNSET, ...user });
 }
 
 /** A person who has an account or has written. Undefined also while the server is asked. @param {string} name a handle or a Slack id */
 export function findPerson(name) {
-  batch.want(name);
-  return people.get(name) ?? people.get(handles.get(name) ?? "");
+  const handle = people.get(name) ? name : handles.get(name) ?? name;
+  batch.want(handle);
+  return people.get(handle);
 }
 
 /** Always gives a record, at first perhaps with nothing but the handle. @param {string} handle @returns {Person} */
@@ -121,12 +159,64 @@ async function searchAccounts({ q = "", names, show }) {
 
 /** Asks for a person again if they are on the screen, or when they are shown next. @param {string} handle */
 export function refreshPerson(handle) {
+  keptPeople.drop(handle);
   batch.forget(handle);
   if (people.isWatched(handle)) batch.want(handle);
 }
 
-/** After missed events: asks again for the people on the screen now, and for others when they are shown. */
-export function refreshPeople() {
+/** For a change that has no event. A renewal checks all people anyway. @param {string} handle */
+export function recheckPerson(handle) {
+  if (!renewing) refreshPerson(handle);
+}
+
+/** Gives the parameters with which a renewal checks the kept people, and the function that takes its answer. */
+export function checkKeptPeople() {
+  const { since, profiles } = keptPeople.take();
+  const names = profiles.map(({ handle }) => handle);
+  addNamed(names);
+
+  return {
+    query: names.length ? { people: names.join(","), people_since: since } : {},
+    /** @param {{ since: string, stale_people?: string[] }} answer */
+    learn(answer) {
+      for (const profile of keptPeople.confirm(profiles, answer)) {
+        batch.have(profile.handle);
+        learnWhole(profile);
+      }
+    },
+  };
+}
+
+/** @param {Promise<unknown>} renewal */
+async function gather(renewal) {
+  if (!await renewal.catch(() => null)) return;
+
+  // Views ask for more when they have drawn an answer.
+  await sleep(0);
+  await Promise.race([socket.peek()?.answers(), sleep(GATHER_MS)]);
+  await sleep(0);
+}
+
+/**
+ * After missed events: asks again for the people on the screen, and for others when they are shown.
+ * @param {Promise<unknown>} renewal The people whom it confirms need no lookup.
+ */
+export function refreshPeople(renewal) {
+  const gathered = gather(renewal).then(() => {
+    if (renewing === gathered) renewing = null;
+  });
+  renewing = gathered;
+  wantAgain();
+}
+
+function wantAgain() {
   batch.forget();
   for (const handle of people.keys()) if (people.isWatched(handle)) batch.want(handle);
 }
+
+/** The gateway may have refused the named people, and skipped their changes. */
+export const retellPeople = coalesced(async () => {
+  tellPeople();
+  await renewing;
+  wantAgain();
+}, () => sleep(RETELL_AFTER_MS));

@@ -1,12 +1,12 @@
 // The user of this page, and the team.
 
-import { askOverHttp, fetchHere, getOrNull, link, pause, pauseAfter, untilRepeat } from "../api/client.js";
+import { askOverHttp, fetchHere, getOrNull, link, machine, pause, pauseAfter, untilRepeat } from "../api/client.js";
 import { t } from "../lib/language.js";
 import { signal } from "../lib/signal.js";
 import { forgetAll, onOtherTab, read, seal, SNAPSHOT, write } from "./keep.js";
 /** @import { Session as Plain } from "../api/types.js" */
 
-/** @typedef {Plain & { team?: string | null, picture?: string | null }} Session */
+/** @typedef {Plain & { team?: string | null, picture?: string | null, changes?: boolean }} Session */
 
 /** Exists while somebody is signed in. Its removal tells other tabs of a sign-out. */
 const SIGNED_IN = "signed-in";
@@ -47,10 +47,34 @@ export function setSession(next) {
   session.value = next;
 }
 
+/** Whether a busy gateway lets this page wait for its turn. */
+export const isWaiting = signal(false);
+let isAdmitted = false;
+
+/** Asks for the session. The first read of a page load takes a place in the gateway's line, and waits for its turn. */
+async function askInTurn() {
+  for (let arrival = "first";;) {
+    // Another machine of an older release would refuse the header.
+    const isArriving = !isAdmitted && !machine.peek();
+    const headers = isArriving ? { "Lockstep-Arrival": arrival } : undefined;
+    const answer = await fetchHere("/v1/session", { headers, signal: untilRepeat() }).catch(() => null);
+    isAdmitted ||= Boolean(answer?.ok);
+    isWaiting.value = isArriving && !isAdmitted && answer?.status === 429;
+    if (!answer || !isWaiting.peek()) return answer;
+
+    const seconds = Number(answer.headers.get("Retry-After")) || 1;
+    const hasPlace = (await answer.json().catch(() => null))?.code === "wait_your_turn";
+    // The gateway holds the first request only briefly, so that the page can tell its user.
+    const isBrief = hasPlace && arrival === "first" && seconds === 1;
+    if (!isBrief) await pause(seconds * 1_000 * (1 + Math.random() / 2));
+    if (hasPlace) arrival = "again";
+  }
+}
+
 /** Asks who is signed in, until there is an answer. It names no user, so that the cookie decides. */
 export async function loadSession() {
   for (let failures = 1;; failures += 1) {
-    const answer = await fetchHere("/v1/session", { signal: untilRepeat() }).catch(() => null);
+    const answer = await askInTurn();
     /** @type {Session | null} */
     const next = answer?.ok ? await answer.json().catch(() => null) : null;
     const receipt = ["Lockstep-View", "Lockstep-Index"].map((name) => answer?.headers.get(name));
@@ -59,7 +83,10 @@ export async function loadSession() {
     if (next) {
       const old = session.peek();
       // Without a primary, the answer has no position, and says nothing of the account.
-      if (!position && old?.user === next.user) next.reach ??= old?.reach;
+      if (!position && old?.user === next.user) {
+        next.reach ??= old?.reach;
+        next.changes ??= old?.changes;
+      }
       // A new guest must not keep what the page has read for the member.
       const isOther = old?.user !== next.user || old?.cluster !== next.cluster ||
         isGuest() !== (next.reach === "guest");

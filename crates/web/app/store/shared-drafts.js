@@ -1,7 +1,8 @@
-// Connects the drafts of this browser with the cluster's. It loads after the start, and only in a closed cluster.
+// Connects the drafts of this browser with the cluster's. Only a closed cluster keeps drafts.
 
-import { ApiError, ask, channelApi, getOrNull, isPassing, newKey, withQuery } from "../api/client.js";
+import { ApiError, ask, channelApi, isPassing, newKey } from "../api/client.js";
 import { coalesced } from "./batch.js";
+import { readList } from "./changes.js";
 import { connection } from "./connection.js";
 import { DraftSync } from "./draft-sync.js";
 import { draft, keptPlaces, lastTyped, storeDraft } from "./drafts.js";
@@ -16,7 +17,7 @@ async function list() {
   /** @type {Stored[]} */
   const all = [];
   for (let cursor = "";;) {
-    const page = await getOrNull(withQuery("/v1/drafts", { cursor }));
+    const page = await readList("drafts", cursor);
     if (!page?.drafts) return null;
     all.push(...page.drafts);
     if (!(cursor = page.has_more && page.next)) return all;
@@ -52,17 +53,21 @@ function saveAfter(ms) {
   timer = setTimeout(saveNow, ms);
 }
 
-keptPlaces().forEach((place) => sync.noteChange(place));
-keepLoaded(["drafts_changed"], () => {
-  sync.noteEvent();
-  run();
-});
-lastTyped.subscribe(() => {
-  const place = lastTyped.peek();
-  sync.noteChange(place);
-  // Another device must not go on offering a text that was sent.
-  saveAfter(draft(place).text ? SAVE_AFTER_MS : 0);
-});
-// A save that has failed without a network would otherwise wait for its retry.
-connection.subscribe(() => connection.peek().state === "live" && saveNow());
-for (const type of ["online", "blur", "pagehide", "visibilitychange"]) addEventListener(type, saveNow);
+export function shareDrafts() {
+  keptPlaces().forEach((place) => sync.noteChange(place));
+  keepLoaded(["drafts_changed"], () => {
+    sync.noteEvent();
+    run();
+  });
+
+  lastTyped.subscribe(() => {
+    const place = lastTyped.peek();
+    sync.noteChange(place);
+    // Another device must not go on offering a text that was sent.
+    saveAfter(draft(place).text ? SAVE_AFTER_MS : 0);
+  });
+
+  // A save that has failed without a network would otherwise wait for its retry.
+  connection.subscribe(() => connection.peek().state === "live" && saveNow());
+  for (const type of ["online", "blur", "pagehide", "visibilitychange"]) addEventListener(type, saveNow);
+}

@@ -1,9 +1,9 @@
 // The sections of the sidebar, and their conversations. A closed cluster keeps them for all devices of the user.
 
-import { getOrNull } from "../api/client.js";
 import { t } from "../lib/language.js";
 import { computed, signal } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
+import { readList } from "./changes.js";
 import { channels, isDirect, titleOf } from "./channels.js";
 import { hasDraftIn } from "./drafts.js";
 import { keepLoaded } from "./events.js";
@@ -25,7 +25,7 @@ export const stored = signal(/** @type {{ sections: Section[], revision?: string
 export const unsaved = signal(/** @type {Change[]} */ ([]));
 
 export const loadSections = coalesced(async () => {
-  stored.value = isShared() ? await getOrNull("/v1/me/sidebar") : null;
+  stored.value = isShared() ? await readList("sidebar") : null;
 });
 keepLoaded(["sidebar_changed"], loadSections);
 

@@ -1,9 +1,9 @@
 // Presence and "is typing". The page tells the gateway whether the user is active, and whose presence it shows.
 
-import { ask, channelApi, withQuery } from "../api/client.js";
+import { ask, channelApi, link, withQuery } from "../api/client.js";
 import { isTouch } from "../lib/device.js";
 import { effect, signal, Table } from "../lib/signal.js";
-import { isPageOld } from "./connection.js";
+import { isPageOld, socket } from "./connection.js";
 import { isShared, me } from "./session.js";
 /** @import { Place } from "./drafts.js" */
 
@@ -43,14 +43,26 @@ export const isUserActive = () => idleMs() < IDLE_MS && !(document.hidden && isT
 
 async function report() {
   timer = 0;
-  if (!isShared()) return;
+  // The socket's hello causes a report.
+  if (!isShared() || link.gate) return;
   for (const handle of shown) if (!active.isWatched(handle)) shown.delete(handle);
   const people = [...shown].slice(-PEOPLE_MAX);
+  wasActive = isUserActive();
+
+  const presence = { active: wasActive, channel, people };
+  dueAt = 0;
+  if (socket.peek()?.tell("presence", presence)) return;
+
   // A gateway of another release may refuse the field.
-  const body = { active: wasActive = isUserActive(), lasting: !isPageOld.peek() || undefined, channel, people };
+  const body = { ...presence, lasting: !isPageOld.peek() || undefined };
   const answer = await ask("PUT", `/v1/me/clients/${CLIENT}`, { body }).catch(() => null);
-  dueAt = answer?.body.lasting ? Date.now() + LASTING_MS : 0;
-  for (const handle of answer?.status === 200 ? people : []) active.set(handle, answer?.body.active.includes(handle));
+  if (answer?.status === 200) hearPresent({ lasting: false, ...answer.body, people });
+}
+
+/** The answer to a report. @param {{ people: string[], active: string[], lasting?: boolean }} answer */
+export function hearPresent({ people, active: present, lasting = true }) {
+  if (lasting) dueAt = Date.now() + LASTING_MS;
+  for (const handle of people) active.set(handle, present.includes(handle));
 }
 
 export const reportSoon = () => void (timer ||= setTimeout(report, REPORT_PAUSE_MS));

@@ -1,13 +1,14 @@
 // A copy of the session, the sidebar and the recent messages in the browser. With it, the page opens at once, and
-// without a network. All of it counts as stale, and is read again when the server answers.
+// without a network. All of it counts as stale, and is checked when the server answers.
 
+import { mirror } from "./changes.js";
 import { channels, isPrivate, patchChannel } from "./channels.js";
-import { gateways } from "./connection.js";
+import { gateways, gatewaysAt } from "./connection.js";
 import { summary } from "./inbox.js";
 import { isJoined, isJoinedKnown, joined } from "./joined.js";
 import { read, SNAPSHOT, write } from "./keep.js";
 import { learnPosted, peekMessage } from "./messages.js";
-import { learnPerson, people } from "./people.js";
+import { keptPeople, learnPerson, people } from "./people.js";
 import { me, session, setSession } from "./session.js";
 import { stored } from "./sidebar.js";
 import { timelineOf, timelines } from "./timelines.js";
@@ -18,6 +19,8 @@ const MESSAGES_MAX = 50;
 const ITEMS_MAX = 500;
 /** Browsers give a site about 5 million characters, and drafts and the outbox need room. */
 const CHARACTERS_MAX = 500_000;
+/** A larger mirror is left out, because a cut one would lose items for good. */
+const MIRROR_CHARACTERS_MAX = 1_000_000;
 /** A browser that is rarely used must not show messages that were deleted long ago. */
 const AGE_MAX_MS = 14 * 86_400_000;
 
@@ -50,6 +53,7 @@ function take() {
     at: Date.now(),
     session: session.value,
     gateways: gateways.value,
+    gatewaysAt: gatewaysAt.value,
     joined: [...joined.value],
     sections: stored.value,
     channels: known,
@@ -57,6 +61,8 @@ function take() {
     people: [...handles].flatMap((handle) => people.peek(handle) ?? []),
     inbox: summary.value && { ...summary.value, items: summary.value.items.slice(0, ITEMS_MAX) },
     lists,
+    mirror: JSON.stringify(mirror.value).length > MIRROR_CHARACTERS_MAX ? null : mirror.value,
+    keptPeople: keptPeople.take(),
   };
 }
 
@@ -77,6 +83,9 @@ export function restoreSnapshot() {
     timeline.isStale = true;
   }
   gateways.value = kept.gateways;
+  gatewaysAt.value = kept.gatewaysAt ?? 0;
+  mirror.value = kept.mirror ?? null;
+  if (kept.keptPeople) keptPeople.replace(kept.keptPeople);
   summary.value = kept.inbox ?? null;
   stored.value = kept.sections ?? null;
   joined.value = new Set(kept.joined);

@@ -4,35 +4,55 @@ import { endPauses, link } from "../api/client.js";
 import { Socket } from "../api/socket.js";
 import { guarded } from "../lib/dom.js";
 import { hearStatus } from "./agents.js";
-import { APP_SIGNALS, refreshApps } from "./apps.js";
+import { APP_SIGNALS, doubtApps } from "./apps.js";
+import { hasChanges, loseChanges } from "./changes.js";
 import { refreshChannel } from "./channels.js";
-import { connection, isPageOld, keepCluster, loadCluster } from "./connection.js";
-import { hearEvent, hearReset, onEvent } from "./events.js";
-import { loadGroups, loadGroupsSoon } from "./groups.js";
+import { connection, isPageOld, loadCluster, needsCluster, socket, watchHealth } from "./connection.js";
+import { hearEvent, hearReset, loadOwn, onEvent } from "./events.js";
 import { loadInbox, summary } from "./inbox.js";
-import { isJoined, joined, reloadJoined } from "./joined.js";
+import { isJoined, joined, loadJoined } from "./joined.js";
 import { named } from "./named.js";
 import { resumeOutbox } from "./outbox.js";
-import { learnPerson } from "./people.js";
+import { learnPerson, retellPeople, tellPeople } from "./people.js";
 import { openChannel } from "./router.js";
-import { confirmed, firstTry, isShared, loadSession, me, restart, session, sessionPosition } from "./session.js";
-import { CLIENT, hearSignal, reportSoon, startSignals } from "./signals.js";
+import {
+  confirmed,
+  firstTry,
+  isShared,
+  isWaiting,
+  loadSession,
+  me,
+  restart,
+  session,
+  sessionPosition,
+} from "./session.js";
+import { shareDrafts } from "./shared-drafts.js";
+import { CLIENT, hearPresent, hearSignal, reportSoon, startSignals } from "./signals.js";
 import { restoreSnapshot, saveSnapshot } from "./snapshot.js";
 import { resetTimelines } from "./timelines.js";
-import { loadPositions } from "./unread.js";
+import { startPositions } from "./unread.js";
 
 const SAVE_EVERY_MS = 10_000;
 const SPREAD_MS = 3_000;
+/** The page goes on without a session after this silence, and without a socket after `GATE_MS`. */
+const SILENCE_MS = 3_000;
 const GATE_MS = 1_000;
+/** @type {typeof APP_SIGNALS} */
+const SIGNALS = { ...APP_SIGNALS, agent_status: hearStatus, present: hearPresent };
 
-/** @type {Socket | undefined} */
-let socket;
 /** @type {(value?: unknown) => void} */
 let openGate = () => {};
 
 export function connectNow() {
-  socket?.connectNow();
+  socket.peek()?.connectNow();
   endPauses();
+}
+
+/** Signals have no position, so a new line does not bring those that were missed. @param {boolean} isStart */
+function catchUp(isStart) {
+  if (needsCluster(isStart)) loadCluster();
+  reportSoon();
+  doubtApps();
 }
 
 /** @param {string} version */
@@ -40,11 +60,12 @@ function connect(version) {
   let [greetings, followed] = [0, named.peek()];
   // A cluster whose upgrade is not finished gives the session no position, and would refuse the channels.
   const canFilter = isShared() && (sessionPosition() || summary.peek());
-  const line = socket = new Socket({
+  const line = new Socket({
     event: hearEvent,
-    signal: (news) => (news.type === "agent_status" ? hearStatus : APP_SIGNALS[news.type] ?? hearSignal)(news),
-    reset: () => [loadSession(), loadGroupsSoon(), hearReset()],
+    signal: (news) => (SIGNALS[news.type] ?? hearSignal)(news),
+    reset: () => [loadSession(), hearReset()],
     gap: (key) => isJoined(key) || resetTimelines(key),
+    untold: retellPeople,
     signedOut: () => link.onUnauthorized(),
     status(status) {
       if (JSON.stringify(status) !== JSON.stringify(connection.peek())) connection.value = status;
@@ -52,18 +73,18 @@ function connect(version) {
     hello({ page, user }) {
       // Another tab has signed in as somebody else.
       if (user && user !== me()) return restart();
+      tellPeople();
       openGate();
       // The session was read while the cluster had no primary.
       if (isShared() && !sessionPosition()) loadSession();
       isPageOld.value = Boolean(page) && page !== version;
       // After the death of a gateway, thousands of pages come back at once.
-      setTimeout(
-        () => [loadCluster(), reportSoon(), refreshApps()],
-        greetings ? (1 + Math.random() * 2) * SPREAD_MS : 0,
-      );
+      if (greetings) setTimeout(() => catchUp(false), (1 + Math.random() * 2) * SPREAD_MS);
+      else catchUp(true);
       if (greetings++ && !summary.peek()) loadInbox();
     },
   }, { client: CLIENT, position: sessionPosition(), channels: canFilter ? followed : null });
+  socket.value = line;
   named.subscribe(() => {
     line.follow(named.peek());
     // The page has heard nothing of these channels meanwhile.
@@ -89,25 +110,25 @@ export function startStore(version) {
   let isStarted = false;
   // The events begin at the session's position, so no read may be older. The first reads also wait for the socket,
   // which saves each of them a connection.
-  const late = new Promise((resolve) => setTimeout(resolve, GATE_MS));
-  const tried = Promise.race([firstTry, late]);
-  link.gate = Promise.race([new Promise((resolve) => openGate = resolve), late]).then(() => void (link.gate = null));
-  tried.then(() => isShared() && sessionPosition() || openGate());
+  const silent = new Promise((resolve) => setTimeout(() => isWaiting.peek() || resolve(null), SILENCE_MS));
+  const tried = Promise.race([firstTry, silent]);
+  link.gate = new Promise((resolve) => openGate = resolve).then(() => void (link.gate = null));
+  tried.then(() => isShared() && sessionPosition() ? setTimeout(openGate, GATE_MS) : openGate());
+
   session.subscribe(() => {
     const { user, display_name, picture } = session.peek() ?? {};
     if (!user || isStarted) return;
     isStarted = true;
     learnPerson({ handle: user, display_name, picture });
     tried.then(() => connect(version));
-    loadInbox();
-    loadPositions();
-    loadGroups();
-    reloadJoined();
+    startPositions({ hasRoute: hasChanges, loseRoute: loseChanges, refresh: loadJoined });
+    loadOwn();
     resumeOutbox();
     keepSnapshots();
     startSignals(openChannel);
-    keepCluster();
+    watchHealth();
   });
+  confirmed.then(() => isShared() && shareDrafts());
   guarded(restoreSnapshot);
   loadSession();
 }

@@ -1,4 +1,4 @@
-// All channels that the user can open, with a filter. The list follows the cluster while it is shown.
+// All channels that the user can open, with a filter. The list is read again after events, and when the user comes back.
 
 import { isPhone } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
@@ -74,7 +74,9 @@ function useChannels(q, archived) {
     const page = await searchChannels({ q, cursor, limit: PAGE, show: archived ? "archived" : "active" }, signal);
     return { items: page.channels.map(({ name }) => name), next: page.next, total: page.total };
   });
-  useWatch(({ type, channel_created }) => channel_created || type.startsWith("channel_"), list.reload, { polls: true });
+  useWatch(({ type, channel_created }) => channel_created || type.startsWith("channel_"), list.reload, {
+    onFocus: true,
+  });
   const matches = (/** @type {string} */ key) => fold(q).split(" ").every((word) => fold(titleOf(key)).includes(word));
   const own = [...joined.value].filter((key) =>
     isPrivate(key) && !isDirect(key) && Boolean(channels.get(key)?.archived) === archived && matches(key)

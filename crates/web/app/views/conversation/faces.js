@@ -11,6 +11,8 @@ const REPLIES_READ = 6;
 /** In a larger channel, too many pages would ask after each join. */
 const MEMBERS_WATCHED = 200;
 const KEPT_MAX = 500;
+/** The people are read beside their number, and count for the first number that comes. */
+const NO_VERSION = "";
 
 /** By thread or channel. `version` changes when the people may have. @type {Table<{ version: string, handles: string[] }>} */
 const faces = new Table();
@@ -18,11 +20,16 @@ const faces = new Table();
 /** @param {string} name @param {string} version @param {() => Promise<string[] | undefined>} read */
 async function find(name, version, read) {
   const known = faces.peek(name);
+  if (known?.version === NO_VERSION) known.version = version;
   if (known?.version === version) return;
+
   if (faces.size > KEPT_MAX) faces.delete(faces.keys()[0]);
-  faces.set(name, { version, handles: known?.handles ?? [] });
+  const asked = { version, handles: known?.handles ?? [] };
+  faces.set(name, asked);
+
   const handles = [...new Set(await read())].slice(0, FACES_MAX);
-  if (faces.peek(name)?.version === version) faces.set(name, { version, handles });
+  if (!handles.length) asked.version ||= "0";
+  if (faces.peek(name) === asked) faces.set(name, { ...asked, handles });
 }
 
 /** @param {string} id */
@@ -39,9 +46,9 @@ export const findRepliers = ({ id, reply_count: count }) =>
 /** @param {string} key */
 export const membersOf = (key) => faces.get(`channel ${key}`)?.handles ?? [];
 
-/** @param {string} key @param {number} count of its members */
+/** @param {string} key @param {number} [count] of its members, if it is known */
 export const findMembers = (key, count) =>
-  find(`channel ${key}`, String(Math.min(count, MEMBERS_WATCHED)), async () => {
+  find(`channel ${key}`, count === undefined ? NO_VERSION : String(Math.min(count, MEMBERS_WATCHED)), async () => {
     /** @type {MemberList | null} */
     const page = await getOrNull(`${channelApi(key)}/members?limit=${FACES_MAX}`);
     return page?.members;

@@ -1,12 +1,11 @@
 // The line above the composer that names the guests of a conversation. It cannot be dismissed.
 
-import { getOrNull, withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { listed, richPlural } from "../../lib/language.js";
 import { Table } from "../../lib/signal.js";
-import { channel, isDirect } from "../../store/channels.js";
+import { channel, isDirect, readGuests } from "../../store/channels.js";
 import { resets } from "../../store/connection.js";
 import { onEvent } from "../../store/events.js";
 import { isGuestAccount, nameOf, person } from "../../store/people.js";
@@ -19,8 +18,8 @@ const candidates = new Table();
 
 /** @param {string} key */
 async function load(key) {
-  const page = await getOrNull(withQuery("/v1/directory/channels", { names: key, details: true }));
-  if (page) candidates.set(key, page.channels[0]?.details?.guests ?? []);
+  const guests = await readGuests(key);
+  if (guests) candidates.set(key, guests);
 }
 
 /** A join causes no read, because all open pages of a large channel would send one. @param {string} key */

@@ -5,8 +5,9 @@ import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { plural, showNumber, t } from "../../lib/language.js";
 import { channel, iconOf, isDirect, isPrivate, partnersOf, titleOf } from "../../store/channels.js";
-import { absenceOf, person, refreshPerson } from "../../store/people.js";
+import { absenceOf, person, recheckPerson } from "../../store/people.js";
 import { isShared } from "../../store/session.js";
+import { isActive } from "../../store/signals.js";
 import { unread } from "../../store/unread.js";
 import { CallButton } from "../call/entrance.js";
 import { statuses } from "../people/author.js";
@@ -21,10 +22,11 @@ import { showDetails, starsPath } from "./ways.js";
 /** @param {{ channel: string }} props */
 function Members({ channel: key }) {
   const { member_count: known, members } = channel(key);
-  const count = isShared() ? known ?? members?.length ?? 0 : 0;
-  useEffect(() => void (count && findMembers(key, count)), [key, count]);
+  const count = isShared() ? known ?? members?.length : 0;
+  useEffect(() => void (count !== 0 && findMembers(key, count)), [key, count]);
   const props = { type: "button", class: "tool worded wide-only", title: t("Members"), "data-testid": "members" };
-  return count > 0 && h(
+  if (!count) return null;
+  return h(
     "button",
     {
       ...props,
@@ -44,8 +46,13 @@ function Names({ channel: key }) {
   // People type the name of a public channel, so it is shown if the title differs.
   const address = !isPrivate(key) && titleOf(key) !== (name ?? key) && `#${name ?? key}`;
   const partner = partners.length === 1 && person(partners[0]);
-  // No event tells that a person has joined, or was removed.
-  useEffect(() => void (partner && refreshPerson(partner.handle)), [partners[0], unread.get(key)?.newest]);
+  // No event tells that a person has joined, or was removed. An active one was not removed.
+  const mayBeAbsent = partner && Boolean(absenceOf(partner) || !isActive(partner.handle));
+  useEffect(() => void (mayBeAbsent && recheckPerson(partners[0])), [
+    partners[0],
+    mayBeAbsent,
+    unread.get(key)?.newest,
+  ]);
   const status = partner && (absenceOf(partner) || partner.status && statuses()?.statusText(partner.status));
   const retention = days && plural(days, "Messages are kept for {count} day", "Messages are kept for {count} days");
   const notes = [address, retention].filter(Boolean).join(" · ");

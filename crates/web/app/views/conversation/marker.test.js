@@ -4,13 +4,14 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { Gateway, settle } from "../../../tools/gateway.js";
 import { eachSeed, randomOf } from "../../../tools/seeds.js";
-import { hearEvent, hearReset } from "../../store/events.js";
-import { loadInbox, newItems, summary } from "../../store/inbox.js";
+import { hasChanges, mirror } from "../../store/changes.js";
+import { hearEvent, hearReset, loadOwn } from "../../store/events.js";
+import { newItems, summary } from "../../store/inbox.js";
 import { reloadJoined } from "../../store/joined.js";
 import { send } from "../../store/outbox.js";
 import { session } from "../../store/session.js";
 import { openTimeline, timelineOf, timelines } from "../../store/timelines.js";
-import { NOTHING_READ, readUpTo } from "../../store/unread.js";
+import { NOTHING_READ, readUpTo, startPositions } from "../../store/unread.js";
 import { Marker } from "./marker.js";
 
 const STEPS = 300;
@@ -25,6 +26,7 @@ globalThis.setTimeout = (run, ms = 0) => timers.set(++lastTimer, { run, at: now 
 globalThis.clearTimeout = (timer) => timers.delete(timer);
 globalThis.document = { hasFocus: () => true, visibilityState: "visible", querySelector: () => null };
 session.value = { ...session.value, cluster: "closed", account: true };
+startPositions({ hasRoute: hasChanges, refresh: reloadJoined });
 
 function pass(ms) {
   now += ms;
@@ -36,13 +38,37 @@ class Cluster extends Gateway {
   /** By thread. The conversation's own position is under `undefined`. */
   positions = new Map();
   done = new Set();
+  revision = 0;
 
   meant = () => this.messages.filter(({ user }) => user === "bob");
   isNew = ({ id, thread }) => id > (this.positions.get(thread) ?? "") && !this.done.has(id);
 
   serve(method, url, options) {
+    if (url.pathname === "/v1/groups") return { status: 200, body: {} };
+    if (url.pathname === "/v1/me/changes") return { status: 200, body: this.#changes(url.searchParams.get("since")) };
+    if (url.pathname === "/v1/me/read") return { status: 200, body: this.#store(options.body.positions) };
     const body = this.#inbox(url.pathname.split("/").slice(2), url.searchParams, options);
     return body ? { status: 200, body } : super.serve(method, url, options);
+  }
+
+  #stored = () => ({ read: this.positions.get(undefined), read_revision: String(1e6 + this.revision) });
+
+  #store(moves) {
+    const move = moves.find(({ channel }) => channel === this.channel);
+    if (!move) return { positions: [] };
+
+    this.positions.set(undefined, move.read);
+    this.revision += 1;
+    this.events.push({ type: "conversation_read", channel: { name: this.channel }, ...this.#stored() });
+    return { positions: [{ channel: this.channel, ...this.#stored() }] };
+  }
+
+  #changes(old) {
+    const conversations = this.#inbox(["me"], null, {}).conversations.map((one) => ({ ...one, ...this.#stored() }));
+    const inbox = this.#inbox(["inbox", "summary"], null, {});
+    const since = JSON.stringify([conversations, inbox.items.map(({ id }) => id)]);
+    if (since === old && this.isJoined) return { since, conversations: [], inbox: { items: [] } };
+    return { since, whole: !old, conversations, inbox };
   }
 
   #inbox([kind, name, part], query, { body }) {
@@ -75,14 +101,14 @@ class World {
 
   constructor(seed) {
     timelines.clear();
-    summary.value = null;
+    summary.value = mirror.value = null;
+    session.value = { ...session.value, changes: seed % 2 > 0 };
     this.random = randomOf(seed);
     const cluster = this.cluster = new Cluster(`seen-${seed}`);
     cluster.isJoined = seed % 3 > 0;
     this.first = cluster.post("bob", { text: "@ada" }).id;
     cluster.events = [];
-    reloadJoined();
-    loadInbox();
+    loadOwn();
     this.open();
   }
 

@@ -7,7 +7,7 @@ import { plural, rich, t } from "../../lib/language.js";
 import { lazy } from "../../lib/lazy.js";
 import { showClock, showWhole } from "../../lib/time.js";
 import { statusesIn } from "../../store/agents.js";
-import { cluster } from "../../store/connection.js";
+import { countNodes } from "../../store/connection.js";
 import { hasUnsavedEdit } from "../../store/edits.js";
 import { isSaved, reminderOf } from "../../store/later.js";
 import { mentionsMe } from "../../store/mentions.js";
@@ -35,7 +35,7 @@ const times = lazy(() => import("../times/when.js"));
 const toolbar = lazy(() => import("./toolbar.js"), "views/conversation/toolbar.css");
 
 /** One copy is a warning only if the cluster should have more. @param {number} copies */
-const lacksCopy = (copies) => copies === 1 && (cluster.peek()?.nodes.length ?? 0) > 1;
+const lacksCopy = (copies) => copies === 1 && countNodes() > 1;
 
 /** @param {number} copies */
 export const storedOn = (copies) =>

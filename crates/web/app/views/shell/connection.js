@@ -1,10 +1,11 @@
-// The bar that tells of a lost connection, an unfinished upgrade, or a new version of the page.
+// The bar that tells of a wait at the start, a lost connection, an unfinished upgrade, or a new version of the page.
 
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { rich, t } from "../../lib/language.js";
 import { connection, gateways, isPageOld } from "../../store/connection.js";
 import { route } from "../../store/router.js";
+import { isWaiting } from "../../store/session.js";
 import { connectNow } from "../../store/start.js";
 /** @import { Child } from "../../lib/dom.js" */
 
@@ -31,6 +32,8 @@ const line = (sign, text, action, onClick) => [
 ];
 
 function content() {
+  if (isWaiting.value) return line("info", t("Many people are arriving right now. You will be connected in a moment."));
+
   const { state, isTroubled, hasEvents } = connection.value;
   if (state === "live" && isPageOld.value) {
     return line("info", t("There is a new version of this page."), t("Reload"), () => location.reload());

@@ -17,7 +17,7 @@ import { channelPath, go, openChannel, route } from "../../store/router.js";
 import { confirmed, me, session } from "../../store/session.js";
 import { isUserActive } from "../../store/signals.js";
 import { timelineOf } from "../../store/timelines.js";
-import { readUpTo } from "../../store/unread.js";
+import { idAt, onStoredRead, readUpTo } from "../../store/unread.js";
 import { mentioned } from "../../text/plain.js";
 import { gistOf, senderOf } from "../conversation/spoken.js";
 import { isWatching } from "../conversation/watching.js";
@@ -127,9 +127,6 @@ async function hear(event) {
   if (isUserActive() || isForAway(message, item())) await show(message, isLater ? idAt(at) : message.id);
 }
 
-/** The id of an event at this time. @param {string} at */
-const idAt = (at) => `${Math.floor(Date.parse(at) / 1000)}.${at.slice(-7, -1)}`;
-
 /** Keeps this browser's subscription as the user wants it. @param {boolean} isWanted */
 async function keepPush(isWanted) {
   if (!isWanted && !read("device", null)) return;
@@ -142,12 +139,17 @@ export function startNotifications() {
   onEvent((event) => void hear(event).catch(console.error));
   /** @type {boolean | undefined} */
   let wasWanted;
+  // The worker closes the notifications that the user has read, here or elsewhere.
+  const tidy = () => {
+    if (wasWanted) navigator.serviceWorker?.controller?.postMessage("tidy");
+  };
+  onStoredRead(tidy);
+
   effect(() => {
     // Without an inbox, the cluster has no pushes.
     if (!summary.value) return;
     const isWanted = wantsNotifications.value && isOn();
     if (isWanted !== wasWanted) keepPush(wasWanted = isWanted);
-    // The worker closes the notifications that the user has read, here or elsewhere.
-    if (isWanted) navigator.serviceWorker?.controller?.postMessage("tidy");
+    tidy();
   });
 }

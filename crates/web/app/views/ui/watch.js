@@ -10,10 +10,10 @@ const PAUSE_MS = 300;
 const POLL_MS = 5_000;
 
 /**
- * `polls` is for a list that includes channels of other people. The page gets no events of those.
+ * Some changes have no event for this page. `onFocus` also reads when the user comes back. `polls` is only for admins' screens.
  * @param {(event: Event) => unknown} matters @param {() => unknown} reload
  */
-export function useWatch(matters, reload, { polls = false } = {}) {
+export function useWatch(matters, reload, { onFocus = false, polls = false } = {}) {
   const newest = useRef({ matters, reload });
   newest.current = { matters, reload };
   useEffect(() => {
@@ -26,7 +26,9 @@ export function useWatch(matters, reload, { polls = false } = {}) {
     };
     const ends = [onEvent((event) => newest.current.matters(event) && soon()), resets.subscribe(soon)];
     const poll = polls ? setInterval(() => document.hidden || soon(), POLL_MS) : 0;
+    if (onFocus) addEventListener("focus", soon);
     return () => {
+      removeEventListener("focus", soon);
       clearInterval(poll);
       clearTimeout(timer);
       ends.forEach((end) => end());
