@@ -25,6 +25,7 @@ mod messages;
 mod offline;
 mod people;
 mod presence;
+mod requests;
 mod search;
 mod sharing;
 mod shell;

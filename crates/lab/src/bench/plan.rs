@@ -30,6 +30,7 @@ Examples, beside `lockstep demo`:
 
 Without a demo:
   lockstep bench --company 10000 --seconds 60             people arrive, talk, and lose a gateway and the primary
+  lockstep bench --company 1000 --parts pages             only the servers' CPU time for an opened page
 
 Closed loop (without --rate): --clients ask again at once, so the load falls when the cluster is slow; it shows how much the
 cluster carries. Open loop (--rate): operations are due at even distances, and a late one's wait counts as latency; it
@@ -47,7 +48,7 @@ Messages go to new channels `bench-...`, and stay there.";
 #[derive(Debug, Args)]
 #[command(after_long_help = EXAMPLES)]
 pub struct Arguments {
-    /// Start a closed cluster, and let N people use it as the page does. It takes --seconds, --rate, --gateways and --dir
+    /// Start a closed cluster, and let N people use it as the page does. It also takes --seconds, --rate and --dir
     #[arg(
         long, value_name = "N", value_parser = RangedU64ValueParser::<usize>::new().range(32..=200_000),
         conflicts_with_all = ["work", "mix", "clients", "warm_up", "size", "follow", "follow_elsewhere", "sockets", "channels", "preload", "gateway", "user", "pids"]
@@ -56,6 +57,15 @@ pub struct Arguments {
     /// The number of gateways of the company [default: 2]
     #[arg(long, value_name = "N", requires = "company", value_parser = clap::value_parser!(u32).range(2..=16))]
     gateways: Option<u32>,
+    /// The number of conversations of each person of the company [default: 60]
+    #[arg(long, value_name = "N", requires = "company", value_parser = RangedU64ValueParser::<usize>::new().range(60..=600))]
+    conversations: Option<usize>,
+    /// The parts of the company's day to measure [default: all]
+    #[arg(long, value_name = "PART,...", requires = "company", value_enum, value_delimiter = ',')]
+    parts: Vec<company::Part>,
+    /// The program of the company's servers: Lockstep 0.4.0 or later [default: this one]
+    #[arg(long, value_name = "PATH", requires = "company", value_parser = typed_path())]
+    program: Option<PathBuf>,
     /// The workload
     #[arg(long, value_enum, default_value_t = Work::Post)]
     work: Work,
@@ -114,6 +124,9 @@ impl Arguments {
     pub fn company(&self) -> Option<company::Plan> {
         self.company.map(|people| company::Plan {
             people,
+            conversations: self.conversations.unwrap_or(60),
+            parts: self.parts.clone(),
+            program: self.program.clone(),
             gateways: self.gateways.unwrap_or(2),
             rate: self.rate.unwrap_or(people as f64 / 50.0),
             talk: Duration::from_secs(self.seconds),

@@ -20,6 +20,9 @@ pub struct Process {
 pub struct Used {
     pub cpu_s: f64,
     pub peak_bytes: u64,
+    pub resident_bytes: u64,
+    /// Minor and major ones.
+    pub page_faults: u64,
     /// The start time in ticks, which reveals a reused pid.
     started: u64,
 }
@@ -56,9 +59,18 @@ fn parse(stat: &str, status: &str) -> Option<Used> {
     let (_, rest) = stat.rsplit_once(')')?;
     let field = |number: usize| rest.split_ascii_whitespace().nth(number - 3)?.parse::<u64>().ok();
     let (user, system, started) = (field(14)?, field(15)?, field(22)?);
-    let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?;
-    let kibibytes: u64 = line.trim().strip_suffix("kB")?.trim().parse().ok()?;
-    Some(Used { cpu_s: (user + system) as f64 * TICK_S, peak_bytes: kibibytes * 1_024, started })
+    let bytes = |name: &str| {
+        let line = status.lines().find_map(|line| line.strip_prefix(name))?;
+        Some(line.trim().strip_suffix("kB")?.trim().parse::<u64>().ok()? * 1_024)
+    };
+
+    Some(Used {
+        cpu_s: (user + system) as f64 * TICK_S,
+        peak_bytes: bytes("VmHWM:")?,
+        resident_bytes: bytes("VmRSS:")?,
+        page_faults: field(10)? + field(12)?,
+        started,
+    })
 }
 
 /// The processes of a demo's directory: each has a folder with a file `pid`.
@@ -122,6 +134,7 @@ mod tests {
         for name in ["lockstep", "a b", ") 1 2 (", ""] {
             let used = parse(&stat(name), STATUS).expect("it can be read");
             assert_eq!((used.peak_bytes, used.started), (1_234 * 1_024, 777), "{name:?}");
+            assert_eq!((used.resident_bytes, used.page_faults), (1_000 * 1_024, 100));
             assert!((used.cpu_s - 3.0).abs() < 1e-9, "{}", used.cpu_s);
         }
         assert_eq!(parse("", STATUS), None);
@@ -130,7 +143,7 @@ mod tests {
 
     #[test]
     fn a_process_that_took_the_id_of_another_is_not_the_same() {
-        let used = |cpu_s, started| Some(Used { cpu_s, peak_bytes: 1, started });
+        let used = |cpu_s, started| Some(Used { cpu_s, peak_bytes: 1, resident_bytes: 1, page_faults: 0, started });
         assert_eq!(between(used(1.0, 7), used(3.0, 7)), Some(Cost { cpu_s: 2.0, peak_bytes: 1 }));
         assert_eq!(between(used(1.0, 7), used(3.0, 8)), None);
         assert_eq!((between(None, used(1.0, 1)), between(used(1.0, 1), None)), (None, None));

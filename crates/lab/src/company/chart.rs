@@ -3,10 +3,13 @@
 use fastrand::Rng;
 use lockstep_chat::ChannelName;
 
-/// For each person: the number of channels of a kind, and the number of their members.
-const PUBLIC: (usize, usize) = (20, 80);
-const PRIVATE: (usize, usize) = (10, 8);
-const DIRECT: usize = 30;
+const PUBLIC_MEMBERS: usize = 80;
+const PRIVATE_MEMBERS: usize = 8;
+/// So many channels of each person change in the night, and two direct conversations.
+const PUBLIC_AT_NIGHT: usize = 6;
+const PRIVATE_AT_NIGHT: usize = 2;
+/// A person opens one of their first channels.
+const OPENED: usize = 21;
 /// The number of the channel with all people.
 pub const EVERYBODY: usize = 0;
 const WORDS: f64 = 20_000.0;
@@ -24,6 +27,7 @@ pub struct Room {
     pub kind: Kind,
     /// Sorted.
     pub members: Vec<usize>,
+    pub changes_at_night: bool,
 }
 
 pub struct Chart {
@@ -48,27 +52,35 @@ pub fn text(random: &mut Rng) -> String {
 }
 
 impl Chart {
-    /// `people` must exceed the number of direct conversations of one person.
-    pub fn of(people: usize) -> Self {
-        let (mut chart, mut all) =
-            (Self { rooms: Vec::new(), joined: vec![Vec::new(); people] }, Vec::from_iter(0..people));
+    /// A third of a person's conversations are public, a sixth private, and half direct. `people` must exceed that half.
+    pub fn of(people: usize, conversations: usize) -> Self {
+        let mut chart = Self { rooms: Vec::new(), joined: vec![Vec::new(); people] };
+        let mut all = Vec::from_iter(0..people);
         let mut random = Rng::with_seed(people as u64);
-        chart.add(Kind::Everybody, &all);
-        for (kind, (count, members)) in [(Kind::Public, PUBLIC), (Kind::Private, PRIVATE)] {
-            for _ in 0..count {
+        chart.add(Kind::Everybody, &all, false);
+
+        let public = (Kind::Public, conversations / 3, PUBLIC_MEMBERS, PUBLIC_AT_NIGHT);
+        let private = (Kind::Private, conversations / 6, PRIVATE_MEMBERS, PRIVATE_AT_NIGHT);
+        for (kind, count, size, at_night) in [public, private] {
+            for round in 0..count {
                 random.shuffle(&mut all);
-                all.chunks(people.div_ceil((people / members).max(1))).for_each(|members| chart.add(kind, members));
+                for members in all.chunks(people.div_ceil((people / size).max(1))) {
+                    chart.add(kind, members, round < at_night);
+                }
             }
         }
-        for place in 0..people {
-            (1..=DIRECT / 2)
-                .for_each(|distance| chart.add(Kind::Direct, &[all[place], all[(place + distance) % people]]));
+
+        for (place, person) in all.iter().enumerate() {
+            for distance in 1..=conversations / 4 {
+                chart.add(Kind::Direct, &[*person, all[(place + distance) % people]], distance == 1);
+            }
         }
         chart
     }
 
-    fn add(&mut self, kind: Kind, members: &[usize]) {
-        let (number, mut members) = (self.rooms.len(), members.to_vec());
+    fn add(&mut self, kind: Kind, members: &[usize], changes_at_night: bool) {
+        let number = self.rooms.len();
+        let mut members = members.to_vec();
         let mut random = Rng::with_seed(number as u64);
         let digits = std::array::from_fn(|_| random.u8(..));
         let key = match kind {
@@ -79,7 +91,7 @@ impl Chart {
         };
         members.sort_unstable();
         members.iter().for_each(|member| self.joined[*member].push(number));
-        self.rooms.push(Room { key, kind, members });
+        self.rooms.push(Room { key, kind, members, changes_at_night });
     }
 
     pub fn rooms_of(&self, person: usize, kind: Kind) -> Vec<usize> {
@@ -94,6 +106,22 @@ impl Chart {
 
     /// The conversation that a person has open.
     pub fn open_of(&self, person: usize) -> &Room {
-        &self.rooms[self.joined[person][person % (1 + PUBLIC.0)]]
+        &self.rooms[self.joined[person][person % OPENED]]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn ten_conversations_of_each_person_change_at_night_at_any_size() {
+        for (people, conversations) in [(40, 60), (301, 60), (301, 600)] {
+            let chart = Chart::of(people, conversations);
+            for rooms in &chart.joined {
+                assert_eq!(rooms.len(), conversations + 1);
+                assert_eq!(rooms.iter().filter(|room| chart.rooms[**room].changes_at_night).count(), 10);
+            }
+        }
     }
 }

@@ -1,97 +1,134 @@
-//! The phases of a run. All work is due at fixed times, whatever the cluster does.
+//! The order of the parts, and those that measure times: the arrival, the talk, the failovers and the rush.
 
-use super::Plan;
-use super::chart::{self, Chart, EVERYBODY, Kind};
-use super::person::{Office, Person};
-use super::report::{Phase, Report};
-use super::servers::Servers;
+use super::chart::{Chart, EVERYBODY};
+use super::office::Office;
+use super::phases::{Day, PATIENCE, Pace, beside};
+use super::report::Report;
+use super::servers::{Servers, Session};
+use super::{EARLY, Part, Plan};
 use crate::Failure;
-use futures_util::future::join_all;
+use futures_util::future::LocalBoxFuture;
 use lockstep_console::output::complain;
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
-use tokio::time::{sleep, sleep_until};
+use tokio::time::sleep;
 
-/// These people are there before the others, and post at this rate until all have arrived.
-const EARLY: usize = 20;
+/// The early people post at this rate until all have arrived.
 const EARLY_RATE: f64 = 20.0;
 /// 10,000 people arrive in a minute.
 const ARRIVAL_RATE: f64 = 10_000.0 / 60.0;
-const POSTS_PER_SEARCH: u32 = 20;
-const TYPING: Duration = Duration::from_millis(500);
-/// The length of the phases other than the talk, unless that is shorter.
-const PHASE_MAX: Duration = Duration::from_secs(10);
-/// How long the last deliveries may take.
-const TIMEOUT: Duration = Duration::from_secs(30);
+const RUSH_S: f64 = 5.0;
 
-struct Day<'d> {
-    office: Rc<Office>,
-    people: Vec<Rc<Person>>,
-    servers: &'d Servers,
-    phases: RefCell<Vec<Phase>>,
-}
-
-/// Calls `act` with each number and its time, until it returns false.
-async fn at_rate(rate: f64, mut act: impl FnMut(u32, Instant) -> bool) {
-    let begun = Instant::now();
-    for number in 0.. {
-        let due_at = begun + Duration::from_secs_f64(f64::from(number) / rate);
-        sleep_until(due_at.into()).await;
-        if !act(number, due_at) {
-            return;
+/// The rush has its own copy of the data, so that it neither inherits a collapse nor leaves one.
+///
+/// The box keeps the people's code in this crate. A plain future would be compiled in its caller's, without optimisation.
+#[inline(never)]
+pub fn run<'r>(
+    plan: &'r Plan,
+    chart: &'r Rc<Chart>,
+    servers: &'r mut Servers,
+    report: &'r Rc<RefCell<Report>>,
+) -> LocalBoxFuture<'r, Result<(), Failure>> {
+    Box::pin(async move {
+        if plan.parts != [Part::Rush] {
+            let day = begin(plan, chart, servers, report).await?;
+            day.spend(day.usual()).await;
         }
-    }
+        if plan.has(Part::Rush) {
+            let day = begin(plan, chart, servers, report).await?;
+            day.spend(day.rush()).await;
+        }
+        Ok::<(), Failure>(())
+    })
 }
 
-/// A timer of the runtime is up to this late. Only a longer delay is a wait.
-fn started(due_at: Instant) -> Instant {
-    Instant::now().min(due_at + Duration::from_millis(2))
+async fn begin<'d>(
+    plan: &'d Plan,
+    chart: &Rc<Chart>,
+    servers: &'d mut Servers,
+    report: &Rc<RefCell<Report>>,
+) -> Result<Day<'d>, Failure> {
+    complain("starting a copy of the company");
+    let begun = Instant::now();
+    servers.start_copy().await?;
+    complain(format_args!("started in {:.0?}", begun.elapsed()));
+
+    let office = Office::new(chart.clone(), report.clone(), servers.gateways()?);
+    Ok(Day::new(plan, servers, office))
 }
 
 impl Day<'_> {
-    /// The first `writers` people type, post and search, for as long as `work` runs.
-    async fn talking<T>(&self, writers: usize, rate: f64, work: impl Future<Output = T>) -> T {
-        let talk = at_rate(rate, |number, due_at| {
-            let (writer, chart) = (fastrand::usize(..writers), &self.office.chart);
-            let kind = match number % 10 {
-                0 => Kind::Private,
-                2 | 5 | 8 => Kind::Direct,
-                _ => Kind::Public,
-            };
-            let (person, room) =
-                (self.people[writer].clone(), fastrand::choice(chart.rooms_of(writer, kind)).unwrap_or(EVERYBODY));
-            person.ask_later(
-                Duration::ZERO,
-                "typing",
-                "POST",
-                format!("/v1/channels/{}/typing", chart.rooms[room].key),
-            );
-            if number % POSTS_PER_SEARCH == 0 {
-                let path = format!("/v1/search?q={}&limit=20", chart::word(&mut fastrand::Rng::new()));
-                person.ask_later(Duration::ZERO, "search", "GET", path);
-            }
-            actix_rt::spawn(async move {
-                // People do not keep time with each other.
-                let due_at = due_at + TYPING.mul_f64(fastrand::f64());
-                sleep_until(due_at.into()).await;
-                person.post(room, started(due_at)).await;
-            });
-            true
-        });
-        tokio::select! {
-            done = work => done,
-            () = talk => unreachable!("the talk has no end"),
+    /// A failure ends only the work on this copy.
+    async fn spend(&self, work: impl Future<Output = Result<(), Failure>>) {
+        let whole = async {
+            self.fill("first people", EARLY).await?;
+            Box::pin(work).await
+        };
+        if let Err(failure) = beside(self.tick(), whole).await {
+            complain(&failure);
+            self.office.fault(failure.to_string());
         }
+
+        self.wait_for_deliveries().await;
+        self.office.delivery_check.borrow().finish(&mut self.office.report.borrow_mut());
     }
 
-    async fn arrive(&self) {
-        let (mut rest, mut tasks) = (self.people.iter().skip(EARLY), Vec::new());
-        at_rate(ARRIVAL_RATE, |_, due_at| {
-            rest.next().map(|person| tasks.push(actix_rt::spawn(person.clone().arrive(started(due_at))))).is_some()
-        })
-        .await;
-        join_all(tasks).await;
+    /// Brings in those of the first `count` people who are missing. The later phases mean nothing without them.
+    async fn fill(&self, name: &'static str, count: usize) -> Result<(), Failure> {
+        self.servers.require_alive()?;
+        if self.pages(0..count).len() < count {
+            self.phase(name, self.arrive(0..count, Pace::GENTLE, Session::Day, Vec::new())).await;
+        }
+        if self.pages(0..count).len() < count {
+            return Err(Failure::new("the people do not get in"));
+        }
+        Ok(())
+    }
+
+    async fn usual(&self) -> Result<(), Failure> {
+        let plan = self.plan;
+        if plan.has(Part::Pages) || plan.has(Part::Reconnections) {
+            self.measure_sample().await?;
+        }
+        if plan.has(Part::Arrival) {
+            beside(self.talk(EARLY, EARLY_RATE), self.morning()).await;
+        }
+        if plan.has(Part::Deliveries) {
+            self.fill("filling", plan.people).await?;
+            self.measure_deliveries().await;
+        }
+        if plan.has(Part::Talk) || plan.has(Part::Failover) {
+            self.fill("filling", plan.people).await?;
+            beside(self.talk(plan.people, plan.rate), self.afternoon()).await?;
+        }
+        Ok(())
+    }
+
+    async fn morning(&self) {
+        self.phase("idle", sleep(self.plan.period() / 2)).await;
+        let arrival = self.arrive(EARLY..self.plan.people, Pace::fixed(ARRIVAL_RATE), Session::Day, Vec::new());
+        self.phase("arrival", arrival).await;
+    }
+
+    async fn afternoon(&self) -> Result<(), Failure> {
+        // Read positions reach their full rate only after their pause.
+        self.phase("warm-up", sleep(self.plan.period())).await;
+        if self.plan.has(Part::Talk) {
+            self.phase("talk", self.announce(self.plan.talk)).await;
+        }
+        self.servers.require_alive()?;
+
+        if self.plan.has(Part::Failover) {
+            self.phase("a gateway dies", self.lose_gateway()).await;
+            let primary = self.servers.primary().await?;
+            let failover = async {
+                self.servers.kill(primary);
+                sleep(self.plan.period()).await;
+            };
+            self.phase("the primary dies", failover).await;
+        }
+        Ok(())
     }
 
     /// Posts to everybody once a minute, and at least once.
@@ -99,73 +136,30 @@ impl Day<'_> {
         while !rest.is_zero() {
             let part = rest.min(Duration::from_secs(60));
             sleep(part / 2).await;
-            actix_rt::spawn(self.people[0].clone().post(EVERYBODY, Instant::now()));
+            for page in self.pages(0..1) {
+                page.post(EVERYBODY, Instant::now());
+            }
             sleep(part / 2).await;
             rest -= part;
         }
     }
 
-    async fn phase(&self, name: &'static str, work: impl Future<Output = ()>) {
-        complain(name);
-        let sample = async || {
-            (self.servers.flushes().await, self.servers.used(), self.office.delivery_check.borrow().deliveries)
-        };
-        let (before, begun) = (sample().await, Instant::now());
-        self.office.delivery_check.borrow_mut().phase = self.phases.borrow().len();
-        work.await;
-        let phase = Phase::between(name, begun.elapsed(), &before, &sample().await);
-        self.phases.borrow_mut().push(phase);
+    async fn lose_gateway(&self) {
+        sleep(self.plan.period() / 10).await; // The last posts of the talk arrive meanwhile.
+        let gateway = self.office.gateways.borrow_mut().remove(0);
+        *self.office.killed.borrow_mut() = Some((gateway, Instant::now()));
+        self.servers.kill("gateway-1".to_owned());
+
+        sleep(self.plan.period()).await;
+        self.wait_for(&self.pages(0..self.plan.people), PATIENCE, |page| page.line.is_live.get()).await;
     }
 
-    async fn lose_servers(&self, each: Duration) -> Result<(), Failure> {
-        let primary = self.servers.primary().await?; // The gateway that is left may be too busy to tell it.
-        self.phase("a gateway dies", async {
-            sleep(each / 10).await; // The last posts of the talk arrive meanwhile.
-            *self.office.killed.borrow_mut() = Some((self.office.gateways.borrow_mut().remove(0), Instant::now()));
-            self.servers.kill("gateway-1".to_owned());
-            sleep(each).await;
-        })
-        .await;
-        self.phase("the primary dies", async {
-            self.servers.kill(primary);
-            sleep(each).await;
-        })
-        .await;
-        Ok(())
+    async fn rush(&self) -> Result<(), Failure> {
+        let Plan { people, rate, .. } = *self.plan;
+        let arrival = self.arrive(EARLY..people, Pace::fixed(people as f64 / RUSH_S), Session::Day, Vec::new());
+        // The early people make sure of posts in the first seconds, while few others are in.
+        let arrival = beside(self.talk(EARLY, EARLY_RATE), arrival);
+        self.phase("rush", beside(self.talk(people, rate), arrival)).await;
+        self.servers.require_alive()
     }
-}
-
-pub async fn run(plan: &Plan, chart: Chart, servers: &Servers) -> Result<Report, Failure> {
-    let connector = awc::Connector::new().limit(1 << 20).timeout(TIMEOUT);
-    let office = Rc::new(Office {
-        chart,
-        delivery_check: RefCell::default(),
-        gateways: servers.gateways()?.into(),
-        killed: RefCell::default(),
-        client: awc::Client::builder().connector(connector).timeout(TIMEOUT).finish(),
-        are_there: vec![Cell::new(false); plan.people],
-    });
-    let people = (0..plan.people).map(|number| Person::new(number, servers.token(number), office.clone())).collect();
-    let (day, short) = (Day { office, people, servers, phases: RefCell::default() }, plan.talk.min(PHASE_MAX));
-    for person in &day.people[..EARLY] {
-        person.clone().arrive(Instant::now()).await;
-    }
-    let morning = async {
-        day.phase("idle", sleep(short)).await;
-        day.phase("arrival", day.arrive()).await;
-    };
-    day.talking(EARLY, EARLY_RATE, morning).await;
-    let work = async {
-        // Read positions reach their full rate only after the gateways' pause.
-        day.phase("warm-up", sleep(short)).await;
-        day.phase("talk", day.announce(plan.talk)).await;
-        day.lose_servers(short).await
-    };
-    day.talking(plan.people, plan.rate, work).await?;
-    let deadline = Instant::now() + TIMEOUT;
-    sleep(2 * TYPING).await;
-    while day.office.delivery_check.borrow().missing > 0 && Instant::now() < deadline {
-        sleep(TYPING).await;
-    }
-    Ok(Report::of(plan, day.phases.take(), day.office.delivery_check.take()))
 }

@@ -1,80 +1,104 @@
-//! Checks that each member gets each post once, and collects the times.
+//! Checks that each member gets each post once, and times the way to the last member who is in.
 
 use super::chart::{Chart, EVERYBODY};
-use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
+use super::report::Report;
+use std::time::Instant;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Receipt {
-    Due,
-    /// The member had not opened the page at the time of the post.
-    Optional,
-    Got,
+pub enum Attendance {
+    Away,
+    /// The page has its position, so it must get each later post.
+    Arriving,
+    In,
 }
 
 struct Post {
     room: usize,
     phase: usize,
     due_at: Instant,
-    /// In the order of the members.
-    receipts: Vec<Receipt>,
+    /// Each member's attendance at the time of the post. `None` after the delivery.
+    waiting: Vec<Option<Attendance>>,
+    /// Of the members who were in.
     missing: usize,
 }
 
 #[derive(Default)]
 pub struct DeliveryCheck {
-    /// The number of the current phase.
-    pub phase: usize,
     posts: Vec<Post>,
-    /// By phase and name.
-    pub times: BTreeMap<(usize, &'static str), Vec<Duration>>,
-    pub deliveries: u64,
     /// The deliveries that are still due.
     pub missing: usize,
-    pub faults: BTreeMap<String, usize>,
 }
 
 impl DeliveryCheck {
-    pub fn time(&mut self, phase: usize, name: &'static str, begun: Instant) {
-        self.times.entry((phase, name)).or_default().push(begun.elapsed());
-    }
-
-    pub fn fault(&mut self, what: impl Into<String>) {
-        *self.faults.entry(what.into()).or_default() += 1;
-    }
-
-    /// Returns the number of the post. `are_there` tells for each member whether the page is open.
-    pub fn posts(&mut self, room: usize, due_at: Instant, are_there: impl Iterator<Item = bool>) -> usize {
-        let receipts =
-            Vec::from_iter(are_there.map(|is_there| if is_there { Receipt::Due } else { Receipt::Optional }));
-        let missing = receipts.iter().filter(|receipt| **receipt == Receipt::Due).count();
-        self.missing += missing;
-        self.posts.push(Post { room, phase: self.phase, due_at, receipts, missing });
+    /// Returns the number of the post.
+    pub fn posts(
+        &mut self,
+        room: usize,
+        phase: usize,
+        due_at: Instant,
+        members: impl Iterator<Item = Attendance>,
+    ) -> usize {
+        let waiting = Vec::from_iter(members.map(Some));
+        let count = |wanted: Attendance| waiting.iter().filter(|one| **one == Some(wanted)).count();
+        let missing = count(Attendance::In);
+        self.missing += missing + count(Attendance::Arriving);
+        self.posts.push(Post { room, phase, due_at, waiting, missing });
         self.posts.len() - 1
     }
 
     /// Notes a delivery. Returns the room of the post, unless the person should not have got it.
-    pub fn got(&mut self, chart: &Chart, person: usize, number: Option<usize>) -> Option<usize> {
+    pub fn got(&mut self, chart: &Chart, report: &mut Report, person: usize, number: Option<usize>) -> Option<usize> {
         let post = number.and_then(|number| self.posts.get_mut(number));
-        let Some((place, post)) =
-            post.and_then(|post| Some((chart.rooms[post.room].members.binary_search(&person).ok()?, post)))
-        else {
-            self.fault("a message of another conversation came");
+        let found = post.and_then(|post| Some((chart.rooms[post.room].members.binary_search(&person).ok()?, post)));
+        let Some((place, post)) = found else {
+            report.fault("a message of another conversation came", 1);
             return None;
         };
-        let Post { room, phase, due_at, .. } = *post;
-        self.deliveries += 1;
-        match std::mem::replace(&mut post.receipts[place], Receipt::Got) {
-            Receipt::Got => self.fault("a message came twice"),
-            Receipt::Optional => {}
-            Receipt::Due => {
-                (post.missing, self.missing) = (post.missing - 1, self.missing - 1);
+
+        report.deliveries += 1;
+        match post.waiting[place].take() {
+            None => report.fault("a message came twice", 1),
+            Some(Attendance::Away) => {}
+            Some(Attendance::Arriving) => self.missing -= 1,
+            Some(Attendance::In) => {
+                self.missing -= 1;
+                post.missing -= 1;
                 if post.missing == 0 {
-                    self.time(phase, if room == EVERYBODY { "to everybody" } else { "to the last member" }, due_at);
+                    post.time(report);
                 }
             }
         }
-        Some(room)
+        Some(post.room)
+    }
+
+    /// A person who has given up before they were in misses nothing.
+    pub fn excuse(&mut self, chart: &Chart, has_given_up: impl Fn(usize) -> bool) {
+        for post in &mut self.posts {
+            for (waiting, member) in post.waiting.iter_mut().zip(&chart.rooms[post.room].members) {
+                if *waiting == Some(Attendance::Arriving) && has_given_up(*member) {
+                    *waiting = Some(Attendance::Away);
+                    self.missing -= 1;
+                }
+            }
+        }
+    }
+
+    /// A post that is still under way counts with its time so far.
+    pub fn finish(&self, report: &mut Report) {
+        report.fault("a message did not come", self.missing);
+        for post in self.posts.iter().filter(|post| post.missing > 0) {
+            post.time(report);
+        }
+    }
+}
+
+impl Post {
+    fn time(&self, report: &mut Report) {
+        report.time(
+            self.phase,
+            if self.room == EVERYBODY { "to everybody" } else { "to the last member" },
+            self.due_at,
+        );
     }
 }
 
@@ -84,15 +108,31 @@ mod tests {
 
     #[test]
     fn a_lost_a_doubled_and_a_misdirected_message_are_noticed() {
-        let (chart, mut delivery_check) = (Chart::of(40), DeliveryCheck::default());
-        assert!(chart.joined.iter().all(|rooms| rooms.len() == 61));
+        let chart = Chart::of(40, 60);
+        let mut check = DeliveryCheck::default();
+        let mut report = Report::default();
         let room = chart.rooms.len() - 1;
-        let (members, post) =
-            (&chart.rooms[room].members, delivery_check.posts(room, Instant::now(), [true; 2].into_iter()));
+        let members = &chart.rooms[room].members;
+        let post = check.posts(room, 0, Instant::now(), [Attendance::In, Attendance::Arriving].into_iter());
+
         let stranger = (0..40).find(|person| !members.contains(person)).expect("somebody");
         for person in [members[0], members[0], stranger] {
-            delivery_check.got(&chart, person, Some(post));
+            check.got(&chart, &mut report, person, Some(post));
         }
-        assert_eq!((delivery_check.missing, delivery_check.faults.len(), delivery_check.times.len()), (1, 2, 0));
+        check.finish(&mut report);
+        assert_eq!(Vec::from_iter(report.faults.into_values()), [1, 1, 1]);
+    }
+
+    #[test]
+    fn only_a_person_who_gave_up_while_arriving_is_excused() {
+        let mut check = DeliveryCheck::default();
+        check.posts(
+            EVERYBODY,
+            0,
+            Instant::now(),
+            [Attendance::In, Attendance::Arriving, Attendance::Arriving].into_iter(),
+        );
+        check.excuse(&Chart::of(40, 60), |person| person < 2);
+        assert_eq!(check.missing, 2);
     }
 }

@@ -1,79 +1,95 @@
-//! The web socket of one person. Requests that a broken socket has not answered go out again on the next one.
+//! The requests of one page. Those that a broken socket has not answered go out again on the next one.
 
-use actix_codec::Framed;
-use awc::BoxedSocket;
-use awc::ws::{Codec, Frame, Message};
-use futures_util::{SinkExt, StreamExt};
-use serde::Deserialize;
+use super::scan;
+use super::socket::{Answer, Socket, put_frame};
+use lockstep_client::connection::ANSWER_PATIENCE;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use tokio::sync::{Notify, oneshot};
-
-/// The fields of a message from the gateway that a person needs.
-#[derive(Deserialize)]
-pub struct News<'a> {
-    pub r#type: &'a str,
-    #[serde(alias = "position")]
-    pub id: Option<&'a str>,
-    pub message: Option<Posted<'a>>,
-    pub channel: Option<Named<'a>>,
-    n: Option<u64>,
-    status: Option<u16>,
-}
-
-#[derive(Deserialize)]
-pub struct Posted<'a> {
-    pub id: &'a str,
-    pub user: &'a str,
-    pub text: &'a str,
-}
-
-#[derive(Deserialize)]
-pub struct Named<'a> {
-    pub name: &'a str,
-}
+use tokio::time::timeout;
 
 #[derive(Default)]
 pub struct Line {
-    unanswered: RefCell<BTreeMap<u64, (String, oneshot::Sender<u16>)>>,
+    /// From the gateway's greeting to the end of the socket.
+    pub is_live: Cell<bool>,
+    /// The number of sockets that have ended.
+    pub breaks: Cell<u32>,
+    /// If it is set, it gets each message as JSON.
+    pub recording: RefCell<Option<Vec<String>>>,
+    unanswered: RefCell<BTreeMap<u64, (String, oneshot::Sender<Answer>)>>,
     last: Cell<u64>,
-    has_request: Notify,
+    output: RefCell<Vec<u8>>,
+    has_output: Notify,
 }
 
 impl Line {
-    /// Returns the status. `fields` are further fields of the request, each behind a comma.
-    pub async fn ask(&self, method: &str, path: &str, fields: &str) -> u16 {
-        let (n, (answer, answered)) = (self.last.replace(self.last.get() + 1), oneshot::channel());
-        let request = format!(r#"{{"n":{n},"method":"{method}","path":"{path}"{fields}}}"#);
-        self.unanswered.borrow_mut().insert(n, (request, answer));
-        self.has_request.notify_one();
-        answered.await.unwrap_or_default()
-    }
-
-    /// Returns when the socket ends.
-    pub async fn serve(&self, mut socket: Framed<BoxedSocket, Codec>, mut hear: impl FnMut(News<'_>)) -> Option<()> {
-        let mut unsent = 0;
-        loop {
-            while let Some((n, request)) = self.request_from(unsent) {
-                socket.send(request).await.ok()?;
-                unsent = n + 1;
-            }
-            let frame = tokio::select! {
-                biased;
-                () = self.has_request.notified() => continue,
-                frame = socket.next() => frame?.ok()?,
-            };
-            let Frame::Text(text) = frame else { continue };
-            let news: News<'_> = serde_json::from_slice(&text).ok()?;
-            let asked = news.n.and_then(|n| self.unanswered.borrow_mut().remove(&n));
-            match asked {
-                Some((_, answer)) => drop(answer.send(news.status?)),
-                None => hear(news),
-            }
+    pub fn record(&self, message: impl ToString) {
+        if let Some(recording) = &mut *self.recording.borrow_mut() {
+            recording.push(message.to_string());
         }
     }
 
-    fn request_from(&self, n: u64) -> Option<(u64, Message)> {
-        self.unanswered.borrow().range(n..).next().map(|(n, (request, _))| (*n, Message::Text(request.as_str().into())))
+    /// Without a live socket, the message is dropped.
+    pub fn send(&self, message: &str) {
+        if self.is_live.get() {
+            self.record(message);
+            put_frame(&mut self.output.borrow_mut(), message);
+            self.has_output.notify_one();
+        }
+    }
+
+    /// `fields` are further fields of the request, each behind a comma. The first number is 1.
+    pub async fn ask(&self, method: &str, path: &str, fields: &str) -> Answer {
+        let n = self.last.get() + 1;
+        self.last.set(n);
+        let request = format!(r#"{{"n":{n},"method":"{method}","path":"{path}"{fields}}}"#);
+        self.send(&request);
+
+        let (sender, receiver) = oneshot::channel();
+        self.unanswered.borrow_mut().insert(n, (request, sender));
+        let answered = timeout(ANSWER_PATIENCE, receiver).await;
+        self.unanswered.borrow_mut().remove(&n);
+        answered.ok().and_then(Result::ok).unwrap_or_default()
+    }
+
+    /// Passes an answer to its request. Returns a refusal for which no request waits.
+    pub fn hear_answer(&self, text: &str) -> Option<Answer> {
+        let status = scan::number(text, "status")?;
+        let retry_after_s = if status < 400 { None } else { scan::number(text, "retry_after") };
+        let answer = Answer { status, retry_after_s, text: text.to_owned() };
+
+        let asked = scan::number(text, "n").and_then(|n| self.unanswered.borrow_mut().remove(&n));
+        let Some((_, sender)) = asked else { return (!answer.is_success()).then_some(answer) };
+        let _ = sender.send(answer); // Its page may be closed.
+        None
+    }
+
+    pub fn is_waiting(&self) -> bool {
+        !self.unanswered.borrow().is_empty()
+    }
+
+    pub fn repeat_requests(&self) {
+        for (request, _) in self.unanswered.borrow().values() {
+            self.send(request);
+        }
+    }
+
+    pub fn end(&self) {
+        self.is_live.set(false);
+        self.breaks.set(self.breaks.get() + 1);
+        self.output.borrow_mut().clear();
+    }
+
+    /// Returns when the socket ends.
+    pub async fn serve(&self, mut socket: Socket, hear: impl Fn(&str)) -> Option<()> {
+        loop {
+            socket.take_messages(&hear)?;
+            socket.write(&self.output.take()).await?;
+            tokio::select! {
+                biased;
+                read = socket.read() => read?,
+                () = self.has_output.notified() => {}
+            }
+        }
     }
 }

@@ -1,30 +1,66 @@
-//! The cluster of a company, with the default settings.
+//! The cluster of a company. It is measured with the default settings.
 //!
-//! Each run makes a new cluster. A run kills the primary, so in an old cluster the nodes' probations would grow.
+//! One node creates the data alone, so each write is applied once. The others then join with a snapshot.
 
 use super::Plan;
+use super::kept::Kept;
 use crate::bench::process::{Process, Used};
 use crate::drill::watch::{Seen, Watch};
-use crate::local::children::Children;
-use crate::local::layout::{Layout, Member};
+use crate::local::children::{Children, own_program};
+use crate::local::layout::{Kind, Layout, Member};
 use crate::{Failure, local};
+use futures_util::future::join_all;
+use lockstep_client::connection::Connection;
+use lockstep_client::request::Encoder;
 use lockstep_client::{Client, Gateway};
 use nix::sys::signal::Signal;
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::path::Path;
-use std::time::Duration;
-use tokio::time::{sleep, timeout};
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::time::{Duration, Instant};
+use tokio::time::sleep;
 
 const NODES: u32 = 3;
-const TIMEOUT: Duration = Duration::from_secs(120);
-/// The highest node takes over 30 s after its return.
+const TIMEOUT: Duration = Duration::from_secs(600);
+const METRICS_TIMEOUT: Duration = Duration::from_secs(2);
+const LOOK: Duration = Duration::from_millis(250);
+/// The highest node takes over 30 s after its return. That happens only after a start that left it out.
 const TAKEOVER_MAX: Duration = Duration::from_secs(35);
+/// Servers that use more cores still merge tables. A start waits for that for `MERGE_MAX`.
+const RESTING_CORES: f64 = 0.3;
+const MERGE_MAX: Duration = Duration::from_secs(30);
 /// This file says that the directory is ours.
 const MARK: &str = "company";
 
+/// Large batches may take their time. The kept data has no probation, no reserve to copy, and little log to read.
+const WHILE_CREATING: &[(&str, &str)] = &[
+    ("LOCKSTEP__REPLICATION__VOTE_TIMEOUT_MS", "10000"),
+    ("LOCKSTEP__LOCK__TIMEOUT_MS", "10000"),
+    ("LOCKSTEP__SLOW_REPLICA__PROBATION_MS", "0"),
+    ("LOCKSTEP__ELECTION__TAKEOVER_BACKOFF_MS", "0"),
+    ("LOCKSTEP__DISK__RESERVE_BYTES", "0"),
+    ("LOCKSTEP__LOG__RETAIN_BYTES", "8388608"),
+];
+
+/// Each visit has an unused session. So the cluster records its use, as after a night.
+#[derive(Clone, Copy)]
+pub enum Session {
+    /// The only used one. It posts in the night.
+    Phone,
+    Day,
+    /// Only the people of the sample have this one and the next two.
+    FirstVisit,
+    NewBrowser,
+    Return,
+}
+
 pub struct Servers {
+    /// As `--version` prints it.
+    pub version: String,
+    program: PathBuf,
     layout: Layout,
+    kept: Kept,
     children: Children,
     processes: Vec<Process>,
     secret: String,
@@ -35,65 +71,160 @@ pub struct Servers {
 pub type Flushes = BTreeMap<(u32, u64), u64>;
 
 impl Servers {
-    pub async fn start(Plan { dir, gateways, .. }: &Plan) -> Result<Self, Failure> {
-        let wrong = |error| Failure::new(format!("{} cannot be used: {error}", dir.display()));
+    /// Takes the directory, and starts no server.
+    pub fn new(plan: &Plan) -> Result<Self, Failure> {
+        let Plan { dir, gateways, .. } = plan;
+        let program = plan.program.clone().map_or_else(own_program, Ok)?;
+        let version = version_of(&program)?;
+
         local::make_dir(dir)?;
-        if !dir.join(MARK).is_file() && dir.read_dir().map_err(wrong)?.next().is_some() {
-            return Err(Failure::new(format!(
-                "{} is not empty, and holds no company: take another --dir",
-                dir.display()
-            )));
+        if !dir.join(MARK).is_file() && dir.read_dir().map_err(unusable(dir))?.next().is_some() {
+            let dir = dir.display();
+            return Err(Failure::new(format!("{dir} is not empty, and holds no company: take another --dir")));
         }
         let layout = local::on_free_ports(|offset| Layout::new(dir, NODES, *gateways, offset))?;
         let _lock = local::lock(&layout)?;
         local::refuse_survivors(&layout)?;
-        std::fs::write(dir.join(MARK), "").and_then(|()| layout.clear()).map_err(wrong)?;
-        layout.write_configs().map_err(wrong)?;
-        local::write_secret(&layout.secret())?;
-        let secret = std::fs::read_to_string(layout.secret()).map_err(wrong)?.trim().to_owned();
-        let mut servers = Self { layout, children: Children::default(), processes: Vec::new(), secret, _lock };
-        servers.restart(None).await?;
-        Ok(servers)
+        std::fs::write(dir.join(MARK), "").map_err(unusable(dir))?;
+
+        let kept = Kept::of(plan, &version, &layout);
+        let children = Children::default();
+        Ok(Self { version, program, layout, kept, children, processes: Vec::new(), secret: String::new(), _lock })
     }
 
-    /// Waits until the cluster is at rest: whole, with no takeover due, and with its search indexes.
-    async fn restart(&mut self, token: Option<String>) -> Result<(), Failure> {
+    pub fn has_data(&self) -> bool {
+        self.kept.is_usable()
+    }
+
+    /// Starts the highest node as a new cluster.
+    pub async fn start_empty(&mut self) -> Result<(), Failure> {
+        self.clear()?;
+        local::write_secret(&self.layout.secret())?;
+        self.read_secret()?;
+
+        let founder = self.layout.members[NODES as usize - 1].clone();
+        let seed = address(&founder, "peers").unwrap_or_default();
+        let mut variables = vec![("LOCKSTEP__CLUSTER__SEEDS", seed.as_str())];
+        variables.extend_from_slice(WHILE_CREATING);
+        self.spawn(|member| *member == founder, &variables)?;
+        self.until(async || has_metric(&founder, "lockstep_serving 1").await).await
+    }
+
+    pub async fn keep_data(&mut self) -> Result<(), Failure> {
+        self.spawn(|_| true, WHILE_CREATING)?;
+        self.until_whole().await?;
+
+        // The metric of the index can be 10 s old, except after a start.
+        self.stop();
+        self.start(WHILE_CREATING).await?;
+        self.stop();
+        self.kept.take_from(&self.layout).map_err(unusable(&self.layout.dir))
+    }
+
+    /// Replaces the cluster with a copy of the kept one.
+    pub async fn start_copy(&mut self) -> Result<(), Failure> {
+        self.clear()?;
+        self.kept.copy_to(&self.layout).map_err(unusable(&self.layout.dir))?;
+        self.read_secret()?;
+        self.start(&[]).await
+    }
+
+    fn clear(&mut self) -> Result<(), Failure> {
+        self.stop();
+        self.layout.clear().and_then(|()| self.layout.write_configs()).map_err(unusable(&self.layout.dir))
+    }
+
+    fn read_secret(&mut self) -> Result<(), Failure> {
+        let text = std::fs::read_to_string(self.layout.secret()).map_err(unusable(&self.layout.dir))?;
+        self.secret = text.trim().to_owned();
+        Ok(())
+    }
+
+    /// Freezes all processes first, so that none notices the end of another.
+    fn stop(&mut self) {
+        let names = Vec::from_iter(self.processes.drain(..).map(|process| process.name));
+        self.children.signal(&names, Signal::SIGSTOP);
         self.children.kill();
-        self.processes.clear();
-        for member in &self.layout.members {
-            self.processes
-                .push(Process { name: member.name.clone(), pid: self.children.start_with(&self.layout, member, &[])? });
-        }
-        let is_whole = |seen: &Seen| seen.serves && (seen.replicas.len(), seen.witnesses) == (3, 2);
-        let late =
-            || Failure::new(format!("the cluster does not get ready; see the logs in {}", self.layout.dir.display()));
-        let client = Client::of(self.gateways()?);
-        let client = if let Some(token) = token { client.with_token(&token)? } else { client };
-        let watch = Watch::through(vec![client]);
-        watch.wait_until(TIMEOUT, is_whole).await.ok_or_else(late)?;
-        watch.wait_until(TAKEOVER_MAX, |seen| is_whole(seen) && seen.primary == NODES).await;
-        timeout(TIMEOUT, self.until_indexed()).await.map_err(|_| late())
     }
 
-    async fn until_indexed(&self) {
-        for node in self.layout.nodes() {
-            while !metrics(node).await.is_some_and(|page| page.contains("\nlockstep_search_index_behind 0")) {
-                sleep(Duration::from_millis(200)).await;
+    fn spawn(&mut self, is_wanted: impl Fn(&Member) -> bool, variables: &[(&str, &str)]) -> Result<(), Failure> {
+        for member in &self.layout.members {
+            if is_wanted(member) && !self.children.is_running(&member.name) {
+                let pid = self.children.start_program(&self.program, &self.layout, member, variables)?;
+                self.processes.push(Process { name: member.name.clone(), pid });
             }
         }
+        Ok(())
     }
 
-    /// The processes start again, so that their memory and their caches owe nothing to the set-up.
-    pub async fn end_set_up(&mut self) -> Result<(), Failure> {
-        self.restart(Some(self.token(0))).await
+    /// Returns when the cluster is at rest. The witnesses come last, or they would form a view with the fastest node.
+    async fn start(&mut self, variables: &[(&str, &str)]) -> Result<(), Failure> {
+        self.spawn(|member| member.kind == Kind::Node, variables)?;
+        for node in self.layout.nodes() {
+            self.until(async || has_metric(node, "lockstep_search_index_behind ").await).await?;
+        }
+        self.spawn(|_| true, variables)?;
+        self.until_whole().await?;
+
+        for node in self.layout.nodes() {
+            self.until(async || has_metric(node, "lockstep_search_index_behind 0").await).await?;
+        }
+        let begun = Instant::now();
+        self.until(async || self.is_resting().await || begun.elapsed() > MERGE_MAX).await?;
+        self.watch(self.gateways()?)?.wait_until(TAKEOVER_MAX, |seen| is_whole(seen) && seen.primary == NODES).await;
+        Ok(())
+    }
+
+    async fn is_resting(&self) -> bool {
+        let cpu_s = || self.processes.iter().filter_map(Process::used).map(|used| used.cpu_s).sum::<f64>();
+        let before = cpu_s();
+        sleep(Duration::from_secs(1)).await;
+        cpu_s() - before < RESTING_CORES
+    }
+
+    async fn until_whole(&self) -> Result<(), Failure> {
+        for gateway in self.gateways()? {
+            let watch = self.watch(vec![gateway])?;
+            self.until(async || watch.look().await.is_some_and(|seen| is_whole(&seen))).await?;
+        }
+        Ok(())
+    }
+
+    async fn until(&self, is_ready: impl AsyncFn() -> bool) -> Result<(), Failure> {
+        let begun = Instant::now();
+        while !Box::pin(is_ready()).await {
+            self.require_alive()?;
+            if begun.elapsed() > TIMEOUT {
+                let dir = self.layout.dir.display();
+                return Err(Failure::new(format!("the cluster does not get ready; see the logs in {dir}")));
+            }
+            sleep(LOOK).await;
+        }
+        Ok(())
+    }
+
+    pub fn require_alive(&self) -> Result<(), Failure> {
+        let has_proc = Process::own().used().is_some();
+        match self.processes.iter().find(|process| has_proc && process.used().is_none()) {
+            Some(Process { name, .. }) => {
+                Err(Failure::new(format!("{name} has ended; see {}", self.layout.log(name).display())))
+            }
+            None => Ok(()),
+        }
+    }
+
+    fn watch(&self, gateways: Vec<Gateway>) -> Result<Watch, Failure> {
+        let token = self.token(0, Session::Phone);
+        let clients = gateways.into_iter().map(|one| Client::of(vec![one]).with_token(&token));
+        Ok(Watch::through(clients.collect::<Result<_, _>>()?))
     }
 
     pub fn config(&self) -> &Path {
         &self.layout.members[0].config
     }
 
-    pub fn token(&self, person: usize) -> String {
-        format!("lst_{}-{person}", self.secret)
+    pub fn token(&self, person: usize, session: Session) -> String {
+        format!("lst_{}-{person}-{}", self.secret, session as u8)
     }
 
     pub fn gateways(&self) -> Result<Vec<Gateway>, Failure> {
@@ -109,17 +240,23 @@ impl Servers {
         self.children.signal(&[name], Signal::SIGKILL);
     }
 
+    /// Asks the nodes, because the gateways may be too busy to tell it.
     pub async fn primary(&self) -> Result<String, Failure> {
-        let clients = self.gateways()?.into_iter().rev().map(|one| Client::of(vec![one]).with_token(&self.token(0)));
-        let seen = Watch::through(clients.collect::<Result<_, _>>()?).look().await;
-        seen.map(|seen| format!("node-{}", seen.primary)).ok_or_else(|| Failure::new("no gateway names the primary"))
+        for node in self.layout.nodes() {
+            let page = metrics(node).await.unwrap_or_default();
+            if let Some(id) = page.lines().find_map(|line| line.strip_prefix("lockstep_view_primary_node ")) {
+                return Ok(format!("node-{id}"));
+            }
+        }
+        Err(Failure::new("no node names the primary"))
     }
 
     pub async fn flushes(&self) -> Flushes {
         let mut all = Flushes::new();
-        for node in self.layout.nodes() {
+        let pages = join_all(self.layout.nodes().map(metrics)).await;
+        for (node, page) in self.layout.nodes().zip(pages) {
             let mut within = BTreeMap::<u64, u64>::new();
-            for (bound, count) in metrics(node).await.unwrap_or_default().lines().filter_map(flush_bucket) {
+            for (bound, count) in page.unwrap_or_default().lines().filter_map(flush_bucket) {
                 *within.entry(bound).or_default() += count;
             }
             let total = within.values().max().copied().unwrap_or_default();
@@ -135,10 +272,39 @@ impl Drop for Servers {
     }
 }
 
+fn unusable(dir: &Path) -> impl Fn(std::io::Error) -> Failure {
+    move |error| Failure::new(format!("{} cannot be used: {error}", dir.display()))
+}
+
+fn version_of(program: &Path) -> Result<String, Failure> {
+    let shown = program.display();
+    let output = Command::new(program).arg("--version").output();
+    let output = output.map_err(|error| Failure::new(format!("{shown} cannot be started: {error}")))?;
+    let version = String::from_utf8_lossy(&output.stdout).trim().to_owned();
+    if !version.starts_with("lockstep ") {
+        return Err(Failure::new(format!("{shown} is not Lockstep: take another --program")));
+    }
+    Ok(version)
+}
+
+fn is_whole(seen: &Seen) -> bool {
+    seen.serves && seen.replicas.len() == NODES as usize && seen.witnesses >= 2
+}
+
+fn address(node: &Member, purpose: &str) -> Option<String> {
+    node.ports().into_iter().find(|(one, _)| *one == purpose).map(|(_, port)| format!("127.0.0.1:{port}"))
+}
+
 async fn metrics(node: &Member) -> Option<String> {
-    let (_, port) = node.ports().into_iter().find(|(purpose, _)| *purpose == "metrics")?;
-    let mut answer = awc::Client::new().get(format!("http://127.0.0.1:{port}/metrics")).send().await.ok()?;
-    String::from_utf8(answer.body().await.ok()?.into()).ok()
+    let server = Gateway::parse(&address(node, "metrics")?).ok()?;
+    let request = Encoder::default().get(&server, format_args!("/metrics")).to_vec();
+    let mut connection = Connection::new([server].into(), 0).patient_for(METRICS_TIMEOUT);
+    let answer = connection.ask(&request).await.ok()?;
+    Some(String::from_utf8_lossy(answer.body).into_owned())
+}
+
+async fn has_metric(node: &Member, start: &str) -> bool {
+    metrics(node).await.is_some_and(|page| page.lines().any(|line| line.starts_with(start)))
 }
 
 fn flush_bucket(line: &str) -> Option<(u64, u64)> {

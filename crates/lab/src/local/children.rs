@@ -9,6 +9,7 @@ use crate::Failure;
 use lockstep_console::output::say;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use std::ffi::OsStr;
 use std::fs::File;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -74,10 +75,21 @@ impl Children {
         member: &Member,
         variables: &[(&str, &Path)],
     ) -> Result<u32, Failure> {
+        self.start_program(&own_program()?, layout, member, variables)
+    }
+
+    /// Like `start_with`, with any release of Lockstep.
+    pub fn start_program(
+        &mut self,
+        program: &Path,
+        layout: &Layout,
+        member: &Member,
+        variables: &[(&str, impl AsRef<OsStr> + Copy)],
+    ) -> Result<u32, Failure> {
         let wrong = |e: std::io::Error| Failure::new(format!("{} cannot be started: {e}", member.name));
         std::fs::create_dir_all(layout.dir.join(&member.name)).map_err(wrong)?;
         let log = File::options().create(true).append(true).open(layout.log(&member.name)).map_err(wrong)?;
-        let mut command = Command::new(std::env::current_exe().map_err(wrong)?);
+        let mut command = Command::new(program);
         command.args([member.command(), "--config"]).arg(&member.config);
         command.arg("--pid-file").arg(layout.pid(&member.name));
         command.stdin(Stdio::null()).stdout(log.try_clone().map_err(wrong)?).stderr(log).process_group(0);
@@ -190,6 +202,10 @@ impl Children {
             }
         }
     }
+}
+
+pub fn own_program() -> Result<PathBuf, Failure> {
+    std::env::current_exe().map_err(|error| Failure::new(format!("this program cannot find its own file: {error}")))
 }
 
 fn ending(status: ExitStatus) -> String {

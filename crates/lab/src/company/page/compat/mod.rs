@@ -1,0 +1,3 @@
+//! The pages of old releases, for `--program`.
+
+pub mod v11;

@@ -1,0 +1,165 @@
+//! The start of a page: the session, the socket, one wave of reads, the people whom it shows, and its presence.
+
+use super::{CLUSTER, Http, Page, pause_after};
+use crate::company::delivery_check::Attendance;
+use crate::company::report::WAIT_YOUR_TURN;
+use crate::company::scan;
+use futures_util::future::join_all;
+use lockstep_protocol::feed::Position;
+use std::rc::Rc;
+use std::time::{Duration, Instant};
+use tokio::time::sleep;
+
+const REPORT_PAUSE: Duration = Duration::from_millis(250);
+/// About this many authors are on a screen.
+const AUTHORS: usize = 30;
+/// The most handles in a request, and the most people whom a browser keeps.
+const NAMES_MAX: usize = 100;
+
+/// The part of a browser's snapshot that shapes its requests.
+#[derive(Clone, Default)]
+pub struct Mirror {
+    /// Of the last answer of `changes`.
+    pub(super) since: String,
+    /// Of the first answer of a visit.
+    people_since: String,
+    /// The handles of the people whom the page has looked up.
+    pub(super) people: Vec<String>,
+}
+
+impl Page {
+    pub(super) async fn start(self: Rc<Self>) {
+        let position = self.read_session().await;
+        self.office.attendance[self.number].set(Attendance::Arriving);
+        self.mirror.borrow_mut().people.truncate(NAMES_MAX);
+        self.connect(position).await;
+
+        let pause = sleep(REPORT_PAUSE);
+        if self.has_changes.get() {
+            self.load().await;
+        } else {
+            self.load_v11().await;
+        }
+        pause.await;
+        self.report_presence().await;
+        self.is_settled.set(true);
+    }
+
+    /// Waits in the gateway's line. An older gateway ignores the header.
+    async fn read_session(&self) -> Position {
+        let mut http = Http::to(self.office.gateway(self.number));
+        let mut arrival = "first";
+        let mut failures = 0;
+        loop {
+            let (answer, position) = http.get(self, "/v1/session", Some(arrival)).await;
+            match (answer.is_success(), position) {
+                (true, Some(position)) => {
+                    self.has_changes.set(scan::is_true(&answer.text, "changes"));
+                    self.office.time("session", self.due_at);
+                    return position;
+                }
+                (true, None) => self.office.fault("a session had no position, and was read again"),
+                (false, _) => self.office.refused("session", &answer),
+            }
+
+            if arrival == "first" && answer.refusal() == WAIT_YOUR_TURN {
+                arrival = "again";
+                if answer.retry_after_s == Some(1) {
+                    continue;
+                }
+            }
+            failures += 1;
+            sleep(pause_after(failures, &answer).mul_f64(1.0 + fastrand::f64() / 2.0)).await;
+        }
+    }
+
+    async fn load(&self) {
+        let is_new = self.mirror.borrow().since.is_empty();
+        let cluster = async {
+            if is_new {
+                self.ask_once("cluster", "GET", CLUSTER, "").await;
+            }
+        };
+        let screen = async {
+            let (mut wanted, authors, (), ()) = tokio::join!(
+                self.read_changes(),
+                self.read_messages(),
+                self.read_channel("&details=true"),
+                self.read_members()
+            );
+            let shown = [&self.person.handle].into_iter().chain(&self.person.partners).chain(&authors);
+            wanted.extend(self.add_people(shown));
+            self.look_up(wanted).await;
+            self.enter();
+        };
+        tokio::join!(screen, cluster);
+    }
+
+    /// The screen is whole.
+    pub(super) fn enter(&self) {
+        self.office.attendance[self.number].set(Attendance::In);
+        self.office.time("open the page", self.due_at);
+    }
+
+    pub(super) async fn read(&self, path: &str) -> String {
+        self.get("read for the page", path).await
+    }
+
+    /// Returns the kept people who have changed. The conversations and lists of a company fit into one answer.
+    async fn read_changes(&self) -> Vec<String> {
+        let query = match &*self.mirror.borrow() {
+            Mirror { since, .. } if since.is_empty() => "lists=true".to_owned(),
+            Mirror { since, people_since, people } => {
+                format!("since={since}&lists=true&people={}&people_since={people_since}", people.join("%2C"))
+            }
+        };
+        let begun = Instant::now();
+        let answer = self.read(&format!("/v1/me/changes?{query}")).await;
+        self.office.time(if scan::is_true(&answer, "whole") { "whole changes" } else { "difference" }, begun);
+
+        let since = scan::string(&answer, "since");
+        let mut mirror = self.mirror.borrow_mut();
+        mirror.since = since.to_owned();
+        mirror.people_since = since.to_owned();
+        scan::list(&answer, "stale_people").into_iter().map(str::to_owned).collect()
+    }
+
+    /// Returns the authors on the screen.
+    pub(super) async fn read_messages(&self) -> Vec<String> {
+        let key = &self.person.channel;
+        let answer = self.read(&format!("/v1/channels/{key}/messages?order=desc&limit=100&replies=false")).await;
+        scan::strings(&answer, "user").take(AUTHORS).map(str::to_owned).collect()
+    }
+
+    pub(super) async fn read_channel(&self, parameters: &str) {
+        self.read(&format!("/v1/directory/channels?names={}{parameters}", self.person.channel)).await;
+    }
+
+    pub(super) async fn read_members(&self) {
+        self.read(&format!("/v1/channels/{}/members?limit=3", self.person.channel)).await;
+    }
+
+    /// Returns those of these people who are new to the page, and names them to the stream.
+    pub(super) fn add_people<'h>(&self, handles: impl IntoIterator<Item = &'h String>) -> Vec<String> {
+        let mut added = Vec::new();
+        for handle in handles {
+            let mut mirror = self.mirror.borrow_mut();
+            if !mirror.people.contains(handle) {
+                mirror.people.push(handle.clone());
+                added.push(handle.clone());
+            }
+        }
+
+        if !added.is_empty() {
+            self.name_people();
+        }
+        added
+    }
+
+    pub(super) async fn look_up(&self, handles: Vec<String>) {
+        let paths = Vec::from_iter(
+            handles.chunks(NAMES_MAX).map(|part| format!("/v1/directory/users?names={}", part.join("%2C"))),
+        );
+        join_all(paths.iter().map(|path| self.get("look up people", path))).await;
+    }
+}
