@@ -11,7 +11,7 @@ use crate::channels::conversations::Details;
 use crate::channels::reads::DescribedChannel;
 use crate::messages::answers::{MessagePage, NotedMessage};
 use crate::messages::reads::{ReadHistory, ReadMessage};
-use crate::table::kv::{ReadKv, Result};
+use crate::table::kv::{ReadKv, Result, TableError};
 use crate::table::memo::{self, Fact};
 use crate::table::overlay::{Overlay, damaged, encode};
 use crate::table::{keys, notes, scan};
@@ -204,6 +204,10 @@ pub fn is_member(kv: &dyn ReadKv, channel: &ChannelName, user: &UserName) -> Res
     channels::conversations::is_member(&Overlay::new(kv), channel, user)
 }
 
+fn missing(key: &[u8]) -> TableError {
+    damaged(key, "an event needs this missing record")
+}
+
 /// Reads the subjects of events from one state of the table.
 pub struct Subjects<'k> {
     kv: &'k dyn ReadKv,
@@ -211,11 +215,13 @@ pub struct Subjects<'k> {
     ahead: BTreeMap<ChannelName, VecDeque<(Message, Vec<Note>)>>,
     /// The size of all that `read_ahead` has returned.
     read_bytes: usize,
+    /// Many read positions of one page name the same conversation, and only one page at a time has the memo.
+    conversations: BTreeMap<ChannelName, Subject>,
 }
 
 impl<'k> Subjects<'k> {
     pub fn of(kv: &'k dyn ReadKv) -> Self {
-        Self { kv, ahead: BTreeMap::new(), read_bytes: 0 }
+        Self { kv, ahead: BTreeMap::new(), read_bytes: 0, conversations: BTreeMap::new() }
     }
 
     /// The event must come from this table. Returns `None` if its message has expired, or if a later piece of a
@@ -226,7 +232,6 @@ impl<'k> Subjects<'k> {
 
     fn read_now(&mut self, event: &Event) -> Result<Option<Subject>> {
         let store = Overlay::new(self.kv);
-        let missing = |key: &[u8]| damaged(key, "an event needs this missing record");
         Ok(Some(match &event.change {
             Change::MessagePosted { channel, .. } => return self.posted(channel, event.at),
             Change::MessageGrown { channel, id }
@@ -254,18 +259,7 @@ impl<'k> Subjects<'k> {
             | Change::ChannelEdited { channel, .. }
             | Change::MessagesImported { channel }
             | Change::ConversationClosed { channel, .. }
-            | Change::ConversationRead { channel, .. } => {
-                memo::recall(self.kv.memo().filter(|_| !channel.is_direct()), (Fact::Subject, channel), || {
-                    let found = channels::find_including_removed(&store, channel)?
-                        .ok_or_else(|| missing(&keys::channel(channel)))?;
-                    // A removed member may still read this event, and must not see a newer title.
-                    Ok(if channel.is_private() {
-                        Subject::Channel(found)
-                    } else {
-                        DescribedChannel::of(&store, found)?.into()
-                    })
-                })?
-            }
+            | Change::ConversationRead { channel, .. } => self.conversation(channel)?,
             Change::UserChanged { user } => {
                 Profile::find(&store, user)?.ok_or_else(|| missing(&keys::account(user)))?.public().into()
             }
@@ -278,6 +272,25 @@ impl<'k> Subjects<'k> {
             | Change::ItemArrived { .. }
             | Change::EmojiChanged => Subject::Account,
         }))
+    }
+
+    fn conversation(&mut self, channel: &ChannelName) -> Result<Subject> {
+        if let Some(known) = self.conversations.get(channel) {
+            return Ok(known.clone());
+        }
+
+        let store = Overlay::new(self.kv);
+        let read = || -> Result<Subject> {
+            let found =
+                channels::find_including_removed(&store, channel)?.ok_or_else(|| missing(&keys::channel(channel)))?;
+            // A removed member may still read this event, and must not see a newer title.
+            Ok(if channel.is_private() { Subject::Channel(found) } else { DescribedChannel::of(&store, found)?.into() })
+        };
+
+        // A direct conversation takes one lookup and has few readers, so the memo would cost more than it saves.
+        let subject = memo::recall(self.kv.memo().filter(|_| !channel.is_direct()), (Fact::Subject, channel), read)?;
+        self.conversations.insert(channel.clone(), subject.clone());
+        Ok(subject)
     }
 
     fn single(&self, id: Timestamp) -> Result<Option<Subject>> {

@@ -15,6 +15,7 @@ use crate::table::{blocks, keys};
 use crate::types::model::Message;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
+use crate::unread::ops::StoredMoves;
 use crate::{channels, messages, stars};
 use serde::{Deserialize, Serialize};
 
@@ -28,9 +29,15 @@ fn fingerprint(action: &Action) -> Fingerprint {
 }
 
 /// The same for each try of a user's write, under any key. Retention names a later time in each try.
+/// A read position comes again beside other ones, so all `StorePositions` count as one write.
 pub fn fingerprint_of_tries(user: &UserName, action: &Action) -> Fingerprint {
-    let identity =
-        if let Action::ExpireAt(expire) = action { encode(&expire.channel) } else { action.request_identity() };
+    let identity = if let Action::ExpireAt(expire) = action {
+        encode(&expire.channel)
+    } else if let Action::StorePositions(_) = action {
+        b"StorePositions".to_vec()
+    } else {
+        action.request_identity()
+    };
     xxhash_rust::xxh3::xxh3_128(&encode(&(user, identity))).to_be_bytes()
 }
 
@@ -53,6 +60,8 @@ pub enum StoredOutcome {
     Imported { request: Fingerprint, count: u32 },
     /// Like `Aborted`, but by `lockstep abort-write`. From cluster version 12 on.
     Halted,
+    /// From cluster version 12 on.
+    Moves { request: Fingerprint, stored: StoredMoves },
 }
 
 impl StoredOutcome {
@@ -64,6 +73,7 @@ impl StoredOutcome {
             Outcome::Aborted => Self::Aborted,
             Outcome::Done(id) => Self::Done { request, id: *id },
             Outcome::Imported(count) => Self::Imported { request, count: *count },
+            Outcome::Moves(stored) => Self::Moves { request, stored: stored.clone() },
             Outcome::Channel { channel, created } => {
                 Self::Channel { request, channel: channel.name.clone(), created: *created }
             }
@@ -90,6 +100,7 @@ impl StoredOutcome {
             | Self::MessageChanged { request, .. }
             | Self::Done { request, .. }
             | Self::Imported { request, .. }
+            | Self::Moves { request, .. }
             | Self::Channel { request, .. } => *request == fingerprint(action),
         }
     }
@@ -109,6 +120,7 @@ pub fn recall(store: &Overlay<'_>, user: &UserName, stored: &StoredOutcome) -> R
         StoredOutcome::Aborted | StoredOutcome::Halted => Outcome::Aborted,
         StoredOutcome::Done { id, .. } => Outcome::Done(*id),
         StoredOutcome::Imported { count, .. } => Outcome::Imported(*count),
+        StoredOutcome::Moves { stored, .. } => Outcome::Moves(stored.clone()),
         StoredOutcome::Posted { channel, id, .. } => Outcome::Message(blocks::read(store, channel, *id)?),
         StoredOutcome::PostedFirst { channel, id, .. } => Outcome::FirstMessage(blocks::read(store, channel, *id)?),
         StoredOutcome::MessageChanged { channel, id, starred_by, .. } => {

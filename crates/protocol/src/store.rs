@@ -31,7 +31,7 @@ use crate::storage::Verdict;
 use crate::version::FIRST;
 use crate::walls::{self, Panicked, Wall};
 use answers::NewKeys;
-use lockstep_chat::table::keys::LAST_OF_VERSION_9;
+use lockstep_chat::table::keys::{LAST_OF_VERSION_9, LAST_OF_VERSION_11};
 use lockstep_chat::table::kv::{Direction, KeyRange, Table, WriteBatch};
 use lockstep_chat::table::overlay::{decode, encode};
 use lockstep_chat::{
@@ -138,6 +138,9 @@ pub fn apply<K: ReadKv>(kv: &K, state: &State, entry: &Entry, marked: &[usize], 
             }
             if Feature::Inbox.begins_between(version, *to) {
                 changes.put(LAST_OF_VERSION_9.to_vec(), encode(&state.last_timestamp));
+            }
+            if Feature::ReadRevisions.begins_between(version, *to) {
+                changes.put(LAST_OF_VERSION_11.to_vec(), encode(&state.last_timestamp));
             }
             if Feature::Events.begins_between(version, *to) {
                 let view = views::last(kv, 1)?.first().map_or(ViewNumber(0), |change| change.view);

@@ -8,8 +8,8 @@ use fastrand::Rng;
 use lockstep_chat::{
     AccountAttribute, AccountAttributes, AccountKind, Action, AddMember, AddMemberAsOperator, AddUser, Caller,
     ChangeChannel, ChangeUser, Channel, ChannelAttribute, ChannelAttributes, ChannelChange, ChannelName, CloseCluster,
-    DescribedChannel, Details, Label, OpenConversation, Opening, Post, Proof, Purpose, Refusal, RemoveMember,
-    SetAccountAttribute, SetChannelAttribute, SetClosed, Text, TokenHash, UserChange, UserName,
+    DescribedChannel, Details, Label, OpenConversation, Opening, Post, Proof, Purpose, Refusal, RefusedMove,
+    RemoveMember, SetAccountAttribute, SetChannelAttribute, SetClosed, Text, TokenHash, UserChange, UserName,
 };
 use lockstep_protocol::ids::Index;
 use std::collections::BTreeMap;
@@ -200,6 +200,14 @@ impl Access {
             Refusal::AdminNeeded => user.as_str() != "u0",
             _ => false,
         }
+    }
+
+    /// Like `explains`, for the reader of each refused move.
+    pub fn explains_moves(&self, refused: &[RefusedMove], action: &Action, floor: Index) -> bool {
+        let Action::StorePositions(batch) = action else { return false };
+        refused.iter().all(|RefusedMove { place, refusal }| {
+            batch.moves.get(*place).is_some_and(|one| self.explains(refusal, &one.reader, floor))
+        })
     }
 }
 

@@ -211,6 +211,9 @@ impl Checker {
             let event = Event { at: logged.at, user: owner.user.clone(), change };
             self.events.push(index, event);
         }
+        for event in self.oracle.read_events.drain(..) {
+            self.events.push(index, event);
+        }
         // An operation that earlier operations made invalid has no effect, and is answered `aborted`.
         let effect = outcome != Outcome::Aborted;
         write.effect = effect.then_some((index, outcome));
@@ -378,6 +381,7 @@ impl Checker {
                 Refusal::Unauthenticated
                     if matches!(action, Action::ChangeUser(_) | Action::SetAccountAttribute(_))
                         && !oracle.access.has_account(&caller.user, floor) => {}
+                Refusal::Moves(refused) => justified(oracle.access.explains_moves(refused, action, floor))?,
                 Refusal::MembersFixed => justified(changed_members(action).is_some_and(ChannelName::is_direct))?,
                 Refusal::NotAuthor(_)
                 | Refusal::MessageDeleted(_)

@@ -249,4 +249,16 @@ draws! { d;
     CreateGrant { token: d.hash().into(), consent: d.consent()?.into() },
     ChangeGrant { id: d.id_of(Kind::CreateGrant)?, terms: d.terms().into() },
     RecordActivity { id: d.id_of(Kind::CreateGrant)?, user: d.owner().into(), added: d.list(Dice::activity).into() },
+    StorePositions = {
+        d.message()?;
+        let moves = d.list(|d| chat::PositionMove {
+            reader: chat::Caller {
+                user: d.user(),
+                proof: d.or_odd(chat::Proof::Gateway, &[chat::Proof::Claimed, chat::Proof::Token(d.hash())]),
+            },
+            channel: d.channel(),
+            id: d.message().unwrap_or_default(),
+        });
+        chat::StorePositions { moves }
+    },
 }

@@ -9,6 +9,7 @@ mod answers;
 pub mod draw;
 mod inbox;
 mod later;
+mod positions;
 mod query;
 
 use super::access::{Access, holds, value_at};
@@ -16,11 +17,11 @@ use super::uploads::Uploads;
 use lockstep_chat::{
     AccountChange, Action, AddMember, AddMemberAsOperator, AddUser, ChangeChannel, ChangeStar, ChangeUser, Channel,
     ChannelAttribute, ChannelChange, ChannelName, CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, ExpireAt,
-    Extras, ExtrasEdit, Feature, File, KnownEdit, MarkRead, Message, Note, OpenConversation, Outcome, Post, PostPart,
-    React, Reaction, Refusal, RemoveChannel, RemoveMember, RichEdit, RichPost, SetAccountAttribute,
-    SetChannelAttribute, SetClosed, Star, Text, Unstar, UserName,
+    Extras, ExtrasEdit, Feature, File, KnownEdit, Message, Note, OpenConversation, Outcome, Post, PostPart, React,
+    Reaction, Refusal, RemoveChannel, RemoveMember, RichEdit, RichPost, SetAccountAttribute, SetChannelAttribute,
+    SetClosed, Star, Text, Unstar, UserName,
 };
-use lockstep_protocol::feed::Change;
+use lockstep_protocol::feed::{Change, Event};
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::{LoggedOperation, Operation};
 use std::collections::{BTreeMap, BTreeSet};
@@ -177,12 +178,16 @@ pub struct Oracle {
     pub(super) change: Option<Change>,
     /// The event that follows it, if an answer has marked its item.
     pub(super) second_change: Option<Change>,
+    /// The events of the read positions that the last operation has moved.
+    pub(super) read_events: Vec<Event>,
     pub(super) later: later::Later,
     pub(super) access: Access,
     pub(super) uploads: Uploads,
     pub(super) inboxes: inbox::Inboxes,
     /// How far users have read conversations.
     reads: BTreeMap<(UserName, ChannelName), Vec<(Index, Timestamp)>>,
+    /// The revisions of the current positions.
+    revisions: BTreeMap<(UserName, ChannelName), Timestamp>,
     /// The direct conversations that users have closed and not reopened themselves.
     closed: BTreeSet<(UserName, ChannelName)>,
 }
@@ -241,6 +246,7 @@ impl Oracle {
             Action::AddPart(added) => done_if(self.uploads.add(index, user, added, &self.access)),
             Action::SealFile(seal) => done_if(self.uploads.seal(index, user, seal, &self.access)),
             Action::MarkRead(read) => Some(self.mark_read(index, logged, read)),
+            Action::StorePositions(batch) => Some(self.store_positions((index, logged.at), batch)),
             Action::ChangeChannel(change) => Some(self.change_channel(index, logged, change)),
             Action::SetChannelAttribute(set) => done_if(self.set_channel_attribute(index, logged.at, user, set)),
             Action::SetAccountAttribute(set) => done_if(self.set_account_attribute(index, set)),
@@ -360,21 +366,6 @@ impl Oracle {
         self.has_channel(channel, at)
             && self.access.sees(channel, user, at)
             && !self.access.details(channel, at).is_archived
-    }
-
-    fn mark_read(&mut self, index: Index, logged: &LoggedOperation, MarkRead { channel, id }: &MarkRead) -> Outcome {
-        let reader = &logged.operation.owner.user;
-        if !self.has_channel(channel, index) || !self.access.sees(channel, reader, index) {
-            return Outcome::Aborted;
-        }
-        let id = if self.inboxes.since.is_some() { id.min(&logged.at) } else { id };
-        let reads = self.reads.entry((reader.clone(), channel.clone())).or_default();
-        if reads.last().is_none_or(|(_, known)| known != id) {
-            reads.push((index, *id));
-            let (channel, reader) = (channel.clone(), reader.clone());
-            self.change = Some(Change::ConversationRead { channel, reader, id: *id });
-        }
-        Outcome::Done(logged.at)
     }
 
     fn open(&mut self, index: Index, logged: &LoggedOperation, open: &OpenConversation) -> Option<Outcome> {

@@ -236,6 +236,7 @@ impl Things {
         for (name, field) in json.as_object_mut().into_iter().flatten() {
             match name.as_str() {
                 "members" | "people" => *field = json!([self.user]),
+                "positions" => *field = json!([{ "channel": self.channel, "read": self.message }]),
                 "ids" | "messages" => *field = json!([self.message]),
                 _ => self.value(route, name).into_iter().for_each(|value| *field = json!(value)),
             }

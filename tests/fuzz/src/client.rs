@@ -12,12 +12,16 @@ use futures_util::future::{BoxFuture, LocalBoxFuture, ready};
 use lockstep::gateway::site;
 use lockstep::settings::{Role, Settings};
 use lockstep_actors::gateway::{ClientRequest, ClusterReport, GatewayHandle};
+use lockstep_chat::{
+    Action, Channel, ChannelName, CreateChannel, File, FileInfo, FileName, Found, Message, MimeType, OpenConversation,
+    Outcome, PiecePlace, Query, ReadFile, ReadHistory, ReadMessage, ReadReplies, ReadSearch, ReadStars, ReadStarsOf,
+    ReadWithoutHiddenReplies, RemoveChannel, Text, Token, TokenKind, UserName,
+};
 use lockstep_gateway::error::PROBLEM_JSON;
 use lockstep_gateway::server::dispatch::configure;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
-use lockstep_chat::{Action, Channel, ChannelName, CreateChannel, File, FileInfo, FileName, Found, Message, MimeType, OpenConversation, Outcome, PiecePlace, Query, ReadFile, ReadHistory, ReadMessage, ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadWithoutHiddenReplies, RemoveChannel, Text, Token, TokenKind, UserName};
 use lockstep_protocol::operation::{Answer, OperationError, Receipt};
 use lockstep_protocol::packed::Packed;
 use lockstep_protocol::page::Messages;
@@ -104,6 +108,7 @@ fn outcome(user: &UserName, action: &Action) -> Outcome {
                 Outcome::Message(message),
                 Outcome::Done(NEWEST),
                 Outcome::Imported(1),
+                Outcome::Moves(Default::default()),
             ];
             all.into_iter().find(|outcome| action.accepts(outcome)).expect("every operation has one of these outcomes")
         }

@@ -1,10 +1,10 @@
 //! Requests of which one step fails in the cluster: the client learns the true reason, and can retry.
 
-use super::fake::{Fake, ID, READ_RECEIPT, RECEIPT, Server, channel_name, operation, stored_channel};
+use super::fake::{Fake, ID, READ_RECEIPT, RECEIPT, Server, operation, stored_channel};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    Channel, ChannelName, Conversation, Details, Found, Label, MarkRead, Outcome, Proof, ReadMessage, ReadTokens,
-    Refusal, Token, TokenKind, UserName,
+    Channel, ChannelName, Conversation, Details, Found, Label, Outcome, ReadMessage, ReadTokens, Refusal, Token,
+    TokenKind, UserName,
 };
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::tokens::SessionLimits;
@@ -80,20 +80,6 @@ async fn a_slack_post_to_a_title_reports_an_outage_as_temporary() {
     let headers = [JSON, ("Authorization", "Bearer lst_1")];
     let reply = server.send("POST", "/api/chat.postMessage", &headers, br#"{"channel": "plans", "text": "hi"}"#).await;
     assert_eq!(reply.body["error"], "service_unavailable", "{reply:?}");
-}
-
-/// All tasks share one thread, and the fake answers at once. So both writes are done when the first caller wakes.
-#[actix_rt::test]
-async fn a_read_position_is_written_although_the_one_before_it_failed() {
-    let fake = Arc::new(Fake::default());
-    let answers = [Answer::Failed(OperationError::Overloaded), Answer::Written(Outcome::Done(ID), RECEIPT)];
-    fake.answers.lock().expect("answers").extend(answers);
-    let service = ClientService::new(fake.clone(), SESSIONS);
-    let mark = |id| service.mark_read((ada(), Proof::Claimed), channel_name(), id);
-    let (first, queued) = futures_util::future::join(mark(Timestamp(1)), mark(ID)).await;
-    assert!(first.is_err() && queued.is_ok());
-    let last = fake.calls.lock().expect("calls").pop().expect("a write");
-    assert_eq!(operation(&last).action, MarkRead { channel: channel_name(), id: ID }.into());
 }
 
 /// In a cluster that counts as closed, the gateway allows edits regardless of `channels.edit`.

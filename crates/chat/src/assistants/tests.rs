@@ -56,6 +56,18 @@ fn an_assistant_reads_only_its_conversations_and_only_by_listed_reads() {
 }
 
 #[test]
+fn an_assistant_moves_positions_only_within_its_grant() {
+    let (mut cluster, id, _) = granted(true);
+    cluster.upgrade(12);
+    let reader = Caller { user: user("bob"), proof: Proof::Token(token(ASSISTANT)) };
+    let moves = ["general", "secret"].map(|name| PositionMove { reader: reader.clone(), channel: channel(name), id });
+
+    let outside = RefusedMove { place: 1, refusal: Box::new(Refusal::ChannelNotFound(channel("secret"))) };
+    let stored = cluster.try_it("operator", Proof::Operator, StorePositions { moves: moves.to_vec() });
+    assert_eq!(stored, refused(Refusal::Moves(vec![outside])));
+}
+
+#[test]
 fn an_assistant_writes_only_with_its_mark_and_within_its_terms() {
     let (mut cluster, id, [seen, hidden]) = granted(false);
     assert_eq!(write(&mut cluster, marked("general", None)), Some(Refusal::TokenTooWeak));

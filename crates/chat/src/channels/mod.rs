@@ -6,6 +6,7 @@ pub mod closing;
 pub mod conversations;
 pub mod memberships;
 pub mod ops;
+pub mod positions;
 pub mod reads;
 pub mod renames;
 

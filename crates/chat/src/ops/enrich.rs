@@ -1,4 +1,4 @@
-//! Adds to an operation what only the primary can log: whom its text mentions, and the time.
+//! Adds to an operation what only the primary can log: whom its text mentions, and the time. It also drops proofs.
 
 use crate::inbox::mentions::Called;
 use crate::ops::{Action, FinishMessage, PostPart, RichEdit, RichPost};
@@ -37,6 +37,8 @@ impl Action {
         let called = if Feature::Inbox.is_in(version) { called } else { Called::by(self.calling_text(), version) };
         if let Self::FinishMessage(FinishMessage { last, .. }) = self {
             last.called.clone_from(&called);
+        } else if let Self::StorePositions(positions) = self {
+            positions.drop_proofs();
         }
 
         if let Self::Post(post) = self

@@ -339,6 +339,7 @@ operations! {
     CreateGrant since 11,
     ChangeGrant since 11,
     RecordActivity since 11,
+    StorePositions since 12,
 }
 
 impl Action {

@@ -14,6 +14,7 @@ use crate::types::model::{Channel, Message};
 use crate::types::names::UserName;
 use crate::types::notes::Note;
 use crate::types::time::Timestamp;
+use crate::unread::ops::StoredMoves;
 use serde::{Deserialize, Serialize};
 use std::fmt::Debug;
 
@@ -35,6 +36,8 @@ pub enum Outcome {
     Done(Timestamp),
     /// The number of newly imported messages. The others existed already.
     Imported(u32),
+    /// From cluster version 12 on.
+    Moves(StoredMoves),
 }
 
 impl Outcome {
@@ -54,7 +57,7 @@ impl Outcome {
         match self {
             Self::Message(message) | Self::FirstMessage(message) => Some(message),
             Self::WithNotes(outcome, _) => outcome.message(),
-            Self::Channel { .. } | Self::Aborted | Self::Done(_) | Self::Imported(_) => None,
+            Self::Channel { .. } | Self::Aborted | Self::Done(_) | Self::Imported(_) | Self::Moves(_) => None,
         }
     }
 
@@ -128,6 +131,18 @@ impl Output for ChangedMessage {
 
     fn decode(outcome: Outcome) -> Option<WrittenMessage> {
         WrittenMessage::decode(outcome)
+    }
+}
+
+impl Output for StoredMoves {
+    type Answer = Self;
+
+    fn into_outcome(self, _: &Overlay<'_>) -> Result<Outcome> {
+        Ok(Outcome::Moves(self))
+    }
+
+    fn decode(outcome: Outcome) -> Option<Self> {
+        if let Outcome::Moves(stored) = outcome { Some(stored) } else { None }
     }
 }
 

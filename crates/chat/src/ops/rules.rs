@@ -92,7 +92,7 @@ fn check_account(action: &Action, store: &Overlay<'_>, user: &UserName) -> Resul
             MoveFile Timed SetReach FireTimer AddGroup ChangeGroup FollowClaim ChangePeople UnblockUser ImportGuests
             ScheduleMessage ChangeScheduled ReturnScheduled SetReminder SaveDraft SaveSidebar ChangeEmoji NoteKeywords
             AddPreview RemovePreview MarkThreadUnread SteerCall SetRing AddPiece FinishMessage StopMessage CreateGrant
-            ChangeGrant RecordActivity
+            ChangeGrant RecordActivity StorePositions
         } => Ok(()),
     }
 }

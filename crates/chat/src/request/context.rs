@@ -52,8 +52,13 @@ impl Context<'_, '_, '_> {
 
     /// Emits an event for clients.
     pub(crate) fn emit(&mut self, change: Change) {
+        self.emit_by(self.user, change);
+    }
+
+    /// For an operation that acts for several users.
+    pub(crate) fn emit_by(&mut self, user: &UserName, change: Change) {
         if self.has(Feature::Events) {
-            self.events.push(Event { at: self.at, user: self.user.clone(), change });
+            self.events.push(Event { at: self.at, user: user.clone(), change });
         }
     }
 

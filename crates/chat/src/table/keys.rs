@@ -36,7 +36,7 @@
 //! | `A` channel, first id, id | a reply in the thread of the first message: its author, or nothing (`inbox/follows.rs`) |
 //! | `H` channel, id | for a hidden reply, the oldest reply of its run (`threads`) |
 //! | `B` channel, id | the newest reply of the run that begins with this id |
-//! | `L` user, channel | the last message of the conversation that the user has read |
+//! | `L` user, channel | the last message of the conversation that the user has read, and a revision (`channels/positions.rs`) |
 //! | `M` user, channel, id | the message mentions the user: one byte, or nothing before cluster version 10 |
 //! | `N` | the inbox: `inbox/keys.rs` |
 //! | `S` `j`, job | its lease and progress; `S` `w`, job, user, device is a receiver that waits (`jobs`) |
@@ -87,6 +87,7 @@
 //! | `G` `reach`, user | the user's `Reach`, unless it is the whole team (`request/reach.rs`) |
 //! | `G` `k`, user, id | the user who has made this token of another account |
 //! | `G` `group` | groups and their members: `groups/mod.rs` |
+//! | `G` `mention`, channel | no later message mentions a group; all direct conversations share the empty name |
 //! | `G` `listed` | the people of the company's directory: `provisioning/mod.rs` |
 //! | `G` `forward`, id | the copy that this message forwards (`messages/forwards.rs`) |
 //! | `G` `preview`, id | the picture of the message's link preview; under `G` `previews`: the team has them on |
@@ -483,6 +484,8 @@ pub(crate) fn channel_of_user_star(key: &[u8]) -> Result<ChannelName> {
 
 /// The last timestamp before cluster version 10. The crate `protocol` writes it at the upgrade.
 pub const LAST_OF_VERSION_9: &[u8] = b"gt";
+/// The same before cluster version 12.
+pub const LAST_OF_VERSION_11: &[u8] = b"gu";
 /// Present if the cluster is closed.
 pub(crate) const CLOSED: &[u8] = b"y";
 /// The number of the newest entry of the audit trail.
@@ -509,6 +512,11 @@ pub(crate) fn all_mentions(user: &UserName) -> KeyRange {
 
 pub(crate) fn channel_of_mention(key: &[u8]) -> Result<ChannelName> {
     name_of(&key[..key.len().saturating_sub(ID_BYTES)], 1, ChannelName::new)
+}
+
+/// Direct conversations are many, and rarely mention a group. One key for all of them stays in the engine's cache.
+pub(crate) fn last_group_mention(channel: &ChannelName) -> Vec<u8> {
+    compose(b'G', &["mention", if channel.is_direct() { "" } else { channel.as_str() }], None)
 }
 
 /// How far a user has read a conversation.

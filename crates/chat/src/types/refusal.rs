@@ -4,6 +4,7 @@ use crate::types::agents::AgentRefusal;
 use crate::types::calls::CallRefusal;
 use crate::types::model::STARS_MAX;
 use crate::types::names::{ChannelName, Emoji, Label, UserName};
+use crate::types::nesting::wrapped;
 use crate::types::people::PeopleRefusal;
 use crate::types::sign_in::SignInRefusal;
 use crate::types::time::Timestamp;
@@ -151,6 +152,17 @@ pub enum Refusal {
     Call(CallRefusal),
     #[error("{0}")]
     Agent(AgentRefusal),
+    /// Only a gateway gets this, for `StorePositions`. Ascending by place.
+    #[error("some readers may not move these read positions; send the other positions again")]
+    Moves(Vec<RefusedMove>),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RefusedMove {
+    /// In `StorePositions::moves`.
+    pub place: usize,
+    #[serde(deserialize_with = "wrapped")]
+    pub refusal: Box<Refusal>,
 }
 
 /// A list that is full. Sent between processes: add new variants at the end.
@@ -213,7 +225,7 @@ impl Refusal {
             Self::JoinLinkEnded => "dead_link",
             Self::LastAdmin(_) => "last_admin",
             Self::TooManyTokens => "too_many_tokens",
-            Self::TooManyNames => "invalid_argument",
+            Self::TooManyNames | Self::Moves(_) => "invalid_argument",
             Self::ChannelArchived(_) => "channel_archived",
             Self::ClusterOpen => "cluster_open",
             Self::MembersFixed => "members_fixed",

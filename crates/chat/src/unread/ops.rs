@@ -1,7 +1,12 @@
 //! Record how far a user has read a conversation.
 
-use crate::channels::conversations;
-use crate::channels::require_granted;
+mod batch;
+
+pub use crate::channels::positions::StoredPosition;
+pub use crate::types::refusal::RefusedMove;
+pub use batch::{MOVES_MAX, MoveResult, PositionMove, StorePositions, StoredMoves};
+
+use crate::channels::{conversations, positions, require_granted};
 use crate::inbox::{group_mentions, mentions};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, channel_request};
@@ -9,9 +14,8 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
 use crate::request::reach::Reader;
 use crate::request::right::Right;
 use crate::table::failure::Failure;
-use crate::table::keys;
 use crate::table::kv::Result;
-use crate::table::overlay::{Overlay, encode};
+use crate::table::overlay::Overlay;
 use crate::types::events::Change;
 use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
@@ -54,22 +58,36 @@ impl Operation for MarkRead {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        // A position in the future would hide later messages from the inbox.
-        let id = &if context.has(Feature::Inbox) { self.id.min(context.at) } else { self.id };
-        let channel = &self.channel;
         self.validate(context.store, context.user)?;
-        let key = keys::read_position(context.user, channel);
-        let before = context.store.read(&key)?;
-        if before != Some(*id) {
-            if context.has(Feature::Inbox) {
-                mentions::keep_old_replies(context.store, (context.user, channel), (before, *id))?;
-            }
-            if context.has(Feature::People) {
-                group_mentions::follow_passed_replies(context.store, (context.user, channel), (before, *id))?;
-            }
-            context.store.put(key, encode(id));
-            context.emit(Change::ConversationRead { channel: channel.clone(), reader: context.user.clone(), id: *id });
-        }
+        move_position(context, context.user, &self.channel, self.id)?;
         Ok(context.done())
     }
 }
+
+/// An unchanged position keeps its revision, and emits nothing. Checks no access.
+fn move_position(
+    context: &mut Context<'_, '_, '_>,
+    reader: &UserName,
+    channel: &ChannelName,
+    id: Timestamp,
+) -> Result<StoredPosition> {
+    // A position in the future would hide later messages from the inbox.
+    let id = if context.has(Feature::Inbox) { id.min(context.at) } else { id };
+    let before = match positions::of(context.store, reader, channel)? {
+        Some(stored) if stored.id == id => return Ok(stored),
+        stored => stored.map(|stored| stored.id),
+    };
+
+    if context.has(Feature::Inbox) {
+        mentions::keep_old_replies(context.store, (reader, channel), (before, id))?;
+    }
+    if context.has(Feature::People) && group_mentions::may_exist_after(context.store, channel, before)? {
+        group_mentions::follow_passed_replies(context.store, (reader, channel), (before, id))?;
+    }
+
+    context.emit_by(reader, Change::ConversationRead { channel: channel.clone(), reader: reader.clone(), id });
+    Ok(positions::put(context, reader, channel, id))
+}
+
+#[cfg(test)]
+mod tests;

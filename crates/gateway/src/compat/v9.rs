@@ -7,9 +7,9 @@ use crate::error::{ApiError, Failure};
 use crate::events::Shared;
 use crate::service::ClientService;
 use lockstep_chat::{
-    AccountAttribute, AccountKind, By, Caller, ChannelKey, ChannelName, ListedConversation, ReadApps, ReadChannelKey,
-    ReadClosings, ReadJoined, ReadJoinedPage, ReadMemberships, ReadReferences, ReadSignIn, ReadThumbnail,
-    SetAccountAttribute, SignInState, UserName, Visibility,
+    AccountAttribute, AccountKind, By, Caller, ChannelKey, ChannelName, CheckWriter, ListedConversation, ReadAccess,
+    ReadApps, ReadChannelKey, ReadClosings, ReadJoined, ReadJoinedPage, ReadMemberships, ReadReferences, ReadSignIn,
+    ReadThumbnail, SetAccountAttribute, SignInState, UserName, Visibility,
 };
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::Receipt;
@@ -27,6 +27,15 @@ impl ClientService {
 
         let all = By { caller: page.caller, read: ReadJoined { user: page.read.user.clone() } };
         self.fetch(all).await?.with_receipt().map(|(all, receipt)| (page.read.select(all), receipt))
+    }
+
+    /// Fails unless the caller may write. Version 9 can check only that the caller may read.
+    pub(crate) async fn require_writer(&self, caller: &Caller) -> Result<(), Failure> {
+        let read = CheckWriter { channel: ChannelName::accounts() };
+        if if_supported(self.read(By { caller: caller.clone(), read }).await)?.is_none() {
+            self.read(By { caller: caller.clone(), read: ReadAccess }).await?;
+        }
+        Ok(())
     }
 
     /// Version 9 has only passwords.

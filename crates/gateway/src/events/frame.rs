@@ -63,6 +63,9 @@ pub struct EventJson<'a> {
     /// The last message that the user has read.
     #[serde(skip_serializing_if = "Option::is_none")]
     read: Option<Id>,
+    /// The revision of `read`. Of two positions in one conversation, the one with the higher revision is the newer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    read_revision: Option<Id>,
     /// The user whose display name or attribute changed.
     #[serde(skip_serializing_if = "Option::is_none")]
     account: Option<NameJson<'a>>,
@@ -178,6 +181,7 @@ impl Encoded {
                 Change::ConversationRead { id, .. } => Some(Id(*id)),
                 _ => None,
             },
+            read_revision: matches!(change, Change::ConversationRead { .. }).then_some(Id(feed_event.event.at)),
             account: profile.as_ref().map(|Profile { account, attributes }| NameJson {
                 handle: account.user.as_str(),
                 display_name: account.display_name.as_ref().map(Label::as_str),

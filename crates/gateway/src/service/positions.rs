@@ -1,128 +1,165 @@
-//! Read positions: how far users have read their conversations. Web pages report them often, so the gateway writes a
-//! caller's positions at most every 10 s. Unwritten positions are lost if the gateway dies or stops.
+//! Read positions: how far users have read their conversations. One task writes those of all readers, one batch at a time.
+//!
+//! A queued position is written even if its caller has gone. It is lost if the gateway dies or stops, or if its write fails.
+//!
+//! Not here: the choice of the next batch (`queue.rs`).
+
+mod queue;
+
+pub use queue::QUEUED_MAX;
 
 use crate::error::Failure;
-use crate::parse::names;
-use crate::service::ClientService;
-use futures_util::{FutureExt, StreamExt, stream};
-use lockstep_chat::{By, Caller, ChannelName, MarkRead, Proof, ReadAccess, UserName};
+use crate::service::{BROKEN_PEER, ClientService};
+use lockstep_chat::{
+    Caller, ChannelName, MoveResult, PositionMove, Refusal, RefusedMove, StorePositions, StoredPosition,
+};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
 use lockstep_protocol::walls::lock;
-use std::collections::{BTreeMap, HashMap};
-use std::sync::{Arc, Mutex, MutexGuard};
+use queue::{Next, Queue};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use tokio::sync::oneshot;
-use tokio::time::sleep;
+use tokio::sync::{Notify, oneshot};
+use tokio::time::{Instant, sleep_until, timeout, timeout_at};
 
-/// The pause between two rounds of writes of one caller. A round has one write for each queued channel.
-const PAUSE: Duration = Duration::from_secs(10);
-/// The most channels with a queued position of one caller.
-const QUEUED_MAX: usize = 1_000;
-const WRITES_AT_ONCE: usize = 16;
+/// Without a primary, each batch ahead takes the whole `gateway.request_timeout_ms`.
+const WAIT_MAX: Duration = Duration::from_secs(60);
 
-/// A user, with the proof of the name.
-type Reader = (UserName, Proof);
+/// The result of one move.
+pub(crate) type Moved = Result<StoredPosition, Failure>;
 
-/// The queued positions of each reader that has written recently.
+/// The results of one reader's write, sorted by the conversation.
+#[derive(Clone)]
+pub struct Results(Arc<[(ChannelName, Moved)]>);
+
+impl Results {
+    pub fn of(&self, channel: &ChannelName) -> Result<StoredPosition, Failure> {
+        let place = self.0.binary_search_by(|(known, _)| known.cmp(channel)).map_err(|_| BROKEN_PEER)?;
+        self.0[place].1.clone()
+    }
+}
+
+/// Clones share the state.
 #[derive(Clone, Default)]
-pub struct Positions(Arc<Mutex<HashMap<Reader, BTreeMap<ChannelName, Timestamp>>>>);
-
-impl Positions {
-    fn all(&self) -> MutexGuard<'_, HashMap<Reader, BTreeMap<ChannelName, Timestamp>>> {
-        lock(&self.0)
-    }
-
-    /// The number of queued positions. None if the reader has not written recently.
-    fn queued(&self, reader: &Reader) -> Option<usize> {
-        self.all().get(reader).map(BTreeMap::len)
-    }
-
-    /// Queues the position if the reader has written recently. Returns whether it was queued.
-    fn keep(&self, reader: &Reader, channel: &ChannelName, id: Timestamp) -> bool {
-        let mut all = self.all();
-        let Some(waiting) = all.get_mut(reader) else {
-            all.insert(reader.clone(), BTreeMap::new());
-            return false;
-        };
-        waiting.insert(channel.clone(), id);
-        true
-    }
-
-    /// Takes the queued positions. If there are none, the reader's next position is written at once.
-    fn take(&self, reader: &Reader) -> Option<BTreeMap<ChannelName, Timestamp>> {
-        let mut all = self.all();
-        let waiting = std::mem::take(all.get_mut(reader)?);
-        if waiting.is_empty() {
-            all.remove(reader);
-            return None;
-        }
-        Some(waiting)
-    }
+pub struct Positions {
+    queue: Arc<Mutex<Queue>>,
+    bell: Arc<Notify>,
 }
 
 impl ClientService {
-    /// Stores a read position now, or queues it for the next write. A queued position is refused only for its
-    /// caller, not for its channel. Needs an actix thread.
-    pub async fn mark_read(&self, reader: Reader, channel: ChannelName, id: Timestamp) -> Result<(), Failure> {
-        self.batcher.wait(&reader.0).await;
-        match self.positions.queued(&reader) {
-            Some(QUEUED_MAX..) => return Err(Failure::Operation(OperationError::Overloaded)),
-            // The caller's token may have been revoked since the last write.
-            Some(_) => {
-                let caller = Caller { user: reader.0.clone(), proof: reader.1 };
-                self.read(By { caller, read: ReadAccess }).await?;
-            }
-            None => {}
-        }
-        if self.positions.keep(&reader, &channel, id) {
-            return Ok(());
-        }
-        let service = self.clone();
-        let (sender, receiver) = oneshot::channel();
-        // The task continues if the client disconnects. It sleeps most of the time, so its writes are boxed.
-        actix_rt::spawn(async move {
-            let stored = Box::pin(service.store_position(&reader, channel, id)).await;
-            let is_stored = stored.is_ok();
-            let _ = sender.send(stored);
-            if is_stored {
-                sleep(PAUSE).await;
-            }
-            while let Some(waiting) = service.positions.take(&reader) {
-                service.batcher.wait(&reader.0).await;
-                // The browser has a copy of a position that fails.
-                let store = |(channel, id)| service.store_position(&reader, channel, id).map(drop);
-                stream::iter(waiting).for_each_concurrent(WRITES_AT_ONCE, store).await;
-                sleep(PAUSE).await;
-            }
-        });
-        receiver.await.unwrap_or(Err(Failure::Internal("a read position was not stored")))
+    /// Answers after the write, which may wait for the end of the reader's pause. Needs an actix thread.
+    pub async fn store_positions(
+        &self,
+        reader: Caller,
+        moves: BTreeMap<ChannelName, Timestamp>,
+    ) -> Result<Results, Failure> {
+        await_write(self.queue_positions(reader, moves)?).await
     }
 
-    async fn store_position(&self, reader: &Reader, channel: ChannelName, id: Timestamp) -> Result<(), Failure> {
-        let (user, proof) = reader;
-        let owner = names::scoped_key(user.clone(), None);
-        let owner = owner.map_err(|_| Failure::Operation(OperationError::Aborted))?;
-        self.write(owner, *proof, MarkRead { channel, id }).await.map(|_| ())
+    /// Like `store_positions`, but does not wait during a pause. Such a position is refused only for its caller, not for
+    /// its channel.
+    pub async fn mark_read(&self, reader: Caller, channel: ChannelName, id: Timestamp) -> Result<(), Failure> {
+        let moves = BTreeMap::from([(channel.clone(), id)]);
+        let must_wait = lock(&self.positions.queue).has(&reader);
+        if !must_wait {
+            return self.store_positions(reader, moves).await?.of(&channel).map(drop);
+        }
+
+        // The caller's token may have been revoked since the last write.
+        self.batcher.wait(&reader.user).await;
+        self.require_writer(&reader).await?;
+        self.queue_positions(reader, moves).map(drop)
+    }
+
+    fn queue_positions(
+        &self,
+        reader: Caller,
+        moves: BTreeMap<ChannelName, Timestamp>,
+    ) -> Result<oneshot::Receiver<Results>, Failure> {
+        let mut queue = lock(&self.positions.queue);
+        let results = queue.add(reader, moves).ok_or(Failure::Operation(OperationError::Overloaded))?;
+
+        if queue.claim_writer() {
+            actix_rt::spawn(self.clone().write_queued_positions());
+        } else {
+            self.positions.bell.notify_one();
+        }
+        Ok(results)
+    }
+
+    async fn write_queued_positions(self) {
+        loop {
+            let next = lock(&self.positions.queue).next_step(Instant::now());
+            match next {
+                Next::Write(batch) => {
+                    let results = self.write_moves(&batch.moves).await;
+                    let rests_until = batch.rests_until;
+                    lock(&self.positions.queue).finish(batch, results, Instant::now());
+                    sleep_until(rests_until).await;
+                }
+                Next::WaitUntil(end) => {
+                    let _ = timeout_at(end, self.positions.bell.notified()).await;
+                }
+                Next::Stop => return,
+            }
+        }
+    }
+
+    /// One result for each move. After a refusal of some moves, the others are sent again.
+    async fn write_moves(&self, moves: &[PositionMove]) -> Vec<Moved> {
+        let mut results: Vec<Moved> = vec![Err(BROKEN_PEER); moves.len()];
+        let mut open = Vec::from_iter(0..moves.len());
+        while !open.is_empty() {
+            let sent = Vec::from_iter(open.iter().map(|place| &moves[*place]));
+            let tried = match self.write_moves_of_any_version(&sent).await {
+                Ok(written) => written.into_iter().map(Some).collect(),
+                Err(failure) => results_of_failure(&failure, sent.len()),
+            };
+
+            for (place, result) in std::mem::take(&mut open).into_iter().zip(tried) {
+                match result {
+                    Some(result) => results[place] = result,
+                    None => open.push(place),
+                }
+            }
+        }
+
+        if results.iter().any(|result| result.as_ref().is_err_and(Failure::is_unauthenticated)) {
+            self.learn_closed().await; // The cluster may just have been closed.
+        }
+        results
+    }
+
+    pub(crate) async fn write_moves_together(&self, moves: &[&PositionMove]) -> Result<Vec<Moved>, Failure> {
+        let stored = self.write_as_operator(StorePositions { moves: moves.iter().copied().cloned().collect() }).await?;
+        let results = moves.iter().enumerate().map(|(place, one)| match stored.result_of(place, one.id) {
+            MoveResult::Stored(position) => Ok(position),
+            MoveResult::ChannelNotFound => {
+                Err(Failure::Operation(Refusal::ChannelNotFound(one.channel.clone()).into()))
+            }
+        });
+        Ok(results.collect())
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+async fn await_write(results: oneshot::Receiver<Results>) -> Result<Results, Failure> {
+    let answered = timeout(WAIT_MAX, results).await.ok().and_then(Result::ok);
+    answered.ok_or(Failure::Operation(OperationError::OutcomeUnknown))
+}
 
-    #[test]
-    fn the_last_position_of_each_conversation_waits_for_the_next_write() {
-        let positions = Positions::default();
-        let channel = |name: &str| ChannelName::new(name).expect("a name");
-        let ada = (UserName::new("ada").expect("a name"), Proof::Claimed);
-        assert!(!positions.keep(&ada, &channel("a"), Timestamp(1)), "the first one is written at once");
-        for (name, id) in [("a", 2), ("b", 3), ("a", 4)] {
-            assert!(positions.keep(&ada, &channel(name), Timestamp(id)));
-        }
-        let waiting = BTreeMap::from([(channel("a"), Timestamp(4)), (channel("b"), Timestamp(3))]);
-        assert_eq!(positions.take(&ada), Some(waiting));
-        assert_eq!(positions.take(&ada), None);
-        assert!(!positions.keep(&ada, &channel("a"), Timestamp(5)), "after a pause without any");
+/// `None` for a move that can be sent again. At least one gets a result, also from a faulty peer.
+fn results_of_failure(failure: &Failure, count: usize) -> Vec<Option<Moved>> {
+    let Failure::Operation(OperationError::Refused(Refusal::Moves(refused))) = failure else {
+        return vec![Some(Err(failure.clone())); count];
+    };
+    if refused.is_empty() || refused.iter().any(|one| one.place >= count) {
+        return vec![Some(Err(BROKEN_PEER)); count];
     }
+
+    let mut results = vec![None; count];
+    for RefusedMove { place, refusal } in refused {
+        results[*place] = Some(Err(Failure::Operation(Refusal::clone(refusal).into())));
+    }
+    results
 }

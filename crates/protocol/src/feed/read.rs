@@ -81,7 +81,9 @@ fn read_events<K: ReadKv>(
 ) -> Result<(Vec<FeedEvent>, Option<Position>), TableError> {
     let (mut found, mut is_all): (Vec<(Position, Event)>, bool) = (Vec::new(), true);
     let (mut passed, mut last_passed) = (0, None);
-    events::walk(kv, after.index, &mut |index, stored| {
+    // An entry can have thousands of read positions, so one that the reader has passed is not decoded again.
+    let first = if after.event.is_none() { after.index.next() } else { after.index };
+    events::walk(kv, first, &mut |index, stored| {
         if found.len() >= EVENTS_MAX || passed >= PASSED_MAX {
             is_all = false;
             return ControlFlow::Break(());

@@ -9,6 +9,7 @@
 //! | `g` | the entry after which all events are stored; from version 9 on |
 //! | `g` `s` | the number of shared entries: [`super::events`]; from version 10 on |
 //! | `g` `t` | the last timestamp before version 10 |
+//! | `g` `u` | the last timestamp before version 12 |
 //! | `k` digest of user and key | the first result of an idempotency key |
 //! | `n` voter, incarnation | a past or present voter: [`crate::member::Member`] |
 //! | `t` timestamp, digest | like `k`, for a key that is a UUID of version 7, with the time from that UUID |

@@ -8,7 +8,7 @@ use crate::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, WriteBatch};
 use crate::storage::sim_disk::SimDisk;
 use crate::storage::tests::{History, channel, owner, posting};
 use crate::store::{Hints, State, apply, digest, query, state, validate};
-use lockstep_chat::table::keys::compose;
+use lockstep_chat::table::keys::{LAST_OF_VERSION_11, compose};
 use lockstep_chat::table::kv::TableError;
 use lockstep_chat::table::overlay::encode;
 use lockstep_chat::{
@@ -504,6 +504,17 @@ fn s3_a_key_in_quotes_is_known_from_before_and_after_the_upgrade() {
     bench.run(20, vec![posting("ada", "new", "general", "hi")]);
     for (key, is_known) in [("\"old\"", true), ("\"new\"", true), ("new", true), ("\"other\"", false)] {
         assert_eq!(matches!(verdict(&bench, key), Verdict::Known(..)), is_known, "{key}");
+    }
+}
+
+#[test]
+fn only_the_upgrade_to_version_12_records_the_last_timestamp_of_version_11() {
+    let mut bench = Bench::new();
+    bench.run(10, vec![posting("ada", "a", "general", "hi")]);
+    for (version, expected) in [(11, None), (12, Some(encode(&Timestamp(10))))] {
+        bench.history.add(Batch::Upgrade(version));
+        bench.apply_last();
+        assert_eq!(bench.disk.get(Table::Store, LAST_OF_VERSION_11), Ok(expected));
     }
 }
 

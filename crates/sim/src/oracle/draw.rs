@@ -2,11 +2,11 @@
 
 use fastrand::Rng;
 use lockstep_chat::{
-    Action, AddPart, BeginFile, ChangeChannel, ChangeStar, ChannelAttribute, ChannelChange, ChannelName, CreateChannel,
-    DeleteMessage, EditMessage, Emoji, Expire, ExpireAt, Extras, ExtrasEdit, FileInfo, FileName, FollowThread,
-    KnownEdit, Level, Manifest, Mark, MarkItems, MarkRead, MarkThreadRead, MimeType, Packed, Post, PostPart, Purpose,
-    React, RemoveChannel, RichPost, SealFile, SetChannelAttribute, SetLevel, Star, TIMESTAMP_MAX, Text, Timestamp,
-    Unstar,
+    Action, AddPart, BeginFile, Caller, ChangeChannel, ChangeStar, ChannelAttribute, ChannelChange, ChannelName,
+    CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, ExpireAt, Extras, ExtrasEdit, FileInfo, FileName,
+    FollowThread, KnownEdit, Level, Manifest, Mark, MarkItems, MarkRead, MarkThreadRead, MimeType, Packed,
+    PositionMove, Post, PostPart, Proof, Purpose, React, RemoveChannel, RichPost, SealFile, SetChannelAttribute,
+    SetLevel, Star, StorePositions, TIMESTAMP_MAX, Text, Timestamp, Unstar, UserName,
 };
 
 /// The objects that a random operation may refer to.
@@ -87,8 +87,23 @@ impl Targets<'_> {
         let known = DRAWS.iter().filter(|(_, since, _)| *since <= version);
         let dice = rng.u8(0..known.clone().map(|(frequency, ..)| frequency).sum());
         let mut faces = known.flat_map(|(frequency, _, draw)| std::iter::repeat_n(draw, usize::from(*frequency)));
-        faces.nth(dice.into())?(rng, self)
+        match faces.nth(dice.into())?(rng, self)? {
+            Action::MarkRead(_) if version >= StorePositions::SINCE && rng.u8(0..4) > 0 => store_positions(rng, self),
+            action => Some(action),
+        }
     }
+}
+
+/// The moves may repeat a position, and may name a conversation that their reader cannot see.
+fn store_positions(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {
+    let mut moves = Vec::new();
+    for _ in 0..rng.u8(1..6) {
+        let user = UserName::new(["u0", "u1", "u2"][rng.usize(0..3)]).ok()?;
+        let id = if rng.u8(0..8) == 0 { TIMESTAMP_MAX } else { (targets.message)(rng) };
+        let channel = (targets.channel_of)(id).unwrap_or_else(|| targets.channel.clone());
+        moves.push(PositionMove { reader: Caller { user, proof: Proof::Gateway }, channel, id });
+    }
+    Some(StorePositions { moves }.into())
 }
 
 fn rich_post(rng: &mut Rng, targets: &Targets<'_>) -> Option<Action> {

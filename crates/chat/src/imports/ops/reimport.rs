@@ -4,7 +4,7 @@
 
 use crate::accounts::{self, Record, attributes, audit};
 use crate::channels;
-use crate::channels::{conversations, memberships, renames};
+use crate::channels::{conversations, memberships, positions, renames};
 use crate::imports::ops::{Imported, ImportedMessage, Origin};
 use crate::imports::records::{self, ImportProgress, ImportedArchive, ImportedPerson};
 use crate::imports::{require_imported, update};
@@ -367,7 +367,7 @@ impl Operation for MarkImportRead {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let channel = require_imported(context.store, &self.channel)?;
         for (reader, id) in self.moves(context.store)? {
-            context.store.put(keys::read_position(reader, &channel), encode(&id));
+            positions::put(context, reader, &channel, id);
             context.emit(Change::ConversationRead { channel: channel.clone(), reader: reader.clone(), id });
         }
         Ok(context.done())
