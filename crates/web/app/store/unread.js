@@ -1,47 +1,48 @@
 // Unread messages: how far each conversation is read, its newest message, and how many later ones mention the user.
-// A closed cluster stores the positions with a delay, so the browser keeps them, too.
+// A closed cluster stores the positions (`positions.js`). In an open one, the browser keeps them.
 
-import { ask, channelApi, fetchHere, getOrNull, isPassing, pauseAfter, userHeaders } from "../api/client.js";
+import { ANSWER_MS, ask, bodyOf, channelApi, fetchHere, getOrNull, userHeaders } from "../api/client.js";
 import { Table } from "../lib/signal.js";
 import { onOtherTab, read, write } from "./keep.js";
 import { readPage } from "./messages.js";
+import { Positions } from "./positions.js";
 import { isShared, me } from "./session.js";
+/** @import { Surroundings, Told } from "./positions.js" */
 
 /** @typedef {{ read?: string | null, newest?: string | null, mentions: number }} Unread */
 
 /** An id before all others. */
 export const NOTHING_READ = "0000000000.000000";
-const TELL_AFTER_MS = 1_000;
-/** The time for which the cluster's position may lag behind this browser's. */
-const DELAY_MS = 20_000;
-/** When any tab has last moved a position. */
-const LAST_MOVE = "read-at";
 
 /** @type {Table<Unread>} */
 export const unread = new Table();
-/** @type {Map<string, number>} */
-const movedAt = new Map();
-/** The conversations whose last move was "Mark as unread". @type {Set<string>} */
-const movedBack = new Set();
-/** The conversations whose position the cluster has not heard of yet. @type {Set<string>} */
-const untold = new Set();
+/** @type {Set<Surroundings["onStored"]>} */
+const listeners = new Set();
 
-/** The cluster's positions, or later ones. @type {Map<string, string>} */
-const stored = new Map();
+const ownName = () => `read:${me()}`;
+const ownPositions = () => read(ownName(), /** @type {Record<string, string>} */ ({}));
+const sharedName = () => `positions:${me()}`;
 
-/** Notes a position that the cluster has stored. Gives whether it may have moved back. @param {string} key @param {string} id */
-export function mayGoBack(key, id) {
-  const old = stored.get(key);
-  stored.set(key, id);
-  return old === undefined || id <= old;
-}
+const positions = new Positions({
+  put: (path, body, isLeaving) => (isLeaving ? putAndLeave(path, body) : ask("PUT", path, { body })).catch(() => null),
+  hasRoute: () => false,
+  loseRoute() {},
+  refresh() {},
+  load: () => read(sharedName(), {}),
+  save: (all) => write(sharedName(), all),
+  show: (key, id) => change(key, { read: id || null }),
+  onStored(key, mayBeBack) {
+    endMentionsIfRead(key);
+    for (const hear of [...listeners]) hear(key, mayBeBack);
+  },
+});
+
+/** The id of an event's time. @param {string} at */
+export const idAt = (at) => `${Math.floor(Date.parse(at) / 1000)}.${at.slice(-7, -1)}`;
 
 /** The id just before this one. @param {string} id */
 export const justBefore = (id) =>
   id.replace(/([1-9])([0.]*)$/, (_, digit, zeros) => digit - 1 + zeros.replaceAll("0", "9"));
-
-const keptName = () => `read:${me()}`;
-const keptPositions = () => Object.entries(read(keptName(), /** @type {Record<string, string>} */ ({})));
 
 /** @param {string} key @param {Partial<Unread>} fields */
 function change(key, fields) {
@@ -81,34 +82,26 @@ export async function findNewest(key) {
   }
 }
 
-/** @param {string} key */
-const address = (key) => `${channelApi(key)}/read?id=${unread.peek(key)?.read}`;
+/** This request outlives the page. @param {string} path @param {unknown} body */
+async function putAndLeave(path, body) {
+  const headers = userHeaders();
+  if (body) headers["Content-Type"] = "application/json";
 
-/** Stores the position in the browser at once, and in the cluster a little later. @param {string} key */
-function tell(key, failures = 0) {
-  if (!isShared() || untold.has(key)) return;
-  untold.add(key);
-  setTimeout(async () => {
-    untold.delete(key);
-    const answer = await ask("PUT", address(key)).catch(() => null);
-    if (!answer || isPassing(answer)) tell(key, failures + 1);
-  }, Math.max(TELL_AFTER_MS, pauseAfter(failures)));
-}
-
-/** @param {string} key @param {string} id */
-function put(key, id) {
-  if (unread.peek(key)?.read === id) return;
-  change(key, { read: id });
-  write(keptName(), Object.fromEntries([...keptPositions(), [key, id]]));
+  const signal = AbortSignal.timeout(ANSWER_MS);
+  const answer = await fetchHere(path, { method: "PUT", headers, body: JSON.stringify(body), keepalive: true, signal });
+  return { status: answer.status, body: bodyOf(answer.status, await answer.text()) };
 }
 
 /** @param {string} key @param {string} id */
 function moveRead(key, id) {
-  movedBack[id > (unread.peek(key)?.read ?? "") ? "delete" : "add"](key);
-  put(key, id);
-  movedAt.set(key, Date.now());
-  write(LAST_MOVE, Date.now());
-  tell(key);
+  if (isShared()) return positions.move(key, id);
+  change(key, { read: id });
+  write(ownName(), { ...ownPositions(), [key]: id });
+}
+
+/** @param {string} key */
+function endMentionsIfRead(key) {
+  if (!hasUnread(key)) change(key, { mentions: 0 });
 }
 
 /** Moves the position back. @param {string} key @param {string} id @param {number} mentions those behind it */
@@ -147,43 +140,62 @@ export async function passUnshown(key, id) {
   if (page?.messages.length && page.messages[0].id <= readUpTo(key)) markRead(key, id);
 }
 
-/** Takes the cluster's state. A later position of the browser counts only while it may be under way. @param {string} key @param {Unread} known */
-export function learnUnread(key, known) {
+/** Call it before a request for the user's conversations leaves. Gives the function that takes the answer. */
+export function expectUnread() {
+  const learnPositions = positions.expect();
+  return (/** @type {(Unread & Told & { name: string })[]} */ conversations, /** @type {boolean} */ isWhole) => {
+    learnPositions(conversations, isWhole);
+    for (const one of conversations) learnNews(one.name, one);
+  };
+}
+
+/** @param {string} key @param {Unread} known */
+function learnNews(key, known) {
   const own = unread.peek(key)?.read ?? "";
-  if ((known.read ?? "") >= (stored.get(key) ?? "")) stored.set(key, known.read ?? "");
-  // Otherwise another device may have chosen "Mark as unread".
-  const mayLag = !known.read || untold.has(key) || Date.now() - read(LAST_MOVE, 0) < DELAY_MS;
-  const isAhead = own > (known.read ?? "") && mayLag;
-  // Events may have overtaken the answer.
-  const isOld = (unread.peek(key)?.newest ?? "") > (known.newest ?? "");
-  const mentions = isOld ? Math.max(known.mentions, mentionsIn(key)) : known.mentions;
+  // Events may have overtaken the answer, and the cluster counts from its own position.
+  const mayLack = (unread.peek(key)?.newest ?? "") > (known.newest ?? "") || own < (known.read ?? "");
+  const mentions = mayLack ? Math.max(known.mentions, mentionsIn(key)) : known.mentions;
+
   if (known.newest) hearOfNewest(key, known.newest);
-  if (isAhead && (!known.read || isMoving(key))) tell(key);
-  else if (!isAhead && known.read && !isMoving(key)) put(key, known.read);
-  change(key, { mentions: isAhead && !hasUnread(key) ? 0 : mentions });
+  change(key, { mentions: own > (known.read ?? "") && !hasUnread(key) ? 0 : mentions });
 }
 
-/** @param {string} key */
-const isMoving = (key) => Date.now() - (movedAt.get(key) ?? 0) < DELAY_MS;
-
-/** Another browser of the user has read a conversation. @param {string} key @param {string} id */
-export function hearOfRead(key, id) {
-  if (isMoving(key) && (id <= readUpTo(key) || movedBack.has(key))) return;
-  put(key, id);
-  if (!hasUnread(key)) change(key, { mentions: 0 });
+/** Takes a `conversation_read`. A gateway of version 0.4.0 sends no revision. @param {Told & { at: string, channel?: { name: string } | null }} event */
+export function hearOfRead({ at, channel, read, read_revision }) {
+  if (!channel || !read) return;
+  if (isShared()) return positions.hear(channel.name, { read, read_revision: read_revision ?? idAt(at) });
+  moveRead(channel.name, read);
+  endMentionsIfRead(channel.name);
 }
 
-export function loadPositions() {
-  for (const [key, id] of keptPositions()) {
+export const hearOfReset = () => positions.reset();
+
+/** Calls `hear` once for each revision that an event or an own write brings. Returns the function that ends it. @param {Surroundings["onStored"]} hear */
+export function onStoredRead(hear) {
+  listeners.add(hear);
+  return () => void listeners.delete(hear);
+}
+
+function loadOwnPositions() {
+  for (const [key, id] of Object.entries(ownPositions())) {
     if (unread.peek(key)?.read === id) continue;
     change(key, { read: id });
-    if (!hasUnread(key)) change(key, { mentions: 0 });
+    endMentionsIfRead(key);
   }
 }
 
-onOtherTab((name) => name === keptName() && loadPositions());
-addEventListener("pagehide", () => {
-  for (const key of untold) {
-    fetchHere(address(key), { method: "PUT", headers: userHeaders(), keepalive: true }).catch(() => null);
-  }
+/** Call it before the first `expectUnread`. @param {Pick<Surroundings, "hasRoute" | "loseRoute" | "refresh">} cluster */
+export function startPositions(cluster) {
+  if (!isShared()) return loadOwnPositions();
+  Object.assign(positions.page, cluster);
+  positions.start(ownPositions());
+  write(ownName(), undefined);
+}
+
+onOtherTab((name) => {
+  if (name === sharedName() && isShared()) positions.followTabs();
+  else if (name === ownName() && !isShared()) loadOwnPositions();
 });
+addEventListener("pagehide", () => positions.send(true));
+// A phone ends a hidden page without a word.
+addEventListener("visibilitychange", () => document.hidden && positions.send(true));

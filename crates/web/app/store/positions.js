@@ -1,0 +1,306 @@
+// The read positions of a closed cluster. A conversation has the stored position, and at most one unconfirmed move.
+// Of two stored positions the higher revision wins; only a whole answer can lower it, as after a restore.
+// A move back is sent until it is confirmed. A move forward is dropped where it could undo another device's move.
+// Tabs show each other's moves, and the tab that has made one sends it. No clock decides which position is true.
+
+import { channelApi, isPassing, pauseAfter } from "../api/client.js";
+/** @import { Answer } from "../api/client.js" */
+
+/** "" stands for no position, and for no revision. @typedef {{ read: string, revision: string }} Stored */
+/**
+ * `base` is the position on which the move was made. `backFrom` is the highest one that the user has taken back.
+ * @typedef {{ id: string, base: Stored, backFrom: string }} Move
+ */
+/** `serial` counts the moves of all tabs. @typedef {{ stored?: Stored, move?: Move, serial: number }} Kept */
+/**
+ * A doubtful move waits for an answer whose request left after `doubtedAt`.
+ * `accepted` is the id that went to the old route, until it is seen as stored. Its answer does not tell that.
+ * `hasOverlap`: the last request left before an earlier one was answered, so either may be stored last.
+ * @typedef {Kept & {
+ *   key: string, state?: "waiting" | "sent" | "doubtful" | "foreign", heardAt: number, doubtedAt: number,
+ *   requests: number, hasOverlap?: boolean, accepted?: string,
+ * }} Entry
+ */
+/** @typedef {{ read?: string | null, read_revision?: string | null }} Told */
+/**
+ * `put` gives null for no answer. `refresh` must lead to a call of `expect`.
+ * @typedef {{
+ *   put: (path: string, body: unknown, isLeaving: boolean) => Promise<Answer | null>,
+ *   hasRoute: () => boolean, loseRoute: () => void, refresh: () => unknown,
+ *   load: () => Record<string, Kept>, save: (all: Record<string, Kept>) => void,
+ *   show: (key: string, id: string) => void, onStored: (key: string, mayBeBack: boolean) => void,
+ * }} Surroundings
+ */
+/** @typedef {{ entry: Entry, move: Move }} Sent */
+
+const SEND_AFTER_MS = 1_000;
+/** The gateway's pause after a write. */
+const PAUSE_MS = 10_000;
+/** A tab that still lives has had its move confirmed by then. */
+const TAKE_OVER_MS = 60_000;
+/** A request that outlives its page has at most 64 KiB. */
+const MOVES_MAX = 500;
+const NONE = { read: "", revision: "" };
+
+/** @param {Told} told */
+const storedOf = ({ read, read_revision }) => ({ read: read ?? "", revision: read_revision ?? "" });
+/** @param {Move} move */
+const isBack = ({ id, backFrom }) => id < backFrom;
+/** @param {Entry} entry */
+const shown = ({ stored = NONE, move }) => move && (isBack(move) || move.id > stored.read) ? move.id : stored.read;
+
+export class Positions {
+  /** @type {Map<string, Entry>} */
+  #entries = new Map();
+  /** Counts the calls of `expect`, and so orders news and requests. */
+  #asked = 0;
+  #requests = 0;
+  #failures = 0;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #timer;
+
+  /** @param {Surroundings} page */
+  constructor(page) {
+    this.page = page;
+  }
+
+  /** @param {Record<string, string>} own positions that only the browser had. They count where the cluster has none. */
+  start(own) {
+    const moves = Object.entries(own).map(([key, id]) => [key, { serial: 1, move: { id, base: NONE, backFrom: "" } }]);
+    for (const [key, kept] of Object.entries({ ...Object.fromEntries(moves), ...this.page.load() })) {
+      const entry = Object.assign(this.#entry(key), kept);
+      this.#doubt(entry);
+      this.#settle(entry);
+    }
+    this.#save();
+  }
+
+  /** @param {string} key @param {string} id */
+  move(key, id) {
+    this.followTabs();
+    const entry = this.#entry(key);
+    const from = shown(entry);
+    if (id === from) return;
+
+    const earlier = entry.move?.backFrom ?? "";
+    entry.move = { id, base: entry.stored ?? NONE, backFrom: id < from && from > earlier ? from : earlier };
+    entry.serial += 1;
+    entry.state = "waiting";
+    this.#settle(entry);
+    this.#save();
+  }
+
+  /** Takes the position of an event. @param {string} key @param {Told} told */
+  hear(key, told) {
+    this.followTabs();
+    this.#hear(this.#entry(key), storedOf(told));
+    this.#save();
+  }
+
+  /** Call it before a request for the conversations leaves. Gives the function that takes the answer. */
+  expect() {
+    const askedAt = ++this.#asked;
+    return (/** @type {(Told & { name: string })[]} */ conversations, /** @type {boolean} */ isWhole) => {
+      this.followTabs();
+      const listed = new Map(conversations.map((one) => [this.#entry(one.name), storedOf(one)]));
+
+      for (const entry of this.#entries.values()) {
+        const next = listed.get(entry);
+        const isNewer = next && next.revision >= (entry.stored ?? NONE).revision;
+        const isTaken = isNewer || (isWhole && entry.heardAt < askedAt);
+        if (isTaken) this.#take(entry, next);
+        if (entry.state === "doubtful" && entry.doubtedAt < askedAt && !entry.requests) this.#judge(entry);
+        if (isTaken || entry.serial) this.#settle(entry);
+      }
+      this.#save();
+    };
+  }
+
+  /** Events were missed, perhaps those that confirm the old route's moves. */
+  reset() {
+    for (const entry of this.#entries.values()) {
+      entry.accepted = undefined;
+      if (entry.state === "sent" && !entry.requests) this.#doubt(entry);
+    }
+  }
+
+  /** Takes the moves that other tabs have made or ended. */
+  followTabs() {
+    for (const [key, { stored, move, serial }] of Object.entries(this.page.load())) {
+      const entry = this.#entry(key);
+      const hasEnded = serial === entry.serial && entry.move && !move;
+      if (serial <= entry.serial && !hasEnded) continue;
+
+      Object.assign(entry, { move, serial, state: "foreign" });
+      if (move) setTimeout(() => this.#takeOver(entry, move), TAKE_OVER_MS);
+      if (stored?.revision) this.#hear(entry, stored);
+      this.#settle(entry);
+    }
+  }
+
+  /** Sends the waiting moves now. @param {boolean} isLeaving the page is hidden, or closes */
+  async send(isLeaving) {
+    this.followTabs();
+    const sent = this.#inState("waiting").slice(0, MOVES_MAX);
+    if (!sent.length) return;
+    for (const { entry } of sent) {
+      entry.state = "sent";
+      entry.hasOverlap = entry.requests > 0;
+      entry.requests += 1;
+    }
+
+    this.#requests += 1;
+    const failure = await (this.page.hasRoute() ? this.#putAll(sent, isLeaving) : this.#putEach(sent, isLeaving));
+    this.#requests -= 1;
+
+    this.#failures = failure === undefined ? 0 : this.#failures + 1;
+    const usual = this.page.hasRoute() ? PAUSE_MS : SEND_AFTER_MS;
+    this.#sendAfter(this.#failures ? Math.max(SEND_AFTER_MS, pauseAfter(this.#failures, failure)) : usual);
+  }
+
+  /** Gives the answer, or null, only after a failure. @param {Sent[]} sent @param {boolean} isLeaving */
+  async #putAll(sent, isLeaving) {
+    const positions = sent.map(({ entry, move }) => ({ channel: entry.key, read: move.id }));
+    const answer = await this.page.put("/v1/me/read", { positions }, isLeaving);
+    if (answer && ([404, 405].includes(answer.status) || answer.body?.code === "upgrade_unfinished")) {
+      this.page.loseRoute();
+      return this.#answered(sent, null);
+    }
+    return this.#answered(sent, answer);
+  }
+
+  /** @param {Sent[]} sent @param {boolean} isLeaving */
+  async #putEach(sent, isLeaving) {
+    const failures = sent.map(async (one) => {
+      // Its event can come before the answer, and an unchanged position has none.
+      one.entry.accepted = one.move.id === one.entry.stored?.read ? undefined : one.move.id;
+      const path = `${channelApi(one.entry.key)}/read?id=${one.move.id}`;
+      return this.#answered([one], await this.page.put(path, undefined, isLeaving));
+    });
+    return (await Promise.all(failures)).find((failure) => failure !== undefined);
+  }
+
+  /** An answer concerns only the move that its request has carried. @param {Sent[]} sent @param {Answer | null} answer */
+  #answered(sent, answer) {
+    this.followTabs();
+    const hasFailed = !answer || isPassing(answer) || answer.status === 401 || answer.body?.code === "aborted";
+    /** @type {(Told & { channel: string })[] | undefined} */
+    const positions = answer?.body?.positions;
+
+    for (const { entry, move } of sent) {
+      const told = positions?.find(({ channel }) => channel === entry.key);
+      if (told) this.#confirm(entry, move, storedOf(told));
+      entry.requests -= 1;
+
+      const isAccepted = answer && answer.status < 400 && !positions;
+      if (!isAccepted && entry.accepted === move.id) entry.accepted = undefined;
+      if (entry.move === move) {
+        if (hasFailed || entry.hasOverlap) this.#doubt(entry);
+        else if (!isAccepted) entry.move = undefined;
+      } else if (hasFailed && (entry.state === "waiting" || entry.state === "doubtful")) this.#doubt(entry);
+      this.#settle(entry);
+    }
+
+    this.#save();
+    return hasFailed ? answer : undefined;
+  }
+
+  /** A later move now stands on the confirmed one. @param {Entry} entry @param {Move} move @param {Stored} stored */
+  #confirm(entry, move, stored) {
+    this.#hear(entry, stored);
+    const later = entry.move;
+    if (!later || later === move || entry.state !== "waiting") return;
+
+    later.base = stored;
+    if (later.id >= stored.read && !entry.hasOverlap) later.backFrom = "";
+    // While the request was under way, `#take` could not tell whose move back it saw.
+    this.#judge(entry);
+  }
+
+  /** @param {Entry} entry @param {Stored} next */
+  #hear(entry, next) {
+    const old = entry.stored;
+    if (old && (next.revision < old.revision || (next.revision === old.revision && next.read === old.read))) return;
+
+    this.#take(entry, next);
+    this.#settle(entry);
+    this.page.onStored(entry.key, !old || next.read <= old.read);
+  }
+
+  /** @param {Entry} entry @param {Stored | undefined} next */
+  #take(entry, next) {
+    const wentBack = next && next.read < (entry.stored ?? NONE).read;
+    const mayBeOwn = entry.requests || next?.read === entry.accepted;
+    entry.stored = next;
+    entry.heardAt = this.#asked;
+    if (wentBack && !mayBeOwn && entry.state === "waiting") this.#judge(entry);
+  }
+
+  /** Drops a move forward if the position has changed since it was made. @param {Entry} entry */
+  #judge(entry) {
+    const { move, stored = NONE } = entry;
+    entry.state = "waiting";
+    if (!move || isBack(move)) return;
+    if (stored.read !== move.base.read || stored.revision > move.base.revision) entry.move = undefined;
+  }
+
+  /** Ends a move that the stored position has reached, and shows the result. @param {Entry} entry */
+  #settle(entry) {
+    const { move, stored = NONE, state } = entry;
+    if (stored.read === entry.accepted) entry.accepted = undefined;
+
+    if (move && !entry.requests) {
+      const isPassed = !isBack(move) && stored.read >= move.id;
+      const isDone = state === "sent"
+        ? isPassed || !entry.accepted
+        : state === "waiting" && isPassed && !entry.accepted;
+      if (isDone) entry.move = undefined;
+    }
+
+    if (entry.move && state === "waiting" && !this.#timer) this.#sendAfter(SEND_AFTER_MS);
+    this.page.show(entry.key, shown(entry));
+  }
+
+  /** @param {Entry} entry */
+  #doubt(entry) {
+    entry.state = "doubtful";
+    entry.doubtedAt = this.#asked;
+  }
+
+  /** @param {Entry} entry @param {Move} move */
+  #takeOver(entry, move) {
+    if (entry.move !== move) return;
+    this.#doubt(entry);
+    this.page.refresh();
+  }
+
+  /** @param {number} ms */
+  #sendAfter(ms) {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => {
+      this.#timer = undefined;
+      if (this.#requests) return;
+      if (this.#inState("doubtful").length) this.page.refresh();
+      this.send(false);
+    }, ms);
+  }
+
+  /** @param {Entry["state"]} state @returns {Sent[]} */
+  #inState(state) {
+    return [...this.#entries.values()].flatMap((entry) =>
+      entry.move && entry.state === state ? { entry, move: entry.move } : []
+    );
+  }
+
+  /** @param {string} key */
+  #entry(key) {
+    const entry = this.#entries.get(key) ?? { key, serial: 0, heardAt: 0, doubtedAt: 0, requests: 0 };
+    this.#entries.set(key, entry);
+    return entry;
+  }
+
+  #save() {
+    const kept = [...this.#entries.values()].filter(({ stored, serial }) => stored?.read || serial);
+    this.page.save(Object.fromEntries(kept.map(({ key, stored, move, serial }) => [key, { stored, move, serial }])));
+  }
+}
