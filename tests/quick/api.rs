@@ -10,6 +10,7 @@ pub mod jobs;
 pub mod machine_names;
 pub mod overload;
 pub mod port;
+pub mod positions;
 pub mod proxies;
 pub mod reference;
 pub mod retention;

@@ -6,6 +6,7 @@
 mod accessibility;
 mod admin;
 mod apps;
+mod arrival;
 mod assistants;
 mod calls;
 mod cards;

@@ -78,6 +78,7 @@ pub fn routes() -> Vec<Route> {
 fn frequent_routes() -> Vec<Route> {
     vec![
         Route::of::<messages::History>(),
+        Route::of::<health::Healthz>(),
         Route::of::<stars::ChannelStars>(),
         Route::of::<messages::PostMessage>(),
         Route::of::<stars::AddStar>(),
@@ -89,6 +90,7 @@ fn frequent_routes() -> Vec<Route> {
         Route::of::<reactions::AddReaction>(),
         Route::of::<reactions::RemoveReaction>(),
         Route::of::<channels::Create>(),
+        Route::of::<unread::SetPositions>(),
         Route::of::<unread::SetRead>(),
         Route::of::<channels::Remove>(),
         Route::of::<channels::GetChannel>(),
@@ -151,7 +153,6 @@ fn operation_routes() -> Vec<Route> {
     vec![
         Route::of::<cluster::GetCluster>(),
         Route::of::<cluster::ListChanges>(),
-        Route::of::<health::Healthz>(),
         Route::of::<health::Readyz>(),
         Route::of::<health::Metrics>(),
         Route::of::<openapi::GetDocument>(),

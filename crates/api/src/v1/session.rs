@@ -27,22 +27,19 @@ use lockstep_gateway::service::Caller;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::ops::Not;
-use std::time::Duration;
 use utoipa::ToSchema;
 
-/// The timeout for `ReadAccess`. The page must also open while there is no primary.
-const TIMEOUT: Duration = Duration::from_secs(1);
-
-/// None if the cluster gives no answer within `TIMEOUT`, or fails with an error other than `Unauthenticated`.
+/// None if the cluster gives no answer in time, or fails with an error other than `Unauthenticated`. The page must also
+/// open while there is no primary.
 async fn access(context: &Context<'_>, caller: &Caller<'_>) -> Result<Option<Access>, ApiError> {
-    match tokio::time::timeout(TIMEOUT, context.api.service.read(caller.attach_if_authenticated(ReadAccess)?)).await {
-        Ok(Err(failure)) if failure.is_unauthenticated() => Err(failure.into()),
-        answered => Ok(answered.ok().and_then(Result::ok)),
+    match context.api.service.while_fit(context.api.service.read(caller.attach_if_authenticated(ReadAccess)?)).await {
+        Some(Err(failure)) if failure.is_unauthenticated() => Err(failure.into()),
+        answered => Ok(answered.and_then(Result::ok)),
     }
 }
 
 async fn rules(context: &Context<'_>) -> Option<RulesJson> {
-    let rules = tokio::time::timeout(TIMEOUT, sign_in::state(context, ReadSignIn::Rules)).await.ok()?.ok()?.rules;
+    let rules = context.api.service.while_fit(sign_in::state(context, ReadSignIn::Rules)).await?.ok()?.rules;
     (rules != SignInRules::default()).then(|| RulesJson::from(&rules))
 }
 
@@ -52,6 +49,7 @@ async fn has_changes(context: &Context<'_>, access: Option<&Access>) -> bool {
 
 parameters! {
     /// Shows who the caller is, and whether the cluster is closed. An invalid token counts as none.
+    /// With the header `Lockstep-Arrival`, the request waits for its turn while many people arrive.
     pub(super) struct GetSession {}
 }
 
@@ -116,7 +114,7 @@ impl<'a> Session<'a> {
 }
 
 impl Endpoint for GetSession {
-    const SPEC: Spec = Spec::new("session", Method::GET, "/v1/session", Rights::Everybody).answer_bytes(0);
+    const SPEC: Spec = Spec::new("session", Method::GET, "/v1/session", Rights::Everybody).answer_bytes(0).arrival();
     type Body = ();
     type Answer<'a> = Session<'a>;
 
@@ -127,9 +125,9 @@ impl Endpoint for GetSession {
         };
         let anonymous = Caller::default();
         let known = async { access(context, context.named()?).await };
-        let team = tokio::time::timeout(TIMEOUT, context.read_raw(ReadTeamName));
+        let team = context.api.service.while_fit(context.read_raw(ReadTeamName));
         let (known, team, sign_in) = tokio::join!(known, team, rules(context));
-        let team = team.ok().and_then(Result::ok).flatten();
+        let team = team.and_then(Result::ok).flatten();
         let (caller, access) = match known {
             // The token is invalid, so the browser must sign in again.
             Err(error) if error.is_unauthenticated() => (&anonymous, access(context, &anonymous).await?),

@@ -7,10 +7,11 @@
 use super::{follows, keys};
 use crate::request::context::Context;
 use crate::request::reach;
-use crate::table::keys::id_of;
+use crate::table::keys::{LAST_OF_VERSION_11, id_of, last_group_mention};
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{notes, scan};
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
 use crate::{accounts, groups};
@@ -47,6 +48,12 @@ pub(crate) fn set(
     if !found.is_empty() && !reach::is_guest(context.store, context.user)? {
         found.iter().for_each(|group| context.store.put(keys::of_group(group, channel).key(id), Vec::new()));
         context.store.put(keys::groups_of(id), encode(&Mentioned { author: context.user.clone(), groups: found }));
+
+        // An edit can add a mention to an older message.
+        let last = last_group_mention(channel);
+        if context.has(Feature::ReadRevisions) && context.store.read::<Timestamp>(&last)? < Some(id) {
+            context.store.put(last, encode(&id));
+        }
     }
     Ok(())
 }
@@ -92,6 +99,13 @@ pub(crate) fn between(
     ids.sort();
     ids.dedup();
     Ok(ids)
+}
+
+/// False only if no message after this one mentions a group. It saves a read position the scans of `follow_passed_replies`.
+pub(crate) fn may_exist_after(store: &Overlay<'_>, channel: &ChannelName, after: Option<Timestamp>) -> Result<bool> {
+    let after = after.unwrap_or_default();
+    let is_recorded = store.read::<Timestamp>(LAST_OF_VERSION_11)?.is_some_and(|last| last <= after);
+    Ok(!is_recorded || store.read::<Timestamp>(&last_group_mention(channel))? > Some(after))
 }
 
 /// Runs when a conversation's position moves from `from` to `to`.

@@ -15,7 +15,6 @@ mod fire;
 mod growth;
 pub(crate) mod outcome;
 mod rules;
-mod shares;
 mod timed;
 
 pub use crate::access::ops::*;
@@ -188,7 +187,7 @@ macro_rules! operations {
             /// Validates the operation before it is logged, and returns the channel to lock.
             pub fn validate(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Validated {
                 rules::check(self, store, user, version)?;
-                let channel = match self { $(Self::$operation(operation) => operation.validate(store, user)),* }?;
+                let channel = match self { $(Self::$operation(operation) => operation.validate_in(store, user, version)),* }?;
                 self.require_real_channel(&channel)?;
                 self.check_limits(store, user, version).map(|()| channel)
             }
@@ -197,8 +196,7 @@ macro_rules! operations {
                 if !Feature::StoreLimits.is_in(version) {
                     return self.check_rules_of_version_9(store, user);
                 }
-                shares::check(self, store, user, version)?;
-                match self { $(Self::$operation(operation) => operation.check_limits(store, user)),* }
+                match self { $(Self::$operation(operation) => operation.check_limits(store, user, version)),* }
             }
 
             pub(crate) fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Outcome, Failure> {

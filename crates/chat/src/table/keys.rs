@@ -232,6 +232,11 @@ pub(crate) fn private_channels() -> KeyRange {
     KeyRange { from: b"dD".to_vec(), to: Some(b"dH".to_vec()) }
 }
 
+/// The private conversations whose names begin with this text.
+pub(crate) fn private_channels_with(prefix: &str) -> KeyRange {
+    under(&[b"d", prefix.as_bytes()].concat(), None)
+}
+
 /// The private channels after this one, by name. Direct conversations are not included.
 pub(crate) fn titled_channels(after: Option<&ChannelName>) -> KeyRange {
     under(b"dG", after.map(channel))

@@ -72,8 +72,12 @@ pub enum Feature {
     Walls,
     /// The writes of a refused operation are dropped.
     AllOrNothing,
+    /// A read position has a revision, and the store knows the last mention of a group in each channel.
+    ReadRevisions,
     /// All data nodes obey the marks of `lockstep abort-write`.
     AbortMarks,
+    /// People who share an id of the company's directory have an index.
+    SharedIds,
 }
 
 impl Feature {
@@ -97,7 +101,8 @@ impl Feature {
             Self::ProviderAddress | Self::Manifests | Self::Erasing | Self::People | Self::Later | Self::Calls => 11,
             Self::Agents | Self::TrueTimes | Self::Delays | Self::FullDisks => 11,
             Self::RestoreWithoutGuests | Self::ForwardedReminders | Self::EmojiShares | Self::Shares => 12,
-            Self::Walls | Self::AllOrNothing | Self::AbortMarks => 12,
+            Self::ReadRevisions => 12,
+            Self::SharedIds | Self::Walls | Self::AllOrNothing | Self::AbortMarks => 12,
         }
     }
 

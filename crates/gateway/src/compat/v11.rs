@@ -2,11 +2,16 @@
 
 use super::{EmptyBefore, if_supported};
 use crate::error::Failure;
+use crate::parse::names::scoped_key;
 use crate::service::ClientService;
 use crate::service::files::bucket::{BucketCheck, FileKey};
+use crate::service::positions::Moved;
 use crate::service::setbacks::Setbacks;
-use lockstep_chat::Feature;
+use futures_util::future::join_all;
+use lockstep_chat::{Feature, MarkRead, PositionMove, StoredPosition};
+use lockstep_chat::{ReadChanges, UserName};
 use lockstep_protocol::ids::Timestamp;
+use std::sync::atomic::Ordering::Relaxed;
 
 /// A gateway of version 11 ignores the pause of the moves.
 pub const REPLACE_BUCKET_SINCE: u16 = 12;
@@ -15,9 +20,34 @@ impl EmptyBefore for FileKey {}
 impl EmptyBefore for Setbacks {}
 
 impl ClientService {
+    /// One result for each move. Version 11 needs a write for each.
+    pub(crate) async fn write_moves_of_any_version(&self, moves: &[&PositionMove]) -> Result<Vec<Moved>, Failure> {
+        match if_supported(self.write_moves_together(moves).await)? {
+            Some(results) => Ok(results),
+            None => Ok(join_all(moves.iter().map(|one| self.write_move_alone(one))).await),
+        }
+    }
+
+    /// Version 11 stores no revision. The time of the write orders positions in the same way, and their events have it.
+    async fn write_move_alone(&self, PositionMove { reader, channel, id }: &PositionMove) -> Moved {
+        let owner = scoped_key(reader.user.clone(), None).map_err(|_| Failure::Internal("a new key is not valid"))?;
+        let (done, _) = self.write(owner, reader.proof, MarkRead { channel: channel.clone(), id: *id }).await?;
+        Ok(StoredPosition { id: done.at.min(*id), revision: Some(done.at) })
+    }
+
     /// `None` in version 11, whose gateways read only plain objects.
     pub(crate) async fn key_of_new_objects(&self) -> Result<Option<FileKey>, Failure> {
         if_supported(self.read_or_draw_file_key().await)
+    }
+
+    /// False in version 11, and without an answer. After the first yes, it asks the primary no more.
+    pub async fn has_changes(&self) -> bool {
+        if !self.knows_changes.load(Relaxed) {
+            let trial = self.read_as_operator(ReadChanges::of(UserName::operator(), None));
+            let is_answered = matches!(Box::pin(self.while_fit(trial)).await, Some(Ok(_)));
+            self.knows_changes.fetch_or(is_answered, Relaxed);
+        }
+        self.knows_changes.load(Relaxed)
     }
 
     /// Version 11 has no index of shared ids, so a lookup would miss such a person.

@@ -135,6 +135,8 @@ codes! {
         "This client sends too many requests. Try again after `Retry-After` seconds.";
     TooManyTries: TOO_MANY_REQUESTS, "too_many_tries",
         "Too many wrong passwords or codes came for this user or from this address. Try again after `Retry-After` seconds.";
+    WaitYourTurn: TOO_MANY_REQUESTS, "wait_your_turn",
+        "Many people arrive at once. Repeat the request with `Lockstep-Arrival: again` after `Retry-After` seconds.";
     TooManyMails: TOO_MANY_REQUESTS, "too_many_mails", "The account has asked for three such mails lately. Try again in 20 minutes.";
     HeaderTooLarge: REQUEST_HEADER_FIELDS_TOO_LARGE, "too_large", "The header is larger than the limit.";
     Internal: INTERNAL_SERVER_ERROR, "internal", "The gateway failed. A write may have taken effect.";

@@ -117,6 +117,10 @@ pub enum ApiError {
     TooOften {
         seconds: u64,
     },
+    /// The caller is in the line of arrivals, and must come back after `seconds`.
+    WaitYourTurn {
+        seconds: u64,
+    },
     /// This gateway has no mail server.
     MailOff,
     DeviceNotFound,
@@ -182,6 +186,7 @@ impl ApiError {
             Self::TooOften { .. } => (Code::TooManyRequests, "This client has made this call too often"),
             Self::Interaction(code, _) => (*code, "The interaction with the app failed"),
             Self::ThreadMoved { .. } => (Code::ThreadMoved, "The thread has moved on"),
+            Self::WaitYourTurn { .. } => (Code::WaitYourTurn, "Many people arrive at once"),
             Self::MailOff => (Code::MailOff, "This gateway sends no mail"),
             Self::DeviceNotFound => (Code::DeviceNotFound, "There is no such device"),
             Self::DeadLink => (Code::DeadLink, "This link cannot be used any more"),
@@ -233,7 +238,7 @@ impl ApiError {
             Self::WrongPassword => "the handle or the password is wrong; an admin can make a link for a new password".to_owned(),
             Self::MailOff => "this server sends no mail; ask an admin. An operator turns mail on with `lockstep set mail`".to_owned(),
             Self::DeviceNotFound => "you have no such device; turn notifications on there again".to_owned(),
-            Self::TooManyTries { seconds } | Self::TooOften { seconds } => format!("try again in {seconds} s"),
+            Self::TooManyTries { seconds } | Self::TooOften { seconds } | Self::WaitYourTurn { seconds } => format!("try again in {seconds} s"),
             Self::TooManyRequests { max } => {
                 format!("at most {max} a second are answered; the setting gateway.requests_per_second_max changes that")
             }
@@ -278,6 +283,7 @@ impl ApiError {
     pub fn retry_after_s(&self) -> Option<u64> {
         match self {
             Self::TooManyTries { seconds } | Self::TooOften { seconds } => Some(*seconds),
+            Self::WaitYourTurn { seconds } => Some(*seconds),
             Self::Operation {
                 error: OperationError::Refused(Refusal::SignIn(SignInRefusal::Paused { seconds })),
                 ..
@@ -364,7 +370,7 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::UserExists(_) => Code::UserExists,
         Refusal::LastAdmin(_) => Code::LastAdmin,
         Refusal::TooManyTokens => Code::TooManyTokens,
-        Refusal::TooManyNames => Code::InvalidArgument,
+        Refusal::TooManyNames | Refusal::Moves(_) => Code::InvalidArgument,
         Refusal::ChannelArchived(_) => Code::ChannelArchived,
         Refusal::ClusterOpen => Code::ClusterOpen,
         Refusal::MembersFixed => Code::MembersFixed,

@@ -214,8 +214,9 @@ impl StreamItem {
             Self::ForYou(frame) => {
                 [frame.written().json.strip_suffix('}').unwrap_or_default(), r#","for_you":true}"#].concat().into()
             }
-            Self::Position(position) => {
-                json!({ "type": "position", "position": position.to_string() }).to_string().into()
+            Self::Position(position) => format!(r#"{{"position":"{position}","type":"position"}}"#).into(),
+            Self::Present { people, active } => {
+                json!({ "type": "present", "people": people, "active": active }).to_string().into()
             }
             Self::Reset(position) => json!({ "type": "reset", "position": position.to_string() }).to_string().into(),
             Self::Signal(Notice::Presence { user, is_active }) => {
@@ -249,7 +250,9 @@ impl StreamItem {
             // Browsers remember the id, and fire no event.
             Self::Position(position) => format!("id: {position}\n:\n\n").into(),
             Self::Reset(position) => server_sent(&position.to_string(), self.message().as_bytes()),
-            Self::Signal(_) | Self::Stopping | Self::SignedOut => format!("data: {}\n\n", self.message()).into(),
+            Self::Signal(_) | Self::Present { .. } | Self::Stopping | Self::SignedOut => {
+                format!("data: {}\n\n", self.message()).into()
+            }
         }
     }
 }

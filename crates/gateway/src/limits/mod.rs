@@ -5,6 +5,7 @@
 //!
 //! Not here: connections (`lockstep_net::acceptor`), and the limits on stored data (`lockstep_chat`).
 
+pub mod arrivals;
 mod buckets;
 pub mod cpu;
 pub(crate) mod event_bytes;

@@ -123,7 +123,7 @@ pub fn markdown(limits: &ClientLimits, file_bytes_max: u32) -> String {
 | time of the gateway's thread | user or address | half, after a burst of {cpu_burst} | the work waits | an open cluster has this limit only if `gateway.requests_per_second_max` is above 0 |
 | time with pages under way | signed-in user | 1/{READ_DEBT_PER_TIME}, after about {read_burst} of reading | the read waits | a `gateway.requests_per_second_max` above {REQUESTS_PER_SECOND} lifts this limit |
 | pages under way | signed-in user | {PAGES_MAX}; a search counts as {PAGES_PER_LONG_QUERY} | the read waits | |
-| changes of messages, and posts from {large} | signed-in user | {LARGE_WRITES_MAX} under way, and about {large_mb} MB a second | the write waits | |
+| changes of messages, and posts from {large} | signed-in user, or webhook of the team | {LARGE_WRITES_MAX} under way, and about {large_mb} MB a second | the write waits | |
 | reads and writes under way | user, with all tokens | {REQUESTS_OF_USER} | the request waits, and gets 503 `overloaded` after {TURN_WAIT_MAX:?} | |
 | pieces of files under way | signed-in user | {PIECES_OF_USER} | the transfer waits | |
 | reads of missed events under way | user | {FETCHES_OF_USER} | the stream waits | |

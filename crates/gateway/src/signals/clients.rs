@@ -1,6 +1,7 @@
 //! The clients at this gateway that send or want signals. A client is one tab or one app of a user.
 
 use super::notices::{self, Notice};
+use crate::audiences::Audiences;
 use lockstep_chat::{ChannelName, UserName};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -50,18 +51,13 @@ fn is_active(clients: &OfUser) -> bool {
 /// Finds the receivers of a notice without visiting other clients. Both lists have the numbers of clients.
 #[derive(Default)]
 struct Receivers {
-    by_topic: BTreeSet<(Topic, u64)>,
+    by_topic: Audiences<u64>,
     streams: HashMap<u64, (UserName, notices::Sender)>,
 }
 
 impl Receivers {
     fn set_topics(&mut self, client: &mut Client, topics: Vec<Topic>) {
-        if client.topics != topics {
-            for topic in std::mem::replace(&mut client.topics, topics) {
-                self.by_topic.remove(&(topic, client.number));
-            }
-            self.by_topic.extend(client.topics.iter().map(|topic| (*topic, client.number)));
-        }
+        self.by_topic.replace(client.number, &mut client.topics, topics);
     }
 
     /// Forgets the client unless it stays. Returns `stays`.
@@ -167,8 +163,7 @@ impl Clients {
             }
             Notice::AppsChanged => return self.send(self.receivers.streams.keys(), None, notice),
         };
-        let all = self.receivers.by_topic.range((topic, 0)..=(topic, u64::MAX));
-        self.send(all.map(|(_, number)| number), except, notice);
+        self.send(self.receivers.by_topic.of(topic), except, notice);
     }
 
     pub(super) fn tell_one(&self, (user, id): (&UserName, ClientId), notice: &Notice) {

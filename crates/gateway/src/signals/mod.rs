@@ -183,7 +183,7 @@ impl Signals {
     /// The notices for a client's stream. The client ends with it.
     pub fn listen(&self, user: UserName, client: ClientId) -> Listener {
         let notices = self.state().clients.attach((&user, client), Instant::now());
-        Listener { signals: self.clone(), user, notices }
+        Listener { signals: self.clone(), user, client, notices }
     }
 
     /// Tells the other gateways that this one still works under a lease.
@@ -271,10 +271,19 @@ impl Signals {
 pub struct Listener {
     signals: Signals,
     user: UserName,
+    client: ClientId,
     notices: notices::Receiver,
 }
 
 impl Listener {
+    /// Stores the state of the stream's client. Returns those of its people who are active.
+    pub(crate) fn update(&self, interest: &Interest) -> Vec<UserName> {
+        self.signals.update(&self.user, self.client, interest);
+
+        let state = self.signals.state();
+        interest.people.iter().filter(|user| state.active.contains_key(*user)).cloned().collect()
+    }
+
     /// Cancel-safe. `None` if a newer stream of the client has replaced this one.
     pub async fn next(&mut self) -> Option<Notice> {
         self.notices.next().await

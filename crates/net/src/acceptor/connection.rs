@@ -108,6 +108,16 @@ impl Connection {
         }));
     }
 
+    /// Tests have none.
+    pub(super) fn of_this_task() -> Option<Rc<Self>> {
+        CONNECTION.try_with(Rc::clone).ok()
+    }
+
+    /// A part of a stream was sent.
+    pub(super) fn record_part(&self) {
+        self.activity.set(self.activity.get() + 1);
+    }
+
     fn record_activity(&self, has_request_in_progress: bool) {
         self.activity.set(self.activity.get() + 1);
         self.has_request_in_progress.set(has_request_in_progress);
@@ -161,7 +171,7 @@ pub struct Serving(Rc<Connection>);
 impl Serving {
     /// None outside the task of a connection, as in tests.
     pub fn begins() -> Option<Self> {
-        let connection = CONNECTION.try_with(Rc::clone).ok()?;
+        let connection = Connection::of_this_task()?;
         connection.record_activity(true);
         Some(Self(connection))
     }
@@ -203,7 +213,7 @@ impl<B: MessageBody> MessageBody for KeepAlive<B> {
         let next = self.0.as_mut().poll_next(context);
         if next.is_ready() {
             // Tests have no connection.
-            let _ = CONNECTION.try_with(|connection| connection.activity.set(connection.activity.get() + 1));
+            let _ = CONNECTION.try_with(|connection| connection.record_part());
         }
         next
     }

@@ -15,6 +15,7 @@ pub mod tls;
 mod upgraded;
 
 pub use connection::{Serving, count_activity, keep_alive, trust, until_gone};
+pub use upgraded::Shortcut;
 
 use crate::Connections;
 use actix_http::body::BoxBody;

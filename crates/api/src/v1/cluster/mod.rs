@@ -34,7 +34,7 @@ impl Endpoint for GetCluster {
         }
 
         service.may_see_cluster(context.caller).await?; // First, because a report costs each node some work.
-        Reply::of(&ClusterJson::from(&service.cluster().await))
+        Reply::of(&ClusterJson::from(&*service.next_cluster().await))
     }
 }
 

@@ -199,7 +199,7 @@ pub(crate) fn admit_at_end(
         && !conversations::is_member(context.store, channel, member)?
         && let Some(last) = context.last_message(channel)?
     {
-        context.store.put(keys::read_position(member, channel), encode(&last));
+        channels::positions::put(context, member, channel, last);
     }
     admit(context, channel, member).map(drop)
 }

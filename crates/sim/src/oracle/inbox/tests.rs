@@ -94,6 +94,9 @@ impl History {
             let operation = Operation::new(ScopedKey::new(user.as_str(), "key").expect("a key"), action.clone());
             let logged = LoggedOperation { operation, channel: ChannelName::accounts(), at: self.last };
             let expected = self.oracle.apply(index, &logged);
+            if let Outcome::Moves(_) = outcome {
+                assert_eq!(expected.as_ref(), Some(&outcome), "{logged:?}");
+            }
             assert_eq!(expected.map(|one| one == Outcome::Aborted), Some(outcome == Outcome::Aborted), "{logged:?}");
             self.ids.extend(outcome.message().map(|message| message.id).filter(|id| *id == self.last));
         }
