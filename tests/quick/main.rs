@@ -3,6 +3,7 @@
 mod api;
 mod bench;
 mod cli;
+mod counts;
 mod docs;
 mod layout;
 mod metrics;

@@ -134,6 +134,17 @@ impl GatewayHandle for Fake {
     }
 }
 
+/// The default settings of a gateway, with these variables.
+pub fn settings(variables: &[(&str, &str)]) -> Settings {
+    let mut all = vec![
+        ("LOCKSTEP__GATEWAY__NAME".to_owned(), "test".to_owned()),
+        ("LOCKSTEP__CLUSTER__SEEDS".to_owned(), "127.0.0.1:1".to_owned()),
+        ("LOCKSTEP__CLUSTER__SECRET_FILE".to_owned(), "none".to_owned()),
+    ];
+    all.extend(variables.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())));
+    Settings::from_layers(None, Role::Gateway, all).expect("settings")
+}
+
 /// A gateway on a port of the loopback.
 pub struct Server {
     pub fake: Arc<Fake>,
@@ -160,13 +171,7 @@ impl Server {
     pub fn with(variables: &[(&str, &str)]) -> Self {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a free port");
         let address = listener.local_addr().expect("its address");
-        let mut all = vec![
-            ("LOCKSTEP__GATEWAY__NAME".to_owned(), "test".to_owned()),
-            ("LOCKSTEP__CLUSTER__SEEDS".to_owned(), "127.0.0.1:1".to_owned()),
-            ("LOCKSTEP__CLUSTER__SECRET_FILE".to_owned(), "none".to_owned()),
-        ];
-        all.extend(variables.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())));
-        let settings = Settings::from_layers(None, Role::Gateway, all).expect("settings");
+        let settings = settings(variables);
         let fake = Arc::new(Fake::default());
         let site = mount(client_api(fake.clone(), &settings, settings.outgoing().expect("options")));
         let api = site.api.clone();

@@ -63,10 +63,22 @@ pub fn serve(
     let service = api.service.clone();
     let events = api.events.clone();
     let stop_delay = api.stop_delay;
-    let limits = api.limits.into();
-    let connections = api.clients.clone();
-    let is_closed = api.is_port_closed.clone();
-    let port = Port { listener, limits, connections, tls, is_closed };
-    let app = |config: &mut web::ServiceConfig| configure(config.app_data(web::Data::new(site)));
-    Ok(ClientServer { server: acceptor::serve(port, on_thread, app)?, service, events, stop_delay })
+    let port = port(listener, &site, tls);
+    Ok(ClientServer { server: acceptor::serve(port, on_thread, app(site))?, service, events, stop_delay })
+}
+
+/// Like `serve`, for a test that measures its own actix thread. The port closes with that thread.
+pub fn serve_on_this_thread(listener: TcpListener, site: Site) -> io::Result<()> {
+    acceptor::serve_on_this_thread(port(listener, &site, None), Box::new(app(site)))
+}
+
+fn port(listener: TcpListener, site: &Site, tls: Option<Arc<Tls>>) -> Port {
+    let limits = site.api.limits.into();
+    let connections = site.api.clients.clone();
+    let is_closed = site.api.is_port_closed.clone();
+    Port { listener, limits, connections, tls, is_closed }
+}
+
+fn app(site: Site) -> impl FnOnce(&mut web::ServiceConfig) + Send + 'static {
+    move |config: &mut web::ServiceConfig| configure(config.app_data(web::Data::new(site)))
 }
