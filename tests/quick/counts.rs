@@ -41,6 +41,7 @@ impl Scene {
         for action in company.reading().expect("valid writes") {
             servers.primary.commit(operator::operation(action));
         }
+        servers.primary.skip_a_second(); // Those positions lie 100 ms ahead, and must cover no later post.
 
         for person in [1, 2] {
             company.open(person, Session::Phone).await;

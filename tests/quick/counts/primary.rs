@@ -166,6 +166,11 @@ impl Primary {
         node.state.last_timestamp
     }
 
+    /// The next id is at least a second after the last one.
+    pub fn skip_a_second(&self) {
+        self.node().state.last_timestamp.0 += 1_000_000;
+    }
+
     pub fn feed(&self, consumer: &Consumer, after: Option<Position>) -> Feed {
         let node = self.node();
         let kv = node.assisted((*consumer == Consumer::Gateway).then_some(&node.feed_memo));
