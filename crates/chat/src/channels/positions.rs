@@ -13,6 +13,9 @@ use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
+/// So many positions are looked up one by one. A scan would also visit all of the user's positions between them.
+const LOOKUPS_MAX: usize = 12;
+
 /// The derived encoding is for answers. The record has its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoredPosition {
@@ -29,12 +32,17 @@ impl StoredPosition {
     }
 }
 
-/// One result for each of these sorted conversations. Takes one scan, and none for an empty list. Checks no access.
+/// One result for each of these sorted conversations. Takes a few lookups, or one scan. Checks no access.
 pub(crate) fn of_each(
     kv: &dyn ReadKv,
     user: &UserName,
     channels: &[ChannelName],
 ) -> Result<Vec<Option<StoredPosition>>> {
+    if channels.len() <= LOOKUPS_MAX {
+        let store = Overlay::new(kv);
+        return channels.iter().map(|channel| of(&store, user, channel)).collect();
+    }
+
     let mut found = vec![None; channels.len()];
     let (Some(first), Some(last)) = (channels.first(), channels.last()) else { return Ok(found) };
     let range = keys::inclusive(keys::read_position(user, first), &keys::read_position(user, last));

@@ -78,7 +78,7 @@ impl Chart {
         chart
     }
 
-    fn add(&mut self, kind: Kind, members: &[usize], changes_at_night: bool) {
+    pub fn add(&mut self, kind: Kind, members: &[usize], changes_at_night: bool) {
         let number = self.rooms.len();
         let mut members = members.to_vec();
         let mut random = Rng::with_seed(number as u64);

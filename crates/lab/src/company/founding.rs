@@ -34,7 +34,7 @@ fn users(people: &[usize]) -> Result<Vec<UserName>, Invalid> {
     people.iter().map(|person| UserName::new(&chart::handle(*person))).collect()
 }
 
-fn accounts(count: usize) -> Actions {
+pub fn accounts(count: usize) -> Actions {
     let mut people = Vec::new();
     for person in 0..count {
         let user = UserName::new(&chart::handle(person))?;
@@ -62,7 +62,7 @@ fn sessions<O: Operator>(person: usize, plan: &Plan, servers: &Servers) -> Actio
     Ok(actions)
 }
 
-fn conversation(Room { key, kind, members, .. }: &Room, seed: usize) -> Actions {
+pub fn conversation(Room { key, kind, members, .. }: &Room, seed: usize) -> Actions {
     let random = &mut Rng::with_seed(seed as u64);
     let channel = ChannelName::new(key)?;
     let members = users(members)?;
@@ -92,7 +92,7 @@ fn conversation(Room { key, kind, members, .. }: &Room, seed: usize) -> Actions 
     Ok(actions)
 }
 
-fn reading(Room { key, members, .. }: &Room) -> Actions {
+pub fn reading(Room { key, members, .. }: &Room) -> Actions {
     let end = Timestamp(now().0 + AHEAD_US);
     let mark = |part| {
         let reading = ImportReading { members: users(part)?, stretches: vec![(Timestamp(0), end)] }.into();

@@ -4,7 +4,8 @@
 //! All people share one thread, because they share the machine with the cluster.
 //!
 //! Reading order: `chart` (who is where); `servers`, `kept` and `founding` (the set-up); `scan`, `socket` and `line` (the
-//! wire); `office` and `page` (the requests); `delivery_check`; `phases`, `day` and `costs` (the run); `report`; `recording`.
+//! wire); `office` and `page` (the requests); `delivery_check`; `phases`, `day` and `costs` (the run); `report`.
+//! `recording` and `small` serve tests.
 
 mod chart;
 mod costs;
@@ -20,10 +21,13 @@ mod recording;
 mod report;
 mod scan;
 mod servers;
+mod small;
 mod socket;
 
 pub use page::Person;
 pub use recording::record;
+pub use servers::Session;
+pub use small::SmallCompany;
 
 use crate::Failure;
 use chart::Chart;

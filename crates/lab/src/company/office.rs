@@ -7,7 +7,7 @@ use super::socket::Answer;
 use lockstep_client::Gateway;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 pub struct Office {
     pub chart: Rc<Chart>,
@@ -21,6 +21,8 @@ pub struct Office {
     pub attendance: Vec<Cell<Attendance>>,
     /// While this is set, nobody types or searches, and no event causes a request.
     pub is_muted: Cell<bool>,
+    /// While this is set, the pages skip the pauses before their presence and their first read positions.
+    pub is_hurried: Cell<bool>,
 }
 
 impl Office {
@@ -33,12 +35,17 @@ impl Office {
             gateways: RefCell::new(gateways),
             killed: RefCell::default(),
             is_muted: Cell::new(false),
+            is_hurried: Cell::new(false),
         })
     }
 
     pub fn gateway(&self, place: usize) -> Gateway {
         let all = self.gateways.borrow();
         all[place % all.len()].clone()
+    }
+
+    pub fn pause(&self, usual: Duration) -> Duration {
+        if self.is_hurried.get() { Duration::ZERO } else { usual }
     }
 
     pub fn phase(&self) -> usize {

@@ -128,7 +128,15 @@ pub fn serve(
     start(port, Box::new(on_thread), Box::new(configure))
 }
 
-type Configure = Box<dyn FnOnce(&mut ServiceConfig) + Send>;
+pub type Configure = Box<dyn FnOnce(&mut ServiceConfig) + Send>;
+
+/// Like `serve`, for a test that measures its own actix thread. The port closes with that thread.
+pub fn serve_on_this_thread(port: Port, configure: Configure) -> io::Result<()> {
+    port.listener.set_nonblocking(true)?;
+    let (_, never) = oneshot::channel();
+    actix_rt::spawn(serve_here(port, configure, never));
+    Ok(())
+}
 
 /// Must not be generic. Each caller would compile its own HTTP server, and the program's crate would not optimise it.
 fn start(port: Port, on_thread: Box<dyn FnOnce() + Send>, configure: Configure) -> io::Result<Server> {

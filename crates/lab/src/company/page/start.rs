@@ -34,7 +34,7 @@ impl Page {
         self.mirror.borrow_mut().people.truncate(NAMES_MAX);
         self.connect(position).await;
 
-        let pause = sleep(REPORT_PAUSE);
+        let pause = sleep(self.office.pause(REPORT_PAUSE));
         if self.has_changes.get() {
             self.load().await;
         } else {

@@ -148,7 +148,7 @@ impl Page {
     }
 
     async fn send_late_requests(self: Rc<Self>) {
-        sleep(Duration::from_millis(fastrand::u64(3_000..9_000))).await;
+        sleep(self.office.pause(Duration::from_millis(fastrand::u64(3_000..9_000)))).await;
         if !self.has_changes.get() {
             self.ask_once("cluster", "GET", CLUSTER, "").await;
         }

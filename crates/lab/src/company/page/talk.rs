@@ -125,7 +125,7 @@ impl Page {
         self.talk.borrow_mut().is_reading_inbox = false;
     }
 
-    fn mark_read(self: &Rc<Self>, key: &str, id: &str) {
+    pub fn mark_read(self: &Rc<Self>, key: &str, id: &str) {
         let mut talk = self.talk.borrow_mut();
         talk.unsent.insert(key.to_owned(), id.to_owned());
         talk.unconfirmed.insert(key.to_owned(), id.to_owned());
@@ -136,7 +136,7 @@ impl Page {
 
     async fn send_moves(self: Rc<Self>) {
         while !self.talk.borrow().unsent.is_empty() {
-            sleep(READ_PAUSE).await;
+            sleep(self.office.pause(READ_PAUSE)).await;
             let moves = take(&mut self.talk.borrow_mut().unsent);
             if !self.has_changes.get() {
                 self.send_moves_v11(moves);
