@@ -251,7 +251,6 @@ impl Subscription {
                 Blocked::CaughtUp => self.is_idle = true,
                 Blocked::BehindBuffer => {
                     self.read(items).await;
-                    self.is_idle = items.is_empty();
                     now = Instant::now();
                 }
                 Blocked::NeedsAccessCheck if items.is_empty() => continue,

@@ -15,6 +15,8 @@ use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
 use lockstep_protocol::operation::{Answer, Receipt};
 use serde_json::{Value, json};
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use tokio::time::{Instant, timeout};
 
 /// The first check of rights is as of this entry. A second one signs Ada out.
 const CHECKED: u64 = 3;
@@ -153,4 +155,17 @@ async fn a_stream_is_idle_only_after_it_has_caught_up() {
         assert_eq!(next(&mut stream, "/type").await.len(), count);
         assert_eq!(stream.is_idle, is_idle);
     }
+}
+
+#[actix_rt::test]
+async fn a_stream_goes_on_after_a_failed_fetch_without_a_wake_up() {
+    let (events, mut stream) = follow(1, Visibility::default()).await;
+    let patience = Duration::from_secs(60);
+    stream.keep_alive.as_mut().reset(Instant::now() + 10 * patience);
+
+    // The fetch uses up the wake-up of this event.
+    stream.fetch = Some(std::future::ready(None).boxed().shared());
+    events.0.hear(page(4, Change::TeamChanged));
+
+    assert_eq!(timeout(patience, next(&mut stream, "/type")).await.expect("the stream goes on"), ["team_changed"]);
 }
