@@ -38,6 +38,9 @@ const named = new Set();
 /** Lookups wait for it. @type {Promise<void> | null} */
 let renewing = null;
 
+/** Whether the page hears of this person's changes. @param {string} handle */
+export const isFollowed = (handle) => named.has(handle);
+
 /** A new socket brings the changes of everybody, until this call. */
 export function tellPeople() {
   if (named.size) socket.peek()?.tell("people", named.size > NAMED_MAX ? null : [...named]);

@@ -100,6 +100,7 @@ const { isWaiting } = await import("./session.js");
 const { isActive } = await import("./signals.js");
 const { saveSnapshot } = await import("./snapshot.js");
 const { connectNow, startStore } = await import("./start.js");
+const { resolveNames } = await import("./typed-names.js");
 
 test("a page that waits for its turn sends nothing else", async () => {
   startStore("test");
@@ -213,6 +214,19 @@ test("a person who is no longer named is read again when shown", async () => {
   assert.match(named, /^people bob,eve,(p[\d-]+,){497}tom$/);
   assert.equal(lookup, "/v1/directory/users?names=tom");
   answer("/v1/directory/users", { users: [] });
+});
+
+test("the former name of a person whom the page does not follow mentions nobody", async () => {
+  const resolved = async (...handles) => {
+    const result = resolveNames("@Robin");
+    await pass();
+    answer("/v1/directory/users", { users: handles.map((handle) => ({ handle, display_name: "Robin" })) });
+    return (await result).text;
+  };
+
+  assert.equal(await resolved("kim"), "@kim");
+  assert.equal(await resolved("lee"), "@lee");
+  assert.equal(await resolved(), "@Robin");
 });
 
 test("after a refused setting, the people are named and read again", async () => {

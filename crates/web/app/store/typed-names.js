@@ -6,7 +6,7 @@ import { isOfWord, letterAt } from "../text/letters.js";
 import { typedNames, withUsernames } from "../text/typed-names.js";
 import { groups } from "./groups.js";
 import { notify } from "./notice.js";
-import { people, searchPeople } from "./people.js";
+import { isFollowed, people, searchPeople } from "./people.js";
 import { isShared } from "./session.js";
 
 const FOUND_MAX = 100;
@@ -16,13 +16,19 @@ const NAMED_MAX = 5;
 const signed = (names) =>
   enumerated(names.slice(0, NAMED_MAX + 1).map((name, at) => at < NAMED_MAX ? `@${name}` : "…"));
 
-/** @param {string} text @param {AbortSignal} [signal] */
+/** Gives the handles that the searches have found. @param {string} text @param {AbortSignal} [signal] */
 async function lookUp(text, signal) {
   /** Whether a search had more matches than it gave. @type {Map<string, boolean>} */
   const isCut = new Map();
+  /** @type {Set<string>} */
+  const found = new Set();
   const search = async (/** @type {string} */ q) => {
-    if (!isCut.has(q)) isCut.set(q, (await searchPeople({ q, show: "all", limit: FOUND_MAX }, signal)).has_more);
-    return isCut.get(q);
+    if (isCut.has(q)) return isCut.get(q);
+
+    const { users, has_more } = await searchPeople({ q, show: "all", limit: FOUND_MAX }, signal);
+    for (const { handle } of users) found.add(handle);
+    isCut.set(q, has_more);
+    return has_more;
   };
   for (const { at, word } of typedNames(text)) {
     // In a script without blanks, nothing shows where the name ends.
@@ -31,7 +37,12 @@ async function lookUp(text, signal) {
     const [wide, narrow] = isSpaced ? [word, word + next] : [1, 2].map((count) => [...word].slice(0, count).join(""));
     if (await search(wide)) await search(narrow);
   }
+  return found;
 }
+
+/** A person who is neither found nor followed may have a new name, so only the handle counts. @param {Set<string>} found */
+const withCurrentNames = (found) =>
+  people.values().map((one) => found.has(one.handle) || isFollowed(one.handle) ? one : { ...one, display_name: null });
 
 /**
  * The text with usernames, and the words that name nobody. `error` is a sentence if a name could mean several people.
@@ -41,8 +52,8 @@ async function lookUp(text, signal) {
  */
 export async function resolveNames(typed, signal) {
   // After a refusal, the people that the page knows must do.
-  await lookUp(typed, signal).catch(() => {});
-  const { text, unknown, ambiguous: [first] } = withUsernames(typed, [...people.values(), ...groups.peek()]);
+  const known = await lookUp(typed, signal).then(withCurrentNames, () => people.values());
+  const { text, unknown, ambiguous: [first] } = withUsernames(typed, [...known, ...groups.peek()]);
   const error = first &&
     t("Several people are called {name}: {usernames}. Write the username of the one you mean.", {
       name: first.name,
