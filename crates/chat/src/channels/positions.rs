@@ -9,19 +9,20 @@ use crate::table::kv::{Direction, ReadKv, Result, Table};
 use crate::table::overlay::{Overlay, damaged, decode, encode};
 use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
-use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
 /// So many positions are looked up one by one. A scan would also visit all of the user's positions between them.
 const LOOKUPS_MAX: usize = 12;
 
-/// The derived encoding is for answers. The record has its own.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StoredPosition {
-    pub id: Timestamp,
+tagged! {
+    /// This encoding is for answers and idempotency keys. The record has its own.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+    pub struct StoredPosition;
+    Id(id: Timestamp),
     /// `None` if it was stored before cluster version 12.
-    pub revision: Option<Timestamp>,
+    Revision(revision: Option<Timestamp>) = None,
 }
 
 impl StoredPosition {

@@ -19,4 +19,5 @@ pub mod people;
 pub mod refusal;
 pub mod sign_in;
 pub mod slack;
+pub(crate) mod tagged;
 pub mod time;

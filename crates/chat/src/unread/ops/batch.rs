@@ -18,6 +18,7 @@ use crate::table::overlay::Overlay;
 use crate::types::caller::{Caller, Proof};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::{Refusal, RefusedMove};
+use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -25,21 +26,23 @@ use std::collections::BTreeMap;
 /// The most moves of one operation.
 pub const MOVES_MAX: usize = 2_000;
 /// The size of a move without its two names.
-const MOVE_BYTES: usize = 48;
+const MOVE_BYTES: usize = 52;
 
-/// Like `MarkRead` for each move. Only a gateway sends it, as the operator.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct StorePositions {
+tagged! {
+    /// Like `MarkRead` for each move. Only a gateway sends it, as the operator.
+    #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+    pub struct StorePositions;
     /// Neighbours with the same reader share one check.
-    pub moves: Vec<PositionMove>,
+    Moves(moves: Vec<PositionMove>),
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct PositionMove {
-    pub reader: Caller,
+tagged! {
+    #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+    pub struct PositionMove;
+    Reader(reader: Caller),
     /// Any name of the conversation.
-    pub channel: ChannelName,
-    pub id: Timestamp,
+    Channel(channel: ChannelName),
+    Id(id: Timestamp),
 }
 
 /// Stored on disk: add new variants at the end.
@@ -56,12 +59,13 @@ impl MoveResult {
     }
 }
 
-/// The result of `StorePositions`. The idempotency key keeps it, so it lists no move that was stored as it was sent.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StoredMoves {
-    pub at: Timestamp,
+tagged! {
+    /// The result of `StorePositions`. The idempotency key keeps it, so it lists no move that was stored as it was sent.
+    #[derive(Clone, Debug, Default, PartialEq, Eq)]
+    pub struct StoredMoves;
+    At(at: Timestamp),
     /// By the place in `StorePositions::moves`.
-    pub exceptions: BTreeMap<usize, MoveResult>,
+    Exceptions(exceptions: BTreeMap<usize, MoveResult>) = BTreeMap::new(),
 }
 
 impl StoredMoves {
@@ -84,7 +88,7 @@ impl Operation for StorePositions {
 
     const GUESTS: Guests<Self> = Guests::LikeMembers;
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
-    // A full disk takes each of the moves alone, too.
+    // People must read on a full disk, and one reader's many moves must not fail the batch.
     const FULL_DISK: FullDisk<Self> = FullDisk::Never;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
 

@@ -125,6 +125,18 @@ fn the_log_gets_no_proofs_and_a_retry_still_matches() {
 }
 
 #[test]
+fn fields_have_tags_and_only_one_with_a_default_may_be_missing() {
+    let decoded = |bytes: &[u8]| postcard::from_bytes::<StoredPosition>(bytes).ok();
+    for (value, bytes) in [(position(5, None), vec![1, 0, 5]), (position(5, Some(7)), vec![2, 0, 5, 1, 1, 7])] {
+        assert_eq!(encode(&value), bytes);
+        assert_eq!(decoded(&bytes), Some(value));
+    }
+
+    assert_eq!(decoded(&[1, 1, 1, 7]), None, "no id");
+    assert_eq!(decoded(&[2, 0, 5, 2, 7]), None, "an unknown tag");
+}
+
+#[test]
 fn an_abort_mark_bars_a_move_in_any_company() {
     let tries = [batch(&[("bob", "general", 5)]), batch(&[("bob", "general", 5), ("eve", "general", 6)])];
     let [first, second] = tries.map(|one| crate::recall::fingerprint_of_tries(&user("operator"), &one.into()));
