@@ -7,7 +7,7 @@ use crate::service::ClientService;
 use crate::service::files::bucket::{BucketCheck, FileKey};
 use crate::service::positions::Moved;
 use crate::service::setbacks::Setbacks;
-use futures_util::future::join_all;
+use futures_util::{StreamExt, stream};
 use lockstep_chat::{Feature, MarkRead, PositionMove, StoredPosition};
 use lockstep_chat::{ReadChanges, UserName};
 use lockstep_protocol::ids::Timestamp;
@@ -16,16 +16,21 @@ use std::sync::atomic::Ordering::Relaxed;
 /// A gateway of version 11 ignores the pause of the moves.
 pub const REPLACE_BUCKET_SINCE: u16 = 12;
 
+/// One user can fill a batch of positions. As single writes, they must leave room for the posts of others.
+const MOVES_AT_ONCE: usize = 128;
+
 impl EmptyBefore for FileKey {}
 impl EmptyBefore for Setbacks {}
 
 impl ClientService {
     /// One result for each move. Version 11 needs a write for each.
     pub(crate) async fn write_moves_of_any_version(&self, moves: &[&PositionMove]) -> Result<Vec<Moved>, Failure> {
-        match if_supported(self.write_moves_together(moves).await)? {
-            Some(results) => Ok(results),
-            None => Ok(join_all(moves.iter().map(|one| self.write_move_alone(one))).await),
+        if let Some(results) = if_supported(self.write_moves_together(moves).await)? {
+            return Ok(results);
         }
+
+        let writes = moves.iter().map(|one| self.write_move_alone(one));
+        Ok(stream::iter(writes).buffered(MOVES_AT_ONCE).collect().await)
     }
 
     /// Version 11 stores no revision. The time of the write orders positions in the same way, and their events have it.

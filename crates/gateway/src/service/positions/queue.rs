@@ -19,8 +19,9 @@ const REST_MAX: Duration = Duration::from_millis(250);
 
 /// The most conversations with a queued move of one reader.
 pub const QUEUED_MAX: usize = 1_000;
-/// Beyond this many queued moves in all, a reader may queue only `SHARE`.
+/// Beyond this many queued moves in all, or of its user, a reader may queue only `SHARE`.
 const CROWDED: usize = 100_000;
+const CROWDED_BY_USER: usize = 2 * QUEUED_MAX;
 const SHARE: usize = 20;
 const READERS_MAX: usize = 100_000;
 /// The most requests of one reader that wait for their answer.
@@ -42,6 +43,7 @@ pub(super) struct Queue {
     pausing: VecDeque<(Instant, Caller)>,
     /// The number of moves in `readers`.
     moves: usize,
+    moves_of_user: HashMap<UserName, usize>,
     has_writer: bool,
 }
 
@@ -74,7 +76,9 @@ impl Queue {
         reader: Caller,
         moves: BTreeMap<ChannelName, Timestamp>,
     ) -> Option<oneshot::Receiver<Results>> {
-        let own_max = if self.moves < CROWDED { QUEUED_MAX } else { SHARE };
+        let user = reader.user.clone();
+        let of_user = self.moves_of_user.get(&user).copied().unwrap_or_default();
+        let own_max = if self.moves < CROWDED && of_user < CROWDED_BY_USER { QUEUED_MAX } else { SHARE };
         if !self.has(&reader) {
             if moves.len() > own_max || self.readers.len() >= READERS_MAX {
                 return None;
@@ -85,7 +89,7 @@ impl Queue {
         let queued = self.readers.entry(reader).or_default();
         let added = moves.keys().filter(|channel| !queued.moves.contains_key(*channel)).count();
         queued.waiting.retain(|caller| !caller.is_closed());
-        if queued.moves.len() + added > own_max || queued.waiting.len() >= WAITING_MAX {
+        if added > own_max.saturating_sub(queued.moves.len()) || queued.waiting.len() >= WAITING_MAX {
             return None;
         }
 
@@ -93,6 +97,7 @@ impl Queue {
         queued.waiting.push(sender);
         queued.moves.extend(moves);
         self.moves += added;
+        self.moves_of_user.insert(user, of_user + added);
         Some(receiver)
     }
 
@@ -155,7 +160,6 @@ impl Queue {
             }
             readers.push((reader, queued));
         }
-        self.moves -= moves.len();
 
         let is_full = readers.len() < users;
         let rest = if is_full { REST } else { REST_MAX.min(REST * readers.len() as u32) };
@@ -172,6 +176,12 @@ impl Queue {
         }
 
         let queued = std::mem::take(self.readers.get_mut(&reader)?);
+        self.moves -= queued.moves.len();
+        if let Some((user, count)) = self.moves_of_user.remove_entry(&reader.user)
+            && count > queued.moves.len()
+        {
+            self.moves_of_user.insert(user, count - queued.moves.len());
+        }
         Some((reader, queued))
     }
 }

@@ -90,13 +90,27 @@ fn a_busy_gateway_rests_between_batches_unless_they_are_full() {
 }
 
 #[test]
+fn a_user_with_many_tokens_does_not_crowd_the_queue() {
+    let queue = &mut Queue::default();
+    let queued = (0..u8::MAX).filter_map(|token| queue.add(reader(0, token), moves(0..QUEUED_MAX, 1))).count();
+    assert_eq!(queued, 2);
+    assert!(queue.add(reader(1, 0), moves(0..QUEUED_MAX, 1)).is_some());
+
+    for _ in 0..3 {
+        store(queue, Instant::now());
+    }
+    assert!(queue.moves_of_user.is_empty());
+}
+
+#[test]
 fn a_crowded_queue_leaves_each_reader_a_share() {
     let queue = &mut Queue::default();
     assert!(queue.add(reader(0, 0), moves(0..QUEUED_MAX, 1)).is_some());
     assert!(queue.add(reader(0, 0), moves(1..QUEUED_MAX + 1, 1)).is_none());
-    for token in (0..u8::MAX).take(CROWDED / QUEUED_MAX) {
-        assert!(queue.add(reader(0, token), moves(0..QUEUED_MAX, 2)).is_some());
+    for user in 2..=CROWDED / QUEUED_MAX {
+        assert!(queue.add(reader(user, 0), moves(0..QUEUED_MAX, 2)).is_some());
     }
+    assert!(queue.add(reader(0, 0), moves(0..1, 2)).is_some(), "a move that replaces one needs no room");
     assert!(queue.add(reader(1, 0), moves(0..SHARE + 1, 1)).is_none() && !queue.has(&reader(1, 0)));
 
     let waiting = Vec::from_iter((0..=WAITING_MAX).map(|_| queue.add(reader(1, 0), moves(0..SHARE, 1))));
