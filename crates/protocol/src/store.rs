@@ -132,22 +132,7 @@ pub fn apply<K: ReadKv>(kv: &K, state: &State, entry: &Entry, marked: &[usize], 
         }
         Batch::ViewStats(all_stats) => views::complete(&mut changes, all_stats).map(|()| Vec::new())?,
         Batch::Remove(voter) => members::remove(&mut changes, voter).map(|()| Vec::new())?,
-        Batch::Upgrade(to) => {
-            if *to > version {
-                changes.put(keys::VERSION.to_vec(), encode(to));
-            }
-            if Feature::Inbox.begins_between(version, *to) {
-                changes.put(LAST_OF_VERSION_9.to_vec(), encode(&state.last_timestamp));
-            }
-            if Feature::ReadRevisions.begins_between(version, *to) {
-                changes.put(LAST_OF_VERSION_11.to_vec(), encode(&state.last_timestamp));
-            }
-            if Feature::Events.begins_between(version, *to) {
-                let view = views::last(kv, 1)?.first().map_or(ViewNumber(0), |change| change.view);
-                events::begin(&mut changes, entry.index, view)?;
-            }
-            Vec::new()
-        }
+        Batch::Upgrade(to) => upgrade(kv, &mut changes, state, *to).map(|()| Vec::new())?,
     };
     let last_timestamp = state.last_timestamp.max(entry.last_timestamp().unwrap_or_default());
     let new_keys_at = entry.keys_at();
@@ -156,6 +141,25 @@ pub fn apply<K: ReadKv>(kv: &K, state: &State, entry: &Entry, marked: &[usize], 
     let state = State { index: entry.index, hash: entry.hash, last_timestamp, keys_at, keys_from, segment };
     changes.put(keys::STATE.to_vec(), encode(&state));
     Ok(Applied { changes: changes.into_batch(), state, outcomes, version })
+}
+
+/// Raises the cluster version in the entry after `state`, and records where each new feature begins.
+fn upgrade<K: ReadKv>(kv: &K, changes: &mut Overlay<'_>, state: &State, to: u16) -> Result<()> {
+    let version = version(kv)?;
+    if to > version {
+        changes.put(keys::VERSION.to_vec(), encode(&to));
+    }
+    if Feature::Inbox.begins_between(version, to) {
+        changes.put(LAST_OF_VERSION_9.to_vec(), encode(&state.last_timestamp));
+    }
+    if Feature::ReadRevisions.begins_between(version, to) {
+        changes.put(LAST_OF_VERSION_11.to_vec(), encode(&state.last_timestamp));
+    }
+    if Feature::Events.begins_between(version, to) {
+        let view = views::last(kv, 1)?.first().map_or(ViewNumber(0), |change| change.view);
+        events::begin(changes, state.index.next(), view)?;
+    }
+    Ok(())
 }
 
 /// Validates operations before they are logged. Only committed data counts, because other waiting operations may

@@ -79,7 +79,6 @@ fn a_since_gives_differences_until_the_data_nodes_restart() {
     for id in nodes {
         cluster.node(id).start();
     }
-    cluster.wait_for_all();
 
     let again = get(&cluster, &tokens["member"], &path_after(&difference));
     assert_eq!((&again["whole"], &again["stale_people"]), (&json!(true), &json!(["ada", "bob"])));

@@ -22,7 +22,7 @@ use serde::Serialize;
 use utoipa::ToSchema;
 use utoipa::openapi::schema::{ObjectBuilder, Type};
 
-const SINCE_BYTES_MAX: usize = 128;
+const TEXT_BYTES_MAX: usize = 128;
 
 /// An unusable text counts as none, because a client may have kept it from another release.
 struct Earlier(Option<Since>);
@@ -33,7 +33,7 @@ impl Earlier {
     }
 
     fn decode(text: &str) -> Option<Since> {
-        if text.len() > SINCE_BYTES_MAX {
+        if text.len() > TEXT_BYTES_MAX {
             return None;
         }
         postcard::from_bytes(&BASE64.decode(text.as_bytes()).ok()?).ok()

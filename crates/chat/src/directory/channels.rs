@@ -115,7 +115,7 @@ impl Read for FindChannels {
         best.finish(|described| {
             let name = &described.channel.name;
             let count = || scan::all(store.kv(), &keys::members(name, None), |_, _| Ok(())).map(|all| all.len());
-            let member_count = memo::recall(store.kv().memo(), (Fact::MemberCount, name), count)?;
+            let member_count = memo::recall(store.memo(), (Fact::MemberCount, name), count)?;
             Ok(FoundChannel { member_count, is_joined: conversations::is_member(store, name, &self.user)?, described })
         })
     }

@@ -126,7 +126,7 @@ fn newest_call(store: &Overlay<'_>, channel: &ChannelName) -> Result<Option<Time
     if channel.is_direct() {
         return threads::recall_newest(store, channel); // The user's list needs this fact anyway.
     }
-    memo::recall(store.kv().memo(), (Fact::NewestCall, channel), || newest_in(store, keys::for_all(channel)))
+    memo::recall(store.memo(), (Fact::NewestCall, channel), || newest_in(store, keys::for_all(channel)))
 }
 
 /// The conversation of a message that exists, and that the user may read.

@@ -99,7 +99,7 @@ pub(crate) fn newest_shown(store: &Overlay<'_>, channel: &ChannelName) -> Result
 
 /// Like `newest_shown`, for a read.
 pub(crate) fn recall_newest(store: &Overlay<'_>, channel: &ChannelName) -> Result<Option<Timestamp>> {
-    memo::recall(store.kv().memo(), (Fact::NewestShown, channel), || newest_shown(store, channel))
+    memo::recall(store.memo(), (Fact::NewestShown, channel), || newest_shown(store, channel))
 }
 
 /// Consecutive hidden replies, as far as a page has scanned them.

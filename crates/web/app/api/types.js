@@ -367,9 +367,21 @@
  */
 
 /**
+ * @typedef {Conversation & {
+ *   read_revision?: Id | null,
+ * }} ChangedConversation
+ */
+
+/**
  * @typedef {{
  *   name: string,
  * }} ChangedEmoji
+ */
+
+/**
+ * @typedef {InboxSummary & {
+ *   whole: boolean,
+ * }} ChangedInbox
  */
 
 /**
@@ -724,6 +736,7 @@
  *   message?: Message | null,
  *   reaction?: string | null,
  *   read?: Id | null,
+ *   read_revision?: Id | null,
  *   type: string,
  *   user: string,
  * }} Event
@@ -1313,6 +1326,19 @@
 
 /**
  * @typedef {{
+ *   channel: string,
+ *   read: string,
+ * }} NewPosition
+ */
+
+/**
+ * @typedef {{
+ *   positions: Array<NewPosition>,
+ * }} NewPositions
+ */
+
+/**
+ * @typedef {{
  *   at: string,
  *   text: string,
  * }} NewReminder
@@ -1425,6 +1451,19 @@
  *   too_few_copies: boolean,
  *   waits_for: Array<Array<string>>,
  * }} Outlook
+ */
+
+/**
+ * @typedef {{
+ *   conversations: Array<ChangedConversation>,
+ *   groups?: Array<Group> | null,
+ *   inbox?: ChangedInbox | null,
+ *   lists?: SmallLists | null,
+ *   next?: string | null,
+ *   since?: string | null,
+ *   stale_people?: Array<string> | null,
+ *   whole?: boolean | null,
+ * }} OwnChanges
  */
 
 /**
@@ -1621,6 +1660,13 @@
 
 /**
  * @typedef {{
+ *   channel: string,
+ *   code: string,
+ * }} RefusedPosition
+ */
+
+/**
+ * @typedef {{
  *   at?: Instant | null,
  *   message: Id,
  * }} Reminder
@@ -1671,6 +1717,14 @@
  *   handle: string,
  *   removed: boolean,
  * }} RemovedGroup
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ *   read: Id,
+ *   read_revision?: Id | null,
+ * }} RevisedPosition
  */
 
 /**
@@ -1772,6 +1826,7 @@
  * @typedef {AccountAttributes & {
  *   account: boolean,
  *   admin: boolean,
+ *   changes?: boolean,
  *   cluster: string,
  *   display_name?: string | null,
  *   edits: boolean,
@@ -1862,6 +1917,16 @@
 
 /**
  * @typedef {{
+ *   calls?: RunningCalls | null,
+ *   drafts?: DraftList | null,
+ *   later?: Later | null,
+ *   scheduled?: ScheduledList | null,
+ *   sidebar?: Sidebar | null,
+ * }} SmallLists
+ */
+
+/**
+ * @typedef {{
  *   at: string,
  *   ms: number,
  *   node?: number | null,
@@ -1879,6 +1944,13 @@
  *   private_files: number,
  *   users: Array<UserStorage>,
  * }} StorageUse
+ */
+
+/**
+ * @typedef {{
+ *   positions: Array<RevisedPosition>,
+ *   refused: Array<RefusedPosition>,
+ * }} StoredPositions
  */
 
 /**

@@ -1,4 +1,4 @@
-// What a returning page sends. A page starts once, so the tests follow one visit, in their order.
+// The requests of a returning page. A page starts once, so the tests follow one visit, in their order.
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
