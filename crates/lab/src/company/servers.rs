@@ -25,8 +25,8 @@ const NODES: u32 = 3;
 const TIMEOUT: Duration = Duration::from_secs(600);
 const METRICS_TIMEOUT: Duration = Duration::from_secs(2);
 const LOOK: Duration = Duration::from_millis(250);
-/// The highest node takes over 30 s after its return. That happens only after a start that left it out.
-const TAKEOVER_MAX: Duration = Duration::from_secs(35);
+/// Any node may win the election of a start. A takeover by the highest one would empty the memo in the middle of a phase.
+const NO_TAKEOVER: &[(&str, &str)] = &[("LOCKSTEP__ELECTION__TAKEOVER_BACKOFF_MS", "3600000")];
 /// Servers that use more cores still merge tables. A start waits for that for `MERGE_MAX`.
 const RESTING_CORES: f64 = 0.3;
 const MERGE_MAX: Duration = Duration::from_secs(30);
@@ -126,7 +126,7 @@ impl Servers {
         self.clear()?;
         self.kept.copy_to(&self.layout).map_err(unusable(&self.layout.dir))?;
         self.read_secret()?;
-        self.start(&[]).await
+        self.start(NO_TAKEOVER).await
     }
 
     fn clear(&mut self) -> Result<(), Failure> {
@@ -170,9 +170,7 @@ impl Servers {
             self.until(async || has_metric(node, "lockstep_search_index_behind 0").await).await?;
         }
         let begun = Instant::now();
-        self.until(async || self.is_resting().await || begun.elapsed() > MERGE_MAX).await?;
-        self.watch(self.gateways()?)?.wait_until(TAKEOVER_MAX, |seen| is_whole(seen) && seen.primary == NODES).await;
-        Ok(())
+        self.until(async || self.is_resting().await || begun.elapsed() > MERGE_MAX).await
     }
 
     async fn is_resting(&self) -> bool {
