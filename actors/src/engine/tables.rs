@@ -222,6 +222,11 @@ impl Tables {
 
     /// Splits a range by keyspace, in the order of the scan.
     pub fn parts(&self, table: Table, range: &KeyRange, direction: Direction) -> Vec<(&Keyspace, KeyRange)> {
+        // Nearly every range lies within one kind of key.
+        if !range.is_empty() && range.to.as_ref().is_some_and(|to| to.first() == range.from.first()) {
+            return vec![(self.of(table, &range.from), range.clone())];
+        }
+
         let mut parts = Vec::new();
         let rest = self.of(table, NO_KEY);
         let mut from = range.from.clone();

@@ -61,6 +61,7 @@ impl Stamper<'_> {
             [b'M', names @ ..] | [b'N', b'm', 0, names @ ..] => self.mention(names),
             [b'N', b'a', 0, names @ ..] => self.call(names),
             [b'N', b'c' | b'd' | b'e' | b'f' | b'q' | b'u', 0, names @ ..] => self.set(Part::Marks, names),
+            [b'N', b'r' | b's', 0, names @ ..] => self.set(Part::Saved, names),
             [b'r', b'j', 0, names @ ..] | [b'G', b'c', 0, names @ ..] => self.access(names),
             [b'r', b'm', 0, names @ ..] => self.member(names),
             [b'D' | b'p', names @ ..] => self.set(Part::Person, names),

@@ -1,6 +1,7 @@
 //! The simulator checks that differences merge to the whole answer. These tests show examples, limits and costs.
 
 use super::conversations::CONVERSATIONS_MAX;
+use crate::inbox::reminders::{ReadLaterMarks, SetReminder};
 use crate::inbox::tests::team;
 use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table, Visit};
 use crate::table::memo::Memo;
@@ -296,4 +297,31 @@ fn a_stream_and_the_guests_of_a_channel_need_no_scan_until_they_change() {
 
     scene.read("bob", facts);
     assert_eq!(scene.scans.get(), 0);
+}
+
+#[test]
+fn unread_mentions_take_one_scan_for_their_count_and_one_for_their_items() {
+    let mut scene = Scene::new();
+    let first = scene.cluster.posts_text("ada", "@bob");
+    let second = scene.cluster.posts_text("ada", "@bob again");
+    let since = scene.since;
+    scene.next();
+
+    scene.since = since;
+    let changed = scene.expect(Extent::Difference, &["general"], &[second, first]);
+    assert_eq!((changed[0].listed.conversation.mentions, scene.scans.get()), (2, 2));
+}
+
+#[test]
+fn empty_later_marks_take_no_scan_until_the_user_adds_one() {
+    let mut scene = Scene::new();
+    let id = scene.cluster.posts_text("ada", "hello");
+    let marks = |scene: &mut Scene| scene.read("bob", ReadLaterMarks { user: user("bob") });
+    marks(&mut scene);
+    assert!(marks(&mut scene).reminders.is_empty());
+    assert_eq!(scene.scans.get(), 0);
+
+    let due_at = Timestamp(id.0 + 3_600_000_000);
+    scene.does("bob", SetReminder { id, due_at: Some(due_at) });
+    assert_eq!(marks(&mut scene).reminders, [(due_at, id)]);
 }

@@ -8,7 +8,7 @@ use crate::channels::conversations;
 use crate::inbox::group_mentions::{self, Joined};
 use crate::request::context::Context;
 use crate::request::read::Reader;
-use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table};
+use crate::table::kv::{Direction, ReadKv, Result, Table};
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, keys, notes, scan};
 use crate::types::feature::Feature;
@@ -207,10 +207,6 @@ pub(crate) fn keep_old_replies(
     Ok(())
 }
 
-fn first_channel(kv: &dyn ReadKv, mentions: &KeyRange) -> Result<Option<ChannelName>> {
-    scan::first(kv, mentions, Direction::Forward, |key, _| keys::channel_of_mention(key))
-}
-
 /// Whether a stored mention still holds, and the user has not seen it in its thread.
 fn counts(store: &Overlay<'_>, user: &UserName, (channel, id): MessageKey<'_>) -> Result<bool> {
     let notes = notes::of(store, channel, id)?;
@@ -242,15 +238,18 @@ pub(crate) fn count_unread(
     channel: &ChannelName,
     after: Option<Timestamp>,
 ) -> Result<u32> {
-    if first_channel(kv, &keys::mentions(user, channel, &between(after, None)))?.is_none() {
-        return Ok(0);
-    }
-    // The record of a mention from before `Feature::Inbox` stays when its message is deleted, or expires.
-    let Some(oldest) = blocks::oldest(kv, channel)? else { return Ok(0) };
-    let after = after.max(oldest.0.checked_sub(1).map(Timestamp));
     let range = keys::mentions(user, channel, &between(after, None));
+    let mention = |key: &[u8], record: &[u8]| Ok((keys::id_of(key)?, record.is_empty()));
+    let mut all = scan::take(kv, &range, (EXAMINED_MAX, Direction::Forward), mention)?;
+
+    // The record of a mention from before `Feature::Inbox` stays when its message is deleted, or expires.
+    if all.iter().any(|(_, is_old)| *is_old) {
+        let Some(oldest) = blocks::oldest(kv, channel)? else { return Ok(0) };
+        all.retain(|(id, _)| *id >= oldest);
+    }
+
     let mut count = 0;
-    for id in scan::take(kv, &range, (EXAMINED_MAX, Direction::Forward), |key, _| keys::id_of(key))? {
+    for (id, _) in all {
         count += u32::from(counts(&Overlay::new(kv), user, (channel, id))?);
         if count == COUNTED_MAX {
             break;

@@ -2,7 +2,7 @@
 
 use super::ops::thread_of;
 use super::rules::{Item, Reason};
-use super::sources::readable;
+use super::sources::{newest_in, readable};
 use super::{keys, marks};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
@@ -12,6 +12,7 @@ use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys::id_of;
 use crate::table::kv::{Direction, Result};
+use crate::table::memo::{self, Fact};
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::table::{notes, scan};
 use crate::timers::{Task, Timer};
@@ -127,6 +128,13 @@ pub struct ReadLaterMarks {
     pub user: UserName,
 }
 
+/// Each opening page asks for both lists, and they are empty for most users.
+fn has_later_marks(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    memo::recall(store.memo(), (Fact::HasLaterMarks, user), || {
+        Ok(newest_in(store, keys::saved(user))?.is_some() || newest_in(store, keys::reminders(user))?.is_some())
+    })
+}
+
 impl Read for ReadLaterMarks {
     type Output = LaterMarks;
 
@@ -138,6 +146,10 @@ impl Read for ReadLaterMarks {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<LaterMarks, Failure> {
         let user = &self.user;
+        if !has_later_marks(store, user)? {
+            return Ok(LaterMarks::default());
+        }
+
         let (saved, has_more) =
             scan::page(store.kv(), &keys::saved(user).all(), (PAGE_MAX, Direction::Forward), |key, _| id_of(key))?;
         let mut marks = LaterMarks { has_more, ..LaterMarks::default() };

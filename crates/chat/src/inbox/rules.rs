@@ -71,6 +71,8 @@ pub(super) struct Standing<'a> {
     pub(super) choice: Choice,
     /// `None` if the user is no member.
     pub(super) joined_at: Option<Timestamp>,
+    /// No later message is done, or has a pending mention.
+    pub(super) newest_marked: Timestamp,
 }
 
 impl<'a> Standing<'a> {
@@ -88,7 +90,7 @@ impl<'a> Standing<'a> {
         (read, choice): (Timestamp, Choice),
     ) -> Result<Self> {
         let joined_at = memberships::joined_at(store, &channel, user)?;
-        Ok(Self { store, user, channel, read, choice, joined_at })
+        Ok(Self { store, user, channel, read, choice, joined_at, newest_marked: Timestamp(u64::MAX) })
     }
 
     /// Like `item`, with fewer lookups. The message must not mention the user, must not be done, and must lie behind the
@@ -106,7 +108,9 @@ impl<'a> Standing<'a> {
             thread: None,
             is_from_edit: false,
         });
-        debug_assert_eq!(item, self.item(id)?, "the short way follows the same rules");
+        if self.store.memo().is_none_or(|memo| memo.is_checked) {
+            debug_assert_eq!(item, self.item(id)?, "the short way follows the same rules");
+        }
         Ok(item)
     }
 
@@ -114,19 +118,28 @@ impl<'a> Standing<'a> {
     pub(super) fn item(&self, id: Timestamp) -> Result<Option<Item>> {
         let Self { store, user, channel, .. } = self;
         let notes = notes::of(store, channel, id)?;
-        if notes::is_deleted(&notes) || notes::growing(&notes).is_some() || marks::is_done(store, user, id)? {
+        let may_be_marked = id <= self.newest_marked;
+        let is_done = may_be_marked && marks::is_done(store, user, id)?;
+        if is_done || notes::is_deleted(&notes) || notes::growing(&notes).is_some() {
             return Ok(None);
         }
-        let is_named = mentions::named_by(store, (channel, id))?.is_none_or(|named| named.contains(user));
-        let (reason, is_from_edit) = match marks::pending(store, user, id)? {
+
+        let named = mentions::named_by(store, (channel, id))?;
+        let is_named = named.as_ref().is_none_or(|named| named.contains(user));
+        let pending = if may_be_marked { marks::pending(store, user, id)? } else { None };
+        let (reason, is_from_edit) = match pending {
             Some(Pending::Edit(_)) if is_named => (Some(Reason::Mention), true),
             Some(Pending::Finished(_)) => (self.reason(id, &notes, (is_named, false))?, true),
             _ if self.covers(id, &notes)? => return Ok(None),
             pending => (self.reason(id, &notes, (is_named, is_named && pending.is_some()))?, false),
         };
-        // A mention from before cluster version 10 outlasts its message.
         let Some(reason) = reason else { return Ok(None) };
         let item = Item { id, channel: channel.clone(), reason, thread: notes::thread(&notes), is_from_edit };
+
+        // A mention from before cluster version 10 outlasts its message. The lists of named users and groups go with it.
+        if named.is_some() || (reason == Reason::Mention && !group_mentions::named_by(store, id)?.is_empty()) {
+            return Ok(Some(item));
+        }
         Ok(blocks::find_block(store, id)?.map(|_| item))
     }
 

@@ -117,7 +117,7 @@ pub(super) fn collect_in(
     Ok(collector.found)
 }
 
-fn newest_in(store: &Overlay<'_>, list: keys::List) -> Result<Option<Timestamp>> {
+pub(super) fn newest_in(store: &Overlay<'_>, list: keys::List) -> Result<Option<Timestamp>> {
     scan::first(store.kv(), &list.all(), Direction::Forward, |key, _| id_of(key))
 }
 
@@ -151,12 +151,13 @@ impl Collector<'_> {
             return Ok(());
         }
 
-        let standing =
+        let mut standing =
             Standing::with(store, user, channel.clone(), (read.unwrap_or_default(), choice.unwrap_or_default()))?;
         if standing.joined_at.is_none() && !conversations::may_see(store, channel, user)? {
             return Ok(());
         }
 
+        standing.newest_marked = self.newest_marked()?;
         let watched = if *may_watch { self.watched(channel)? } else { Some(Vec::new()) };
         let groups: &[Joined] = if has_mentions { &mentioned.groups } else { &[] };
         self.conversation(&standing, watched.as_deref(), (has_mentions, groups))
@@ -227,7 +228,9 @@ impl Collector<'_> {
             self.index(standing, after.max(choice.unmuted_at), |page| replies(channel, thread, page))?;
         }
         let Some(after) = standing.joined_at.map(|at| at.max(*read).max(choice.unmuted_at)) else { return Ok(()) };
-        self.calls(standing, after, has_mentions)?;
+        if channel.is_direct() || newest_call(self.store, channel)? > Some(after) {
+            self.calls(standing, after, has_mentions)?;
+        }
         // A read position never passes the hidden replies at the end, so each read would judge them again.
         if choice.level == Level::All
             && !channel.is_direct()
@@ -285,13 +288,12 @@ impl Collector<'_> {
     fn calls(&mut self, standing: &Standing<'_>, after: Timestamp, has_mentions: bool) -> Result<()> {
         let range = keys::for_all(&standing.channel).range(&self.bounds(after.max(self.wanted.after)));
         let allowance = self.allowance();
-        let newest_marked = self.newest_marked()?;
         let call = |key: &[u8], value: &[u8]| Ok((id_of(key)?, decode::<Call>(key, value)?));
         let calls =
             BTreeMap::from_iter(scan::take(self.store.kv(), &range, (allowance + 1, Direction::Forward), call)?);
         let ids = Vec::from_iter(calls.keys().rev().take(allowance).copied());
         self.judge(&ids, calls.len() > allowance, |id| match calls.get(&id) {
-            Some(call) if !has_mentions && id > newest_marked => standing.item_of_call(id, call),
+            Some(call) if !has_mentions && id > standing.newest_marked => standing.item_of_call(id, call),
             Some(_) | None => standing.item(id),
         })
     }

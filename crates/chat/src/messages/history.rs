@@ -64,12 +64,13 @@ pub(crate) fn page(
     let (starred, full_at) = stars_of(store, channel, &ids, keys::direction(page))?;
     if let Some(id) = full_at {
         shown.cut_at(id);
+        ids.truncate(shown.len());
         has_more = true;
     }
     for (id, users) in starred {
         shown.star(id, users);
     }
-    let known = messages::notes_of_page(store.kv(), &shown)?;
+    let known = messages::notes_of_page(store.kv(), channel, ids)?;
     messages::with_notes(store, MessagePage::new(MessageList::OfChannel(shown), has_more), known)
 }
 

@@ -19,13 +19,11 @@ use crate::table::overlay::{Overlay, decode};
 use crate::table::scan::stop_if;
 use crate::table::{keys, notes};
 use crate::types::model::{Message, MessageKey, PAGE_BYTES_MAX};
-use crate::types::names::{Extras, UserName};
+use crate::types::names::{ChannelName, Extras, UserName};
 use crate::types::notes::{Note, Notes};
-use crate::types::page::{MessageRef, Messages};
+use crate::types::page::MessageRef;
 use crate::types::time::Timestamp;
 use crate::{files, previews, stars, threads};
-use std::cell::LazyCell;
-use std::collections::BTreeSet;
 
 /// Reads a message as clients see it. `starred_by` saves reading its stars.
 pub(crate) fn read(
@@ -74,7 +72,7 @@ pub(crate) fn with_notes(store: &Overlay<'_>, mut page: MessagePage, mut known: 
     let mut full_at = None;
     for MessageRef { id, channel, .. } in page.messages.iter() {
         let mut notes = match &mut known {
-            Some(known) => known.remove(&id).unwrap_or_default(),
+            Some(known) => known.get_mut(&id).map(std::mem::take).unwrap_or_default(),
             None => notes::of(store, channel, id)?,
         };
         if notes.is_empty() {
@@ -102,16 +100,15 @@ pub(crate) fn with_notes(store: &Overlay<'_>, mut page: MessagePage, mut known: 
 const SKIPPED_NOTES_MAX: u32 = 500;
 
 /// Reads the notes of adjacent messages with one scan. `None` if too many hidden replies lie between them.
-pub(crate) fn notes_of_page(kv: &dyn ReadKv, messages: &Messages) -> Result<Option<Notes>> {
-    let ids = || messages.iter().map(|message| message.id);
-    let (Some(oldest), Some(newest)) = (ids().min(), ids().max()) else { return Ok(Some(Notes::new())) };
-    // Most pages have no notes at all.
-    let shown = LazyCell::new(|| ids().collect::<BTreeSet<_>>());
-    let range = keys::notes_between(messages.channel(), oldest, newest);
+pub(crate) fn notes_of_page(kv: &dyn ReadKv, channel: &ChannelName, mut ids: Vec<Timestamp>) -> Result<Option<Notes>> {
+    ids.sort_unstable();
+    let (Some(oldest), Some(newest)) = (ids.first(), ids.last()) else { return Ok(Some(Notes::new())) };
+
+    let range = keys::notes_between(channel, *oldest, *newest);
     let mut notes = Notes::new();
     let mut others = 0;
     kv.scan(Table::Store, &range, Direction::Forward, &mut |key, value| {
-        match keys::id_of(key).ok().filter(|id| shown.contains(id)) {
+        match keys::id_of(key).ok().filter(|id| ids.binary_search(id).is_ok()) {
             Some(id) => drop(notes.insert(id, decode(key, value)?)),
             None => others += 1,
         }

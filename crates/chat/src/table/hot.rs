@@ -2,15 +2,15 @@
 
 /// The first letters of accounts, tokens, channels, and the mark of a closed cluster.
 const KINDS: &[u8] = b"CDcdlpyz";
-/// Other keys of this letter have large values.
-const REACH: &[u8] = b"Greach\0";
-/// Each read position looks up the last mention of a group. If it may pass one, it lists the groups of its user.
-const MENTION: &[u8] = b"Gmention\0";
+/// A user's reach, a channel's last mention of a group, its further names, and its members.
+/// Other keys of the letter `G` have large values.
+const PREFIXES: [&[u8]; 4] = [b"Greach\0", b"Gmention\0", b"Gn\0", b"rm\0"];
+/// A read position that may pass a mention of a group lists the groups of its user.
 const GROUPS: &[u8] = b"Ggroup\0u\0";
 
 /// Whether this key of the store has a small value that most requests read.
 pub fn is_hot_key(key: &[u8]) -> bool {
-    key.first().is_some_and(|kind| KINDS.contains(kind)) || key.starts_with(REACH) || key.starts_with(MENTION)
+    key.first().is_some_and(|kind| KINDS.contains(kind)) || PREFIXES.iter().any(|prefix| key.starts_with(prefix))
 }
 
 /// The prefix of the list that has this key, if many requests scan that list and it is often empty.

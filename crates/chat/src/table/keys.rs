@@ -515,10 +515,6 @@ pub(crate) fn all_mentions(user: &UserName) -> KeyRange {
     under(&compose(b'M', &[user.as_str()], None), None)
 }
 
-pub(crate) fn channel_of_mention(key: &[u8]) -> Result<ChannelName> {
-    name_of(&key[..key.len().saturating_sub(ID_BYTES)], 1, ChannelName::new)
-}
-
 /// Direct conversations are many, and rarely mention a group. One key for all of them stays in the engine's cache.
 pub(crate) fn last_group_mention(channel: &ChannelName) -> Vec<u8> {
     compose(b'G', &["mention", if channel.is_direct() { "" } else { channel.as_str() }], None)

@@ -46,6 +46,7 @@ pub(crate) enum Fact {
     NewestDone,
     NewestPending,
     NewestReminded,
+    HasLaterMarks,
     Groups,
     Guests,
 }
@@ -58,6 +59,7 @@ impl Fact {
             Self::NewestCall => Part::Calls,
             Self::MemberCount => Part::Members,
             Self::Reach | Self::Joined | Self::JoinedGroups | Self::Closings => Part::Access,
+            Self::HasLaterMarks => Part::Saved,
             Self::Mentioned => Part::Mentions,
             Self::Watching | Self::Choices | Self::NewestDone | Self::NewestPending | Self::NewestReminded => {
                 Part::Marks

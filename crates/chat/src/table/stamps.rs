@@ -30,6 +30,8 @@ pub(crate) enum Part {
     Positions,
     /// A user's own records in the inbox.
     Marks,
+    /// A user's saved messages and reminders.
+    Saved,
     /// The mentions of a user or a group. `Access` stamps it, too.
     Mentions,
     /// A user's conversations, closings, groups and reach.
