@@ -81,6 +81,8 @@ fn frequent_routes() -> Vec<Route> {
         Route::of::<health::Healthz>(),
         Route::of::<stars::ChannelStars>(),
         Route::of::<messages::PostMessage>(),
+        Route::of::<signals::Type>(),
+        Route::of::<cluster::GetCluster>(),
         Route::of::<stars::AddStar>(),
         Route::of::<stars::RemoveStar>(),
         Route::of::<messages::GetMessage>(),
@@ -151,7 +153,6 @@ fn account_routes() -> Vec<Route> {
 #[inline]
 fn operation_routes() -> Vec<Route> {
     vec![
-        Route::of::<cluster::GetCluster>(),
         Route::of::<cluster::ListChanges>(),
         Route::of::<health::Readyz>(),
         Route::of::<health::Metrics>(),
@@ -212,7 +213,6 @@ fn invitation_routes() -> Vec<Route> {
 fn notification_routes() -> Vec<Route> {
     vec![
         Route::of::<signals::SetClient>(),
-        Route::of::<signals::Type>(),
         Route::of::<preferences::Change>(),
         Route::of::<devices::GetKey>(),
         Route::of::<devices::List>(),

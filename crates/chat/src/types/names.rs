@@ -228,7 +228,7 @@ const BASE_32: &[u8; 32] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 /// Whether the text has the form of a private conversation's name.
 pub fn is_private_id(text: &str) -> bool {
     let digits = text.strip_prefix(['G', 'D']).unwrap_or_default();
-    digits.len() == PRIVATE_ID_DIGITS && digits.bytes().all(|byte| BASE_32.contains(&byte))
+    digits.len() == PRIVATE_ID_DIGITS && digits.bytes().all(|byte| matches!(byte, b'A'..=b'Z' | b'2'..=b'7'))
 }
 
 /// No real channel can have this name.
@@ -379,6 +379,14 @@ mod tests {
     use super::*;
     use serde::de::IntoDeserializer;
     use serde::de::value::{Error, U64Deserializer};
+
+    #[test]
+    fn a_private_id_has_exactly_the_digits_of_base_32() {
+        for byte in 0..=u8::MAX {
+            let id = format!("G{}{}", "A".repeat(PRIVATE_ID_DIGITS - 1), char::from(byte));
+            assert_eq!(is_private_id(&id), BASE_32.contains(&byte), "{id}");
+        }
+    }
 
     #[test]
     fn a_text_is_measured_in_characters() {

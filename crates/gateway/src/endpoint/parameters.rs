@@ -93,7 +93,12 @@ pub struct Sent<'a> {
 
 impl<'a> Sent<'a> {
     fn all(&self, name: &str) -> impl Iterator<Item = Cow<'a, str>> {
-        form_urlencoded::parse(self.query.as_bytes()).filter(move |(known, _)| known == name).map(|(_, value)| value)
+        // Each field looks at the whole query, so it must not decode the values of the others.
+        let may_match = move |pair: &&str| {
+            pair.starts_with(name) || pair.bytes().take_while(|byte| *byte != b'=').any(|byte| byte == b'%')
+        };
+        let pairs = self.query.split('&').filter(may_match).flat_map(|pair| form_urlencoded::parse(pair.as_bytes()));
+        pairs.filter(move |(known, _)| known == name).map(|(_, value)| value)
     }
 
     fn one<T: Value>(&self, name: &str) -> Result<Option<T>, ApiError> {
@@ -137,5 +142,18 @@ impl<T: Value> Field for Vec<T> {
     fn describe(name: &'static str, doc: &'static str) -> Vec<Described> {
         let schema = ArrayBuilder::new().items(T::schema()).build().into();
         vec![Described { name, doc, is_required: false, schema }]
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_parameter_is_found_by_its_whole_decoded_name() {
+        let variables = Variables::of("/v1", "/v1").expect("it fits");
+        let sent = Sent { variables, query: "name=a%2Cb&names=x&&n%61me=c+d&q=name&name" };
+
+        assert_eq!(Vec::from_iter(sent.all("name")), ["a,b", "c d", ""]);
     }
 }

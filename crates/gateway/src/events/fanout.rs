@@ -3,7 +3,7 @@
 //! Not here: whether a stream gets the event (`scope.rs`).
 
 use crate::audiences::Audiences;
-use lockstep_chat::{ChannelName, Reach, UserName};
+use lockstep_chat::{AccountChange, ChannelName, PeopleAct, Reach, UserName};
 use lockstep_protocol::feed::{ACCOUNTS, Change, FeedEvent, Subject};
 use std::collections::{HashMap, VecDeque};
 use std::hash::{BuildHasher, RandomState};
@@ -197,6 +197,12 @@ pub(super) fn person_to_name(one: &FeedEvent) -> Option<&UserName> {
     (!is_guest).then_some(user)
 }
 
+/// The person whom this change makes a member. Their `UserChanged` follows, and does not show what they were before.
+pub(super) fn former_guest(change: &Change) -> Option<&UserName> {
+    let AccountChange::People { user, act: PeopleAct::ReachSet(Reach::Team) } = change.account()? else { return None };
+    Some(user)
+}
+
 fn topics_of(one: &FeedEvent) -> impl Iterator<Item = Topic<'_>> {
     let change = &one.event.change;
     let only_for = change.only_for().or_else(|| change.account()?.user());
@@ -208,7 +214,8 @@ fn topics_of(one: &FeedEvent) -> impl Iterator<Item = Topic<'_>> {
     let channel = Some(change.channel()).filter(|_| only_for.is_none());
     let all = channel.filter(|channel| !channel.is_private()).map(|_| Topic::AllPublic);
     let channel = channel.map(|channel| if *channel == *ACCOUNTS { team } else { Topic::Channel(channel) });
-    users.map(|user| Topic::User(user.as_str())).chain(channel).chain(all).chain(profile)
+    let everybody = former_guest(change).map(|_| Topic::Team);
+    users.map(|user| Topic::User(user.as_str())).chain(channel).chain(all).chain(profile).chain(everybody)
 }
 
 #[cfg(test)]

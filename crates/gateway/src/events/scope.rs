@@ -1,6 +1,6 @@
 //! Decides which events one stream gets: those that its client wants, and may see.
 
-use super::fanout::{Topic, members_of, person_to_name};
+use super::fanout::{Topic, former_guest, members_of, person_to_name};
 use super::{Frame, StreamItem};
 use lockstep_chat::{ChannelName, Reach, UserName, Visibility};
 use lockstep_protocol::feed::{ACCOUNTS, Change, Consumer, FeedEvent, Memberships, Subject};
@@ -61,13 +61,15 @@ pub(super) struct Scope {
     joined: Joined,
     /// The people whose profiles the client wants, sorted. `None` for everybody.
     named_people: Option<Vec<UserName>>,
+    /// Each counts as named for one event.
+    former_guests: BTreeSet<UserName>,
     /// Whether the fanout has older topics.
     pub(super) has_changed: bool,
 }
 
 impl Scope {
     pub(super) fn new(wanted: Wanted, joined: Joined) -> Self {
-        Self { wanted, joined, named_people: None, has_changed: true }
+        Self { wanted, joined, named_people: None, former_guests: BTreeSet::new(), has_changed: true }
     }
 
     pub(super) fn is_joined(&self) -> bool {
@@ -124,7 +126,7 @@ impl Scope {
             .map(Topic::Channel)
             .chain(groups)
             .chain(self.wants_all().then_some(Topic::AllPublic))
-            .chain(self.named_people.iter().flatten().map(Topic::Profile))
+            .chain(self.named_people.iter().flatten().chain(&self.former_guests).map(Topic::Profile))
             .chain(self.named_people.is_none().then_some(Topic::AllProfiles))
             .chain([Topic::Team])
     }
@@ -194,6 +196,12 @@ impl Scope {
             self.joined.public.remove(channel);
             self.joined.public.extend((!is_removed && !channel.is_private()).then(|| channel.clone()));
         }
+        if self.named_people.is_some()
+            && let Some(user) = former_guest(change)
+        {
+            self.former_guests.insert(user.clone());
+            self.has_changed = true;
+        }
         // A client that was away must learn of its removal, although the list no longer has the conversation.
         let is_told = is_removed && (self.is_joined() || self.joined.is_limited);
         let may_see = self.joined.private.admits(one.id.index, change) || is_told;
@@ -201,7 +209,7 @@ impl Scope {
             return None;
         }
         // The fanout is not enough: its ranges merge, and fetched pages skip it.
-        if person_to_name(one).is_some_and(|user| !self.wants_profile(user)) {
+        if person_to_name(one).is_some_and(|user| !self.former_guests.remove(user) && !self.wants_profile(user)) {
             return None;
         }
         let frame = if self.joined.is_limited { self.censor(frame, is_removed)? } else { frame.clone() };

@@ -3,12 +3,14 @@
 use super::{AgentStatus, ClientId};
 use crate::limits::fair_map::{Capacity, FairMap};
 use bytestring::ByteString;
-use futures_channel::mpsc;
-use futures_util::StreamExt;
+use futures_util::task::AtomicWaker;
 use lockstep_chat::{ChannelName, UserName};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::walls::lock_cache;
+use std::future::poll_fn;
+use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use std::sync::{Arc, Mutex};
+use std::task::Poll;
 use std::time::Duration;
 
 const UNREAD: Capacity = Capacity { entries_max: 64, share: 4 };
@@ -51,62 +53,68 @@ impl Notice {
     }
 }
 
-type Unread = Arc<Mutex<FairMap<Option<UserName>, u64, Notice>>>;
-
-pub(super) struct Sender {
-    unread: Unread,
-    /// Holds one item for each unread notice. So a stream without one takes no lock.
-    bell: mpsc::UnboundedSender<()>,
+/// One allocation, because a stream looks at it after each event.
+#[derive(Default)]
+struct Shared {
+    unread: Mutex<FairMap<Option<UserName>, u64, Notice>>,
+    stream: AtomicWaker,
+    is_closed: AtomicBool,
 }
 
-pub(super) struct Receiver {
-    unread: Unread,
-    bell: mpsc::UnboundedReceiver<()>,
-}
+pub(super) struct Sender(Arc<Shared>);
+
+pub(super) struct Receiver(Arc<Shared>);
 
 pub(super) fn channel() -> (Sender, Receiver) {
-    let unread = Unread::default();
-    let (sender, receiver) = mpsc::unbounded();
-    (Sender { unread: unread.clone(), bell: sender }, Receiver { unread, bell: receiver })
+    let shared = Arc::<Shared>::default();
+    (Sender(shared.clone()), Receiver(shared))
 }
 
 impl Sender {
     pub(super) fn send(&self, notice: Notice) {
-        let mut unread = lock_cache(&self.unread);
-        let grows = unread.entries().len() < UNREAD.entries_max;
+        let mut unread = lock_cache(&self.0.unread);
         let number = unread.entries().last_key_value().map_or(0, |(last, _)| last + 1);
         unread.insert_within(UNREAD, notice.sender().cloned(), number, notice);
         drop(unread);
 
-        if grows {
-            let _ = self.bell.unbounded_send(()); // The stream may have ended.
-        }
+        self.0.stream.wake();
     }
 
     pub(super) fn is_closed(&self) -> bool {
-        self.bell.is_closed()
+        self.0.is_closed.load(SeqCst)
+    }
+}
+
+impl Drop for Sender {
+    fn drop(&mut self) {
+        self.0.is_closed.store(true, SeqCst);
+        self.0.stream.wake();
     }
 }
 
 impl Receiver {
     /// Cancel-safe. `None` if the sender has gone.
     pub(super) async fn next(&mut self) -> Option<Notice> {
-        loop {
-            self.bell.next().await?;
-            if let Some(notice) = self.take_oldest() {
-                return Some(notice);
-            }
-        }
+        poll_fn(|context| {
+            self.0.stream.register(context.waker());
+            let is_closed = self.0.is_closed.load(SeqCst);
+            let notice = self.take_oldest();
+            if notice.is_some() || is_closed { Poll::Ready(notice) } else { Poll::Pending }
+        })
+        .await
     }
 
     fn take_oldest(&self) -> Option<Notice> {
-        let mut unread = lock_cache(&self.unread);
+        let mut unread = lock_cache(&self.0.unread);
+        if unread.entries().is_empty() {
+            return None; // `oldest` would visit the root of an empty tree.
+        }
         let oldest = *unread.oldest()?;
         unread.remove(&oldest)
     }
 
     pub(super) fn close(&mut self) {
-        self.bell.close();
+        self.0.is_closed.store(true, SeqCst);
     }
 }
 
@@ -122,7 +130,6 @@ mod tests {
         for name in names(1_000) {
             sender.send(Notice::Presence { user: UserName::new(name).expect("a name"), is_active: true });
         }
-        assert_eq!(sender.bell.len(), UNREAD.entries_max);
 
         let read = Vec::from_iter(std::iter::from_fn(|| receiver.next().now_or_never().flatten()));
         let senders = Vec::from_iter(read.iter().filter_map(Notice::sender).map(UserName::as_str));

@@ -34,6 +34,8 @@ import { channelApi, isPassing, pauseAfter } from "../api/client.js";
 /** @typedef {{ entry: Entry, move: Move }} Sent */
 
 const SEND_AFTER_MS = 1_000;
+/** A save writes all positions, so a burst of events shares one. */
+const SAVE_AFTER_MS = 100;
 /** The gateway's pause after a write. */
 const PAUSE_MS = 10_000;
 /** A tab that still lives has had its move confirmed by then. */
@@ -58,6 +60,8 @@ export class Positions {
   #failures = 0;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #saveTimer;
 
   /** @param {Surroundings} page */
   constructor(page) {
@@ -92,9 +96,13 @@ export class Positions {
 
   /** Takes the position of an event. @param {string} key @param {Told} told */
   hear(key, told) {
-    this.followTabs();
-    this.#hear(this.#entry(key), storedOf(told));
-    this.#save();
+    const entry = this.#entry(key);
+    const { move } = entry;
+    this.#hear(entry, storedOf(told));
+
+    // A dropped move must not return with a reload.
+    if (entry.move !== move) this.#saveHeard();
+    else this.#saveTimer ??= setTimeout(() => this.#saveHeard(), SAVE_AFTER_MS);
   }
 
   /** Call it before a request for the conversations leaves. Gives the function that takes the answer. */
@@ -141,6 +149,8 @@ export class Positions {
   /** Sends the waiting moves now. @param {boolean} isLeaving the page is hidden, or closes */
   async send(isLeaving) {
     this.followTabs();
+    if (this.#saveTimer) this.#save();
+
     const sent = this.#inState("waiting").slice(0, MOVES_MAX);
     if (!sent.length) return;
     for (const { entry } of sent) {
@@ -299,7 +309,15 @@ export class Positions {
     return entry;
   }
 
+  #saveHeard() {
+    this.followTabs();
+    this.#save();
+  }
+
   #save() {
+    clearTimeout(this.#saveTimer);
+    this.#saveTimer = undefined;
+
     const kept = [...this.#entries.values()].filter(({ stored, serial }) => stored?.read || serial);
     this.page.save(Object.fromEntries(kept.map(({ key, stored, move, serial }) => [key, { stored, move, serial }])));
   }

@@ -307,3 +307,14 @@ test("two devices end at the stored position, and none hides what its user has m
     if (cluster.hasRoute) assert.ok(isRight(cluster.at("a")), `${cluster.at("a")} is stored for ${wanted}`);
     for (const tab of cluster.tabs) assert.deepEqual(KEYS.map(tab.at), KEYS.map(cluster.at));
   }));
+
+test("a burst of events is saved once", () => {
+  timers.clear();
+  const saved = [];
+  const positions = new Positions({ load: () => ({}), save: (all) => saved.push(all), show() {}, onStored() {} });
+
+  for (let number = 0; number < 500; number++) positions.hear(id(number), { read: id(1), read_revision: id(1) });
+  pass(1_000);
+
+  assert.deepEqual(saved.map((all) => Object.keys(all).length), [500]);
+});

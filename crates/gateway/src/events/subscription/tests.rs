@@ -9,7 +9,7 @@ use crate::limits::table::USER_BYTES_MAX;
 use crate::service::Caller;
 use crate::signals::{ClientId, Interest, Signals};
 use futures_util::FutureExt;
-use lockstep_chat::{Account, AccountChange, Found, Profile, Proof, Reach, Refusal, UserName, Visibility};
+use lockstep_chat::{Account, AccountChange, Found, PeopleAct, Profile, Proof, Reach, Refusal, UserName, Visibility};
 use lockstep_protocol::feed::{Change, FeedEvent, Position, Subject};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
 use lockstep_protocol::operation::{Answer, Receipt};
@@ -104,6 +104,19 @@ async fn a_stream_gets_the_profiles_of_named_people_of_its_caller_and_of_guests(
         assert!(stream.next(&mut Vec::new()).now_or_never().is_none());
         assert_eq!(profiles(&events, &mut stream).await, expected);
     }
+}
+
+#[actix_rt::test]
+async fn every_stream_hears_once_that_a_guest_has_become_a_member() {
+    let (events, mut stream) = follow(1, Visibility::default()).await;
+    stream.name_people(Some(Vec::new())).expect("room");
+    assert!(stream.next(&mut Vec::new()).now_or_never().is_none());
+
+    let change = Change::Account(AccountChange::People { user: user("bob"), act: PeopleAct::ReachSet(Reach::Team) });
+    events.0.hear(page_of(vec![feed_event(4, change), changed(5, "bob"), changed(6, "ada")]));
+
+    assert_eq!(next(&mut stream, "/account/handle").await, ["bob", "ada"]);
+    assert_eq!(profiles(&events, &mut stream).await, ["ada", "guest"]);
 }
 
 #[actix_rt::test]
