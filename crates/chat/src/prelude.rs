@@ -55,7 +55,7 @@ pub use crate::types::model::*;
 pub use crate::types::names::*;
 pub use crate::types::notes::{File, FileInfo, Forward, Note, Notes, Preview, Reaction};
 pub use crate::types::packed::Packed;
-pub use crate::types::people::{PeopleRefusal, Reach, Source};
+pub use crate::types::people::{PeopleAct, PeopleRefusal, Reach, Source};
 pub use crate::types::refusal::{Kept, Refusal};
 pub use crate::types::sign_in::{PasswordUse, SignInRefusal};
 pub use crate::types::slack;
