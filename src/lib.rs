@@ -9,6 +9,7 @@
 pub mod backup;
 pub mod cli;
 pub mod gateway;
+mod huge_pages;
 pub mod jobs;
 pub mod metrics;
 pub mod node;

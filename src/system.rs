@@ -23,10 +23,19 @@ pub fn process_usage() -> ProcessUsage {
 }
 
 fn resident_bytes() -> Option<u64> {
-    let pages = std::fs::read_to_string("/proc/self/statm").ok()?;
-    let resident: u64 = pages.split(' ').nth(1)?.parse().ok()?;
+    statm_bytes(1)
+}
+
+/// The resident memory without mapped files, such as the program.
+pub(crate) fn heap_bytes() -> Option<u64> {
+    resident_bytes()?.checked_sub(statm_bytes(2)?)
+}
+
+fn statm_bytes(column: usize) -> Option<u64> {
+    let line = std::fs::read_to_string("/proc/self/statm").ok()?;
+    let pages: u64 = line.split(' ').nth(column)?.parse().ok()?;
     let page_bytes = u64::try_from(sysconf(SysconfVar::PAGE_SIZE).ok()??).ok()?;
-    resident.checked_mul(page_bytes)
+    pages.checked_mul(page_bytes)
 }
 
 fn cpu_seconds() -> Option<f64> {

@@ -204,6 +204,8 @@ pub fn command() -> clap::Command {
 
 /// Parses the command line and runs what it names.
 pub fn main() -> ExitCode {
+    crate::huge_pages::forbid();
+
     let typed: Vec<_> = std::env::args_os().collect();
     let command = parse(&typed).unwrap_or_else(|error| help::end(&typed, &error));
     if !matches!(command, Command::Node(_) | Command::Gateway(_) | Command::Serve(_) | Command::Join(_)) {

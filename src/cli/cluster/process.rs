@@ -164,10 +164,12 @@ fn begin(arguments: &Arguments, role: Role) -> Result<(Settings, Option<PidFile>
     Ok((settings, pid_file))
 }
 
-/// Sets up the logger, the end after a panic, and the limit on open files.
+/// Sets up the logger, the end after a panic, huge pages, and the limit on open files.
 pub fn prepare(settings: &mut Settings, role: Role) {
     begin_logger(&settings.logger.level);
     crate::panics::halt_on_panic();
+    crate::huge_pages::allow_while_large();
+
     let files = raise_open_files_max();
     let clients = settings.gateway.connections_max as u64;
     if role == Role::Gateway

@@ -320,3 +320,16 @@ fn downloads_that_begin_at_once_need_room_for_their_parts() {
     let served = held.iter_mut().map(is_served).filter(|is_served| *is_served).count();
     assert!((1..=128).contains(&served), "{served} downloads hold 512 KiB each");
 }
+
+#[test]
+fn the_allocator_asks_for_huge_pages_and_a_small_server_gets_none() {
+    let cluster = Cluster::ready(SMALL);
+    let read = |name| std::fs::read_to_string(format!("/proc/{}/{name}", cluster.gateways[0].id())).expect("a process");
+    assert!(read("status").contains("THP_enabled:\t0"));
+
+    // In the kernel's other modes, the allocator need not ask.
+    let mode = std::fs::read_to_string("/sys/kernel/mm/transparent_hugepage/enabled").unwrap_or_default();
+    if mode.contains("[madvise]") {
+        assert!(read("smaps").lines().any(|line| line.starts_with("VmFlags:") && line.contains(" hg")));
+    }
+}
