@@ -72,18 +72,27 @@ pub struct FindUsers {
 }
 
 impl FindUsers {
+    /// `None` for everybody.
+    fn candidates(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Option<BTreeSet<UserName>>> {
+        // One name needs no list of all the people whom a guest knows.
+        if let Some([name]) = self.names.as_deref() {
+            return Ok(Some(BTreeSet::from_iter(reader.knows(store, name)?.then(|| name.clone()))));
+        }
+
+        let named = self.names.as_ref().map(|names| BTreeSet::from_iter(names.iter().take(LOOKUP_NAMES_MAX).cloned()));
+        Ok(match (named, reader.known_people(store)?) {
+            (Some(named), Some(known)) => Some(&named & &known),
+            (named, known) => named.or(known),
+        })
+    }
+
     fn visit_candidates(
         &self,
         store: &Overlay<'_>,
         reader: Reader<'_>,
         mut visit: impl FnMut(Profile) -> Result<()>,
     ) -> Result<(), Failure> {
-        let named = self.names.as_ref().map(|names| BTreeSet::from_iter(names.iter().take(LOOKUP_NAMES_MAX).cloned()));
-        let candidates = match (named, reader.known_people(store)?) {
-            (Some(named), Some(known)) => Some(&named & &known),
-            (named, known) => named.or(known),
-        };
-        if let Some(names) = candidates {
+        if let Some(names) = self.candidates(store, reader)? {
             for name in &names {
                 Profile::find(store, name)?.map(Profile::public).map(&mut visit).transpose()?;
             }

@@ -149,10 +149,21 @@ impl Scope {
             change => change.creates_channel() && (self.is_joined() || self.joined.is_limited) && self.is_among(one),
         };
         let change = &one.event.change;
-        let changes_people = self.is_guest()
-            && (!members_of(change).is_empty() || matches!(change, Change::ChannelRemoved { .. }))
-            && (self.may_see(change.channel()) || self.is_own(change));
+        let is_lost = matches!(change, Change::ChannelRemoved { .. }) && self.may_see(change.channel());
+        let changes_people = self.is_guest() && (is_lost || self.is_own(change));
         (is_restored || changes_people) && one.id.index > self.joined.as_of
+    }
+
+    /// The person whom a guest may no longer know after this event.
+    pub(super) fn leaver_of<'e>(&self, one: &'e FeedEvent) -> Option<&'e UserName> {
+        let Change::MemberRemoved { channel, member } = &one.event.change else { return None };
+        (self.is_guest() && self.may_see(channel) && one.id.index > self.joined.as_of).then_some(member)
+    }
+
+    pub(super) fn forget(&mut self, user: &UserName) {
+        if let Some(people) = &mut self.joined.people {
+            people.remove(user);
+        }
     }
 
     fn is_own(&self, change: &Change) -> bool {
@@ -207,6 +218,11 @@ impl Scope {
         let may_see = self.joined.private.admits(one.id.index, change) || is_told;
         if !may_see || change.account().is_some() {
             return None;
+        }
+        if let (Some(people), Change::MemberAdded { member, .. }) = (&mut self.joined.people, change)
+            && one.id.index > self.joined.as_of
+        {
+            people.insert(member.clone());
         }
         // The fanout is not enough: its ranges merge, and fetched pages skip it.
         if person_to_name(one).is_some_and(|user| !self.former_guests.remove(user) && !self.wants_profile(user)) {

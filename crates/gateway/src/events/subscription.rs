@@ -3,6 +3,7 @@
 //! A stream that has caught up is idle. It looks at the buffer and at its rights again only after its bell, its timer or
 //! a new setting. So the requests of its socket, which cancel each wait, cause no work here.
 
+mod leavers;
 mod settings;
 #[cfg(test)]
 mod tests;
@@ -16,6 +17,7 @@ use crate::limits::memory::Claim;
 use crate::service::Caller;
 use crate::signals::{Listener, Notice};
 use futures_util::future::{BoxFuture, FutureExt, OptionFuture, Shared};
+use leavers::Leavers;
 use lockstep_chat::{AccountChange, ChannelName, UserName};
 use lockstep_protocol::feed::{Change, Feed, FeedEvent, Follower, Position, Step};
 use lockstep_protocol::ids::Index;
@@ -72,6 +74,7 @@ pub struct Subscription {
     scope: Scope,
     /// This entry may have changed the caller's rights. They must be checked before the caller gets more events.
     recheck_at: Option<Index>,
+    leavers: Leavers,
     /// The client asked to begin at this entry, beyond the first check of its rights. It skips the events until then.
     unchecked_start: Option<Index>,
     /// The pending result of the check of rights.
@@ -125,6 +128,7 @@ impl Subscription {
             caller,
             scope,
             recheck_at: None,
+            leavers: Leavers::default(),
             checked: None,
             allowed_at: checked_through,
             account_changes: 0,
@@ -230,6 +234,7 @@ impl Subscription {
                 sleep_until(leaves_at.into()).await;
                 return items.push(StreamItem::Stopping);
             }
+            self.check_leaver().await;
             if let Some(entry) = self.recheck_at {
                 if !self.recheck_access(entry, items).await {
                     return;
@@ -366,6 +371,10 @@ impl Subscription {
                         self.recheck_at = Some(at.index);
                         return Blocked::NeedsAccessCheck;
                     }
+                    if let Some(leaver) = self.scope.leaver_of(frame.feed_event()) {
+                        self.leavers.open = Some(leaver.clone());
+                        return Blocked::NeedsAccessCheck;
+                    }
                 }
                 Step::Wait if self.scope.has_changed && self.follower.place().is_some() => {}
                 Step::Wait => return Blocked::CaughtUp,
@@ -391,7 +400,8 @@ impl Subscription {
             if !self.is_still_allowed().await {
                 return items.push(StreamItem::SignedOut);
             }
-            let needs_recheck = self.unchecked_start.is_some() || page.events.iter().any(|one| self.needs_recheck(one));
+            let changes_rights = |one: &FeedEvent| self.needs_recheck(one) || self.scope.leaver_of(one).is_some();
+            let needs_recheck = self.unchecked_start.is_some() || page.events.iter().any(changes_rights);
             if needs_recheck && !self.recheck_access(page.through.index, items).await {
                 return;
             }

@@ -10,6 +10,7 @@ use crate::service::Caller;
 use crate::signals::{ClientId, Interest, Signals};
 use futures_util::FutureExt;
 use lockstep_chat::{Account, AccountChange, Found, PeopleAct, Profile, Proof, Reach, Refusal, UserName, Visibility};
+use lockstep_chat::{ChannelName, FoundUser, Matches};
 use lockstep_protocol::feed::{Change, FeedEvent, Position, Subject};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
 use lockstep_protocol::operation::{Answer, Receipt};
@@ -26,9 +27,15 @@ fn user(name: &str) -> UserName {
 }
 
 async fn follow(after: u64, visibility: Visibility) -> (Events, Subscription) {
+    follow_with(after, visibility, Vec::new()).await
+}
+
+/// The primary gives `further` answers between the two checks.
+async fn follow_with(after: u64, visibility: Visibility, further: Vec<Answer>) -> (Events, Subscription) {
     let receipt = Receipt { view: ViewNumber(1), index: Index(CHECKED), copies: 0 };
-    let answers =
-        [Answer::Read(Found::Visibility(visibility.into()), receipt), Answer::Failed(Refusal::Unauthenticated.into())];
+    let mut answers = vec![Answer::Read(Found::Visibility(visibility.into()), receipt)];
+    answers.extend(further);
+    answers.push(Answer::Failed(Refusal::Unauthenticated.into()));
     let events = events_over(Arc::new(Primary(Mutex::new(answers.into()))));
 
     let caller = Caller { user: Some("ada".into()), proof: Proof::Gateway, needs_origin_check: false };
@@ -181,4 +188,30 @@ async fn a_stream_goes_on_after_a_failed_fetch_without_a_wake_up() {
     events.0.hear(page(4, Change::TeamChanged));
 
     assert_eq!(timeout(patience, next(&mut stream, "/type")).await.expect("the stream goes on"), ["team_changed"]);
+}
+
+#[actix_rt::test]
+async fn a_guest_follows_joins_and_leaves_without_the_whole_list() {
+    let Subject::Profile(profile) = changed(1, "bob").subject else { panic!("a profile") };
+    let bob = FoundUser { profile: *profile, is_member: false, link_expires_at: None };
+    let receipt = Receipt { view: ViewNumber(1), index: Index(9), copies: 0 };
+    let lookup = |found| Answer::Read(Found::FoundUsers(Matches { found, total: 0 }), receipt);
+
+    for (answer, expected) in [
+        (lookup(vec![bob]), json!(["ada", "eve", "bob"])),
+        (lookup(Vec::new()), json!(["ada", "eve"])),
+        // The whole check follows, and signs Ada out.
+        (Answer::Failed(Refusal::Unauthenticated.into()), json!([null])),
+    ] {
+        let channel = ChannelName::new("shared").expect("a name");
+        let visibility = Visibility { channels: vec![channel.clone()], ..guest_who_knows("bob") };
+        let (events, mut stream) = follow_with(1, visibility, vec![answer]).await;
+
+        let join = feed_event(4, Change::MemberAdded { channel: channel.clone(), member: user("eve") });
+        let leave = feed_event(5, Change::MemberRemoved { channel, member: user("bob") });
+        events.0.hear(page_of(vec![join, leave]));
+
+        assert_eq!(next(&mut stream, "/type").await, ["member_added", "member_removed"]);
+        assert_eq!(json!(profiles(&events, &mut stream).await), expected);
+    }
 }
