@@ -18,7 +18,7 @@ import { typedNames } from "../text/typed-names.js";
 import { join } from "./joined.js";
 import { onOtherTab, read, write } from "./keep.js";
 import { lastIds, peekMessage, readPage } from "./messages.js";
-import { confirmed, me } from "./session.js";
+import { confirmed, isWaiting, me } from "./session.js";
 import { addMessage } from "./timelines.js";
 import { skipUnread } from "./inbox.js";
 import { resolveNames, tellOfUnknown } from "./typed-names.js";
@@ -210,6 +210,8 @@ async function passOwn({ channel, id }) {
 async function wait(id) {
   if (entryOf(id)?.state !== "sending") return;
   change(id, { state: "waiting", reason: t("Waiting for the connection") });
+  if (isWaiting.peek()) return;
+
   /** @type {import("../api/client.js").Answer<import("../api/types.js").Cluster> | null} */
   const cluster = await askOverHttp("GET", "/v1/cluster").catch(() => null);
   const isLeaderless = cluster?.status === 200 && !cluster.body.nodes?.some(({ state }) => state === "primary");
