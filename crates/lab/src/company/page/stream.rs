@@ -78,11 +78,17 @@ impl Page {
         }
     }
 
+    /// A new browser connects before it shows a channel, and names that channel afterwards.
+    fn is_blank(&self) -> bool {
+        self.has_changes.get() && self.mirror.borrow().since.is_empty()
+    }
+
     /// Returns when the socket ends.
     async fn serve(self: &Rc<Self>, gateway: &Gateway) -> Result<(), Answer> {
         self.stream.probed_at.set(None);
         let after = self.stream.position.get().map(|position| position.to_string()).unwrap_or_default();
-        let path = format!("/v1/socket?after={after}&signals=1&joined=true&channel={}", self.person.channel);
+        let channel = if self.is_blank() { String::new() } else { format!("&channel={}", self.person.channel) };
+        let path = format!("/v1/socket?after={after}&signals=1&joined=true{channel}");
         self.line.record(json!({ "http": true, "path": path }));
 
         let opened = timeout(HANDSHAKE_MAX, Socket::open(gateway, &path, &self.person.token)).await;
@@ -135,6 +141,9 @@ impl Page {
         self.stream.takes_people.set(takes.contains(&"people"));
         self.stream.takes_presence.set(takes.contains(&"presence"));
         self.line.is_live.set(true);
+        if self.is_blank() {
+            self.line.send(&json!({ "follow": [self.person.channel] }).to_string());
+        }
         self.name_people();
         self.line.repeat_requests();
         self.stream.greeted.notify_one();
