@@ -399,8 +399,7 @@ mod tests {
 
     impl GatewayHandle for Primary {
         fn call(&self, request: ClientRequest) -> BoxFuture<'static, Answer> {
-            let is_check =
-                matches!(&request, ClientRequest::Read(query) if matches!(query.split().1, Query::Visibility(_)));
+            let is_check = matches!(&request, ClientRequest::Read(query) if matches!(query.split().1, Query::Visibility(_) | Query::FindUsers(_)));
             match lock(&self.0).pop_front_if(|_| is_check) {
                 Some(answer) => std::future::ready(answer).boxed(),
                 None => pending().boxed(),
