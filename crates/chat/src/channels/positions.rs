@@ -4,17 +4,13 @@
 //! that wrote it. A later entry has higher revisions. `unread/ops.rs` moves positions.
 
 use crate::request::context::Context;
-use crate::table::keys;
-use crate::table::kv::{Direction, ReadKv, Result, Table};
+use crate::table::kv::{ReadKv, Result};
 use crate::table::overlay::{Overlay, damaged, decode, encode};
+use crate::table::{keys, scan};
 use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
-use std::ops::ControlFlow;
-
-/// So many positions are looked up one by one. A scan would also visit all of the user's positions between them.
-const LOOKUPS_MAX: usize = 12;
 
 tagged! {
     /// This encoding is for answers and idempotency keys. The record has its own.
@@ -39,23 +35,8 @@ pub(crate) fn of_each(
     user: &UserName,
     channels: &[ChannelName],
 ) -> Result<Vec<Option<StoredPosition>>> {
-    if channels.len() <= LOOKUPS_MAX {
-        let store = Overlay::new(kv);
-        return channels.iter().map(|channel| of(&store, user, channel)).collect();
-    }
-
-    let mut found = vec![None; channels.len()];
-    let (Some(first), Some(last)) = (channels.first(), channels.last()) else { return Ok(found) };
-    let range = keys::inclusive(keys::read_position(user, first), &keys::read_position(user, last));
-
-    kv.scan(Table::Store, &range, Direction::Forward, &mut |key, record| {
-        let name = key.rsplit(|byte| *byte == 0).nth(1).unwrap_or_default();
-        if let Ok(place) = channels.binary_search_by(|channel| channel.as_str().as_bytes().cmp(name)) {
-            found[place] = Some(StoredPosition::of_record(key, record)?);
-        }
-        Ok(ControlFlow::Continue(()))
-    })?;
-    Ok(found)
+    let keys = Vec::from_iter(channels.iter().map(|channel| keys::read_position(user, channel)));
+    scan::each_with(kv, &keys, StoredPosition::of_record)
 }
 
 /// Also sees the writes of the current entry.

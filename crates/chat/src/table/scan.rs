@@ -7,6 +7,9 @@ use crate::types::model::{PAGE_BYTES_MAX, PAGE_MAX};
 use serde::de::DeserializeOwned;
 use std::ops::ControlFlow;
 
+/// Up to 12 keys are looked up one by one. A scan would also visit all pairs between them.
+const LOOKUPS_MAX: usize = 12;
+
 pub fn stop_if(is_done: bool) -> ControlFlow<()> {
     if is_done { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
 }
@@ -89,13 +92,26 @@ pub(crate) fn page<T>(
     Ok((found, room.has_more))
 }
 
-/// The record under each of these sorted keys, if there is one. Takes one scan, so the keys must lie close together.
+/// The record under each of these sorted keys, if there is one. Many keys take one scan, so they must lie close together.
 pub(crate) fn each<T: DeserializeOwned>(kv: &dyn ReadKv, keys: &[Vec<u8>]) -> Result<Vec<Option<T>>> {
+    each_with(kv, keys, |key, value| decode(key, value))
+}
+
+/// Like `each`, for records with their own encoding.
+pub(crate) fn each_with<T>(
+    kv: &dyn ReadKv,
+    keys: &[Vec<u8>],
+    read: impl Fn(&[u8], &[u8]) -> Result<T>,
+) -> Result<Vec<Option<T>>> {
+    if keys.len() <= LOOKUPS_MAX {
+        return keys.iter().map(|key| kv.get(Table::Store, key)?.map(|value| read(key, &value)).transpose()).collect();
+    }
+
     let mut found: Vec<_> = keys.iter().map(|_| None).collect();
     let (Some(first), Some(last)) = (keys.first(), keys.last()) else { return Ok(found) };
     kv.scan(Table::Store, &keys::inclusive(first.clone(), last), Direction::Forward, &mut |key, value| {
         if let Ok(index) = keys.binary_search_by(|wanted| wanted.as_slice().cmp(key)) {
-            found[index] = Some(decode(key, value)?);
+            found[index] = Some(read(key, value)?);
         }
         Ok(ControlFlow::Continue(()))
     })?;
