@@ -23,10 +23,11 @@ macro_rules! attributes {
             }
         }
 
-        $(#[$all_doc])*
-        #[derive(Clone, Debug, Default, PartialEq, Eq)]
-        pub struct $all {
-            $($(#[$doc])* pub $field: Option<$value>,)+
+        $crate::types::tagged::tagged! {
+            $(#[$all_doc])*
+            #[derive(Clone, Debug, Default, PartialEq, Eq)]
+            pub struct $all;
+            $($(#[$doc])* $tag($field: Option<$value>) = None,)+
         }
 
         impl $all {
@@ -54,18 +55,6 @@ macro_rules! attributes {
                     all.set(attribute);
                 }
                 all
-            }
-        }
-
-        impl serde::Serialize for $all {
-            fn serialize<S: serde::Serializer>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error> {
-                serializer.collect_seq(self.listed())
-            }
-        }
-
-        impl<'de> serde::Deserialize<'de> for $all {
-            fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> std::result::Result<Self, D::Error> {
-                <Vec<$one> as serde::Deserialize>::deserialize(deserializer).map(Self::from_iter)
             }
         }
     };
