@@ -23,16 +23,20 @@ pub fn process_usage() -> ProcessUsage {
 }
 
 fn resident_bytes() -> Option<u64> {
-    statm_bytes(1)
+    statm_bytes(&read_statm()?, 1)
 }
 
 /// The resident memory without mapped files, such as the program.
 pub(crate) fn heap_bytes() -> Option<u64> {
-    resident_bytes()?.checked_sub(statm_bytes(2)?)
+    let line = read_statm()?;
+    statm_bytes(&line, 1)?.checked_sub(statm_bytes(&line, 2)?)
 }
 
-fn statm_bytes(column: usize) -> Option<u64> {
-    let line = std::fs::read_to_string("/proc/self/statm").ok()?;
+fn read_statm() -> Option<String> {
+    std::fs::read_to_string("/proc/self/statm").ok()
+}
+
+fn statm_bytes(line: &str, column: usize) -> Option<u64> {
     let pages: u64 = line.split(' ').nth(column)?.parse().ok()?;
     let page_bytes = u64::try_from(sysconf(SysconfVar::PAGE_SIZE).ok()??).ok()?;
     pages.checked_mul(page_bytes)
