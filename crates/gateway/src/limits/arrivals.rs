@@ -1,6 +1,6 @@
 //! The line of the people who open the page. It lets them in at the rate that the primary can serve.
 //!
-//! Up to `ARRIVALS_PER_TICK` users pass in a tick, and only one while the gateway's reads pile up. A user who must wait
+//! Up to `ARRIVALS_PER_TICK` users pass in a tick, and fewer as the gateway's reads pile up. A user who must wait
 //! gets a number, which lasts until the user's turn, or for `PLACE_KEPT` after the last request. The lowest number with
 //! a held request goes next, so an absent user blocks nobody. A full line sends its highest number away, which stays valid.
 //!
@@ -64,8 +64,10 @@ impl Line {
             self.passed_in_tick = 0;
         }
 
+        // A group's reads come some ticks after its turn, so the groups must shrink before the backlog is full.
+        let room = BACKLOG_MAX.saturating_sub(backlog);
         // One always passes, or a few clients that read in a loop could keep everybody out.
-        let allowed = if backlog < BACKLOG_MAX { ARRIVALS_PER_TICK } else { 1 };
+        let allowed = (ARRIVALS_PER_TICK * room / BACKLOG_MAX).max(1);
         let has_turn = self.passed_in_tick < allowed;
         self.passed_in_tick += usize::from(has_turn);
         has_turn

@@ -26,14 +26,14 @@ fn outcome(mut place: Place<'_>) -> Option<bool> {
 }
 
 #[test]
-fn a_tick_admits_a_group_and_only_one_user_while_reads_pile_up() {
+fn a_tick_admits_fewer_users_as_reads_pile_up_and_at_least_one() {
     let now = Instant::now();
     let arrivals = Arrivals::new(1_000);
     let _all = Vec::from_iter((0..200).map(|number| arrivals.join(&user(number), 0, now)));
     assert_eq!(arrivals.waiting(), 160);
     assert!(arrivals.claim_ticks());
 
-    for (tick, backlog, left) in [(0, 0, 160), (1, BACKLOG_MAX - 1, 120), (2, BACKLOG_MAX, 119), (50, 0, 79)] {
+    for (tick, backlog, left) in [(0, 0, 160), (1, BACKLOG_MAX / 2, 140), (2, 2 * BACKLOG_MAX, 139), (50, 0, 99)] {
         let at = now + ARRIVAL_TICK * tick;
         assert_eq!(arrivals.tick(Some(backlog), at), Some(at + ARRIVAL_TICK));
         assert_eq!((arrivals.waiting(), arrivals.claim_ticks()), (left, false));
