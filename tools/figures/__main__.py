@@ -49,6 +49,7 @@ def parse(arguments: list[str]) -> argparse.Namespace:
     parser.add_argument("--commit", help="of the program (HEAD, if it lies in this repository's folder target)")
     parser.add_argument("--profile", help="of the program (its folder below target)")
     parser.add_argument("--dir", type=Path, default="/var/tmp", help="for temporary data, on a disk (%(default)s)")
+    parser.add_argument("--company-dir", type=Path, help="keeps the companies for later runs (a temporary folder)")
     parser.add_argument("--quick", action="store_true", help=f"a smoke run; writes {QUICK_PAGE.relative_to(ROOT)}")
     options = parser.parse_intermixed_args(arguments)
 
@@ -69,7 +70,8 @@ def renew(part: Part, options: argparse.Namespace, path: Path, source: str) -> N
     with tempfile.TemporaryDirectory(prefix="figures.", dir=options.dir) as name:
         folder = Path(name).resolve()
         folder.chmod(0o755)  # The user postgres must enter it.
-        figures = part.measure(Run(options.program, folder, options.quick))
+        company_folder = (options.company_dir or folder / "company").resolve()
+        figures = part.measure(Run(options.program, folder, options.quick, company_folder))
 
     print(f"## {part.heading}\n\n{figures}\n", flush=True)
     page.rewrite(path, part.heading, f"{figures}\n\n*{source}*")

@@ -59,7 +59,7 @@ def large(run: Run) -> str:
 
 def _bench(run: Run, people: int, *options: str) -> Any:
     size = ["--company=40", "--seconds=2", "--rate=20"] if run.is_quick else [f"--company={people}", "--seconds=30"]
-    command = [run.program, "bench", *size, *options, f"--dir={run.folder / 'company'}", "--json"]
+    command = [run.program, "bench", *size, *options, f"--dir={run.company_folder}", "--json"]
     printed = output(*command, limit_s=BENCH_SECONDS, codes=(0, 1))
     if not printed:
         raise Failure("the benchmark has printed no report")

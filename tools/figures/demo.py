@@ -14,6 +14,8 @@ from .run import Failure, Run
 PORT_OFFSET = 19900
 GATEWAY_PORT = 8080 + PORT_OFFSET
 METRICS_PORT = 7201 + PORT_OFFSET
+# The metric tells of the last step of the index, and an unused index takes a step only every 10 s.
+INDEX_STEP_SECONDS = 12
 INDEX_IS_CURRENT = re.compile(rb"^lockstep_search_index_behind(\{.*\})? 0(\.0)?$", re.MULTILINE)
 
 
@@ -27,6 +29,7 @@ class Demo:
         return output(self.program, *words, "--config", self.home / "config/node-1.toml")
 
     def wait_for_index(self) -> None:
+        time.sleep(INDEX_STEP_SECONDS)
         _wait_for("the search index", _is_index_current)
 
     def memory_mib(self) -> float:

@@ -18,6 +18,8 @@ class Run:
     # Empty at first, and deleted after the part.
     folder: Path
     is_quick: bool
+    # The `--dir` of `lockstep bench --company`.
+    company_folder: Path
 
 
 def say(progress: str) -> None:

@@ -27,6 +27,7 @@ class Command(TestCase):
             "a": command.Part("A", lambda _: "| new |"),
             "b": command.Part("B", lambda _: output("false")),
             "c": command.Part("C", lambda _: "| new |"),
+            "folder": command.Part("A", lambda run: f"| {run.company_folder} |"),
         }
         self.enterContext(
             patch.multiple(command, ROOT=self.folder, PAGE=self.page, QUICK_PAGE=self.quick_page, PARTS=parts)
@@ -43,6 +44,10 @@ class Command(TestCase):
     def test_a_failed_part_keeps_its_section_and_fails_the_command(self) -> None:
         self.assertEqual(self.renew("b", "c"), 1)
         self.assertEqual(self.page.read_text(), OLD.replace("| c |\n\n*Old.*", NEW))
+
+    def test_a_part_gets_the_named_folder_of_companies(self) -> None:
+        self.assertEqual(self.renew("--company-dir=kept", "folder"), 0)
+        self.assertIn(f"| {Path('kept').resolve()} |", self.page.read_text())
 
     def test_a_quick_run_writes_elsewhere(self) -> None:
         self.assertEqual(self.renew("--quick", "a"), 0)
