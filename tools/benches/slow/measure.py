@@ -18,6 +18,8 @@ from .faults import ROWS, Row, Stage
 from .network import MACHINES, three_machines
 from .systems import CALL_ERRORS, CLIENT, Etcd, Lockstep, System, wait_until
 
+# The highest node asks to take over only every 30 s, and one request may fail.
+START_S = 100
 BEFORE_S = 8
 ADAPT_S = 15
 READ_EVERY_S = 0.2
@@ -113,7 +115,7 @@ def run(options: argparse.Namespace, name: str) -> str:
         for system in (lockstep, etcd):
             stack.callback(system.stop)
             system.start()
-        if any(wait_until(system.is_ready, 60) is None for system in (lockstep, etcd)):
+        if any(wait_until(system.is_ready, START_S) is None for system in (lockstep, etcd)):
             logs = "\n".join(log.read_text()[-1000:] for log in sorted(folder.glob("*.log")))
             raise RuntimeError(f"a cluster has not started:\n{logs}")
         cells = measure(row, Stage(network, disks, [lockstep, etcd], threading.Event()), lockstep, etcd, options)
