@@ -4,14 +4,12 @@
 //! A round reads all due timers, ends the rights among them, and then serves the users' queues in turns.
 
 use futures_util::{StreamExt, stream};
-use lockstep_actors::gateway::ClusterReport;
-use lockstep_actors::wall_clock::median;
 use lockstep_chat::{FireTimer, ReadTimers, Refusal, TIMERS_MAX, Task, Timer, UserName};
 use lockstep_gateway::error::Failure;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::setbacks::{Item, bug_apart};
-use lockstep_gateway::upkeep::machines;
+use lockstep_gateway::upkeep::machines::team_clock;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
 use lockstep_protocol::walls::{self, Wall};
@@ -29,14 +27,6 @@ const QUEUE_TIMERS_MAX: usize = 10 * TURN_TIMERS_MAX;
 /// A round begins no turn after this time, because other timers have become due.
 const ROUND_MAX: Duration = Duration::from_secs(1);
 const AT_ONCE_MAX: usize = 100;
-
-fn team_clock(report: &ClusterReport) -> Option<Timestamp> {
-    let machines = machines::all(report, &BTreeMap::new());
-    let clock = |machine: &machines::Machine<'_>| {
-        machine.reports.iter().find_map(|node| node.upkeep.as_ref()?.process.as_ref()?.wall_clock)
-    };
-    median(machines.iter().filter_map(clock).collect())
-}
 
 /// The timers that wait for each other. Users choose the times of theirs, so no order by time alone is fair.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -190,6 +180,7 @@ impl Job for TimersJob {
 mod tests {
     use super::*;
     use futures_util::FutureExt;
+    use lockstep_actors::wall_clock::median;
     use std::cell::RefCell;
 
     /// Serves 50 messages of ada, one of bob, and the end of an access. Their times are 0 to 51.

@@ -56,6 +56,10 @@ pub(super) async fn acquire<'a>(
     if known.is_none() && job != JobName::Mail {
         return Ok(None);
     }
+    if job == JobName::Rings {
+        api.watched.has_on_call.store(true, Ordering::Relaxed);
+    }
+
     let current = known.and_then(|known| known.lease);
     let is_restart = std::mem::take(is_first);
     if let Some(current) = current.as_ref().filter(|current| !(is_restart && current.holder == *gateway))

@@ -102,7 +102,7 @@ impl Sightings {
 
     /// A disk that has become fuller is not over, although its problem has another id now.
     fn has_changed_form(&self, id: &str) -> bool {
-        let is_disk = |id: &str| id.starts_with(Kind::NAMES[Kind::Disk as usize]);
+        let is_disk = |id: &str| Kind::Disk.has(id);
         is_disk(id) && self.by_id.keys().any(|other| is_disk(other) && self.calm_for(other) < CALM)
     }
 }
@@ -136,6 +136,11 @@ impl Bulletins {
             self.ended.insert(id, now);
             self.send("Resolved", format!("{}.", told.cause), now);
         }
+    }
+
+    /// The id and the cause of each problem whose end is not told yet.
+    pub fn told(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.told.iter().map(|(id, told)| (id.as_str(), told.cause.as_str()))
     }
 
     pub fn is_settled(&self) -> bool {

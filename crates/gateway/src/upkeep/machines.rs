@@ -4,8 +4,9 @@
 //! Such a gateway belongs to the data node with its number, as `lockstep serve` names them.
 
 use lockstep_actors::gateway::{ClusterReport, NodeReport};
+use lockstep_actors::wall_clock::median;
 use lockstep_protocol::delay::NodeDelays;
-use lockstep_protocol::ids::{Address, NodeId, Voter};
+use lockstep_protocol::ids::{Address, NodeId, Timestamp, Voter};
 use lockstep_protocol::status::Role;
 use lockstep_protocol::view::machine_of;
 use std::collections::{BTreeMap, BTreeSet};
@@ -113,6 +114,15 @@ pub fn is_first_gateway(report: &ClusterReport, gateway: &str) -> bool {
 /// The names of the gateways and data nodes that run.
 pub fn live_processes(report: &ClusterReport) -> BTreeSet<String> {
     live_gateways(report).into_iter().chain(report.reports().map(|report| report.me.voter.process_name())).collect()
+}
+
+/// The median of the machines' wall clocks.
+pub fn team_clock(report: &ClusterReport) -> Option<Timestamp> {
+    let machines = all(report, &BTreeMap::new());
+    let clock = |machine: &Machine<'_>| {
+        machine.reports.iter().find_map(|node| node.upkeep.as_ref()?.process.as_ref()?.wall_clock)
+    };
+    median(machines.iter().filter_map(clock).collect())
 }
 
 /// The newest address of each voter that was not removed.

@@ -29,14 +29,15 @@ use chores::Chores;
 use flushes::Flushes;
 use jobs::{JobSpec, Runs};
 use lockstep_actors::gateway::ClusterReport;
-use lockstep_chat::{Job, JobName, ReadJobs};
+use lockstep_chat::{AlertList, Job, JobName, ReadAlerts, ReadJobs, ReadOnCallTeams, TeamView};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::walls::lock;
 use problems::Kind;
 use settings::TeamSettings;
 use std::collections::BTreeMap;
-use std::sync::atomic::AtomicU32;
+use std::sync::atomic::{AtomicBool, AtomicU32};
 use std::sync::{Arc, Mutex, MutexGuard};
+use std::time::Instant;
 
 /// All that the cluster stores about its own operation. Only admins may learn of it.
 #[derive(Default)]
@@ -52,6 +53,15 @@ pub struct Stored {
     pub bucket: BucketChoice,
     pub directory: Directory,
     pub setbacks: Setbacks,
+    pub on_call: Vec<TeamView>,
+    /// The number of alerts that still fire after the end of their policy.
+    pub unanswered: u32,
+}
+
+async fn read_on_call(service: &ClientService) -> Result<(Vec<TeamView>, u32), Failure> {
+    let teams = service.read_as_operator(ReadOnCallTeams { team: None }).await?;
+    let counts = ReadAlerts { list: AlertList::Open, team: None, before: None, limit: 0 };
+    Ok((teams, service.read_as_operator(counts).await?.unanswered))
 }
 
 impl Stored {
@@ -66,6 +76,9 @@ impl Stored {
             service.read_vault_or_empty(),
             service.read_vault_or_empty(),
         )?;
+        let has_on_call = jobs.contains_key(&JobName::Rings);
+        let (on_call, unanswered) = if has_on_call { read_on_call(service).await? } else { (Vec::new(), 0) };
+
         let is_closed = service.refresh_is_closed().await;
         Ok(Self {
             is_closed,
@@ -78,6 +91,8 @@ impl Stored {
             bucket,
             directory,
             setbacks,
+            on_call,
+            unanswered,
         })
     }
 
@@ -93,6 +108,8 @@ pub struct Watched {
     findings: Arc<Mutex<Findings>>,
     /// The people whose page is connected to this gateway.
     pub people: Arc<AtomicU32>,
+    /// Whether an on-call team has ever existed. The look for the lease of the rings sets it, so it costs no read.
+    pub has_on_call: Arc<AtomicBool>,
 }
 
 #[derive(Clone, Default)]
@@ -102,6 +119,8 @@ pub struct Findings {
     pub dns: Option<String>,
     pub flushes: Flushes,
     pub jobs: Vec<(JobSpec, Arc<Runs>)>,
+    /// The last `machines::team_clock`, and when it was read. Only the alerts keep it current.
+    pub clock: Option<(Timestamp, Instant)>,
 }
 
 impl Watched {

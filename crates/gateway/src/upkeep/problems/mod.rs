@@ -4,6 +4,7 @@
 
 mod of_jobs;
 mod of_machines;
+mod of_on_call;
 mod of_services;
 mod of_uploads;
 
@@ -39,6 +40,8 @@ pub enum Kind {
     Job,
     Upgrade,
     Settings,
+    Unanswered,
+    OnCall,
 }
 
 impl Kind {
@@ -61,14 +64,22 @@ impl Kind {
         "job",
         "upgrade",
         "settings",
+        "unanswered",
+        "on_call",
     ];
+
+    /// Whether the problem with this id is of this kind.
+    pub fn has(self, id: &str) -> bool {
+        id.split(' ').next() == Some(Self::NAMES[self as usize])
+    }
 
     /// How long a problem must have lasted before the admins hear of it. `None` if they only see it.
     pub fn grace(self) -> Option<Duration> {
         let seconds = match self {
+            Self::Unanswered => 0,
             Self::Down | Self::Slow | Self::Disk | Self::Files | Self::Backup | Self::Certificate | Self::Bug => 20,
             Self::NoQuorum | Self::Bucket | Self::Mail => 50,
-            Self::Directory | Self::App | Self::Dns | Self::Job => 600,
+            Self::Directory | Self::App | Self::Dns | Self::Job | Self::OnCall => 600,
             Self::Upgrade | Self::NoBackup => 6 * 3_600,
             Self::Settings => return None,
         };
@@ -121,6 +132,7 @@ pub fn all(report: &ClusterReport, stored: Option<&Stored>, dns: Option<String>,
         all.push(Problem::new(Kind::Dns, "", cause, remedy));
     }
     if let Some(stored) = stored.filter(|stored| !stored.is_rehearsal) {
+        all.extend(of_on_call::all(stored, now));
         of_jobs::add(&mut all, &stored.setbacks, &machines::live_gateways(report));
     }
     all.sort_by_key(|problem| problem.kind as usize);

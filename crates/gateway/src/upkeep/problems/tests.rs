@@ -8,7 +8,7 @@ const DAY_S: u64 = 86_400;
 
 #[test]
 fn the_names_of_the_kinds_are_those_of_the_json() {
-    for kind in [Kind::NoQuorum, Kind::NoBackup, Kind::Dns, Kind::Settings] {
+    for kind in [Kind::NoQuorum, Kind::NoBackup, Kind::Dns, Kind::Settings, Kind::Unanswered, Kind::OnCall] {
         assert_eq!(serde_json::json!(kind), Kind::NAMES[kind as usize]);
     }
 }
