@@ -148,7 +148,21 @@ fn refusal(route: Option<&Route>, error: ApiError) -> HttpResponse {
 }
 
 /// The limits of rate, time and memory apply to these paths. Health checks must always be answered.
-const COUNTED: [&str; 7] = ["/v1/", "/api/", "/services/", "/hooks/", "/scim/", "/mcp", "/oauth/"];
+///
+/// A brace fits the pattern of a route. So the page's own paths below `/alerts` are not counted.
+const COUNTED: [&str; 11] = [
+    "/v1/",
+    "/api/",
+    "/services/",
+    "/hooks/",
+    "/scim/",
+    "/mcp",
+    "/oauth/",
+    "/v2/",
+    "/alerts/{",
+    "/heartbeats/",
+    "/{topics}",
+];
 
 fn is_counted(path: &str) -> bool {
     COUNTED.iter().any(|counted| path.starts_with(counted))

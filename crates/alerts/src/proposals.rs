@@ -1,0 +1,95 @@
+//! The parts of an operation that a gateway supplies, because apply cannot: the time, texts and secrets.
+
+use data_encoding::HEXLOWER;
+use lockstep_actors::wall_clock;
+use lockstep_chat::{AlertCard, Caller, OnCallRefusal, Packed, Proof, Refusal, Text, UserName};
+use lockstep_gateway::auth::secrets;
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::parse::markdown::escaped;
+use lockstep_gateway::state::ClientApi;
+use lockstep_protocol::ids::Timestamp;
+use lockstep_text::{SIGNS, harmless};
+
+/// For a write that `is_stale`.
+pub(crate) const TRIES_MAX: usize = 5;
+
+/// The median of the machines' clocks, or this machine's clock before the first reading. It never waits.
+pub(crate) fn team_now(api: &ClientApi) -> Timestamp {
+    let Some((clock, read_at)) = api.watched.findings().clock else { return wall_clock::now() };
+    Timestamp(clock.0.saturating_add(u64::try_from(read_at.elapsed().as_micros()).unwrap_or_default()))
+}
+
+/// The author of the messages of sources and timers.
+pub(crate) fn own_bot() -> Caller {
+    Caller { user: UserName::own_bot(), proof: Proof::Operator }
+}
+
+/// Whether the write had no effect, and may succeed after a new read of its team.
+pub(crate) fn is_stale(error: &ApiError) -> bool {
+    error.code() == Code::Aborted || error.refusal() == Some(&Refusal::OnCall(OnCallRefusal::Stale))
+}
+
+/// A plain text for a message: it mentions nobody, and hides no address. A character takes at most 6 bytes.
+pub(crate) fn literal(plain: &str) -> String {
+    let mut text = String::new();
+    for character in escaped(&harmless(plain)).replace("](", "] (").replace('＠', "@").chars() {
+        let is_in_word = character == '_' && text.ends_with(|last: char| last.is_ascii_alphanumeric());
+        match SIGNS.iter().find(|(_, sign)| sign.starts_with(character) && !is_in_word) {
+            Some((entity, _)) => text.push_str(entity),
+            None => text.push(character),
+        }
+    }
+    text
+}
+
+/// The text of an alert's message, for search, exports and old clients. The card must be cut.
+pub(crate) fn text_of(card: &AlertCard) -> Result<Text, ApiError> {
+    Ok(Text::new(literal(&format!("{}\n{}", card.title, card.summary)).trim())?)
+}
+
+/// The card within its limits, and without unsafe characters. Only its summary keeps line breaks.
+pub(crate) fn tidy(card: AlertCard) -> AlertCard {
+    let line = |text: &str| harmless(text).trim().replace(['\n', '\t'], " ");
+    let lines = |(name, value): &(String, String)| (line(name), line(value));
+
+    let clean = AlertCard {
+        title: line(&card.title),
+        summary: harmless(&card.summary).trim().to_owned(),
+        labels: card.labels.iter().map(lines).collect(),
+        links: card.links.iter().map(lines).collect(),
+    };
+    clean.cut()
+}
+
+/// 32 hex digits, because senders check that a key has the length of PagerDuty's.
+pub(crate) fn new_secret() -> Result<Packed, ApiError> {
+    Ok(Packed(HEXLOWER.encode(&secrets::random::<16>()?).into_bytes()))
+}
+
+pub(crate) fn secret_text(secret: &Packed) -> String {
+    String::from_utf8_lossy(&secret.0).into_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_text_of_a_sender_stays_plain() {
+        let sent = "@ada <!channel> *a* _b_ `c` disk_used > 1 &amp; &#64;bob";
+        let parts = lockstep_text::parse(&literal(sent));
+
+        assert_eq!(parts.plain(), sent);
+        assert!(parts.mentions().is_empty() && !parts.calls_everyone());
+        assert_eq!(literal("[a](b) c_d ＠ada"), "[a] (b) c_d &#64;ada");
+    }
+
+    #[test]
+    fn the_largest_card_has_a_text_that_the_store_takes() {
+        let long = "~".repeat(20_000);
+        let card = tidy(AlertCard { title: format!(" a\n\u{1b}b{long}"), summary: long, ..AlertCard::default() });
+
+        assert!(card.title.starts_with("a b~"));
+        assert!(text_of(&card).expect("a text").as_str().len() <= lockstep_chat::ALERT_TEXT_BYTES_MAX);
+    }
+}

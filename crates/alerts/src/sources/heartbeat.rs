@@ -1,0 +1,45 @@
+//! A heartbeat is a source whose silence opens an alert. Each request moves its timer, whatever its body says.
+//!
+//! Not here: the timer's end (`jobs::steps`).
+
+use super::intake::Intake;
+use super::notice::Notice;
+use super::route;
+use super::webhook::{answer, refuse};
+use actix_web::http::Method;
+use futures_util::FutureExt;
+use lockstep_chat::{Invalid, ReadOnCallTeams, SourceFormat};
+use lockstep_gateway::endpoint::Route;
+use lockstep_gateway::endpoint::route::{Foreign, ForeignRequest};
+use lockstep_gateway::error::ApiError;
+use lockstep_gateway::http::body;
+
+pub(super) fn routes() -> Vec<Route> {
+    const PING: Foreign = Foreign { serve: |sent| Box::pin(receive(sent).map(answer)), refuse };
+    vec![
+        route("heartbeat", Method::GET, "/heartbeats/{secret}", PING),
+        route("heartbeat_post", Method::POST, "/heartbeats/{secret}", PING),
+    ]
+}
+
+async fn receive(ForeignRequest { api, variables, request, payload }: ForeignRequest<'_>) -> Result<(), ApiError> {
+    let secret = variables.get("secret").unwrap_or_default();
+    let intake = Intake::admit(api, request, &secret, &[SourceFormat::Heartbeat]).await?;
+
+    let notice = body::read(payload, &api.limits).await.map(|_| Notice::ping());
+    intake.take(notice).await.map(drop)
+}
+
+/// Pings a heartbeat in the team of another source.
+pub(super) async fn ping_by_name(other: Intake<'_>, name: &str) -> Result<(), ApiError> {
+    let views = other.api.service.read_as_operator(ReadOnCallTeams { team: Some(other.team.id) }).await?;
+    let mut sources = views.into_iter().flat_map(|view| view.sources);
+    let found = sources.find(|source| source.format == SourceFormat::Heartbeat && source.name.as_str() == name);
+    let Some(source) = found else {
+        let reason = "the on-call team has no heartbeat with the name in the address; add one with exactly that name";
+        return Err(other.noted(Invalid::new("name", reason).into()).await);
+    };
+
+    let heartbeat = Intake { source, ..other };
+    heartbeat.report(Notice::ping()).await.map(drop)
+}

@@ -1,0 +1,130 @@
+//! Finds the source of a request, and stores its notice or its error.
+
+use super::notice::{self, Notice};
+use crate::proposals::{TRIES_MAX, is_stale, own_bot, team_now};
+use actix_web::{HttpRequest, web};
+use lockstep_chat::{
+    ALERT_KEY_BYTES_MAX, AlertSource, NoteOnCall, OnCallNote, OnCallRefusal, OnCallTeam, Packed, ReadAlertSource,
+    Refusal, ReportAlert, SourceBy, SourceFormat, SourceReport,
+};
+use lockstep_gateway::auth::secrets;
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::http::{body, caller, metered};
+use lockstep_gateway::json::alerts::format_name;
+use lockstep_gateway::limits::key::ClientKey;
+use lockstep_gateway::on_call::duty;
+use lockstep_gateway::parse::json_guard;
+use lockstep_gateway::state::ClientApi;
+use lockstep_protocol::ids::Timestamp;
+use serde_json::Value;
+
+const SECRET_BYTES_MAX: usize = 64;
+/// A sender that keeps failing causes one write in this time.
+const ERROR_PAUSE_US: u64 = 10_000_000;
+
+pub(super) async fn read_json(
+    api: &ClientApi,
+    request: &HttpRequest,
+    payload: web::Payload,
+) -> Result<Value, ApiError> {
+    let json = notice::parse(&body::read_plain(api, request, payload).await?)?;
+    // The tree may stay in memory while the cluster works, and be far larger than its text.
+    metered::hold(api, request, json_guard::bytes_of(&json))?;
+    Ok(json)
+}
+
+fn unknown_source() -> ApiError {
+    Refusal::OnCall(OnCallRefusal::SourceNotFound).into()
+}
+
+/// A long key is hashed, because cutting it would merge different alerts.
+pub(super) fn short_key(key: &str) -> String {
+    if key.len() > ALERT_KEY_BYTES_MAX { blake3::hash(key.as_bytes()).to_string() } else { key.to_owned() }
+}
+
+pub(crate) struct Intake<'a> {
+    pub api: &'a ClientApi,
+    pub source: AlertSource,
+    pub team: OnCallTeam,
+}
+
+impl<'a> Intake<'a> {
+    async fn read(api: &'a ClientApi, by: SourceBy) -> Result<Self, ApiError> {
+        let found = api.service.read_as_operator(ReadAlertSource { by }).await?.pop();
+        found.map(|(source, team)| Self { api, source, team }).ok_or_else(unknown_source)
+    }
+
+    /// The source with this secret. The request's further memory counts for it.
+    pub(super) async fn admit(
+        api: &'a ClientApi,
+        request: &HttpRequest,
+        secret: &str,
+        formats: &[SourceFormat],
+    ) -> Result<Self, ApiError> {
+        let secret = secret.trim();
+        if secret.is_empty() || secret.len() > SECRET_BYTES_MAX {
+            return Err(unknown_source());
+        }
+
+        let intake = Self::read(api, SourceBy::Secret(Packed(secret.into()))).await?;
+        caller::admit(api, request, Some(ClientKey::Webhook(secrets::hash(secret))))?;
+        if formats.contains(&intake.source.format) {
+            return Ok(intake);
+        }
+
+        let kind = format_name(intake.source.format);
+        let reason = format!("this source is of the kind `{kind}`; send to its own address, or add another source");
+        Err(intake.noted(ApiError::Malformed(reason)).await)
+    }
+
+    /// Like `report`. The source's row shows an error of the sender.
+    pub(super) async fn take(&self, notice: Result<Notice, ApiError>) -> Result<Timestamp, ApiError> {
+        let reported = match notice {
+            Ok(notice) => self.report(notice).await,
+            Err(error) => Err(error),
+        };
+
+        match reported {
+            Ok(alert) => Ok(alert),
+            Err(error) => Err(self.noted(error).await),
+        }
+    }
+
+    /// Returns the alert's id, or 0 if the notice concerns none. It retries, because Grafana does not.
+    pub(crate) async fn report(&self, notice: Notice) -> Result<Timestamp, ApiError> {
+        let mut written = self.write(&notice).await;
+        for _ in 1..TRIES_MAX {
+            if !written.as_ref().is_err_and(is_stale) {
+                break;
+            }
+            written = Self::read(self.api, SourceBy::Id(self.source.id)).await?.write(&notice).await;
+        }
+        written
+    }
+
+    async fn write(&self, notice: &Notice) -> Result<Timestamp, ApiError> {
+        let report = SourceReport {
+            source: self.source.id,
+            key: short_key(&notice.key),
+            duty: duty(&self.team, team_now(self.api)),
+            ended: notice.ended.clone(),
+            signal: notice.signal.clone(),
+        };
+        Ok(self.api.service.write_by(&own_bot(), ReportAlert { report: report.into() }).await?.at)
+    }
+
+    /// Stores an error for the source's row, unless the cause is an outage or overload.
+    pub(super) async fn noted(&self, error: ApiError) -> ApiError {
+        let is_of_sender =
+            error.status().is_client_error() && error.code() != Code::TooManyRequests && !is_stale(&error);
+        let now = team_now(self.api);
+        let is_due = self.source.error.as_ref().is_none_or(|(at, _)| now.0.abs_diff(at.0) >= ERROR_PAUSE_US);
+
+        if is_of_sender && is_due {
+            let note = OnCallNote::SourceError { source: self.source.id, error: error.detail() };
+            // The sender must get its own error, also if this write fails.
+            let _ = self.api.service.write_as_operator(NoteOnCall { note: note.into() }).await;
+        }
+        error
+    }
+}

@@ -1,0 +1,76 @@
+//! The news of a source in a neutral form, and the reading of JSON that all formats share.
+//!
+//! In doubt, ring: a long field is cut, and an optional field of a wrong type counts as absent.
+
+use crate::proposals::{text_of, tidy};
+use lockstep_chat::{AlertCard, AlertSignal, Invalid};
+use lockstep_gateway::error::ApiError;
+use lockstep_gateway::parse::{json_guard, names};
+use serde_json::Value;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Notice {
+    /// With its source, it identifies an open alert.
+    pub key: String,
+    /// The instances that the sender has resolved.
+    pub ended: Vec<u64>,
+    pub signal: AlertSignal,
+}
+
+impl Notice {
+    pub(crate) fn new(key: &str, signal: AlertSignal) -> Self {
+        Self { key: key.to_owned(), ended: Vec::new(), signal }
+    }
+
+    /// For a source that is no heartbeat, it only counts as received.
+    pub(super) fn ping() -> Self {
+        Self::new("", AlertSignal::Ping)
+    }
+
+    /// Without a key, the alert gets a new one, and so folds into no other.
+    pub(crate) fn fire(key: Option<&str>, card: AlertCard, instances: Vec<u64>) -> Result<Self, ApiError> {
+        let mut card = tidy(card);
+        if card.title.is_empty() {
+            card.title = "An alert without a title".to_owned();
+        }
+
+        let key = key.map_or_else(names::fresh_key, str::to_owned);
+        Ok(Self::new(&key, AlertSignal::Fire { text: text_of(&card)?, card, instances }))
+    }
+}
+
+/// No error quotes the body, which may hold a secret.
+pub fn parse(body: &[u8]) -> Result<Value, ApiError> {
+    let body = String::from_utf8_lossy(body);
+    json_guard::check(&body).map_err(|reason| Invalid::new("body", reason))?;
+
+    let parsed = serde_json::from_str(body.trim_start_matches('\u{feff}'));
+    parsed.map_err(|error| ApiError::Malformed(format!("the body must be one JSON object: {error}")))
+}
+
+/// `None` for a blank text.
+pub(super) fn text(value: &Value) -> Option<&str> {
+    value.as_str().filter(|text| !text.trim().is_empty())
+}
+
+/// Any value as a text for people.
+pub(super) fn shown(value: &Value) -> Option<String> {
+    if value.is_string() || value.is_null() { text(value).map(str::to_owned) } else { Some(value.to_string()) }
+}
+
+pub(super) fn required<'a>(value: &'a Value, field: &str, meaning: &str) -> Result<&'a str, ApiError> {
+    text(value).ok_or_else(|| Invalid::new(field, format!("`{field}` is missing; send {meaning} there")).into())
+}
+
+pub(super) fn items(list: &Value) -> &[Value] {
+    list.as_array().map(Vec::as_slice).unwrap_or_default()
+}
+
+/// A label or a link, unless its value is absent.
+pub(super) fn pair(name: &str, value: &Value) -> Option<(String, String)> {
+    Some((name.to_owned(), shown(value)?))
+}
+
+pub(super) fn pairs(object: &Value) -> Vec<(String, String)> {
+    object.as_object().into_iter().flatten().filter_map(|(name, value)| pair(name, value)).collect()
+}

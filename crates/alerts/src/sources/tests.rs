@@ -1,0 +1,152 @@
+//! Tests of the formats. The samples are bodies that Alertmanager 0.25 and the Python client `pagerduty` 7.2 have sent.
+
+use super::intake::short_key;
+use super::notice::{Notice, parse};
+use super::opsgenie::{self, Action};
+use super::{pagerduty, webhook};
+use lockstep_chat::{AlertCard, AlertSignal, INSTANCES_MAX, Invalid, OnCallRefusal, Refusal};
+use lockstep_gateway::error::ApiError;
+use lockstep_protocol::ids::Timestamp;
+use serde_json::{Value, json};
+
+/// db1 fires, db2 joins, a repeat, db1 resolves, db2 resolves, and db1 fires anew.
+const ALERTMANAGER: &str = include_str!("samples/alertmanager.jsonl");
+/// A trigger without a key, one with a key, its acknowledgement, and its end.
+const PAGERDUTY: &str = include_str!("samples/pagerduty.jsonl");
+
+fn sample(all: &str, line: usize) -> Value {
+    parse(all.lines().nth(line).expect("a line").as_bytes()).expect("JSON")
+}
+
+fn hook(body: &Value) -> Notice {
+    webhook::notice(body).expect("a notice")
+}
+
+fn fired(notice: &Notice) -> (AlertCard, Vec<u64>) {
+    let AlertSignal::Fire { card, instances, .. } = notice.signal.clone() else { panic!("{notice:?} does not fire") };
+    (card, instances)
+}
+
+fn names(pairs: &[(String, String)]) -> Vec<&str> {
+    pairs.iter().map(|(name, _)| name.as_str()).collect()
+}
+
+#[test]
+fn a_group_has_one_key_and_each_incident_its_own_instances() {
+    let story = [0, 1, 2, 3, 4, 5].map(|line| hook(&sample(ALERTMANAGER, line)));
+    assert!(story.iter().all(|notice| notice.key == r#"{}:{alertname="DiskFull"}"#));
+
+    let (alone, db1) = fired(&story[0]);
+    assert_eq!([alone.title, alone.summary], ["Disk of db1 is > 95 % full", ""]);
+    assert_eq!(names(&alone.labels), ["severity", "alertname", "instance"]);
+    assert_eq!(names(&alone.links), ["Graph", "Alertmanager"]);
+
+    let (both, instances) = fired(&story[1]);
+    assert_eq!([both.title, both.summary], ["DiskFull", "Disk of db1 is > 95 % full\nDisk of db2 is > 95 % full"]);
+    assert_eq!(story[3].ended, db1);
+    assert_eq!(fired(&story[3]).1, [instances[1]]);
+    assert_eq!(story[4].ended, [instances[1]]);
+    assert_eq!(story[4].signal, AlertSignal::Resolve);
+    assert_ne!(fired(&story[5]).1, db1);
+}
+
+#[test]
+fn a_partly_known_group_neither_resolves_nor_counts_as_a_repeat() {
+    let changed = |line, pointer: &str, value: Value| {
+        let mut body = sample(ALERTMANAGER, line);
+        *body.pointer_mut(pointer).expect("a field") = value;
+        hook(&body)
+    };
+    assert_eq!(changed(4, "/truncatedAlerts", json!(1)), Notice::ping());
+    assert!(fired(&changed(1, "/truncatedAlerts", json!(u64::MAX))).1.is_empty());
+    assert!(fired(&changed(1, "/alerts/1/fingerprint", Value::Null)).1.is_empty());
+
+    let many = vec![sample(ALERTMANAGER, 0)["alerts"][0].clone(); INSTANCES_MAX + 1];
+    let (card, instances) = fired(&changed(1, "/alerts", many.into()));
+    assert!(instances.is_empty() && card.summary.ends_with("and 196 more"));
+}
+
+#[test]
+fn grafana_fires_in_both_of_its_forms() {
+    let alert = json!({ "generatorURL": "javascript:x", "panelURL": "", "dashboardURL": "https://g.example/d" });
+    let (card, _) = fired(&hook(&json!({ "status": "firing", "groupKey": "k", "title": "Memory", "alerts": [alert] })));
+    assert_eq!((card.title.as_str(), names(&card.links)), ("Memory", vec!["Dashboard"]));
+
+    let old = |state: &str| hook(&json!({ "ruleId": 3, "ruleName": "Load", "state": state }));
+    assert_eq!(fired(&old("no_data")).0.title, "Load");
+    assert_eq!(old("ok"), Notice::new(&old("alerting").key, AlertSignal::Resolve));
+}
+
+#[test]
+fn events_of_pagerduty_share_an_alert_only_by_their_key() {
+    let event = |line| pagerduty::notice(&sample(PAGERDUTY, line)).expect("a notice");
+    assert_ne!(event(0).key, event(0).key);
+    assert_eq!(event(2), Notice::new(&event(1).key, AlertSignal::Acknowledge));
+    assert_eq!(event(3), Notice::new("db1/disk", AlertSignal::Resolve));
+
+    let (card, _) = fired(&event(1));
+    assert_eq!((card.title.as_str(), names(&card.links)), ("Disk is full", vec!["Runbook"]));
+    assert!(card.summary.contains("used: 0.97"));
+}
+
+#[test]
+fn opsgenie_names_an_alert_by_its_alias_or_by_the_id_of_a_poll() {
+    let body =
+        json!({ "message": "m", "alias": "a/b", "description": "d".repeat(15_000), "source": "http://a.example" });
+    let by_alias = |action| opsgenie::notice(action, "a/b", "x=1&identifierType=alias", &body).expect("a notice");
+    assert!(Action::ALL.into_iter().all(|action| by_alias(action).key == "a/b"));
+
+    let (card, _) = fired(&by_alias(Action::Create));
+    assert_eq!((card.summary.chars().count(), names(&card.links)), (1_000, vec!["source"]));
+    assert_eq!(
+        by_alias(Action::UpdateDescription).signal,
+        AlertSignal::Describe { title: None, summary: Some(card.summary) }
+    );
+
+    let poll = |alert| opsgenie::result_of(&opsgenie::request_id(Action::Create, alert)).expect("a result");
+    let alert = Timestamp(1_700_000_000_000_001);
+    let close = opsgenie::notice(Action::Close, poll(alert)["alertId"].as_str().expect("an id"), "", &Value::Null);
+    assert_eq!(close, Ok(Notice::new("", AlertSignal::ById { alert, resolves: true })));
+    assert_eq!(poll(Timestamp(0))["isSuccess"].as_bool(), Some(false));
+    assert_eq!(poll(Timestamp(u64::MAX))["action"], "Create");
+}
+
+#[test]
+fn the_key_of_opsgenie_may_be_a_password() {
+    let keys = ["GenieKey key", "Basic OmtleQ==", "Basic ?"].map(opsgenie::key_in);
+    assert_eq!(keys.map(Option::unwrap_or_default), ["key", "key", ""]);
+}
+
+#[test]
+fn long_keys_stay_apart() {
+    let [one, other] = ["1", "2"].map(|end| short_key(&("k".repeat(2_000) + end)));
+    assert!(one != other && one.len() == 64 && short_key(&one) == one);
+}
+
+#[test]
+fn an_error_names_its_field() {
+    let cases = [
+        (webhook::notice(&json!([])), "`status`"),
+        (webhook::notice(&json!({ "status": "firing" })), "`groupKey`"),
+        (pagerduty::notice(&json!({ "event_action": 1 })), "`event_action`"),
+        (pagerduty::notice(&json!({ "event_action": "trigger", "payload": 1 })), "`payload.summary`"),
+        (pagerduty::notice(&json!({ "event_action": "resolve" })), "`dedup_key`"),
+        (opsgenie::notice(Action::Create, "", "", &json!({ "message": " " })), "`message`"),
+        (opsgenie::notice(Action::Close, "1", "identifierType=tiny", &Value::Null), "identifierType"),
+    ];
+    for (notice, field) in cases {
+        assert!(notice.expect_err(field).detail().contains(field), "{field}");
+    }
+}
+
+#[test]
+fn a_sender_gets_503_for_each_error_that_may_pass() {
+    let statuses = |error: ApiError| {
+        [webhook::refuse, pagerduty::refuse, opsgenie::refuse].map(|refuse| refuse(error.clone()).status().as_u16())
+    };
+
+    assert_eq!(statuses(ApiError::TooManyRequests { max: 1 }), [503; 3]);
+    assert_eq!(statuses(Refusal::OnCall(OnCallRefusal::TooManyAlerts).into()), [503; 3]);
+    assert_eq!(statuses(Refusal::OnCall(OnCallRefusal::SourceNotFound).into()), [404, 400, 401]);
+    assert_eq!(statuses(Invalid::new("message", "is missing").into()), [400, 400, 422]);
+}

@@ -1,0 +1,231 @@
+//! The sources of an on-call team. Only those who may edit the team see their secrets.
+//!
+//! Not here: the requests that the sources send.
+
+use super::{find_team, team_to_change};
+use crate::proposals::{new_secret, secret_text, team_now};
+use actix_web::http::{Method, StatusCode};
+use lockstep_chat::{
+    AlertSource, ChangeOnCallTeam, Invalid, Label, OnCallChange, OnCallRefusal, Refusal, SourceFormat, TeamView,
+    UserName,
+};
+use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::alerts::format_name;
+use lockstep_gateway::json::{Id, Instant};
+use lockstep_protocol::ids::Timestamp;
+use serde::{Deserialize, Serialize};
+use utoipa::ToSchema;
+
+const ALL: &str = "/v1/on-call/teams/{team}/sources";
+const ONE: &str = "/v1/on-call/teams/{team}/sources/{id}";
+const ERRORS: &[Code] = &[
+    Code::ClusterOpen,
+    Code::OnCallTeamNotFound,
+    Code::NotInOnCallTeam,
+    Code::AdminNeeded,
+    Code::InvalidOnCall,
+    Code::AlertSourceNotFound,
+];
+
+pub(crate) fn routes() -> Vec<Route> {
+    vec![Route::of::<List>(), Route::of::<Add>(), Route::of::<Change>(), Route::of::<Remove>()]
+}
+
+parameters! {
+    /// Lists the sources of an on-call team, the oldest first.
+    struct List {
+        /// The handle of the team's group.
+        team: UserName,
+    }
+
+    /// Adds a source of alerts. Only an admin adds one of the kind `problems`.
+    struct Add {
+        /// The handle of the team's group.
+        team: UserName,
+    }
+
+    /// Changes the name, the period or the secret of a source.
+    struct Change {
+        /// The handle of the team's group.
+        team: UserName,
+        /// The source's id.
+        id: Timestamp,
+    }
+
+    /// Removes a source. Its open alerts stay open.
+    struct Remove {
+        /// The handle of the team's group.
+        team: UserName,
+        /// The source's id.
+        id: Timestamp,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = AlertSource)]
+struct SourceJson {
+    id: Id,
+    name: String,
+    /// `alertmanager`, `grafana`, `pagerduty`, `opsgenie`, `heartbeat` or `problems`.
+    kind: &'static str,
+    /// The address for the sender. Without `key`, it holds the secret. Only for those who may edit the team.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    url: Option<String>,
+    /// PagerDuty's routing key, or Opsgenie's API key.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    key: Option<String>,
+    /// A heartbeat opens an alert after this many seconds of silence.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    every_s: Option<u32>,
+    /// The time of the last good request.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    received_at: Option<Instant>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    error: Option<SourceError>,
+}
+
+/// A refused request. The next good one removes it.
+#[derive(Serialize, ToSchema)]
+struct SourceError {
+    at: Instant,
+    message: String,
+}
+
+impl SourceJson {
+    fn of(source: &AlertSource, base: &str) -> Self {
+        let secret = secret_text(&source.secret);
+        let (url, key) = match source.format {
+            // The store empties the secret for a reader who may not edit.
+            _ if secret.is_empty() => (None, None),
+            SourceFormat::Alertmanager | SourceFormat::Grafana => (Some(format!("{base}/alerts/{secret}")), None),
+            SourceFormat::Heartbeat => (Some(format!("{base}/heartbeats/{secret}")), None),
+            SourceFormat::PagerDuty => (Some(format!("{base}/v2/enqueue")), Some(secret)),
+            SourceFormat::Opsgenie => (Some(format!("{base}/")), Some(secret)),
+            SourceFormat::Problems => (None, None),
+        };
+
+        Self {
+            id: Id(source.id),
+            name: source.name.to_string(),
+            kind: format_name(source.format),
+            url,
+            key,
+            every_s: source.period_s,
+            received_at: source.received_at.map(Instant),
+            error: source.error.clone().map(|(at, message)| SourceError { at: Instant(at), message }),
+        }
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+struct AlertSources {
+    sources: Vec<SourceJson>,
+}
+
+impl AlertSources {
+    fn of(view: &TeamView, base: &str) -> Self {
+        Self { sources: view.sources.iter().map(|source| SourceJson::of(source, base)).collect() }
+    }
+}
+
+/// Returns the time of the write, and the sources after it. So a repeated request gets the secret of the first one.
+async fn change_team(
+    context: &Context<'_>,
+    name: &UserName,
+    change: OnCallChange,
+) -> Result<(Timestamp, AlertSources), ApiError> {
+    let team = team_to_change(context, name).await?.team;
+    let done = context.write(ChangeOnCallTeam { team: team.id, change: change.into() }).await?;
+    Ok((done.at, AlertSources::of(&find_team(context, &team.group).await?, &context.api.url)))
+}
+
+impl Endpoint for List {
+    const SPEC: Spec = Spec::new("alert_sources", Method::GET, ALL, Rights::All)
+        .errors(&[Code::ClusterOpen, Code::OnCallTeamNotFound]);
+    type Body = ();
+    type Answer<'a> = AlertSources;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        Reply::of(&AlertSources::of(&team_to_change(context, &self.team).await?, &context.api.url))
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+struct NewAlertSource {
+    name: String,
+    /// `alertmanager`, `grafana`, `pagerduty`, `opsgenie`, `heartbeat` or `problems`.
+    kind: String,
+    /// For a heartbeat: the seconds of silence that open an alert. Its first request starts the timer.
+    every_s: Option<u32>,
+}
+
+impl JsonBody for NewAlertSource {
+    const EXAMPLE: &str = r#"{"name": "Prometheus", "kind": "alertmanager"}"#;
+}
+
+fn format_of(kind: &str) -> Result<SourceFormat, Invalid> {
+    use SourceFormat::{Alertmanager, Grafana, Heartbeat, Opsgenie, PagerDuty, Problems};
+
+    let all = [Alertmanager, Grafana, PagerDuty, Opsgenie, Heartbeat, Problems];
+    let found = all.into_iter().find(|format| format_name(*format) == kind);
+    found.ok_or_else(|| Invalid::new("kind", format!("must be one of {}", all.map(format_name).join(", "))))
+}
+
+impl Endpoint for Add {
+    const SPEC: Spec =
+        Spec::new("add_alert_source", Method::POST, ALL, Rights::All).statuses(&[StatusCode::CREATED]).errors(ERRORS);
+    type Body = NewAlertSource;
+    type Answer<'a> = SourceJson;
+
+    async fn handle(self, context: &Context<'_>, new: NewAlertSource) -> Answered<Self> {
+        let name = Label::new(new.name.trim())?;
+        let format = format_of(&new.kind)?;
+        let add = OnCallChange::AddSource { name, format, secret: new_secret()?, period_s: new.every_s };
+
+        let (id, all) = change_team(context, &self.team, add).await?;
+        let added = all.sources.iter().find(|source| source.id.0 == id);
+        Reply::of(added.ok_or(Refusal::OnCall(OnCallRefusal::SourceNotFound))?)
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+struct AlertSourceChange {
+    name: Option<String>,
+    every_s: Option<u32>,
+    /// The old secret stops working at once.
+    new_secret: Option<bool>,
+}
+
+impl JsonBody for AlertSourceChange {
+    const EXAMPLE: &str = r#"{"name": "Prometheus in Frankfurt"}"#;
+}
+
+impl Endpoint for Change {
+    const SPEC: Spec = Spec::new("change_alert_source", Method::PATCH, ONE, Rights::All).errors(ERRORS);
+    type Body = AlertSourceChange;
+    type Answer<'a> = AlertSources;
+
+    async fn handle(self, context: &Context<'_>, change: AlertSourceChange) -> Answered<Self> {
+        let edit = OnCallChange::EditSource {
+            id: self.id,
+            name: change.name.map(|name| Label::new(name.trim())).transpose()?,
+            secret: if change.new_secret == Some(true) { Some(new_secret()?) } else { None },
+            period_s: change.every_s,
+            now: team_now(context.api),
+        };
+        Reply::of(&change_team(context, &self.team, edit).await?.1)
+    }
+}
+
+impl Endpoint for Remove {
+    const SPEC: Spec = Spec::new("remove_alert_source", Method::DELETE, ONE, Rights::All).errors(ERRORS);
+    type Body = ();
+    type Answer<'a> = AlertSources;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        Reply::of(&change_team(context, &self.team, OnCallChange::RemoveSource(self.id)).await?.1)
+    }
+}
