@@ -1,0 +1,164 @@
+//! Gives Lockstep's own problems to the on-call teams that have a source for them.
+//!
+//! An alert opens when the admins hear of its problem, and resolves when they hear of its end. So it shares their grace
+//! times. The problems of on-call itself stay out, because an unanswered alert would open the next one.
+
+use crate::sources::intake::Intake;
+use crate::sources::notice::Notice;
+use lockstep_actors::gateway::ClusterReport;
+use lockstep_chat::{
+    ALERTS_PAGE_MAX, AlertCard, AlertList, AlertOrigin, AlertSignal, ReadAlertSource, ReadAlerts, SourceBy,
+};
+use lockstep_gateway::error::{ApiError, Failure};
+use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
+use lockstep_gateway::state::ClientApi;
+use lockstep_gateway::upkeep::Stored;
+use lockstep_gateway::upkeep::bulletins::{Bulletins, ROUND};
+use lockstep_gateway::upkeep::problems::Kind;
+use lockstep_protocol::ids::Timestamp;
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Instant;
+
+/// The causes of the problems that the admins have heard of, by id.
+type Told<'a> = BTreeMap<&'a str, &'a str>;
+/// The ids of a source's open alerts, by the hash of their key.
+type Open = BTreeMap<[u8; 32], Timestamp>;
+
+#[derive(Debug, Default)]
+struct Plan<'a> {
+    fire: Told<'a>,
+    resolve: Vec<Timestamp>,
+    /// The problems that have had their alert, once the plan is carried out.
+    reported: BTreeSet<String>,
+}
+
+/// A problem stays told for a while after it is mended. So only one of a `present` kind rings.
+fn plan<'a>(told: &Told<'a>, present: &[Kind], reported: &BTreeSet<String>, mut open: Open) -> Plan<'a> {
+    let mut plan = Plan::default();
+    for (&id, &cause) in told {
+        let is_open = open.remove(blake3::hash(id.as_bytes()).as_bytes()).is_some();
+        if is_open || reported.contains(id) {
+            plan.reported.insert(id.to_owned());
+        } else if present.iter().any(|kind| kind.has(id)) {
+            plan.reported.insert(id.to_owned());
+            plan.fire.insert(id, cause);
+        }
+    }
+
+    plan.resolve = open.into_values().collect();
+    plan
+}
+
+async fn open_alerts(intake: &Intake<'_>) -> Result<Open, Failure> {
+    let mut open = Open::new();
+    let mut before = None;
+    loop {
+        let read =
+            ReadAlerts { list: AlertList::Open, team: Some(intake.team.id), before, limit: ALERTS_PAGE_MAX as u32 };
+        let page = intake.api.service.read_as_operator(read).await?;
+        for alert in page.alerts {
+            if matches!(alert.origin, AlertOrigin::Source { id, .. } if id == intake.source.id) {
+                open.extend(alert.key.map(|key| (key, alert.id)));
+            }
+        }
+
+        before = page.next;
+        if before.is_none() {
+            return Ok(open);
+        }
+    }
+}
+
+/// Returns the new value of `reported`.
+async fn mirror(
+    intake: Intake<'_>,
+    told: &Told<'_>,
+    reported: Option<BTreeSet<String>>,
+) -> Result<BTreeSet<String>, ApiError> {
+    let reported = match reported {
+        Some(reported) if reported.iter().map(String::as_str).eq(told.keys().copied()) => return Ok(reported),
+        other => other.unwrap_or_default(),
+    };
+
+    let present = intake.api.watched.findings().problems.clone();
+    let plan = plan(told, &present, &reported, open_alerts(&intake).await?);
+
+    for (id, cause) in plan.fire {
+        let title = format!("Lockstep: {}", cause.split(". ").next().unwrap_or(cause));
+        let summary = format!("{cause}.\n`lockstep status` shows the remedy.");
+        intake
+            .report(Notice::fire(Some(id), AlertCard { title, summary, ..AlertCard::default() }, Vec::new())?)
+            .await?;
+    }
+    for alert in plan.resolve {
+        intake.report(Notice::new("", AlertSignal::ById { alert, resolves: true })).await?;
+    }
+    Ok(plan.reported)
+}
+
+#[derive(Default)]
+pub struct WatchJob {
+    /// By source. An alert that a person has resolved must not open again in the next round.
+    reported: BTreeMap<Timestamp, BTreeSet<String>>,
+    ran_at: Option<Instant>,
+}
+
+impl Job for WatchJob {
+    const NAME: &'static str = "on_call";
+    const RUNNER: Runner = Runner::FirstGateway;
+    const SCHEDULE: Schedule = Schedule::Every(ROUND);
+
+    fn status(stored: &Stored, _: &ClusterReport) -> Status {
+        super::status(stored)
+    }
+
+    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, Failure> {
+        Ok(super::is_on(api))
+    }
+
+    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
+        let api = turn.api;
+        let sources = api.service.read_as_operator(ReadAlertSource { by: SourceBy::Problems }).await?;
+        if sources.is_empty() {
+            return Ok(());
+        }
+
+        let bulletins: Bulletins = api.service.read_vault().await?;
+        let told =
+            Told::from_iter(bulletins.told().filter(|(id, _)| !Kind::OnCall.has(id) && !Kind::Unanswered.has(id)));
+
+        // After a missed round, another gateway may have done this job, and a problem may have ended and returned.
+        let mut before = std::mem::take(&mut self.reported);
+        if self.ran_at.replace(Instant::now()).is_some_and(|at| at.elapsed() > ROUND * 3 / 2) {
+            before.clear();
+        }
+
+        let mut result = Ok(());
+        for (source, team) in sources {
+            let id = source.id;
+            match mirror(Intake { api, source, team }, &told, before.remove(&id)).await {
+                Ok(reported) => drop(self.reported.insert(id, reported)),
+                Err(error) => result = Err(super::job_error(error)),
+            }
+        }
+        result
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_problem_rings_once_and_resolves_at_its_end() {
+        let told = Told::from(["down new", "down open", "down resolved", "mail mended"].map(|id| (id, "cause")));
+        let alert = |key: &str, id| (*blake3::hash(key.as_bytes()).as_bytes(), Timestamp(id));
+        let open = Open::from([alert("down open", 1), alert("down ended", 2)]);
+        let reported = BTreeSet::from(["down resolved", "down ended"].map(str::to_owned));
+
+        let plan = plan(&told, &[Kind::Down], &reported, open);
+        assert_eq!(plan.fire, Told::from([("down new", "cause")]));
+        assert_eq!(plan.resolve, [Timestamp(2)]);
+        assert_eq!(Vec::from_iter(plan.reported), ["down new", "down open", "down resolved"]);
+    }
+}
