@@ -6,7 +6,7 @@ use crate::json::inbox::{REASONS, reason_name};
 use crate::parse::names;
 use crate::signals::ClientId;
 use jiff::tz::TimeZone;
-use lockstep_chat::{ChannelName, Emoji, FileName, Invalid, PAGE_MAX, Reason, UserName};
+use lockstep_chat::{AlertList, ChannelName, Emoji, FileName, Invalid, PAGE_MAX, Reason, UserName};
 use lockstep_protocol::feed::{ParsePositionError, Position};
 use lockstep_protocol::ids::Timestamp;
 use utoipa::openapi::schema::{ObjectBuilder, Type};
@@ -155,6 +155,22 @@ impl Value for Reason {
 
     fn schema() -> ObjectBuilder {
         ObjectBuilder::new().schema_type(Type::String).enum_values(Some(REASONS.map(reason_name)))
+    }
+}
+
+impl Value for AlertList {
+    const DEFAULT: Option<Self> = Some(Self::Open);
+
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        match text {
+            "open" => Ok(Self::Open),
+            "resolved" => Ok(Self::Resolved),
+            _ => Err(Invalid::new(name, "must be open or resolved").into()),
+        }
+    }
+
+    fn schema() -> ObjectBuilder {
+        ObjectBuilder::new().schema_type(Type::String).enum_values(Some(["open", "resolved"]))
     }
 }
 

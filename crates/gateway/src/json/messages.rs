@@ -1,5 +1,6 @@
 //! The JSON of messages. The order of the fields is chosen for human readers. Programs do not depend on it.
 
+use super::alerts::AlertJson;
 use super::calls::CallJson;
 use super::plain_json::{self, PlainStr};
 use super::{Id, Instant};
@@ -68,6 +69,9 @@ pub struct MessageJson<'a> {
     /// The call that the message has started.
     #[serde(skip_serializing_if = "Option::is_none")]
     call: Option<CallJson<'a>>,
+    /// The alert that the message shows.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    alert: Option<Box<AlertJson>>,
     /// The name of the assistant that has written the message for its author.
     #[serde(skip_serializing_if = "Option::is_none")]
     via: Option<&'a str>,
@@ -228,6 +232,7 @@ impl<'a> MessageJson<'a> {
             forwarded: None,
             preview: None,
             call: None,
+            alert: None,
             via: None,
             stream: None,
         };
@@ -249,6 +254,7 @@ impl<'a> MessageJson<'a> {
                 Note::Forward(forward) => json.forwarded = Some(ForwardJson::from(&**forward)),
                 Note::Preview(preview) => json.preview = Some(PreviewJson::new(id, preview)),
                 Note::Call(call) => json.call = Some(CallJson::from(&**call)),
+                Note::Alert(alert) => json.alert = Some(Box::new(AlertJson::from(&**alert))),
                 Note::Via(name) => json.via = Some(name.as_str()),
                 Note::Growing(growing) => json.stream = Some(StreamJson::from(&**growing)),
                 Note::Streamed(end, _) => json.stream = Some(end.into()),

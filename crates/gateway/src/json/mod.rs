@@ -1,12 +1,14 @@
 //! The JSON that answers and events share. The JSON of a single endpoint stands beside that endpoint.
 
 pub mod accounts;
+pub mod alerts;
 pub mod calls;
 pub mod channels;
 pub mod emoji;
 pub mod inbox;
 pub mod messages;
 pub mod plain_json;
+pub mod qr;
 pub mod quiet;
 mod times;
 

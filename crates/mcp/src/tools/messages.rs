@@ -1,6 +1,7 @@
 //! Messages in the short form that models read.
 
 use lockstep_chat::{ChannelName, MessagePage, Note, StreamEnd, thread_of};
+use lockstep_gateway::json::alerts::state_name;
 use lockstep_gateway::json::{Id, instant};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
@@ -49,6 +50,9 @@ struct More<'a> {
     /// `edited`, `deleted`, `still_being_written` or `cut_off`.
     #[serde(skip_serializing_if = "Option::is_none")]
     state: Option<&'static str>,
+    /// `firing`, `acknowledged` or `resolved`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    alert: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     via_assistant: Option<&'a str>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
@@ -70,6 +74,7 @@ impl<'a> More<'a> {
                 Note::DeletedAt(_) => more.state = Some("deleted"),
                 Note::Growing(_) => more.state = Some("still_being_written"),
                 Note::Streamed(StreamEnd::StoppedBy(_) | StreamEnd::Abandoned, _) => more.state = Some("cut_off"),
+                Note::Alert(alert) => more.alert = Some(state_name(alert.state())),
                 Note::Via(name) => more.via_assistant = Some(name.as_str()),
                 Note::Reactions(all) => more.reactions = all.iter().map(|one| (one.name.as_str(), one.count)).collect(),
                 Note::Files(all) => {
