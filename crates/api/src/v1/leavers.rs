@@ -4,7 +4,8 @@
 
 use actix_web::http::Method;
 use lockstep_chat::{
-    KnownSecret, Label, Leaving, Proof, ReadLeaving, ReadTokens, RevokeToken, TokenKind, UnblockUser, UserName,
+    ChangePager, KnownSecret, Label, Leaving, PagerChange, Proof, ReadHasOnCall, ReadLeaving, ReadTokens, RevokeToken,
+    TokenKind, UnblockUser, UserName,
 };
 use lockstep_gateway::actions::passwords::confirm_admin;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
@@ -20,7 +21,7 @@ parameters! {
         handle: UserName,
     }
 
-    /// Signs a user out of all browsers, and disconnects their assistants. The user can sign in again.
+    /// Signs a user out of all browsers, and disconnects their assistants and the devices that alerts ring. The user can sign in again.
     pub(super) struct EndSessions {
         /// The user's handle.
         handle: UserName,
@@ -133,11 +134,19 @@ impl Endpoint for EndSessions {
         context.require_admin().await?;
         let mut sessions = context.read(ReadTokens { user: self.handle.clone() }).await?;
         sessions.retain(|token| token.kind.is_of_session());
+        let has_on_call = context.read_or_empty(ReadHasOnCall).await?;
+
         let admin = context.me()?;
         for session in &sessions {
             // The admin's own session may be among them, so the gateway vouches for the admin.
             let revoke = RevokeToken { user: self.handle.clone(), id: session.id };
             context.write_as((admin.clone(), Proof::Gateway), None, revoke).await?;
+        }
+
+        // A lost phone rings without a session. This comes last, so that no session can add a device again.
+        if has_on_call {
+            let remove = ChangePager { user: self.handle, change: Box::new(PagerChange::RemoveAll) };
+            context.write_as((admin, Proof::Gateway), None, remove).await?;
         }
         Reply::of(&EndedSessions { ended: sessions.len() })
     }

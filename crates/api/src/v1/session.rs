@@ -11,8 +11,8 @@ use super::sign_in::sign_in_rules::RulesJson;
 use actix_web::HttpRequest;
 use actix_web::http::Method;
 use lockstep_chat::{
-    Access, CreateToken, Invalid, Label, Password, Proof, ReadAccess, ReadSignIn, ReadTeamName, RevokeToken,
-    SignInRules, TokenKind, UserName,
+    Access, CreateToken, Invalid, Label, Password, Proof, ReadAccess, ReadHasOnCall, ReadSignIn, ReadTeamName,
+    RevokeToken, SignInRules, TokenKind, UserName,
 };
 use lockstep_gateway::actions::logins::resolve_login;
 use lockstep_gateway::actions::passwords::{check_for_session, stored};
@@ -41,6 +41,11 @@ async fn access(context: &Context<'_>, caller: &Caller<'_>) -> Result<Option<Acc
 async fn rules(context: &Context<'_>) -> Option<RulesJson> {
     let rules = context.api.service.while_fit(sign_in::state(context, ReadSignIn::Rules)).await?.ok()?.rules;
     (rules != SignInRules::default()).then(|| RulesJson::from(&rules))
+}
+
+async fn has_on_call(context: &Context<'_>) -> bool {
+    context.caller.proven().is_some()
+        && context.api.service.while_fit(context.read_or_empty(ReadHasOnCall)).await == Some(Ok(true))
 }
 
 async fn has_changes(context: &Context<'_>, access: Option<&Access>) -> bool {
@@ -77,6 +82,9 @@ pub(super) struct Session<'a> {
     /// Whether the caller can use `GET /v1/me/changes` and `PUT /v1/me/read`.
     #[serde(skip_serializing_if = "Not::not")]
     changes: bool,
+    /// Whether an on-call team exists.
+    #[serde(skip_serializing_if = "Not::not")]
+    on_call: bool,
     /// Left out if the team has only passwords, and requires no second factor.
     #[serde(skip_serializing_if = "Option::is_none")]
     sign_in: Option<RulesJson>,
@@ -106,6 +114,7 @@ impl<'a> Session<'a> {
             team: None,
             sign_in: None,
             changes: false,
+            on_call: false,
             machine_names: context.api.machine_url.is_some(),
             mail: context.api.outgoing.has_mail(),
             attributes,
@@ -126,7 +135,7 @@ impl Endpoint for GetSession {
         let anonymous = Caller::default();
         let known = async { access(context, context.named()?).await };
         let team = context.api.service.while_fit(context.read_raw(ReadTeamName));
-        let (known, team, sign_in) = tokio::join!(known, team, rules(context));
+        let (known, team, sign_in, on_call) = tokio::join!(known, team, rules(context), has_on_call(context));
         let team = team.and_then(Result::ok).flatten();
         let (caller, access) = match known {
             // The token is invalid, so the browser must sign in again.
@@ -135,7 +144,7 @@ impl Endpoint for GetSession {
         };
         let team = team.as_ref().map(Label::as_str);
         let changes = has_changes(context, access.as_ref()).await;
-        Reply::of(&Session { team, changes, sign_in, ..Session::of(context, caller, access.as_ref()) })
+        Reply::of(&Session { team, changes, on_call, sign_in, ..Session::of(context, caller, access.as_ref()) })
     }
 }
 

@@ -3,14 +3,15 @@
 use super::calls;
 use actix_web::http::Method;
 use lockstep_chat::{
-    AssistantPolicy, ChangeTeam, DEFAULT_CHANNELS_MAX, Invalid, Label, ReadAssistantPolicy, ReadCalls, ReadHasPreviews,
-    ReadMailTextHidden, ReadTeam, TeamChange,
+    AssistantPolicy, ChangeTeam, DEFAULT_CHANNELS_MAX, Invalid, Label, ReadAssistantPolicy, ReadCalls, ReadHasOnCall,
+    ReadHasPreviews, ReadMailTextHidden, ReadTeam, TeamChange,
 };
 use lockstep_gateway::endpoint::bodies::{only_one, present};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::parse::names;
 use serde::{Deserialize, Serialize};
+use std::ops::Not;
 use url::Url;
 use utoipa::ToSchema;
 
@@ -30,6 +31,9 @@ pub(super) struct TeamJson {
     calls: String,
     /// The assistants that people may connect: `off`, `all`, or hosts with commas between them.
     assistants: String,
+    /// Whether an on-call team exists.
+    #[serde(skip_serializing_if = "Not::not")]
+    on_call: bool,
 }
 
 async fn read(context: &Context<'_>) -> Result<TeamJson, ApiError> {
@@ -48,6 +52,7 @@ async fn read(context: &Context<'_>) -> Result<TeamJson, ApiError> {
             AssistantPolicy::All => "all".to_owned(),
             AssistantPolicy::Only(hosts) => hosts.join(", "),
         },
+        on_call: context.read_or_empty(ReadHasOnCall).await?,
     })
 }
 
