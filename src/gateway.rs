@@ -202,9 +202,10 @@ pub fn team_name(settings: &Settings) -> Option<TeamName> {
     TeamName::of(settings.gateway_url(), !settings.gateway.forwarding_proxies.is_empty())
 }
 
-/// The routes of our own API, and of Slack's.
+/// The routes of all client protocols. The first one that fits a request serves it.
 pub fn routes() -> Vec<Route> {
-    lockstep_api::v1::routes().into_iter().chain(lockstep_slack::routes()).chain(lockstep_mcp::routes()).collect()
+    let all = [lockstep_api::v1::routes(), lockstep_slack::routes(), lockstep_mcp::routes(), lockstep_alerts::routes()];
+    all.into_iter().flatten().collect()
 }
 
 /// Mounts the APIs and the web page, without mail.

@@ -3,6 +3,9 @@
 use crate::cli::make_backup;
 use crate::gateway::GatewayPlan;
 use actix_web::web;
+use lockstep_alerts::jobs::steps::StepsJob;
+use lockstep_alerts::jobs::watch::WatchJob;
+use lockstep_alerts::rings::RingsJob;
 use lockstep_chat::Label;
 use lockstep_gateway::job::{Job, JobSpec, drive};
 use lockstep_gateway::state::ClientApi;
@@ -28,6 +31,7 @@ use std::sync::Arc;
 
 fn all() -> Vec<Listed> {
     vec![
+        listed(|_| Some(StepsJob::default())),
         listed(|_| Some(AppsJob)),
         listed(backup),
         listed(|host| Some(BucketJob::new(&host.api.service))),
@@ -35,11 +39,13 @@ fn all() -> Vec<Listed> {
         listed(|host| host.plan.team_name.clone().map(DnsJob)),
         listed(|_| Some(LdapJob::default())),
         listed(|_| Some(MailJob::default())),
+        listed(|_| Some(WatchJob::default())),
         listed(|_| Some(PingJob::default())),
         listed(|_| Some(PostsJob)),
         listed(problems),
         listed(|_| Some(PushJob)),
         listed(|_| Some(RetentionJob::default())),
+        listed(|_| Some(RingsJob)),
         listed(|_| Some(SettingsJob)),
         listed(|_| Some(TimersJob::default())),
     ]

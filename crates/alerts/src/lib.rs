@@ -1,0 +1,30 @@
+//! On call, outside the store: the formats of sources, the endpoints, the rings and the jobs.
+//!
+//! Not here: the records and their rules (`lockstep_chat`), and the shifts of a schedule (`lockstep_gateway::on_call`).
+//!
+//! | module | job |
+//! | --- | --- |
+//! | [`v1`] | the endpoints of alerts, on-call teams and devices |
+//! | [`sources`] | the requests of monitoring systems, each in its own format |
+//! | `ntfy` | the calls by which ntfy's apps subscribe |
+//! | `calendar` | a person's shifts as a calendar feed |
+//! | `export` | an alert's timeline as Markdown |
+//! | [`jobs`] | fires the timers, and reports Lockstep's own problems |
+//! | [`rings`] | sends the rings that the steps owe |
+//! | `proposals` | the times, texts and secrets that a gateway puts into operations |
+
+mod calendar;
+mod export;
+pub mod jobs;
+mod ntfy;
+mod proposals;
+pub mod rings;
+pub mod sources;
+pub mod v1;
+
+use lockstep_gateway::endpoint::Route;
+
+/// The paths of ntfy begin with a variable, so these routes must follow all others.
+pub fn routes() -> Vec<Route> {
+    [v1::routes(), calendar::routes(), sources::routes(), ntfy::routes()].into_iter().flatten().collect()
+}

@@ -1,0 +1,185 @@
+//! People open, acknowledge, resolve and escalate alerts.
+//!
+//! The log decides a race, and the later act has no effect. So each answer is the alert as it is after the write.
+
+use crate::proposals::{TRIES_MAX, is_stale, team_now, text_of, tidy};
+use crate::v1::on_call::team_to_change;
+use actix_web::http::{Method, StatusCode};
+use lockstep_chat::{
+    ActOnAlert, AlertAct, AlertCard, Duty, Invalid, NewPage, PageTeam, ReadAlert, ReadOnCallTeams, RingWay, TypedWrite,
+};
+use lockstep_gateway::endpoint::spec::MESSAGE_BYTES;
+use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::alerts::AlertJson;
+use lockstep_gateway::on_call;
+use lockstep_gateway::parse::names;
+use lockstep_protocol::ids::Timestamp;
+use serde::Deserialize;
+use utoipa::ToSchema;
+
+const ERRORS: &[Code] = &[Code::AlertNotFound, Code::CannotBeRung, Code::ClusterOpen];
+
+pub(super) fn routes() -> Vec<Route> {
+    vec![Route::of::<Open>(), Route::of::<Acknowledge>(), Route::of::<Resolve>(), Route::of::<Escalate>()]
+}
+
+parameters! {
+    /// Opens an alert, which rings an on-call team. The caller must see the team's channel.
+    struct Open {}
+
+    /// Acknowledges an alert, which stops its steps and its rings. If somebody else was first, `acknowledged` names them.
+    struct Acknowledge {
+        /// The alert's id.
+        id: Timestamp,
+        /// With true, the timeline has the way `page` instead of `api`.
+        page: Option<bool>,
+    }
+
+    /// Resolves an alert. If its source fires again, that opens a new one.
+    struct Resolve {
+        /// The alert's id.
+        id: Timestamp,
+        /// With true, the timeline has the way `page` instead of `api`.
+        page: Option<bool>,
+    }
+
+    /// Rings the next step of an alert at once. An acknowledged alert fires again.
+    struct Escalate {
+        /// The alert's id.
+        id: Timestamp,
+    }
+}
+
+async fn read(context: &Context<'_>, id: Timestamp) -> Result<AlertJson, ApiError> {
+    Ok(AlertJson::from(&context.read(ReadAlert { id }).await?.alert))
+}
+
+/// Reads as the operator, because the team may have moved to a channel that the caller cannot see.
+async fn duty_of(context: &Context<'_>, team: Timestamp) -> Result<Duty, ApiError> {
+    let found = context.api.service.read_as_operator(ReadOnCallTeams { team: Some(team) }).await?.pop();
+    Ok(found.map(|view| on_call::duty(&view.team, team_now(context.api))).unwrap_or_default())
+}
+
+/// Tries again if the schedule changes between the read and the write.
+async fn write_with_duty<W: TypedWrite + Clone>(
+    context: &Context<'_>,
+    team: Timestamp,
+    write: impl Fn(Duty) -> W,
+) -> Result<W::Answer, ApiError> {
+    let mut tries = 1;
+    loop {
+        match context.write_past_aborts(write(duty_of(context, team).await?)).await {
+            Err(error) if is_stale(&error) && tries < TRIES_MAX => tries += 1,
+            written => return written,
+        }
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+struct NewAlert {
+    /// The key or the handle of the team's group.
+    team: String,
+    /// Plain text. It is cut to 250 characters.
+    title: String,
+    /// Plain text. It is cut to 1,000 characters.
+    text: Option<String>,
+}
+
+impl JsonBody for NewAlert {
+    const EXAMPLE: &str = r#"{"team": "payments", "title": "Checkout fails for all cards"}"#;
+}
+
+impl NewAlert {
+    fn card(&self) -> Result<AlertCard, Invalid> {
+        let summary = self.text.clone().unwrap_or_default();
+        let card = tidy(AlertCard { title: self.title.clone(), summary, ..AlertCard::default() });
+        if card.title.is_empty() {
+            return Err(Invalid::new("title", "is empty; say what is wrong"));
+        }
+        Ok(card)
+    }
+}
+
+impl Endpoint for Open {
+    const SPEC: Spec = Spec::new("open_alert", Method::POST, "/v1/alerts", Rights::All)
+        .statuses(&[StatusCode::CREATED])
+        .errors(&[Code::OnCallTeamNotFound, Code::TooManyAlerts, Code::OnCallChanged, Code::ClusterOpen])
+        .answer_bytes(MESSAGE_BYTES);
+    type Body = NewAlert;
+    type Answer<'a> = AlertJson;
+
+    async fn handle(self, context: &Context<'_>, body: NewAlert) -> Answered<Self> {
+        let card = body.card()?;
+        let text = text_of(&card)?;
+        let team = team_to_change(context, &names::handle(&body.team)?).await?.team.id;
+
+        let page = |duty| PageTeam { page: Box::new(NewPage { team, text: text.clone(), card: card.clone(), duty }) };
+        let id = write_with_duty(context, team, page).await?.at;
+        Reply::of(&read(context, id).await?)
+    }
+}
+
+fn way(page: Option<bool>) -> RingWay {
+    if page == Some(true) { RingWay::Page } else { RingWay::Api }
+}
+
+async fn act_on(context: &Context<'_>, alert: Timestamp, act: AlertAct) -> Result<AlertJson, ApiError> {
+    context.write_past_aborts(ActOnAlert { alert, act: Box::new(act) }).await?;
+    read(context, alert).await
+}
+
+impl Endpoint for Acknowledge {
+    const SPEC: Spec = Spec::new("acknowledge_alert", Method::POST, "/v1/alerts/{id}/acknowledge", Rights::All)
+        .errors(ERRORS)
+        .answer_bytes(MESSAGE_BYTES);
+    type Body = ();
+    type Answer<'a> = AlertJson;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let act = AlertAct::Acknowledge { way: way(self.page), device: None, ring: None };
+        Reply::of(&act_on(context, self.id, act).await?)
+    }
+}
+
+impl Endpoint for Resolve {
+    const SPEC: Spec = Spec::new("resolve_alert", Method::POST, "/v1/alerts/{id}/resolve", Rights::All)
+        .errors(ERRORS)
+        .answer_bytes(MESSAGE_BYTES);
+    type Body = ();
+    type Answer<'a> = AlertJson;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        Reply::of(&act_on(context, self.id, AlertAct::Resolve { way: way(self.page) }).await?)
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+struct Escalation {
+    /// The `turn` that the caller has seen. If the alert has moved on, nothing happens.
+    turn: Option<u32>,
+}
+
+impl JsonBody for Escalation {
+    const EXAMPLE: &str = r#"{"turn": 1}"#;
+}
+
+impl Endpoint for Escalate {
+    const SPEC: Spec = Spec::new("escalate_alert", Method::POST, "/v1/alerts/{id}/escalate", Rights::All)
+        .errors(&[Code::AlertNotFound, Code::CannotBeRung, Code::OnCallChanged, Code::ClusterOpen])
+        .answer_bytes(MESSAGE_BYTES);
+    type Body = Option<Escalation>;
+    type Answer<'a> = AlertJson;
+
+    async fn handle(self, context: &Context<'_>, body: Option<Escalation>) -> Answered<Self> {
+        context.check_writer(None).await?;
+        let alert = context.read(ReadAlert { id: self.id }).await?.alert;
+        let turn = body.and_then(|body| body.turn).unwrap_or(alert.turn);
+
+        let escalate = |duty| ActOnAlert { alert: alert.id, act: Box::new(AlertAct::Escalate { turn, duty }) };
+        write_with_duty(context, alert.team, escalate).await?;
+        Reply::of(&read(context, alert.id).await?)
+    }
+}

@@ -1,0 +1,127 @@
+//! Lists, shows and exports alerts. An alert is a message, so the readers of its channel see it.
+
+mod acts;
+
+use super::on_call::find_team;
+use crate::export::Export;
+use actix_web::http::Method;
+use lockstep_chat::{AlertList, AlertPage, Page, ReadAlert, ReadAlerts, ReadMessage, ReadReplies, UserName};
+use lockstep_gateway::endpoint::values::Limit;
+use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Route, Spec, parameters};
+use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::Id;
+use lockstep_gateway::json::alerts::{AlertDetailsJson, AlertJson};
+use lockstep_protocol::ids::Timestamp;
+use serde::Serialize;
+use utoipa::ToSchema;
+
+const REPLIES_PER_READ: u32 = 200;
+
+pub(super) fn routes() -> Vec<Route> {
+    [Route::of::<List>(), Route::of::<Get>(), Route::of::<GetExport>()].into_iter().chain(acts::routes()).collect()
+}
+
+parameters! {
+    /// Lists alerts, the newest first.
+    struct List {
+        /// `open` by default: the alerts that are firing or acknowledged.
+        state: AlertList,
+        /// Only the alerts of this on-call team.
+        team: Option<UserName>,
+        /// The most alerts on the page. A page never has more than 100.
+        limit: Limit,
+        /// The `next` of the previous page.
+        before: Option<Timestamp>,
+    }
+
+    /// Reads an alert with its timeline.
+    struct Get {
+        /// The alert's id.
+        id: Timestamp,
+    }
+
+    /// Exports an alert as Markdown. The timeline and the replies of its thread are in one list, by time.
+    struct GetExport {
+        /// The alert's id.
+        id: Timestamp,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = AlertList)]
+struct AlertListJson {
+    alerts: Vec<AlertJson>,
+    /// The `before` of the next page, if there is one.
+    next: Option<Id>,
+    /// The number of open alerts, on all pages.
+    open: u32,
+    /// The number of open alerts that are not acknowledged.
+    firing: u32,
+}
+
+impl Endpoint for List {
+    const SPEC: Spec = Spec::new("alerts", Method::GET, "/v1/alerts", Rights::Read).errors(&[Code::OnCallTeamNotFound]);
+    type Body = ();
+    type Answer<'a> = AlertListJson;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let team = match &self.team {
+            Some(name) => Some(find_team(context, name).await?.team.id),
+            None => None,
+        };
+
+        let read = ReadAlerts { list: self.state, team, before: self.before, limit: self.limit.0 };
+        let AlertPage { alerts, next, open, firing, .. } = context.read(read).await?;
+        let alerts = alerts.iter().map(AlertJson::from).collect();
+        Reply::of(&AlertListJson { alerts, next: next.map(Id), open, firing })
+    }
+}
+
+impl Endpoint for Get {
+    const SPEC: Spec = Spec::new("alert", Method::GET, "/v1/alerts/{id}", Rights::Read).errors(&[Code::AlertNotFound]);
+    type Body = ();
+    type Answer<'a> = AlertDetailsJson;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        Reply::of(&AlertDetailsJson::from(&context.read(ReadAlert { id: self.id }).await?))
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+struct AlertExport {
+    /// A name for the file.
+    name: String,
+    /// All times are in UTC. It has the first 512 KiB of the replies, and says so if there are more.
+    markdown: String,
+}
+
+async fn markdown(context: &Context<'_>, id: Timestamp) -> Result<String, ApiError> {
+    let story = context.read(ReadAlert { id }).await?;
+    let author = context.read(ReadMessage { id }).await?.message.user;
+    let mut export = Export::new(&story, &author);
+
+    let mut page = Page { limit: REPLIES_PER_READ, before: None, after: None, ascending: true };
+    loop {
+        let replies = context.read(ReadReplies { id, page }).await?;
+        for reply in replies.messages.iter() {
+            export.add_reply(reply, replies.notes_of(reply.id));
+        }
+
+        match replies.next() {
+            Some(last) if !export.is_cut => page = page.beyond(last),
+            Some(_) | None => return Ok(export.finish()),
+        }
+    }
+}
+
+impl Endpoint for GetExport {
+    const SPEC: Spec = Spec::new("export_alert", Method::GET, "/v1/alerts/{id}/export", Rights::Read)
+        .errors(&[Code::AlertNotFound, Code::MessageNotFound]);
+    type Body = ();
+    type Answer<'a> = AlertExport;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let markdown = markdown(context, self.id).await?;
+        Reply::of(&AlertExport { name: format!("alert-{}.md", self.id), markdown })
+    }
+}
