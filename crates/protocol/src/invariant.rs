@@ -35,6 +35,8 @@ pub enum Invariant {
     Diverged,
     /// S6: a client missed an event, got one twice, or got one that never happened.
     Missed,
+    /// S9: an alert, a step or a ring was lost, or a step fired twice or after an acknowledgement.
+    Escalation,
     /// Section 2: two decided views of one number differ.
     TwoViews,
     /// Section 4: one `(view, attempt)` names two entries.
@@ -70,6 +72,7 @@ impl Invariant {
             Self::Resurrected => "S4 resurrected",
             Self::Diverged => "S5 diverged",
             Self::Missed => "S6 missed",
+            Self::Escalation => "S9 escalation",
             Self::TwoViews => "two views",
             Self::TwoContents => "two contents",
             Self::Lacks => "lacks a committed entry",

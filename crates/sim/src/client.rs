@@ -112,6 +112,10 @@ impl Clients {
         self.calls.iter().flatten().filter(|call| !call.is_done).count()
     }
 
+    pub(super) fn is_open(&self, call: usize) -> bool {
+        self.calls[call].as_ref().is_some_and(|call| !call.is_done)
+    }
+
     /// Creates a probe write for a liveness check.
     fn probe(&mut self, plan: &Plan, now: u64, host: Option<usize>) -> Option<usize> {
         let call = self.calls.len();
@@ -314,9 +318,7 @@ impl World {
     pub(super) fn call(&mut self, call: usize) -> Checked {
         let known = (self.checker.version.max(FIRST), &self.checker.oracle);
         let drawn = match &self.checker.reference {
-            Some(reference) => {
-                self.clients.draw_for(reference, &self.plan, call, Timestamp(WALL_AT_START + self.now))?
-            }
+            Some(reference) => self.clients.draw_for(reference, &self.plan, call, self.gateway_time())?,
             None => self.clients.draw(&self.plan, call, known),
         };
         let Some(mut kind) = drawn else { return Ok(()) };
@@ -327,6 +329,15 @@ impl World {
         self.clients.calls[call] = Some(Call { kind, attempt: 0, is_done: false, probe: None, target, gateway: None });
         self.try_call(call);
         Ok(())
+    }
+
+    /// Begins a write that the plan does not list, and returns its call.
+    pub(super) fn write_at(&mut self, target: usize, operation: Operation) -> usize {
+        let call = self.clients.calls.len();
+        let kind = CallKind::Write { operation, is_reuse: false };
+        self.clients.calls.push(Some(Call { kind, attempt: 0, is_done: false, probe: None, target, gateway: None }));
+        self.try_call(call);
+        call
     }
 
     /// Sends a probe write, through the gateway beside `host` if there is one.

@@ -23,8 +23,11 @@ macro_rules! one_of {
     }};
 }
 
+mod alerts;
 mod dice;
+mod incidents;
 mod messages;
+mod on_call;
 mod people;
 mod services;
 #[cfg(test)]
@@ -34,7 +37,7 @@ use crate::reference::Reference;
 use crate::team;
 use dice::{Dice, Drawn};
 use fastrand::Rng;
-use lockstep_chat::{self as chat, Action, OperationKind as Kind, Timestamp};
+use lockstep_chat::{self as chat, Action, AlertTimer, OperationKind as Kind, Timestamp};
 use lockstep_protocol::operation::{Operation, ScopedKey};
 
 /// Half of a run's draws come from this many neighbours in the list of operations, so that they meet each other.
@@ -46,15 +49,37 @@ pub(crate) fn write(rng: &mut Rng, reference: &Reference, key: &str, now: Timest
     let kinds = if has_model { team::KINDS } else { Kind::ALL };
     let place = if rng.bool() { reference.focus + rng.usize(..FOCUS) } else { rng.usize(..kinds.len()) };
 
-    let dice = Dice::new(rng.fork(), reference, now, !has_model && rng.u8(..3) == 0);
-    let action = dice.set_up().map_or_else(|first| *first, |()| dice.action(kinds[place % kinds.len()]));
+    let has_alerts = reference.alerts.is_some();
+    let dice = Dice::new(rng.fork(), reference, now, !has_model && !has_alerts && rng.u8(..3) == 0);
+    let action = match dice.set_up() {
+        Err(first) => *first,
+        Ok(()) if has_alerts => dice.incident().unwrap_or_else(|first| *first),
+        Ok(()) => dice.action(kinds[place % kinds.len()]),
+    };
     if action.since() > reference.version || (has_model && !team::covers(&action)) {
         return None;
     }
 
     let is_odd = dice.was_odd();
+    Some((with_caller(&dice, action, key)?, is_odd))
+}
+
+/// Draws a gateway's proposal to fire this timer.
+pub(crate) fn proposal(
+    rng: &mut Rng,
+    reference: &Reference,
+    timer: AlertTimer,
+    key: &str,
+    now: Timestamp,
+) -> Option<Operation> {
+    let dice = Dice::new(rng.fork(), reference, now, false);
+    let due = dice.proposal(timer).ok()?.into();
+    with_caller(&dice, chat::FireAlertTimer { due }.into(), key)
+}
+
+fn with_caller(dice: &Dice<'_>, action: Action, key: &str) -> Option<Operation> {
     let (user, proof) = dice.caller_of(&action);
-    Some((Operation::new(ScopedKey::new(user.as_str(), key).ok()?, action).with_proof(proof), is_odd))
+    Some(Operation::new(ScopedKey::new(user.as_str(), key).ok()?, action).with_proof(proof))
 }
 
 /// Each line has the fields of an operation, or `=` and an expression.
@@ -143,7 +168,7 @@ draws! { d;
         is_on: d.mostly(),
     },
     TakeLease {
-        job: d.pick(&[chat::JobName::Push, chat::JobName::Mail, chat::JobName::Apps, chat::JobName::Posts]),
+        job: d.pick(&chat::JobName::ALL),
         holder: d.label(),
         replaces: d.revision(Kind::TakeLease),
     },
@@ -176,14 +201,15 @@ draws! { d;
     ChangeApp = d.app_change(),
     SaveAppProgress = {
         let (app, created_at) = earlier!(d, ChangeApp);
-        chat::SaveAppProgress { lease: d.lease_of_apps()?, apps: vec![(app.name.clone(), created_at, d.app_progress())] }
+        let lease = d.lease_of(chat::JobName::Apps)?;
+        chat::SaveAppProgress { lease, apps: vec![(app.name.clone(), created_at, d.app_progress())] }
     },
     BindName { name: chat::TypedName::new(&d.word()), channel: d.channel() },
     SaveLateEvents = {
         let (app, created_at) = earlier!(d, ChangeApp);
         let added = vec![chat::LateEvent { id: d.u64(1), change: d.content().0 }];
         let changes = chat::LateChanges { added, removed: vec![d.u64(2)] }.into();
-        chat::SaveLateEvents { lease: d.lease_of_apps()?, app: app.name.clone(), created_at, changes }
+        chat::SaveLateEvents { lease: d.lease_of(chat::JobName::Apps)?, app: app.name.clone(), created_at, changes }
     },
     SealFile {
         manifest: chat::Manifest::of(d.id_of(Kind::BeginFile)?, &d.content().0).into(),
@@ -261,4 +287,16 @@ draws! { d;
         });
         chat::StorePositions { moves }
     },
+    AddOnCallTeam { team: d.new_on_call_team()?.into() },
+    ChangeOnCallTeam = d.change_on_call_team()?,
+    ChangePager { change: d.pager_change()?.into(), user: d.owner() },
+    ChangeOnCallSettings { change: d.on_call_setting()?.into() },
+    NoteOnCall { note: d.on_call_note()?.into() },
+    ReportAlert { report: d.source_report()?.into() },
+    PageTeam { page: d.new_page()?.into() },
+    ActOnAlert = d.act_on_alert()?,
+    FireAlertTimer { due: d.due_timer()?.into() },
+    SendTestAlert { whom: d.tested()?.into(), now: d.clock() },
+    SettleRings { settled: d.settled()?.into() },
+    SilenceAlerts = chat::SilenceAlerts,
 }

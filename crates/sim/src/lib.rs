@@ -9,8 +9,8 @@
 //! - The simulation: `world`, `schedule`, `node`, `mirror`, `network`, `faults`, [`slowdown`], `client`,
 //!   `draw`, `copies`.
 //! - Safety: [`checker`], [`oracle`], [`access`] and `uploads` (S1 to S5), `followers` and `event_checker` (S6),
-//!   `observe` (the rules behind them), `reference` (every operation), `team` (guests, groups, timers)
-//!   and `browsers` (answers that have only the changes).
+//!   `observe` (the rules behind them), `reference` (every operation), `team` (guests, groups, timers),
+//!   `alerts` (S9) and `browsers` (answers that have only the changes).
 //! - Liveness: [`recovery`] (after the faults), `liveness` (under permanent faults), `bars` (how long posts wait
 //!   beside a slow machine).
 //! - Reports: [`coverage`] and `corners`, [`trace`].
@@ -19,6 +19,7 @@
 //! Not here: threads, clocks and printing. They belong to the caller.
 
 pub mod access;
+mod alerts;
 #[cfg(test)]
 mod bars;
 #[cfg(test)]

@@ -278,18 +278,21 @@ pub enum Workload {
     Messages,
     /// Those that `team.rs` has a model of.
     Team,
+    /// Those that `alerts.rs` has a model of.
+    Alerts,
     /// All, also with odd arguments. The replicas must equal `reference.rs`.
     Everything,
 }
 
 impl Workload {
-    /// The seeds of `Team` are among those that go straight to the newest cluster version, which its model needs.
+    /// The seeds of `Team` and `Alerts` go straight to the newest cluster version, which their models need.
     fn of(seed: u64, shape: Shape) -> Self {
         match seed % 9 {
             _ if shape.draws_everything => Self::Everything,
             _ if shape.is_lasting || shape.has_accounts => Self::Messages,
             2 => Self::Team,
             5 => Self::Everything,
+            _ if seed % 27 == 8 => Self::Alerts,
             _ => Self::Messages,
         }
     }
@@ -358,8 +361,9 @@ impl Plan {
         let ending = if rng.u8(0..4) == 0 { Ending::Survivors } else { Ending::All };
         let drifts_ppm = fault_plan::drifts_ppm(&mut rng, nodes);
         if has_accounts {
-            // Much has to happen before a member can be removed.
-            let more = (0..100).map(|_| Call { at_us: rng.u64(0..faults_end_us), dice: rng.u64(..) });
+            // Much has to happen before a member can be removed, and more before an alert rings.
+            let count = if workload == Workload::Alerts { 200 } else { 100 };
+            let more = (0..count).map(|_| Call { at_us: rng.u64(0..faults_end_us), dice: rng.u64(..) });
             calls.extend(more);
             calls.sort_by_key(|call| call.at_us);
         }

@@ -194,7 +194,7 @@ impl World {
     }
 
     fn check_idle(&mut self, waited: u64) -> Checked {
-        let why_busy = self.why_busy();
+        let why_busy = self.unfinished_alert().or_else(|| self.why_busy());
         require(waited < IDLE_BOUND_US, Invariant::Liveness, || format!("the cluster stays busy: {why_busy:?}"))?;
         self.recovery.quiet = if why_busy.is_none() { self.recovery.quiet + 1 } else { 0 };
         if self.recovery.quiet >= 3 {

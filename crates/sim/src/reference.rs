@@ -1,8 +1,9 @@
 //! The reference: a store that applies the decided log with the real code, but without faults and without hints.
 //!
 //! It takes the oracle's place in the runs whose operations the oracle does not know. Answers, events and the replicas'
-//! whole stores must equal its own. In a run of `Workload::Team`, it must in turn agree with `team.rs`.
+//! whole stores must equal its own. It must in turn agree with `team.rs` or `alerts.rs`, if the run has that model.
 
+use crate::alerts::{self, Alerts};
 use crate::plan::Workload;
 use crate::team::Team;
 use fastrand::Rng;
@@ -37,6 +38,7 @@ pub(crate) struct Reference {
     pub(crate) version: u16,
     pub(crate) effects: Vec<Effect>,
     pub(crate) team: Option<Team>,
+    pub(crate) alerts: Option<Alerts>,
     /// The place in the list of operations around which this run draws most.
     pub(crate) focus: usize,
     rng: Rng,
@@ -52,7 +54,7 @@ impl Reference {
         let team = match workload {
             Workload::Messages => return None,
             Workload::Team => Some(Team::default()),
-            Workload::Everything => None,
+            Workload::Alerts | Workload::Everything => None,
         };
         let mut rng = Rng::with_seed(seed);
         let focus = rng.u16(..).into();
@@ -62,6 +64,7 @@ impl Reference {
             version: FIRST,
             effects: Vec::new(),
             team,
+            alerts: (workload == Workload::Alerts).then(Alerts::default),
             focus,
             rng,
         })
@@ -90,10 +93,18 @@ impl Reference {
         if let Batch::Operations { operations, .. } = &entry.batch {
             for (logged, outcome) in operations.iter().zip(&applied.outcomes) {
                 self.record(logged, *outcome != Outcome::Aborted)?;
+                if let Some(model) = &mut self.alerts {
+                    model.apply(logged, outcome, self.version)?;
+                }
             }
             match &self.team {
                 Some(team) => team.compare(self)?,
                 None => self.try_outdated()?,
+            }
+
+            alerts::promise::check(self)?;
+            if let Some(model) = &self.alerts {
+                model.compare(self)?;
             }
         }
         Ok(applied.outcomes)

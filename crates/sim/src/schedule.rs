@@ -66,6 +66,8 @@ pub(super) enum Event {
     Follow { gateway: usize },
     /// The answer reaches the gateway. `None` if the data node is dead.
     FeedArrives { gateway: usize, feed: Option<Box<Feed>> },
+    /// The gateways look for due timers of alerts.
+    ProposeSteps,
     /// The periodic check of the cluster's recovery.
     CheckRecovery,
 }

@@ -16,7 +16,7 @@ use lockstep_chat::{
     Source, TeamChange, Timer, Timestamp, TokenHash, TokenKind, UserChange, UserName,
 };
 use lockstep_protocol::operation::Operation;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The operations of a run with this model. Neighbours are often drawn in one run, and a repeated one more often.
 pub(crate) const KINDS: &[Kind] = &[
@@ -115,6 +115,15 @@ impl Team {
             *self = next;
         }
         is_done
+    }
+
+    /// Whether an alert in this channel may ring the user.
+    pub(crate) fn can_ring(&self, user: &UserName, channel: &ChannelName) -> bool {
+        self.is_active(user) && !self.is_guest(user) && self.sees(user, channel)
+    }
+
+    pub(crate) fn members_of(&self, group: &UserName) -> BTreeSet<UserName> {
+        self.group_named(group).map(|place| self.groups[place].members.clone()).unwrap_or_default()
     }
 
     fn change(&mut self, by: &UserName, at: Timestamp, action: &Action) -> Option<()> {

@@ -5,6 +5,7 @@
 //!
 //! Not here: faults (`faults.rs`), clients (`client.rs`), checks (`observe.rs`), and the end of a run (`recovery.rs`).
 
+use super::alerts::Proposers;
 use super::checker::Checker;
 use super::client::Clients;
 use super::coverage::{Case, Coverage};
@@ -13,7 +14,7 @@ use super::liveness::Liveness;
 use super::network::{Fate, Network, happens};
 use super::node::{Begun, Executor, Node, Piece, Process, WALL_AT_START, bootstrap, when_shows};
 use super::observe::Observer;
-use super::plan::{Conditions, CrashPoint, MS, Plan, ids_go_up};
+use super::plan::{Conditions, CrashPoint, MS, Plan, Workload, ids_go_up};
 use super::recovery::Recovery;
 use super::reference::Reference;
 use super::slowdown::Slowdowns;
@@ -61,6 +62,7 @@ pub(super) struct World {
     pub(super) checker: Checker,
     pub(super) clients: Clients,
     pub(super) followers: Followers,
+    pub(super) proposers: Proposers,
     pub(super) recovery: Recovery,
     pub(super) trace: Trace,
     pub(super) counts: Counts,
@@ -107,6 +109,7 @@ impl World {
             checker: Checker::with(Reference::new(plan.workload, plan.seed)),
             followers: Followers::new(&plan, &clients.users),
             clients,
+            proposers: Proposers::default(),
             recovery: Recovery::default(),
             trace,
             counts: Counts::default(),
@@ -147,6 +150,9 @@ impl World {
         self.at(self.plan.upgrade_at_us, Event::Upgrade { times: UPGRADE_TIMES });
         for gateway in 0..GATEWAYS {
             self.at(self.plan.faults_end_us / 2, Event::Follow { gateway });
+        }
+        if self.plan.workload == Workload::Alerts {
+            self.at(self.plan.upgrade_at_us, Event::ProposeSteps);
         }
     }
 
@@ -209,6 +215,7 @@ impl World {
             Event::Blink { node, round, cycle, is_cut } => self.blink(node, round, cycle, is_cut),
             Event::Unlock { node, life, owner } => self.deliver(node, life, route::note(Note::Release { owner })),
             Event::Call { call } => self.call(call)?,
+            Event::ProposeSteps => self.propose_steps(),
             #[cfg(test)]
             Event::Probe { host } => self.probe(Some(host)),
             Event::Ask { call, attempt, node } => self.ask(call, attempt, node),

@@ -18,7 +18,7 @@ pub(super) type Drawn<T> = Result<T, Box<Action>>;
 
 pub(super) const FILE_BYTES: u32 = 8;
 
-const ADMIN: &str = "u0";
+pub(super) const ADMIN: &str = "u0";
 const ODD_USERS: &[&str] = &["nobody", "operator", "anonymous", "webhook", "lockstep:bot", "g0", "app0", "u0", "U/~"];
 
 pub(super) struct Dice<'a> {
@@ -83,6 +83,9 @@ impl<'a> Dice<'a> {
         }
         match action.right() {
             Right::Link(hash) | Right::Token(hash) => (user, Proof::Token(*hash)),
+            _ if matches!(action.kind(), Kind::ReportAlert | Kind::FireAlertTimer) => {
+                (UserName::own_bot(), Proof::Operator)
+            }
             _ if user == UserName::operator() || action.kind() == Kind::UseJoinLink => (user, Proof::Operator),
             Right::Operator => (UserName::operator(), Proof::Operator),
             Right::Admin if self.below(3) == 0 => (UserName::operator(), Proof::Operator),
@@ -181,6 +184,11 @@ impl<'a> Dice<'a> {
         let effects = &self.reference.effects;
         let other = effects.get(self.below(effects.len() + 1)).map_or(self.now, |effect| effect.at);
         self.or_odd(sound, &[other, other, Timestamp(0), TIMESTAMP_MAX, Timestamp(u64::MAX)])
+    }
+
+    /// The gateway's reading of the team's clock.
+    pub(super) fn clock(&self) -> Timestamp {
+        self.or_odd_time(self.now)
     }
 
     /// A time that has passed, that passes during the run, or that lies after it.

@@ -42,8 +42,7 @@ impl Dice<'_> {
         Ok(self.or_odd_time(chosen.ok_or_else(first)?.at))
     }
 
-    pub(super) fn lease_of_apps(&self) -> Drawn<Timestamp> {
-        let job = JobName::Apps;
+    pub(super) fn lease_of(&self, job: JobName) -> Drawn<Timestamp> {
         let taken = self.recent(&|action| matches!(action, Action::TakeLease(taken) if taken.job == job));
         let first = || Action::from(TakeLease { job, holder: self.label(), replaces: None });
         Ok(self.or_odd_time(taken.ok_or_else(first)?.at))

@@ -1,5 +1,6 @@
 //! Runs long histories on the reference alone, and shows that the draws reach every operation.
 
+use crate::alerts::Corner;
 use crate::browsers::Browsers;
 use crate::node::WALL_AT_START;
 use crate::plan::{MS, Plan, Shape, Workload};
@@ -20,6 +21,7 @@ struct Seen {
     done: BTreeSet<Kind>,
     odd: BTreeSet<Kind>,
     refused: BTreeSet<Kind>,
+    corners: BTreeSet<Corner>,
     /// For one history.
     browsers: Option<Browsers>,
 }
@@ -66,6 +68,7 @@ fn history(workload: Workload, seed: u64, version: u16, seen: &mut Seen) -> Chec
             seen.done.extend(outcomes.filter(|(outcome, _)| *outcome != Outcome::Aborted).flat_map(|(_, kinds)| kinds));
         }
     }
+    seen.corners.extend(reference.alerts.iter().flat_map(|model| &model.corners));
     Ok(())
 }
 
@@ -87,7 +90,7 @@ fn every_operation_takes_effect_and_gets_odd_arguments() {
     assert_eq!(missing(Kind::ALL, &seen.done), [], "these never took effect");
 
     let mut never_odd = missing(Kind::ALL, &seen.odd);
-    never_odd.retain(|kind| ![Kind::CloseCluster, Kind::PrepareOwnBot].contains(kind));
+    never_odd.retain(|kind| ![Kind::CloseCluster, Kind::PrepareOwnBot, Kind::SilenceAlerts].contains(kind));
     assert_eq!(never_odd, [], "these have arguments, and never got an odd one");
 }
 
@@ -97,6 +100,36 @@ fn guests_groups_timers_and_ends_agree_with_their_model() {
     let seen = histories(Workload::Team, NEWEST, 20);
     assert_eq!(missing(crate::team::KINDS, &seen.done), [], "these never took effect");
     assert_eq!(missing(crate::team::KINDS, &seen.refused), [], "these were never refused");
+}
+
+const RACES: [Corner; 4] = [Corner::Folded, Corner::SecondTimer, Corner::TimerAfterStop, Corner::SecondAcknowledgement];
+
+#[test]
+fn s9_alerts_agree_with_their_model() {
+    let seen = histories(Workload::Alerts, NEWEST, 20);
+    let others = [
+        Corner::LateFiring,
+        Corner::LateResolution,
+        Corner::MissedHeartbeat,
+        Corner::Escalated,
+        Corner::Skipped,
+        Corner::Unanswered,
+        Corner::NewerRingStays,
+        Corner::RungLeaver,
+    ];
+    assert_eq!(seen.corners, BTreeSet::from_iter(RACES.into_iter().chain(others)), "the draws reach each corner");
+}
+
+#[test]
+fn s9_each_alert_is_answered_or_runs_out_despite_faults() {
+    let mut corners = BTreeSet::new();
+    let plans = (0..400).map(|seed| Plan::new(seed, Shape::default()));
+    for plan in plans.filter(|plan| plan.workload == Workload::Alerts) {
+        let mut world = World::new(plan, Trace::Off);
+        assert_eq!(world.run(), Ok(()), "seed {}", world.plan.seed);
+        corners.extend(world.checker.reference.and_then(|reference| reference.alerts).expect("a model").corners);
+    }
+    assert!(RACES.iter().chain(&[Corner::Unanswered]).all(|corner| corners.contains(corner)), "only {corners:?}");
 }
 
 /// Returns the number of differences.
@@ -119,6 +152,7 @@ fn merged_changes_equal_the_whole_answer_under_all_operations() {
 fn many_histories_keep_every_promise() {
     histories(Workload::Everything, NEWEST, 500);
     histories(Workload::Team, NEWEST, 200);
+    histories(Workload::Alerts, NEWEST, 200);
     (12..150).map(history_with_browsers).for_each(drop);
 }
 

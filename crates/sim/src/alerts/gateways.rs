@@ -1,0 +1,61 @@
+//! The gateways' job in a run of `Workload::Alerts`: each gateway proposes every timer that is due.
+//!
+//! The proposals are ordinary calls, so they race, get lost and come twice. A run ends only when no timer is left.
+
+use super::promise;
+use crate::draw;
+use crate::followers::GATEWAYS;
+use crate::node::WALL_AT_START;
+use crate::plan::{SECOND, Workload};
+use crate::world::{Event, World};
+use lockstep_chat::Timestamp;
+
+/// A heartbeat timeout lasts this many seconds of a policy, so that a failover spans several steps.
+const SECONDS_PER_TIMEOUT: u64 = 4;
+
+/// The calls of each gateway's last round.
+pub(crate) type Proposers = [Vec<usize>; GATEWAYS];
+
+impl World {
+    /// The time that gateways put into their operations.
+    pub(crate) fn gateway_time(&self) -> Timestamp {
+        if self.plan.workload == Workload::Alerts {
+            return Timestamp(WALL_AT_START + self.now * SECONDS_PER_TIMEOUT * SECOND / self.plan.timeout_us());
+        }
+        Timestamp(WALL_AT_START + self.now)
+    }
+
+    /// A gateway begins a round only after the end of its last one.
+    pub(crate) fn propose_steps(&mut self) {
+        self.after(self.plan.timeout_us() / SECONDS_PER_TIMEOUT, Event::ProposeSteps);
+        let Some(primary) = self.primary() else { return };
+
+        for gateway in 0..GATEWAYS {
+            self.proposers[gateway].retain(|call| self.clients.is_open(*call));
+            if self.proposers[gateway].is_empty() {
+                self.propose_due(gateway, primary);
+            }
+        }
+    }
+
+    fn propose_due(&mut self, gateway: usize, primary: usize) {
+        let now = self.gateway_time();
+        let Some(reference) = &self.checker.reference else { return };
+        let mut proposals = Vec::new();
+        for timer in promise::timers(reference).into_iter().filter(|timer| timer.due_at <= now) {
+            let key = format!("t{gateway}-{}-{}", self.now, proposals.len());
+            proposals.extend(draw::proposal(&mut self.rng, reference, timer, &key, now));
+        }
+
+        for operation in proposals {
+            let call = self.write_at(primary, operation);
+            self.proposers[gateway].push(call);
+        }
+    }
+
+    /// S9: after the faults, each alert is acknowledged, is resolved, or reaches the end of its policy.
+    pub(crate) fn unfinished_alert(&self) -> Option<String> {
+        let timer = self.checker.reference.as_ref()?.alerts.as_ref()?.timers().pop()?;
+        Some(format!("{timer:?} has not fired"))
+    }
+}

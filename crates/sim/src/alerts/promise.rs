@@ -1,0 +1,102 @@
+//! Checks S9 on the store alone. It needs no model, so it also judges the runs with all operations and odd arguments.
+
+use crate::reference::Reference;
+use lockstep_chat::{
+    Alert, AlertList, AlertOrigin, AlertState, AlertStory, AlertTask, AlertTimer, Happening, ReadAlert,
+    ReadAlertTimers, ReadAlerts, TIMERS_MAX, Timestamp,
+};
+use lockstep_protocol::invariant::{Checked, Invariant, Violation, require};
+use std::collections::BTreeSet;
+
+/// Small, so that the checks also turn pages.
+const PAGE_ALERTS: u32 = 5;
+
+pub(super) fn timers(store: &Reference) -> Vec<AlertTimer> {
+    let mut all: Vec<AlertTimer> = Vec::new();
+    loop {
+        let page = store.read(ReadAlertTimers { after: all.last().cloned() }).unwrap_or_default();
+        let is_last = page.len() < TIMERS_MAX;
+        all.extend(page);
+        if is_last {
+            return all;
+        }
+    }
+}
+
+pub(super) fn open_alerts(store: &Reference) -> Vec<Alert> {
+    let mut all = Vec::new();
+    let mut before = None;
+    loop {
+        let next = ReadAlerts { list: AlertList::Open, team: None, before, limit: PAGE_ALERTS };
+        let page = store.read(next).unwrap_or_default();
+        before = page.next;
+        all.extend(page.alerts);
+        if before.is_none() {
+            return all;
+        }
+    }
+}
+
+pub(super) fn story(store: &Reference, id: Timestamp) -> Result<AlertStory, Violation> {
+    store.read(ReadAlert { id }).ok_or_else(|| Violation::new(Invariant::Escalation, format!("alert {id} is lost")))
+}
+
+pub(crate) fn check(store: &Reference) -> Checked {
+    let mut keys = BTreeSet::new();
+    let mut needed = Vec::new();
+    for alert in open_alerts(store) {
+        let story = story(store, alert.id)?;
+        if let Some(flaw) = flaw(&story) {
+            return Err(Violation::new(Invariant::Escalation, format!("{flaw}: {story:?}")));
+        }
+        if let AlertOrigin::Source { id, .. } = alert.origin {
+            require(keys.insert((id, alert.key)), Invariant::Escalation, || format!("{alert:?} has an open twin"))?;
+        }
+
+        let task = AlertTask::Step { alert: alert.id, team: alert.team, turn: alert.turn };
+        needed.extend(alert.due_at.map(|due_at| AlertTimer { due_at, task }));
+    }
+
+    let mut waiting = timers(store);
+    waiting.retain(|timer| matches!(timer.task, AlertTask::Step { .. }));
+    let lost = needed.iter().find(|timer| !waiting.contains(timer));
+    let spare = waiting.iter().find(|timer| !needed.contains(timer));
+    require(lost.is_none(), Invariant::Escalation, || format!("a step is lost: no timer is {lost:?}"))?;
+    require(spare.is_none(), Invariant::Escalation, || format!("a step that must not fire has the timer {spare:?}"))
+}
+
+/// The first rule that an open alert breaks.
+fn flaw(AlertStory { alert, timeline }: &AlertStory) -> Option<&'static str> {
+    let steps = alert.policy.steps.len();
+    let mut fired = 0;
+    let mut is_owned = false;
+    for entry in timeline {
+        match &entry.what {
+            Happening::Step { by: None, .. } if is_owned => return Some("a step follows an acknowledgement"),
+            Happening::Step { round, step, .. } => {
+                if usize::from(*round) * steps + usize::from(*step) != fired {
+                    return Some("a step is missing or doubled");
+                }
+                fired += 1;
+                is_owned = false;
+            }
+            Happening::Acknowledged(_) if is_owned => return Some("an alert has two owners"),
+            Happening::Acknowledged(_) => is_owned = true,
+            Happening::Unanswered if is_owned || fired < steps * (usize::from(alert.policy.repeats) + 1) => {
+                return Some("a policy ends too early, or after an acknowledgement");
+            }
+            Happening::Resolved(_) => return Some("a resolved alert is open"),
+            Happening::Opened | Happening::Repeated(_) | Happening::Unanswered => {}
+        }
+    }
+
+    let is_firing = alert.state() == AlertState::Firing;
+    let place = usize::from(alert.round) * steps + usize::from(alert.next_step);
+    let rules = [
+        (fired > 0, "the opening has fired no step"),
+        (place == fired && is_firing != is_owned, "an alert differs from its timeline"),
+        (alert.due_at.is_some() == (is_firing && !alert.is_unanswered), "the next step does not fit the state"),
+        (is_firing || alert.ringing.is_empty(), "an acknowledged alert rings"),
+    ];
+    rules.into_iter().find(|(holds, _)| !holds).map(|(_, flaw)| flaw)
+}
