@@ -16,10 +16,10 @@
 //!
 //! 1. The base: [`types`], [`table`], [`request`].
 //! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`], [`jobs`], [`vault`], [`push`], [`mail`], [`sign_in`],
-//!    [`apps`], [`timers`], [`guests`], [`groups`], [`leavers`], [`provisioning`], [`emoji`], [`assistants`].
+//!    [`apps`], [`timers`], [`guests`], [`groups`], [`leavers`], [`provisioning`], [`emoji`], [`assistants`], [`on_call`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`].
 //! 4. Features that find something: [`inbox`], [`notifications`], [`unread`], [`search`], [`directory`], [`drafts`], [`sidebar`].
-//! 5. Whole messages: [`previews`], [`calls`], [`messages`], [`later`], [`imports`], [`retention`], [`erasure`].
+//! 5. Whole messages: [`previews`], [`calls`], [`alerts`], [`messages`], [`later`], [`imports`], [`retention`], [`erasure`].
 //!    [`changes`] reads the lists of several features at once.
 //! 6. The numbered lists, and their users: [`ops`], [`reads`], [`mod@recall`], [`export`], [`events`].
 //! 7. The rules of old releases: `compat`.
@@ -35,6 +35,7 @@
 
 pub mod access;
 pub mod accounts;
+pub mod alerts;
 pub mod apps;
 pub mod assistants;
 pub mod calls;
@@ -58,6 +59,7 @@ pub mod leavers;
 pub mod mail;
 pub mod messages;
 pub mod notifications;
+pub mod on_call;
 pub mod ops;
 mod prelude;
 pub mod previews;

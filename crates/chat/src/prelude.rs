@@ -6,6 +6,7 @@ pub use crate::accounts::grants::{AssistantPolicy, GRANTED_MAX, Grant, GrantTerm
 pub use crate::accounts::join_link::JoinLink;
 pub use crate::accounts::pictures::{PICTURE_BYTES_MAX, Picture};
 pub use crate::accounts::{Account, Token, UserChange};
+pub use crate::alerts::records::*;
 pub use crate::apps::late::{LateChanges, LateEvent};
 pub use crate::apps::{AppProgress, AppRecord, AppSettings, StoredApp};
 pub use crate::assistants::{Activity, keep_newest_activity};
@@ -30,6 +31,11 @@ pub use crate::mail::invitees::Invitee;
 pub use crate::mail::links::{LinkKind, LinkMail, Nonce};
 pub use crate::messages::conditions::Once;
 pub use crate::messages::forwards::NO_COMMENT;
+pub use crate::on_call::records::*;
+pub use crate::on_call::{
+    AlertTask, AlertTimer, ON_CALL_TEAMS_MAX, OVERRIDES_MAX, POLICY_STEPS_MAX, RING_DEVICES_MAX, ROTATION_PEOPLE_MAX,
+    STEP_PEOPLE_MAX, TEAM_SOURCES_MAX,
+};
 pub use crate::ops::*;
 pub use crate::previews::lacks_preview;
 pub use crate::provisioning::{Listing, Person};
@@ -46,6 +52,7 @@ pub use crate::table::notes::{call as call_of, edited_at, growing, stream_end, t
 pub use crate::team::{DEFAULT_CHANNELS_MAX, Team, TeamChange};
 pub use crate::timers::{TIMERS_MAX, Task, Timer};
 pub use crate::types::agents::{AgentRefusal, Growing, NO_TEXT_YET, StreamEnd};
+pub use crate::types::alerts::*;
 pub use crate::types::audit::{AccountChange, Act};
 pub use crate::types::caller::{Caller, Proof, Scope, TokenHash, TokenKind};
 pub use crate::types::calls::{CALL_PEOPLE_MAX, CallNote, CallRefusal, CallService, Ring};
@@ -54,6 +61,7 @@ pub use crate::types::manifest::{CopyName, Manifest, PIECE_BYTES, Piece, PieceHa
 pub use crate::types::model::*;
 pub use crate::types::names::*;
 pub use crate::types::notes::{File, FileInfo, Forward, Note, Notes, Preview, Reaction};
+pub use crate::types::on_call::*;
 pub use crate::types::packed::Packed;
 pub use crate::types::people::{PeopleAct, PeopleRefusal, Reach, Source};
 pub use crate::types::refusal::{Kept, Refusal};

@@ -210,6 +210,7 @@ pub(crate) fn revoke(store: &mut Overlay<'_>, user: &UserName, id: Timestamp) ->
     Ok(true)
 }
 
+/// The devices that ring outlive their sessions. They end with all sessions, because a thief may have added one.
 pub(crate) fn revoke_all(
     store: &mut Overlay<'_>,
     user: &UserName,
@@ -217,6 +218,9 @@ pub(crate) fn revoke_all(
 ) -> Result<()> {
     for token in tokens(store, user)?.iter().filter(|token| is_chosen(&token.kind)) {
         revoke(store, user, token.id)?;
+    }
+    if is_chosen(&TokenKind::Browser) {
+        store.delete_if_present(keys::pager(user))?;
     }
     Ok(())
 }

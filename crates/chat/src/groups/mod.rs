@@ -120,7 +120,7 @@ pub(crate) fn key_of(store: &Overlay<'_>, handle: &UserName) -> Result<Option<Us
     store.read(&keys::group_handle(handle))
 }
 
-fn require_known(store: &Overlay<'_>, handle: &UserName) -> Result<Group, Failure> {
+pub(crate) fn require_known(store: &Overlay<'_>, handle: &UserName) -> Result<Group, Failure> {
     find(store, handle)?.ok_or_else(|| PeopleRefusal::GroupNotFound(handle.clone()).into())
 }
 
@@ -151,6 +151,11 @@ pub(crate) fn records_of(store: &Overlay<'_>, user: &UserName) -> Result<Vec<Gro
 /// `None` if the user is no member.
 pub(crate) fn joined_at(store: &Overlay<'_>, group: &UserName, user: &UserName) -> Result<Option<Timestamp>> {
     store.read(&key("u", &[user, group]))
+}
+
+/// Unlike `members`, it also sees the changes of the current entry.
+pub(crate) fn all_members(store: &Overlay<'_>, group: &UserName) -> Result<Vec<UserName>> {
+    store.pairs(&member_range(group, None))?.keys().map(|key| keys::name_of(key, 3, UserName::new)).collect()
 }
 
 /// The next members, by name.
@@ -214,8 +219,8 @@ impl Group {
     }
 
     fn remove(mut self, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
-        for key in context.store.pairs(&member_range(&self.key, None))?.keys() {
-            self.set_member(context, &keys::name_of(key, 3, UserName::new)?, false)?;
+        for user in all_members(context.store, &self.key)? {
+            self.set_member(context, &user, false)?;
         }
         for handle in self.former_handles.iter().chain([&self.handle]) {
             context.store.delete(keys::group_handle(handle));

@@ -30,10 +30,12 @@ pub enum JobName {
     Apps,
     /// Finds keywords and link previews for new posts. From cluster version 11 on.
     Posts,
+    /// Sends the rings of alerts to outside services. From cluster version 12 on.
+    Rings,
 }
 
 impl JobName {
-    pub const ALL: [Self; 4] = [Self::Push, Self::Mail, Self::Apps, Self::Posts];
+    pub const ALL: [Self; 5] = [Self::Push, Self::Mail, Self::Apps, Self::Posts, Self::Rings];
 
     /// A stable name for programs and keys.
     pub fn as_str(self) -> &'static str {
@@ -42,6 +44,15 @@ impl JobName {
             Self::Mail => "mail",
             Self::Apps => "apps",
             Self::Posts => "posts",
+            Self::Rings => "rings",
+        }
+    }
+
+    /// The cluster version that a write for this job needs, beyond that of its operation.
+    fn since(self) -> u16 {
+        match self {
+            Self::Push | Self::Mail | Self::Apps | Self::Posts => 0,
+            Self::Rings => 12,
         }
     }
 
@@ -149,6 +160,10 @@ impl Operation for TakeLease {
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
 
+    fn content_since(&self) -> u16 {
+        self.job.since()
+    }
+
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"TakeLease", self)
     }
@@ -194,6 +209,10 @@ impl Operation for SaveProgress {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::Never; // A job that cannot save would repeat its deliveries.
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+
+    fn content_since(&self) -> u16 {
+        self.job.since()
+    }
 
     fn text_bytes(&self) -> usize {
         self.saved.receivers.len() * RECEIVER_BYTES

@@ -91,7 +91,7 @@ impl ReadAudience {
         let receiver = |device| Receiver { user: user.clone(), device };
         Ok(match self.job {
             JobName::Push => push::devices(store, user)?.iter().map(|device| receiver(Some(device.id))).collect(),
-            JobName::Apps | JobName::Posts => Vec::new(),
+            JobName::Apps | JobName::Posts | JobName::Rings => Vec::new(),
             JobName::Mail => {
                 Vec::from_iter(Profile::find(store, user)?.filter(wants_missed_mail).map(|_| receiver(None)))
             }

@@ -14,8 +14,9 @@ use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::types::audit::AccountChange;
 use crate::types::feature::Feature;
+use crate::types::names::UserName;
 use crate::types::people::Reach;
-use crate::{drafts, guests, later, leavers, provisioning, sidebar, team};
+use crate::{alerts, drafts, guests, later, leavers, on_call, provisioning, sidebar, team};
 
 pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
     match action {
@@ -62,14 +63,11 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
         Action::SetAccountAttribute(set) if matches!(*set.attribute, AccountAttribute::Keywords(_)) => {
             keywords::index(context, &set.user)?;
         }
-        Action::EraseProfile(erased) => {
-            drafts::remove_all(context.store, &erased.user)?;
-            sidebar::remove(context.store, &erased.user);
-            keywords::index(context, &erased.user)?;
-        }
+        Action::EraseProfile(erased) => erase(context, &erased.user)?,
+        Action::RevokeToken(revoked) => on_call::hooks::sign_out(context, &revoked.user, revoked.id)?,
         any_of! {
             Post Star Unstar CreateChannel RemoveChannel RichPost CloseCluster CreatePasswordLink SetPassword
-            CreateToken RevokeToken OpenConversation AddMember RemoveMember ChangeChannel ChangeUser RecordTokenUse
+            CreateToken OpenConversation AddMember RemoveMember ChangeChannel ChangeUser RecordTokenUse
             AddMemberAsOperator EditMessage DeleteMessage React MarkRead BeginFile AddPart Expire ChangeStar BeginImport
             Import ImportFile UsePasswordLink ExpireAt RecordAct RecordImport ImportPeople ImportConversation
             UpdateImported MarkImportRead UndoImport ReleaseImport SetAccountAttribute SetChannelAttribute SetPicture
@@ -80,18 +78,34 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
             ChangeGroup FollowClaim ChangePeople UnblockUser ImportGuests ScheduleMessage ChangeScheduled
             ReturnScheduled SetReminder SaveDraft SaveSidebar ChangeEmoji NoteKeywords AddPreview RemovePreview
             MarkThreadUnread SteerCall SetRing AddPiece FinishMessage StopMessage CreateGrant ChangeGrant RecordActivity
-            StorePositions
+            StorePositions AddOnCallTeam ChangeOnCallTeam ChangePager ChangeOnCallSettings NoteOnCall ReportAlert
+            PageTeam ActOnAlert FireAlertTimer SendTestAlert SettleRings SilenceAlerts
         } => {}
     }
     Ok(follow_removals(context)?)
 }
 
+fn erase(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
+    drafts::remove_all(context.store, user)?;
+    sidebar::remove(context.store, user);
+    keywords::index(context, user)?;
+    on_call::hooks::erase(context, user)?;
+    Ok(alerts::forget(context, user)?)
+}
+
 /// Several operations can end a person's access, and each of them emits this event.
 fn follow_removals(context: &mut Context<'_, '_, '_>) -> Result<()> {
+    let mut leavers = Vec::new();
     for event in context.events.iter().rev().take_while(|event| event.at == context.at) {
         if let Some(AccountChange::Disabled { user }) = event.change.account() {
-            later::remove_all(context.store, user)?;
+            leavers.push(user.clone());
         }
+    }
+
+    for user in &leavers {
+        later::remove_all(context.store, user)?;
+        on_call::hooks::drop_leaver(context, user)?;
+        alerts::forget(context, user)?;
     }
     Ok(())
 }

@@ -22,6 +22,7 @@ pub use crate::accounts::join_link::{SetJoinLink, UseJoinLink};
 pub use crate::accounts::ops::*;
 pub use crate::accounts::own_bot::PrepareOwnBot;
 pub use crate::accounts::pictures::SetPicture;
+pub use crate::alerts::ops::*;
 pub use crate::apps::late::SaveLateEvents;
 pub use crate::apps::ops::*;
 pub use crate::assistants::ops::*;
@@ -48,6 +49,7 @@ pub use crate::mail::addresses::ChangeEmail;
 pub use crate::mail::links::{FinishLinkMail, MailInvitation, RequestReset};
 pub use crate::messages::ops::*;
 pub use crate::messages::streams::{AddPiece, FinalText, FinishMessage, StopMessage, TextPiece};
+pub use crate::on_call::ops::*;
 pub use crate::previews::{AddPreview, FetchedPreview, RemovePreview};
 pub use crate::provisioning::ops::*;
 pub use crate::push::{AddDevice, ProposePushKey, RemoveDevice};
@@ -338,6 +340,18 @@ operations! {
     ChangeGrant since 11,
     RecordActivity since 11,
     StorePositions since 12,
+    AddOnCallTeam since 12,
+    ChangeOnCallTeam since 12,
+    ChangePager since 12,
+    ChangeOnCallSettings since 12,
+    NoteOnCall since 12,
+    ReportAlert since 12,
+    PageTeam since 12,
+    ActOnAlert since 12,
+    FireAlertTimer since 12,
+    SendTestAlert since 12,
+    SettleRings since 12,
+    SilenceAlerts since 12,
 }
 
 impl Action {

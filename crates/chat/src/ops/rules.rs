@@ -5,8 +5,10 @@
 use crate::access::{Authorizer, ends};
 use crate::accounts::UserChange;
 use crate::accounts::attributes::{self, AccountAttribute};
+use crate::channels::conversations::ChannelChange;
 use crate::mail::addresses::EmailChange;
-use crate::ops::{Action, AppChange};
+use crate::ops::{Action, AppChange, OnCallChange};
+use crate::request::operation::{Operation, Validated};
 use crate::request::reach::{self, Reader};
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
@@ -14,8 +16,9 @@ use crate::table::overlay::Overlay;
 use crate::types::caller::Proof;
 use crate::types::feature::Feature;
 use crate::types::names::UserName;
+use crate::types::on_call::OnCallRefusal;
 use crate::types::people::{PeopleRefusal, Reach, Source};
-use crate::{guests, later, provisioning};
+use crate::{alerts, guests, later, on_call, provisioning};
 
 impl Authorizer<'_> {
     /// Checks the caller's permission for an operation. The log has no proofs, so this runs only before the log.
@@ -79,6 +82,23 @@ fn check_account(action: &Action, store: &Overlay<'_>, user: &UserName) -> Resul
         }
         Action::AddDevice(_) => require_person(store, user),
         Action::SignOn(sign_on) => sign_on.check_account(store),
+        // On-call needs a team's channel, and an open alert's team and message.
+        Action::RemoveChannel(remove) if on_call::uses_channel(store, &remove.channel)? => {
+            in_use(remove.validate(store, user))
+        }
+        Action::ChangeChannel(archive)
+            if *archive.change == ChannelChange::Archived(true) && on_call::uses_channel(store, &archive.channel)? =>
+        {
+            in_use(archive.validate(store, user))
+        }
+        Action::ChangeOnCallTeam(remove)
+            if *remove.change == OnCallChange::Remove && alerts::has_open(store, remove.team)? =>
+        {
+            in_use(remove.validate(store, user))
+        }
+        Action::EditMessage(edit) if alerts::is_open(store, edit.id)? => in_use(edit.validate(store, user)),
+        Action::RichEdit(rich) if alerts::is_open(store, rich.edit.id)? => in_use(rich.validate(store, user)),
+        Action::DeleteMessage(delete) if alerts::is_open(store, delete.id)? => in_use(delete.validate(store, user)),
         // These take no handle, and change nothing that the directory manages or that a bot must not have.
         any_of! {
             Post Star Unstar CreateChannel RemoveChannel RichPost CloseCluster DisableUser SetPassword CreateToken
@@ -92,9 +112,16 @@ fn check_account(action: &Action, store: &Overlay<'_>, user: &UserName) -> Resul
             MoveFile Timed SetReach FireTimer AddGroup ChangeGroup FollowClaim ChangePeople UnblockUser ImportGuests
             ScheduleMessage ChangeScheduled ReturnScheduled SetReminder SaveDraft SaveSidebar ChangeEmoji NoteKeywords
             AddPreview RemovePreview MarkThreadUnread SteerCall SetRing AddPiece FinishMessage StopMessage CreateGrant
-            ChangeGrant RecordActivity StorePositions
+            ChangeGrant RecordActivity StorePositions AddOnCallTeam ChangeOnCallTeam ChangePager ChangeOnCallSettings
+            NoteOnCall ReportAlert PageTeam ActOnAlert FireAlertTimer SendTestAlert SettleRings SilenceAlerts
         } => Ok(()),
     }
+}
+
+/// The operation's own refusal wins, so that only a caller with the right learns of the team or the alert.
+fn in_use(own_check: Validated) -> Result<(), Failure> {
+    own_check?;
+    Err(OnCallRefusal::InUse.into())
 }
 
 fn require_no_group(store: &Overlay<'_>, handle: &UserName) -> Result<(), Failure> {

@@ -10,6 +10,7 @@ use crate::accounts::join_link::JoinLink;
 use crate::accounts::pictures::Picture;
 use crate::accounts::reads::{AccountPage, AuditPage};
 use crate::accounts::{Account, Token};
+use crate::alerts::reads::{AlertPage, AlertStory, Rings, TestResults};
 use crate::apps::StoredApp;
 use crate::apps::late::LateEvent;
 use crate::assistants::reads::Assistant;
@@ -41,6 +42,8 @@ use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 use crate::messages::{forwards, history};
 use crate::notifications::audience::Audience;
 use crate::notifications::news::News;
+use crate::on_call::reads::{OnCallSetup, TeamView};
+use crate::on_call::{AlertSource, AlertTimer, OnCallTeam, Pager};
 use crate::previews::PostWork;
 use crate::provisioning::Listing;
 use crate::push::{Device, PushKey};
@@ -189,6 +192,16 @@ pub enum Found {
     AssistantPolicy(AssistantPolicy),
     Changes(Box<OwnChanges>),
     OwnPage(OwnPage),
+    OnCallTeams(Vec<TeamView>),
+    AlertSources(Vec<(AlertSource, OnCallTeam)>),
+    Pagers(Vec<(UserName, Pager)>),
+    AlertTimers(Vec<AlertTimer>),
+    Alerts(AlertPage),
+    Users(Vec<UserName>),
+    OnCallSetup(Box<OnCallSetup>),
+    Alert(Box<AlertStory>),
+    Rings(Box<Rings>),
+    TestResults(Box<TestResults>),
 }
 
 impl Found {
@@ -416,6 +429,12 @@ plain_answers! {
     AssistantPolicy(AssistantPolicy),
     Changes(Box<OwnChanges>),
     OwnPage(OwnPage),
+    OnCallTeams(Vec<TeamView>),
+    AlertSources(Vec<(AlertSource, OnCallTeam)>),
+    Pagers(Vec<(UserName, Pager)>),
+    AlertTimers(Vec<AlertTimer>),
+    Alerts(AlertPage),
+    Users(Vec<UserName>),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.
@@ -473,16 +492,29 @@ impl Complete for Hits<Ranked> {
     }
 }
 
-impl From<ImportAnswer> for Found {
-    fn from(answer: ImportAnswer) -> Self {
-        Self::Imports(answer.into())
-    }
+/// Implements [`WireAnswer`] for large types, which only `Found` keeps in a box.
+macro_rules! boxed_answers {
+    ($($variant:ident($answer:ty),)*) => {$(
+        impl From<$answer> for Found {
+            fn from(answer: $answer) -> Self {
+                Self::$variant(Box::new(answer))
+            }
+        }
+
+        impl WireAnswer for $answer {
+            fn decode(found: Found) -> Option<Self> {
+                if let Found::$variant(answer) = found { Some(*answer) } else { None }
+            }
+        }
+    )*};
 }
 
-impl WireAnswer for ImportAnswer {
-    fn decode(found: Found) -> Option<Self> {
-        if let Found::Imports(answer) = found { Some(*answer) } else { None }
-    }
+boxed_answers! {
+    Imports(ImportAnswer),
+    OnCallSetup(OnCallSetup),
+    Alert(AlertStory),
+    Rings(Rings),
+    TestResults(TestResults),
 }
 
 impl From<MessagePage> for Found {

@@ -10,6 +10,7 @@ pub use crate::access::reads::*;
 pub use crate::accounts::join_link::ReadJoinLink;
 pub use crate::accounts::pictures::ReadPicture;
 pub use crate::accounts::reads::*;
+pub use crate::alerts::reads::*;
 pub use crate::apps::ReadApps;
 pub use crate::apps::late::ReadLateEvents;
 pub use crate::assistants::reads::*;
@@ -44,6 +45,7 @@ pub use crate::messages::answers::{MessageList, MessagePage, NotedMessage};
 pub use crate::messages::reads::*;
 pub use crate::notifications::audience::{Audience, GROUPS_MAX, ReadAudience, RecipientGroup};
 pub use crate::notifications::news::{Excerpt, Missed, News, ReadNews};
+pub use crate::on_call::reads::*;
 pub use crate::previews::{PostWork, ReadPostWork, ReadPreviewPicture};
 pub use crate::provisioning::reads::*;
 pub use crate::push::{ReadDevices, ReadPushKey};
@@ -301,6 +303,17 @@ reads! {
     Language(ReadLanguage) since 11 unsimulated,
     Changes(ReadChanges) since 12 unsimulated,
     OwnPage(ReadOwnPage) since 12 unsimulated,
+    HasOnCall(ReadHasOnCall) since 12 unsimulated,
+    OnCallTeams(ReadOnCallTeams) since 12 unsimulated,
+    AlertSource(ReadAlertSource) since 12 unsimulated,
+    Pagers(ReadPagers) since 12 unsimulated,
+    OnCallSetup(ReadOnCallSetup) since 12 unsimulated,
+    AlertTimers(ReadAlertTimers) since 12 unsimulated,
+    Alerts(ReadAlerts) since 12 unsimulated,
+    Alert(ReadAlert) since 12 unsimulated,
+    Rings(ReadRings) since 12 unsimulated,
+    Owed(ReadOwed) since 12 unsimulated,
+    TestRound(ReadTestRound) since 12 unsimulated,
 }
 
 impl Query {
@@ -329,6 +342,7 @@ impl Query {
             || matches!(self, Self::Inbox(_) | Self::Joined(_) | Self::JoinedPage(_))
             || matches!(self, Self::FindChannels(_) | Self::FindUsers(_))
             || matches!(self, Self::File(_) | Self::FilePart(_) | Self::Piece(_) | Self::AssistantPolicy(_))
+            || matches!(self, Self::HasOnCall(_) | Self::OnCallTeams(_) | Self::Alerts(_) | Self::Alert(_))
     }
 
     /// Wraps the query with its caller.

@@ -1,6 +1,7 @@
 //! The error of a check, an operation or a query. One type lets `?` pass on both refusals and storage errors.
 
 use crate::table::kv::{Result, TableError};
+use crate::types::on_call::OnCallRefusal;
 use crate::types::people::PeopleRefusal;
 use crate::types::refusal::Refusal;
 
@@ -16,6 +17,12 @@ pub enum Failure {
 
 impl From<PeopleRefusal> for Failure {
     fn from(refusal: PeopleRefusal) -> Self {
+        Refusal::from(refusal).into()
+    }
+}
+
+impl From<OnCallRefusal> for Failure {
+    fn from(refusal: OnCallRefusal) -> Self {
         Refusal::from(refusal).into()
     }
 }

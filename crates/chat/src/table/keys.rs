@@ -104,6 +104,8 @@
 //! | `S` `stream`, id | the author of a streamed message whose timer waits (`messages/streams.rs`) |
 //! | `S` `count`, list, owner | the length of a list that has a limit (`table/counts.rs`) |
 //! | `S` `keywords`, user | nothing: the user has keywords; the time of the last change is under `S` `keywords-at` |
+//! | `S` `on-call` | on-call teams, their sources and timers, and the devices that ring: `on_call/mod.rs` |
+//! | `S` `alert` | the lists, timelines and rings of alerts: `alerts/mod.rs` |
 //! | `J` id | a profile picture |
 //! | `y` | nothing: the cluster is closed |
 //! | `z` hash | the token that has this hash |
@@ -597,6 +599,10 @@ pub(crate) fn listing(user: &UserName) -> Vec<u8> {
 /// Holds the key of the group that has or had this handle.
 pub(crate) fn group_handle(handle: &UserName) -> Vec<u8> {
     compose(b'G', &["group", "h", handle.as_str()], None)
+}
+
+pub(crate) fn pager(user: &UserName) -> Vec<u8> {
+    compose(b'S', &["on-call", "pager", user.as_str()], None)
 }
 
 pub(crate) fn tokens_of(user: &UserName) -> KeyRange {

@@ -1,6 +1,7 @@
 //! The types that several features share. This folder imports nothing else of the crate.
 
 pub mod agents;
+pub mod alerts;
 pub(crate) mod attributes;
 pub mod audit;
 pub mod caller;
@@ -13,6 +14,7 @@ pub mod model;
 pub mod names;
 pub(crate) mod nesting;
 pub mod notes;
+pub mod on_call;
 pub mod packed;
 pub mod page;
 pub mod people;

@@ -5,6 +5,7 @@ use crate::types::calls::CallRefusal;
 use crate::types::model::STARS_MAX;
 use crate::types::names::{ChannelName, Emoji, Label, UserName};
 use crate::types::nesting::wrapped;
+use crate::types::on_call::OnCallRefusal;
 use crate::types::people::PeopleRefusal;
 use crate::types::sign_in::SignInRefusal;
 use crate::types::time::Timestamp;
@@ -155,6 +156,8 @@ pub enum Refusal {
     /// Only a gateway gets this, for `StorePositions`. Ascending by place.
     #[error("some readers may not move these read positions; send the other positions again")]
     Moves(Vec<RefusedMove>),
+    #[error("{0}")]
+    OnCall(OnCallRefusal),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -200,6 +203,12 @@ impl From<AgentRefusal> for Refusal {
     }
 }
 
+impl From<OnCallRefusal> for Refusal {
+    fn from(refusal: OnCallRefusal) -> Self {
+        Self::OnCall(refusal)
+    }
+}
+
 impl Refusal {
     /// A stable name for programs.
     pub fn code(&self) -> &'static str {
@@ -213,6 +222,7 @@ impl Refusal {
             Self::People(refusal) => refusal.code(),
             Self::Call(refusal) => refusal.code(),
             Self::Agent(refusal) => refusal.code(),
+            Self::OnCall(refusal) => refusal.code(),
             Self::ScheduledNotFound(_) => "scheduled_not_found",
             Self::TooManyKept(_) => "too_many_kept",
             Self::ChangedMeanwhile => "changed_meanwhile",

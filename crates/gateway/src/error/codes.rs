@@ -31,6 +31,7 @@ macro_rules! codes {
 codes! {
     Malformed: BAD_REQUEST, "malformed", "The request cannot be read. Correct it before you send it again.";
     InvalidArgument: BAD_REQUEST, "invalid_argument", "A part of the request breaks a rule. `field` names the part.";
+    InvalidOnCall: BAD_REQUEST, "invalid_on_call", "A schedule, policy, source or device breaks a rule. `detail` names the rule.";
     Unauthenticated: UNAUTHORIZED, "unauthenticated", "Sign in, or send a valid token.";
     WrongPassword: UNAUTHORIZED, "wrong_password", "The handle or the password is wrong.";
     AdminNeeded: FORBIDDEN, "admin_needed", "Only an admin may do this.";
@@ -49,6 +50,7 @@ codes! {
     ChannelReadOnly: FORBIDDEN, "channel_read_only", "Only admins and apps post to this channel.";
     AssistantForbidden: FORBIDDEN, "assistant_forbidden", "The team does not allow this assistant. An admin can change that.";
     SsoRefused: FORBIDDEN, "sso_refused", "This sign-in at the provider opens no account. `detail` has the reason.";
+    NotInOnCallTeam: FORBIDDEN, "not_in_on_call_team", "Only admins and the members of the on-call team may do this.";
     NotFound: NOT_FOUND, "not_found", "No call has this path.";
     ChannelNotFound: NOT_FOUND, "channel_not_found", "The channel does not exist, or the caller may not see it.";
     MessageNotFound: NOT_FOUND, "message_not_found", "The message does not exist, or the caller may not see it.";
@@ -61,6 +63,10 @@ codes! {
     GroupNotFound: NOT_FOUND, "group_not_found", "There is no group with this handle.";
     ScheduledNotFound: NOT_FOUND, "scheduled_not_found", "The caller has no such scheduled message. It may have been sent.";
     EmojiNotFound: NOT_FOUND, "emoji_not_found", "There is no custom emoji with this name.";
+    OnCallTeamNotFound: NOT_FOUND, "on_call_team_not_found", "The on-call team does not exist, or the caller cannot see its channel.";
+    AlertSourceNotFound: NOT_FOUND, "alert_source_not_found", "The on-call team has no such source.";
+    AlertNotFound: NOT_FOUND, "alert_not_found", "The alert does not exist, or the caller cannot see its channel.";
+    RingDeviceNotFound: NOT_FOUND, "ring_device_not_found", "This device no longer rings for the caller. Add it again.";
     UnknownCommand: NOT_FOUND, "unknown_command", "No app has this command. Nothing was posted.";
     MethodNotAllowed: METHOD_NOT_ALLOWED, "method_not_allowed", "The header `Allow` lists the methods of this path.";
     RequestTimeout: REQUEST_TIMEOUT, "request_timeout", "The body did not come in time.";
@@ -85,6 +91,11 @@ codes! {
     CallEnded: CONFLICT, "call_ended", "The call has ended.";
     CallElsewhere: CONFLICT, "call_elsewhere", "The user is in a call on another device.";
     InteractionOutdated: CONFLICT, "interaction_outdated", "The message or the view no longer has this element, or is closed.";
+    OnCallChanged: CONFLICT, "on_call_changed", "The on-call team has changed meanwhile. Send the request again.";
+    OnCallTeamExists: CONFLICT, "on_call_team_exists", "The group has an on-call team already.";
+    OnCallInUse: CONFLICT, "on_call_in_use", "Resolve the open alerts first, or move the on-call team to another channel.";
+    CannotBeRung: CONFLICT, "cannot_be_rung", "This needs an active person who is no guest and sees the team's channel.";
+    TooManyAlerts: CONFLICT, "too_many_alerts", "The source or the on-call team has too many open alerts. Resolve some first.";
     BodyTooLarge: PAYLOAD_TOO_LARGE, "too_large", "The body is larger than the limit.";
     UnsupportedMediaType: UNSUPPORTED_MEDIA_TYPE, "unsupported_media_type",
         "The call cannot read a body of this type, or a page of another website sent it.";

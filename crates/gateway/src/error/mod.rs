@@ -10,7 +10,7 @@ pub use codes::Code;
 use actix_web::http::StatusCode;
 use actix_web::http::header::{ALLOW, CONTENT_RANGE, RETRY_AFTER, WWW_AUTHENTICATE};
 use actix_web::{HttpResponse, ResponseError};
-use lockstep_chat::{AgentRefusal, CallRefusal, Invalid, PeopleRefusal, Refusal, SignInRefusal};
+use lockstep_chat::{AgentRefusal, CallRefusal, Invalid, OnCallRefusal, PeopleRefusal, Refusal, SignInRefusal};
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
 use lockstep_protocol::walls::Panicked;
 use serde::Serialize;
@@ -335,10 +335,13 @@ fn operation_row(error: &OperationError) -> (Code, &'static str) {
         OperationError::Refused(refusal) => {
             let code = refusal_code(refusal);
             let title = match code.status() {
+                StatusCode::BAD_REQUEST if code == Code::InvalidOnCall => "This breaks a rule of on-call",
                 StatusCode::UNAUTHORIZED => "This needs a user who has signed in",
                 StatusCode::FORBIDDEN => "This user may not do this",
                 StatusCode::NOT_FOUND => "There is nothing of this name",
-                StatusCode::CONFLICT if !matches!(refusal, Refusal::ChangedMeanwhile | Refusal::Call(_)) => {
+                StatusCode::CONFLICT
+                    if !matches!(refusal, Refusal::ChangedMeanwhile | Refusal::Call(_) | Refusal::OnCall(_)) =>
+                {
                     "This name is taken"
                 }
                 _ => "The present state does not allow this",
@@ -359,6 +362,7 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::People(refusal) => people_code(refusal),
         Refusal::Call(refusal) => call_code(refusal),
         Refusal::Agent(refusal) => agent_code(refusal),
+        Refusal::OnCall(refusal) => on_call_code(refusal),
         Refusal::ScheduledNotFound(_) => Code::ScheduledNotFound,
         Refusal::TooManyKept(_) => Code::TooManyKept,
         Refusal::ChangedMeanwhile => Code::ChangedMeanwhile,
@@ -429,6 +433,22 @@ fn call_code(refusal: &CallRefusal) -> Code {
         CallRefusal::Elsewhere => Code::CallElsewhere,
         CallRefusal::NotInvitable(_) => Code::UserNotFound,
         CallRefusal::Unavailable(_) => Code::CallsUnavailable,
+    }
+}
+
+fn on_call_code(refusal: &OnCallRefusal) -> Code {
+    match refusal {
+        OnCallRefusal::TeamNotFound => Code::OnCallTeamNotFound,
+        OnCallRefusal::SourceNotFound => Code::AlertSourceNotFound,
+        OnCallRefusal::AlertNotFound => Code::AlertNotFound,
+        OnCallRefusal::DeviceNotFound => Code::RingDeviceNotFound,
+        OnCallRefusal::Stale => Code::OnCallChanged,
+        OnCallRefusal::TeamExists => Code::OnCallTeamExists,
+        OnCallRefusal::InUse => Code::OnCallInUse,
+        OnCallRefusal::NotInTeam => Code::NotInOnCallTeam,
+        OnCallRefusal::TooManyAlerts => Code::TooManyAlerts,
+        OnCallRefusal::CannotRing(_) => Code::CannotBeRung,
+        OnCallRefusal::Invalid(_) => Code::InvalidOnCall,
     }
 }
 
@@ -525,6 +545,12 @@ impl From<Refusal> for ApiError {
 impl From<CallRefusal> for ApiError {
     fn from(refusal: CallRefusal) -> Self {
         Refusal::Call(refusal).into()
+    }
+}
+
+impl From<OnCallRefusal> for ApiError {
+    fn from(refusal: OnCallRefusal) -> Self {
+        Refusal::OnCall(refusal).into()
     }
 }
 

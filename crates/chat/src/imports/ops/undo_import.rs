@@ -1,6 +1,5 @@
 //! Remove imported messages, and separate a conversation from its source. The rules are in `imports/undo.rs`.
 
-use crate::channels;
 use crate::channels::conversations::{self, Details};
 use crate::channels::memberships;
 use crate::imports::ops::IMPORT_ITEMS_MAX;
@@ -19,6 +18,7 @@ use crate::types::events::Change;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
+use crate::{channels, on_call};
 use serde::{Deserialize, Serialize};
 
 /// Removes imported messages.
@@ -68,7 +68,8 @@ impl Operation for UndoImport {
     }
 }
 
-/// Separates a conversation from its source. Removes it if an import has created it, and it has no messages now.
+/// Separates a conversation from its source. Removes it if an import has created it, and it has no messages and no
+/// on-call team now.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReleaseImport {
     pub channel: ChannelName,
@@ -112,8 +113,8 @@ impl Operation for ReleaseImport {
             context.store.delete(records::progress(channel));
             context.store.delete(keys::origin(channel));
         }
-        let is_empty = context.last_message(channel)?.is_none();
-        if progress.is_created && is_empty && channels::find(context.store, channel)?.is_some() {
+        let is_unused = context.last_message(channel)?.is_none() && !on_call::uses_channel(context.store, channel)?;
+        if progress.is_created && is_unused && channels::find(context.store, channel)?.is_some() {
             context.store.put(keys::removed(channel), Vec::new());
             memberships::unlist_for_all(context.store, channel)?;
             conversations::reset_details(context.store, channel, Details::default())?;

@@ -1,0 +1,60 @@
+//! On-call teams, their sources, and the devices that ring people. The alerts themselves are in `alerts`.
+//!
+//! The store knows no time zones, so gateways work out who is on call. A *pager* holds the devices of one person.
+//!
+//! | key, after `S` `on-call` | value |
+//! | --- | --- |
+//! | `team`, id | the team |
+//! | `group`, id of a team | the `created_at` of its group |
+//! | `source`, id | the source |
+//! | `secret`, hash | the id of the source that has this secret |
+//! | `ended`, id of a source, slot | the hash of an instance that the source has resolved |
+//! | `pager`, user | the user's pager |
+//! | `topic`, hash | the user whose pager has or had this topic |
+//! | `calendar`, hash | the user whose pager has or had this code of a calendar |
+//! | `timer`, time, task | a timer that waits |
+//! | `key` | the key that seals the tokens of rings |
+//! | `settings` | the settings for outside services |
+//! | `monthly` | the time of the next monthly test |
+
+pub(crate) mod hooks;
+mod limits;
+pub mod ops;
+mod pagers;
+pub mod reads;
+pub mod records;
+mod sources;
+mod teams;
+mod timers;
+
+pub use limits::*;
+pub(crate) use pagers::*;
+pub use records::*;
+pub(crate) use sources::*;
+pub(crate) use teams::*;
+pub use timers::*;
+
+use crate::table::keys::{compose, under};
+use crate::table::kv::KeyRange;
+use crate::types::packed::Packed;
+use crate::types::time::Timestamp;
+
+fn key(word: &str) -> Vec<u8> {
+    compose(b'S', &["on-call", word], None)
+}
+
+fn id_key(word: &str, id: Timestamp) -> Vec<u8> {
+    compose(b'S', &["on-call", word], Some(id.0))
+}
+
+/// The hash keeps the secret out of errors that quote a key, and out of the timing of a lookup.
+fn secret_key(word: &str, secret: &Packed) -> Vec<u8> {
+    [&key(word)[..], blake3::hash(&secret.0).as_bytes()].concat()
+}
+
+fn range(word: &str) -> KeyRange {
+    under(&key(word), None)
+}
+
+#[cfg(test)]
+mod tests;

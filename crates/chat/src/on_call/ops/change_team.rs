@@ -1,0 +1,285 @@
+//! Changes or removes an on-call team. Open alerts keep the channel and the policy with which they began.
+
+use crate::accounts;
+use crate::channels::conversations;
+use crate::on_call::ops::add_team::{require_ringable, require_usable};
+use crate::on_call::{self, AlertSource, AlertTask, AlertTimer, OnCallTeam, Rotation, ShiftOverride};
+use crate::on_call::{OVERRIDES_MAX, TEAM_SOURCES_MAX, id_key, limits, sources, teams};
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::right::Right;
+use crate::table::failure::{Failure, require};
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::events::Change;
+use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::on_call::{EscalationPolicy, OnCallRefusal, SourceFormat};
+use crate::types::packed::Packed;
+use crate::types::refusal::Refusal;
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+const SECOND_US: u64 = 1_000_000;
+/// The schedule shows the past week, so an override stays that long after its end.
+const OVERRIDE_KEPT_US: u64 = 7 * 86_400 * SECOND_US;
+
+/// The gateway adds each `now` and each `secret`. Stored: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum OnCallChange {
+    /// Only for admins.
+    Channel(ChannelName),
+    Rotation(Rotation),
+    Policy(EscalationPolicy),
+    /// A swap adds two overrides.
+    Overrides {
+        add: Vec<ShiftOverride>,
+        remove: Vec<ShiftOverride>,
+        now: Timestamp,
+    },
+    /// The timestamp of the write is the source's id. Only admins add, edit or remove a source of `Problems`.
+    AddSource {
+        name: Label,
+        format: SourceFormat,
+        secret: Packed,
+        period_s: Option<u32>,
+    },
+    /// `None` keeps a value. A new period of an armed heartbeat counts from `now`.
+    EditSource {
+        id: Timestamp,
+        name: Option<Label>,
+        secret: Option<Packed>,
+        period_s: Option<u32>,
+        now: Timestamp,
+    },
+    RemoveSource(Timestamp),
+    /// Only for admins, who need not see the channel. `ops/rules.rs` refuses it while an alert is open.
+    Remove,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ChangeOnCallTeam {
+    pub team: Timestamp,
+    /// Boxed to keep `Action` small.
+    pub change: Box<OnCallChange>,
+}
+
+impl ChangeOnCallTeam {
+    fn named_channel(&mut self) -> Option<&mut ChannelName> {
+        if let OnCallChange::Channel(channel) = &mut *self.change { Some(channel) } else { None }
+    }
+
+    fn editable_team(&self, store: &Overlay<'_>, user: &UserName) -> Result<OnCallTeam, Failure> {
+        let is_removal = *self.change == OnCallChange::Remove;
+        if is_removal {
+            require_admin(store, user)?;
+        }
+
+        let team = on_call::team(store, self.team)?.ok_or(OnCallRefusal::TeamNotFound)?;
+        if is_removal || on_call::may_edit(store, &team, user)? {
+            return Ok(team);
+        }
+        require(conversations::may_see(store, &team.channel, user)?, OnCallRefusal::TeamNotFound.into())?;
+        Err(OnCallRefusal::NotInTeam.into())
+    }
+
+    fn editable_source(&self, store: &Overlay<'_>, id: Timestamp, user: &UserName) -> Result<AlertSource, Failure> {
+        let source = on_call::source(store, id)?.filter(|source| source.team == self.team);
+        let source = source.ok_or(OnCallRefusal::SourceNotFound)?;
+        if source.format == SourceFormat::Problems {
+            require_admin(store, user)?;
+        }
+        Ok(source)
+    }
+
+    /// A person who can no longer be rung may keep a place, so that other changes stay possible.
+    fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<OnCallTeam, Failure> {
+        let team = self.editable_team(store, user)?;
+
+        match &*self.change {
+            OnCallChange::Channel(channel) => {
+                require_admin(store, user)?;
+                require_usable(store, channel, user)?;
+                require_ringable(store, channel, team.rotation.people.iter().chain(team.policy.named_people()))?;
+            }
+            OnCallChange::Rotation(rotation) => {
+                limits::check_rotation(rotation)?;
+                let added = rotation.people.iter().filter(|user| !team.rotation.people.contains(user));
+                require_ringable(store, &team.channel, added)?;
+            }
+            OnCallChange::Policy(policy) => {
+                limits::check_policy(policy)?;
+                let added = policy.named_people().filter(|user| team.policy.named_people().all(|old| old != *user));
+                require_ringable(store, &team.channel, added)?;
+            }
+            OnCallChange::Overrides { add, remove, now } => {
+                let fits = add.len().max(remove.len()) <= OVERRIDES_MAX
+                    && overrides_after(&team, add, remove, *now).len() <= OVERRIDES_MAX;
+                limits::check(fits, "a schedule has at most 100 overrides; remove some first")?;
+                add.iter().try_for_each(limits::check_override)?;
+                require_ringable(store, &team.channel, add.iter().map(|shift| &shift.user))?;
+            }
+            OnCallChange::AddSource { format, secret, period_s, .. } => {
+                let others = sources::sources_of(store, team.id)?;
+                if *format == SourceFormat::Problems {
+                    require_admin(store, user)?;
+                    let is_first = others.iter().all(|other| other.format != *format);
+                    limits::check(is_first, "this team gets Lockstep's problems already; use that source")?;
+                }
+                limits::check(others.len() < TEAM_SOURCES_MAX, "a team has at most 50 sources; remove one first")?;
+                limits::check_period(*format, *period_s)?;
+                require_unused(store, secret)?;
+            }
+            OnCallChange::EditSource { id, secret, period_s, .. } => {
+                let source = self.editable_source(store, *id, user)?;
+                limits::check_period(source.format, period_s.or(source.period_s))?;
+                if let Some(secret) = secret {
+                    require_unused(store, secret)?;
+                }
+            }
+            OnCallChange::RemoveSource(id) => {
+                self.editable_source(store, *id, user)?;
+            }
+            OnCallChange::Remove => {}
+        }
+        Ok(team)
+    }
+}
+
+impl Operation for ChangeOnCallTeam {
+    type Output = Done;
+
+    const GUESTS: Guests<Self> = Guests::Refused;
+    const ASSISTANTS: Assistants<Self> = Assistants::Refused;
+    const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
+    const CHANNEL: NamedChannel<Self> = NamedChannel::Sometimes(Self::named_channel);
+
+    fn text_bytes(&self) -> usize {
+        encode(self).len()
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        let mut request = self.clone();
+        match &mut *request.change {
+            OnCallChange::Overrides { now, .. } => *now = Timestamp(0),
+            OnCallChange::AddSource { secret, .. } => secret.0.clear(),
+            OnCallChange::EditSource { secret, now, .. } => {
+                *secret = secret.is_some().then(Packed::default);
+                *now = Timestamp(0);
+            }
+            OnCallChange::Channel(_)
+            | OnCallChange::Rotation(_)
+            | OnCallChange::Policy(_)
+            | OnCallChange::RemoveSource(_)
+            | OnCallChange::Remove => {}
+        }
+        whole_request(b"ChangeOnCallTeam", &request)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Write
+    }
+
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        self.check(store, user).map(|_| ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        let team = self.check(context.store, context.user)?;
+        context.require_newest()?;
+        context.emit(Change::OnCallChanged { channel: team.channel.clone() });
+
+        match (*self.change).clone() {
+            OnCallChange::Channel(channel) => {
+                if channel != team.channel {
+                    context.emit(Change::OnCallChanged { channel: channel.clone() });
+                }
+                revise(context, OnCallTeam { channel, ..team });
+            }
+            OnCallChange::Rotation(rotation) => revise(context, OnCallTeam { rotation, ..team }),
+            OnCallChange::Policy(policy) => revise(context, OnCallTeam { policy, ..team }),
+            OnCallChange::Overrides { add, remove, now } => {
+                let overrides = overrides_after(&team, &add, &remove, now);
+                revise(context, OnCallTeam { overrides, ..team });
+            }
+            OnCallChange::AddSource { name, format, secret, period_s } => {
+                let mut source = AlertSource {
+                    id: context.at,
+                    team: team.id,
+                    name,
+                    format,
+                    secret: Packed::default(),
+                    period_s,
+                    due_at: None,
+                    received_at: None,
+                    error: None,
+                };
+                sources::set_secret(context.store, &mut source, &secret)?;
+                on_call::put_source(context.store, &source);
+            }
+            OnCallChange::EditSource { id, name, secret, period_s, now } => {
+                let mut source = self.editable_source(context.store, id, context.user)?;
+                source.name = name.unwrap_or(source.name);
+                if let Some(secret) = secret {
+                    sources::set_secret(context.store, &mut source, &secret)?;
+                }
+                if let Some(period_s) = period_s {
+                    set_period(context.store, &mut source, period_s, now);
+                }
+                on_call::put_source(context.store, &source);
+            }
+            OnCallChange::RemoveSource(id) => {
+                let source = self.editable_source(context.store, id, context.user)?;
+                sources::remove_source(context.store, source)?;
+            }
+            OnCallChange::Remove => remove_team(context, team.id)?,
+        }
+        Ok(context.done())
+    }
+}
+
+fn require_admin(store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
+    require(accounts::is_admin(store, user)? || teams::is_operator(store, user)?, Refusal::AdminNeeded)
+}
+
+fn require_unused(store: &Overlay<'_>, secret: &Packed) -> Result<(), Failure> {
+    limits::check_secret(secret)?;
+    limits::check(sources::source_by_secret(store, secret)?.is_none(), "a source has this secret already; try again")
+}
+
+/// An override that is added again moves to the end, where it wins.
+fn overrides_after(
+    team: &OnCallTeam,
+    add: &[ShiftOverride],
+    remove: &[ShiftOverride],
+    now: Timestamp,
+) -> Vec<ShiftOverride> {
+    let kept = team.overrides.iter().filter(|shift| !remove.contains(shift) && !add.contains(shift));
+    kept.chain(add).filter(|shift| shift.until.0.saturating_add(OVERRIDE_KEPT_US) >= now.0).cloned().collect()
+}
+
+fn revise(context: &mut Context<'_, '_, '_>, team: OnCallTeam) {
+    on_call::put_team(context.store, &OnCallTeam { revision: context.at, ..team });
+}
+
+fn set_period(store: &mut Overlay<'_>, source: &mut AlertSource, period_s: u32, now: Timestamp) {
+    if source.due_at.is_some() && source.period_s != Some(period_s) {
+        let due_at = Timestamp(now.0.saturating_add(u64::from(period_s) * SECOND_US));
+        on_call::set_deadline(store, source, Some(due_at));
+    }
+    source.period_s = Some(period_s);
+}
+
+fn remove_team(context: &mut Context<'_, '_, '_>, team: Timestamp) -> Result<()> {
+    for source in sources::sources_of(context.store, team)? {
+        sources::remove_source(context.store, source)?;
+    }
+    AlertTimer::at_once(AlertTask::TellLeft { team }).cancel(context.store);
+    context.store.delete(id_key("group", team));
+    context.store.delete(id_key("team", team));
+
+    if !on_call::has_teams(context.store)? {
+        context.emit(Change::TeamChanged);
+    }
+    Ok(())
+}

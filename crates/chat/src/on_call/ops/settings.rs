@@ -1,0 +1,104 @@
+//! Changes the settings that all on-call teams share.
+
+use crate::on_call::{self, OnCallSettings, key, limits};
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::packed::Packed;
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+const NTFY_SERVERS_MAX: usize = 20;
+
+/// `None` removes a setting. Stored: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum OnCallSetting {
+    /// The application's token.
+    Pushover(Option<Packed>),
+    /// Another address removes the token, so that nobody can have it sent elsewhere.
+    PushoverUrl(Option<String>),
+    /// The address, and a secret from the gateway.
+    Webhook(Option<(Packed, Packed)>),
+    NtfyServers(Vec<String>),
+    /// The time of the first test.
+    MonthlyTest(Option<Timestamp>),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ChangeOnCallSettings {
+    /// Boxed to keep `Action` small.
+    pub change: Box<OnCallSetting>,
+}
+
+impl Operation for ChangeOnCallSettings {
+    type Output = Done;
+
+    const GUESTS: Guests<Self> = Guests::LikeMembers;
+    const ASSISTANTS: Assistants<Self> = Assistants::Refused;
+    const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
+    const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+
+    fn text_bytes(&self) -> usize {
+        encode(self).len()
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        let mut change = (*self.change).clone();
+        if let OnCallSetting::Webhook(Some((_, secret))) = &mut change {
+            secret.0.clear();
+        }
+        if let OnCallSetting::MonthlyTest(Some(due_at)) = &mut change {
+            *due_at = Timestamp(0);
+        }
+        whole_request(b"ChangeOnCallSettings", &change)
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Admin
+    }
+
+    fn validate(&self, _: &Overlay<'_>, _: &UserName) -> Validated {
+        match &*self.change {
+            OnCallSetting::Pushover(Some(token)) => limits::check_address(&token.0)?,
+            OnCallSetting::PushoverUrl(Some(url)) => limits::check_address(url.as_bytes())?,
+            OnCallSetting::Webhook(Some((url, secret))) => {
+                limits::check_address(&url.0)?;
+                limits::check_secret(secret)?;
+            }
+            OnCallSetting::NtfyServers(urls) => {
+                limits::check(urls.len() <= NTFY_SERVERS_MAX, "at most 20 ntfy servers are allowed; remove some")?;
+                urls.iter().try_for_each(|url| limits::check_address(url.as_bytes()))?;
+            }
+            OnCallSetting::Pushover(None)
+            | OnCallSetting::PushoverUrl(None)
+            | OnCallSetting::Webhook(None)
+            | OnCallSetting::MonthlyTest(_) => {}
+        }
+        Ok(ChannelName::accounts())
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        self.validate(context.store, context.user)?;
+
+        let mut settings: OnCallSettings = context.store.read(&key("settings"))?.unwrap_or_default();
+        match (*self.change).clone() {
+            OnCallSetting::Pushover(token) => settings.pushover_token = token,
+            OnCallSetting::PushoverUrl(url) => {
+                if url != settings.pushover_url {
+                    settings.pushover_token = None;
+                }
+                settings.pushover_url = url;
+            }
+            OnCallSetting::Webhook(webhook) => (settings.webhook_url, settings.webhook_secret) = webhook.unzip(),
+            OnCallSetting::NtfyServers(urls) => settings.ntfy_servers = urls,
+            OnCallSetting::MonthlyTest(due_at) => on_call::set_monthly(context.store, due_at)?,
+        }
+
+        context.store.put(key("settings"), encode(&settings));
+        Ok(context.done())
+    }
+}

@@ -1,0 +1,61 @@
+//! Stores the sources of alerts, with the index of their secrets and the deadlines of heartbeats.
+
+use crate::on_call::{AlertSource, AlertTask, AlertTimer, id_key, range, secret_key};
+use crate::table::keys::under;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::packed::Packed;
+use crate::types::time::Timestamp;
+
+pub(crate) fn source(store: &Overlay<'_>, id: Timestamp) -> Result<Option<AlertSource>> {
+    store.read(&id_key("source", id))
+}
+
+pub(super) fn source_by_secret(store: &Overlay<'_>, secret: &Packed) -> Result<Option<AlertSource>> {
+    let Some(id) = store.read::<Timestamp>(&secret_key("secret", secret))? else { return Ok(None) };
+    source(store, id)
+}
+
+/// The oldest first.
+pub(crate) fn all_sources(store: &Overlay<'_>) -> Result<Vec<AlertSource>> {
+    store.records(&range("source"))
+}
+
+pub(super) fn sources_of(store: &Overlay<'_>, team: Timestamp) -> Result<Vec<AlertSource>> {
+    Ok(all_sources(store)?.into_iter().filter(|source| source.team == team).collect())
+}
+
+pub(crate) fn put_source(store: &mut Overlay<'_>, source: &AlertSource) {
+    store.put(id_key("source", source.id), encode(source));
+}
+
+/// Ends the former secret. The caller stores the source.
+pub(super) fn set_secret(store: &mut Overlay<'_>, source: &mut AlertSource, secret: &Packed) -> Result<()> {
+    store.delete_if_present(secret_key("secret", &source.secret))?;
+    store.put(secret_key("secret", secret), encode(&source.id));
+    source.secret = secret.clone();
+    Ok(())
+}
+
+/// Moves the timer of a heartbeat. The caller stores the source.
+pub(crate) fn set_deadline(store: &mut Overlay<'_>, source: &mut AlertSource, due_at: Option<Timestamp>) {
+    AlertTask::Heartbeat { source: source.id, team: source.team }.reschedule(store, source.due_at, due_at);
+    source.due_at = due_at;
+}
+
+pub(crate) fn ended_key(source: Timestamp, slot: u16) -> Vec<u8> {
+    [&id_key("ended", source)[..], &slot.to_be_bytes()].concat()
+}
+
+/// The source's alerts stay open.
+pub(super) fn remove_source(store: &mut Overlay<'_>, mut source: AlertSource) -> Result<()> {
+    set_deadline(store, &mut source, None);
+    AlertTimer::at_once(AlertTask::Rearm { source: source.id }).cancel(store);
+
+    for key in store.pairs(&under(&id_key("ended", source.id), None))?.into_keys() {
+        store.delete(key);
+    }
+    store.delete(secret_key("secret", &source.secret));
+    store.delete(id_key("source", source.id));
+    Ok(())
+}

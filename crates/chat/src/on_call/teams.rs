@@ -1,0 +1,106 @@
+//! Finds on-call teams and their people, and decides who may change a team.
+
+use crate::accounts::{self, attributes};
+use crate::channels::conversations;
+use crate::groups::{self, Group};
+use crate::on_call::{OnCallTeam, id_key, key, range};
+use crate::request::reach::{self, Reader};
+use crate::request::right::Right;
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, encode};
+use crate::types::names::{ChannelName, UserName};
+use crate::types::time::Timestamp;
+use std::collections::BTreeSet;
+
+/// Of a larger group, only this many members belong to the team, by name.
+const MEMBERS_MAX: usize = 1_000;
+
+pub(crate) fn team(store: &Overlay<'_>, id: Timestamp) -> Result<Option<OnCallTeam>> {
+    store.read(&id_key("team", id))
+}
+
+/// The oldest first.
+pub(crate) fn all_teams(store: &Overlay<'_>) -> Result<Vec<OnCallTeam>> {
+    store.records(&range("team"))
+}
+
+pub(crate) fn put_team(store: &mut Overlay<'_>, team: &OnCallTeam) {
+    store.put(id_key("team", team.id), encode(team));
+}
+
+/// A cluster that never had a team needs no scan for this.
+pub(crate) fn has_teams(store: &Overlay<'_>) -> Result<bool> {
+    Ok(store.has(&key("key"))? && !store.first_pairs(&range("team"), 1)?.is_empty())
+}
+
+pub(crate) fn uses_channel(store: &Overlay<'_>, channel: &ChannelName) -> Result<bool> {
+    Ok(all_teams(store)?.iter().any(|team| team.channel == *channel))
+}
+
+/// `None` after the group's removal. A later group of that name must not inherit the team's rings and secrets.
+pub(super) fn group_of(store: &Overlay<'_>, team: &OnCallTeam) -> Result<Option<Group>> {
+    let created_at: Option<Timestamp> = store.read(&id_key("group", team.id))?;
+    let group = groups::find(store, &team.group)?;
+    Ok(group.filter(|group| group.key == team.group && Some(group.created_at) == created_at))
+}
+
+/// The members who can be rung, by name. Without a group, the people of the rotation are the members.
+pub(crate) fn members(store: &Overlay<'_>, team: &OnCallTeam) -> Result<Vec<UserName>> {
+    let listed = match group_of(store, team)? {
+        Some(group) => groups::all_members(store, &group.key)?,
+        None => team.rotation.people.clone(),
+    };
+
+    let mut members = Vec::new();
+    for user in BTreeSet::from_iter(listed) {
+        if members.len() < MEMBERS_MAX && can_ring(store, &team.channel, &user)? {
+            members.push(user);
+        }
+    }
+    Ok(members)
+}
+
+/// The members, and all whom the schedule or the policy names. Sorted by name.
+pub(crate) fn people(store: &Overlay<'_>, team: &OnCallTeam) -> Result<Vec<UserName>> {
+    let mut people = BTreeSet::from_iter(members(store, team)?);
+    people.extend(team.named_people().cloned());
+    Ok(Vec::from_iter(people))
+}
+
+pub(super) fn is_active_person(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    Ok(accounts::find_active(store, user)?.is_some() && !attributes::is_bot(store, user)?)
+}
+
+pub(crate) fn can_ring(store: &Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<bool> {
+    Ok(is_active_person(store, user)?
+        && !reach::is_guest(store, user)?
+        && conversations::may_see(store, channel, user)?)
+}
+
+/// The log has no proofs, so only the name identifies an operator. But an account of an early release can have that name.
+pub(super) fn is_operator(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    Ok(*user == UserName::operator() && accounts::find(store, user)?.is_none())
+}
+
+/// True for an operator, and for the admins and the group's people who see the channel.
+pub(crate) fn may_edit(store: &Overlay<'_>, team: &OnCallTeam, user: &UserName) -> Result<bool> {
+    if is_operator(store, user)? {
+        return Ok(true);
+    }
+    if accounts::is_admin(store, user)? {
+        return conversations::may_see(store, &team.channel, user);
+    }
+
+    let is_member = group_of(store, team)?.is_some() && groups::joined_at(store, &team.group, user)?.is_some();
+    Ok(is_member && can_ring(store, &team.channel, user)?)
+}
+
+/// The right of a read that calls `widened`: the operator's name needs the operator's proof.
+pub(crate) fn read_right(caller: Option<&UserName>) -> Right<'static> {
+    if caller == Some(&UserName::operator()) { Right::Operator } else { Right::Read }
+}
+
+/// Lets the gateways' jobs see the teams of private channels.
+pub(crate) fn widened(reader: Reader<'_>) -> Reader<'_> {
+    if reader.name() == Some(&UserName::operator()) { Reader::Unrestricted } else { reader }
+}

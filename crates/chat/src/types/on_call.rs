@@ -1,0 +1,117 @@
+//! The types that on-call teams and their alerts share.
+
+use crate::types::names::UserName;
+use crate::types::tagged::tagged;
+use serde::{Deserialize, Serialize};
+
+/// The people whom a step rings. Stored: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum StepTarget {
+    OnCall,
+    Person(UserName),
+    Everybody,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct PolicyStep {
+    /// From the start of the round.
+    pub after_s: u32,
+    pub target: StepTarget,
+}
+
+tagged! {
+    #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+    pub struct EscalationPolicy;
+    /// The first step is at 0, and the last one before `round_s`.
+    Steps(steps: Vec<PolicyStep>) = Vec::new(),
+    RoundS(round_s: u32),
+    /// The number of rounds after the first.
+    Repeats(repeats: u8),
+}
+
+impl EscalationPolicy {
+    pub(crate) fn named_people(&self) -> impl Iterator<Item = &UserName> {
+        self.steps.iter().filter_map(|step| match &step.target {
+            StepTarget::Person(user) => Some(user),
+            StepTarget::OnCall | StepTarget::Everybody => None,
+        })
+    }
+}
+
+/// Stored: add new variants at the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum SourceFormat {
+    Alertmanager,
+    Grafana,
+    PagerDuty,
+    Opsgenie,
+    /// Fires when its pings stop.
+    Heartbeat,
+    /// Lockstep's own problems.
+    Problems,
+}
+
+/// The way on which a ring goes out, or an answer comes in. Stored: add new variants at the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub enum RingWay {
+    Page,
+    WebPush,
+    Ntfy,
+    Pushover,
+    Mail,
+    Webhook,
+    Api,
+}
+
+/// Sent between processes: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
+pub enum OnCallRefusal {
+    #[error("there is no such on-call team; check its name, or ask to be added to its channel")]
+    TeamNotFound,
+    #[error("there is no such source of alerts; copy its address or key from its on-call team again")]
+    SourceNotFound,
+    #[error("there is no such alert; check its id, or ask to be added to its channel")]
+    AlertNotFound,
+    #[error("this device no longer rings for you; sign in, and add it again")]
+    DeviceNotFound,
+    /// A gateway reads the team again, so clients rarely see this refusal.
+    #[error("the on-call team has changed meanwhile; try again")]
+    Stale,
+    #[error("this group has an on-call team already; change that one, or choose another group")]
+    TeamExists,
+    #[error(
+        "an open alert or an on-call team still needs this; resolve the alerts, or move the team to another channel"
+    )]
+    InUse,
+    #[error("only admins and the members of this on-call team may do this; ask one of them")]
+    NotInTeam,
+    #[error("{0} cannot be rung: that needs an active person who is no guest and sees the team's channel")]
+    CannotRing(UserName),
+    /// The text names the rule.
+    #[error("{0}")]
+    Invalid(String),
+    #[error("this source or team has too many open alerts; resolve some first")]
+    TooManyAlerts,
+}
+
+impl OnCallRefusal {
+    pub fn invalid(rule: &str) -> Self {
+        Self::Invalid(rule.to_owned())
+    }
+
+    pub fn code(&self) -> &'static str {
+        match self {
+            Self::TeamNotFound => "on_call_team_not_found",
+            Self::SourceNotFound => "alert_source_not_found",
+            Self::AlertNotFound => "alert_not_found",
+            Self::DeviceNotFound => "ring_device_not_found",
+            Self::Stale => "on_call_changed",
+            Self::TeamExists => "on_call_team_exists",
+            Self::InUse => "on_call_in_use",
+            Self::NotInTeam => "not_in_on_call_team",
+            Self::CannotRing(_) => "cannot_be_rung",
+            Self::Invalid(_) => "invalid_on_call",
+            Self::TooManyAlerts => "too_many_alerts",
+        }
+    }
+}
