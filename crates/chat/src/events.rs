@@ -147,6 +147,7 @@ impl Subject {
                 notes.retain(|note| !matches!(note, Note::Extras(_) | Note::Preview(_)));
             }
             message.starred_by.clear();
+            notes.retain(|note| !matches!(note, Note::Alert(alert) if alert.changed_at > event.at));
             for note in notes.iter_mut() {
                 match note {
                     Note::Call(call) => call.hide_after(event.at),
@@ -247,6 +248,7 @@ impl<'k> Subjects<'k> {
             | Change::MessageDeleted { id, .. }
             | Change::MessageReacted { id, .. }
             | Change::PreviewChanged { id, .. }
+            | Change::AlertChanged { id, .. }
             | Change::CallChanged { id, .. } => {
                 return self.single(*id);
             }
@@ -270,6 +272,7 @@ impl<'k> Subjects<'k> {
             | Change::PreferencesChanged { .. }
             | Change::ListChanged { .. }
             | Change::ItemArrived { .. }
+            | Change::OnCallChanged { .. }
             | Change::EmojiChanged => Subject::Account,
         }))
     }

@@ -21,7 +21,7 @@ use crate::settings::{Changes, Role, Settings};
 use clap::Args;
 use installer::NameConflict;
 use lockstep_actors::engine::Engine;
-use lockstep_chat::{Act, RecordAct};
+use lockstep_chat::{Act, ReadHasOnCall, RecordAct, SilenceAlerts, export};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_gateway::upkeep::backups::Backups;
@@ -167,6 +167,7 @@ impl Restore {
             installer.change_vault(|backups: Backups| backups.restored(last.head.made_at, made))?;
         }
 
+        silence_alerts(&mut installer)?;
         let (cluster, is_signed_out) = bootstrap(installer, settings, last, self.sign_out)?;
         // After a rehearsal, the real cluster still needs its folder.
         let former_folder = if settings.outgoing.rehearsal { None } else { former_folder };
@@ -338,6 +339,14 @@ fn forget_others(installer: &mut Installer, settings: &Settings) -> Result<(), F
     others.retain(|voter| *voter != settings.node_voter() && Some(voter) != settings.witness_voter().as_ref());
     others.into_iter().try_for_each(|voter| installer.append(Batch::Remove(voter)))?;
     installer.change_vault(|_| Chores::default())
+}
+
+/// Adds no entry to a backup without on-call teams, so that its content stays exact.
+fn silence_alerts(installer: &mut Installer) -> Result<(), Failure> {
+    if export::read(installer.storage.kv_mut(), &ReadHasOnCall).map_err(StorageError::from)? == Ok(true) {
+        installer.operate(SilenceAlerts.into())?;
+    }
+    Ok(())
 }
 
 /// Returns the new cluster, and whether everybody was signed out.

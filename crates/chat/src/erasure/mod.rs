@@ -23,7 +23,7 @@ use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::Note;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
-use crate::{accounts, files, push, reactions, sign_in, stars};
+use crate::{accounts, alerts, files, push, reactions, sign_in, stars};
 use serde::{Deserialize, Serialize};
 
 /// The most messages of one `EraseTraces`.
@@ -35,7 +35,7 @@ fn require_disabled(store: &Overlay<'_>, user: &UserName) -> Result<(), Failure>
     require(accounts::require_known(store, user)?.is_disabled, Refusal::UserExists(user.clone()))
 }
 
-/// The messages in which a pair of the store names this user: as author, in a call, or for a star or a reaction.
+/// The messages in which a pair of the store names this user: as author, in a call or an alert, or for a star or a reaction.
 pub fn traces_in(key: &[u8], value: &[u8], user: &UserName) -> Result<Vec<(ChannelName, Timestamp)>> {
     if let Some(channel) = keys::channel_of_block(key)? {
         let records = blocks::records(key, value).map(|found| Ok(found?.0)).collect::<Result<Vec<_>>>()?;
@@ -43,14 +43,25 @@ pub fn traces_in(key: &[u8], value: &[u8], user: &UserName) -> Result<Vec<(Chann
         return Ok(own.map(|(id, ..)| (channel.clone(), id)).collect());
     }
     if let Some(message) = keys::message_of_notes(key)? {
-        return Ok(Vec::from_iter(remove_from_call(&mut decode::<Vec<Note>>(key, value)?, user).then_some(message)));
+        return Ok(Vec::from_iter(remove_from_notes(&mut decode::<Vec<Note>>(key, value)?, user).then_some(message)));
+    }
+    if let Some(message) = alerts::hooks::trace_in(key, value, user)? {
+        return Ok(vec![message]);
     }
     let Some(message) = keys::message_of_user_list(key)? else { return Ok(Vec::new()) };
     Ok(Vec::from_iter(decode::<Vec<UserName>>(key, value)?.contains(user).then_some(message)))
 }
 
-fn remove_from_call(notes: &mut [Note], user: &UserName) -> bool {
-    notes.iter_mut().any(|note| if let Note::Call(call) = note { call.remove(user) } else { false })
+fn remove_from_notes(notes: &mut [Note], user: &UserName) -> bool {
+    notes.iter_mut().any(|note| {
+        if let Note::Call(call) = note {
+            call.remove(user)
+        } else if let Note::Alert(alert) = note {
+            alerts::hooks::erase_from_note(alert, user)
+        } else {
+            false
+        }
+    })
 }
 
 /// Removes a user from some messages of one conversation. Own messages become placeholders without an author.
@@ -109,8 +120,11 @@ fn erase_from(context: &mut Context<'_, '_, '_>, block: &BlockRef, id: Timestamp
     let message = (&block.channel, id);
     stars::set(context.store, message, user, false)?;
     let mut notes = notes::of(context.store, &block.channel, id)?;
-    if remove_from_call(&mut notes, user) {
+    if remove_from_notes(&mut notes, user) {
         notes::put(context.store, &block.channel, id, notes.clone());
+    }
+    if notes::alert(&notes).is_some() {
+        alerts::hooks::erase_from_timeline(context.store, id, user)?;
     }
     for reaction in reactions::all(context.store, message)?.iter().filter(|reaction| reaction.users.contains(user)) {
         if reactions::set(context.store, message, (user, &reaction.name, false))?.is_some_and(|left| !left.has_any) {
@@ -177,6 +191,7 @@ impl Operation for EraseProfile {
         push::put(store, user, &[]);
         uploads::own(store, user)?.into_iter().try_for_each(|(id, _)| files::remove(store, id))?;
         forget_imported(store, user)?;
+        alerts::hooks::erase_from_round(store, user)?;
         context.emit(Change::UserChanged { user: user.clone() });
         Ok(context.done())
     }

@@ -26,9 +26,9 @@ fn picture_key(id: Timestamp) -> Vec<u8> {
     compose(b'G', &["preview"], Some(id.0))
 }
 
-/// Whether a message with these notes may still get a preview.
+/// Whether a message with these notes may still get a preview. The links of an alert lead to internal systems.
 pub fn lacks_preview(notes: &[Note]) -> bool {
-    !notes.iter().any(|note| matches!(note, Note::Preview(_) | Note::NoPreview | Note::DeletedAt(_)))
+    !notes.iter().any(|note| matches!(note, Note::Preview(_) | Note::NoPreview | Note::DeletedAt(_) | Note::Alert(_)))
 }
 
 /// Removes the message's preview, if it has one. The caller stores the notes.

@@ -2,7 +2,7 @@
 //!
 //! An expired message is removed with its related records, except its import record. Its id is never reused. Replies
 //! can outlive the first message of their thread. The cutoff comes from the log, so all replicas remove the same
-//! messages.
+//! messages. An open alert stays, with the other messages of its block.
 
 mod imported;
 pub mod ops;
@@ -16,7 +16,7 @@ use crate::table::{blocks, keys, notes, scan};
 use crate::types::model::MessageKey;
 use crate::types::names::ChannelName;
 use crate::types::time::Timestamp;
-use crate::{imports, messages};
+use crate::{alerts, imports, messages};
 
 /// Roughly how many messages one operation removes. Limited because nothing else is applied meanwhile.
 const REMOVED_MAX: usize = 1_000;
@@ -46,7 +46,8 @@ pub(crate) fn remove_old(store: &mut Overlay<'_>, channel: &ChannelName, now: Ti
     let Some(retention_us) = conversations::details(store, channel)?.retention_us else { return Ok(()) };
     let cutoff = Timestamp(now.0.saturating_sub(retention_us));
     let kv = store.kv();
-    let old = blocks::old_blocks(kv, channel, cutoff, |id| age.begins(kv, (channel, id), now), REMOVED_MAX)?;
+    let open = alerts::open_in(store, channel)?;
+    let old = blocks::old_blocks(kv, channel, cutoff, &open, |id| age.begins(kv, (channel, id), now), REMOVED_MAX)?;
     for block in &old {
         for id in blocks::remove_block(store, block)? {
             messages::remove_records(store, (channel, id))?;
@@ -67,7 +68,8 @@ pub(crate) fn expired(kv: &dyn ReadKv, now: Timestamp, age: Age) -> Result<Vec<C
     for (channel, retention_us) in scan::all(kv, &keys::all_details(), read)? {
         let Some(retention_us) = retention_us else { continue };
         let cutoff = Timestamp(now.0.saturating_sub(retention_us));
-        if !blocks::old_blocks(kv, &channel, cutoff, |id| age.begins(kv, (&channel, id), now), 1)?.is_empty()
+        let open = alerts::open_in(&Overlay::new(kv), &channel)?;
+        if !blocks::old_blocks(kv, &channel, cutoff, &open, |id| age.begins(kv, (&channel, id), now), 1)?.is_empty()
             || age == Age::SincePosted && !imported::due(&Overlay::new(kv), &channel, cutoff, 1)?.is_empty()
         {
             names.push(channel);

@@ -21,7 +21,8 @@ use crate::types::names::{ChannelName, Text, UserName};
 use crate::types::page::{self, MessageRef, Record};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 /// A block ends once its texts reach this size. It is about one engine block, which is always read whole.
@@ -81,7 +82,7 @@ impl BlockRef {
 /// The messages that one entry posts, in order.
 #[derive(Default)]
 pub(crate) struct NewMessages<'e> {
-    channels: BTreeMap<&'e ChannelName, Vec<Record<'e>>>,
+    channels: BTreeMap<Cow<'e, ChannelName>, Vec<Record<'e>>>,
 }
 
 impl<'e> NewMessages<'e> {
@@ -92,7 +93,12 @@ impl<'e> NewMessages<'e> {
 
     /// The id must be above all earlier ones.
     pub(crate) fn add(&mut self, channel: &'e ChannelName, record: Record<'e>) {
-        self.channels.entry(channel).or_default().push(record);
+        self.channels.entry(Cow::Borrowed(channel)).or_default().push(record);
+    }
+
+    /// Like `add`, for an operation that finds its channel in the store.
+    pub(crate) fn add_owned(&mut self, channel: ChannelName, record: Record<'e>) {
+        self.channels.entry(Cow::Owned(channel)).or_default().push(record);
     }
 
     /// Drops the messages with a higher id. Returns how many there were.
@@ -161,11 +167,12 @@ pub(crate) fn find_block(store: &Overlay<'_>, id: Timestamp) -> Result<Option<Bl
 }
 
 /// A channel's oldest blocks that hold no message younger than `cutoff`. Stops once they hold `messages_max` messages.
-/// `age_begins` gives the instant from which the age of a message counts.
+/// `age_begins` gives the instant from which the age of a message counts. Blocks with a message of `kept` are skipped.
 pub(crate) fn old_blocks(
     kv: &dyn ReadKv,
     channel: &ChannelName,
     cutoff: Timestamp,
+    kept: &BTreeSet<Timestamp>,
     age_begins: impl Fn(Timestamp) -> Result<Timestamp>,
     messages_max: usize,
 ) -> Result<Vec<BlockRef>> {
@@ -176,6 +183,10 @@ pub(crate) fn old_blocks(
         let range = keys::blocks(segment, channel, Timestamp(u64::MAX));
         kv.scan(Table::Store, &range, Direction::Reverse, &mut |key, value| {
             let ids = records(key, value).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>>>()?;
+            if ids.iter().any(|id| kept.contains(id)) {
+                return Ok(ControlFlow::Continue(()));
+            }
+
             scanned += ids.len();
             let oldest = keys::id_of(key)?;
             blocks.push((BlockRef { channel: channel.clone(), segment, oldest }, ids));

@@ -4,6 +4,7 @@ use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::agents::{Growing, StreamEnd};
+use crate::types::alerts::Alert;
 use crate::types::calls::CallNote;
 use crate::types::names::ChannelName;
 use crate::types::notes::{File, Note};
@@ -45,6 +46,10 @@ pub fn edited_at(notes: &[Note]) -> Option<Timestamp> {
 
 pub fn call(notes: &[Note]) -> Option<&CallNote> {
     notes.iter().find_map(|note| if let Note::Call(call) = note { Some(&**call) } else { None })
+}
+
+pub fn alert(notes: &[Note]) -> Option<&Alert> {
+    notes.iter().find_map(|note| if let Note::Alert(alert) = note { Some(&**alert) } else { None })
 }
 
 pub fn growing(notes: &[Note]) -> Option<&Growing> {

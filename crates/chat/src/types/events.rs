@@ -30,6 +30,7 @@ impl Event {
             | Change::PreviewChanged { id, .. }
             | Change::MessageGrown { id, .. }
             | Change::MessageFinished { id, .. }
+            | Change::AlertChanged { id, .. }
             | Change::CallChanged { id, .. } => Some(id),
             _ => None,
         }
@@ -163,6 +164,15 @@ pub enum Change {
         channel: ChannelName,
         id: Timestamp,
     },
+    /// The alert of this message has another state, step, count or card.
+    AlertChanged {
+        channel: ChannelName,
+        id: Timestamp,
+    },
+    /// An on-call team of this channel was added, changed or removed.
+    OnCallChanged {
+        channel: ChannelName,
+    },
 }
 
 /// Stored on disk: add new variants at the end.
@@ -172,6 +182,8 @@ pub enum PersonalList {
     Later,
     Drafts,
     Sidebar,
+    /// The alerts that ring the user, and the devices that they ring.
+    Rings,
 }
 
 /// Stored on disk: add new variants at the end.
@@ -248,10 +260,13 @@ impl Change {
             Self::ListChanged { list: PersonalList::Later, .. } => "later_changed",
             Self::ListChanged { list: PersonalList::Drafts, .. } => "drafts_changed",
             Self::ListChanged { list: PersonalList::Sidebar, .. } => "sidebar_changed",
+            Self::ListChanged { list: PersonalList::Rings, .. } => "rings_changed",
             Self::ItemArrived { .. } => "inbox_item",
             Self::PreviewChanged { .. } => "message_preview_changed",
             Self::EmojiChanged => "emoji_changed",
             Self::CallChanged { .. } => "call_changed",
+            Self::AlertChanged { .. } => "alert_changed",
+            Self::OnCallChanged { .. } => "on_call_changed",
         }
     }
 
@@ -265,6 +280,8 @@ impl Change {
             | Self::MessageReacted { channel, .. }
             | Self::PreviewChanged { channel, .. }
             | Self::CallChanged { channel, .. }
+            | Self::AlertChanged { channel, .. }
+            | Self::OnCallChanged { channel }
             | Self::MessageGrown { channel, .. }
             | Self::MessageFinished { channel, .. }
             | Self::ChannelCreated { channel }

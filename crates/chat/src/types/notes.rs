@@ -3,6 +3,7 @@
 //! Before cluster version 9, no note is written or sent.
 
 use crate::types::agents::{Growing, StreamEnd};
+use crate::types::alerts::Alert;
 use crate::types::calls::CallNote;
 use crate::types::names::{ChannelName, Emoji, Extras, FileName, Label, MimeType, Text, UserName};
 use crate::types::time::Timestamp;
@@ -49,6 +50,7 @@ pub enum Note {
     Growing(Box<Growing>),
     /// A message that was streamed, and the timestamp of its end.
     Streamed(StreamEnd, Timestamp),
+    Alert(Box<Alert>),
 }
 
 /// The copy of a forwarded message. It does not follow the edits or the deletion of its source.
@@ -94,6 +96,7 @@ impl Note {
             Self::Forward(forward) => SMALL_NOTE_BYTES + forward.text.as_str().len(),
             Self::Preview(preview) => preview.bytes(),
             Self::Call(call) => call.bytes(),
+            Self::Alert(alert) => alert.bytes(),
             _ => SMALL_NOTE_BYTES,
         }
     }
@@ -101,7 +104,7 @@ impl Note {
     /// Whether the note stands for content of the message. `DeleteMessage` removes these notes, and also `EditedAt`.
     pub(crate) fn is_content(&self) -> bool {
         matches!(self, Self::HasReactions | Self::HasExtras | Self::Files(_) | Self::HasForward | Self::Preview(_))
-            || matches!(self, Self::Call(_) | Self::Growing(_) | Self::Streamed(..))
+            || matches!(self, Self::Call(_) | Self::Growing(_) | Self::Streamed(..) | Self::Alert(_))
     }
 
     /// Notes are sorted by rank, so that equal states have equal bytes.
@@ -120,6 +123,7 @@ impl Note {
             Self::Call(_) => 10,
             Self::Via(_) => 11,
             Self::Growing(_) | Self::Streamed(..) => 12,
+            Self::Alert(_) => 13,
         }
     }
 }

@@ -264,7 +264,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
                 Note::Files(files) => self.contents(files, &json["files"])?,
                 Note::PostedAt(_) | Note::EditedAt(_) | Note::HasExtras | Note::HasReactions => {}
                 Note::HasForward | Note::Forward(_) | Note::Preview(_) | Note::NoPreview => {} // They are attachments.
-                Note::Call(_) => {} // Its text says that there was one.
+                Note::Call(_) | Note::Alert(_) => {} // Its text says that there was one.
                 Note::Via(_) | Note::Growing(_) | Note::Streamed(..) => {}
             }
         }

@@ -60,6 +60,7 @@ impl Renderer<'_> {
                 | Note::Via(_)
                 | Note::Growing(_)
                 | Note::Streamed(..)
+                | Note::Alert(_)
                 | Note::Call(_) => {}
             }
         }

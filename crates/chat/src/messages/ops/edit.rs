@@ -27,7 +27,7 @@ use crate::types::names::{Extras, Text, UserName};
 use crate::types::notes::Note;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
-use crate::{access, files, previews, reactions};
+use crate::{access, alerts, files, previews, reactions};
 use serde::{Deserialize, Serialize};
 
 /// Only the author may edit a message. From cluster version 10 on, the primary logs a [`RichEdit`] instead.
@@ -274,6 +274,7 @@ pub(crate) fn remove_content(
     mut notes: Vec<Note>,
 ) -> Result<()> {
     let channel = &block.channel;
+    alerts::hooks::stop_and_remove(context, &notes)?;
     blocks::set_text(context.store, block, id, None)?;
     notes::files(&notes).iter().try_for_each(|file| files::remove(context.store, file.id))?;
     context.store.delete(keys::extras(channel, id));

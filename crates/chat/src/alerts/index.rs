@@ -1,0 +1,136 @@
+//! Finds alerts by id, by their source's key, and by state.
+//!
+//! The lists are sorted by channel and team. So a reader skips a hidden channel with one seek, however long its history is.
+
+use super::records::{OPEN_ALERTS_MAX, OPEN_PAGES_MAX};
+use super::{find, key, prefix};
+use crate::table::failure::{Failure, require};
+use crate::table::keys::{compose, id_of, under};
+use crate::table::kv::Result;
+use crate::table::overlay::{Overlay, decode, encode};
+use crate::types::alerts::{Alert, AlertState};
+use crate::types::names::ChannelName;
+use crate::types::on_call::OnCallRefusal;
+use crate::types::tagged::tagged;
+use crate::types::time::Timestamp;
+use std::collections::BTreeSet;
+
+pub(super) const OPEN: &str = "open";
+pub(super) const DONE: &str = "done";
+
+tagged! {
+    /// Enough to count an alert without its note.
+    pub struct Listed;
+    Channel(channel: ChannelName),
+    Team(team: Timestamp),
+    IsFiring(is_firing: bool) = false,
+    IsUnanswered(is_unanswered: bool) = false,
+}
+
+/// The prefix of a team's alerts in one channel.
+pub(super) fn section(list: &str, channel: &ChannelName, team: Timestamp) -> Vec<u8> {
+    compose(b'S', &["alert", list, channel.as_str()], Some(team.0))
+}
+
+fn listed_key(list: &str, alert: &Alert) -> Vec<u8> {
+    [&section(list, &alert.channel, alert.team)[..], &(!alert.id.0).to_be_bytes()].concat()
+}
+
+fn count_key(team: Timestamp, source: Option<Timestamp>) -> Vec<u8> {
+    [&key("count", team)[..], &source.unwrap_or_default().0.to_be_bytes()].concat()
+}
+
+fn fold_key(source: Timestamp, hash: &[u8; 32]) -> Vec<u8> {
+    [&key("fold", source)[..], &hash[..]].concat()
+}
+
+pub(super) fn acknowledged_key(id: Timestamp) -> Vec<u8> {
+    key("acknowledged", id)
+}
+
+pub(super) fn hash_of(alert_key: &str) -> [u8; 32] {
+    *blake3::hash(alert_key.as_bytes()).as_bytes()
+}
+
+pub(super) fn channel_of(store: &Overlay<'_>, id: Timestamp) -> Result<Option<ChannelName>> {
+    store.read(&key("at", id))
+}
+
+/// The open alert that a source names by this key.
+pub(super) fn by_key(store: &Overlay<'_>, source: Timestamp, alert_key: &str) -> Result<Option<Alert>> {
+    let Some(id) = store.read(&fold_key(source, &hash_of(alert_key)))? else { return Ok(None) };
+    find(store, id)
+}
+
+pub(crate) fn has_open(store: &Overlay<'_>, team: Timestamp) -> Result<bool> {
+    Ok(!store.first_pairs(&under(&key("count", team), None), 1)?.is_empty())
+}
+
+pub(crate) fn open_in(store: &Overlay<'_>, channel: &ChannelName) -> Result<BTreeSet<Timestamp>> {
+    let range = under(&compose(b'S', &["alert", OPEN, channel.as_str()], None), None);
+    store.pairs(&range)?.keys().map(|key| id_of(key)).collect()
+}
+
+/// The newest entry of each section of a list.
+pub(super) fn heads(store: &Overlay<'_>, list: &str) -> Result<Vec<Listed>> {
+    let mut heads = Vec::new();
+    let mut after = None;
+    while let Some((key, value)) = store.first_pairs(&under(&prefix(list), after), 1)?.pop_first() {
+        let head: Listed = decode(&key, &value)?;
+        after = under(&section(list, &head.channel, head.team), None).to.max(Some(key));
+        heads.push(head);
+    }
+    Ok(heads)
+}
+
+pub(super) fn require_capacity(store: &Overlay<'_>, team: Timestamp, source: Option<Timestamp>) -> Result<(), Failure> {
+    let limit = if source.is_some() { OPEN_ALERTS_MAX } else { OPEN_PAGES_MAX };
+    let count = store.read::<u32>(&count_key(team, source))?.unwrap_or_default();
+    require((count as usize) < limit, OnCallRefusal::TooManyAlerts.into())
+}
+
+fn count(store: &mut Overlay<'_>, alert: &Alert, change: i32) -> Result<()> {
+    let key = count_key(alert.team, alert.source());
+    let count = store.read::<u32>(&key)?.unwrap_or_default().saturating_add_signed(change);
+    store.set(key, (count > 0).then(|| encode(&count)));
+    Ok(())
+}
+
+/// Runs once for a new alert.
+pub(super) fn add(store: &mut Overlay<'_>, alert: &Alert) -> Result<()> {
+    store.put(key("at", alert.id), encode(&alert.channel));
+    if let Some((source, hash)) = alert.source().zip(alert.key) {
+        store.put(fold_key(source, &hash), encode(&alert.id));
+    }
+    count(store, alert, 1)
+}
+
+/// Runs for each change of an alert.
+pub(super) fn list(store: &mut Overlay<'_>, alert: &Alert) {
+    let listed = Listed {
+        channel: alert.channel.clone(),
+        team: alert.team,
+        is_firing: alert.state() == AlertState::Firing,
+        is_unanswered: alert.is_unanswered,
+    };
+    store.put(listed_key(if alert.resolved.is_some() { DONE } else { OPEN }, alert), encode(&listed));
+}
+
+/// Removes the records that only an open alert has.
+pub(super) fn close(store: &mut Overlay<'_>, alert: &Alert) -> Result<()> {
+    store.delete(listed_key(OPEN, alert));
+    store.delete_if_present(acknowledged_key(alert.id))?;
+    if let Some((source, hash)) = alert.source().zip(alert.key) {
+        store.delete(fold_key(source, &hash));
+    }
+    count(store, alert, -1)
+}
+
+pub(super) fn remove(store: &mut Overlay<'_>, alert: &Alert) -> Result<()> {
+    if alert.resolved.is_none() {
+        close(store, alert)?;
+    }
+    store.delete(listed_key(DONE, alert));
+    store.delete(key("at", alert.id));
+    Ok(())
+}

@@ -1,0 +1,76 @@
+//! A person opens an alert for an on-call team.
+
+use super::records::Duty;
+use super::steps::{self, Firing};
+use super::{check_content, index, require_team};
+use crate::on_call::OnCallTeam;
+use crate::request::context::Context;
+use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::right::Right;
+use crate::table::failure::Failure;
+use crate::table::overlay::Overlay;
+use crate::types::alerts::{AlertCard, AlertOrigin};
+use crate::types::names::{Text, UserName};
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+
+/// The caller becomes the author of the message. The timestamp of the operation is the alert's id.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct PageTeam {
+    pub page: Box<NewPage>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct NewPage {
+    pub team: Timestamp,
+    pub text: Text,
+    pub card: AlertCard,
+    pub duty: Duty,
+}
+
+impl NewPage {
+    fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<OnCallTeam, Failure> {
+        let team = require_team(store, user, self.team)?;
+        check_content(&self.text, &self.card)?;
+        index::require_capacity(store, team.id, None)?;
+        Ok(team)
+    }
+}
+
+impl Operation for PageTeam {
+    type Output = Done;
+
+    const GUESTS: Guests<Self> = Guests::Refused;
+    const ASSISTANTS: Assistants<Self> = Assistants::Refused;
+    const FULL_DISK: FullDisk<Self> = FullDisk::Never;
+    const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+
+    fn text_bytes(&self) -> usize {
+        self.page.text.as_str().len() + self.page.card.bytes()
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        let NewPage { team, text, card, duty: _ } = &*self.page;
+        whole_request(b"PageTeam", &(team, text, card))
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Write
+    }
+
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        let team = self.page.check(store, user)?;
+        self.page.duty.require_current(store, team.id)?;
+        Ok(team.channel)
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        context.require_newest()?;
+        let team = self.page.check(context.store, context.user)?;
+
+        let NewPage { text, card, duty, .. } = &*self.page;
+        steps::open(context, team, (AlertOrigin::Person, None), Firing { text, card: card.clone(), duty })?;
+        Ok(context.done())
+    }
+}
