@@ -10,13 +10,16 @@ const CACHE = `page-${VERSION}`;
 const ROOT = `/page/${VERSION}/`;
 /** After this time without an answer, the kept page opens. */
 const TIMEOUT_MS = 2500;
+/** A browser lets a worker open a window only for a few seconds after a tap. */
+const ACKNOWLEDGE_MS = 4000;
 
 /** @typedef {Event & { waitUntil(work: Promise<unknown>): void }} WorkerEvent */
 /** @typedef {WorkerEvent & { request: Request, respondWith(answer: Promise<Response>): void }} RequestEvent */
 /** @typedef {{ focused: boolean, focus(): Promise<unknown>, postMessage(message: unknown): void }} Tab */
 /** @typedef {{ claim(): Promise<void>, matchAll(): Promise<Tab[]>, openWindow(path: string): Promise<unknown> }} Tabs */
 /** @typedef {{ skipWaiting(): Promise<void>, clients: Tabs, registration: ServiceWorkerRegistration }} Scope */
-/** @typedef {{ title: string, body: string, tag: string, data: { arrived?: string, path: string } }} Shown */
+/** @typedef {{ arrived?: string, path: string, ring?: { acknowledge: string, label: string }, stopped?: boolean }} Data */
+/** @typedef {{ title: string, body: string, tag: string, data: Data }} Shown */
 
 const scope = /** @type {Scope} */ (/** @type {unknown} */ (globalThis));
 
@@ -102,6 +105,12 @@ async function tidy(kept) {
   await navigator.setAppBadge?.(items.length).catch(() => {});
 }
 
+/** A ring stays until it is answered. Its end replaces it without a sound. @param {Data} data @param {string} [navigate] */
+function ringOptions({ ring, stopped }, navigate) {
+  if (stopped) return { silent: true, renotify: false };
+  return ring && { requireInteraction: true, actions: [{ action: "acknowledge", title: ring.label, navigate }] };
+}
+
 /**
  * A repeat or an older push shows the present notification again, without a sound.
  * WebKit demands `navigate` for a declarative push. Elsewhere that option could take the tap away from `openTapped`.
@@ -113,7 +122,7 @@ async function show(pushed, isDeclarative) {
   const { title, body, tag, data } = isNew ? pushed : present;
   const navigate = isDeclarative ? location.origin + data.path : undefined;
   const options = { body, tag, data, navigate, renotify: isNew, icon: `${ROOT}install/icon-192.png` };
-  await scope.registration.showNotification(title, options);
+  await scope.registration.showNotification(title, { ...options, ...ringOptions(data, navigate) });
 }
 
 /** @param {{ notification?: Shown, data: { json(): { notification: Shown } } }} event */
@@ -132,6 +141,16 @@ async function openTapped(notification) {
   await (tab ? tab.focus() : scope.clients.openWindow(path));
 }
 
+/** If the alert still fires afterwards, the page opens, so that the user learns of it. @param {Notification} notification */
+async function acknowledge(notification) {
+  const options = { method: "POST", signal: AbortSignal.timeout(ACKNOWLEDGE_MS) };
+  const outcome = await fetch(notification.data.ring.acknowledge, options).then((answer) => answer.json()).catch(() =>
+    null
+  );
+  if (["acknowledged", "resolved"].includes(outcome?.state)) notification.close();
+  else await openTapped(notification);
+}
+
 /** The browser has dropped the subscription. Without a new one, pushes would end until the next visit. */
 async function subscribeAgain() {
   const { key } = await (await fetch("/v1/push/key")).json();
@@ -147,7 +166,10 @@ async function subscribeAgain() {
 const on = (type, work) => addEventListener(type, (event) => /** @type {WorkerEvent} */ (event).waitUntil(work(event)));
 
 on("push", hearPush);
-on("notificationclick", (event) => openTapped(event.notification));
+on(
+  "notificationclick",
+  ({ action, notification }) => (action === "acknowledge" ? acknowledge : openTapped)(notification),
+);
 on("pushsubscriptionchange", subscribeAgain);
 on("message", () => tidy());
 on("install", install);

@@ -5,20 +5,31 @@ import { test } from "node:test";
 const SOURCE = readFileSync(new URL("./worker.js", import.meta.url), "utf8");
 const PUSH = { title: "Ada", body: "hi", tag: "general", data: { arrived: "2", path: "/c/general" } };
 
-/** Sends one push to a worker whose inbox has one item. Gives the number on the icon. */
-async function badgeAfter(push, showNotification) {
+const RING = { ...PUSH, tag: "alert-1", data: { path: "/ring#T", ring: { acknowledge: "/v1/rings/T", label: "Ack" } } };
+
+/** Sends one event to a new worker. Gives the number on the icon, and the path that it has opened. */
+async function send(type, event, { showNotification, fetch }) {
   const [listeners, seen] = [{}, {}];
   const globals = {
-    globalThis: { registration: { getNotifications: () => Promise.resolve([]), showNotification } },
+    globalThis: {
+      registration: { getNotifications: () => Promise.resolve([]), showNotification },
+      clients: { matchAll: () => [], openWindow: (path) => seen.opened = path },
+    },
     addEventListener: (type, listener) => listeners[type] = listener,
     location: { origin: "https://chat.example" },
     navigator: { setAppBadge: (count) => Promise.resolve(seen.badge = count) },
-    fetch: () => Promise.resolve(Response.json({ items: [{ channel: "general" }], has_more: false })),
+    fetch,
     AbortSignal: { timeout() {} },
   };
   new Function(...Object.keys(globals), SOURCE)(...Object.values(globals));
-  await new Promise((done) => listeners.push({ ...push, waitUntil: (work) => work.then(done, done) }));
-  return seen.badge;
+  await new Promise((done) => listeners[type]({ ...event, waitUntil: (work) => work.then(done, done) }));
+  return seen;
+}
+
+/** The inbox has one item. */
+async function badgeAfter(push, showNotification) {
+  const fetch = () => Promise.resolve(Response.json({ items: [{ channel: "general" }], has_more: false }));
+  return (await send("push", push, { showNotification, fetch })).badge;
 }
 
 test("only a declarative push names its address, as WebKit demands", async () => {
@@ -31,4 +42,27 @@ test("only a declarative push names its address, as WebKit demands", async () =>
 
 test("the icon gets its number, also if the browser refuses the notification", async () => {
   assert.equal(await badgeAfter({ notification: PUSH }, () => Promise.reject(new TypeError())), 1);
+});
+
+test("a ring stays and has a button, and its end is silent", async () => {
+  const shown = [];
+  const show = (_, options) => Promise.resolve(shown.push(options));
+  await badgeAfter({ notification: RING }, show);
+  await badgeAfter({ notification: { ...RING, data: { path: "/alerts", stopped: true } } }, show);
+
+  const [ring, stop] = shown;
+  assert.deepEqual([ring.requireInteraction, ring.renotify, ring.actions[0].title], [true, true, "Ack"]);
+  assert.deepEqual([stop.silent, stop.renotify, stop.actions], [true, false, undefined]);
+});
+
+test("the button of a ring opens the page unless the alert has stopped", async () => {
+  const press = { action: "acknowledge", notification: { ...RING, close() {} } };
+  const opened = [];
+  for (const body of [{ state: "acknowledged" }, { state: "firing" }, { code: "no_primary" }, null]) {
+    const fetch = (path, { method }) =>
+      body && `${method} ${path}` === "POST /v1/rings/T" ? Promise.resolve(Response.json(body)) : Promise.reject();
+    opened.push((await send("notificationclick", press, { fetch })).opened);
+  }
+
+  assert.deepEqual(opened, [undefined, "/ring#T", "/ring#T", "/ring#T"]);
 });

@@ -33,6 +33,7 @@ pub const SCREENS: &[&str] = &[
     "/settings",
     "/settings/notifications",
     "/settings/assistants",
+    "/settings/rings",
     "/oauth/authorize",
     "/users",
     "/admin",
@@ -45,6 +46,9 @@ pub const SCREENS: &[&str] = &[
     "/you",
     "/direct",
     "/files/",
+    "/alerts",
+    "/alerts/",
+    "/ring",
 ];
 
 /// The content of each file of the page's folder, by name.

@@ -13,9 +13,25 @@ const BASE = ["api", "install", "lib", "store", "text", "vendor", "worker.js"];
 /** The lowest comes first. A folder may import only those before it, also within its layer. */
 const LAYERS = {
   basics: ["views/ui", "views/times", "highlight", "views/files", "emoji", "views/people", "views/text"],
-  parts: ["views/channels", "views/cards", "views/apps", "views/call", "views/agents", "views/composer"],
+  parts: [
+    "views/channels",
+    "views/cards",
+    "views/apps",
+    "views/call",
+    "views/alerts",
+    "views/agents",
+    "views/composer",
+  ],
   messages: ["views/conversation", "views/search", "views/inbox", "views/later"],
-  management: ["views/account", "views/assistants", "views/settings", "views/cluster", "views/machines", "views/admin"],
+  management: [
+    "views/account",
+    "views/on-call",
+    "views/assistants",
+    "views/settings",
+    "views/cluster",
+    "views/machines",
+    "views/admin",
+  ],
   frame: ["views/shell", "main.js"],
 };
 const ORDER = Object.values(LAYERS).flat();

@@ -44,11 +44,13 @@ const report = (error) => notify(reasonOf(error));
 
 /** @param {Message} message */
 export const canEdit = (message) =>
-  Boolean(session.value?.edits) && message.user === me() && !message.deleted_at && !isGrowing(message);
+  Boolean(session.value?.edits) && message.user === me() && !message.deleted_at && !isGrowing(message) &&
+  !message.alert;
 
 /** @param {Message} message */
 export const canDelete = (message) =>
-  Boolean(session.value?.edits) && (message.user === me() || isAdmin()) && !message.deleted_at;
+  Boolean(session.value?.edits) && (message.user === me() || isAdmin()) && !message.deleted_at &&
+  (!message.alert || message.alert.state === "resolved");
 
 /** @param {Message} message @param {boolean} isOn */
 export async function star({ id }, isOn) {

@@ -28,7 +28,7 @@ import {
 import { mayBeForMe, mentionsMe } from "./mentions.js";
 import { hearOfChange, hearOfPiece, hearOfReply, isInChannel } from "./messages.js";
 import { learnPerson, refreshPerson, UNSET } from "./people.js";
-import { confirmed, isGuest, isShared, loadSession, loadTeam, me, restart } from "./session.js";
+import { confirmed, hasOnCall, isGuest, isShared, loadSession, loadTeam, me, restart } from "./session.js";
 import { endTyping } from "./signals.js";
 import { arrivesWith } from "./streams.js";
 import { addMessage, countArrival, dropTimelines, resetTimelines } from "./timelines.js";
@@ -153,6 +153,7 @@ export function hearEvent(event) {
     if (account.handle === me()) (isGuest() === (account.reach === "guest") ? loadSession : restart)();
   } else if (type === "preferences_changed") loadSession();
   else if (type === "team_changed") loadTeam();
+  else if (["rings_changed", "on_call_changed"].includes(type) && !hasOnCall()) loadTeam();
   else if (type === "group_changed") loadGroupsSoon();
   else if (channel) hearChannel(event, channel);
   if (changesInbox(event)) loadInbox();

@@ -18,6 +18,8 @@ export const session = signal(/** @type {Session | null} */ (null));
 export const me = () => session.value?.user ?? "";
 export const isAdmin = () => session.value?.admin ?? false;
 export const isGuest = () => session.value?.reach === "guest";
+/** Whether an on-call team exists. Guests take no part in on-call. */
+export const hasOnCall = () => Boolean(session.value?.on_call) && !isGuest();
 export const teamName = () => session.value?.team || "Lockstep";
 /** Whether the cluster keeps memberships and read positions. In an open one, anybody could use the same name. */
 export const isShared = () => session.value?.cluster === "closed" && session.value.account;
@@ -86,6 +88,7 @@ export async function loadSession() {
       if (!position && old?.user === next.user) {
         next.reach ??= old?.reach;
         next.changes ??= old?.changes;
+        next.on_call ??= old?.on_call;
       }
       // A new guest must not keep what the page has read for the member.
       const isOther = old?.user !== next.user || old?.cluster !== next.cluster ||
@@ -102,7 +105,7 @@ export async function loadSession() {
 
 export async function loadTeam() {
   const team = await getOrNull("/v1/team");
-  if (team && session.value) session.value = { ...session.value, team: team.name };
+  if (team && session.value) session.value = { ...session.value, team: team.name, on_call: team.on_call };
 }
 
 /** Signs out, and removes all that the browser holds. It throws if the cluster does not answer. */

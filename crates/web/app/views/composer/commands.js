@@ -5,9 +5,10 @@ import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { Table } from "../../lib/signal.js";
-import { allCommands, interact, isOfApp, loadApps, runShortcut, shortcutsOf } from "../../store/apps.js";
+import { allCommands, apps, interact, isOfApp, loadApps, runShortcut, shortcutsOf } from "../../store/apps.js";
 import { draft, dropText } from "../../store/drafts.js";
 import { later } from "../../store/later.js";
+import { hasOnCall } from "../../store/session.js";
 import { resolveNamesNow } from "../../store/typed-names.js";
 import { escape } from "../../text/escape.js";
 import { attempt } from "../ui/toast.js";
@@ -25,6 +26,7 @@ const REMIND_WORDS = "me to";
 /** The page's own commands. An app's command of the same name replaces one, so that the app keeps working. */
 const OWN = [
   { command: "/me", usage_hint: t("[text]"), description: t("Say what you do, in italics") },
+  { command: "/page", usage_hint: t("[@team] [what is wrong]"), description: t("Ring the person on call") },
   {
     command: "/remind",
     usage_hint: t("{keywords} [what] [when]", { keywords: REMIND_WORDS }),
@@ -33,8 +35,10 @@ const OWN = [
   { command: "/shrug", usage_hint: t("[text]"), description: t("Add {shrug}", { shrug: "¯\\_(ツ)_/¯" }) },
 ].map((one) => ({ ...one, app: { name: "Lockstep", title: "" } }));
 
+const ownCommands = () => OWN.filter(({ command }) => command !== "/page" || hasOnCall());
+
 const offered = () => [
-  ...OWN.filter(({ command }) => !isOfApp(command) && (command !== "/remind" || later.value)),
+  ...ownCommands().filter(({ command }) => !isOfApp(command) && (command !== "/remind" || later.value)),
   ...allCommands(),
 ];
 
@@ -47,11 +51,15 @@ export const keyOf = ({ channel, thread }) => `${channel} ${thread ?? ""}`;
 /** The command that begins a text. A path such as `/etc/hosts` is none. @param {string} text */
 export const commandOf = (text) => text.match(/^\/[\p{L}\p{N}_.-][^\s/]*(?=\s|$)/u)?.[0];
 
+/** Whether a text pages an on-call team. @param {string} text */
+export const isPaging = (text) => commandOf(text)?.toLowerCase() === "/page" && !isOfApp("/page");
+
 /** Whether a text is for an app or a reminder, and no message. @param {string} text */
 export const isCommand = (text) => Boolean(commandOf(text)) && messageOf(text) === text;
 
 /** @param {string} text */
-const knownIn = (text) => [...allCommands(), ...OWN].find(({ command }) => command === commandOf(text)?.toLowerCase());
+const knownIn = (text) =>
+  [...allCommands(), ...ownCommands()].find(({ command }) => command === commandOf(text)?.toLowerCase());
 
 /** @param {IconName} sign @param {Child} name @param {{ description?: string, app: Pick<AppOffer, "name" | "title"> }} one */
 const row = (sign, name, { description, app }) => [
@@ -102,9 +110,12 @@ async function isMeantAsMessage(text) {
 /** @param {Place} place @param {string} text */
 async function carryOut(place, text) {
   const command = commandOf(text)?.toLowerCase();
+  // A pasted command comes before the list of apps, which may have one of this name.
+  if (command === "/page" && !apps.peek()) await loadApps();
   const own = command && !isOfApp(command) ? command : undefined;
   if (own === "/me") throw new Error(t('Write what you do, such as "/me is at lunch".'));
   if (own === "/remind") await (await import("./later.js")).remind(text.slice(own.length));
+  else if (own === "/page") await (await import("../alerts/page.js")).runPaging(text, place.channel);
   else await interact("command", { ...place, text: (await resolveNamesNow(escape(text))).text });
   dropText(place, text);
 }

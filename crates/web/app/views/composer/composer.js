@@ -17,13 +17,14 @@ import { isGuest } from "../../store/session.js";
 import { tellTyping } from "../../store/signals.js";
 import { escape } from "../../text/escape.js";
 import { agentViews } from "../agents/entrance.js";
+import { onCallViews } from "../alerts/entrance.js";
 import { whyClosed } from "../channels/rights.js";
 import { filesOf, filesToSend, pasteFiles } from "../files/drafts.js";
 import { AttachButton, Tray } from "../files/tray.js";
 import { Typing } from "../people/presence.js";
 import { attempt } from "../ui/toast.js";
 import { apply } from "./apply.js";
-import { commandFailure, CommandLine, forgetFailure, isCommand, keyOf, runCommand } from "./commands.js";
+import { commandFailure, CommandLine, forgetFailure, isCommand, isPaging, keyOf, runCommand } from "./commands.js";
 import { lengthError, TextField } from "./field.js";
 import { appendLines } from "./format.js";
 import { Formats, tool } from "./formats.js";
@@ -282,6 +283,7 @@ function Box(props) {
     { class: "write" },
     agent && !isClosed && h(agent.AboveComposer, { place, onPrompt: (prompt) => takePrompt(place, prompt) }),
     scheduledLine(place),
+    isPaging(text) && onCallViews()?.pageLine(channel, text),
     h(
       "div",
       { key: "box", class: isClosed ? "composer archived" : "composer", hidden: Boolean(Recorder) },

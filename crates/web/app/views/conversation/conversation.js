@@ -15,6 +15,7 @@ import { summary } from "../../store/inbox.js";
 import { isJoinedKnown } from "../../store/joined.js";
 import { isInChannel, message as messageOf, peekMessage } from "../../store/messages.js";
 import { channelPath, replace } from "../../store/router.js";
+import { alertViews } from "../alerts/entrance.js";
 import { callViews } from "../call/entrance.js";
 import { whyClosed } from "../channels/rights.js";
 import { Composer, focusComposer } from "../composer/composer.js";
@@ -93,7 +94,7 @@ function Thread({ channel: key, thread, reply }) {
       h(
         "div",
         { class: "names" },
-        h("h2", null, t("Thread")),
+        h("h2", null, first?.alert ? t("Alert") : t("Thread")),
         h(
           "p",
           { class: "topic cut" },
@@ -103,6 +104,7 @@ function Thread({ channel: key, thread, reply }) {
         ),
       ),
       follow && h(follow.Follow, { thread }),
+      first?.alert && alertViews()?.timelineTool(thread),
       h("button", { ...close, class: "tool wide-only" }, icon("close")),
     ]),
     isMissing

@@ -9,6 +9,7 @@ import { absenceOf, person, recheckPerson } from "../../store/people.js";
 import { isShared } from "../../store/session.js";
 import { isActive } from "../../store/signals.js";
 import { unread } from "../../store/unread.js";
+import { onCallViews } from "../alerts/entrance.js";
 import { CallButton } from "../call/entrance.js";
 import { statuses } from "../people/author.js";
 import { Face } from "../people/presence.js";
@@ -67,6 +68,7 @@ function Names({ channel: key }) {
       archived && h("span", { class: "tag" }, t("Archived")),
       partner && guestMark(partner.handle),
     ),
+    onCallViews()?.headerLine(key),
     topic && h("p", { class: "topic cut", title: topic, "data-testid": "topic" }, h(Line, { text: topic })),
     (status || notes) &&
       h("p", { class: topic ? "topic cut wide-only" : "topic cut" }, status, status && notes && " · ", notes),
@@ -84,6 +86,7 @@ export function Header({ reader }) {
     { class: "bar" },
     h(BackButton, null),
     h(Names, { channel: key }),
+    onCallViews()?.headerButton(key),
     h(
       "a",
       {

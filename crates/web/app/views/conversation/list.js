@@ -13,6 +13,7 @@ import { message as messageOf, peekMessage } from "../../store/messages.js";
 import { pendingIn } from "../../store/outbox.js";
 import { route } from "../../store/router.js";
 import { me } from "../../store/session.js";
+import { alertViews } from "../alerts/entrance.js";
 import { aliasOf } from "../people/author.js";
 import { Beginning } from "./beginning.js";
 import { layOut } from "./layout.js";
@@ -20,6 +21,7 @@ import { MessageRow } from "./message.js";
 import { PendingRow } from "./pending.js";
 import { onLongPress } from "./press.js";
 import { showDates } from "./ways.js";
+/** @import { Child } from "../../lib/dom.js" */
 /** @import { Ephemeral } from "../../store/apps.js" */
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Entry } from "../../store/outbox.js" */
@@ -65,13 +67,17 @@ const Day = memo((/** @type {{ at: number, name: string, reader: Reader }} */ { 
   return h("div", { class: "rule day" }, h("div", props, words, props && icon("down", "s")));
 });
 
-/** @param {Message} message @param {boolean} isInThread @returns {Item & { entry?: Entry, ephemeral?: Ephemeral }} */
+/** @param {Message} message @param {boolean} isInThread @returns {Item & { entry?: Entry, ephemeral?: Ephemeral, row?: Child }} */
 const itemOf = (message, isInThread) => ({
   id: message.id,
   at: Date.parse(message.posted_at),
   author: `${message.user} ${aliasOf(message)}${message.via ?? ""}`,
-  standsAlone: Boolean(message.call || message.via || message.stream) || (Boolean(message.thread) && !isInThread),
+  standsAlone: Boolean(message.call || message.alert || message.via || message.stream) ||
+    (Boolean(message.thread) && !isInThread),
 });
+
+/** The alert whose thread this list shows. @param {Reader} reader */
+const alertOf = ({ place: { thread } }) => thread ? messageOf(thread)?.alert : null;
 
 /** A reply has no thread to open if retention has removed the first message. It then stands in the channel. @param {Reader} reader */
 function idsOf({ timeline, target }) {
@@ -83,22 +89,27 @@ function idsOf({ timeline, target }) {
 /**
  * @param {Reader} reader @param {Message[]} messages @param {Ephemeral[]} ephemerals @param {Entry[]} entries
  * @param {Message | null | undefined} first of the thread
+ * @param {{ reachesStart: boolean, reachesEnd: boolean }} shown
  */
-function rows(reader, messages, ephemerals, entries, first) {
+function rows(reader, messages, ephemerals, entries, first, shown) {
   const items = messages.map((message) => itemOf(message, Boolean(reader.timeline.thread)));
   for (const ephemeral of ephemerals) {
     const id = `${ephemeral.id}-ephemeral`;
     const item = { id, at: Date.parse(ephemeral.posted_at), author: id, ephemeral };
     items.splice(items.findLastIndex((other) => other.id < id) + 1, 0, item);
   }
+  const alert = alertOf(reader);
+  if (alert) alertViews()?.addTimeline(items, alert.id, shown);
   items.push(...entries.map((entry) => ({ id: entry.id, at: entry.at, author: `${entry.user} `, entry })));
   const lastOwn = messages.findLast(({ user }) => user === me())?.id;
   const editing = reader.editing.value;
   const laid = layOut(items, reader.marker.firstNew(), first ? Date.parse(first.posted_at) : undefined);
-  return laid.flatMap(({ item: { id, at, entry, ephemeral }, startsDay, isFirstNew, isContinued }) => [
+  return laid.flatMap(({ item: { id, at, entry, ephemeral, row }, startsDay, isFirstNew, isContinued }) => [
     ...startsDay ? [h(Day, { key: `day-${id}`, at, name: showDay(at), reader })] : [],
     ...isFirstNew ? [newLine(reader)] : [],
-    ephemeral
+    row
+      ? row
+      : ephemeral
       ? h(EphemeralRow, { key: id, message: ephemeral })
       : entry
       ? h(PendingRow, { key: id, entry, isContinued })
@@ -107,10 +118,14 @@ function rows(reader, messages, ephemerals, entries, first) {
 }
 
 /** The first message of a thread, and the rule below it. @param {Reader} reader @param {Message} first */
-const threadStart = (reader, { id, reply_count: count, posted_at }) => [
+const threadStart = (reader, { id, reply_count: count, posted_at, alert }) => [
   daysAgo(posted_at) !== 0 && h(Day, { at: Date.parse(posted_at), name: showDay(posted_at), reader }),
   h(MessageRow, { id, reader, isContinued: false, isLastOwn: false, isEdited: id === reader.editing.value }),
-  h("div", { class: "rule" }, count ? plural(count, "{count} reply", "{count} replies") : t("No replies yet")),
+  h(
+    "div",
+    { class: "rule" },
+    !alert && (count ? plural(count, "{count} reply", "{count} replies") : t("No replies yet")),
+  ),
 ];
 
 /** @param {{ reader: Reader }} props */
@@ -143,11 +158,12 @@ function Rows({ reader }) {
           : isDirect(channel)
           ? t("Messages with {names}", { names: labelOf(channel) })
           : t("Messages in {conversation}", { conversation: labelOf(channel) }),
+        "data-testid": alertOf(reader) && "alert-timeline",
         "aria-busy": !isPlaced,
         onKeyDown: (/** @type {KeyboardEvent} */ event) => keys()?.onListKey(event, reader),
       },
       first && threadStart(reader, first),
-      rows(reader, messages, ephemerals, reachesEnd || !isPlaced ? entries : [], first),
+      rows(reader, messages, ephemerals, reachesEnd || !isPlaced ? entries : [], first, { reachesStart, reachesEnd }),
     ),
   );
 }

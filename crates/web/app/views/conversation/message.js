@@ -16,6 +16,7 @@ import { channelPath } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { isGrowing } from "../../store/streams.js";
 import { agentViews } from "../agents/entrance.js";
+import { alertViews } from "../alerts/entrance.js";
 import { callViews } from "../call/entrance.js";
 import { Cards, Embeds, gistOf, hasCards, shownText } from "../cards/content.js";
 import { focusComposer } from "../composer/composer.js";
@@ -90,6 +91,7 @@ function labelOf(message) {
     authorOf(message),
     viaOf(message) && t("via Assistant {name}", { name: viaOf(message) }),
     showClock(message.posted_at),
+    message.alert && alertViews()?.state(message.alert),
     message.deleted_at
       ? t("deleted|message")
       : isGrowing(message)
@@ -107,11 +109,13 @@ function notesOf({ edited_at: editedAt, copies, storedAt = 0 }, isLast) {
   return (edited || copies) ? [edited, copies ? h(Receipt, { copies, storedAt, isLast }) : null] : null;
 }
 
-/** @param {Message} message @param {Child} editor @param {boolean} isLastOwn */
-function content(message, editor, isLastOwn) {
+/** @param {Message} message @param {Child} editor @param {boolean} isLastOwn @param {boolean} isInThread */
+function content(message, editor, isLastOwn, isInThread) {
   if (message.deleted_at) return h("p", { class: "gone" }, icon("delete", "s"), t("This message was deleted"));
   const views = message.call && !editor && callViews();
   if (views && message.call) return h(views.Card, { message, call: message.call });
+  const alerts = message.alert && alertViews();
+  if (alerts && message.alert) return h(alerts.Card, { alert: message.alert, isHead: isInThread });
   const text = shownText(message);
   const after = notesOf(message, isLastOwn);
   const agent = message.stream && message.stream.state !== "finished" && agentViews();
@@ -161,6 +165,7 @@ function unsavedNote({ id }, reader) {
 function body(message, { reader, isContinued, isLastOwn, isEdited }) {
   const isInThread = Boolean(reader.place.thread);
   const saved = isSaved(message.id) && !message.deleted_at && savedMark(message.id);
+  const paged = message.alert && alertViews()?.paged(message.alert);
   const onClose = () => {
     reader.editing.value = null;
     focusComposer(reader.place);
@@ -168,10 +173,10 @@ function body(message, { reader, isContinued, isLastOwn, isEdited }) {
   return h(
     "div",
     { class: "body" },
-    !isContinued && h(MessageHead, { message }, h(Clock, { at: message.posted_at }), saved),
+    !isContinued && h(MessageHead, { message }, h(Clock, { at: message.posted_at }), paged, saved),
     isContinued && saved,
     message.thread && !isInThread && h(Origin, { message }),
-    content(message, isEdited && h(Editor, { message, onClose }), isLastOwn),
+    content(message, isEdited && h(Editor, { message, onClose }), isLastOwn, isInThread),
     !isEdited && !message.deleted_at && hasUnsavedEdit(message.id) && unsavedNote(message, reader),
     h(Under, { message, isInThread }),
     !isInThread && statusesIn(message.id).length > 0 && agentViews()?.statusLines(message.id),

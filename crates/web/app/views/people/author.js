@@ -9,9 +9,10 @@ import { t } from "../../lib/language.js";
 import { nameOf, person } from "../../store/people.js";
 import { Avatar, guestMark } from "../ui/avatar.js";
 import { showProfile } from "./entrance.js";
+/** @import { Alert } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
 
-/** @typedef {{ user: string, posted_at: string, extras?: any, via?: string | null, stream?: unknown }} Authored */
+/** @typedef {{ user: string, posted_at: string, extras?: any, via?: string | null, stream?: unknown, alert?: Alert | null }} Authored */
 
 const ALIAS_MAX = 80;
 /** The account that webhooks share. Only admins create them, so its name adds nothing. */
@@ -20,7 +21,8 @@ export const WEBHOOKS = "webhook";
 export const statuses = lazy(() => import("./status.js"));
 
 /** The name under which a program posts, if it differs from its account's. @param {Authored} message @returns {string} */
-export function aliasOf({ extras, user }) {
+export function aliasOf({ extras, user, alert }) {
+  if (alert?.source) return alert.source;
   const alias = typeof extras?.username === "string" ? extras.username.trim().slice(0, ALIAS_MAX) : "";
   return alias && alias !== user && alias !== nameOf(user) ? alias : "";
 }
@@ -49,7 +51,7 @@ export function MessageAvatar({ message }) {
   return h(
     Avatar,
     { handle: message.user, app: isApp(message) },
-    emoji || Boolean(message.stream) && icon("assistant"),
+    emoji || Boolean(message.stream) && icon("assistant") || message.alert?.origin === "heartbeat" && icon("heart"),
   );
 }
 
@@ -80,7 +82,7 @@ export function MessageHead({ message, children }) {
     viaMark(message),
     status && h(status.StatusMark, { handle: user }),
     guestMark(user),
-    alias && user !== WEBHOOKS && account,
+    alias && user !== WEBHOOKS && !message.alert && account,
     children ?? h(Clock, { at: message.posted_at }),
   );
 }

@@ -6,13 +6,14 @@ import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { summary } from "../../store/inbox.js";
 import { openChannel, route } from "../../store/router.js";
-import { me, session } from "../../store/session.js";
+import { hasOnCall, me, session } from "../../store/session.js";
+import { onCallViews } from "../alerts/entrance.js";
 import { CallPart } from "../call/entrance.js";
 import { allNew, isSidebarOpen, newText, openSidebar } from "../ui/back.js";
 import { Announcer } from "./announcer.js";
 import { ConnectionBar } from "./connection.js";
 import { Home, Visit } from "./home.js";
-import { Consent, Invitation, JoinTeam, screenOf, SignIn, Unsubscribe } from "./routes.js";
+import { Consent, Invitation, JoinTeam, RingLink, screenOf, SignIn, Unsubscribe } from "./routes.js";
 import { otherScreens } from "./rows.js";
 import { Sidebar } from "./sidebar.js";
 import { UnsentBar } from "./unsent.js";
@@ -41,6 +42,7 @@ function Dock() {
       icon(sign),
       label,
       screen === "inbox" && count,
+      screen === "alerts" && onCallViews()?.count(),
     );
   return h(
     "nav",
@@ -55,6 +57,7 @@ function Dock() {
     summary.value
       ? [
         link("inbox", "inbox", t("Inbox")),
+        hasOnCall() && link("alerts", "siren", t("Alerts")),
         link("threads", "thread", t("Threads")),
         link("later", "later", t("Later")),
       ]
@@ -85,11 +88,20 @@ function Frame() {
     { class: isOpen ? "app home" : "app" },
     h("a", { class: "skip button", href: "#content", onClick: skip }, t("Skip to content")),
     h(Sidebar),
-    // deno-lint-ignore texts/untranslated
-    h("div", { class: "workspace" }, h(ConnectionBar), h(UnsentBar), h(CallPart, { part: "Dock" }), h(Panes)),
+    h(
+      "div",
+      { class: "workspace" },
+      h(ConnectionBar),
+      h(UnsentBar),
+      onCallViews()?.dock(),
+      // deno-lint-ignore texts/untranslated
+      h(CallPart, { part: "Dock" }),
+      h(Panes),
+    ),
     h(Dock),
     // deno-lint-ignore texts/untranslated
     h(CallPart, { part: "Notices" }),
+    onCallViews()?.ringer(),
     h(Announcer),
   );
 }
@@ -100,6 +112,7 @@ export function App() {
   if (screen === "invite" && (hash || !me())) return h(Invitation, { route: route.value });
   if (screen === "join" && !me()) return h(JoinTeam, { route: route.value });
   if (screen === "unsubscribe") return h(Unsubscribe, { route: route.value });
+  if (screen === "ring") return h(RingLink, { key: hash, route: route.value });
   if (screen === "oauth" && me()) return h(Consent, { route: route.value });
   return me() ? h(Frame) : h(SignIn, { route: route.value });
 }

@@ -8,7 +8,7 @@ import { countIn } from "../../store/inbox.js";
 import { isJoined, joined, openConversation, setClosed } from "../../store/joined.js";
 import { absenceOf, searchPeople } from "../../store/people.js";
 import { channelPath, go, openChannel } from "../../store/router.js";
-import { isAdmin, isGuest, isShared } from "../../store/session.js";
+import { hasOnCall, isAdmin, isGuest, isShared } from "../../store/session.js";
 import { sidebarKeys } from "../../store/sidebar.js";
 import { hasUnread } from "../../store/unread.js";
 import { signOf } from "../channels/sign.js";
@@ -25,6 +25,7 @@ const PLACES_MAX = 12;
 /** @type {[string, string, IconName][]} */
 const SCREENS = [
   [t("Inbox"), "/inbox", "inbox"],
+  [t("Alerts"), "/alerts", "siren"],
   [t("Threads"), "/threads", "thread"],
   [t("Later"), "/later", "later"],
   [t("Drafts"), "/later/drafts", "edit"],
@@ -72,6 +73,7 @@ const someone = ({ handle, display_name, ...user }) => ({
 /** @returns {Place[]} */
 const screens = () =>
   SCREENS.filter(([, path]) => path === "/admin" ? isAdmin() : !isGuest() || !["/channels", "/cluster"].includes(path))
+    .filter(([, path]) => path !== "/alerts" || hasOnCall())
     .map(([title, path, sign]) => ({ id: path, sign: icon(sign), title, names: [title], open: () => go(path) }));
 
 /** Other channels and people. A part that the server refuses is left out. @param {string} typed @param {AbortSignal} signal */

@@ -3,7 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { loadSheet } from "../../lib/lazy.js";
 import { signal } from "../../lib/signal.js";
-import { isGuest } from "../../store/session.js";
+import { hasOnCall, isAdmin, isGuest } from "../../store/session.js";
 import { Conversation } from "../conversation/conversation.js";
 import { Missing, Unloaded } from "../ui/missing.js";
 /** @import { Component } from "../../lib/dom.js" */
@@ -35,6 +35,7 @@ export const SignIn = onDemand(() => import("../account/sign-in.js").then(({ Sig
 export const Invitation = onDemand(() => import("../account/invitation.js").then(({ Invitation }) => Invitation));
 export const JoinTeam = onDemand(() => import("../account/join.js").then(({ JoinTeam }) => JoinTeam));
 export const Unsubscribe = onDemand(() => import("../account/unsubscribe.js").then(({ Unsubscribe }) => Unsubscribe));
+export const RingLink = onDemand(() => import("../on-call/ring-link.js").then(({ RingLink }) => RingLink));
 export const Consent = withSheets(
   ["assistants"],
   () => import("../assistants/consent.js").then(({ Consent }) => Consent),
@@ -57,6 +58,7 @@ const SCREENS = {
   threads: withSheets(["inbox"], () => import("../inbox/threads.js").then(({ Threads }) => Threads)),
   unread: withSheets(["inbox"], () => import("../inbox/unread.js").then(({ Unread }) => Unread)),
   later: withSheets(["inbox", "later"], () => import("../later/later.js").then(({ Later }) => Later)),
+  alerts: withSheets(["alerts", "on-call"], () => import("../on-call/screen.js").then(({ Alerts }) => Alerts)),
   channels: onDemand(() => import("../channels/browse.js").then(({ Browse }) => Browse)),
   emoji: onDemand(() => import("../../emoji/screen.js").then(({ EmojiScreen }) => EmojiScreen)),
   files: onDemand(() => import("../search/files.js").then(({ FilesScreen }) => FilesScreen)),
@@ -67,7 +69,8 @@ const SCREENS = {
 };
 
 /** @param {string} name */
-const isHiddenScreen = (name) => isGuest() && ["channels", "cluster"].includes(name);
+const isHiddenScreen = (name) =>
+  name === "alerts" ? !hasOnCall() && !isAdmin() : isGuest() && ["channels", "cluster"].includes(name);
 
 /** @param {string} name */
 export const screenOf = (name) => (Object.hasOwn(SCREENS, name) && !isHiddenScreen(name) ? SCREENS[name] : Missing);

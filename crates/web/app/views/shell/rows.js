@@ -94,8 +94,8 @@ export const Row = memo((/** @type {{ name: string, isOpen: boolean }} */ { name
   return h("div", { class: "nav-row", "data-row": key }, link, h("button", button, icon("more")));
 });
 
-/** @param {{ screen: string, sign: import("../../lib/icons.js").IconName, label: string, count?: number, isUnread?: boolean, total?: number }} props */
-export const ScreenRow = ({ screen, sign, label, count = 0, isUnread = count > 0, total = 0 }) =>
+/** @param {{ screen: string, sign: import("../../lib/icons.js").IconName, label: string, count?: number, isUnread?: boolean, total?: number, children?: import("../../lib/dom.js").Child }} props */
+export const ScreenRow = ({ screen, sign, label, count = 0, isUnread = count > 0, total = 0, children }) =>
   h(
     "a",
     {
@@ -107,6 +107,7 @@ export const ScreenRow = ({ screen, sign, label, count = 0, isUnread = count > 0
     icon(sign),
     h("span", { class: "cut" }, label),
     badge(count),
+    children,
     total > 0 && h("span", { class: "meta total" }, showCapped(total)),
   );
 

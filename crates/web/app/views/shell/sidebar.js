@@ -9,8 +9,9 @@ import { newItems, summary } from "../../store/inbox.js";
 import { later } from "../../store/later.js";
 import { nameOf, person } from "../../store/people.js";
 import { isPaused } from "../../store/quiet.js";
-import { isShared, me, session, teamName } from "../../store/session.js";
+import { hasOnCall, isShared, me, session, teamName } from "../../store/session.js";
 import { sections } from "../../store/sidebar.js";
+import { onCallViews } from "../alerts/entrance.js";
 import { CallPart } from "../call/entrance.js";
 import { onLongPress } from "../conversation/press.js";
 import { newMessage } from "../people/entrance.js";
@@ -53,6 +54,7 @@ const FixedRows = () =>
   summary.value
     ? [
       h(ScreenRow, { screen: "inbox", sign: "inbox", label: t("Inbox"), count: allNew.value }),
+      hasOnCall() && h(ScreenRow, { screen: "alerts", sign: "siren", label: t("Alerts") }, onCallViews()?.count()),
       h(ScreenRow, {
         screen: "threads",
         sign: "thread",
@@ -63,9 +65,13 @@ const FixedRows = () =>
     ]
     : otherScreens().map((props) => h(ScreenRow, props));
 
+const isTroubled = () => /warn|bad/.test(clusterState()?.level ?? "");
+
 function Me() {
   const name = nameOf(me());
   const state = clusterState();
+  // Trouble in the cluster matters more than the shift.
+  const duty = !isTroubled() && onCallViews()?.duty();
   const handle = h("bdi", { "data-testid": "me", class: name === me() ? null : "unseen" }, me());
   return h(
     "button",
@@ -78,7 +84,7 @@ function Me() {
       h(
         "span",
         { class: "meta cut" },
-        state ? [state.dot, state.words] : statusText(person(me()).status ?? t("Set a status")),
+        duty || (state ? [state.dot, state.words] : statusText(person(me()).status ?? t("Set a status"))),
       ),
     ),
     isPaused(session.value)
@@ -113,7 +119,7 @@ const Team = () =>
       },
       h(Avatar, { handle: me() }),
       // A dot on a picture would be read as presence.
-      /warn|bad/.test(clusterState()?.level ?? "") && icon("warning", "s"),
+      isTroubled() && icon("warning", "s"),
     ),
   );
 
@@ -154,6 +160,7 @@ export const Sidebar = memo(() => {
     ),
     // deno-lint-ignore texts/untranslated
     h(CallPart, { part: "Dock" }),
+    onCallViews()?.dock(),
     h(Me),
   );
 });

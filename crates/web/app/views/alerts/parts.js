@@ -1,0 +1,77 @@
+// The small parts that cards, rows and rings share: the sign of a state, and the buttons that act.
+
+import { h } from "../../lib/dom.js";
+import { useEffect, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
+import { actOn } from "../../store/alerts.js";
+import { nameOf } from "../../store/people.js";
+import { me } from "../../store/session.js";
+import { attempt, toast } from "../ui/toast.js";
+import { stateName } from "./words.js";
+/** @import { Alert } from "../../api/types.js" */
+/** @import { Child } from "../../lib/dom.js" */
+/** @import { Act } from "../../store/alerts.js" */
+
+const GUARD_MS = 1_000;
+
+/** @param {Child[]} text */
+export const b = (text) => h("b", null, text);
+
+/** @param {Alert} alert */
+export const stateSign = ({ state }) => icon(state === "firing" ? "warning" : state === "resolved" ? "ok" : "taken");
+
+/** @param {Alert} alert */
+export const stateMark = (alert) => h("span", { class: "alert-state" }, stateSign(alert), stateName(alert));
+
+/** Acts, and tells the user if somebody else was faster. @param {Alert} alert @param {Act} what */
+export async function act(alert, what) {
+  const { state, acknowledged } = await actOn(alert, what);
+  const owner = acknowledged?.user;
+  if (state === "resolved") {
+    if (what !== "resolve") toast(t("This alert is resolved already."));
+  } else if (owner && owner !== me()) toast(t("{name} has acknowledged this alert.", { name: nameOf(owner) }));
+}
+
+/**
+ * It ignores the second click of a double click, which could meet another alert.
+ * @param {{ class: string, run: () => Promise<unknown>, isGuarded?: boolean, about?: string, children?: Child }} props
+ */
+export function ActButton({ class: classes, run, isGuarded, about, children }) {
+  const [isBusy, setBusy] = useState(false);
+  const onClick = async (/** @type {MouseEvent} */ { detail, currentTarget }) => {
+    if (isBusy || isGuarded || detail > 1) return;
+    const around = /** @type {HTMLElement} */ (currentTarget).parentElement?.closest("[tabindex]");
+
+    setBusy(true);
+    await attempt(run());
+    setBusy(false);
+
+    // The button may have gone with its state.
+    const isLost = !detail && around && document.activeElement === document.body;
+    if (isLost) /** @type {HTMLElement} */ (around).focus({ preventScroll: true });
+  };
+  const aria = { "aria-busy": isBusy, "aria-disabled": isGuarded, "aria-describedby": about };
+  return h("button", { type: "button", class: classes, ...aria, onClick }, children);
+}
+
+/**
+ * "Acknowledge", and then "Resolve" in its place. That one ignores clicks at first, also if another person has acknowledged.
+ * @param {{ alert: Alert, about?: string }} props `about` is the id of the alert's title
+ */
+export function MainButton({ alert, about }) {
+  const isFiring = alert.state === "firing";
+  const [wasFiring, setWasFiring] = useState(isFiring);
+  useEffect(() => {
+    if (isFiring) return setWasFiring(true);
+    const timer = setTimeout(() => setWasFiring(false), GUARD_MS);
+    return () => clearTimeout(timer);
+  }, [isFiring]);
+
+  const run = () => act(alert, isFiring ? "acknowledge" : "resolve");
+  return h(
+    ActButton,
+    { class: isFiring ? "button s primary" : "button s", run, about, isGuarded: wasFiring && !isFiring },
+    isFiring ? t("Acknowledge") : t("Resolve"),
+  );
+}

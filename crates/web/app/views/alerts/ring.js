@@ -1,0 +1,139 @@
+// The ring in the open page: at the foot of the sidebar, and over the whole screen of a phone.
+
+import { isPhone } from "../../lib/device.js";
+import { h } from "../../lib/dom.js";
+import { useEffect } from "../../lib/hooks.js";
+import { icon, logo } from "../../lib/icons.js";
+import { plural, t } from "../../lib/language.js";
+import { answerTest, followAlerts, ownRings } from "../../store/alerts.js";
+import { labelOf } from "../../store/channels.js";
+import { ringsAloud } from "../../store/on-call.js";
+import { channelPath } from "../../store/router.js";
+import { me, teamName } from "../../store/session.js";
+import { firstName } from "../call/words.js";
+import { openLayer } from "../ui/layer.js";
+import { alertPath, inSight } from "./card.js";
+import { act, ActButton } from "./parts.js";
+import { isSilent, shownRing, toggleSilence } from "./ringing.js";
+import { playRing } from "./sound.js";
+import { ageOf, factsOf, nextPerson, nextWords, now } from "./words.js";
+/** @import { Alert, AlertRing } from "../../api/types.js" */
+
+const REPEAT_MS = 3_000;
+
+/** @param {AlertRing} ring */
+const titleOf = ({ alert }) => alert?.title ?? t("This is a test. Nothing is wrong.");
+
+/** @param {AlertRing} ring */
+const kindOf = ({ alert }) => alert ? t("Ringing you") : t("Test alert");
+
+/** @param {AlertRing} ring */
+const marksOf = ({ id, alert }) => ({
+  "data-testid": "alert-ring",
+  "data-id": id,
+  "data-state": alert?.state ?? "test",
+});
+
+/** @param {AlertRing} ring */
+const answer = ({ id, alert }) => alert ? act(alert, "acknowledge") : answerTest(id);
+
+function silencer() {
+  const label = t("Silence this device");
+  const props = { type: "button", class: "tool end", title: label, "aria-label": label, "aria-pressed": isSilent() };
+  return ringsAloud.value && h("button", { ...props, onClick: toggleSilence }, icon("mute"));
+}
+
+function others() {
+  const count = ownRings.value.count - 1;
+  return count > 0 &&
+    h("a", { class: "link", href: "/alerts" }, plural(count, "{count} more alert waits", "{count} more alerts wait"));
+}
+
+/** It gives way to the alert's own card. */
+export function RingDock() {
+  const ring = shownRing.value;
+  if (!ring || ownRings.value.rings.every(({ id }) => inSight.values().includes(id))) return null;
+
+  const { alert } = ring;
+  return h(
+    "section",
+    { class: "alert-dock", "aria-label": kindOf(ring), ...marksOf(ring) },
+    h("div", { class: "row" }, h("span", { class: "alert-state" }, icon("ring"), kindOf(ring)), silencer()),
+    h(alert ? "a" : "p", { class: "alert-title", dir: "auto", href: alert && alertPath(alert) }, titleOf(ring)),
+    others(),
+    h(
+      "div",
+      { key: "buttons", class: "alert-buttons" },
+      alert && h(ActButton, { class: "button s", run: () => act(alert, "escalate") }, t("Escalate")),
+      h(ActButton, { class: "button s primary", run: () => answer(ring) }, t("Acknowledge")),
+    ),
+  );
+}
+
+/** @param {Alert} alert */
+function otherChoices(alert) {
+  const next = nextPerson(alert, now());
+  return [
+    h(
+      ActButton,
+      { class: "button l", run: () => act(alert, "escalate") },
+      icon("escalate"),
+      next && next !== me() ? t("Escalate to {name} now", { name: firstName(next) }) : t("Escalate"),
+    ),
+    h(
+      "a",
+      { class: "button l alert-plain", href: channelPath(alert.channel, alert.id) },
+      t("Open in {channel}", { channel: labelOf(alert.channel) }),
+    ),
+  ];
+}
+
+function wholeScreen() {
+  const ring = shownRing.value;
+  if (!ring) return null;
+
+  const { alert } = ring;
+  return h(
+    "div",
+    { class: "alert-call", ...marksOf(ring) },
+    h("div", { class: "row" }, logo(), h("b", { class: "cut" }, teamName()), silencer()),
+    h(
+      "div",
+      { class: "alert-cause" },
+      h("span", { class: "alert-bell" }, icon("ring")),
+      h("span", { class: "alert-state" }, alert ? t("Firing for {time}", { time: ageOf(alert) }) : kindOf(ring)),
+      // The focus is on no button, because the user may be typing.
+      h("h2", { dir: "auto", tabindex: -1, autofocus: true }, titleOf(ring)),
+      alert && [h("p", { dir: "auto" }, alert.text), h("p", { class: "meta" }, factsOf(alert))],
+      others(),
+    ),
+    h(
+      "div",
+      { class: "alert-choices" },
+      alert && h("p", null, nextWords(alert)),
+      h(ActButton, { class: "button l primary", run: () => answer(ring) }, icon("check"), t("Acknowledge")),
+      alert && otherChoices(alert),
+    ),
+  );
+}
+
+/** Follows the rings, sounds them, and tells screen readers. A phone's screen opens once, so a storm leaves the page usable. */
+export function Ringer() {
+  const ring = shownRing.value;
+  const isAloud = ringsAloud.value && !isSilent();
+  useEffect(followAlerts, []);
+
+  useEffect(() => {
+    if (!isAloud) return;
+    playRing();
+    const timer = setInterval(playRing, REPEAT_MS);
+    return () => clearInterval(timer);
+  }, [isAloud]);
+
+  useEffect(() => {
+    if (!ring || !isPhone()) return;
+    return openLayer({ label: kindOf(ring), class: "alert-layer" }, wholeScreen).close;
+  }, [Boolean(ring), Boolean(ring?.alert)]);
+
+  return h("div", { class: "unseen", "aria-live": "assertive" }, ring && `${kindOf(ring)}: ${titleOf(ring)}`);
+}

@@ -1,0 +1,79 @@
+// The first tab of Alerts: the open alerts and the last resolved ones, beside the people on call.
+
+import { withQuery } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { rich, showNumber, t } from "../../lib/language.js";
+import { showSince } from "../../lib/time.js";
+import { alertPath } from "../alerts/card.js";
+import { b, MainButton, stateSign } from "../alerts/parts.js";
+import { ageOf, factsOf, nextWords, ringingWords, stateName } from "../alerts/words.js";
+import { More } from "../ui/pages.js";
+import { ownerOf, pastTable, rowProps, useAlerts } from "./history.js";
+import { OnCallNow, OwnShifts } from "./on-duty.js";
+/** @import { Alert } from "../../api/types.js" */
+
+const RECENT_MAX = 12;
+
+/** @param {Alert} alert */
+function openRow(alert) {
+  const { acknowledged } = alert;
+  const id = `alert-${alert.id}`;
+  const state = acknowledged ? b([stateName(alert)]) : rich("<b>Firing</b> for {time}", { b, time: ageOf(alert) });
+  return h(
+    "li",
+    rowProps(alert),
+    h("span", { class: "alert-state" }, stateSign(alert)),
+    h(
+      "div",
+      null,
+      h("a", { id, class: "alert-title covers", href: alertPath(alert) }, h("bdi", null, alert.title)),
+      h("p", { class: "meta" }, state, " · ", factsOf(alert)),
+    ),
+    h(
+      "div",
+      { class: "alert-who" },
+      h("p", { class: "alert-said" }, acknowledged ? ownerOf(alert) : [icon("ring"), ringingWords(alert)]),
+      h(
+        "p",
+        { class: "meta" },
+        acknowledged ? t("Since {time}", { time: showSince(acknowledged.at) }) : nextWords(alert),
+      ),
+    ),
+    h(MainButton, { alert, about: id }),
+  );
+}
+
+/** @param {{ team: string }} props */
+function Open({ team }) {
+  const list = useAlerts("open", team);
+  return h(
+    "section",
+    { class: "alert-open", tabindex: -1 },
+    h("h2", null, t("Open|alerts"), " ", list.total ? h("span", { class: "meta" }, showNumber(list.total)) : null),
+    list.isEmpty && h("p", { class: "box alert-said alert-calm" }, icon("ok"), t("No alert is open.")),
+    list.items.length > 0 && h("ul", { class: "box" }, list.items.map(openRow)),
+    h(More, { list }),
+  );
+}
+
+/** @param {{ team: string }} props */
+function Recent({ team }) {
+  const { items } = useAlerts("resolved", team, RECENT_MAX);
+  const all = h("a", { class: "link end", href: withQuery("/alerts/history", { team }) }, t("Show history"));
+  return items.length > 0 && h(
+    "section",
+    { class: "alert-recent" },
+    h("div", { class: "row" }, h("h2", null, t("Resolved")), all),
+    pastTable(items),
+  );
+}
+
+/** @param {{ team: string }} props the key of a team, or "" for all */
+export const Now = ({ team }) =>
+  h(
+    "div",
+    { class: "alert-overview" },
+    h("div", null, h(Open, { team }), h(Recent, { team })),
+    h("div", null, h(OwnShifts), h(OnCallNow, { team })),
+  );
