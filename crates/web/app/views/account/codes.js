@@ -5,30 +5,15 @@ import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { openDialog } from "../ui/dialog.js";
 import { Field, Form, Secret } from "../ui/form.js";
+import { qrCode } from "../ui/qr.js";
 /** @import { Answer } from "../../api/client.js" */
 /** @import { ProposedFactor } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
 
 /** Sends the request with these further fields. @typedef {(fields: object) => Promise<Answer>} Repeat */
 
-/** Scanners need this many light modules around the code. */
-const MARGIN = 4;
 const CANCELLED = { code: "cancelled", detail: t("Nothing was done, because this needs a one-time code.") };
 const CODE = { name: "one_time_code", autocomplete: "one-time-code", required: true, spellcheck: false, maxlength: 40 };
-
-/** Black on white in both themes, because not every scanner reads an inverted code. @param {string[]} rows */
-function qrCode(rows) {
-  const size = rows.length + 2 * MARGIN;
-  const dark = rows.flatMap((row, y) =>
-    [...row].map((bit, x) => bit === "1" ? `M${x + MARGIN} ${y + MARGIN}h1v1h-1z` : "")
-  );
-  return h(
-    "svg",
-    { class: "qr", viewBox: `0 0 ${size} ${size}`, role: "img", "aria-label": t("QR code for your authenticator app") },
-    h("rect", { width: size, height: size, fill: "#fff" }),
-    h("path", { d: dark.join(""), fill: "#000" }),
-  );
-}
 
 /** Stays open after a wrong entry. @param {string} title @param {Repeat} repeat @param {Child[]} fields */
 async function askUntilRight(title, repeat, fields) {
@@ -83,7 +68,7 @@ export async function setUpFactor({ handle, secret }, repeat, { reason = "", mor
       reason && " ",
       t("Scan this with an authenticator app, or type the key into the app."),
     ),
-    h("div", { class: "factor" }, qrCode(qr), key),
+    h("div", { class: "factor" }, qrCode(qr, t("QR code for your authenticator app")), key),
     h(Field, { ...CODE, label: t("Code from the app"), inputmode: "numeric" }),
     more,
   ]);

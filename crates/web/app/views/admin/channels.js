@@ -11,12 +11,13 @@ import { channelPath } from "../../store/router.js";
 import { changeChannel, setArchived } from "../channels/actions.js";
 import { openCreateChannel } from "../channels/create.js";
 import { openDetails } from "../channels/details.js";
+import { channelLine } from "../channels/matches.js";
 import { Filter } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
 import { More, usePages } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
 import { attempt, toast } from "../ui/toast.js";
-import { actionsCell, actionsColumn, AdminTable, channelLine, column, wideColumn } from "./parts.js";
+import { actionsCell, actionsColumn, AdminTable, column, wideColumn } from "./parts.js";
 /** @import { FoundChannel } from "../../api/types.js" */
 
 const PAGE_ROWS = 50;

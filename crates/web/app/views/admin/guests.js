@@ -9,11 +9,12 @@ import { lastMoment } from "../../lib/time.js";
 import { nameOf } from "../../store/people.js";
 import { session } from "../../store/session.js";
 import { askAsAdmin } from "../account/password.js";
+import { matchWithPrivate } from "../channels/matches.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
 import { isDone, toast } from "../ui/toast.js";
 import { ACCESS_DAYS, endOf } from "./access-end.js";
-import { ChannelPicker, matchWithPrivate } from "./channel-picker.js";
+import { ChannelPicker } from "./channel-picker.js";
 import { distinct, endSecrets, secretsField } from "./known-secrets.js";
 import { showLink, userPath } from "./parts.js";
 /** @import { FoundUser, KnownSecret, Removal } from "../../api/types.js" */

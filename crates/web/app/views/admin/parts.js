@@ -2,16 +2,13 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { plural, t } from "../../lib/language.js";
-import { iconOf, searchChannels, titleOf } from "../../store/channels.js";
+import { t } from "../../lib/language.js";
 import { nameOf } from "../../store/people.js";
 import { openDialog } from "../ui/dialog.js";
 import { Check, Secret } from "../ui/form.js";
 /** @import { FoundUser, Invitation } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
-
-const MATCHES_MAX = 20;
 
 /** @param {string} label @param {string} [classes] */
 export const column = (label, classes) => h("th", { scope: "col", class: classes }, label);
@@ -64,10 +61,6 @@ export const Lead = ({ icon: name, title, text, children }) =>
     children,
   );
 
-/** @param {string} key */
-export const channelLine = (key) =>
-  h("span", { class: "row" }, icon(iconOf(key), "s"), h("b", { class: "cut" }, h("bdi", null, titleOf(key))));
-
 /**
  * Radio buttons under a legend. Each choice has a value, a label and a hint.
  * @param {{ legend: string, name: string, choices: string[][], chosen: string, onChange: (value: string) => void }} props
@@ -76,18 +69,6 @@ export function RadioGroup({ legend, name, choices, chosen, onChange }) {
   const option = (/** @type {string[]} */ [value, label, hint]) =>
     h(Check, { type: "radio", name, value, label, hint, checked: chosen === value, onChange: () => onChange(value) });
   return h("fieldset", { class: "fields" }, h("legend", { class: "label" }, legend), choices.map(option));
-}
-
-/** Public channels, for a combobox. @param {string} typed @param {AbortSignal} signal */
-export async function matchChannels(typed, signal) {
-  const { channels } = await searchChannels({ q: typed, limit: MATCHES_MAX }, signal);
-  return channels.map(({ name, member_count = 0 }) => ({
-    value: name,
-    content: [
-      channelLine(name),
-      h("span", { class: "meta end" }, plural(member_count, "{count} member", "{count} members")),
-    ],
-  }));
 }
 
 /** @param {() => void} close */

@@ -9,14 +9,14 @@ import { showDay } from "../../lib/time.js";
 import { isPrivate, labelOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
 import { askAsAdmin } from "../account/password.js";
+import { channelLine, matchWithPrivate } from "../channels/matches.js";
 import { Combobox } from "../ui/combobox.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Form } from "../ui/form.js";
 import { More, usePages } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
 import { attempt, toast } from "../ui/toast.js";
-import { matchWithPrivate } from "./channel-picker.js";
-import { actionsColumn, AdminTable, channelLine, column, Lead, showSecret, wideColumn } from "./parts.js";
+import { actionsColumn, AdminTable, column, Lead, showSecret, wideColumn } from "./parts.js";
 /** @import { Webhook, WebhookList } from "../../api/types.js" */
 
 /** @param {{ close: () => void, onCreated: () => void }} props */
