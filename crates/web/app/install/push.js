@@ -12,6 +12,11 @@ const TIMEOUT_MS = 20_000;
 
 /** This browser's entry in the user's devices. */
 export const device = kept("device", /** @type {{ id: string, user: string, key: string } | null} */ (null));
+/** This browser's entry in the devices that alerts ring, and the address at its push service. */
+export const ringDevice = kept(
+  "ring-device",
+  /** @type {{ id: string, device: string, endpoint: string } | null} */ (null),
+);
 /** Why this browser gets no pushes. */
 export const pushError = signal("");
 
@@ -56,6 +61,30 @@ async function add() {
   );
   const { id } = await request("POST", "/v1/me/devices", { ...subscription.toJSON(), name: deviceName() });
   device.value = { id, user: me(), key };
+  return { device: id, endpoint: subscription.endpoint };
+}
+
+/** @param {{ device: string, endpoint: string }} subscribed */
+async function addRingDevice(subscribed) {
+  const old = ringDevice.value?.id;
+  const { id } = await request("POST", "/v1/me/ring-devices", {
+    kind: "push",
+    device: subscribed.device,
+    name: deviceName(),
+  });
+  ringDevice.value = { id, ...subscribed };
+  if (old && old !== id) await request("DELETE", `/v1/me/ring-devices/${old}`);
+}
+
+/** A new subscription ends the address that alerts ring, so they must follow. A device that was removed stays removed. */
+async function renew() {
+  const subscribed = await add();
+  const rung = ringDevice.value;
+  if (!rung || (rung.endpoint === subscribed.endpoint && rung.device === subscribed.device)) return;
+
+  const { devices } = await get("/v1/me/ring-setup");
+  if (devices.some((/** @type {{ id: string }} */ { id }) => id === rung.id)) await addRingDevice(subscribed);
+  else ringDevice.value = null;
 }
 
 /** Two tabs must not replace each other's subscription. @param {() => Promise<void>} work */
@@ -63,18 +92,27 @@ const alone = (work) => navigator.locks?.request("push", work) ?? work();
 
 /** Idempotent. Each visit calls it, because a new session or a dropped subscription needs a new entry. */
 export const subscribe = () =>
-  alone(add).then(() => pushError.value = "", (error) => pushError.value = reasonOf(error));
+  alone(renew).then(() => pushError.value = "", (error) => pushError.value = reasonOf(error));
+
+/** Lets alerts ring this browser. It needs the permission for notifications. */
+export const subscribeToRings = () => alone(async () => addRingDevice(await add()));
 
 /** Also closes the notifications. It gives up soon without a network, because a sign-out waits for it. */
 export function unsubscribe() {
   const remove = async () => {
     const worker = await navigator.serviceWorker?.getRegistration();
     const id = device.value?.id;
+    const rung = ringDevice.value?.id;
     device.value = null;
+    ringDevice.value = null;
     pushError.value = "";
     for (const shown of await worker?.getNotifications?.() ?? []) shown.close();
     const subscription = await worker?.pushManager?.getSubscription();
-    await Promise.allSettled([id && request("DELETE", `/v1/me/devices/${id}`), subscription?.unsubscribe()]);
+    await Promise.allSettled([
+      id && request("DELETE", `/v1/me/devices/${id}`),
+      rung && request("DELETE", `/v1/me/ring-devices/${rung}`),
+      subscription?.unsubscribe(),
+    ]);
   };
   return Promise.race([alone(remove).catch(() => {}), pause(2_000)]);
 }

@@ -1,6 +1,6 @@
 // The settings of notifications, and the offer to turn them on. The page asks for the permission nowhere else.
 
-import { pushError } from "../../install/push.js";
+import { pushError, ringDevice } from "../../install/push.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
@@ -15,7 +15,9 @@ import { Pause, QuietHours } from "./pause.js";
 import { QuietDays } from "./quiet-days.js";
 
 const WHAT = t("For direct messages, mentions and replies in your threads.");
-const IPHONE = t("On an iPhone or iPad, first add this page to the Home Screen: tap Share, then Add to Home Screen.");
+export const IPHONE = t(
+  "On an iPhone or iPad, first add this page to the Home Screen: tap Share, then Add to Home Screen.",
+);
 
 // deno-lint-ignore texts/untranslated
 const isPossible = () => "Notification" in window && isSecureContext;
@@ -50,7 +52,10 @@ function NotificationChoice() {
     h(Check, {
       name: "notices",
       label: t("Show notifications"),
-      hint: WHAT,
+      hint: [
+        WHAT,
+        ringDevice.value && [" ", t("If you turn this off, alerts no longer ring here while the page is closed.")],
+      ],
       checked: isOn,
       disabled: !isPossible,
       onChange: toggle,

@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { showNumber, t } from "../../lib/language.js";
+import { lazy } from "../../lib/lazy.js";
 import { isAdmin, session } from "../../store/session.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { Apps } from "./apps.js";
@@ -18,6 +19,13 @@ import { loadTotals, totalOf } from "./totals.js";
 import { Webhooks } from "./webhooks.js";
 /** @import { Route } from "../../store/router.js" */
 
+const onCall = lazy(() => import("../on-call/settings.js"), "views/on-call/on-call.css");
+
+function OnCall() {
+  const code = onCall();
+  return code && h(code.OnCallSettings, null);
+}
+
 /** The first tabs list what the team has. A rule separates them from the settings. */
 const LISTS = 3;
 const TABS = [
@@ -26,6 +34,7 @@ const TABS = [
   { name: "channels", label: t("Channels"), View: Channels },
   { name: "apps", label: t("Apps"), View: Apps },
   { name: "webhooks", label: t("Webhooks"), View: Webhooks },
+  { name: "on-call", label: t("On call"), View: OnCall },
   { name: "team", label: t("Team"), View: Team },
   { name: "sign-in", label: t("Sign-in"), View: SignInRules },
   { name: "storage", label: t("Storage"), View: Storage },

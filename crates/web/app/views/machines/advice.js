@@ -23,6 +23,8 @@ const TITLES = {
   dns: t("About the DNS"),
   upgrade: t("About the upgrade"),
   settings: t("About the settings"),
+  on_call: t("About an on-call team"),
+  unanswered: t("About unanswered alerts"),
 };
 
 /** A text between backticks is a command. @param {string} text */

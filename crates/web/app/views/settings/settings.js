@@ -8,7 +8,7 @@ import { rich, t } from "../../lib/language.js";
 import { lazy } from "../../lib/lazy.js";
 import { learnPerson, person } from "../../store/people.js";
 import { enterKey, plainField, theme } from "../../store/preferences.js";
-import { me, session } from "../../store/session.js";
+import { hasOnCall, me, session } from "../../store/session.js";
 import { setPassword } from "../account/new-password.js";
 import { NotificationSettings } from "../account/notifications.js";
 import { setting } from "../account/parts.js";
@@ -175,24 +175,33 @@ function Assistants() {
   return code && h(code.AssistantSettings, null);
 }
 
+const reach = lazy(() => import("../on-call/reach.js"), "views/on-call/on-call.css");
+
+function Rings() {
+  const code = reach();
+  return code && h(code.Reach, null);
+}
+
 const TABS = [
-  ["/settings", t("Account")],
-  ["/settings/notifications", t("Notifications")],
-  ["/settings/assistants", t("Assistants")],
+  { href: "/settings", label: t("Account"), View: Account },
+  { href: "/settings/notifications", label: t("Notifications"), View: NotificationSettings },
+  { href: "/settings/rings", label: t("How you are rung"), View: Rings, isShown: hasOnCall },
+  // Only an account can connect an assistant.
+  { href: "/settings/assistants", label: t("Assistants"), View: Assistants, isShown: () => session.value?.account },
 ];
 
 /** @param {{ route: Route }} props */
 export function Settings({ route: { parts: [tab] } }) {
-  const current = Math.max(0, TABS.findIndex(([href]) => href === `/settings/${tab}`));
-  // Only an account can connect an assistant.
-  const links = TABS.slice(0, session.value?.account ? 3 : 2).map(([href, label], at) =>
-    h("a", { href, "aria-current": at === current ? "page" : null }, label)
+  const shown = TABS.filter(({ isShown }) => !isShown || isShown());
+  const current = shown.find(({ href }) => href === `/settings/${tab}`) ?? TABS[0];
+  const links = shown.map(({ href, label }) =>
+    h("a", { href, "aria-current": href === current.href ? "page" : null }, label)
   );
   const tabs = h("nav", { class: "tabs", "aria-label": t("Settings") }, links);
   const tools = h("button", { type: "button", class: "button", onClick: askToSignOut }, icon("leave"), t("Sign out"));
   return h(
     Screen,
     { name: "settings", title: t("Settings"), tabs, tools },
-    h([Account, NotificationSettings, Assistants][current], null),
+    h(current.View, null),
   );
 }

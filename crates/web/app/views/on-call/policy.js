@@ -1,0 +1,50 @@
+// Changes an escalation policy. Its times begin at 0, rise strictly, and end within a day.
+
+/** @import { EscalationPolicy } from "../../api/types.js" */
+
+const STEPS_MAX = 10;
+const ROUND_S_MAX = 86_400;
+const GAP_S = 300;
+const DELAYS_S = [1, 2, 3, 5, 10, 15, 20, 25, 30, 45, 60, 90, 120, 240, 480, 720, 1_440].map((minutes) => minutes * 60);
+
+/** The times of the steps, and then the end of the round. @param {EscalationPolicy} policy */
+export const timesOf = ({ steps, round_s }) => [...steps.map(({ after_s }) => after_s), round_s];
+
+/**
+ * The later times stay if they can. Otherwise they keep their distances.
+ * @param {EscalationPolicy} policy @param {number} place in `timesOf` @param {number} seconds
+ */
+export function withDelay(policy, place, seconds) {
+  const old = timesOf(policy);
+  const push = seconds >= old[place + 1] ? seconds - old[place] : 0;
+  const times = old.map((time, at) => at < place ? time : at === place ? seconds : time + push);
+  const steps = policy.steps.map((step, at) => ({ ...step, after_s: times[at] }));
+  return { ...policy, steps, round_s: times[steps.length] };
+}
+
+/** @param {EscalationPolicy} policy @param {number} place in `timesOf`, from 1 */
+export function delaysFor(policy, place) {
+  const times = timesOf(policy);
+  const fits = (/** @type {number} */ seconds) =>
+    seconds > times[place - 1] && withDelay(policy, place, seconds).round_s <= ROUND_S_MAX;
+  return [...new Set([...DELAYS_S, times[place]])].filter(fits).sort((a, b) => a - b);
+}
+
+/** @param {EscalationPolicy} policy */
+export const canAddStep = (policy) => policy.steps.length < STEPS_MAX && withStep(policy).round_s <= ROUND_S_MAX;
+
+/** @param {EscalationPolicy} policy @returns {EscalationPolicy} */
+export function withStep(policy) {
+  const after_s = policy.steps[policy.steps.length - 1].after_s + GAP_S;
+  return {
+    ...policy,
+    steps: [...policy.steps, { after_s, target: "everybody" }],
+    round_s: Math.max(policy.round_s, after_s + GAP_S),
+  };
+}
+
+/** @param {EscalationPolicy} policy @param {number} place */
+export const withoutStep = (policy, place) => ({
+  ...policy,
+  steps: policy.steps.toSpliced(place, 1).map((step, at) => at ? step : { ...step, after_s: 0 }),
+});

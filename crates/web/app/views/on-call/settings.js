@@ -1,0 +1,125 @@
+// The admin's tab for on-call: the teams, and the outside services that may ring people.
+
+import { request } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { useEffect, useState } from "../../lib/hooks.js";
+import { t } from "../../lib/language.js";
+import { loadOnCall } from "../../store/on-call.js";
+import { hasOnCall } from "../../store/session.js";
+import { setting } from "../account/parts.js";
+import { Check, Field, Form, Secret } from "../ui/form.js";
+import { attempt, toast } from "../ui/toast.js";
+import { button, mayRemove, said, useAnswer } from "./parts.js";
+import { Teams } from "./teams.js";
+/** @import { RingSettings } from "../../api/types.js" */
+/** @import { Child, Props } from "../../lib/dom.js" */
+
+const SETTINGS_API = "/v1/on-call/settings";
+
+/** @typedef {(change: object) => Promise<void>} Save */
+
+/**
+ * The server never shows the value again.
+ * @param {{ label: string, name: string } & Props} field @param {Child} state if it is set @param {Save} save
+ */
+function secretForm(field, state, save) {
+  /** @param {Record<string, string>} fields @param {HTMLFormElement} form */
+  const send = (fields, form) => save({ [field.name]: fields[field.name].trim() }).then(() => form.reset());
+  const remove = async () => {
+    if (await mayRemove(field.label, t("Nobody is rung in this way any more."))) await save({ [field.name]: "" });
+  };
+  return [
+    state &&
+    h(
+      "div",
+      { class: "row" },
+      said("check", state, "good"),
+      button(t("Remove"), () => attempt(remove()), {
+        class: "button s",
+        "aria-label": t("Remove: {name}", { name: field.label }),
+      }),
+    ),
+    h(
+      Form,
+      { testid: field.name, action: t("Save"), quiet: true, send },
+      h(Field, { ...field, required: true, pattern: ".*\\S.*", spellcheck: false }),
+    ),
+  ];
+}
+
+/** @param {string[]} servers @param {Save} save */
+const serversForm = (servers, save) =>
+  h(
+    Form,
+    {
+      testid: "ntfy_servers",
+      action: t("Save"),
+      quiet: true,
+      send: (fields) => save({ ntfy_servers: fields.ntfy_servers.split(/[\s,]+/).filter(Boolean) }),
+    },
+    h(Field, {
+      label: t("Allowed servers"),
+      name: "ntfy_servers",
+      value: servers.join(", "),
+      hint: t("Addresses such as https://ntfy.sh, with commas between them."),
+    }),
+  );
+
+function Services() {
+  /** @type {ReturnType<typeof useAnswer<RingSettings>>} */
+  const { answer, reload, note } = useAnswer(SETTINGS_API);
+  const [secret, setSecret] = useState("");
+  if (!answer) return note;
+
+  /** @type {Save} */
+  const save = async (change) => {
+    const { webhook_secret } = await request("PATCH", SETTINGS_API, change).finally(reload);
+    if ("webhook_url" in change) setSecret(webhook_secret ?? "");
+    toast(t("Saved|a change"));
+  };
+  const { monthly_test, pushover, webhook, ntfy_servers } = answer;
+  return h(
+    "div",
+    { class: "on-call-services" },
+    setting(
+      t("Monthly test"),
+      t("A test shows who can be rung, before a real alert needs them."),
+      h(Check, {
+        name: "monthly_test",
+        label: t("Ring everybody in an on-call team every 30 days"),
+        hint: t("It rings at the time of day at which you turn this on."),
+        checked: monthly_test,
+        onChange: () => attempt(save({ monthly_test: !monthly_test })),
+      }),
+    ),
+    setting(
+      t("Pushover"),
+      t("For iPhone and Android. This paid app can ring a muted phone."),
+      secretForm(
+        {
+          label: t("API token"),
+          name: "pushover_token",
+          hint: t("Create an application at pushover.net, and enter its token."),
+        },
+        pushover && t("People can add Pushover."),
+        save,
+      ),
+    ),
+    setting(
+      t("ntfy on another server"),
+      t("Android phones need none, because Lockstep serves the app itself."),
+      serversForm(ntfy_servers, save),
+    ),
+    setting(
+      t("SMS and voice"),
+      t("Lockstep posts each ring to your own service, which calls the person."),
+      secret && h(Secret, { label: t("Each request has this bearer token. You cannot see it again."), secret }),
+      secretForm({ label: t("Address of the webhook"), name: "webhook_url", type: "url" }, webhook, save),
+    ),
+  );
+}
+
+export function OnCallSettings() {
+  useEffect(() => void loadOnCall(), []);
+  return [h(Teams, null), hasOnCall() && h(Services, null)];
+}

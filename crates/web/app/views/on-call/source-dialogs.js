@@ -1,0 +1,98 @@
+// Adds and changes a source of alerts, and tells what to enter in the sender.
+
+import { request } from "../../api/client.js";
+import { h } from "../../lib/dom.js";
+import { t } from "../../lib/language.js";
+import { isAdmin } from "../../store/session.js";
+import { lasted } from "../alerts/words.js";
+import { openDialog } from "../ui/dialog.js";
+import { Field, Form, Secret } from "../ui/form.js";
+import { button, selectField } from "./parts.js";
+/** @import { AlertSource } from "../../api/types.js" */
+
+/** @type {Record<string, string>} */
+export const SOURCE_KINDS = {
+  alertmanager: t("Alertmanager"),
+  grafana: t("Grafana"),
+  pagerduty: t("PagerDuty format"),
+  opsgenie: t("Opsgenie format"),
+  problems: t("Lockstep’s own problems"),
+};
+
+/** @type {Record<string, string>} */
+const INSTRUCTIONS = {
+  alertmanager: t("In Alertmanager, add a receiver with webhook_configs. Enter this address as its url."),
+  grafana: t("In Grafana, add a contact point of the type Webhook, with this address."),
+  pagerduty: t("In the sender’s settings for PagerDuty, replace the address and the routing key."),
+  opsgenie: t(
+    "In the sender’s settings for Opsgenie, replace the address and the API key. Grafana needs v2/alerts after the address.",
+  ),
+  heartbeat: t("Let your job request this address after each run. The heartbeat starts with the first request."),
+};
+
+const PERIODS_S = [60, 300, 900, 3_600, 21_600, 43_200, 86_400, 604_800, 2_678_400];
+
+/** A job that ends a little late must wake nobody. @param {number} seconds */
+const withGrace = (seconds) => seconds + Math.max(60, seconds / 10);
+
+/** @param {number} seconds with the grace */
+export const showPeriod = (seconds) => t("Interval: {time}", { time: lasted(withoutGrace(seconds)) });
+
+/** A period from the API has no known grace. @param {number} seconds */
+const withoutGrace = (seconds) => PERIODS_S.find((period) => withGrace(period) === seconds) ?? seconds;
+
+/** @param {number} chosen */
+function periodField(chosen) {
+  const periods = [...new Set([...PERIODS_S.map(withGrace), chosen])].sort((a, b) => a - b);
+  return [
+    selectField(
+      { label: t("Interval"), name: "every_s", chosen: String(chosen) },
+      periods.map((seconds) => [String(seconds), lasted(withoutGrace(seconds))]),
+    ),
+    h("p", { class: "meta" }, t("A request may be late by a tenth of the interval, and at least by a minute.")),
+  ];
+}
+
+/** @param {AlertSource} source */
+export const showInstructions = ({ name, kind, url, key }) =>
+  url && openDialog({ title: name, testid: "source-address" }, (close) => [
+    h(Secret, { label: INSTRUCTIONS[kind], secret: url }),
+    key && h(Secret, { label: t("Key|secret"), secret: key }),
+    h("p", { class: "meta" }, t("Keep it secret. Anybody who has it can ring your team.")),
+    h("div", { class: "buttons" }, button(t("Done"), close, { class: "button primary" })),
+  ]);
+
+/**
+ * Without a source, it adds one.
+ * @param {{ path: string, title: string, isHeartbeat: boolean, source?: AlertSource }} options @param {() => unknown} reload
+ */
+export const openSourceForm = ({ path, title, isHeartbeat, source }, reload) =>
+  openDialog({ title, class: "narrow" }, (close) => {
+    const asksKind = !source && !isHeartbeat;
+    const kinds = Object.entries(SOURCE_KINDS).filter(([kind]) => kind !== "problems" || isAdmin());
+    const send = async (/** @type {Record<string, string>} */ { name, kind = "heartbeat", every_s }) => {
+      // Sending an unchanged period would postpone the heartbeat's deadline.
+      const period = isHeartbeat && Number(every_s) !== source?.every_s ? Number(every_s) : undefined;
+      const body = { name: name.trim() || SOURCE_KINDS[kind], every_s: period };
+      const answer =
+        await (source ? request("PATCH", `${path}/${source.id}`, body) : request("POST", path, { ...body, kind }));
+
+      close();
+      reload();
+      if (!source) showInstructions(answer);
+    };
+    return h(
+      Form,
+      { testid: "source", action: source ? t("Save") : t("Create"), cancel: close, send },
+      asksKind && selectField({ label: t("Source"), name: "kind", autofocus: true }, kinds),
+      h(Field, {
+        label: asksKind ? t("Name (optional)") : t("Name"),
+        name: "name",
+        value: source?.name,
+        required: !asksKind,
+        pattern: ".*\\S.*",
+        maxlength: 80,
+      }),
+      isHeartbeat && periodField(source?.every_s ?? withGrace(86_400)),
+    );
+  });

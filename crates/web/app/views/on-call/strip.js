@@ -1,0 +1,131 @@
+// Two weeks of a team's shifts, each with its menu. A narrow screen lists them.
+
+import { h } from "../../lib/dom.js";
+import { icon } from "../../lib/icons.js";
+import { locale, t } from "../../lib/language.js";
+import { isSameDay } from "../../lib/time.js";
+import { nameOf } from "../../store/people.js";
+import { me } from "../../store/session.js";
+import { untilWords } from "../alerts/words.js";
+import { firstName } from "../call/words.js";
+import { openMenu } from "../ui/menu.js";
+import { attempt } from "../ui/toast.js";
+import { personValue } from "./choose.js";
+import { actionsButton, button, showShift } from "./parts.js";
+import { saveOverrides, takeShift } from "./saving.js";
+import { isOver, swapsFor, widthOf } from "./shifts.js";
+import { openOverride, openSwap } from "./swap.js";
+/** @import { OnCallTeam, Shift, ShiftOverride } from "../../api/types.js" */
+/** @import { Item } from "../ui/menu.js" */
+
+/** @param {OnCallTeam} team @param {ShiftOverride} override @returns {Item} */
+const removal = (team, override) => ({
+  label: t("Remove the override"),
+  icon: "delete",
+  danger: true,
+  run: () => attempt(saveOverrides(team, { remove: [override] })),
+});
+
+/** @param {OnCallTeam} team @param {Shift} shift @returns {Item[]} */
+function shiftActions(team, shift) {
+  const isOwn = shift.user === me();
+  return [
+    !isOwn && { label: t("Take this shift"), icon: "person", run: () => takeShift(team, shift) },
+    swapsFor(team.shifts, shift, me(), Date.now()).length > 0 &&
+    {
+      label: isOwn ? t("Swap with somebody…") : t("Swap with one of yours…"),
+      icon: "swap",
+      run: () => openSwap(team, shift),
+    },
+    { label: t("Override a part of it…"), icon: "date", run: () => openOverride(team, shift) },
+    "-",
+    shift.override && removal(team, shift.override),
+  ];
+}
+
+/** @param {Shift} shift */
+function noteOf(shift) {
+  if (!shift.user) return "";
+  if (Date.parse(shift.from) <= Date.now() && !isOver(shift, Date.now())) {
+    return `${t("On call now")} · ${untilWords(shift.until)}`;
+  }
+  if (!shift.override) return t("Rotation");
+  return shift.instead_of ? t("Override for {name}", { name: nameOf(shift.instead_of) }) : t("Override");
+}
+
+/** @param {OnCallTeam} team @param {Shift} shift */
+function block(team, shift) {
+  const { user, from, override } = shift;
+  const isPast = isOver(shift, Date.now());
+  const isGap = !isPast && (!user || team.unreachable.includes(user));
+  const name = user ? nameOf(user) : t("Nobody");
+  const label = showShift(shift);
+  const width = widthOf(shift, team.days);
+
+  const content = [
+    h(
+      "b",
+      null,
+      h("bdi", { class: "cut" }, user && width < 2 ? firstName(user) : name),
+      isGap && h("span", { role: "img", "aria-label": t("Cannot be rung") }, icon("mute")),
+    ),
+    h("span", { class: "cut" }, noteOf(shift)),
+    h("span", { class: "rota-times" }, label),
+  ];
+  const props = {
+    class: "rota-shift",
+    title: `${name} · ${label}`,
+    "data-testid": "shift",
+    "data-user": user,
+    "data-kind": isGap ? "gap" : user === me() ? "own" : override ? "override" : "rotation",
+  };
+  const head = () => h("h2", { class: "meta menu-title" }, label);
+  const open = (/** @type {HTMLElement} */ anchor) =>
+    openMenu(anchor, { label, head, items: shiftActions(team, shift) });
+  return h(
+    "li",
+    { key: from, style: { "--days": width } },
+    team.may_edit && !isPast ? button(content, open, { ...props, "aria-haspopup": "menu" }) : h("div", props, content),
+  );
+}
+
+/** @param {OnCallTeam} team @param {string} day @param {number} place */
+function dayLabel({ gaps, days }, day, place) {
+  const isToday = isSameDay(day, Date.now());
+  const hasGap = gaps.some((gap) => widthOf(gap, days.slice(place, place + 2)) > 0);
+  const text = isToday ? t("Today") : new Date(day).toLocaleDateString(locale, { weekday: "short", day: "numeric" });
+  return h("time", { class: "cut", "data-tone": isToday ? "good" : hasGap ? "warn" : null }, text);
+}
+
+/** An override behind the strip's end. @param {OnCallTeam} team @param {ShiftOverride} override */
+const laterOverride = (team, override) =>
+  h(
+    "p",
+    { class: "on-call-sentence" },
+    personValue(override.user),
+    h("span", { class: "meta" }, `${t("Override")} · ${showShift(override)}`),
+    team.may_edit && actionsButton(showShift(override), [removal(team, override)]),
+  );
+
+/** @param {{ team: OnCallTeam }} props */
+export function Strip({ team }) {
+  const { days, shifts, overrides } = team;
+  const end = Date.parse(days[days.length - 1]);
+  return [
+    h(
+      "div",
+      { class: "rota" },
+      h(
+        "div",
+        { class: "rota-days", "aria-hidden": true },
+        days.slice(0, -1).map((day, at) => dayLabel(team, day, at)),
+      ),
+      h(
+        "ol",
+        { "aria-label": t("Schedule|of shifts") },
+        shifts.filter((shift) => widthOf(shift, days) > 0).map((shift) => block(team, shift)),
+      ),
+    ),
+    overrides.filter(({ from }) => Date.parse(from) >= end).map((override) => laterOverride(team, override)),
+  ];
+}
