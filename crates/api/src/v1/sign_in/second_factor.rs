@@ -8,9 +8,9 @@ use lockstep_chat::{ChangeFactor, FactorChange, UserName};
 use lockstep_gateway::actions::passwords::{check, confirm_admin};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::json::qr;
 use lockstep_gateway::parse::names;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
-use qrcode::{Color, QrCode};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -71,9 +71,7 @@ fn proposal(user: &UserName, gateway_url: &str) -> Result<ProposedFactor, ApiErr
     let account = format!("{user}@{}", url.as_ref().and_then(url::Url::domain).unwrap_or("localhost"));
     let account = utf8_percent_encode(&account, NON_ALPHANUMERIC);
     let uri = format!("otpauth://totp/Lockstep:{account}?secret={factor_secret}&issuer=Lockstep");
-    let code = QrCode::new(&uri).map_err(|_| ApiError::Internal("the gateway's address is too long for a QR code"))?;
-    let row = |colors: &[Color]| colors.iter().map(|color| color.select('1', '0')).collect();
-    Ok(ProposedFactor { factor_secret, uri, qr: code.to_colors().chunks(code.width()).map(row).collect() })
+    Ok(ProposedFactor { factor_secret, qr: qr::rows(&uri)?, uri })
 }
 
 impl Endpoint for Propose {
