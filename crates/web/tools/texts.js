@@ -51,7 +51,7 @@ function allTexts() {
   const below = (folder, wanted) =>
     readdirSync(new URL(folder, CRATES), { recursive: true }).filter((name) => wanted.test(name)).sort()
       .flatMap((name) => textsIn(readFileSync(new URL(folder + name, CRATES), "utf8"), `crates/${folder}${name}`));
-  const ofServer = ["jobs/src/", "gateway/src/", "api/src/"].flatMap((folder) => below(folder, /\.rs$/));
+  const ofServer = ["jobs", "gateway", "api", "alerts"].flatMap((name) => below(`${name}/src/`, /\.rs$/));
   return [...below("web/app/", /^(?!vendor\/).*(?<!\.test)\.js$/), ...ofServer];
 }
 

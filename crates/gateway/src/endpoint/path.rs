@@ -6,6 +6,9 @@
 use percent_encoding::percent_decode_str;
 use std::borrow::Cow;
 
+/// A variable in the first place is a secret. With a shorter value, its route would take the page's paths, such as `/c/auth`.
+const FIRST_VARIABLE_BYTES_MIN: usize = 20;
+
 /// A path that fits a pattern.
 #[derive(Clone, Copy, Debug)]
 pub struct Variables<'a> {
@@ -38,9 +41,10 @@ pub(super) fn variable_name(part: &str) -> Option<&str> {
 fn walk<'a>(pattern: &str, path: &'a str, mut visit: impl FnMut(&str, &'a str)) -> Option<()> {
     // An array as the separator is faster than a `char` for such short parts.
     let mut parts = path.trim_matches('/').split(['/']);
-    for expected in pattern.split(['/']).skip(1) {
+    for (place, expected) in pattern.split(['/']).skip(1).enumerate() {
         if let Some(name) = variable_name(expected) {
-            visit(name, parts.next().filter(|part| !part.is_empty())?);
+            let bytes_min = if place == 0 { FIRST_VARIABLE_BYTES_MIN } else { 1 };
+            visit(name, parts.next().filter(|part| part.len() >= bytes_min)?);
         } else if decoded(parts.find(|part| !part.is_empty())?) != expected {
             return None;
         }
@@ -56,6 +60,12 @@ fn decoded(part: &str) -> Cow<'_, str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_variable_in_the_first_place_leaves_short_paths_to_others() {
+        let fits = |path| Variables::of("/{topics}/auth", path).is_some();
+        assert_eq!(["/c/auth", "/v1/auth", "/0123456789abcdef0123/auth"].map(fits), [false, false, true]);
+    }
 
     #[test]
     fn each_variable_has_its_own_decoded_value() {

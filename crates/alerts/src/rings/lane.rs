@@ -1,0 +1,173 @@
+//! The deliveries to one target, in order, with their retries. A lane that fails delays no other one.
+
+use super::pacer::{Move, Pacer};
+use super::situation::{Situation, note};
+use super::token::Target;
+use super::ways::Ways;
+use lockstep_chat::{DeviceNews, RingDevice, RingWay, Rings};
+use lockstep_gateway::service::setbacks::BUG;
+use lockstep_outgoing::{Fault, Next, Step};
+use lockstep_protocol::walls::Wall;
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::{Duration, Instant};
+use tokio::time::sleep;
+
+/// Pushover allows no shorter pause. It does not grow, because a late ring is worth little.
+const PAUSE: Duration = Duration::from_secs(5);
+/// The longest `Retry-After` that counts.
+const PAUSE_MAX: Duration = Duration::from_secs(60);
+const RING_RETRIED_FOR: Duration = Duration::from_secs(600);
+const STOP_RETRIED_FOR: Duration = Duration::from_secs(60);
+
+/// The last reading of a person, which all their lanes share.
+pub(super) struct Latest {
+    pub situation: RefCell<Rc<Situation>>,
+    /// Whether a note has changed a device since.
+    pub is_outdated: Cell<bool>,
+}
+
+impl Latest {
+    pub(super) fn get(&self) -> Rc<Situation> {
+        self.situation.borrow().clone()
+    }
+}
+
+pub(super) struct Lane {
+    pub target: Target,
+    is_for_tests: bool,
+    pub pacer: RefCell<Pacer>,
+    pub is_running: Cell<bool>,
+}
+
+/// Counts as a waiting retry while it exists, because the loss of the lease cancels the wait.
+struct Retrying<'a>(&'a AtomicU64);
+
+impl<'a> Retrying<'a> {
+    fn new(count: &'a AtomicU64) -> Self {
+        count.fetch_add(1, Ordering::Relaxed);
+        Self(count)
+    }
+}
+
+impl Drop for Retrying<'_> {
+    fn drop(&mut self) {
+        self.0.fetch_sub(1, Ordering::Relaxed);
+    }
+}
+
+impl Lane {
+    pub(super) fn new(target: Target, is_for_tests: bool, rings: &Rings) -> Self {
+        Self { target, is_for_tests, pacer: Pacer::inheriting(is_for_tests, rings).into(), is_running: false.into() }
+    }
+
+    /// A mail cannot be stopped, so its stops are done at once.
+    pub(super) fn next_move(&self, rings: &Rings) -> Option<Move> {
+        let mut pacer = self.pacer.borrow_mut();
+        loop {
+            let next = pacer.next_move(rings, Instant::now())?;
+            if self.target.way != RingWay::Mail || matches!(next, Move::Ring(_)) {
+                return Some(next);
+            }
+            pacer.finish(&next, Instant::now());
+        }
+    }
+
+    /// Returns when no move is due. Each try begins with the latest situation, so a stop ends the retries of its ring.
+    pub(super) async fn run(self: Rc<Self>, ways: &Ways<'_>, latest: &Latest) {
+        let mut tried: Option<(Move, Instant)> = None;
+        while self.next_move(&latest.get().rings).is_some() {
+            let permits = ways.permits(self.target.way, self.is_for_tests).await;
+            let situation = latest.get();
+            let is_wanted = ways.targets(&situation).contains(&self.target);
+            let Some(next) = self.next_move(&situation.rings).filter(|_| is_wanted) else { break };
+            let since = tried.filter(|(last, _)| *last == next).map_or_else(Instant::now, |(_, since)| since);
+
+            let sent = self.send(ways, &situation, &next).await;
+            drop(permits);
+            let pause = sent.as_ref().err().and_then(|fault| retry_pause(&next, fault, since.elapsed()));
+            report(ways, self.target.way, &next, sent.as_ref().err(), pause.is_none());
+            if pause.is_none() {
+                self.pacer.borrow_mut().finish(&next, Instant::now());
+            }
+
+            if let Some(device) = self.target.device.and_then(|id| situation.device(id)) {
+                for news in news_of(device, &next, sent) {
+                    note(ways.lease.api, &situation.user, device.id, news).await;
+                    latest.is_outdated.set(true);
+                }
+            }
+
+            if let Some(pause) = pause {
+                let _retrying = Retrying::new(&ways.lease.counts().retrying);
+                sleep(pause).await;
+            }
+            tried = Some((next, since));
+        }
+        self.is_running.set(false);
+    }
+
+    async fn send(&self, ways: &Ways<'_>, situation: &Situation, next: &Move) -> Result<Option<String>, Fault> {
+        if let Move::Ring(ring) = next {
+            self.pacer.borrow_mut().may_show(ring);
+        }
+
+        let mut sending = Box::pin(ways.send(situation, self.target, next));
+        Wall::Job.around(sending.as_mut()).await.unwrap_or_else(|_| Err(Fault::new("the gateway", Step::Answer, BUG)))
+    }
+}
+
+/// `None` gives the move up.
+pub(super) fn retry_pause(failed: &Move, fault: &Fault, tried_for: Duration) -> Option<Duration> {
+    let Next::Retry(wanted) = fault.next else { return None };
+    let limit = match failed {
+        Move::Ring(_) => RING_RETRIED_FOR,
+        Move::Stop(..) => STOP_RETRIED_FOR,
+    };
+
+    (tried_for < limit).then(|| wanted.clamp(PAUSE, PAUSE_MAX))
+}
+
+/// A failed stop says nothing of a device: an old ntfy server rings, but knows no stops.
+fn news_of(device: &RingDevice, tried: &Move, sent: Result<Option<String>, Fault>) -> Vec<DeviceNews> {
+    match (tried, sent) {
+        (Move::Ring(ring), Ok(receipt)) => vec![DeviceNews::Rang { receipt: receipt.map(|id| (ring.alert, id)) }],
+        (Move::Stop(ring, _), Ok(_)) => {
+            let ended = device.receipts.iter().filter(|(alert, _)| *alert == ring.alert);
+            ended.map(|(_, receipt)| DeviceNews::ReceiptEnded(receipt.clone())).collect()
+        }
+        (_, Err(fault)) if fault.next == Next::Forget => vec![DeviceNews::Gone],
+        (Move::Ring(_), Err(fault)) if device.trouble.is_none() => vec![DeviceNews::Failed(fault.to_string())],
+        (Move::Ring(_) | Move::Stop(..), Err(_)) => Vec::new(),
+    }
+}
+
+/// Counts a try. The failed rings of the team's own services also become problems.
+fn report(ways: &Ways<'_>, way: RingWay, tried: &Move, fault: Option<&Fault>, is_last: bool) {
+    let lease = ways.lease;
+    if let Some(fault) = fault {
+        lease.record_fault(fault);
+        lease.counts().given_up.fetch_add(u64::from(is_last), Ordering::Relaxed);
+    } else {
+        lease.counts().sent.fetch_add(1, Ordering::Relaxed);
+    }
+
+    let service = match way {
+        RingWay::Pushover => "rings by Pushover",
+        RingWay::Mail => "rings by mail",
+        RingWay::Webhook => "rings by webhook",
+        RingWay::WebPush | RingWay::Ntfy | RingWay::Page | RingWay::Api => return,
+    };
+    if matches!(tried, Move::Stop(..)) {
+        return;
+    }
+
+    let setbacks = &lease.api.service.setbacks;
+    let Some(fault) = fault.filter(|fault| fault.next != Next::Forget) else { return setbacks.clear(service) };
+    setbacks.fails(service, fault.to_string());
+    // Only a second failure is a problem, and this ring gets no second try.
+    if is_last {
+        setbacks.fails(service, format!("a ring is lost: {fault}"));
+    }
+}

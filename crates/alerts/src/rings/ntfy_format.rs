@@ -1,0 +1,45 @@
+//! A ring as a message of ntfy, for the built-in server and for others.
+
+use super::words::Words;
+use lockstep_chat::{AlertRing, Timestamp};
+use serde_json::{Value, json};
+
+/// It asks to pass "Do not disturb". A test has it too, or it would prove nothing.
+const URGENT: u8 = 5;
+pub(crate) const TOPIC_BYTES_MAX: usize = 64;
+
+/// Each step is a sequence of its own, because the app makes no sound for a sequence that it shows already.
+pub(crate) fn sequence(alert: Timestamp, turn: u32) -> String {
+    format!("{:016x}{turn:08x}", alert.0)
+}
+
+/// `url` is the gateway's.
+pub(crate) fn message(url: &str, topic: &str, ring: &AlertRing, words: &Words) -> Value {
+    let button = json!({
+        "id": "acknowledge",
+        "action": "http",
+        "label": words.button,
+        "method": "POST",
+        "url": format!("{url}{}", words.acknowledge_path),
+        "clear": true,
+    });
+
+    json!({
+        "topic": topic,
+        "sequence_id": sequence(ring.alert, ring.turn),
+        "title": words.title,
+        "message": words.text,
+        "priority": URGENT,
+        "click": format!("{url}{}", words.ring_path),
+        "actions": [button],
+    })
+}
+
+/// The server and the topic of an address, if that server is one of `servers`.
+pub(crate) fn allowed_topic<'a>(address: &'a str, servers: &[String]) -> Option<(&'a str, &'a str)> {
+    let (server, topic) = address.rsplit_once('/')?;
+    let is_topic = (1..=TOPIC_BYTES_MAX).contains(&topic.len())
+        && topic.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
+
+    (is_topic && servers.iter().any(|allowed| allowed == server)).then_some((server, topic))
+}

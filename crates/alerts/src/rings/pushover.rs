@@ -1,0 +1,142 @@
+//! Pushover's emergency priority: the phone repeats a ring until it is cancelled, or acknowledged in the app.
+
+use super::words::Words;
+use crate::proposals::secret_text;
+use lockstep_chat::{OnCallSettings, Timestamp};
+use lockstep_outgoing::http::{Client, Method, Response};
+use lockstep_outgoing::{Fault, Next, Step};
+use serde_json::Value;
+use url::form_urlencoded::Serializer;
+
+const ADDRESS: &str = "https://api.pushover.net";
+/// The shortest pause that Pushover allows, and the time of the 50 rings that it allows.
+const RETRY_S: &str = "30";
+const EXPIRE_S: &str = "1500";
+const ANSWER_BYTES_MAX: usize = 4_096;
+const RECEIPT_BYTES_MAX: usize = 64;
+
+pub(super) enum Receipt {
+    Ringing,
+    Acknowledged,
+    Expired,
+}
+
+pub(super) struct Pushover<'a> {
+    pub client: &'a Client,
+    pub settings: &'a OnCallSettings,
+}
+
+/// A stop by tag also works after a crash has lost the receipt.
+pub(super) fn tag(device: Timestamp, alert: Timestamp) -> String {
+    format!("d{}a{}", device.0, alert.0)
+}
+
+impl Pushover<'_> {
+    /// Returns the receipt. `url` is the gateway's.
+    pub(super) async fn ring(&self, key: &str, tag: &str, url: &str, words: &Words) -> Result<Option<String>, Fault> {
+        let link = format!("{url}{}", words.ring_path);
+        let fields = [
+            ("user", key),
+            ("title", words.title.as_str()),
+            ("message", words.text.as_str()),
+            ("url", link.as_str()),
+            ("url_title", words.button.as_str()),
+            ("tags", tag),
+            ("priority", "2"),
+            ("retry", RETRY_S),
+            ("expire", EXPIRE_S),
+        ];
+
+        Ok(receipt_in(&self.call(Method::POST, "messages", &fields).await?))
+    }
+
+    pub(super) async fn stop(&self, tag: &str) -> Result<(), Fault> {
+        self.call(Method::POST, &format!("receipts/cancel_by_tag/{tag}"), &[]).await.map(drop)
+    }
+
+    pub(super) async fn cancel(&self, receipt: &str) -> Result<(), Fault> {
+        self.call(Method::POST, &format!("receipts/{receipt}/cancel"), &[]).await.map(drop)
+    }
+
+    pub(super) async fn look_up(&self, receipt: &str) -> Result<Receipt, Fault> {
+        let answer = self.call(Method::GET, &format!("receipts/{receipt}"), &[]).await?;
+        if answer["acknowledged"] == 1 {
+            return Ok(Receipt::Acknowledged);
+        }
+
+        Ok(if answer["expired"] == 1 { Receipt::Expired } else { Receipt::Ringing })
+    }
+
+    async fn call(&self, method: Method, path: &str, fields: &[(&str, &str)]) -> Result<Value, Fault> {
+        let Some(token) = &self.settings.pushover_token else {
+            let cause = "its token is missing; an admin can set it in the settings of on-call";
+            return Err(Fault::new("Pushover", Step::SignIn, cause).then(Next::GiveUp));
+        };
+
+        let form =
+            Serializer::new(String::new()).append_pair("token", &secret_text(token)).extend_pairs(fields).finish();
+        let address = format!("{}/1/{path}.json", self.settings.pushover_url.as_deref().unwrap_or(ADDRESS));
+        let (address, body) = if method == Method::GET {
+            (format!("{address}?{form}"), Vec::new())
+        } else {
+            (address, form.into_bytes())
+        };
+
+        let headers = [("content-type", "application/x-www-form-urlencoded")];
+        judge(self.client.send((method, address.as_str()), &headers, body, ANSWER_BYTES_MAX).await?)
+    }
+}
+
+/// A receipt becomes a part of a path.
+fn receipt_in(answer: &Value) -> Option<String> {
+    let receipt = answer["receipt"].as_str().filter(|receipt| (1..=RECEIPT_BYTES_MAX).contains(&receipt.len()))?;
+    receipt.bytes().all(|byte| byte.is_ascii_alphanumeric()).then(|| receipt.to_owned())
+}
+
+/// Pushover blocks a sender that repeats a request after a 4xx.
+fn judge(Response { host, status, retry_after, text, .. }: Response) -> Result<Value, Fault> {
+    let answer: Value = serde_json::from_str(&text).unwrap_or_default();
+    let (meaning, next) = match status {
+        200 if answer["status"] == 1 => return Ok(answer),
+        429 => ("has no messages left for this month; buy more", Next::GiveUp),
+        400..500 if answer["user"] == "invalid" && answer["token"].is_null() => {
+            ("does not know the user key; add the device again", Next::Forget)
+        }
+        400..500 => ("refuses the request; check its token in the settings of on-call", Next::GiveUp),
+        _ => ("is busy or down", Next::Retry(retry_after)),
+    };
+
+    Err(Fault::new(&host, Step::Answer, format!("Pushover {meaning} ({status})")).then(next))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+    use std::time::Duration;
+
+    fn next(status: u16, text: &str) -> Option<Next> {
+        let response = Response {
+            host: String::new(),
+            status,
+            headers: Default::default(),
+            retry_after: Duration::ZERO,
+            text: text.to_owned(),
+        };
+        judge(response).err().map(|fault| fault.next)
+    }
+
+    #[test]
+    fn a_refusal_is_never_repeated_and_only_a_wrong_key_ends_the_device() {
+        assert_eq!(next(200, r#"{"status":1}"#), None);
+        assert_eq!([next(200, "<html>"), next(502, "")], [Some(Next::Retry(Duration::ZERO)); 2]);
+        assert_eq!([next(429, ""), next(400, r#"{"token":"invalid","user":"invalid"}"#)], [Some(Next::GiveUp); 2]);
+        assert_eq!(next(400, r#"{"user":"invalid"}"#), Some(Next::Forget));
+    }
+
+    #[test]
+    fn a_receipt_cannot_leave_its_path() {
+        let found = ["r1", "../messages", ""].map(|receipt| receipt_in(&json!({ "receipt": receipt })));
+        assert_eq!(found, [Some("r1".to_owned()), None, None]);
+    }
+}

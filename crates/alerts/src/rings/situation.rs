@@ -1,0 +1,87 @@
+//! The stored facts that the rings of one person depend on.
+
+use crate::proposals::team_now;
+use lockstep_chat::{
+    By, Caller, DeviceNews, EmailAddress, Label, NoteOnCall, OnCallNote, OnCallSetup, Pager, PagerBy, Proof,
+    ReadAccess, ReadMailTextHidden, ReadOnCallSetup, ReadPagers, ReadRings, ReadTeam, RingDevice, Rings, Timestamp,
+    UserName,
+};
+use lockstep_gateway::error::Failure;
+use lockstep_gateway::state::ClientApi;
+use lockstep_protocol::ids::Index;
+use std::time::Duration;
+use tokio::time::sleep;
+
+const LAG_RETRY: Duration = Duration::from_millis(5);
+const READ_PAUSE_MAX: Duration = Duration::from_secs(2);
+
+pub(crate) struct Situation {
+    pub user: UserName,
+    pub rings: Rings,
+    /// Empty after the end of the person's access.
+    pub pager: Pager,
+    pub setup: OnCallSetup,
+    pub language: Option<Label>,
+    pub email: Option<EmailAddress>,
+    pub hides_push_text: bool,
+    pub hides_mail_text: bool,
+}
+
+/// The rings after `entry` or later, with the entry that they include. A replica can report an entry before the primary.
+pub(crate) async fn read_rings(api: &ClientApi, user: &UserName, entry: Index) -> Result<(Rings, Index), Failure> {
+    if api.outgoing.policy.is_rehearsal() {
+        return Ok((Rings::default(), entry));
+    }
+
+    loop {
+        let (rings, receipt) = api.service.fetch_as_operator(ReadRings { user: user.clone() }).await?;
+        if receipt.index >= entry {
+            return Ok((rings, receipt.index));
+        }
+        sleep(LAG_RETRY).await;
+    }
+}
+
+impl Situation {
+    /// The devices are read after the rings. So no ring reaches a device that had ended before it.
+    pub(crate) async fn read(api: &ClientApi, user: &UserName, rings: Rings) -> Result<Self, Failure> {
+        let service = &api.service;
+        let caller = Caller { user: user.clone(), proof: Proof::Operator };
+        let (mut pagers, setup, access, team, hides_mail_text) = tokio::try_join!(
+            service.read_as_operator(ReadPagers { by: PagerBy::User(user.clone()) }),
+            service.read_as_operator(ReadOnCallSetup),
+            service.read(By { caller, read: ReadAccess }),
+            service.read_as_operator(ReadTeam),
+            service.read_as_operator(ReadMailTextHidden),
+        )?;
+
+        let attributes = access.profile.map(|profile| profile.attributes).unwrap_or_default();
+        Ok(Self {
+            user: user.clone(),
+            rings,
+            pager: pagers.pop().map(|(_, pager)| pager).unwrap_or_default(),
+            setup,
+            language: attributes.spoken().cloned(),
+            email: attributes.email,
+            hides_push_text: team.hides_push_text,
+            hides_mail_text,
+        })
+    }
+
+    pub(crate) fn device(&self, id: Timestamp) -> Option<&RingDevice> {
+        self.pager.devices.iter().find(|device| device.id == id && !device.is_gone)
+    }
+
+    /// The cost of a read grows with the rings, so a storm is read less often: 10 ms for each ring.
+    pub(crate) fn read_pause(&self) -> Duration {
+        Duration::from_millis(10 * self.rings.ringing.len() as u64).min(READ_PAUSE_MAX)
+    }
+}
+
+/// A lost note loses no ring, so it is not repeated.
+pub(crate) async fn note(api: &ClientApi, user: &UserName, device: Timestamp, news: DeviceNews) {
+    let note = Box::new(OnCallNote::Device { user: user.clone(), device, at: team_now(api), news });
+    if let Err(failure) = api.service.write_as_operator(NoteOnCall { note }).await {
+        log::debug!("rings: the state of a device is not stored: {failure:?}");
+    }
+}
