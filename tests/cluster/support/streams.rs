@@ -7,18 +7,27 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
 
-/// The lines of a stream's body. A chunk of HTTP may end within a line.
-fn lines_at(gateway: SocketAddr, bearer: &str, path: &str, patience: Duration) -> impl Iterator<Item = String> + use<> {
+/// The lines of a stream's body. A chunk of HTTP may end within a line. Each line of `headers` has its end.
+pub(super) fn body_lines(
+    gateway: SocketAddr,
+    headers: &str,
+    path: &str,
+    patience: Duration,
+) -> impl Iterator<Item = String> + use<> {
     let mut stream = TcpStream::connect(gateway).expect("a connection");
     stream.set_read_timeout(Some(patience)).expect("a limit");
-    write!(stream, "GET {path} HTTP/1.1\r\nHost: test\r\nAuthorization: {bearer}\r\n\r\n").expect("sent");
+    write!(stream, "GET {path} HTTP/1.1\r\nHost: test\r\n{headers}\r\n").expect("sent");
     let mut reader = BufReader::new(stream);
     reader.by_ref().lines().map_while(Result::ok).take_while(|header| !header.is_empty()).for_each(drop);
     let mut bytes = std::iter::from_fn(move || read_chunk(&mut reader).ok()?).flatten().peekable();
-    let mut lines = std::iter::from_fn(move || {
+    std::iter::from_fn(move || {
         bytes.peek()?;
         Some(String::from_utf8_lossy(&Vec::from_iter(bytes.by_ref().take_while(|byte| *byte != b'\n'))).into_owned())
-    });
+    })
+}
+
+fn lines_at(gateway: SocketAddr, bearer: &str, path: &str, patience: Duration) -> impl Iterator<Item = String> + use<> {
+    let mut lines = body_lines(gateway, &format!("Authorization: {bearer}\r\n"), path, patience);
     assert!(lines.any(|line| line.starts_with("id: ")), "the stream has begun");
     lines
 }
