@@ -11,7 +11,7 @@ use super::sign_in::sign_in_rules::RulesJson;
 use actix_web::HttpRequest;
 use actix_web::http::Method;
 use lockstep_chat::{
-    Access, CreateToken, Invalid, Label, Password, Proof, ReadAccess, ReadHasOnCall, ReadSignIn, ReadTeamName,
+    Access, ChangePager, DeviceAddress, PagerBy, PagerChange, ReadPagers, CreateToken, Invalid, Label, Password, Proof, ReadAccess, ReadHasOnCall, ReadSignIn, ReadTeamName,
     RevokeToken, SignInRules, TokenKind, UserName,
 };
 use lockstep_gateway::actions::logins::resolve_login;
@@ -245,11 +245,39 @@ pub(super) async fn create(
     request: &HttpRequest,
     user: &UserName,
 ) -> Result<(String, Timestamp), ApiError> {
+    keep_ringing(context, request, user).await?;
     revoke_session(context, request).await?;
     let token = secrets::generate_token()?;
     let create =
         CreateToken { user: user.clone(), token: secrets::hash(&token).into(), kind: TokenKind::Browser.into() };
     Ok((token, context.write_as((user.clone(), Proof::Gateway), None, create).await?.at))
+}
+
+/// The revocation of the old session would end this browser's rings. So its device leaves that session first, and the
+/// page adds it to the new one.
+async fn keep_ringing(context: &Context<'_>, request: &HttpRequest, user: &UserName) -> Result<(), ApiError> {
+    let service = &context.api.service;
+    let Some(hash) = caller::cookie_token(context.api, request.headers()) else { return Ok(()) };
+    if !service.read_as_operator_or_empty(ReadHasOnCall).await? {
+        return Ok(());
+    }
+    let session = match service.stored_token(hash).await.map_err(ApiError::from) {
+        Err(error) if error.is_unauthenticated() => return Ok(()),
+        found => found?.id,
+    };
+
+    let found = service.read_as_operator(ReadPagers { by: PagerBy::User(user.clone()) }).await?.pop();
+    for device in found.map(|(_, pager)| pager.devices).unwrap_or_default() {
+        if let DeviceAddress::WebPush(mut push) = device.address
+            && push.token == Some(session)
+        {
+            push.token = None;
+            let change = PagerChange::AddDevice { name: device.name, address: DeviceAddress::WebPush(push) };
+            let detach = ChangePager { user: user.clone(), change: change.into() };
+            context.write_as((user.clone(), Proof::Gateway), None, detach).await?;
+        }
+    }
+    Ok(())
 }
 
 parameters! {
