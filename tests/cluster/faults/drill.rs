@@ -11,8 +11,12 @@ use tempfile::TempDir;
 
 /// Returns the exit code, the report (null if there is none) and stderr.
 fn drill(dir: &Path, more: &[&str]) -> (Option<i32>, Value, String) {
+    drill_for("10", dir, more)
+}
+
+fn drill_for(minutes: &str, dir: &Path, more: &[&str]) -> (Option<i32>, Value, String) {
     let mut command = Command::new(BINARY);
-    command.args(["drill", "--json", "--seed", "3", "--minutes", "10", "--dir"]).arg(dir).args(more);
+    command.args(["drill", "--json", "--seed", "3", "--minutes", minutes, "--dir"]).arg(dir).args(more);
     let output = command.stdin(Stdio::null()).env_remove("RUST_LOG").output().expect("the binary starts");
     let report = serde_json::from_slice(&output.stdout).unwrap_or(Value::Null);
     (output.status.code(), report, String::from_utf8_lossy(&output.stderr).into_owned())
@@ -83,4 +87,19 @@ fn a_drill_deletes_no_cluster_that_is_not_its_own() {
     let (code, _, said) = drill(folder.path(), &["--faults", "kill", "--rounds", "1"]);
     assert_eq!(code, Some(2), "{said}");
     assert!(kept.exists() && said.contains("holds a cluster that no drill has made"), "{said}");
+}
+
+#[test]
+#[ignore = "half a minute or more"]
+fn s9_a_drill_with_alerts_misses_and_doubles_no_step() {
+    let _turn = gate::enter();
+    let folder = TempDir::with_prefix("lockstep-drill-").expect("a folder");
+    let faults = "kill-primary,pause-primary,kill-gateway,pause-gateway";
+    let (code, report, said) =
+        drill_for("0.5", folder.path(), &["--alerts", "60", "--faults", faults, "--limit", "60"]);
+    assert_eq!(code, Some(0), "{report:#} {said}");
+
+    let alerts = &report["alerts"];
+    assert!(alerts["sent"] == 60 && alerts["acknowledged"] == 20, "{alerts}");
+    assert!(alerts["steps"].as_u64() >= Some(3 * 40 + 20), "{alerts}");
 }

@@ -42,8 +42,18 @@ pub enum Kind {
     KillGateway,
     /// Every process is asked to stop and started again, one after the other.
     RollingRestart,
+    /// Like `Kill`, always of the primary.
+    KillPrimary,
+    /// Like `Pause`, always of the primary.
+    PausePrimary,
+    /// A gateway is frozen, and resumed later.
+    PauseGateway,
 }
 
+/// These come up only if `--faults` names them, so that the seed of an older report gives the same faults.
+const BY_NAME: [Kind; 3] = [Kind::KillPrimary, Kind::PausePrimary, Kind::PauseGateway];
+
+/// The faults of a drill without `--faults`.
 pub const KINDS: [Kind; 16] = [
     Kind::Kill,
     Kind::KillSeveral,
@@ -83,13 +93,19 @@ impl Kind {
             Self::Wipe => "wipe",
             Self::KillGateway => "kill-gateway",
             Self::RollingRestart => "rolling-restart",
+            Self::KillPrimary => "kill-primary",
+            Self::PausePrimary => "pause-primary",
+            Self::PauseGateway => "pause-gateway",
         }
     }
 
     /// The error lists the valid names.
     pub fn parse(text: &str) -> Result<Self, String> {
-        let known = KINDS.into_iter().find(|kind| kind.name() == text);
-        known.ok_or_else(|| format!("there is no such fault; there are {}", KINDS.map(Self::name).join(", ")))
+        let all = || KINDS.into_iter().chain(BY_NAME);
+        let known = all().find(|kind| kind.name() == text);
+        known.ok_or_else(|| {
+            format!("there is no such fault; there are {}", Vec::from_iter(all().map(Self::name)).join(", "))
+        })
     }
 }
 
@@ -176,9 +192,9 @@ mod tests {
 
     #[test]
     fn a_fault_is_typed_by_its_name() {
-        for kind in KINDS {
+        for kind in KINDS.into_iter().chain(BY_NAME) {
             assert_eq!(Kind::parse(kind.name()), Ok(kind));
         }
-        assert!(Kind::parse("flood").is_err_and(|why| why.ends_with("kill-gateway, rolling-restart")));
+        assert!(Kind::parse("flood").is_err_and(|why| why.contains("kill-gateway, rolling-restart, kill-primary")));
     }
 }

@@ -8,12 +8,13 @@
 //!
 //! Reading order: `fault` and `nemesis` (faults), `cluster`, `links`, `disk` and `watch` (the cluster), `history`,
 //! `answer` and `client` (the load and its record), `followers` (events), `accounts` and `guests` (a closed cluster),
-//! `scribe` (deletions, threads, extras and mentions), `checker`, `stage` (the steps of a drill), `finale`,
-//! `report` and `page`.
+//! `wire`, `scribe` (deletions, threads, extras and mentions), `alerts` (S9), `checker`, `stage` (the steps of a drill),
+//! `finale`, `report` and `page`.
 //!
 //! Exit codes: 0 passed, 1 failed, 2 could not run.
 
 mod accounts;
+mod alerts;
 mod answer;
 mod checker;
 mod client;
@@ -31,6 +32,7 @@ mod report;
 mod scribe;
 mod stage;
 pub(crate) mod watch;
+mod wire;
 
 use crate::Failure;
 use crate::local::layout::{GATEWAYS_MAX, Layout, NODES_MAX};
@@ -39,6 +41,7 @@ use crate::random_hex;
 use clap::Args;
 use cluster::Cluster;
 use fault::{KINDS, Kind};
+use lockstep_chat::OPEN_ALERTS_MAX;
 use lockstep_console::output::{complain, say, until_gone, write};
 use lockstep_console::{Stops, typed_path};
 use report::Report;
@@ -58,7 +61,7 @@ pub struct Arguments {
     /// How long faults go on; the last one, and the check, come on top
     #[arg(long, default_value_t = 5.0)]
     minutes: f64,
-    /// Which faults, with commas between them [default: all]
+    /// Which faults, with commas between them [default: all but kill-primary, pause-primary and pause-gateway]
     #[arg(long, value_name = "LIST", value_delimiter = ',', value_parser = Kind::parse)]
     faults: Vec<Kind>,
     /// End after so many faults, even if there is time
@@ -85,6 +88,10 @@ pub struct Arguments {
     /// Close the cluster: all clients have tokens, and nothing of a private channel may reach its former members
     #[arg(long)]
     accounts: bool,
+    /// Also send this many alerts with three steps each, and acknowledge a third of them. A step may be late by --limit
+    /// plus 5 s. It implies --accounts
+    #[arg(long, value_name = "COUNT", value_parser = clap::value_parser!(u32).range(1..=OPEN_ALERTS_MAX as i64))]
+    alerts: Option<u32>,
     /// Print the report as JSON
     #[arg(long)]
     json: bool,
@@ -99,6 +106,7 @@ pub struct Plan {
     clients: u32,
     limit: Duration,
     has_accounts: bool,
+    alerts: Option<u32>,
     /// Prints no progress.
     quiet: bool,
 }
@@ -147,7 +155,8 @@ fn plan(arguments: &Arguments) -> Result<Plan, Failure> {
         seed: arguments.seed.map_or_else(drawn, Ok)?,
         clients: arguments.clients,
         limit: seconds("--limit", arguments.limit)?,
-        has_accounts: arguments.accounts,
+        has_accounts: arguments.accounts || arguments.alerts.is_some(),
+        alerts: arguments.alerts,
         quiet: arguments.json,
     })
 }

@@ -23,11 +23,11 @@ pub async fn strike(cluster: &mut Cluster, fault: &Fault, target: &mut String) -
     let names = names(cluster, fault).await?;
     *target = names.join(", ");
     match fault.kind {
-        Kind::Kill | Kind::KillSeveral | Kind::KillAll | Kind::KillGateway => {
+        Kind::Kill | Kind::KillSeveral | Kind::KillAll | Kind::KillPrimary | Kind::KillGateway => {
             cluster.kill(&names).await;
             tokio::time::sleep(fault.lasts).await;
         }
-        Kind::Pause => {
+        Kind::Pause | Kind::PausePrimary | Kind::PauseGateway => {
             cluster.signal(&names, Signal::SIGSTOP);
             tokio::time::sleep(fault.lasts).await;
         }
@@ -71,13 +71,14 @@ async fn names(cluster: &Cluster, fault: &Fault) -> Result<Vec<String>, Failure>
         | Kind::SlowDisk
         | Kind::FailedFlush
         | Kind::Wipe => vec![one],
+        Kind::KillPrimary | Kind::PausePrimary => vec![seen.primary],
         // The chosen node survives, which may be the primary.
         Kind::KillSeveral => nodes.iter().copied().filter(|node| *node != one).collect(),
         Kind::KillAll => nodes,
         // The first data node has the small disk.
         Kind::FullDisk => nodes.into_iter().take(1).collect(),
         Kind::Join => vec![cluster.newcomer.number],
-        Kind::KillGateway => {
+        Kind::KillGateway | Kind::PauseGateway => {
             let mut gateways = gateways();
             let gateway = if fault.other_way { gateways.next() } else { gateways.last() };
             return Ok(gateway.into_iter().collect());

@@ -33,12 +33,13 @@ pub fn page(report: &Report) -> String {
         lines.join("\n")
     };
     let told: String = report.told.iter().map(|told| format!("<pre>{}</pre>\n", escaped(told))).collect();
+    let alerts = report.alerts.as_ref().map(|found| format!("<pre>{}</pre>\n", escaped(&found.to_string())));
     let skipped: String = report.skipped.iter().map(|why| format!("<p>Left out: {}</p>\n", escaped(why))).collect();
     format!(
         "<!doctype html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>Lockstep drill, seed {seed}</title>\n\
          <style>{STYLE}</style></head><body>\n<h1>Lockstep drill</h1>\n<p>{cluster}, seed {seed}, {seconds:.0} s</p>\n\
          {verdict}\n{told}<h2>Timeline</h2>\n{drawing}\n{LEGEND}\n<h2>Faults</h2>\n{faults}\n{skipped}\
-         <h2>What was checked</h2>\n<p>{summary}.</p>\n<pre>{content}</pre>\n\
+         <h2>What was checked</h2>\n<p>{summary}.</p>\n<pre>{content}</pre>\n{alerts}\
          <h2>What each gateway shows in the end</h2>\n{gateways}\n\
          <h2>Views</h2>\n{views}\n</body></html>\n",
         seed = report.seed,
@@ -48,6 +49,7 @@ pub fn page(report: &Report) -> String {
         faults = faults(report),
         summary = escaped(&report.summary()),
         content = escaped(&report.content.to_string()),
+        alerts = alerts.unwrap_or_default(),
         gateways = gateways(report),
         views = views(report),
     )

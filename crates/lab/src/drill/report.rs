@@ -1,5 +1,6 @@
 //! The result and the verdict of a drill, as text and as JSON. `page.rs` renders them as HTML.
 
+use super::alerts::Escalations;
 use super::finale::Shows;
 use super::followers::Followed;
 use super::guests::Private;
@@ -7,6 +8,7 @@ use super::scribe::Content;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::fmt;
+use std::time::Duration;
 
 /// One fault and its effects. Points in time count from the start of the drill.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -82,6 +84,9 @@ pub struct Report {
     pub private: Option<Private>,
     /// The findings about deletions, threads, extras, search, mentions and read positions.
     pub content: Content,
+    /// The findings about S9, if the drill has alerts.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub alerts: Option<Escalations>,
     /// Differences between gateways, or between nodes.
     pub troubles: Vec<String>,
     pub views: Vec<ViewSeen>,
@@ -110,6 +115,7 @@ impl Report {
         }));
         failures.extend(self.private.iter().flat_map(Private::failures));
         failures.extend(self.content.failure());
+        failures.extend(self.alerts.iter().flat_map(Escalations::failures));
         for round in &self.rounds {
             let name = format!("round {} ({})", round.number, round.fault);
             match round.served_ms {
@@ -147,6 +153,10 @@ impl Report {
             self.retries
         )
     }
+}
+
+pub fn ms(time: Duration) -> u64 {
+    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }
 
 pub fn time(ms: Option<u64>) -> String {
@@ -189,6 +199,9 @@ impl fmt::Display for Report {
         writeln!(f, "\n{}", self.content)?;
         if let Some(private) = &self.private {
             writeln!(f, "\n{private}")?;
+        }
+        if let Some(alerts) = &self.alerts {
+            writeln!(f, "\n{alerts}")?;
         }
         self.told.iter().try_for_each(|told| writeln!(f, "\n{told}"))?;
         let failures = self.failures();
@@ -267,6 +280,16 @@ pub mod tests {
             text.contains("  2  cut-one-way  node-3  4000 ms") || text.contains("2  cut-one-way  node-3"),
             "{text}"
         );
+    }
+
+    #[test]
+    fn only_a_drill_with_alerts_reports_them() {
+        assert_eq!(serde_json::json!(passed()).get("alerts"), None);
+
+        let report = Report { alerts: Some(Escalations { lost: 2, ..Escalations::default() }), ..passed() };
+        assert_eq!(serde_json::json!(report)["alerts"]["lost"], 2);
+        assert_eq!(report.failures(), ["alerts: 2 lost"]);
+        assert!(report.to_string().contains("2 lost, 0 missed, 0 doubled, 0 after an acknowledgement"), "{report}");
     }
 
     #[test]

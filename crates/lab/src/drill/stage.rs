@@ -2,6 +2,7 @@
 //! `checker`.
 
 use super::accounts::{Tokens, WATCHER};
+use super::alerts::{self, Escalations};
 use super::answer::Names;
 use super::checker::{self, Verdict};
 use super::client::{Client, Shared};
@@ -12,12 +13,13 @@ use super::finale::{self, Kept, Shows};
 use super::followers::{Followed, Followers};
 use super::guests::{self, Guests};
 use super::history::{Answer, Call, Channel, End, Moment, Operation, Page};
-use super::report::{Report, Round, Second, ViewSeen};
+use super::report::{Report, Round, Second, ViewSeen, ms};
 use super::scribe::{self, Content};
 use super::watch::Watch;
 use super::{Plan, nemesis};
 use crate::Failure;
 use crate::random_hex;
+use actix_rt::task::JoinHandle;
 use lockstep_client::{Change, Gateway};
 use lockstep_console::output;
 use std::rc::Rc;
@@ -50,6 +52,7 @@ pub async fn run(cluster: &mut Cluster, plan: &Plan) -> Result<Report, Failure> 
     let shared = Rc::new(Shared::new(Names { run: random_hex(RUN_BYTES)? }, cluster.gateways(), tokens, begun));
     let mut drill = Drill { plan, shared, begun, rounds: Vec::new(), skipped };
     drill.open_channels(cluster).await?;
+    let alerting = alerts::begin(cluster, &drill.shared, plan).await?;
     let followers = Followers::begin(&drill.shared.gateways, &drill.shared.tokens).await?;
     let guests = if plan.has_accounts { Some(Guests::begin(&drill.shared).await?) } else { None };
     let writing = actix_rt::spawn(scribe::run(drill.shared.clone(), plan.has_accounts));
@@ -68,7 +71,11 @@ pub async fn run(cluster: &mut Cluster, plan: &Plan) -> Result<Report, Failure> 
     };
     let content = writing.await.map_err(|e| Failure::new(format!("the scribe ended: {e}")))?;
     say(plan, "Reading everything back ...");
-    let (gateways, troubles) = drill.last_reads(cluster).await;
+    let alerts = judged(alerting).await;
+    let (gateways, mut troubles) = drill.last_reads(cluster).await;
+    if let Err(failure) = &alerts {
+        troubles.push(format!("the alerts were not checked: {failure}"));
+    }
     let calls = drill.shared.record.borrow().calls().to_vec();
     let followed = followers.finish(&calls, WIDE).await;
     watching.abort();
@@ -77,7 +84,12 @@ pub async fn run(cluster: &mut Cluster, plan: &Plan) -> Result<Report, Failure> 
     cluster.end();
     say(plan, "Checking ...");
     let report = drill.report(name(cluster), gateways, followed, troubles, views)?;
-    Ok(Report { private, content, ..report })
+    Ok(Report { private, content, alerts: alerts.ok().flatten(), ..report })
+}
+
+async fn judged(alerting: Option<JoinHandle<Result<Escalations, Failure>>>) -> Result<Option<Escalations>, Failure> {
+    let Some(task) = alerting else { return Ok(None) };
+    task.await.map_err(|e| Failure::new(format!("their source ended: {e}")))?.map(Some)
 }
 
 /// Closes the cluster, and gives every client a token.
@@ -86,7 +98,8 @@ async fn close(cluster: &mut Cluster, plan: &Plan) -> Result<Tokens, Failure> {
     let gateways = cluster.gateways();
     let last = (0..gateways.len()).map(|gateway| last_reader(plan.clients, gateways.len(), gateway));
     let clients: Vec<_> = (0..plan.clients).chain(last).collect();
-    let tokens = Tokens::close(cluster, &clients, &[guests::names(), scribe::names()].concat()).await?;
+    let tokens =
+        Tokens::close(cluster, &clients, &[guests::names(), scribe::names(), alerts::names(plan)].concat()).await?;
     let through = gateways.iter().map(|gateway| tokens.client(WATCHER, std::slice::from_ref(gateway)));
     cluster.watch = Rc::new(Watch::through(through.collect::<Result<_, _>>()?));
     Ok(tokens)
@@ -122,10 +135,6 @@ fn possible(cluster: &mut Cluster, kinds: &[Kind]) -> (Vec<Kind>, Vec<String>) {
         }
     }
     (kinds, skipped)
-}
-
-fn ms(time: Duration) -> u64 {
-    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }
 
 impl Drill<'_> {
@@ -256,6 +265,7 @@ impl Drill<'_> {
             gateways,
             followed,
             private: None,
+            alerts: None,
             content: Content::default(),
             troubles,
             views,

@@ -1,8 +1,8 @@
 //! The scribe's check of promise S7: after each write, every gateway must show exactly the expected inbox.
 
 use super::model::Verdict;
-use super::wire::Request;
 use super::{AUTHOR, Scribe, Stopped};
+use crate::drill::wire::Request;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 

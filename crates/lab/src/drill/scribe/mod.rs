@@ -2,14 +2,14 @@
 //!
 //! Only the scribe writes to its channel. It repeats each write until the write is confirmed, and only then reads
 //! through every gateway. So the scribe always knows which messages a read must show. A read without an answer is
-//! skipped. `model` judges the answers, and `wire` sends the requests.
+//! skipped. `model` judges the answers.
 
 mod inbox;
 mod model;
-mod wire;
 
 use super::client::Shared;
 use super::cluster::{LOOK, WIDE};
+use super::wire::{Outcome, Request};
 use lockstep_client::connection::Connection;
 use lockstep_client::fresh_key;
 use model::{Message, Model, POSITIONS, Question, READER, Verdict, WORD};
@@ -19,7 +19,6 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::rc::Rc;
 use std::time::Instant;
-use wire::{Outcome, Request};
 
 const AUTHOR: &str = "drill-scribe";
 /// How many violations are listed. All are counted.

@@ -1,8 +1,8 @@
-//! Sends one request of the scribe to one gateway, and classifies the outcome.
+//! Sends one request to one gateway, and classifies the outcome.
 //!
-//! The calls of `lockstep_client` cannot send extras, read positions or `replies=false`, so this file encodes requests.
+//! The calls of `lockstep_client` cannot send extras, read positions or a source's events, so this file encodes requests.
 
-use crate::drill::client::Shared;
+use super::client::Shared;
 use lockstep_client::connection::Connection;
 use lockstep_client::fresh_key;
 use serde_json::Value;
