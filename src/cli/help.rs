@@ -26,6 +26,7 @@ pub const GROUPS: &[Group] = &[
     Group { title: "Start a cluster", names: &["demo", "init", "node", "gateway"] },
     Group { title: "Write messages", names: &["post", "edit", "delete", "react", "star"] },
     Group { title: "Read messages", names: &["inbox", "history", "replies", "search", "stars", "tail"] },
+    Group { title: "Be on call", names: &["alert"] },
     Group { title: "Manage channels", names: &["channels", "conversations", "retain"] },
     Group { title: "Manage access", names: &["auth", "user", "group", "token", "webhook", "app", "emoji", "audit"] },
     Group { title: "Watch a cluster", names: &["status", "why", "health", "verify", "mail", "retry"] },

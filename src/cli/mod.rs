@@ -26,7 +26,7 @@ pub use common::operator::Operator;
 pub(crate) use data::backup::nightly::make as make_backup;
 
 use accounts::{app, audit, auth, emoji, group, retain, token, user, webhook};
-use chat::{channels, conversations, edit, history, inbox, post, react, replies, search, star, stars, tail};
+use chat::{alert, channels, conversations, edit, history, inbox, post, react, replies, search, star, stars, tail};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use cluster::{abort, health, init, mail, members, process, recover, renew, retry, set, shutdown, status, verify, why};
 use common::{Failure, block_on};
@@ -182,6 +182,8 @@ enum Command {
     Channels(channels::Arguments),
     /// List your conversations, begin one, or change its members
     Conversations(conversations::Arguments),
+    /// List, open and answer alerts, and show who is on call
+    Alert(alert::Arguments),
     /// Show the cluster: exit code 1 degraded, 2 not serving
     ///
     /// Shows all nodes and gateways, and which failures the cluster survives. The exit code is 0 if it is healthy
@@ -283,6 +285,7 @@ fn run(command: Command) -> Result<ExitCode, Failure> {
         Command::Stars(arguments) => block_on(stars::run(arguments)),
         Command::Channels(arguments) => block_on(channels::run(arguments)),
         Command::Conversations(arguments) => block_on(conversations::run(arguments)),
+        Command::Alert(arguments) => block_on(alert::run(arguments)),
         Command::Status(arguments) => block_on(status::run(arguments)),
         Command::Why(arguments) => block_on(why::run(arguments)),
         Command::Completions(arguments) => Ok(completions::run(&arguments)),

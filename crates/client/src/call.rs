@@ -1,5 +1,9 @@
 //! The calls of the client API, ready to be sent. The type of a call names the type of its answer.
 
+mod alerts;
+
+pub use alerts::{acknowledge_alert, alert, alerts, escalate_alert, export_alert, on_call, open_alert, resolve_alert};
+
 use crate::message::{Changes, ChannelChange, Channels, Cluster, Messages, OneChannel, OneMessage};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Serialize;

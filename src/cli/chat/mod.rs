@@ -1,5 +1,6 @@
 //! Commands for people who chat. They use the client API of a gateway.
 
+pub mod alert;
 pub mod api;
 pub mod channels;
 pub mod conversations;

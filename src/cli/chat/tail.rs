@@ -88,6 +88,10 @@ fn line(event: &Event, paint: Paint) -> String {
             paint.faint(&format!("took :{}: back: {}", terminal::field(&event.json, "reaction"), text()))
         }
         "message_deleted" => paint.faint("deleted a message"),
+        "alert_changed" if message["alert"].is_object() => {
+            let [state, title] = ["state", "title"].map(|name| terminal::field(&message["alert"], name));
+            paint.faint(&format!("alert, {state}: {title}"))
+        }
         "channel_created" => paint.faint("created the channel"),
         "channel_removed" => paint.faint("removed the channel"),
         "conversation_read" => paint.faint("read the channel"),

@@ -88,6 +88,7 @@ fn line(message: &Value, channel_label: &str) -> String {
         (_, true) => "  (edited)",
         _ => "",
     };
+    let alert = message.get("alert").map(|alert| format!("  (alert, {})", field(alert, "state"))).unwrap_or_default();
     let lines = text_lines(message).into_iter();
     let files = message["files"].as_array().into_iter().flatten();
     let files = files.map(|file| format!("file {}: /v1/files/{}", field(file, "name"), field(file, "id")));
@@ -99,7 +100,7 @@ fn line(message: &Value, channel_label: &str) -> String {
     let at = moment(&field(message, "posted_at"));
     let user = field(message, "user");
     let id = field(message, "id");
-    format!("{at}  {channel_label}{user}  [{id}]{stars}{reactions}{thread}{mark}\n    {text}")
+    format!("{at}  {channel_label}{user}  [{id}]{stars}{reactions}{thread}{alert}{mark}\n    {text}")
 }
 
 /// A page of messages, oldest first, as one reads a conversation.
@@ -143,6 +144,7 @@ mod tests {
         assert_eq!(message_with_channel(&placed), "2023-11-14 22:13:20  #a  ada  [1]\n    hi");
         let beside = |field: &str, value: Value| message(&json!({ "id": "2", "text": "hi", field: value }));
         assert!(beside("reply_count", json!(2)).contains("[2]  2 replies\n"));
+        assert!(beside("alert", json!({ "state": "firing" })).contains("[2]  (alert, firing)\n"));
         assert!(beside("thread", json!("1")).contains("[2]  (reply to 1)\n"));
     }
 

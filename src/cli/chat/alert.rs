@@ -1,0 +1,169 @@
+//! `lockstep alert`: lists, opens and answers alerts, and shows who is on call.
+//!
+//! Not here: teams, schedules and sources. The page and the API manage them.
+
+mod lines;
+
+use super::api::Target;
+use crate::cli::common::{Failure, terminal};
+use clap::{Args, Subcommand};
+use lockstep_chat::ALERTS_PAGE_MAX;
+use lockstep_client::call::{self, Call};
+use serde_json::{Value, json};
+use std::process::ExitCode;
+
+#[derive(Debug, Args)]
+pub struct Arguments {
+    #[command(subcommand)]
+    what: AlertCommand,
+}
+
+#[derive(Debug, Subcommand)]
+enum AlertCommand {
+    /// List the open alerts, the newest last. Times are in UTC
+    List(List),
+    /// Show an alert with its timeline. Times are in UTC
+    Show(Named),
+    /// Open an alert, which rings an on-call team
+    Page(New),
+    /// Acknowledge an alert, which stops its steps and its rings
+    ///
+    /// It also succeeds if somebody else was first. The output names that person
+    #[command(alias = "acknowledge")]
+    Ack(Act),
+    /// Resolve an alert. If its source fires again, that opens a new one
+    Resolve(Act),
+    /// Ring the next step now, also for an acknowledged alert
+    ///
+    /// The exit code is 1 if the alert is resolved
+    Escalate(Act),
+    /// Print an alert, its timeline and its replies as Markdown
+    Export(Named),
+    /// Show who is on call in each team, and the gaps of the next 14 days
+    OnCall(Target),
+}
+
+#[derive(Debug, Args)]
+struct List {
+    /// List the resolved alerts instead
+    #[arg(long)]
+    resolved: bool,
+    /// Only the alerts of this on-call team
+    #[arg(long, value_name = "HANDLE")]
+    team: Option<String>,
+    /// The most alerts
+    #[arg(long, default_value_t = 50, value_parser = clap::value_parser!(u32).range(1..))]
+    limit: u32,
+    #[command(flatten)]
+    target: Target,
+}
+
+#[derive(Debug, Args)]
+struct Named {
+    /// The alert's id, such as 1700000000.000123
+    id: String,
+    #[command(flatten)]
+    target: Target,
+}
+
+#[derive(Debug, Args)]
+struct New {
+    /// The handle of the team's group, such as payments
+    team: String,
+    /// The trouble, in one line of plain text
+    title: String,
+    /// Details, as plain text
+    #[arg(long, allow_hyphen_values = true)]
+    text: Option<String>,
+    #[command(flatten)]
+    writer: Writer,
+}
+
+#[derive(Debug, Args)]
+struct Act {
+    /// The alert's id, such as 1700000000.000123
+    id: String,
+    #[command(flatten)]
+    writer: Writer,
+}
+
+#[derive(Debug, Args)]
+struct Writer {
+    /// The idempotency key of an earlier attempt, to retry it safely
+    #[arg(long)]
+    key: Option<String>,
+    #[command(flatten)]
+    target: Target,
+}
+
+pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+    match arguments.what {
+        AlertCommand::List(wanted) => list(wanted).await,
+        AlertCommand::Show(Named { id, target }) => show(&target, call::alert(&id), lines::details).await,
+        AlertCommand::Export(Named { id, target }) => show(&target, call::export_alert(&id), lines::export).await,
+        AlertCommand::OnCall(target) => show(&target, call::on_call(), lines::teams_now).await,
+        AlertCommand::Page(New { team, title, text, writer }) => {
+            writer.send(call::open_alert(handle(&team), &title, text.as_deref())).await.map(drop)
+        }
+        AlertCommand::Ack(Act { id, writer }) => writer.send(call::acknowledge_alert(&id)).await.map(drop),
+        AlertCommand::Resolve(Act { id, writer }) => writer.send(call::resolve_alert(&id)).await.map(drop),
+        AlertCommand::Escalate(act) => escalate(act).await,
+    }?;
+    Ok(ExitCode::SUCCESS)
+}
+
+fn handle(typed: &str) -> &str {
+    typed.trim_start_matches('@')
+}
+
+impl Writer {
+    /// Prints and returns the alert as it is after the write.
+    async fn send(self, call: Call<Value>) -> Result<Value, Failure> {
+        let alert = self.target.writer()?.ask(&call.with_key(self.key)).await?;
+        terminal::print(self.target.json, &alert, [lines::alert(&alert)]);
+        Ok(alert)
+    }
+}
+
+async fn escalate(Act { id, writer }: Act) -> Result<(), Failure> {
+    if writer.send(call::escalate_alert(&id)).await?["state"] == "resolved" {
+        return Err(Failure::new("the alert is resolved, so it rings nobody. `lockstep alert page` opens a new one"));
+    }
+    Ok(())
+}
+
+async fn show(target: &Target, call: Call<Value>, lines: fn(&Value) -> Vec<String>) -> Result<(), Failure> {
+    let answer = target.reader()?.ask(&call).await?;
+    terminal::print(target.json, &answer, lines(&answer));
+    Ok(())
+}
+
+async fn list(List { resolved, team, limit, target }: List) -> Result<(), Failure> {
+    let client = target.reader()?;
+    let state = if resolved { "resolved" } else { "open" };
+    let mut alerts: Vec<Value> = Vec::new();
+    let mut next = None::<String>;
+
+    let last = loop {
+        let wanted = (limit as usize - alerts.len()).min(ALERTS_PAGE_MAX) as u32;
+        let page = client.ask(&call::alerts(state, team.as_deref().map(handle), wanted, next.as_deref())).await?;
+        alerts.extend_from_slice(lines::items(&page["alerts"]));
+
+        next = page["next"].as_str().map(str::to_owned);
+        if next.is_none() || alerts.len() >= limit as usize {
+            break page;
+        }
+    };
+
+    let mut shown = Vec::new();
+    if next.is_some() {
+        shown.push("(there are earlier ones: raise --limit)".to_owned());
+    } else if alerts.is_empty() {
+        shown.push(format!("No alert is {state}."));
+    }
+    shown.extend(alerts.iter().rev().map(lines::alert));
+
+    let answer = json!({ "alerts": alerts, "next": next, "open": last["open"], "firing": last["firing"] });
+    terminal::print(target.json, &answer, shown);
+    Ok(())
+}
