@@ -12,6 +12,7 @@ fn next_step(error: &ApiError) -> Option<&'static str> {
             "Use an `id` from a result. The person may not have given you the message's conversation."
         }
         Code::UserNotFound => "Call find_people, and use a `handle` from it.",
+        Code::OnCallTeamNotFound => "Call who_is_on_call, and use a `team` from it.",
         Code::FileNotFound => "Use the `id` of a file of a message.",
         Code::TokenTooWeak => "Do not try again. The person can allow more in Lockstep, under Settings, Assistants.",
         Code::ThreadMoved => "Nothing was posted. Post only if your answer is still needed.",

@@ -34,7 +34,7 @@ fn next_cursor(Window { skip, limit }: Window, total: usize) -> Option<String> {
 }
 
 /// Leaves out the fields that say nothing.
-fn compact(mut object: Value) -> Value {
+pub fn compact(mut object: Value) -> Value {
     let is_empty = |value: &Value| value.is_null() || *value == false || *value == 0 || *value == json!([]);
     object.as_object_mut().into_iter().for_each(|fields| fields.retain(|_, value| !is_empty(value)));
     object

@@ -2,6 +2,7 @@
 //! the primary checks the same rights.
 
 mod advice;
+mod alerts;
 mod files;
 mod finding;
 mod messages;
@@ -113,7 +114,7 @@ const fn entry<T: Tool>() -> Entry {
     Entry { name: T::NAME, is_write: T::IS_WRITE, describe: describe::<T>, run: run::<T> }
 }
 
-const TOOLS: [Entry; 13] = [
+const TOOLS: [Entry; 15] = [
     entry::<finding::SearchMessages>(),
     entry::<finding::ListConversations>(),
     entry::<finding::FindPeople>(),
@@ -122,6 +123,8 @@ const TOOLS: [Entry; 13] = [
     entry::<reading::ReadThread>(),
     entry::<reading::ReadInbox>(),
     entry::<files::ReadFile>(),
+    entry::<alerts::ListAlerts>(),
+    entry::<alerts::WhoIsOnCall>(),
     entry::<writing::SendMessage>(),
     entry::<writing::ScheduleMessage>(),
     entry::<writing::AddReaction>(),

@@ -55,6 +55,8 @@ const SENTENCES = {
       ? rich("{assistant} read <a>the file “{file}” in {conversation}</a>", { ...values, file })
       : rich("{assistant} read <a>the file “{file}”</a>", { ...values, file });
   },
+  list_alerts: (values) => rich("{assistant} listed <a>alerts</a>", values),
+  who_is_on_call: (values) => rich("{assistant} looked up <a>who is on call</a>", values),
   send_message: (values) =>
     values.conversation
       ? rich("{assistant} wrote <a>a message in {conversation}</a>", values)
