@@ -1,5 +1,6 @@
 //! Writes a zip with all that the cluster holds about one person. It has no message or file of anybody else.
 
+use super::on_call;
 use crate::cli::common::{Failure, block_on};
 use crate::cli::data::backup::Source;
 use crate::cli::data::export::{ExportProgress, copy_to, into_file};
@@ -79,6 +80,7 @@ impl Archive<'_> {
             ("reactions.json", std::mem::take(&mut self.marks).into()),
             ("drafts.json", self.drafts()?),
             ("scheduled.json", self.scheduled()?),
+            ("on-call.json", on_call::of(&self.kv, self.user)?),
             ("audit.json", self.audit()?),
         ];
         for (name, json) in lists {

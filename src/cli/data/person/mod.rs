@@ -2,3 +2,4 @@
 
 pub mod erase;
 pub mod export;
+mod on_call;
