@@ -57,7 +57,7 @@ const fn label(name: &'static str, meaning: &'static str, values: &'static [&'st
     Label { name, meaning, values }
 }
 
-const JOBS: &[&str] = &["push", "mail", "apps"];
+const JOBS: &[&str] = &["push", "mail", "apps", "rings"];
 const PORTS: &[&str] = &["clients", "peers"];
 pub(super) const ROLES: [&str; 6] = ["waiting", "primary", "replica", "syncing", "drained", "witness"];
 pub(super) const SYNC_PHASES: [&str; 5] = ["beginning", "snapshot", "entries", "learning", "ending"];
@@ -187,11 +187,11 @@ families! {
             label("name", "the job, as in `lockstep status --jobs`", &[]),
         ];
         RETENTION_FAILURES = COUNTER("lockstep_retention_failures_total", "Checks for expired messages that failed at this gateway");
-        DELIVERIES = COUNTER("lockstep_deliveries_total", "Tries of this gateway to send a push, a mail or an app's event") by [
+        DELIVERIES = COUNTER("lockstep_deliveries_total", "Tries of this gateway to send a push, a mail, an app's event or a ring") by [
             label("medium", "the kind of delivery", JOBS),
             label("outcome", "a delivery that is given up also counts as failed", &["sent", "failed", "given_up"]),
         ];
-        RETRYING = GAUGE("lockstep_deliveries_retrying", "Receivers whose push, mail or event has failed, and waits for a retry at this gateway") by [
+        RETRYING = GAUGE("lockstep_deliveries_retrying", "Receivers whose push, mail, event or ring has failed, and waits for a retry at this gateway") by [
             label("medium", "the kind of delivery", JOBS),
         ];
         PROBLEMS = GAUGE("lockstep_problems", "The problems that this gateway found in its last look, up to 10 s ago. `lockstep status` names them") by [

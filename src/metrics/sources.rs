@@ -256,8 +256,11 @@ fn add_jobs(page: &mut Page, watched: &Watched) {
 }
 
 fn add_deliveries(page: &mut Page, all: &[Counts]) {
-    let jobs =
-        || [JobName::Push, JobName::Mail, JobName::Apps].map(|job| (job.as_str(), &all[job as usize])).into_iter();
+    let jobs = || {
+        [JobName::Push, JobName::Mail, JobName::Apps, JobName::Rings]
+            .map(|job| (job.as_str(), &all[job as usize]))
+            .into_iter()
+    };
     let value = |count: &AtomicU64| count.load(Ordering::Relaxed) as f64;
     let outcomes = jobs().flat_map(|(job, Counts { sent, failed, given_up, .. })| {
         let named = [("sent", sent), ("failed", failed), ("given_up", given_up)];
