@@ -14,8 +14,8 @@ use crate::cli::data::person;
 use clap::{Args, Subcommand};
 use lockstep_api::v1::users::UserList;
 use lockstep_chat::{
-    AccountPage, Action, AddMemberAsOperator, ChangeFactor, ChangeUser, CreatePasswordLink, EraseProfile, FactorChange,
-    Label, ReachChange, SetReach, UnblockUser, UserChange, UserName,
+    AccountPage, Action, AddMemberAsOperator, ChangeFactor, ChangePager, ChangeUser, CreatePasswordLink, EraseProfile,
+    FactorChange, Label, PagerChange, ReachChange, ReadHasOnCall, SetReach, UnblockUser, UserChange, UserName,
 };
 use lockstep_console::typed_path;
 use lockstep_gateway::parse::names;
@@ -97,7 +97,7 @@ enum Manage {
         #[arg(long)]
         mail: bool,
     },
-    /// Remove a user's second factor, and end the user's sessions
+    /// Remove a user's second factor, and end the user's sessions and the devices that alerts ring
     ResetSecondFactor {
         /// The handle
         handle: String,
@@ -271,7 +271,15 @@ fn label(name: Option<&str>) -> Result<Option<Label>, Failure> {
 
 async fn reset_factor(operator: &Operator, user: UserName) -> Result<Output, Failure> {
     operator.write(ChangeFactor { user: user.clone(), change: FactorChange::Reset.into() }).await?;
-    Ok((json!({ "handle": user.as_str() }), vec![format!("{user} has no second factor now, and is signed out")]))
+    let mut lines = vec![format!("{user} has no second factor now, and is signed out")];
+
+    // A lost phone rings without a session.
+    if operator.try_read(ReadHasOnCall).await? == Some(true) {
+        operator.write(ChangePager { user: user.clone(), change: Box::new(PagerChange::RemoveAll) }).await?;
+        lines.push(format!("Alerts ring no device of {user} until they add one again"));
+    }
+
+    Ok((json!({ "handle": user.as_str() }), lines))
 }
 
 async fn set_access(target: &Target, what: &Access) -> Result<Output, Failure> {
