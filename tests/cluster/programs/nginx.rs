@@ -161,6 +161,9 @@ fn the_recipe_carries_files_and_events_and_outlives_a_gateway() {
 
     assert_eq!(nginx.status("/hooks/a-secret", &["--json", r#"{"text": "hi"}"#]), "404");
     assert_eq!(nginx.read("answer"), "no_service");
+    for path in ["/alerts/X", "/heartbeats/X", "/v2/alerts?apiKey=X", "/v1/rings/X", "/v1/shifts/X", "/X,other/auth"] {
+        nginx.status(&path.replace('X', "a-secret"), &[]);
+    }
     assert_eq!(["/metrics", "//metrics/"].map(|path| nginx.status(path, &["--path-as-is"])), ["404"; 2]);
     cluster.gateways[0].kill();
     for _ in 0..4 {
