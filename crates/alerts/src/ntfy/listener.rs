@@ -114,6 +114,8 @@ impl Listener {
             for item in &items {
                 has_news |= self.hear(item)?;
             }
+            // A new password ends the topics, but no stream gets its event. An item comes at least each 4 s.
+            has_news |= self.advance(events.allowed_at());
         }
 
         let mut messages = self.read("").await?;
@@ -145,9 +147,14 @@ impl Listener {
             | StreamItem::Present { .. } => return Ok(false),
         };
 
+        Ok(self.advance(changed_at))
+    }
+
+    /// Returns whether the last read was before this entry.
+    fn advance(&mut self, changed_at: Index) -> bool {
         let is_news = changed_at > self.entry;
         self.entry = self.entry.max(changed_at);
-        Ok(is_news)
+        is_news
     }
 }
 

@@ -203,6 +203,11 @@ impl Subscription {
         self.follower.position()
     }
 
+    /// The caller could still read after this entry. It rises with each change of the caller's account.
+    pub fn allowed_at(&self) -> Index {
+        self.allowed_at
+    }
+
     /// Waits for the next items, and appends them to `items`. The earlier items must be sent. Cancel-safe.
     pub async fn next(&mut self, items: &mut Vec<StreamItem>) {
         if self.fetch.is_none() {
