@@ -11,8 +11,8 @@ use super::sign_in::sign_in_rules::RulesJson;
 use actix_web::HttpRequest;
 use actix_web::http::Method;
 use lockstep_chat::{
-    Access, ChangePager, DeviceAddress, PagerBy, PagerChange, ReadPagers, CreateToken, Invalid, Label, Password, Proof, ReadAccess, ReadHasOnCall, ReadSignIn, ReadTeamName,
-    RevokeToken, SignInRules, TokenKind, UserName,
+    Access, ChangePager, CreateToken, DeviceAddress, Invalid, Label, PagerBy, PagerChange, Password, Proof, ReadAccess,
+    ReadHasOnCall, ReadPagers, ReadSignIn, ReadTeamName, RevokeToken, SignInRules, TokenKind, UserName,
 };
 use lockstep_gateway::actions::logins::resolve_login;
 use lockstep_gateway::actions::passwords::{check_for_session, stored};
@@ -269,6 +269,7 @@ async fn keep_ringing(context: &Context<'_>, request: &HttpRequest, user: &UserN
     let found = service.read_as_operator(ReadPagers { by: PagerBy::User(user.clone()) }).await?.pop();
     for device in found.map(|(_, pager)| pager.devices).unwrap_or_default() {
         if let DeviceAddress::WebPush(mut push) = device.address
+            && !device.is_gone
             && push.token == Some(session)
         {
             push.token = None;
