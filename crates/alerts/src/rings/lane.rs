@@ -36,7 +36,7 @@ impl Latest {
 
 pub(super) struct Lane {
     pub target: Target,
-    is_for_tests: bool,
+    pub is_for_tests: bool,
     pub pacer: RefCell<Pacer>,
     pub is_running: Cell<bool>,
 }
@@ -62,8 +62,15 @@ impl Lane {
         Self { target, is_for_tests, pacer: Pacer::inheriting(is_for_tests, rings).into(), is_running: false.into() }
     }
 
+    /// Pushover repeats a ring by itself. So this lane outlives its device, until it has stopped all rings.
+    pub(super) fn is_winding_down(&self, situation: &Situation) -> bool {
+        self.target.way == RingWay::Pushover && situation.has_lost(self.target)
+    }
+
     /// A mail cannot be stopped, so its stops are done at once.
-    pub(super) fn next_move(&self, rings: &Rings) -> Option<Move> {
+    pub(super) fn next_move(&self, situation: &Situation) -> Option<Move> {
+        let silence = Rings::default();
+        let rings = if self.is_winding_down(situation) { &silence } else { &situation.rings };
         let mut pacer = self.pacer.borrow_mut();
         loop {
             let next = pacer.next_move(rings, Instant::now())?;
@@ -77,11 +84,11 @@ impl Lane {
     /// Returns when no move is due. Each try begins with the latest situation, so a stop ends the retries of its ring.
     pub(super) async fn run(self: Rc<Self>, ways: &Ways<'_>, latest: &Latest) {
         let mut tried: Option<(Move, Instant)> = None;
-        while self.next_move(&latest.get().rings).is_some() {
+        while self.next_move(&latest.get()).is_some() {
             let permits = ways.permits(self.target.way, self.is_for_tests).await;
             let situation = latest.get();
-            let is_wanted = ways.targets(&situation).contains(&self.target);
-            let Some(next) = self.next_move(&situation.rings).filter(|_| is_wanted) else { break };
+            let is_wanted = ways.targets(&situation).contains(&self.target) || self.is_winding_down(&situation);
+            let Some(next) = self.next_move(&situation).filter(|_| is_wanted) else { break };
             let since = tried.filter(|(last, _)| *last == next).map_or_else(Instant::now, |(_, since)| since);
 
             let sent = self.send(ways, &situation, &next).await;

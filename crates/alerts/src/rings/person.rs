@@ -13,7 +13,7 @@ use lockstep_chat::{DeviceNews, RingWay, SettleRings, Settled, Timestamp, UserNa
 use lockstep_gateway::error::Failure;
 use lockstep_gateway::job::JobError;
 use lockstep_gateway::job::lease::Lost;
-use lockstep_outgoing::Next;
+use lockstep_outgoing::{Fault, Next};
 use lockstep_protocol::ids::Index;
 use std::pin::pin;
 use std::rc::Rc;
@@ -69,16 +69,18 @@ impl<'a> Person<'a> {
     fn start_lanes(&mut self, running: &Running<'a>) {
         let situation = self.latest.get();
         let targets = self.ways.targets(&situation);
-        self.lanes.retain(|lane| targets.contains(&lane.target));
+        let owes_stops = |lane: &Lane| lane.is_winding_down(&situation) && lane.next_move(&situation).is_some();
+        self.lanes.retain(|lane| targets.contains(&lane.target) || owes_stops(lane.as_ref()));
         for target in targets {
-            if self.lanes.iter().all(|lane| lane.target != target) {
-                let both = [false, true].map(|is_for_tests| Rc::new(Lane::new(target, is_for_tests, &situation.rings)));
-                self.lanes.extend(both);
+            for is_for_tests in [false, true] {
+                if !self.lanes.iter().any(|lane| lane.target == target && lane.is_for_tests == is_for_tests) {
+                    self.lanes.push(Rc::new(Lane::new(target, is_for_tests, &situation.rings)));
+                }
             }
         }
 
         for lane in &self.lanes {
-            if !lane.is_running.get() && lane.next_move(&situation.rings).is_some() {
+            if !lane.is_running.get() && lane.next_move(&situation).is_some() {
                 lane.is_running.set(true);
                 running.push(lane.clone().run(self.ways, self.latest).boxed_local());
             }
@@ -154,12 +156,14 @@ async fn follow_receipt(
     let _permits = ways.permits(RingWay::Pushover, true).await;
     let situation = latest.get();
     let pushover = ways.pushover(&situation);
+    let is_final = |fault: Fault| {
+        ways.lease.record_fault(&fault);
+        !matches!(fault.next, Next::Retry(_))
+    };
+
     let Some(ring) = situation.rings.ringing.iter().find(|ring| ring.alert == alert) else {
-        // After a takeover, the lanes know only the newest rings.
-        if let Err(fault) = pushover.cancel(receipt).await {
-            ways.lease.record_fault(&fault);
-        }
-        return true;
+        // After a takeover, the lanes know only the newest rings. They also give a stop up after a minute.
+        return pushover.cancel(receipt).await.err().is_none_or(is_final);
     };
 
     match pushover.look_up(receipt).await {
@@ -169,9 +173,6 @@ async fn follow_receipt(
             let token = RingToken::new(&situation.user, ring, Target { way: RingWay::Pushover, device: Some(device) });
             token.acknowledge(ways.lease.api).await.err().is_none_or(|error| error.refusal().is_some())
         }
-        Err(fault) => {
-            ways.lease.record_fault(&fault);
-            !matches!(fault.next, Next::Retry(_))
-        }
+        Err(fault) => is_final(fault),
     }
 }

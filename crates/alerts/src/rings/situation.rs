@@ -1,5 +1,6 @@
 //! The stored facts that the rings of one person depend on.
 
+use super::token::Target;
 use crate::proposals::team_now;
 use lockstep_chat::{
     By, Caller, DeviceNews, EmailAddress, Label, NoteOnCall, OnCallNote, OnCallSetup, Pager, PagerBy, Proof,
@@ -70,6 +71,10 @@ impl Situation {
 
     pub(crate) fn device(&self, id: Timestamp) -> Option<&RingDevice> {
         self.pager.devices.iter().find(|device| device.id == id && !device.is_gone)
+    }
+
+    pub(crate) fn has_lost(&self, target: Target) -> bool {
+        target.device.is_some_and(|id| self.device(id).is_none())
     }
 
     /// The cost of a read grows with the rings, so a storm is read less often: 10 ms for each ring.

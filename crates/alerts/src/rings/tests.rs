@@ -1,6 +1,6 @@
 //! The pace, the words and the tokens of rings.
 
-use super::lane::retry_pause;
+use super::lane::{Lane, retry_pause};
 use super::ntfy_format::allowed_topic;
 use super::pacer::{INTERVAL, Move, Pacer, done_through};
 use super::situation::Situation;
@@ -203,4 +203,38 @@ fn a_topic_lies_directly_below_an_allowed_server() {
     for rest in ["", "/", ".other.example/a", "@other.example/a", "/a/b", "/..", "/a?b"] {
         assert_eq!(allowed_topic(&format!("https://ntfy.example{rest}"), &servers), None, "{rest}");
     }
+}
+
+#[test]
+fn a_removed_pushover_device_gets_its_stop_and_no_further_ring() {
+    let lane = Lane::new(Target { way: RingWay::Pushover, device: Some(DEVICE) }, false, &ringing(&[1]));
+    assert_eq!(lane.next_move(&situation(vec![ring(1)])), None);
+
+    let removed = Situation { pager: Pager::default(), ..situation(vec![ring(2), ring(1)]) };
+    assert_eq!(lane.next_move(&removed), Some(stop(1)));
+    lane.pacer.borrow_mut().finish(&stop(1), Instant::now());
+    assert_eq!(lane.next_move(&removed), None);
+}
+
+#[test]
+fn a_replaced_test_gets_a_stop_that_the_store_does_not_owe() {
+    let test = |id| AlertRing { is_test: true, ..ring(id) };
+    let mut pacer = Pacer::inheriting(true, &situation(vec![test(1)]).rings);
+
+    let moves = pacer.take_moves(&situation(vec![test(2)]).rings, Instant::now());
+    assert_eq!(moves, [Move::Ring(test(2)), Move::Stop(test(1), vec![1])]);
+}
+
+#[test]
+fn a_token_shows_no_more_than_its_ring_and_no_longer() {
+    let title = |situation: Situation, target| {
+        let token = RingToken::new(&situation.user, &ring(1), target);
+        Words::of_token(&ENGLISH, &situation, &token).map(|words| words.title)
+    };
+    let rung = || situation(vec![ring(1)]);
+
+    assert_eq!(title(rung(), MAIL).as_deref(), Some("A secret"));
+    assert_eq!(title(Situation { hides_mail_text: true, ..rung() }, MAIL).as_deref(), Some("Alert"));
+    assert_eq!(title(rung(), Target { way: RingWay::Ntfy, device: Some(Timestamp(78)) }), None);
+    assert_eq!(title(situation(vec![ring(2)]), MAIL), None);
 }

@@ -21,7 +21,7 @@ pub(crate) struct RingToken {
     pub user: UserName,
     pub alert: Timestamp,
     ring: Timestamp,
-    target: Target,
+    pub target: Target,
 }
 
 fn keys(setup: &OnCallSetup) -> Option<MailKeys> {

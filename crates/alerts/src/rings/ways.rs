@@ -85,13 +85,17 @@ impl<'a> Ways<'a> {
         Pushover { client: &self.client, settings: &situation.setup.settings }
     }
 
-    /// Returns Pushover's receipt. `target` must be one of `targets`.
+    /// Returns Pushover's receipt. `target` must be one of `targets`, except for a stop at Pushover.
     pub(super) async fn send(
         &self,
         situation: &Situation,
         target: Target,
         next: &Move,
     ) -> Result<Option<String>, Fault> {
+        if let (Move::Stop(ring, _), RingWay::Pushover, Some(device)) = (next, target.way, target.device) {
+            return self.pushover(situation).stop(&pushover::tag(device, ring.alert)).await.map(|()| None);
+        }
+
         let api = self.lease.api;
         let language = api.outgoing.languages.get(situation.language.as_ref());
         let (ring, stopped, words) = match next {
@@ -110,10 +114,7 @@ impl<'a> Ways<'a> {
             DeviceAddress::ForeignNtfy { url } => self.ntfy(&secret_text(url), delivery).await?,
             DeviceAddress::Pushover { key } => {
                 let tag = pushover::tag(device.id, ring.alert);
-                if stopped.is_none() {
-                    return self.pushover(situation).ring(&secret_text(key), &tag, &api.url, &delivery.words).await;
-                }
-                self.pushover(situation).stop(&tag).await?;
+                return self.pushover(situation).ring(&secret_text(key), &tag, &api.url, &delivery.words).await;
             }
             DeviceAddress::Ntfy { .. } => {}
         }

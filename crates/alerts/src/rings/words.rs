@@ -45,6 +45,12 @@ impl Words {
         words
     }
 
+    /// A token shows what its ring has shown, but only while the alert rings for that person and device.
+    pub(crate) fn of_token(language: &Language, situation: &Situation, token: &RingToken) -> Option<Self> {
+        let ring = situation.rings.ringing.iter().find(|ring| ring.alert == token.alert)?;
+        (!situation.has_lost(token.target)).then(|| Self::of_ring(language, situation, ring, token.target))
+    }
+
     /// It tells nothing of the alert, because the person may have lost the right to read it.
     pub(crate) fn of_stop(language: &Language, situation: &Situation) -> Self {
         Self { text: language.text("This alert no longer rings for you.", &[]), ..Self::fixed(language, situation) }

@@ -1,6 +1,7 @@
 //! The rings of the open page, and the answer to a ring.
 
 mod devices;
+mod preview;
 mod settings;
 
 use crate::rings::token::RingToken;
@@ -26,6 +27,7 @@ pub(crate) fn routes() -> Vec<Route> {
     vec![
         Route::of::<List>(),
         Route::of::<AnswerTest>(),
+        Route::of::<preview::Get>(),
         Route::of::<Acknowledge>(),
         Route::of::<devices::Get>(),
         Route::of::<devices::Change>(),
@@ -141,10 +143,13 @@ struct RingOutcome {
     acknowledged_by: Option<String>,
 }
 
+async fn open(context: &Context<'_>, sealed: &str) -> Result<RingToken, ApiError> {
+    let setup = context.api.service.read_as_operator(ReadOnCallSetup).await?;
+    RingToken::open(&setup, sealed).ok_or_else(|| OnCallRefusal::AlertNotFound.into())
+}
+
 async fn acknowledge(context: &Context<'_>, sealed: &str) -> Result<RingOutcome, ApiError> {
-    let service = &context.api.service;
-    let setup = service.read_as_operator(ReadOnCallSetup).await?;
-    let token = RingToken::open(&setup, sealed).ok_or(OnCallRefusal::AlertNotFound)?;
+    let token = open(context, sealed).await?;
     token.acknowledge(context.api).await?;
 
     let caller = Caller { user: token.user.clone(), proof: Proof::Operator };
