@@ -64,12 +64,15 @@ pub enum AlertSignal {
     },
 }
 
-/// A source has 65,536 slots, so nothing needs to expire. A collision forgets an instance, whose late copy then rings.
-fn slot_of(source: Timestamp, instance: u64) -> Vec<u8> {
-    on_call::ended_key(source, instance as u16)
-}
-
 impl SourceReport {
+    /// The record of an ended instance. Two routes can send one instance under two keys, and each must resolve.
+    ///
+    /// A source has 65,536 slots, so nothing needs to expire. A collision forgets an instance, whose late copy then rings.
+    fn ending_of(&self, instance: u64) -> (Vec<u8>, u64) {
+        let hash = instance ^ index::hash_of(&self.key).first_chunk().copied().map_or(0, u64::from_le_bytes);
+        (on_call::ended_key(self.source, hash as u16), hash)
+    }
+
     fn check_sizes(&self) -> Result<(), Failure> {
         let check_list =
             |list: &[u64]| require_valid(list.len() <= INSTANCES_MAX, "a report has at most 200 instances");
@@ -98,7 +101,8 @@ impl SourceReport {
         };
 
         for &instance in instances {
-            if store.read::<u64>(&slot_of(self.source, instance))? != Some(instance) {
+            let (slot, hash) = self.ending_of(instance);
+            if store.read::<u64>(&slot)? != Some(hash) {
                 return Ok(false);
             }
         }
@@ -225,11 +229,14 @@ impl Operation for ReportAlert {
                 id = context.at;
                 open(context, team, (&source, key.as_str()), Firing { text, card: card.clone(), duty })?;
             }
+
+            // If an ignored report ended an instance, the report that resolves its alert would count as late.
+            for &instance in ended {
+                let (slot, hash) = self.report.ending_of(instance);
+                context.store.put(slot, encode(&hash));
+            }
         }
 
-        for instance in ended {
-            context.store.put(slot_of(source.id, *instance), encode(instance));
-        }
         if *signal == AlertSignal::Ping {
             arm(context.store, &mut source, duty.now);
         }

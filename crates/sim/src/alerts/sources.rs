@@ -14,7 +14,7 @@ pub(super) struct Source {
     deadline: Option<Timestamp>,
     /// After a restore, a gateway has to set the deadline anew.
     awaits_rearming: bool,
-    ended: BTreeSet<u64>,
+    ended: BTreeSet<(String, u64)>,
 }
 
 impl Source {
@@ -49,8 +49,8 @@ impl Source {
         missed.into_iter().chain(self.awaits_rearming.then_some(rearming))
     }
 
-    fn has_ended(&self, instances: &[u64]) -> bool {
-        !instances.is_empty() && instances.iter().all(|instance| self.ended.contains(instance))
+    fn has_ended(&self, key: &str, instances: &[u64]) -> bool {
+        !instances.is_empty() && instances.iter().all(|instance| self.ended.contains(&(key.to_owned(), *instance)))
     }
 }
 
@@ -59,7 +59,6 @@ impl Alerts {
     pub(super) fn report(&mut self, report: &SourceReport) -> Option<Timestamp> {
         let source = self.sources.get_mut(&report.source)?;
         let before = source.clone();
-        source.ended.extend(&report.ended);
         if report.signal == AlertSignal::Ping {
             source.arm(report.duty.now);
         }
@@ -67,13 +66,13 @@ impl Alerts {
         let key = (report.source, report.key.clone());
         let open = self.open_with(&key);
         let id = match &report.signal {
-            AlertSignal::Fire { instances, .. } if before.has_ended(instances) => {
+            AlertSignal::Fire { instances, .. } if before.has_ended(&report.key, instances) => {
                 self.corners.insert(Corner::LateFiring);
-                None
+                return Some(Timestamp(0));
             }
-            AlertSignal::Resolve if before.has_ended(&report.ended) => {
+            AlertSignal::Resolve if before.has_ended(&report.key, &report.ended) => {
                 self.note_if(open.is_some(), Corner::LateResolution);
-                None
+                return Some(Timestamp(0));
             }
             AlertSignal::Fire { .. } => self.fold_or_open(key, &report.duty),
             AlertSignal::Resolve | AlertSignal::Ping => self.stop_by_source(open, true),
@@ -84,6 +83,9 @@ impl Alerts {
                 self.stop_by_source(is_own.then_some(*alert), *resolves)
             }
         };
+
+        let ended = report.ended.iter().map(|instance| (report.key.clone(), *instance));
+        self.sources.get_mut(&report.source)?.ended.extend(ended);
         Some(id.unwrap_or_default())
     }
 

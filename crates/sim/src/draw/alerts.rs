@@ -26,7 +26,7 @@ impl Dice<'_> {
     /// There are few instances, so that a twin's late report meets one that has ended.
     fn instances(&self) -> Vec<u64> {
         let count = self.or_odd(self.below(3), &[INSTANCES_MAX + 1]);
-        (0..count).map(|_| self.u64(self.below(20) as u64)).collect()
+        (0..count).map(|_| self.u64(self.below(10) as u64)).collect()
     }
 
     fn alert(&self) -> Drawn<Alert> {

@@ -30,6 +30,26 @@ fn a_late_copy_neither_opens_an_old_incident_nor_ends_the_next_one() {
 }
 
 #[test]
+fn an_instance_that_has_ended_in_another_group_still_fires_and_resolves() {
+    let mut night = Night::new();
+    for key in ["by host", "by service"] {
+        let id = night.send(key, firing(&[1]), &[]);
+        night.send(key, AlertSignal::Resolve, &[1]);
+        assert_eq!(night.story(id).alert.state(), AlertState::Resolved);
+    }
+}
+
+#[test]
+fn a_group_resolves_if_twins_end_its_instances_in_different_orders() {
+    let mut night = Night::new();
+    let id = night.send("disk", firing(&[1]), &[2]);
+    night.send("disk", firing(&[2]), &[1]);
+
+    night.send("disk", AlertSignal::Resolve, &[1]);
+    assert_eq!(night.story(id).alert.state(), AlertState::Resolved);
+}
+
+#[test]
 fn a_source_changes_only_its_own_alerts() {
     let mut night = Night::new();
     let alert = night.fire("disk");
