@@ -7,8 +7,9 @@
 //! | `team`, id | the team |
 //! | `group`, id of a team | the `created_at` of its group |
 //! | `source`, id | the source |
+//! | `sources`, id of a team, id | the id of that source |
 //! | `secret`, hash | the id of the source that has this secret |
-//! | `ended`, id of a source, slot | the hash of an instance that the source has resolved |
+//! | `ended`, id of a source, slot | the hash of a key and an instance that the source has resolved |
 //! | `pager`, user | the user's pager |
 //! | `topic`, hash | the user whose pager has or had this topic |
 //! | `calendar`, hash | the user whose pager has or had this code of a calendar |

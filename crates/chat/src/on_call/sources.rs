@@ -21,8 +21,22 @@ pub(crate) fn all_sources(store: &Overlay<'_>) -> Result<Vec<AlertSource>> {
     store.records(&range("source"))
 }
 
+fn listed_key(source: &AlertSource) -> Vec<u8> {
+    [&id_key("sources", source.team)[..], &source.id.0.to_be_bytes()].concat()
+}
+
+/// The oldest first. A due step waits for this, so it reads nothing of other teams.
 pub(super) fn sources_of(store: &Overlay<'_>, team: Timestamp) -> Result<Vec<AlertSource>> {
-    Ok(all_sources(store)?.into_iter().filter(|source| source.team == team).collect())
+    let mut sources = Vec::new();
+    for id in store.records::<Timestamp>(&under(&id_key("sources", team), None))? {
+        sources.extend(source(store, id)?);
+    }
+    Ok(sources)
+}
+
+pub(super) fn insert_source(store: &mut Overlay<'_>, source: &AlertSource) {
+    store.put(listed_key(source), encode(&source.id));
+    put_source(store, source);
 }
 
 pub(crate) fn put_source(store: &mut Overlay<'_>, source: &AlertSource) {
@@ -56,6 +70,7 @@ pub(super) fn remove_source(store: &mut Overlay<'_>, mut source: AlertSource) ->
         store.delete(key);
     }
     store.delete(secret_key("secret", &source.secret));
+    store.delete(listed_key(&source));
     store.delete(id_key("source", source.id));
     Ok(())
 }

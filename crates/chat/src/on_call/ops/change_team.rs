@@ -215,7 +215,7 @@ impl Operation for ChangeOnCallTeam {
                     error: None,
                 };
                 sources::set_secret(context.store, &mut source, &secret)?;
-                on_call::put_source(context.store, &source);
+                sources::insert_source(context.store, &source);
             }
             OnCallChange::EditSource { id, name, secret, period_s, now } => {
                 let mut source = self.editable_source(context.store, id, context.user)?;

@@ -1,6 +1,6 @@
 //! Reads on-call teams, with the readiness of their people.
 
-use crate::on_call::{self, AlertSource, OnCallTeam, RingDevice, teams};
+use crate::on_call::{self, AlertSource, OnCallTeam, RingDevice, sources, teams};
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
@@ -89,26 +89,25 @@ impl Read for ReadOnCallTeams {
             Some(id) => Vec::from_iter(on_call::team(store, id)?),
             None => on_call::all_teams(store)?,
         };
-        let sources = on_call::all_sources(store)?;
 
         let mut views = Vec::new();
         for team in teams {
             if reader.may_see(store, &team.channel)? {
-                views.push(view(store, reader, team, &sources)?);
+                views.push(view(store, reader, team)?);
             }
         }
         Ok(views)
     }
 }
 
-fn view(store: &Overlay<'_>, reader: Reader<'_>, team: OnCallTeam, all_sources: &[AlertSource]) -> Result<TeamView> {
+fn view(store: &Overlay<'_>, reader: Reader<'_>, team: OnCallTeam) -> Result<TeamView> {
     let may_edit = match reader {
         Reader::User(Some(user)) => on_call::may_edit(store, &team, user)?,
         Reader::Unrestricted => true,
         Reader::User(None) | Reader::Assistant(..) => false,
     };
 
-    let mut sources = Vec::from_iter(all_sources.iter().filter(|source| source.team == team.id).cloned());
+    let mut sources = sources::sources_of(store, team.id)?;
     if !may_edit {
         for source in &mut sources {
             source.secret.0.clear();

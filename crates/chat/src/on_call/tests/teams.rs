@@ -162,6 +162,7 @@ fn a_team_cannot_change_the_source_of_another() {
     cluster.operate(add_group("data"));
     let other = cluster.operate(add_team("data", channel("general")));
     let source = cluster.operate(add_source(other, SourceFormat::Grafana, 1));
+    assert_eq!(Vec::from_iter(views(&cluster, "ada").iter().map(|view| view.sources.len())), [0, 1]);
 
     let removal = change(team, OnCallChange::RemoveSource(source));
     assert_eq!(cluster.by("bob", removal), refused(OnCallRefusal::SourceNotFound.into()));
