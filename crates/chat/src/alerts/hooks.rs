@@ -1,11 +1,13 @@
-//! Follows the removal of a message, the end of a person's access, and the erasure of a person.
+//! Follows the removal of a message or a team, the end of a person's access, and the erasure of a person.
 //!
 //! These functions write nothing unless their records exist. So entries of earlier cluster versions apply as they did.
 
 use super::records::alert_of;
 use super::timeline::{self, Line};
 use super::{index, prefix, rings, steps, trial};
+use crate::on_call;
 use crate::request::context::Context;
+use crate::table::keys::under;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::alerts::{Alert, AlertActor, Happening};
@@ -35,6 +37,16 @@ pub(crate) fn forget(context: &mut Context<'_, '_, '_>, user: &UserName) -> Resu
         rings::stop(context, user, ring.alert, ring.turn)?;
     }
     trial::remove(context.store, user).map(drop)
+}
+
+/// Gateways fire no timers after the removal of the last team, so a test would ring for ever.
+pub(crate) fn end_tests_without_teams(context: &mut Context<'_, '_, '_>) -> Result<()> {
+    if !on_call::has_teams(context.store)? {
+        for key in context.store.pairs(&under(&prefix(rings::RINGING), None))?.into_keys() {
+            forget(context, &rings::user_of(&key)?)?;
+        }
+    }
+    Ok(())
 }
 
 /// Returns whether the user was among the names.

@@ -45,7 +45,7 @@ pub mod ops {
 pub(crate) use hooks::forget;
 pub(crate) use index::{has_open, open_in};
 
-use crate::on_call;
+use crate::on_call::{self, OnCallTeam};
 use crate::request::context::Context;
 use crate::request::read::Reader;
 use crate::table::failure::{Failure, require};
@@ -57,7 +57,7 @@ use crate::types::alerts::{Alert, AlertCard};
 use crate::types::events::Change;
 use crate::types::names::{ChannelName, Text, UserName};
 use crate::types::notes::Note;
-use crate::types::on_call::{OnCallRefusal, OnCallTeam};
+use crate::types::on_call::OnCallRefusal;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use records::{ALERT_TEXT_BYTES_MAX, alert_of};

@@ -48,7 +48,11 @@ pub(super) fn of(store: &Overlay<'_>, list: &str, user: &UserName) -> Result<Vec
 pub(super) fn next_owed(store: &Overlay<'_>, after: Option<&UserName>) -> Result<Option<UserName>> {
     let rest = under(&prefix(OWED), after.and_then(|user| range(OWED, user).to));
     let Some((key, _)) = store.first_pairs(&rest, 1)?.pop_first() else { return Ok(None) };
-    name_of(&key[..key.len().saturating_sub(size_of::<u64>())], 2, UserName::new).map(Some)
+    user_of(&key).map(Some)
+}
+
+pub(super) fn user_of(key: &[u8]) -> Result<UserName> {
+    name_of(&key[..key.len().saturating_sub(size_of::<u64>())], 2, UserName::new)
 }
 
 pub(super) fn ways(pager: &Pager) -> Vec<RingWay> {

@@ -3,6 +3,7 @@
 mod access;
 mod policies;
 mod sources;
+mod upkeep;
 
 use crate::testing::prelude::*;
 

@@ -65,6 +65,7 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
         }
         Action::EraseProfile(erased) => erase(context, &erased.user)?,
         Action::RevokeToken(revoked) => on_call::hooks::sign_out(context, &revoked.user, revoked.id)?,
+        Action::ChangeOnCallTeam(_) => alerts::hooks::end_tests_without_teams(context)?,
         any_of! {
             Post Star Unstar CreateChannel RemoveChannel RichPost CloseCluster CreatePasswordLink SetPassword
             CreateToken OpenConversation AddMember RemoveMember ChangeChannel ChangeUser RecordTokenUse
@@ -78,7 +79,7 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
             ChangeGroup FollowClaim ChangePeople UnblockUser ImportGuests ScheduleMessage ChangeScheduled
             ReturnScheduled SetReminder SaveDraft SaveSidebar ChangeEmoji NoteKeywords AddPreview RemovePreview
             MarkThreadUnread SteerCall SetRing AddPiece FinishMessage StopMessage CreateGrant ChangeGrant RecordActivity
-            StorePositions AddOnCallTeam ChangeOnCallTeam ChangePager ChangeOnCallSettings NoteOnCall ReportAlert
+            StorePositions AddOnCallTeam ChangePager ChangeOnCallSettings NoteOnCall ReportAlert
             PageTeam ActOnAlert FireAlertTimer SendTestAlert SettleRings SilenceAlerts
         } => {}
     }
