@@ -15,6 +15,8 @@ use tokio::time::sleep;
 #[derive(Debug, Default)]
 pub struct ReadPermits {
     permits: KeyedSemaphore<UserName, PAGES_MAX>,
+    /// They wait behind users' scans at the primary. So they must not hold the permits that steps and rings need.
+    operator_scans: KeyedSemaphore<UserName, PAGES_MAX>,
     throttle: Option<Arc<Mutex<ReadThrottle>>>,
     /// Each permit of the backlog has a clone.
     backlog: Arc<()>,
@@ -68,7 +70,9 @@ impl ReadPermits {
             return None;
         }
         let throttle = self.throttle.clone().filter(|_| proof != Proof::Operator);
-        let _permits = self.permits.take(user.clone(), pages).await?;
+        let is_operator_scan = proof == Proof::Operator && pages >= PAGES_PER_LONG_QUERY;
+        let pool = if is_operator_scan { &self.operator_scans } else { &self.permits };
+        let _permits = pool.take(user.clone(), pages).await?;
         let pause = throttle.as_ref().map(|throttle| lock(throttle).pause(&user, Instant::now()));
         if let Some(pause) = pause.filter(|pause| !pause.is_zero()) {
             sleep(pause).await;
@@ -97,6 +101,16 @@ mod tests {
         assert_eq!([&first, &second, &third, &other].map(Option::is_some), [true, true, false, true]);
         drop(first);
         assert!(take("eve").is_some());
+    }
+
+    #[test]
+    fn the_scans_of_jobs_delay_no_page_of_a_job() {
+        let permits = ReadPermits::default();
+        let take = |pages| permits.take_pages(UserName::operator(), Proof::Operator, pages).now_or_never();
+        let scans = [PAGES_PER_LONG_QUERY; 3].map(take);
+
+        assert_eq!(scans.each_ref().map(Option::is_some), [true, true, false]);
+        assert!(take(1).is_some());
     }
 
     #[test]
