@@ -14,7 +14,7 @@ globalThis.location = new URL("https://chat.example/");
 globalThis.history = { replaceState() {} };
 const { AlertCard } = await import("./card.js");
 const { PageLine } = await import("./page.js");
-const { MainButton } = await import("./parts.js");
+const { MainButton, RingButton } = await import("./parts.js");
 const { addMoments, details } = await import("./timeline.js");
 
 const timers = new Set();
@@ -123,6 +123,21 @@ test("Resolve ignores a click that was meant for Acknowledge", async () => {
   await passTime();
   root.firstChild.dispatchEvent(new Event("click"));
   assert.deepEqual(paths, ["/v1/alerts/1/resolve?page=true"]);
+});
+
+test("a ring that has just appeared, or has replaced another, ignores a tap", async () => {
+  const root = newRoot();
+  for (const ring of ["1", "2"]) {
+    let taps = 0;
+    render(h(RingButton, { ring, run: () => Promise.resolve(taps += 1) }), root);
+    await settle();
+    root.firstChild.dispatchEvent(new Event("click"));
+    assert.equal(taps, 0);
+
+    await passTime();
+    root.firstChild.dispatchEvent(new Event("click"));
+    assert.equal(taps, 1);
+  }
 });
 
 test("the shown ring keeps its place, unless it is a test", () => {

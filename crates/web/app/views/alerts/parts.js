@@ -55,23 +55,37 @@ export function ActButton({ class: classes, run, isGuarded, about, children }) {
   return h("button", { type: "button", class: classes, ...aria, onClick }, children);
 }
 
+/** Whether `subject` has just changed, so that a click was meant for something else. @param {string} subject */
+function useGuard(subject, first = subject) {
+  const [seen, setSeen] = useState(first);
+  useEffect(() => {
+    if (seen === subject) return;
+    setSeen("");
+    const timer = setTimeout(() => setSeen(subject), GUARD_MS);
+    return () => clearTimeout(timer);
+  }, [subject]);
+  return seen !== subject;
+}
+
+/**
+ * A ring appears under the user's finger, or takes the place of another one. A stray tap must not end its escalation.
+ * @param {{ ring: string, class: string, run: () => Promise<unknown>, children?: Child }} props
+ */
+export const RingButton = ({ ring, children, ...props }) =>
+  h(ActButton, { ...props, isGuarded: useGuard(ring, "") }, children);
+
 /**
  * "Acknowledge", and then "Resolve" in its place. That one ignores clicks at first, also if another person has acknowledged.
  * @param {{ alert: Alert, about?: string }} props `about` is the id of the alert's title
  */
 export function MainButton({ alert, about }) {
   const isFiring = alert.state === "firing";
-  const [wasFiring, setWasFiring] = useState(isFiring);
-  useEffect(() => {
-    if (isFiring) return setWasFiring(true);
-    const timer = setTimeout(() => setWasFiring(false), GUARD_MS);
-    return () => clearTimeout(timer);
-  }, [isFiring]);
+  const isGuarded = useGuard(alert.state) && !isFiring;
 
   const run = () => act(alert, isFiring ? "acknowledge" : "resolve");
   return h(
     ActButton,
-    { class: isFiring ? "button s primary" : "button s", run, about, isGuarded: wasFiring && !isFiring },
+    { class: isFiring ? "button s primary" : "button s", run, about, isGuarded },
     isFiring ? t("Acknowledge") : t("Resolve"),
   );
 }

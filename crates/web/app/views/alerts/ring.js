@@ -13,9 +13,9 @@ import { me, teamName } from "../../store/session.js";
 import { firstName } from "../call/words.js";
 import { openLayer } from "../ui/layer.js";
 import { alertPath, inSight } from "./card.js";
-import { act, ActButton } from "./parts.js";
+import { act, RingButton } from "./parts.js";
 import { isSilent, shownRing, toggleSilence } from "./ringing.js";
-import { playRing } from "./sound.js";
+import { playRing, unlockSound } from "./sound.js";
 import { ageOf, factsOf, nextPerson, nextWords, now } from "./words.js";
 /** @import { Alert, AlertRing } from "../../api/types.js" */
 
@@ -64,8 +64,8 @@ export function RingDock() {
     h(
       "div",
       { key: "buttons", class: "alert-buttons" },
-      alert && h(ActButton, { class: "button s", run: () => act(alert, "escalate") }, t("Escalate")),
-      h(ActButton, { class: "button s primary", run: () => answer(ring) }, t("Acknowledge")),
+      alert && h(RingButton, { ring: ring.id, class: "button s", run: () => act(alert, "escalate") }, t("Escalate")),
+      h(RingButton, { ring: ring.id, class: "button s primary", run: () => answer(ring) }, t("Acknowledge")),
     ),
   );
 }
@@ -75,8 +75,8 @@ function otherChoices(alert) {
   const next = nextPerson(alert, now());
   return [
     h(
-      ActButton,
-      { class: "button l", run: () => act(alert, "escalate") },
+      RingButton,
+      { ring: alert.id, class: "button l", run: () => act(alert, "escalate") },
       icon("escalate"),
       next && next !== me() ? t("Escalate to {name} now", { name: firstName(next) }) : t("Escalate"),
     ),
@@ -111,7 +111,12 @@ function wholeScreen() {
       "div",
       { class: "alert-choices" },
       alert && h("p", null, nextWords(alert)),
-      h(ActButton, { class: "button l primary", run: () => answer(ring) }, icon("check"), t("Acknowledge")),
+      h(
+        RingButton,
+        { ring: ring.id, class: "button l primary", run: () => answer(ring) },
+        icon("check"),
+        t("Acknowledge"),
+      ),
       alert && otherChoices(alert),
     ),
   );
@@ -122,6 +127,7 @@ export function Ringer() {
   const ring = shownRing.value;
   const isAloud = ringsAloud.value && !isSilent();
   useEffect(followAlerts, []);
+  useEffect(unlockSound, []);
 
   useEffect(() => {
     if (!isAloud) return;
