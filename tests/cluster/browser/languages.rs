@@ -28,6 +28,7 @@ const SCREENS: &[(&str, &str)] = &[
     ("/admin/groups", "[data-testid=group]"),
     ("/admin/channels", "[data-testid=channel]"),
     ("/admin/webhooks", "[data-testid=webhook]"),
+    ("/admin/on-call", "[data-testid=admin] .empty"),
     ("/admin/team", "[data-testid=default-channels]"),
     ("/admin/sign-in", "[data-testid=factor-rule]"),
     ("/admin/storage", "[data-testid=admin] section"),

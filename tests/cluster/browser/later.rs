@@ -89,7 +89,7 @@ fn wait_for_texts(audit: &mut Audit, selector: &str, texts: &[&str]) {
 }
 
 /// Checks the screen with axe on a laptop and on a phone, and saves its pictures.
-fn inspect(audit: &mut Audit, name: &str, selector: &str) {
+pub(super) fn inspect(audit: &mut Audit, name: &str, selector: &str) {
     for _ in 0..2 {
         audit.check(&[], selector);
     }

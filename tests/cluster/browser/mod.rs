@@ -24,6 +24,7 @@ mod languages;
 mod later;
 mod messages;
 mod offline;
+mod on_call;
 mod people;
 mod presence;
 mod requests;

@@ -1,0 +1,221 @@
+//! On call in the page: the set-up of a team, an alert from its ring to its end, and changes of the schedule.
+
+use super::later::inspect;
+use crate::support::accounts::{closed, operator};
+use crate::support::axe::Audit;
+use crate::support::browser::{Browser, ENTER, LAPTOP, PHONE};
+use crate::support::element::{Element, button, css, field, named};
+use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
+use crate::support::http::Request;
+use crate::support::on_call::{OnCall, act, column, group, has, path_of};
+use crate::support::page::{LIVE, accept, url};
+use crate::support::phone::{self, Phone};
+use serde_json::json;
+
+const DOCK: &str = ".sidebar [data-testid=alert-ring]";
+const WHOLE_SCREEN: &str = "dialog [data-testid=alert-ring]";
+const RINGS_TAB: &str = "main a[href='/settings/rings']";
+const ALERTS_ROW: &str = ".sidebar a[href='/alerts']";
+
+/// Keeps the audio context of each sound in `sounds`, and that of the first gesture in `unlocked`.
+const LISTEN: &str = "window.sounds = [];
+    const { start } = OscillatorNode.prototype;
+    const { resume } = AudioContext.prototype;
+    OscillatorNode.prototype.start = function () { sounds.push(this.context); start.call(this); };
+    AudioContext.prototype.resume = function () {
+      if (window.event instanceof UIEvent) window.unlocked ??= this;
+      return resume.call(this);
+    };";
+
+fn arrive(browser: &mut Browser, cluster: &Cluster, user: &str, path: &str) {
+    accept(browser, &operator(cluster, &["user", "reset", user]), user);
+    browser.open(&format!("{}{path}", url(cluster.client_ports[0])));
+    browser.until("live events", LIVE);
+}
+
+/// A button, once it takes clicks.
+fn ready(within: &str, name: &str) -> Element {
+    named(&format!("{within} button:not([aria-disabled=true], [aria-busy=true])"), name)
+}
+
+fn finish(mut audit: Audit) {
+    let mut faults = audit.browser.console();
+    faults.retain(|entry| entry.contains("SEVERE") && !entry.contains("Failed to load resource"));
+    assert!(faults.is_empty(), "{faults:?}");
+    audit.finish();
+}
+
+/// Goes from the team's warning to a phone that has answered a test.
+fn add_phone(ada: &mut Audit, cluster: &Cluster) -> Phone {
+    ada.browser.click(button("Add a device"));
+    ada.check(&[], "[aria-label='Add: The ntfy app']");
+    ada.browser.click(button("Add: The ntfy app"));
+    inspect(ada, "on-call-device", "[data-testid=ring-device]");
+
+    let setup = ada.browser.run("return fetch('/v1/me/ring-setup').then((answer) => answer.json())");
+    let phone = Phone::listen(cluster.client_ports[0], path_of(&setup["devices"][0]["url"]), "");
+    ada.browser.click(button("Send a test"));
+    ada.browser.wait_for(css(DOCK).showing("This is a test"));
+
+    let ring = phone.rings("Test alert");
+    assert_eq!(cluster.insist(&Request::new("POST", path_of(phone::button(&ring)))).status, 200);
+    phone.clears(&ring);
+    ada.browser.wait_for_no(DOCK);
+    ada.browser.wait_for(css("main").showing("You can be rung on 1 device"));
+    phone
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver, and Python's axe-playwright-python"]
+fn an_admin_sets_a_team_up_and_is_rung_and_a_member_sees_nothing_before() {
+    let (cluster, _) = closed(SMALL_WITH_EDITS);
+    let mut bob = Browser::start(LAPTOP);
+    arrive(&mut bob, &cluster, "bob", "/settings/rings");
+    bob.wait_for("[data-testid=display-name]");
+    bob.wait_for_no(css(&format!("{RINGS_TAB}, {ALERTS_ROW}, link[href$='alerts.css']")));
+
+    let mut ada = Audit::start();
+    arrive(&mut ada.browser, &cluster, "ada", "/admin/on-call");
+    ada.check(&[], "[data-testid=admin] .empty");
+    ada.check(&["press('New on-call team')"], "[data-testid=new-on-call-team]");
+    ada.browser.fill(field("new-on-call-team", "name"), "Ops");
+    ada.browser.wait_for(css("[data-testid=on-call-notice]").showing("You cannot be rung yet"));
+    bob.wait_for(RINGS_TAB);
+    bob.click(ALERTS_ROW);
+
+    let phone = add_phone(&mut ada, &cluster);
+    ada.check(&["go('/admin/on-call')"], "main:has([data-testid=team-row]) [name=pushover_token]");
+    ada.check(&["go('/alerts/teams/ops')", "press('Add a source')"], "[data-testid=source]");
+    ada.browser.click(button("Create"));
+    ada.check(&[], "[data-testid=source-address]");
+    let address = json!(ada.browser.wait_for("dialog [data-testid=secret]"));
+    ada.browser.click(button("Done"));
+    ada.browser.wait_for_no("[data-testid=on-call-notice]");
+    inspect(&mut ada, "on-call-team", "[data-testid=source-row][data-kind=alertmanager]");
+
+    let firing = Request::with_body("POST", path_of(&address), &group("DiskFull", "firing"));
+    assert_eq!(cluster.insist(&firing).status, 200);
+    let ring = phone.hears(json!({ "event": "message", "priority": 5 }));
+    ada.browser.wait_for(css(DOCK).showing("DiskFull"));
+    inspect(&mut ada, "on-call-ring", DOCK);
+    bob.reload();
+    bob.wait_for(css("[data-testid=alert-row]").showing("Ringing ada"));
+    bob.wait_for_no(DOCK);
+
+    ada.browser.click_with_mouse(ready(DOCK, "Acknowledge"));
+    phone.clears(&ring);
+    ada.browser.wait_for_no(DOCK);
+
+    ada.check(&["press('Send a test alert')"], "[data-testid=test-alert]");
+    ada.browser.look_like(LAPTOP);
+    ada.browser.click(button("Send a test"));
+    ada.browser.click(ready(DOCK, "Acknowledge"));
+    ada.browser.wait_for(css("main").showing("1 of 1 person answered"));
+    inspect(&mut ada, "on-call-test", "[data-testid=test-row][data-user=ada]");
+    finish(ada);
+}
+
+/// A ring takes the whole screen. If another person takes that alert, the next one follows.
+fn answer_on_a_phone(bob: &mut Audit, team: &OnCall) {
+    bob.browser.look_like(PHONE);
+    let first = team.page("Mail is slow");
+    bob.browser.wait_for(css(WHOLE_SCREEN).showing("Mail is slow"));
+    let second = team.page("Search is slow");
+    bob.browser.wait_for(css(WHOLE_SCREEN).showing("1 more alert waits").showing("Mail is slow"));
+    bob.checks |= 1; // Every second look is a phone.
+    bob.check(&[], WHOLE_SCREEN);
+
+    act(&team.ada(), "acknowledge", &first);
+    bob.browser.wait_for(css(WHOLE_SCREEN).showing("Search is slow"));
+    bob.browser.click_with_mouse(ready(WHOLE_SCREEN, "Acknowledge"));
+    bob.browser.wait_for_no("dialog");
+    has(&team.alert(&second)["acknowledged"], json!({ "user": "bob", "way": "page" }));
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver, and Python's axe-playwright-python"]
+fn a_page_rings_and_its_card_and_timeline_follow_it_to_its_end() {
+    let team = OnCall::start(SMALL_WITH_EDITS);
+    team.set_policy(&[(0, "on_call"), (3_600, "everybody")], 7_200);
+    team.ada().does("POST", "/v1/channels/incidents/members", &json!({ "handle": "bob" }));
+    let mut bob = Audit::start();
+    arrive(&mut bob.browser, &team.cluster, "bob", "/c/incidents");
+    // A new password ends a person's devices, so the phone comes after it.
+    let _phone = Phone::of(&team.bob());
+    bob.browser.reload();
+    bob.browser.until("live events", LIVE);
+    bob.browser.wait_for(css("[data-testid=on-call-now]").showing("On call: bob"));
+
+    bob.browser.run(LISTEN);
+    bob.browser.click_with_mouse("[data-testid=composer]");
+    bob.browser.type_keys("/page The site is down");
+    bob.browser.wait_for(css("[data-testid=page-line]").showing("This rings bob, who is on call"));
+    bob.browser.type_keys(&ENTER.to_string());
+    let id = team.wait_for_alert("The site is down");
+    bob.browser.until("a sound that a gesture has allowed", "return sounds.includes(window.unlocked)");
+    bob.browser.wait_for(css("[data-testid=alert-card]").showing("Ringing you"));
+    bob.browser.wait_for_no(DOCK);
+    inspect(&mut bob, "alert-card", "[data-testid=alert-card][data-state=firing]");
+
+    bob.browser.click("[data-testid=alert-card] a");
+    for name in ["Escalate", "Acknowledge"] {
+        bob.browser.click(ready("[data-testid=thread]", name));
+        bob.browser.wait_for(css("[data-testid=alert-timeline]").showing("Escalated by bob"));
+    }
+    bob.browser.wait_for("[data-testid=alerts-count][data-state=acknowledged]");
+    team.ada().posts("incidents", &json!({ "text": "Rolling back", "thread": id }));
+    bob.browser.wait_for(css("[data-type=acknowledged] ~ [data-testid=message]").showing("Rolling back"));
+    inspect(&mut bob, "alert-timeline", "[data-testid=alert-timeline]");
+
+    bob.browser.click(ready("[data-testid=thread]", "Resolve"));
+    bob.browser.wait_for(css("[data-testid=alert-moment][data-type=resolved]").showing("bob resolved it"));
+    bob.browser.wait_for_no("[data-testid=alerts-count]");
+    assert_eq!(team.timeline(&id), "fired rang rang acknowledged resolved");
+
+    bob.check(&["go('/alerts/history')"], "[data-testid=alert-row][data-state=resolved]");
+    answer_on_a_phone(&mut bob, &team);
+    bob.browser.click(ALERTS_ROW);
+    inspect(&mut bob, "alerts", "[data-testid=alert-row][data-state=acknowledged]");
+    bob.check(&["press('Page somebody')"], "[data-testid=page-somebody]");
+    bob.browser.fill(field("page-somebody", "title"), "A <b>bold</b> claim");
+    bob.browser.wait_for(css("[data-testid=alert-row][data-state=firing]").showing("A <b>bold</b> claim"));
+    finish(bob);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver, and Python's axe-playwright-python"]
+fn a_member_overrides_and_swaps_shifts() {
+    let team = OnCall::start(SMALL_WITH_EDITS);
+    let stored = || team.get("/v1/on-call")["teams"][0].take();
+    let on_call = |user: &str| css("[data-testid=step]").showing(&format!("{user}, right now"));
+    let own_shift = "one('button[data-testid=shift][data-user=bob]').click()";
+    let mut bob = Audit::start();
+    arrive(&mut bob.browser, &team.cluster, "bob", "/alerts/teams");
+    bob.check(&[], "[data-testid=team-row]");
+    bob.browser.click("[data-testid=team-row] a");
+    bob.browser.wait_for(on_call("bob"));
+
+    bob.check(&[own_shift], "dialog [role=menuitem]");
+    bob.browser.click(button("Override a part of it…"));
+    bob.check(&[], "[data-testid=override]");
+    bob.browser.click(button("Save"));
+    bob.browser.wait_for(on_call("ada"));
+    bob.browser.wait_for_no("dialog");
+    assert_eq!(column(&stored()["overrides"], "user"), ["ada"]);
+
+    bob.browser.click("button[data-testid=shift][data-user=ada]");
+    bob.browser.click(button("Remove the override"));
+    bob.browser.wait_for(on_call("bob"));
+    assert_eq!(stored()["overrides"], json!([]));
+
+    bob.check(&[own_shift, "press('Swap with somebody')"], "[data-testid=swap]");
+    bob.browser.click(button("Swap shifts"));
+    bob.browser.wait_for(on_call("ada"));
+    bob.browser.wait_for(css("button[data-testid=shift][data-user=bob]").showing("Override for ada"));
+    inspect(&mut bob, "on-call-swap", "body:not(:has(dialog))");
+
+    let overrides = stored()["overrides"].take();
+    assert_eq!(column(&overrides, "user"), ["ada", "bob"]);
+    assert_eq!(overrides[0]["until"], overrides[1]["from"]);
+    finish(bob);
+}
