@@ -5,13 +5,14 @@
 //! `LOCKSTEP_TEST_PYTHON` names the interpreter that has the packages.
 
 use crate::support::accounts::{closed, operator};
+use crate::support::alertmanager::Alertmanager;
 use crate::support::bots::Team;
-use crate::support::gate::{eventually, free_address};
+use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, DEMO, Plan, TWO_GATEWAYS};
-use crate::support::http::{Client, Request};
-use crate::support::process::{Program, script};
+use crate::support::http::Request;
+use crate::support::process::script;
 use serde_json::{Value, json};
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 const NEEDS: &str = "needs other programs: see the top of this file";
 
@@ -95,23 +96,8 @@ fn clients_a_generated_client_posts_reads_reacts_and_searches() {
 #[ignore = "needs Debian's prometheus-alertmanager"]
 fn clients_alertmanager_delivers_an_alert_once() {
     let (cluster, webhook) = with_webhook("");
-    let config = format!(
-        "route: {{receiver: chat, group_wait: 0s, group_interval: 1s, repeat_interval: 1h}}\n\
-         receivers:\n- name: chat\n  slack_configs:\n  - {{api_url: {}, channel: '#alerts'}}\n",
-        webhook["url"]
-    );
-    let path = cluster.path("alertmanager.yml");
-    std::fs::write(&path, config).expect("written");
-    let address = free_address();
-    let mut command = Command::new("prometheus-alertmanager");
-    command.arg(format!("--config.file={}", path.display())).arg(format!("--web.listen-address={address}"));
-    command.arg(format!("--storage.path={}", cluster.path("alertmanager").display()));
-    let command = command.arg("--cluster.listen-address=").stdout(Stdio::null()).stderr(Stdio::null());
-    let _running = Program(command.spawn().expect(NEEDS));
-    let ask = |request: &Request<'_>| Client::new(address).send(request).ok();
-    eventually("Alertmanager", || ask(&Request::new("GET", "/-/ready")).filter(|reply| reply.status == 200));
-    let alert = json!([{ "labels": { "alertname": "DiskFull" }, "annotations": { "summary": "node-1" } }]);
-    assert_eq!(ask(&Request::with_body("POST", "/api/v2/alerts", &alert)).expect("an answer").status, 200);
+    let sender = Alertmanager::start("slack", &json!({ "api_url": webhook["url"], "channel": "#alerts" }));
+    sender.report(&json!({ "labels": { "alertname": "DiskFull" }, "annotations": { "summary": "node-1" } }));
     eventually("the alert", || (texts(&cluster).len() == 2).then_some(()));
     assert!(
         texts(&cluster)[1].contains("[FIRING:1]") && texts(&cluster)[1].contains("DiskFull"),
@@ -120,19 +106,10 @@ fn clients_alertmanager_delivers_an_alert_once() {
     );
 
     // Another alert makes Alertmanager evaluate the group again.
-    let alert = json!([{ "labels": { "alertname": "DiskEmpty" } }]);
-    ask(&Request::with_body("POST", "/api/v2/alerts", &alert)).expect("an answer");
+    sender.report(&json!({ "labels": { "alertname": "DiskEmpty" } }));
     eventually("the next alert", || texts(&cluster).last().is_some_and(|text| text.contains("FIRING:2")).then_some(()));
     assert_eq!(texts(&cluster).len(), 3, "each was sent once: {:?}", texts(&cluster));
-    let metrics = ask(&Request::new("GET", "/metrics")).and_then(|reply| reply.text()).expect("metrics");
-    let failed = metrics
-        .lines()
-        .filter(|line| line.starts_with("alertmanager_notifications_failed_total") && line.contains("slack"));
-    assert!(
-        failed.clone().count() > 0 && failed.clone().all(|line| line.ends_with(" 0")),
-        "{:?}",
-        failed.collect::<Vec<_>>()
-    );
+    assert_eq!(sender.metric("notifications_failed_total"), 0);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! The fixtures and clients that tests share.
 
 pub mod accounts;
+pub mod alertmanager;
 pub mod assistant;
 pub mod axe;
 pub mod bad_link;
@@ -23,6 +24,7 @@ pub mod http;
 pub mod load;
 pub mod mailpit;
 pub mod mock_bucket;
+pub mod mock_server;
 pub mod on_call;
 pub mod page;
 pub mod peer_port;
@@ -30,6 +32,7 @@ pub mod phone;
 pub mod process;
 pub mod push_service;
 pub mod relay;
+pub mod ring_service;
 pub mod samples;
 pub mod site;
 pub mod slack;

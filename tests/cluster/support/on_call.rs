@@ -1,13 +1,16 @@
 //! An on-call team in a closed cluster, and the requests of its sources.
 
 use super::accounts::{Person, closed};
+use super::client_port;
 use super::gate::eventually;
 use super::harness::{Cluster, Plan};
 use super::http::{Reply, Request};
+use super::push_service::PushService;
 use super::times::in_seconds;
 use serde_json::{Value, json};
 
 pub const TEAM: &str = "/v1/on-call/teams/ops";
+pub const SETTINGS: &str = "/v1/on-call/settings";
 
 /// Makes a new group an on-call team, with the default policy. The first person is on call for the next days.
 pub fn add_team(admin: &Person<'_>, group: &str, channel: &str, people: &[&str]) -> Value {
@@ -62,6 +65,15 @@ impl OnCall {
     pub fn add_source(&self, kind: &str) -> Value {
         let source = json!({ "name": kind, "kind": kind, "every_s": (kind == "heartbeat").then_some(3_600) });
         self.ada().does("POST", &format!("{TEAM}/sources"), &source)
+    }
+
+    /// Lets the browser with this session ring by push.
+    pub fn add_browser(&self, cookie: &str, endpoint: &str) {
+        let add =
+            |path: &str, body: Value| client_port::send(&self.cluster, ("POST", path), &body, &[("Cookie", cookie)]);
+        let device = add("/v1/me/devices", PushService::subscription(endpoint)).json;
+        let added = add("/v1/me/ring-devices", json!({ "kind": "push", "device": device["id"] }));
+        assert_eq!(added.status, 201, "{device} {}", added.json);
     }
 
     /// Posts to the `url` of a source or of a button, without a token.

@@ -13,8 +13,8 @@ use std::time::Instant;
 pub struct Phone {
     /// With a slash before it.
     pub topic: String,
-    /// Each event but the keepalives, with the time of its arrival.
-    pub events: Receiver<(Instant, Value)>,
+    /// Each event but the keepalives.
+    pub events: Receiver<Value>,
 }
 
 impl Phone {
@@ -37,7 +37,7 @@ impl Phone {
         std::thread::spawn(move || {
             for line in lines {
                 let event: Value = line.parse().unwrap_or(Value::String(line));
-                if event["event"] != "keepalive" && sender.send((Instant::now(), event)).is_err() {
+                if event["event"] != "keepalive" && sender.send(event).is_err() {
                     break;
                 }
             }
@@ -51,7 +51,7 @@ impl Phone {
     /// The next event must have these fields. So it also shows that no other one came before.
     #[track_caller]
     pub fn hears(&self, fields: Value) -> Value {
-        let (_, event) = self.events.recv_timeout(WIDE).expect("an event of ntfy");
+        let event = self.events.recv_timeout(WIDE).expect("an event of ntfy");
         has(&event, fields);
         event
     }
@@ -73,7 +73,7 @@ impl Phone {
         let deadline = Instant::now() + WIDE;
         let end = loop {
             match self.events.recv_timeout(deadline.saturating_duration_since(Instant::now())) {
-                Ok((_, event)) => assert_eq!(event["event"], "message_clear", "{event}"),
+                Ok(event) => assert_eq!(event["event"], "message_clear", "{event}"),
                 Err(error) => break error,
             }
         };

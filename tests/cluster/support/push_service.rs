@@ -1,12 +1,12 @@
 //! A push service on loopback. It decrypts and records each push, and answers as a test wants for each device.
 
 use super::accounts::Person;
-use super::gate::{self, eventually};
+use super::gate::eventually;
+use super::mock_server::{self, Received};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD as BASE64, Engine as _};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::io::{BufRead, BufReader, Read, Write};
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 use std::time::Instant;
 use web_push_native::p256::SecretKey;
@@ -41,20 +41,14 @@ pub struct PushService {
 
 impl PushService {
     pub fn start() -> Self {
-        let (address, state) = (gate::free_address(), Arc::<Mutex<State>>::default());
-        let (listener, shared) = (TcpListener::bind(address).expect("a free port"), state.clone());
-        std::thread::spawn(move || {
-            for stream in listener.incoming().flatten() {
-                let (state, mut stream) = (shared.clone(), BufReader::new(stream));
-                std::thread::spawn(move || while serve(&mut stream, &state).is_some() {});
-            }
-        });
-        Self { address, state }
+        let state = Arc::<Mutex<State>>::default();
+        let shared = state.clone();
+        Self { address: mock_server::start(Arc::new(move |request: Received| serve(request, &shared))), state }
     }
 
     /// For `Plan::settings`.
     pub fn settings(&self) -> &'static str {
-        format!("[outgoing]\nallowed_hosts = [\"{}\"]\n", self.address).leak()
+        mock_server::allowing(&[self.address])
     }
 
     pub fn endpoint(&self, device: &str) -> String {
@@ -96,17 +90,15 @@ impl PushService {
     }
 }
 
-/// Serves one request. `None` ends the connection.
-fn serve(stream: &mut BufReader<TcpStream>, state: &Mutex<State>) -> Option<()> {
-    let head = Vec::from_iter(stream.lines().map_while(Result::ok).take_while(|line| !line.is_empty()));
-    let header = |name: &str| head.iter().find_map(|line| line.strip_prefix(name)?.strip_prefix(": "));
-    let (device, at) = (head.first()?.split([' ', '/']).nth(2)?.to_owned(), Instant::now());
-    let mut body = vec![0; header("content-length")?.parse().ok()?];
-    stream.read_exact(&mut body).ok()?;
-    let payload: Value = serde_json::from_slice(&web_push_native::decrypt(body, &key(), &SECRET.into()).ok()?).ok()?;
+fn serve(request: Received, state: &Mutex<State>) -> Option<String> {
+    let at = Instant::now();
+    let device = request.line.split([' ', '/']).nth(2)?.to_owned();
+    let topic = request.header("topic")?.to_owned();
+    let payload: Value =
+        serde_json::from_slice(&web_push_native::decrypt(request.body, &key(), &SECRET.into()).ok()?).ok()?;
+
     let mut state = state.lock().ok()?;
-    let (status, topic) = (state.statuses.get(&device).copied().unwrap_or(201), header("topic")?.to_owned());
+    let status = state.statuses.get(&device).copied().unwrap_or(201);
     state.pushes.push(Push { device, at, status, topic, notification: payload["notification"].clone() });
-    let answer = format!("HTTP/1.1 {status} X\r\nContent-Length: 0\r\n\r\n");
-    if status == SILENCE { Some(()) } else { stream.get_mut().write_all(answer.as_bytes()).ok() }
+    Some(if status == SILENCE { String::new() } else { mock_server::response(status, "") })
 }

@@ -1,11 +1,12 @@
 //! Readers of a gateway's event streams.
 
+use super::gate::WIDE;
 use super::harness::Cluster;
 use super::http::read_chunk;
 use serde_json::Value;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpStream};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 /// The lines of a stream's body. A chunk of HTTP may end within a line. Each line of `headers` has its end.
 pub(super) fn body_lines(
@@ -39,7 +40,7 @@ fn data(line: &str) -> Option<Value> {
 /// The signals of a stream for the client 1.
 pub fn signals(gateway: SocketAddr, token: &str) -> impl Iterator<Item = Value> + use<> {
     // Keep-alives would let a missing signal wait for ever.
-    let lines = lines_at(gateway, token, "/v1/events?signals=1", super::gate::WIDE).take(200);
+    let lines = lines_at(gateway, token, "/v1/events?signals=1", WIDE).take(200);
     lines.filter_map(|line| data(&line)).filter(|item| item["at"].is_null())
 }
 
@@ -51,4 +52,11 @@ pub fn events(cluster: &Cluster, bearer: &str) -> impl Iterator<Item = Value> + 
 /// `path` may have a query.
 pub fn events_at(cluster: &Cluster, bearer: &str, path: &str) -> impl Iterator<Item = Value> + use<> {
     lines_at(cluster.client_ports[0], bearer, path, Duration::from_secs(60)).filter_map(|line| data(&line))
+}
+
+/// The types of the events from now on. It ends after [`WIDE`], also if keep-alives go on.
+pub fn event_types(cluster: &Cluster, bearer: &str) -> impl Iterator<Item = Value> + use<> {
+    let begun = Instant::now();
+    let lines = lines_at(cluster.client_ports[0], bearer, "/v1/events", WIDE);
+    lines.take_while(move |_| begun.elapsed() < WIDE).filter_map(|line| Some(data(&line)?["type"].take()))
 }
