@@ -16,6 +16,8 @@ CHECKS = "not_a_server_error,status_code_conformance,content_type_conformance,re
 STREAMS = "events|socket"
 # These calls can take the rights of the test's own token, so they come last.
 RISKY = "change_me|change_user|disable_user|revoke_token"
+# The gateway would look up random hosts, and keep them for later rings.
+WITH_HOSTS = "change_ring_settings"
 OF_ONE_MESSAGE = "message|replies|star|unstar|react|unreact|edit_message"
 
 
@@ -52,7 +54,7 @@ def message_with_every_field():
 message, file = message_with_every_field()
 fuzz("include", OF_ONE_MESSAGE, f'[parameters]\n"path.id" = "{message}"')
 fuzz("include", "file", f'[parameters]\n"path.id" = "{file}"')
-fuzz("exclude", f"{STREAMS}|{RISKY}")
+fuzz("exclude", f"{STREAMS}|{WITH_HOSTS}|{RISKY}")
 assert call("GET", "/v1/session")["admin"], "the token lost its rights, so the later calls tested nothing"
 fuzz("include", RISKY)
 print("done")

@@ -10,6 +10,7 @@ use crate::support::callers::{CALL_SETTINGS, Dial};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, Plan, SMALL};
 use crate::support::http::Request;
+use crate::support::on_call::{act, add_team};
 use crate::support::samples::GIF;
 use crate::support::streams::events;
 use crate::support::times::in_seconds;
@@ -36,6 +37,15 @@ struct Things {
     user: String,
     picture: String,
     group: String,
+    on_call: Paged,
+}
+
+/// An on-call team, with a source and an alert.
+#[derive(Clone)]
+struct Paged {
+    team: String,
+    source: String,
+    alert: String,
 }
 
 struct World {
@@ -77,6 +87,21 @@ fn fill(owner: &Person<'_>, site: &WebSite, channel: &str, mark: &str) -> (Strin
     (id, file)
 }
 
+/// Gives a channel an on-call team of one person. Its group is no secret of that channel.
+fn page(admin: &Person<'_>, user: &str, channel: &str, mark: &str) -> Paged {
+    let team = format!("{PEOPLE}-{}", fastrand::u32(..));
+    add_team(admin, &team, channel, &[user]);
+    let source =
+        admin.does("POST", &format!("/v1/on-call/teams/{team}/sources"), &json!({ "name": mark, "kind": "grafana" }));
+    admin.does("POST", "/v1/on-call/test", &json!({ "team": team }));
+
+    let open =
+        || text(&admin.does("POST", "/v1/alerts", &json!({ "team": team, "title": mark, "text": "word" }))["id"]);
+    act(admin, "resolve", &open());
+    let alert = open();
+    Paged { team, source: text(&source["id"]), alert }
+}
+
 impl World {
     fn new() -> Self {
         let site = WebSite::start();
@@ -102,11 +127,13 @@ impl World {
         let picture = text(&picture.json["picture"]).replace("/v1/pictures/", "");
         let (message, file) = fill(&owner, &site, &channel, PUBLIC);
         let scheduled = text(&owner.does("GET", "/v1/scheduled", &Value::Null)["scheduled"][0]["id"]);
-        let public = Things { channel, message, file, scheduled, user, picture, group };
-        let opened = owner.does("POST", "/v1/conversations", &json!({ "title": PRIVATE }));
+        let on_call = page(&admin, &user, &channel, PUBLIC);
+        let public = Things { channel, message, file, scheduled, user, picture, group, on_call };
+        let opened = owner.does("POST", "/v1/conversations", &json!({ "title": PRIVATE, "members": ["ada"] }));
         let channel = text(&opened["channel"]["name"]);
         let (message, file) = fill(&owner, &site, &channel, PRIVATE);
-        let private = Things { channel, message, file, ..public.clone() };
+        let on_call = page(&admin, &public.user, &channel, PRIVATE);
+        let private = Things { channel, message, file, on_call, ..public.clone() };
         // The guest was a member before, with a mention, a star and a followed thread out there.
         Person(&cluster, &guest).does("PUT", &format!("/v1/messages/{}/star", public.message), &Value::Null);
         Person(&cluster, &guest).posts(&public.channel, &json!({ "text": PUBLIC, "thread": public.message }));
@@ -133,6 +160,11 @@ impl World {
                 message: "1700000000.000001".into(),
                 file: "1700000000.000002".into(),
                 scheduled: "1700000000.000004".into(),
+                on_call: Paged {
+                    team: "absent-team".into(),
+                    source: "1700000000.000005".into(),
+                    alert: "1700000000.000006".into(),
+                },
                 ..one.clone()
             };
             if marks.contains(&PEOPLE) {
@@ -210,6 +242,9 @@ impl Things {
             "id" if route.spec.path.contains("/files/") => &self.file,
             "id" if route.spec.path.contains("/pictures/") => &self.picture,
             "id" if route.spec.path.starts_with("/v1/scheduled/") => &self.scheduled,
+            "id" if route.spec.path.contains("/sources/") => &self.on_call.source,
+            "id" if route.spec.path.contains("/alerts/") || route.spec.path.contains("/rings/") => &self.on_call.alert,
+            "team" => &self.on_call.team,
             "id" | "thread" | "message" => &self.message,
             "handle" | "user" | "member" | "names" => &self.user,
             "group" => &self.group,
@@ -283,6 +318,7 @@ fn reach_no_call_or_method_shows_anything_outside() {
     let forward = |things: &Things| json!({ "text": "x", "forward": things.message }).to_string();
     world.walk(&mut wrong, |things| ("POST".into(), "/v1/channels/shared/messages".into(), forward(things)));
     world.walk(&mut wrong, |_| ("GET".into(), "/v1/inbox?list=mentions".into(), String::new()));
+    world.walk(&mut wrong, |_| ("GET".into(), "/v1/alerts?state=resolved".into(), String::new()));
     let source = [
         include_str!("../../../crates/slack/src/methods/table.rs"),
         include_str!("../../../crates/slack/src/routes.rs"),
@@ -339,6 +375,8 @@ fn reach_no_stream_shows_anything_outside() {
     admin.does("PATCH", &format!("/v1/groups/{}", world.public.group), &json!({ "title": "T" }));
     fill(&owner, &world.site, &world.public.channel, &format!("{PUBLIC}2"));
     fill(&owner, &world.site, &world.private.channel, &format!("{PRIVATE}2"));
+    page(&admin, &world.public.user, &world.public.channel, PUBLIC);
+    page(&admin, &world.public.user, &world.private.channel, PRIVATE);
     admin.posts("shared", &json!({ "text": LAST }));
     for ((name, _, marks), (sent, sockets)) in world.callers.iter().zip(&mut streams) {
         let check = |items: &mut dyn Iterator<Item = Value>| {
@@ -365,6 +403,8 @@ fn arguments(schema: &Value, things: &Things, at: &str, is_full: bool) -> Value 
             "channel" => json!(things.channel),
             "message_id" | "thread_id" | "answers_item" => json!(things.message),
             "message_ids" => json!([things.message]),
+            "team" => json!(things.on_call.team),
+            "resolved" => json!(true),
             "file_id" => json!(things.file),
             "handle" => json!(things.user),
             "query" if is_required && is_full => json!(format!("word in:{}", things.channel)),

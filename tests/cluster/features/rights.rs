@@ -61,7 +61,8 @@ pub fn asked(route: &Route) -> (String, String) {
             Method::POST => ("chat.postMessage", r#"{"channel": "general", "text": "hi"}"#),
             _ => ("conversations.list", ""),
         };
-        return (route.spec.path.replace("{method}", method), body.to_owned());
+        // A short topic would be a path of the page.
+        return (route.spec.path.replace("{method}", method).replace("{topics}", &"0".repeat(32)), body.to_owned());
     };
     let mut path = route.spec.path.to_owned();
     for parameter in call.parameters.iter().filter(|parameter| parameter.is_required) {

@@ -29,7 +29,7 @@ fn start(team: &Team, name: &str) -> (Program, impl Iterator<Item = String> + us
 /// Checks that the client has listed the tools, read and posted. Returns its revision, and its message.
 fn check(team: &Team, name: &str, mut lines: impl Iterator<Item = String>) -> (Value, Value) {
     let mut report: Value = serde_json::from_str(&lines.next().expect("a report")).expect("JSON");
-    assert_eq!(report["tools"].as_array().map(Vec::len), Some(13), "{name}");
+    assert_eq!(report["tools"].as_array().map(Vec::len), Some(15), "{name}");
     assert!(report["results"][0].to_string().contains("First"), "{name}: {report}");
     let newest =
         Person(&team.cluster, &team.ada).does("GET", "/v1/channels/general/messages", &Value::Null)["messages"][0]

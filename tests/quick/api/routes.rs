@@ -15,7 +15,7 @@ fn label(method: &Method, path: &str) -> Option<&'static str> {
 #[test]
 fn every_route_is_found_by_its_own_path() {
     for route in routes().0 {
-        let path = route.spec.path.replace(['{', '}'], "");
+        let path = route.spec.path.replace("{topics}", &"0".repeat(32)).replace(['{', '}'], "");
         for path in [path.clone(), format!("/{path}"), format!("{path}/"), path.replacen("/v1/", "/v1//", 1)] {
             assert_eq!(label(&route.spec.method, &path), Some(route.spec.label), "{path}");
         }
@@ -38,6 +38,13 @@ fn a_path_that_lacks_its_channel_or_id_is_no_other_path() {
     for path in ["/v1/channels//messages", "/v1/channels///stars", "/v1/messages//star", "/v1/messages", "/", ""] {
         assert_eq!(label(&Method::GET, path), None, "{path}");
         assert_eq!(routes().allowed(path), None, "{path}");
+    }
+}
+
+#[test]
+fn the_routes_of_on_call_leave_the_page_its_paths() {
+    for path in ["/c/auth", "/c/json", "/c/ws", "/alerts", "/alerts/teams", "/alerts/teams/ops", "/ring"] {
+        assert_eq!(label(&Method::GET, path), None, "{path}");
     }
 }
 
