@@ -25,6 +25,7 @@ mod jobs;
 mod joined;
 mod later;
 mod metrics;
+mod on_call;
 mod peer_certificates;
 pub mod people;
 mod person;

@@ -1,0 +1,8 @@
+//! Alerts, from their sources to the devices that ring. A ring that must not come is checked by a later one.
+
+mod formats;
+mod life;
+mod people;
+mod tools;
+mod upkeep;
+mod ways;
