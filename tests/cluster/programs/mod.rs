@@ -11,6 +11,7 @@ mod frameworks;
 mod installed;
 mod mail;
 mod nginx;
+mod on_call;
 mod recipes;
 mod servers;
 mod sign_on;
