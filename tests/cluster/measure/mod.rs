@@ -6,6 +6,7 @@ mod calls;
 mod company;
 #[cfg(debug_assertions)]
 mod decoder;
+mod on_call;
 mod page;
 mod push;
 mod shares;
