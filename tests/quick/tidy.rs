@@ -206,6 +206,7 @@ fn http_handlers_hold_no_rule() {
     let mut findings = Vec::new();
     let mut endpoints = 0;
     for source in sources(&[
+        "crates/alerts/src",
         "crates/api/src",
         "crates/gateway/src",
         "crates/jobs/src",

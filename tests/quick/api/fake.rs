@@ -80,7 +80,7 @@ impl GatewayHandle for Fake {
             _ => None,
         };
         // For these reads, the fake has cluster version 9. Tests with processes cover version 10.
-        if matches!(&call, ClientRequest::Read(query) if matches!(query.split().1, Query::FindMessages(_) | Query::Memberships(_) | Query::Visibility(_)))
+        if matches!(&call, ClientRequest::Read(query) if matches!(query.split().1, Query::FindMessages(_) | Query::HasOnCall(_) | Query::Memberships(_) | Query::Visibility(_)))
         {
             return async { Answer::Failed(lockstep_protocol::operation::OperationError::UpgradeUnfinished) }.boxed();
         }

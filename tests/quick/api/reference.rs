@@ -45,7 +45,7 @@ fn the_reference_of_endpoints_is_current() {
     let document = derived();
     let mut page = HEAD.to_owned();
     for (tag, endpoints) in by_tag(&document) {
-        write!(page, "\n## {}{}\n", tag[..1].to_uppercase(), &tag[1..]).expect("text");
+        write!(page, "\n## {}{}\n", tag[..1].to_uppercase(), tag[1..].replace('_', " ")).expect("text");
         endpoints.into_iter().for_each(|(route, endpoint)| page += &describe(&route, endpoint));
     }
     page += "\n## Types\n\nA field that is not marked as always present can be absent or null.\n";

@@ -46,7 +46,7 @@ fn until_lost<'a>(lease: &'a Lease<'a>) -> LocalBoxFuture<'a, ()> {
     Box::pin(async move {
         let ways = Ways::new(lease);
         let polls = stream::unfold(Duration::ZERO, |pause| owed_after(lease, pause));
-        let mut found = stream::once(with_pushover(lease.api)).chain(polls).boxed_local();
+        let mut found = stream::select(stream::once(with_pushover(lease.api)), polls).boxed_local();
         let mut bells: BTreeMap<UserName, Rc<Notify>> = BTreeMap::new();
         let mut tasks = FuturesUnordered::new();
 

@@ -11,8 +11,8 @@ use std::ops::Not;
 
 /// In a list of hits or of a channel. `read_thread` gives whole texts.
 const EXCERPT_BYTES_MAX: usize = 2_000;
-/// A page of a thread ends after this much JSON, so that it fits into a model's context.
-const PAGE_BYTES_MAX: usize = 40_000;
+/// A page of a thread or of alerts ends after this much JSON, so that it fits into a model's context.
+pub const PAGE_BYTES_MAX: usize = 40_000;
 
 #[derive(Serialize)]
 struct FileJson<'a> {
