@@ -24,6 +24,9 @@ use serde::{Deserialize, Serialize};
 /// The key of a missed heartbeat's alert.
 pub(super) const HEARTBEAT_KEY: &str = "";
 
+/// How long an ended instance marks copies as late. Alertmanager can resolve one by timeout, and then fire it again.
+const GUARD_US: u64 = 10 * 60 * 1_000_000;
+
 /// One request of a source. `Done::at` is the id of its alert, or 0 if it has none or is a late copy.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReportAlert {
@@ -67,7 +70,7 @@ pub enum AlertSignal {
 impl SourceReport {
     /// The record of an ended instance. Two routes can send one instance under two keys, and each must resolve.
     ///
-    /// A source has 65,536 slots, so nothing needs to expire. A collision forgets an instance, whose late copy then rings.
+    /// A source has 65,536 slots, so no job removes records. A collision forgets an instance, whose late copy then rings.
     fn ending_of(&self, instance: u64) -> (Vec<u8>, u64) {
         let hash = instance ^ index::hash_of(&self.key).first_chunk().copied().map_or(0, u64::from_le_bytes);
         (on_call::ended_key(self.source, hash as u16), hash)
@@ -102,11 +105,30 @@ impl SourceReport {
 
         for &instance in instances {
             let (slot, hash) = self.ending_of(instance);
-            if store.read::<u64>(&slot)? != Some(hash) {
+            let ending: Option<(u64, Timestamp)> = store.read(&slot)?;
+            if !ending.is_some_and(|(ended, at)| ended == hash && self.duty.now.0.abs_diff(at.0) < GUARD_US) {
                 return Ok(false);
             }
         }
         Ok(!instances.is_empty())
+    }
+
+    fn record_instances(&self, store: &mut Overlay<'_>) -> Result<()> {
+        // The next end of an instance that fires again is no late copy.
+        if let AlertSignal::Fire { instances, .. } = &self.signal {
+            for &instance in instances {
+                let (slot, hash) = self.ending_of(instance);
+                if store.read::<(u64, Timestamp)>(&slot)?.is_some_and(|(ended, _)| ended == hash) {
+                    store.delete(slot);
+                }
+            }
+        }
+
+        for &instance in &self.ended {
+            let (slot, hash) = self.ending_of(instance);
+            store.put(slot, encode(&(hash, self.duty.now)));
+        }
+        Ok(())
     }
 
     fn alert(&self, store: &Overlay<'_>, source: &AlertSource) -> Result<Option<Alert>> {
@@ -217,7 +239,7 @@ impl Operation for ReportAlert {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         context.require_newest()?;
-        let SourceReport { key, duty, ended, signal, .. } = &*self.report;
+        let SourceReport { key, duty, signal, .. } = &*self.report;
         let (mut source, team, alert) = self.report.check(context.store)?;
 
         let mut id = Timestamp(0);
@@ -231,10 +253,7 @@ impl Operation for ReportAlert {
             }
 
             // If an ignored report ended an instance, the report that resolves its alert would count as late.
-            for &instance in ended {
-                let (slot, hash) = self.report.ending_of(instance);
-                context.store.put(slot, encode(&hash));
-            }
+            self.report.record_instances(context.store)?;
         }
 
         if *signal == AlertSignal::Ping {

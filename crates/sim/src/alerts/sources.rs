@@ -4,7 +4,7 @@ use super::steps::Key;
 use super::{Alerts, Corner};
 use crate::plan::SECOND;
 use lockstep_chat::{AlertActor, AlertSignal, AlertTask, AlertTimer, Duty, SourceReport, Timestamp};
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 #[derive(Clone, Debug)]
 pub(super) struct Source {
@@ -14,12 +14,13 @@ pub(super) struct Source {
     deadline: Option<Timestamp>,
     /// After a restore, a gateway has to set the deadline anew.
     awaits_rearming: bool,
-    ended: BTreeSet<(String, u64)>,
+    /// The time of the end, by key and instance.
+    ended: BTreeMap<(String, u64), Timestamp>,
 }
 
 impl Source {
     pub(super) fn new(team: Timestamp, period_s: Option<u32>) -> Self {
-        Self { team, period_s, deadline: None, awaits_rearming: false, ended: BTreeSet::new() }
+        Self { team, period_s, deadline: None, awaits_rearming: false, ended: BTreeMap::new() }
     }
 
     fn arm(&mut self, now: Timestamp) {
@@ -49,8 +50,9 @@ impl Source {
         missed.into_iter().chain(self.awaits_rearming.then_some(rearming))
     }
 
-    fn has_ended(&self, key: &str, instances: &[u64]) -> bool {
-        !instances.is_empty() && instances.iter().all(|instance| self.ended.contains(&(key.to_owned(), *instance)))
+    fn has_ended(&self, report: &SourceReport, instances: &[u64]) -> bool {
+        let mut ends = instances.iter().map(|instance| self.ended.get(&(report.key.clone(), *instance)));
+        !instances.is_empty() && ends.all(|end| end.is_some_and(|at| at.0.abs_diff(report.duty.now.0) < 600 * SECOND))
     }
 }
 
@@ -66,11 +68,11 @@ impl Alerts {
         let key = (report.source, report.key.clone());
         let open = self.open_with(&key);
         let id = match &report.signal {
-            AlertSignal::Fire { instances, .. } if before.has_ended(&report.key, instances) => {
+            AlertSignal::Fire { instances, .. } if before.has_ended(report, instances) => {
                 self.corners.insert(Corner::LateFiring);
                 return Some(Timestamp(0));
             }
-            AlertSignal::Resolve if before.has_ended(&report.key, &report.ended) => {
+            AlertSignal::Resolve if before.has_ended(report, &report.ended) => {
                 self.note_if(open.is_some(), Corner::LateResolution);
                 return Some(Timestamp(0));
             }
@@ -84,8 +86,11 @@ impl Alerts {
             }
         };
 
-        let ended = report.ended.iter().map(|instance| (report.key.clone(), *instance));
-        self.sources.get_mut(&report.source)?.ended.extend(ended);
+        let ended = &mut self.sources.get_mut(&report.source)?.ended;
+        if let AlertSignal::Fire { instances, .. } = &report.signal {
+            ended.retain(|(key, instance), _| *key != report.key || !instances.contains(instance));
+        }
+        ended.extend(report.ended.iter().map(|instance| ((report.key.clone(), *instance), report.duty.now)));
         Some(id.unwrap_or_default())
     }
 

@@ -1,6 +1,7 @@
 //! Draws the arguments of operations on alerts. Most go to the newest alert and to one key, so that they race.
 
 use super::dice::{Dice, Drawn};
+use crate::plan::SECOND;
 use lockstep_chat::{
     ActOnAlert, Alert, AlertAct, AlertCard, AlertList, AlertSignal, AlertTimer, DueTimer, Duty, INSTANCES_MAX, JobName,
     NewPage, OnCallTeam, OperationKind as Kind, ReadAlertTimers, ReadAlerts, ReadRings, RingWay, Settled, SourceFormat,
@@ -55,7 +56,13 @@ impl Dice<'_> {
 
         let ended = if signal == AlertSignal::Resolve || !self.mostly() { self.instances() } else { Vec::new() };
         let key = if signal == AlertSignal::Ping { String::new() } else { self.word() };
-        Ok(SourceReport { source: self.or_odd_time(source.id), key, duty: self.duty(&team), ended, signal })
+
+        // Only an end that is nearly 10 minutes old expires within a short run.
+        let mut duty = self.duty(&team);
+        if signal == AlertSignal::Resolve && !self.mostly() {
+            duty.now.0 = duty.now.0.saturating_sub(598 * SECOND);
+        }
+        Ok(SourceReport { source: self.or_odd_time(source.id), key, duty, ended, signal })
     }
 
     pub(super) fn new_page(&self) -> Drawn<NewPage> {

@@ -30,6 +30,28 @@ fn a_late_copy_neither_opens_an_old_incident_nor_ends_the_next_one() {
 }
 
 #[test]
+fn an_ended_instance_fires_again_after_ten_minutes_and_resolves_again() {
+    let mut night = Night::new();
+    let mut send_at = |now_s, signal, ended: &[u64]| {
+        let mut sent = night.report("disk", signal, ended);
+        sent.report.duty.now = second(now_s);
+        night.cluster.operate(sent)
+    };
+    let old = send_at(0, firing(&[1]), &[]);
+    send_at(100, AlertSignal::Resolve, &[1]);
+    assert_eq!(send_at(699, AlertSignal::Resolve, &[1]), Timestamp(0));
+    assert_eq!(send_at(699, firing(&[1]), &[]), Timestamp(0));
+
+    let new = send_at(700, firing(&[1]), &[]);
+    assert!(new > old);
+
+    // This gateway's clock is behind.
+    send_at(699, AlertSignal::Resolve, &[1]);
+    assert_eq!(send_at(701, firing(&[1]), &[]), Timestamp(0));
+    assert_eq!(night.story(new).alert.state(), AlertState::Resolved);
+}
+
+#[test]
 fn an_instance_that_has_ended_in_another_group_still_fires_and_resolves() {
     let mut night = Night::new();
     for key in ["by host", "by service"] {
