@@ -12,8 +12,10 @@ use crate::types::time::Timestamp;
 
 pub(super) const LINE: &str = "line";
 
-/// A full timeline takes only its last entry, `Resolved`.
+/// A full timeline takes only `Acknowledged` and `Resolved`.
 const ENTRIES_MAX: u64 = 500;
+/// Each escalation allows another acknowledgement. Beyond this many entries, it replaces the last one.
+const WITH_ACKNOWLEDGEMENTS_MAX: u64 = 600;
 
 tagged! {
     /// It names its message, because an erasure looks at each record alone.
@@ -46,7 +48,12 @@ pub(super) fn add(context: &mut Context<'_, '_, '_>, alert: &Alert, mut what: Ha
         }
     }
 
-    if number < ENTRIES_MAX || matches!(what, Happening::Resolved(_)) {
+    let acknowledges = matches!(what, Happening::Acknowledged(_));
+    if acknowledges {
+        number = number.min(WITH_ACKNOWLEDGEMENTS_MAX - 1);
+    }
+
+    if number < ENTRIES_MAX || acknowledges || matches!(what, Happening::Resolved(_)) {
         let entry = TimelineEntry { at: context.wall, what };
         let line = Line { channel: alert.channel.clone(), alert: alert.id, entry };
         context.store.put([&key(LINE, alert.id)[..], &(!number).to_be_bytes()].concat(), encode(&line));

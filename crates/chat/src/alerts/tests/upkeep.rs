@@ -52,7 +52,7 @@ fn a_test_stops_ringing_with_the_last_team() {
 }
 
 #[test]
-fn an_alert_with_a_full_timeline_still_rings_stops_and_records_its_end() {
+fn an_alert_with_a_full_timeline_still_rings_and_records_its_answers() {
     let mut night = Night::new();
     let id = night.fire("disk");
     let duty = night.duty(second(0));
@@ -64,8 +64,16 @@ fn an_alert_with_a_full_timeline_still_rings_stops_and_records_its_end() {
 
     night.by("bob", acknowledge(id));
     assert!(night.timers().is_empty());
-    assert_eq!(night.story(id).timeline.len(), 500);
+    let answer_of = |name: &str| Happening::Acknowledged(AlertActor::Person(user(name), RingWay::Page));
+    assert_eq!(night.story(id).timeline[500].what, answer_of("bob"));
+
+    let turns = (night.story(id).alert.turn..).step_by(2);
+    for (name, turn) in ["bob"; 100].into_iter().chain(["eve"]).zip(turns) {
+        night.by("ada", act(id, AlertAct::Escalate { turn, duty: duty.clone() }));
+        night.by(name, acknowledge(id));
+    }
+    assert_eq!(night.story(id).timeline[599].what, answer_of("eve"));
 
     night.send("disk", AlertSignal::Resolve, &[]);
-    assert_eq!(night.story(id).timeline[500].what, Happening::Resolved(AlertActor::Source));
+    assert_eq!(night.story(id).timeline[600].what, Happening::Resolved(AlertActor::Source));
 }
