@@ -13,6 +13,7 @@ pub const POLICY_STEPS_MAX: usize = 10;
 pub const TEAM_SOURCES_MAX: usize = 50;
 /// A further device is refused, because replacing one would silence a phone.
 pub const RING_DEVICES_MAX: usize = 10;
+pub const NTFY_SERVERS_MAX: usize = 20;
 /// The most people whom one step rings.
 pub const STEP_PEOPLE_MAX: usize = 100;
 

@@ -2,7 +2,9 @@
 
 use crate::proposals::{new_secret, secret_text, team_now};
 use actix_web::http::Method;
-use lockstep_chat::{ChangeOnCallSettings, Invalid, OnCallSetting, OnCallSetup, Packed, ReadOnCallSetup, Timestamp};
+use lockstep_chat::{
+    ChangeOnCallSettings, Invalid, NTFY_SERVERS_MAX, OnCallSetting, OnCallSetup, Packed, ReadOnCallSetup, Timestamp,
+};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::parse::instants::DAY_US;
@@ -11,8 +13,6 @@ use serde::{Deserialize, Serialize};
 use url::Url;
 use utoipa::ToSchema;
 
-/// The store's limit. Here it also bounds the lookups of names.
-const SERVERS_MAX: usize = 20;
 const MONTH_US: u64 = 30 * DAY_US;
 
 parameters! {
@@ -112,8 +112,9 @@ async fn server(api: &ClientApi, field: &str, sent: &str) -> Result<Option<Strin
 }
 
 async fn ntfy_servers(api: &ClientApi, sent: &[String]) -> Result<Vec<String>, Invalid> {
-    if sent.len() > SERVERS_MAX {
-        return Err(Invalid::new("ntfy_servers", format!("must have at most {SERVERS_MAX} addresses")));
+    // The store checks this only after the lookups of the names.
+    if sent.len() > NTFY_SERVERS_MAX {
+        return Err(Invalid::new("ntfy_servers", format!("must have at most {NTFY_SERVERS_MAX} addresses")));
     }
 
     let mut servers = Vec::new();

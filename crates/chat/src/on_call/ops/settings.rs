@@ -1,6 +1,6 @@
 //! Changes the settings that all on-call teams share.
 
-use crate::on_call::{self, OnCallSettings, key, limits};
+use crate::on_call::{self, NTFY_SERVERS_MAX, OnCallSettings, key, limits};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
@@ -11,8 +11,6 @@ use crate::types::names::{ChannelName, UserName};
 use crate::types::packed::Packed;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
-
-const NTFY_SERVERS_MAX: usize = 20;
 
 /// `None` removes a setting. Stored: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

@@ -114,6 +114,18 @@ fn a_device_keeps_its_last_trouble_and_its_newest_receipts() {
 }
 
 #[test]
+fn the_list_of_ntfy_servers_has_a_limit() {
+    let (mut cluster, _) = with_team();
+    let list = |count: usize| {
+        let servers = (0..count).map(|number| format!("https://ntfy{number}.example")).collect();
+        ChangeOnCallSettings { change: OnCallSetting::NtfyServers(servers).into() }
+    };
+
+    cluster.by("ada", list(NTFY_SERVERS_MAX)).expect("set");
+    assert_invalid(cluster.by("ada", list(NTFY_SERVERS_MAX + 1)), "20 ntfy servers");
+}
+
+#[test]
 fn another_address_of_pushover_ends_the_token_and_a_monthly_test_has_one_timer() {
     let (mut cluster, _) = with_team();
     let mut set = |change: OnCallSetting| {
