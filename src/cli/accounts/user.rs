@@ -14,8 +14,8 @@ use crate::cli::data::person;
 use clap::{Args, Subcommand};
 use lockstep_api::v1::users::UserList;
 use lockstep_chat::{
-    AccountPage, Action, AddMemberAsOperator, ChangeFactor, ChangePager, ChangeUser, CreatePasswordLink, EraseProfile,
-    FactorChange, Label, PagerChange, ReachChange, ReadHasOnCall, SetReach, UnblockUser, UserChange, UserName,
+    AccountPage, Action, AddMemberAsOperator, ChangeFactor, ChangeUser, CreatePasswordLink, EraseProfile, FactorChange,
+    Label, ReachChange, ReadHasOnCall, SetReach, UnblockUser, UserChange, UserName,
 };
 use lockstep_console::typed_path;
 use lockstep_gateway::parse::names;
@@ -273,9 +273,7 @@ async fn reset_factor(operator: &Operator, user: UserName) -> Result<Output, Fai
     operator.write(ChangeFactor { user: user.clone(), change: FactorChange::Reset.into() }).await?;
     let mut lines = vec![format!("{user} has no second factor now, and is signed out")];
 
-    // A lost phone rings without a session.
     if operator.try_read(ReadHasOnCall).await? == Some(true) {
-        operator.write(ChangePager { user: user.clone(), change: Box::new(PagerChange::RemoveAll) }).await?;
         lines.push(format!("Alerts ring no device of {user} until they add one again"));
     }
 

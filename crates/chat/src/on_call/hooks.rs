@@ -1,4 +1,4 @@
-//! The steps that on-call adds to a sign-out, to the end of a person's access, and to an erasure.
+//! The steps that on-call adds to a sign-out, to a second factor's reset, to the end of access, and to an erasure.
 //!
 //! They write only where a record of on-call exists, so entries of earlier cluster versions apply as they did.
 
@@ -18,6 +18,13 @@ pub(crate) fn sign_out(context: &mut Context<'_, '_, '_>, user: &UserName, sessi
     pager
         .devices
         .retain(|device| !matches!(&device.address, DeviceAddress::WebPush(push) if push.token == Some(session)));
+    pagers::replace_pager(context, user, pager)
+}
+
+/// The second factor is reset after the loss of a phone, which rings without a session.
+pub(crate) fn remove_devices(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
+    let mut pager = on_call::pager(context.store, user)?;
+    pager.devices.clear();
     pagers::replace_pager(context, user, pager)
 }
 

@@ -10,6 +10,7 @@ use crate::mail::addresses;
 use crate::ops::{Action, AppChange, PostPart};
 use crate::request::context::Context;
 use crate::request::reach;
+use crate::sign_in::factor::FactorChange;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::types::audit::AccountChange;
@@ -65,6 +66,9 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
         }
         Action::EraseProfile(erased) => erase(context, &erased.user)?,
         Action::RevokeToken(revoked) => on_call::hooks::sign_out(context, &revoked.user, revoked.id)?,
+        Action::ChangeFactor(changed) if *changed.change == FactorChange::Reset => {
+            on_call::hooks::remove_devices(context, &changed.user)?;
+        }
         Action::ChangeOnCallTeam(_) => alerts::hooks::end_tests_without_teams(context)?,
         any_of! {
             Post Star Unstar CreateChannel RemoveChannel RichPost CloseCluster CreatePasswordLink SetPassword

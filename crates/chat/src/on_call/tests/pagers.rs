@@ -94,6 +94,20 @@ fn only_the_owner_adds_and_reads_devices_and_none_is_evicted() {
 }
 
 #[test]
+fn only_a_reset_of_the_second_factor_removes_the_devices() {
+    let (mut cluster, _) = with_team();
+    cluster.by("bob", add_topic(0)).expect("added");
+    let of_factor = |change: FactorChange| ChangeFactor { user: user("bob"), change: change.into() };
+
+    for (name, change, left) in [("bob", FactorChange::Remove, 1), ("ada", FactorChange::Reset, 0)] {
+        let factor = Factor::new(Concealed([7; 20]), 10, Vec::new());
+        cluster.done("bob", Proof::Gateway, of_factor(FactorChange::Add { factor, kept: None }));
+        cluster.done(name, Proof::Gateway, of_factor(change));
+        assert_eq!(devices(&cluster).len(), left);
+    }
+}
+
+#[test]
 fn a_device_keeps_its_last_trouble_and_its_newest_receipts() {
     let (mut cluster, _) = with_team();
     let device = cluster.done("bob", Proof::Gateway, add(DeviceAddress::Pushover { key: secret(1) }));
