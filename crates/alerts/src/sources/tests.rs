@@ -51,15 +51,6 @@ fn a_group_has_one_key_and_each_incident_its_own_instances() {
 }
 
 #[test]
-fn an_alert_in_two_groups_ends_in_each_of_them() {
-    let mut body = sample(ALERTMANAGER, 4);
-    let first = hook(&body).ended;
-
-    body["groupKey"] = json!("another route");
-    assert_ne!(hook(&body).ended, first);
-}
-
-#[test]
 fn a_partly_known_group_neither_resolves_nor_counts_as_a_repeat() {
     let changed = |line, pointer: &str, value: Value| {
         let mut body = sample(ALERTMANAGER, line);

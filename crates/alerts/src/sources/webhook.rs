@@ -70,28 +70,27 @@ pub fn notice(body: &Value) -> Result<Notice, ApiError> {
         items(&body["alerts"]).iter().partition(|alert| alert["status"] == "resolved");
 
     let notice = if body["status"] == "firing" {
-        Notice::fire(Some(key), card(body, &firing, truncated), instances(key, &firing, truncated))?
+        Notice::fire(Some(key), card(body, &firing, truncated), instances(&firing, truncated))?
     } else if truncated > 0 {
         Notice::ping() // The sender computes `status` after the cut, so a cut alert may still fire.
     } else {
         Notice::new(key, AlertSignal::Resolve)
     };
-    Ok(Notice { ended: instances(key, &resolved, truncated), ..notice })
+    Ok(Notice { ended: instances(&resolved, truncated), ..notice })
 }
 
 /// Empty unless each alert is known. The store ignores a request by this list, so a part of it could lose an alert.
-fn instances(group: &str, alerts: &[&Value], truncated: u64) -> Vec<u64> {
+fn instances(alerts: &[&Value], truncated: u64) -> Vec<u64> {
     if truncated > 0 || alerts.len() > INSTANCES_MAX {
         return Vec::new();
     }
-    alerts.iter().map(|alert| instance(group, alert)).collect::<Option<Vec<u64>>>().unwrap_or_default()
+    alerts.iter().copied().map(instance).collect::<Option<Vec<u64>>>().unwrap_or_default()
 }
 
-/// Several routes can put one alert into several groups. The end of the second group is no late copy of the first.
-fn instance(group: &str, alert: &Value) -> Option<u64> {
+fn instance(alert: &Value) -> Option<u64> {
     // This is Go's zero time, which would be the same for each incident.
     let starts_at = text(&alert["startsAt"]).filter(|at| !at.starts_with("0001-"))?;
-    let hash = blake3::hash(format!("{} {starts_at} {group}", text(&alert["fingerprint"])?).as_bytes());
+    let hash = blake3::hash(format!("{} {starts_at}", text(&alert["fingerprint"])?).as_bytes());
     hash.as_bytes().first_chunk().copied().map(u64::from_le_bytes)
 }
 
