@@ -51,6 +51,13 @@ fn a_group_has_one_key_and_each_incident_its_own_instances() {
 }
 
 #[test]
+fn the_alert_about_a_large_group_advises_smaller_groups() {
+    let (card, _) = fired(&webhook::too_large("Prometheus").expect("a notice"));
+    assert!(card.title.starts_with("Prometheus has sent"));
+    assert!(card.summary.contains("`group_by`") && card.summary.ends_with("by hand."), "{card:?}");
+}
+
+#[test]
 fn a_partly_known_group_neither_resolves_nor_counts_as_a_repeat() {
     let changed = |line, pointer: &str, value: Value| {
         let mut body = sample(ALERTMANAGER, line);

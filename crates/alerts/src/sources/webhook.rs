@@ -45,14 +45,20 @@ async fn receive(ForeignRequest { api, variables, request, payload }: ForeignReq
     if let Err(error) = &notice
         && (matches!(error, ApiError::BodyTooLarge { .. }) || error.field() == Some("body"))
     {
-        let title = format!("{} has sent a group of alerts that is too large to read", intake.source.name);
-        let summary = "Look at the sender's own list of alerts. Then set its `max_alerts` to 200.".to_owned();
-        let card = AlertCard { title, summary, ..AlertCard::default() };
-        intake.report(Notice::fire(Some("too large"), card, Vec::new())?).await?;
+        intake.report(too_large(intake.source.name.as_str())?).await?;
         intake.source.error = None; // As in the store, after each report.
     }
 
     intake.take(notice).await.map(drop)
+}
+
+/// It does not advise `max_alerts`, because a cut group never resolves by itself.
+pub(super) fn too_large(source: &str) -> Result<Notice, ApiError> {
+    let title = format!("{source} has sent a group of alerts that is too large to read");
+    let summary = "Look at the sender's own list of alerts. For smaller groups, add labels to its `group_by`. \
+                   Then resolve this alert by hand.";
+    let card = AlertCard { title, summary: summary.to_owned(), ..AlertCard::default() };
+    Notice::fire(Some("too large"), card, Vec::new())
 }
 
 pub fn notice(body: &Value) -> Result<Notice, ApiError> {
