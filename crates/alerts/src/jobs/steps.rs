@@ -8,6 +8,7 @@ use crate::proposals::{is_stale, own_bot, team_now};
 use actix_web::{rt, web};
 use futures_util::{StreamExt, stream};
 use lockstep_actors::gateway::ClusterReport;
+use lockstep_actors::wall_clock;
 use lockstep_chat::{
     AlertTask, AlertTimer, DueTimer, Duty, FireAlertTimer, ReadAlertTimers, ReadOnCallTeams, TIMERS_MAX, TeamView, Text,
 };
@@ -96,13 +97,20 @@ async fn fire(api: &ClientApi, timer: AlertTimer, view: Option<&TeamView>) -> Re
     }
 }
 
+/// The nodes have read their clocks at some moment of the wait: early if one was frozen, late if this gateway was.
+fn time_at_answer(median: Timestamp, waited: Duration, own: Timestamp) -> Timestamp {
+    let waited_us = u64::try_from(waited.as_micros()).unwrap_or(u64::MAX);
+    own.clamp(median, Timestamp(median.0.saturating_add(waited_us)))
+}
+
 async fn read_clock(api: web::Data<ClientApi>) {
-    // Healthy nodes answer at once, also if the report then waits for a frozen one.
     let asked_at = Instant::now();
     let report = api.service.cluster().await;
+    let own = wall_clock::now();
+    let answered_at = Instant::now();
 
-    if let Ok(Some(clock)) = Wall::Job.catch(|| team_clock(&report)) {
-        api.watched.findings().clock = Some((clock, asked_at));
+    if let Ok(Some(median)) = Wall::Job.catch(|| team_clock(&report)) {
+        api.watched.findings().clock = Some((time_at_answer(median, answered_at - asked_at, own), answered_at));
     }
 }
 
@@ -156,6 +164,12 @@ mod tests {
     fn step(due_at: u64, team: u64) -> AlertTimer {
         let task = AlertTask::Step { alert: Timestamp(due_at), team: Timestamp(team), turn: 1 };
         AlertTimer { due_at: Timestamp(due_at), task }
+    }
+
+    #[test]
+    fn the_own_clock_counts_only_within_the_wait_for_the_median() {
+        let time = |own| time_at_answer(Timestamp(100), Duration::from_micros(20), Timestamp(own)).0;
+        assert_eq!([0, 101, 119, 900].map(time), [100, 101, 119, 120]);
     }
 
     #[test]
