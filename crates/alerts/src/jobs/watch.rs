@@ -1,7 +1,7 @@
 //! Gives Lockstep's own problems to the on-call teams that have a source for them.
 //!
 //! An alert opens when the admins hear of its problem, and resolves when they hear of its end. So it shares their grace
-//! times. The problems of on-call itself stay out, because an unanswered alert would open the next one.
+//! times.
 
 use crate::sources::intake::Intake;
 use crate::sources::notice::Notice;
@@ -28,8 +28,27 @@ type Open = BTreeMap<[u8; 32], Timestamp>;
 struct Plan<'a> {
     fire: Told<'a>,
     resolve: Vec<Timestamp>,
-    /// The problems that have had their alert, once the plan is carried out.
+    /// The problems that need no further alert, once the plan is carried out.
     reported: BTreeSet<String>,
+}
+
+/// Whether the problem endangers the service or its data now. The others can wait for the morning.
+fn rings(kind: Kind) -> bool {
+    match kind {
+        Kind::NoQuorum | Kind::Down | Kind::Slow | Kind::Disk | Kind::Files | Kind::Bucket | Kind::Dns => true,
+        Kind::Backup
+        | Kind::NoBackup
+        | Kind::Certificate
+        | Kind::Mail
+        | Kind::Bug
+        | Kind::Directory
+        | Kind::App
+        | Kind::Job
+        | Kind::Upgrade
+        | Kind::Settings => false,
+        // An unanswered alert would open the next one.
+        Kind::Unanswered | Kind::OnCall => false,
+    }
 }
 
 /// A problem stays told for a while after it is mended. So only one of a `present` kind rings.
@@ -39,9 +58,11 @@ fn plan<'a>(told: &Told<'a>, present: &[Kind], reported: &BTreeSet<String>, mut 
         let is_open = open.remove(blake3::hash(id.as_bytes()).as_bytes()).is_some();
         if is_open || reported.contains(id) {
             plan.reported.insert(id.to_owned());
-        } else if present.iter().any(|kind| kind.has(id)) {
+        } else if let Some(&kind) = present.iter().find(|kind| kind.has(id)) {
             plan.reported.insert(id.to_owned());
-            plan.fire.insert(id, cause);
+            if rings(kind) {
+                plan.fire.insert(id, cause);
+            }
         }
     }
 
@@ -124,8 +145,7 @@ impl Job for WatchJob {
         }
 
         let bulletins: Bulletins = api.service.read_vault().await?;
-        let told =
-            Told::from_iter(bulletins.told().filter(|(id, _)| !Kind::OnCall.has(id) && !Kind::Unanswered.has(id)));
+        let told = Told::from_iter(bulletins.told());
 
         // After a missed round, another gateway may have done this job, and a problem may have ended and returned.
         let mut before = std::mem::take(&mut self.reported);
@@ -150,8 +170,18 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_chore_rings_nobody() {
+        let told = Told::from(["disk full", "no_backup", "unanswered", "upgrade"].map(|id| (id, "cause")));
+        let present = [Kind::Disk, Kind::NoBackup, Kind::Unanswered, Kind::Upgrade];
+
+        let plan = plan(&told, &present, &BTreeSet::new(), Open::new());
+        assert_eq!(plan.fire, Told::from([("disk full", "cause")]));
+        assert_eq!(plan.reported.len(), told.len());
+    }
+
+    #[test]
     fn a_problem_rings_once_and_resolves_at_its_end() {
-        let told = Told::from(["down new", "down open", "down resolved", "mail mended"].map(|id| (id, "cause")));
+        let told = Told::from(["down new", "down open", "down resolved", "disk mended"].map(|id| (id, "cause")));
         let alert = |key: &str, id| (*blake3::hash(key.as_bytes()).as_bytes(), Timestamp(id));
         let open = Open::from([alert("down open", 1), alert("down ended", 2)]);
         let reported = BTreeSet::from(["down resolved", "down ended"].map(str::to_owned));
