@@ -1,7 +1,7 @@
 //! The texts that timers post in the channel of an on-call team.
 
 use crate::proposals::literal;
-use lockstep_chat::{Alert, AlertOrigin, AlertTask, ReadAlert, TeamView};
+use lockstep_chat::{Alert, AlertOrigin, AlertTask, ReadAlert, TeamView, UserName};
 use lockstep_gateway::state::ClientApi;
 use lockstep_text::harmless;
 
@@ -21,7 +21,7 @@ pub(super) async fn of(api: &ClientApi, task: &AlertTask, view: Option<&TeamView
             let name = harmless(source.name.as_str()).replace(['<', '@', '＠', '[', ']', '*', '~', '`'], " ");
             Some(format!("{} missed its heartbeat", name.trim()))
         }
-        AlertTask::TellLeft { .. } => Some(left(view?, &api.url)),
+        AlertTask::TellLeft { .. } => Some(left(&view?.team.left, &api.url)),
         AlertTask::Rearm { .. } | AlertTask::EndTest { .. } | AlertTask::MonthlyTest => None,
     }
 }
@@ -38,13 +38,26 @@ fn unanswered(alert: &Alert, url: &str) -> String {
     )
 }
 
-fn left(view: &TeamView, url: &str) -> String {
+/// It mentions the leavers, so that it shows them as any other message does, also after an erasure.
+fn left(leavers: &[UserName], url: &str) -> String {
     /// More names could exceed the size of the text.
     const NAMES_MAX: usize = 10;
 
-    let mut names = Vec::from_iter(view.team.left.iter().take(NAMES_MAX).map(|user| literal(user.as_str())));
-    if view.team.left.len() > NAMES_MAX {
+    let mut names = Vec::from_iter(leavers.iter().take(NAMES_MAX).map(|user| format!("<@{user}>")));
+    if leavers.len() > NAMES_MAX {
         names.push("and others".to_owned());
     }
     format!("No longer on call: {}. The shifts have moved, so check the schedule: {url}/alerts/teams", names.join(", "))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_notice_names_leavers_as_mentions() {
+        let handles = ["bob", "eve_2"];
+        let notice = left(&handles.map(|handle| UserName::new(handle).expect("a handle")), "https://chat.example");
+        assert_eq!(lockstep_text::parse(&notice).mentions(), handles);
+    }
 }
