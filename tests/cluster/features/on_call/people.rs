@@ -105,7 +105,8 @@ fn a_device_outlives_a_new_sign_in_but_no_sign_out_and_no_new_password() {
     let third = sign_in("");
     assert_eq!(kinds(&third), "");
 
-    add_phone(&third);
+    let phone = Phone::listen(team.cluster.client_ports[0], path_of(&add_phone(&third).json["url"]), "");
     let changed = ask(&third, ("POST", "/v1/password"), &json!({ "old": PASSWORD, "password": "plum kettle orbit" }));
+    phone.ends();
     assert_eq!(kinds(&cookie(&changed)), "");
 }
