@@ -36,7 +36,7 @@ parameters! {
     /// Replaces the caller's recovery codes.
     pub(super) struct Renew {}
 
-    /// Removes a user's second factor, and ends the user's sessions.
+    /// Removes a user's second factor, and ends the user's sessions and the devices that alerts ring.
     pub(super) struct Reset {
         /// The user's handle.
         handle: UserName,
