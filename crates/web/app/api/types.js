@@ -35,6 +35,156 @@
 
 /**
  * @typedef {{
+ *   acknowledged?: AlertDeed | null,
+ *   channel: string,
+ *   count: number,
+ *   fired_at: Instant,
+ *   id: Id,
+ *   labels: Array<AlertLabel>,
+ *   links: Array<AlertLink>,
+ *   next_step?: NextStep | null,
+ *   opened_at: Instant,
+ *   origin: string,
+ *   resolved?: AlertDeed | null,
+ *   ringing: Array<string>,
+ *   source?: string | null,
+ *   state: string,
+ *   team: string,
+ *   text: string,
+ *   title: string,
+ *   turn: number,
+ *   unanswered?: boolean,
+ * }} Alert
+ */
+
+/**
+ * @typedef {{
+ *   at: Instant,
+ *   restore?: boolean,
+ *   user?: string | null,
+ *   way?: string | null,
+ * }} AlertDeed
+ */
+
+/**
+ * @typedef {{
+ *   alert: Alert,
+ *   timeline: Array<AlertMoment>,
+ * }} AlertDetails
+ */
+
+/**
+ * @typedef {{
+ *   markdown: string,
+ *   name: string,
+ * }} AlertExport
+ */
+
+/**
+ * @typedef {{
+ *   name: string,
+ *   value: string,
+ * }} AlertLabel
+ */
+
+/**
+ * @typedef {{
+ *   title: string,
+ *   url: string,
+ * }} AlertLink
+ */
+
+/**
+ * @typedef {{
+ *   alerts: Array<Alert>,
+ *   firing: number,
+ *   next?: Id | null,
+ *   open: number,
+ * }} AlertList
+ */
+
+/**
+ * @typedef {{
+ *   at: Instant,
+ *   count?: number | null,
+ *   due_at?: Instant | null,
+ *   people: Array<string>,
+ *   restore?: boolean,
+ *   round?: number | null,
+ *   step?: number | null,
+ *   target?: string | null,
+ *   type: string,
+ *   user?: string | null,
+ *   ways: Array<string>,
+ * }} AlertMoment
+ */
+
+/**
+ * @typedef {{
+ *   alert?: Alert | null,
+ *   at: Instant,
+ *   id: Id,
+ *   test?: boolean,
+ *   turn: number,
+ * }} AlertRing
+ */
+
+/**
+ * @typedef {{
+ *   count: number,
+ *   rings: Array<AlertRing>,
+ * }} AlertRings
+ */
+
+/**
+ * @typedef {{
+ *   error?: SourceError | null,
+ *   every_s?: number | null,
+ *   id: Id,
+ *   key?: string | null,
+ *   kind: string,
+ *   name: string,
+ *   received_at?: Instant | null,
+ *   url?: string | null,
+ * }} AlertSource
+ */
+
+/**
+ * @typedef {{
+ *   every_s?: number | null,
+ *   name?: string | null,
+ *   new_secret?: boolean | null,
+ * }} AlertSourceChange
+ */
+
+/**
+ * @typedef {{
+ *   sources: Array<AlertSource>,
+ * }} AlertSources
+ */
+
+/**
+ * @typedef {{
+ *   at?: Instant | null,
+ *   by?: string | null,
+ *   id?: Id | null,
+ *   people: Array<AlertTestAnswer>,
+ * }} AlertTest
+ */
+
+/**
+ * @typedef {{
+ *   answered_at?: Instant | null,
+ *   has_device: boolean,
+ *   rang_at: Instant,
+ *   user: string,
+ *   way?: string | null,
+ *   ways: Array<string>,
+ * }} AlertTestAnswer
+ */
+
+/**
+ * @typedef {{
  *   active: boolean,
  *   created_at: Instant,
  *   gap_at?: Instant | null,
@@ -273,6 +423,12 @@
  *   one_time_code?: string | null,
  *   password?: string | null,
  * }} BothFactors
+ */
+
+/**
+ * @typedef {{
+ *   url: string,
+ * }} CalendarLink
  */
 
 /**
@@ -725,6 +881,28 @@
 
 /**
  * @typedef {{
+ *   turn?: number | null,
+ * }} Escalation
+ */
+
+/**
+ * @typedef {{
+ *   repeats: number,
+ *   round_s: number,
+ *   steps: Array<EscalationStep>,
+ * }} EscalationPolicy
+ */
+
+/**
+ * @typedef {{
+ *   after_s: number,
+ *   target: string,
+ *   user?: string | null,
+ * }} EscalationStep
+ */
+
+/**
+ * @typedef {{
  *   account?: ChangedAccount | null,
  *   at: Instant,
  *   channel?: Channel | null,
@@ -1138,6 +1316,7 @@
 
 /**
  * @typedef {{
+ *   alert?: Alert | null,
  *   broadcast?: boolean,
  *   call?: CallState | null,
  *   channel: string,
@@ -1198,6 +1377,30 @@
  *   password?: string | null,
  *   reach: Reach,
  * }} NewAccess
+ */
+
+/**
+ * @typedef {{
+ *   team: string,
+ *   text?: string | null,
+ *   title: string,
+ * }} NewAlert
+ */
+
+/**
+ * @typedef {{
+ *   every_s?: number | null,
+ *   kind: string,
+ *   name: string,
+ * }} NewAlertSource
+ */
+
+/**
+ * @typedef {{
+ *   everybody?: boolean | null,
+ *   team?: string | null,
+ *   user?: string | null,
+ * }} NewAlertTest
  */
 
 /**
@@ -1308,6 +1511,16 @@
 
 /**
  * @typedef {{
+ *   channel: string,
+ *   group: string,
+ *   policy?: EscalationPolicy | null,
+ *   rotation?: Rotation | null,
+ *   time_zone?: string | null,
+ * }} NewOnCallTeam
+ */
+
+/**
+ * @typedef {{
  *   factor_secret?: string | null,
  *   old?: string | null,
  *   one_time_code?: string | null,
@@ -1342,6 +1555,16 @@
  *   at: string,
  *   text: string,
  * }} NewReminder
+ */
+
+/**
+ * @typedef {{
+ *   device?: string | null,
+ *   key?: string | null,
+ *   kind: string,
+ *   name?: string | null,
+ *   url?: string | null,
+ * }} NewRingDevice
  */
 
 /**
@@ -1391,6 +1614,14 @@
 
 /**
  * @typedef {{
+ *   at: Instant,
+ *   target: string,
+ *   user?: string | null,
+ * }} NextStep
+ */
+
+/**
+ * @typedef {{
  *   address: string,
  *   applied?: number | null,
  *   detail?: string | null,
@@ -1424,6 +1655,39 @@
 
 /**
  * @typedef {{
+ *   teams: Array<OnCallTeam>,
+ * }} OnCall
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ *   days: Array<Instant>,
+ *   gaps: Array<Shift>,
+ *   handle: string,
+ *   may_edit: boolean,
+ *   members: Array<string>,
+ *   on_call?: string | null,
+ *   overrides: Array<ShiftOverride>,
+ *   policy: EscalationPolicy,
+ *   rotation: Rotation,
+ *   shifts: Array<Shift>,
+ *   team: string,
+ *   title: string,
+ *   unreachable: Array<string>,
+ * }} OnCallTeam
+ */
+
+/**
+ * @typedef {{
+ *   channel?: string | null,
+ *   policy?: EscalationPolicy | null,
+ *   rotation?: Rotation | null,
+ * }} OnCallTeamChange
+ */
+
+/**
+ * @typedef {{
  *   channel: Channel,
  * }} OneChannel
  */
@@ -1451,6 +1715,13 @@
  *   too_few_copies: boolean,
  *   waits_for: Array<Array<string>>,
  * }} Outlook
+ */
+
+/**
+ * @typedef {{
+ *   add?: Array<ShiftOverride>,
+ *   remove?: Array<ShiftOverride>,
+ * }} OverridesChange
  */
 
 /**
@@ -1563,7 +1834,7 @@
  */
 
 /**
- * @typedef {"no_quorum" | "down" | "slow" | "disk" | "files" | "bucket" | "backup" | "no_backup" | "certificate" | "mail" | "bug" | "directory" | "app" | "dns" | "job" | "upgrade" | "settings"} ProblemKind
+ * @typedef {"no_quorum" | "down" | "slow" | "disk" | "files" | "bucket" | "backup" | "no_backup" | "certificate" | "mail" | "bug" | "directory" | "app" | "dns" | "job" | "upgrade" | "settings" | "unanswered" | "on_call"} ProblemKind
  */
 
 /**
@@ -1750,8 +2021,86 @@
 
 /**
  * @typedef {{
+ *   counts: boolean,
+ *   failing?: boolean,
+ *   gone?: boolean,
+ *   id: Id,
+ *   key_end?: string | null,
+ *   kind: string,
+ *   link?: string | null,
+ *   name: string,
+ *   qr?: Array<string> | null,
+ *   rang_at?: Instant | null,
+ *   silent?: boolean,
+ *   tested: boolean,
+ *   url?: string | null,
+ * }} RingDevice
+ */
+
+/**
+ * @typedef {{
+ *   acknowledged_by?: string | null,
+ *   state: string,
+ * }} RingOutcome
+ */
+
+/**
+ * @typedef {{
+ *   text: string,
+ *   title: string,
+ * }} RingPreview
+ */
+
+/**
+ * @typedef {{
  *   user: string,
  * }} RingSet
+ */
+
+/**
+ * @typedef {{
+ *   monthly_test: boolean,
+ *   ntfy_servers: Array<string>,
+ *   pushover: boolean,
+ *   webhook?: string | null,
+ *   webhook_secret?: string | null,
+ * }} RingSettings
+ */
+
+/**
+ * @typedef {{
+ *   monthly_test?: boolean | null,
+ *   ntfy_servers?: Array<string> | null,
+ *   pushover_token?: string | null,
+ *   pushover_url?: string | null,
+ *   webhook_url?: string | null,
+ * }} RingSettingsChange
+ */
+
+/**
+ * @typedef {{
+ *   devices: Array<RingDevice>,
+ *   last_test?: AlertTestAnswer | null,
+ *   mail: boolean,
+ *   ntfy_servers: Array<string>,
+ *   pushover: boolean,
+ * }} RingSetup
+ */
+
+/**
+ * @typedef {{
+ *   mail?: boolean | null,
+ * }} RingSetupChange
+ */
+
+/**
+ * @typedef {{
+ *   at: string,
+ *   every: string,
+ *   people: Array<string>,
+ *   starts_on: string,
+ *   time_zone: string,
+ * }} Rotation
  */
 
 /**
@@ -1832,10 +2181,29 @@
  *   edits: boolean,
  *   machine_names?: boolean,
  *   mail?: boolean,
+ *   on_call?: boolean,
  *   sign_in?: SignInRules | null,
  *   team?: string | null,
  *   user?: string | null,
  * }} Session
+ */
+
+/**
+ * @typedef {{
+ *   from: Instant,
+ *   instead_of?: string | null,
+ *   override?: ShiftOverride | null,
+ *   until: Instant,
+ *   user?: string | null,
+ * }} Shift
+ */
+
+/**
+ * @typedef {{
+ *   from: string,
+ *   until: string,
+ *   user: string,
+ * }} ShiftOverride
  */
 
 /**
@@ -1927,6 +2295,13 @@
 
 /**
  * @typedef {{
+ *   at: Instant,
+ *   message: string,
+ * }} SourceError
+ */
+
+/**
+ * @typedef {{
  *   at: string,
  *   ms: number,
  *   node?: number | null,
@@ -1982,6 +2357,7 @@
  *   link_previews: boolean,
  *   mail_text: boolean,
  *   name?: string | null,
+ *   on_call?: boolean,
  *   push_text: boolean,
  * }} Team
  */
