@@ -9,7 +9,9 @@ let context;
 let playing = 0;
 
 /** A running context would keep the speaker awake. */
-const rest = () => playing || context?.suspend();
+function rest() {
+  if (!playing) context?.suspend();
+}
 
 /** Safari lets a context sound only if a gesture has started that very context. Returns the function that gives up. */
 export function unlockSound() {
