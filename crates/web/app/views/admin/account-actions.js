@@ -86,7 +86,10 @@ async function resetFactor({ handle }) {
 
 /** @param {FoundUser} user */
 async function signOut({ handle }) {
-  const text = t("All browsers of this person are signed out. The person can sign in again, and tokens keep working.");
+  const text = [
+    t("All browsers of this person are signed out. The person can sign in again, and tokens keep working."),
+    t("Their ring devices are removed, too. Alerts cannot ring their phone until they add it again."),
+  ].join(" ");
   if (
     !await confirmed({ title: t("Sign {name} out everywhere?", { name: nameOf(handle) }), text, action: t("Sign out") })
   ) return;

@@ -12,6 +12,7 @@ import { isSilent, shownRing, toggleSilence } from "./ringing.js";
 // The router reads these when it is loaded.
 globalThis.location = new URL("https://chat.example/");
 globalThis.history = { replaceState() {} };
+const { Notices } = await import("../on-call/notices.js");
 const { AlertCard } = await import("./card.js");
 const { PageLine } = await import("./page.js");
 const { MainButton, RingButton } = await import("./parts.js");
@@ -179,4 +180,16 @@ test("a storm causes one read at once, and one after the pause", async () => {
 
   await passTime();
   assert.equal(reads, 2);
+});
+
+test("a person who is being rung is not announced as the next one", () => {
+  onCallTeams.value = [PAY];
+  const alert = { ...ALERT, next_step: { at: minute(15), target: "on_call" } };
+  assert.match(textOf(AlertCard, { alert }), /Ringing bob. Next step in 10 min/);
+});
+
+test("a team warns of people in its rotation whom a step for everybody misses", () => {
+  const team = { ...PAY, gaps: [], rotation: { people: ["bob", "eve"] } };
+  assert.match(textOf(Notices, { team }), /not in @cash: bob ·/);
+  assert.equal(textOf(Notices, { team: { ...team, members: ["bob", "eve"] } }), "");
 });

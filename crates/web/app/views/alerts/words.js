@@ -101,6 +101,7 @@ export function nextWords(alert) {
   const time = lasted((at - now()) / 1_000);
   const user = nextPerson(alert, at);
   if (alert.next_step.target === "everybody") return t("Everybody is next, in {time}", { time });
+  if (user && alert.ringing.includes(user)) return t("Next step in {time}", { time });
   if (user === me()) return t("You are next, in {time}", { time });
   return user ? t("{name} is next, in {time}", { name: firstName(user), time }) : t("Next step in {time}", { time });
 }

@@ -5,6 +5,7 @@ import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { loadPeople, nameOf } from "../../store/people.js";
 import { matchWithPrivate } from "../channels/matches.js";
+import { OWN_BOT } from "../conversation/receivers.js";
 import { Avatar } from "../ui/avatar.js";
 import { Combobox } from "../ui/combobox.js";
 import { chosenMark, openMenu } from "../ui/menu.js";
@@ -72,7 +73,7 @@ export function personSearch(team, hidden = []) {
     await loadPeople(members.slice(0, 100));
     return members.map((value) => ({ value, content: personLine(value) }));
   };
-  return { label: t("Person"), hidden, find };
+  return { label: t("Person"), hidden: [...hidden, OWN_BOT], find };
 }
 
 /** @param {string} handle @param {string} name */

@@ -12,6 +12,7 @@ import { findTeam, learnTeam, teamPath } from "../../store/on-call.js";
 import { go } from "../../store/router.js";
 import { loadTeam, me } from "../../store/session.js";
 import { nameAndTitle } from "../channels/names.js";
+import { OWN_BOT } from "../conversation/receivers.js";
 import { openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
 import { PeoplePicker } from "../ui/people-picker.js";
@@ -75,7 +76,7 @@ function NewTeam({ close }) {
     free.length > 0 && selectField({ label: t("Group"), name: "group", value: groupKey, onChange }, options),
     !groupKey && [
       h(Field, { label: t("Name"), name: "name", required: true, maxlength: 80, value: title, onInput }),
-      h(PeoplePicker, { label: t("People"), chosen: people, onChange: setPeople, quiet: true }),
+      h(PeoplePicker, { label: t("People"), chosen: people, onChange: setPeople, exclude: [OWN_BOT], quiet: true }),
     ],
     h("p", { class: "on-call-sentence" }, rich("Post alerts for {group} in {channel}", { group, channel })),
     h(

@@ -4,10 +4,12 @@ import { channelApi, request } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
+import { findGroup } from "../../store/groups.js";
 import { openConversation } from "../../store/joined.js";
+import { loadOnCall } from "../../store/on-call.js";
 import { nameOf } from "../../store/people.js";
-import { me } from "../../store/session.js";
-import { gapWords } from "../alerts/words.js";
+import { isAdmin, me } from "../../store/session.js";
+import { gapWords, someNames } from "../alerts/words.js";
 import { confirmed } from "../ui/dialog.js";
 import { attempt, toast } from "../ui/toast.js";
 import { button } from "./parts.js";
@@ -49,8 +51,8 @@ function gapWarning(team, gap) {
   );
 }
 
-/** The user's own device comes first: it is the next step in a new team. @param {{ team: OnCallTeam }} props */
-export function Notices({ team }) {
+/** The user's own device comes first: it is the next step in a new team. @param {OnCallTeam} team */
+function deviceWarning(team) {
   if (team.unreachable.includes(me())) {
     return warning(
       t("You cannot be rung yet"),
@@ -60,3 +62,25 @@ export function Notices({ team }) {
   }
   return team.gaps.length > 0 && gapWarning(team, team.gaps[0]);
 }
+
+/** A group can open private channels, so a shift alone makes nobody a member. @param {OnCallTeam} team */
+function outsiderWarning(team) {
+  const outsiders = team.rotation.people.filter((user) => !team.members.includes(user));
+  if (!outsiders.length || !team.policy.steps.some(({ target }) => target === "everybody")) return null;
+
+  const group = `@${team.handle}`;
+  const { source, role } = findGroup(team.team) ?? {};
+  const add = async () => {
+    await request("PATCH", `/v1/groups/${encodeURIComponent(team.team)}`, { add: outsiders });
+    await loadOnCall();
+  };
+  return warning(
+    t("In the rotation, but not in {group}: {names}", { group, names: someNames(outsiders, nameOf) }),
+    t("A step that rings everybody leaves them out."),
+    isAdmin() && source === "admin" && !role &&
+      button(t("Add to {group}", { group }), () => attempt(add()), { class: "button s" }),
+  );
+}
+
+/** @param {{ team: OnCallTeam }} props */
+export const Notices = ({ team }) => [deviceWarning(team), outsiderWarning(team)];

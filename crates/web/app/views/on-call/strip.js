@@ -6,7 +6,6 @@ import { locale, t } from "../../lib/language.js";
 import { isSameDay } from "../../lib/time.js";
 import { nameOf } from "../../store/people.js";
 import { me } from "../../store/session.js";
-import { untilWords } from "../alerts/words.js";
 import { firstName } from "../call/words.js";
 import { openMenu } from "../ui/menu.js";
 import { attempt } from "../ui/toast.js";
@@ -47,7 +46,7 @@ function shiftActions(team, shift) {
 function noteOf(shift) {
   if (!shift.user) return "";
   if (Date.parse(shift.from) <= Date.now() && !isOver(shift, Date.now())) {
-    return `${t("On call now")} · ${untilWords(shift.until)}`;
+    return t("On call now");
   }
   if (!shift.override) return t("Rotation");
   return shift.instead_of ? t("Override for {name}", { name: nameOf(shift.instead_of) }) : t("Override");

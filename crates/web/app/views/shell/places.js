@@ -37,6 +37,8 @@ const SCREENS = [
   [t("Settings"), "/settings", "settings"],
   [t("Cluster"), "/cluster", "node"],
   [t("Admin"), "/admin", "shield"],
+  [t("On call"), "/admin/on-call", "siren"],
+  [t("How you are rung"), "/settings/rings", "ring"],
 ];
 
 /** @param {string} key @returns {Place} */
@@ -72,8 +74,10 @@ const someone = ({ handle, display_name, ...user }) => ({
 
 /** @returns {Place[]} */
 const screens = () =>
-  SCREENS.filter(([, path]) => path === "/admin" ? isAdmin() : !isGuest() || !["/channels", "/cluster"].includes(path))
-    .filter(([, path]) => path !== "/alerts" || hasOnCall())
+  SCREENS.filter(([, path]) =>
+    path.startsWith("/admin") ? isAdmin() : !isGuest() || !["/channels", "/cluster"].includes(path)
+  )
+    .filter(([, path]) => !["/alerts", "/settings/rings"].includes(path) || hasOnCall())
     .map(([title, path, sign]) => ({ id: path, sign: icon(sign), title, names: [title], open: () => go(path) }));
 
 /** Other channels and people. A part that the server refuses is left out. @param {string} typed @param {AbortSignal} signal */
