@@ -23,11 +23,10 @@ macro_rules! attributes {
             }
         }
 
-        $crate::types::tagged::tagged! {
-            $(#[$all_doc])*
-            #[derive(Clone, Debug, Default, PartialEq, Eq)]
-            pub struct $all;
-            $($(#[$doc])* $tag($field: Option<$value>) = None,)+
+        $(#[$all_doc])*
+        #[derive(Clone, Debug, Default, PartialEq, Eq)]
+        pub struct $all {
+            $($(#[$doc])* pub $field: Option<$value>,)+
         }
 
         impl $all {
@@ -55,6 +54,18 @@ macro_rules! attributes {
                     all.set(attribute);
                 }
                 all
+            }
+        }
+
+        impl serde::Serialize for $all {
+            fn serialize<S: serde::Serializer>(&self, serializer: S) -> std::result::Result<S::Ok, S::Error> {
+                serializer.collect_seq(self.listed())
+            }
+        }
+
+        impl<'de> serde::Deserialize<'de> for $all {
+            fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> std::result::Result<Self, D::Error> {
+                <Vec<$one> as serde::Deserialize>::deserialize(deserializer).map(Self::from_iter)
             }
         }
     };

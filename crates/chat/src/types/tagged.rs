@@ -24,7 +24,7 @@ macro_rules! tagged {
                 enum Field<'f> { $($tag(&'f $value),)+ }
 
                 let fields = [$({
-                    let default: Option<$value> = $crate::types::tagged::tagged!(@default $($default)?);
+                    let default: Option<$value> = tagged!(@default $($default)?);
                     (default.as_ref() != Some(&self.$field)).then_some(Field::$tag(&self.$field))
                 },)+];
 
@@ -49,7 +49,7 @@ macro_rules! tagged {
                     }
 
                     fn visit_seq<A: serde::de::SeqAccess<'v>>(self, mut list: A) -> std::result::Result<$name, A::Error> {
-                        $(let mut $field: Option<$value> = $crate::types::tagged::tagged!(@default $($default)?);)+
+                        $(let mut $field: Option<$value> = tagged!(@default $($default)?);)+
                         while let Some(field) = list.next_element::<Field>()? {
                             match field { $(Field::$tag(value) => $field = Some(value),)+ }
                         }
