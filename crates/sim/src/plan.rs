@@ -292,7 +292,7 @@ impl Workload {
             _ if shape.is_lasting || shape.has_accounts => Self::Messages,
             2 => Self::Team,
             5 => Self::Everything,
-            _ if seed % 27 == 8 => Self::Alerts,
+            _ if seed % 27 == 17 => Self::Alerts,
             _ => Self::Messages,
         }
     }
