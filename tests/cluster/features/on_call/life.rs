@@ -31,7 +31,8 @@ fn an_alert_rings_step_by_step_until_somebody_acknowledges_it() {
     let second = adas.rings("DiskFull");
     let id = team.wait_for_alert("DiskFull");
     report("firing");
-    assert_eq!(get(&team.cluster, path_of(button(&first)), &[]).status, 405, "scanners follow links");
+    // Scanners follow links, so the alert must still fire after this.
+    assert_eq!(get(&team.cluster, path_of(button(&first)), &[]).status, 200);
     has(&team.messages()[0]["alert"], json!({ "id": id, "state": "firing", "count": 2, "source": "alertmanager" }));
     assert_eq!(column(&team.get("/v1/me/rings")["rings"], "id"), [id.as_str()]);
     assert_eq!(team.ada().asks("DELETE", TEAM, NONE).code(), "on_call_in_use");
