@@ -8,9 +8,48 @@ use crate::support::on_call::{OnCall, TEAM, act, column, has, path_of, text};
 use crate::support::phone::{Phone, button};
 use crate::support::push_service::PushService;
 use crate::support::times::in_seconds;
+use lockstep_chat::UserName;
+use lockstep_gateway::parse::names::direct_name;
 use serde_json::{Value, json};
 
 const NONE: &Value = &Value::Null;
+
+/// Checks all direct messages of the bot to this person, the oldest first.
+#[track_caller]
+fn was_told(person: &Person<'_>, handle: &str, expected: &[&str]) {
+    let channel = direct_name(&[UserName::new(handle).expect("a handle"), UserName::own_bot()]);
+    let page = person.does("GET", &format!("/v1/channels/{channel}/messages"), NONE);
+    let texts = column(&page["messages"], "text");
+
+    assert_eq!(texts.len(), expected.len(), "{texts:?}");
+    assert!(texts.iter().rev().zip(expected).all(|(told, words)| told.contains(*words)), "{texts:?}");
+}
+
+#[test]
+fn a_person_is_told_once_when_somebody_else_changes_their_shifts() {
+    let team = OnCall::start(SMALL);
+    let overrides = format!("{TEAM}/overrides");
+    let from = in_seconds(3_600);
+    let take = json!({ "add": [{ "user": "ada", "from": from, "until": in_seconds(7_200) }] });
+    team.ada().does("POST", &overrides, &take);
+    let taken = team.ada().does("POST", &overrides, &take);
+    team.bob().does("POST", &overrides, &json!({ "remove": taken["overrides"] }));
+
+    let rotation =
+        json!({ "people": ["ada"], "every": "week", "starts_on": &from[..10], "at": "00:00", "time_zone": "UTC" });
+    team.ada().does("PATCH", TEAM, &json!({ "rotation": rotation }));
+
+    team.ada().does("POST", "/v1/groups", &json!({ "handle": "web", "add": ["bob"] }));
+    let web = json!({ "group": "web", "channel": "incidents" });
+    for _ in 0..2 {
+        let headers = [("Authorization", team.ada().1), ("Idempotency-Key", "web")];
+        assert_eq!(send(&team.cluster, ("POST", "/v1/on-call/teams"), &web, &headers).status, 201);
+    }
+
+    let added = "ops. You are now in the rotation. The first shift that you gain is the present one.";
+    let lost = format!("ops. The first shift that you lose begins at {} UTC.", from[..16].replace('T', " "));
+    was_told(&team.bob(), "bob", &[added, lost.as_str(), "You are no longer in the rotation.", "web. You are now in"]);
+}
 
 #[test]
 fn an_override_decides_who_is_rung_and_is_in_the_calendar() {
@@ -37,6 +76,7 @@ fn an_override_decides_who_is_rung_and_is_in_the_calendar() {
 
     team.bob().does("POST", &overrides, &json!({ "remove": changed["overrides"] }));
     assert_eq!(team.alert(&team.page("Two"))["ringing"], json!(["bob"]));
+    was_told(&eve, "eve", &["you gain is the present one", "you lose is the present one"]);
 
     team.ada().does("POST", "/v1/groups", &json!({ "handle": "web", "add": ["eve"] }));
     let added = team.ada().does("POST", "/v1/on-call/teams", &json!({ "group": "web", "channel": "incidents" }));

@@ -1,5 +1,6 @@
 //! The endpoints that set on-call teams up. A request names a team by its group.
 
+mod news;
 mod shifts;
 mod sources;
 mod teams;

@@ -1,6 +1,6 @@
 //! Lists, adds, changes and removes on-call teams.
 
-use super::team_to_change;
+use super::{news, team_to_change};
 use crate::proposals::team_now;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
@@ -64,9 +64,12 @@ pub(super) async fn change_team(
     name: &UserName,
     change: OnCallChange,
 ) -> Result<OnCallTeamJson, ApiError> {
-    let team = team_to_change(context, name).await?.team.id;
-    context.write(ChangeOnCallTeam { team, change: Box::new(change) }).await?;
-    Ok(OnCallTeamJson::of(&read(context, team).await?, team_now(context.api)))
+    let before = team_to_change(context, name).await?;
+    let done = context.write(ChangeOnCallTeam { team: before.team.id, change: Box::new(change) }).await?;
+    let after = read(context, before.team.id).await?;
+
+    news::tell(context, &before, &after, done.at).await;
+    Ok(OnCallTeamJson::of(&after, team_now(context.api)))
 }
 
 impl Endpoint for List {
@@ -159,7 +162,11 @@ impl Endpoint for Add {
             fill_rotation(context, id).await?;
         }
 
-        Reply::of(&OnCallTeamJson::of(&read(context, id).await?, now))
+        let added = read(context, id).await?;
+        let mut empty = added.clone();
+        empty.team.rotation.people.clear();
+        news::tell(context, &empty, &added, id).await;
+        Reply::of(&OnCallTeamJson::of(&added, now))
     }
 }
 

@@ -1,0 +1,95 @@
+//! Tells people that somebody else has changed their shifts.
+//!
+//! Each gets a direct message, because the bot is no member of a team's private channel.
+
+use crate::proposals::{literal, team_now};
+use lockstep_chat::{OnCallTeam, Post, Proof, TeamView, Text, UserName};
+use lockstep_gateway::endpoint::Context;
+use lockstep_gateway::error::ApiError;
+use lockstep_gateway::json::Instant;
+use lockstep_gateway::on_call::{shift_at, shifts};
+use lockstep_gateway::parse::instants::DAY_US;
+use lockstep_gateway::parse::names;
+use lockstep_protocol::ids::Timestamp;
+use std::collections::BTreeMap;
+use std::time::Duration;
+use tokio::time::timeout;
+
+/// An override may last for centuries, so the comparison needs an end.
+const AHEAD_US: u64 = 366 * DAY_US;
+/// The answer to a stored change waits this long for its messages.
+const WAIT_MAX: Duration = Duration::from_secs(5);
+
+/// The sentences for each person whose place or coming shifts differ. Only the first gain and loss are named.
+fn differences(before: &OnCallTeam, after: &OnCallTeam, now: Timestamp) -> BTreeMap<UserName, Vec<String>> {
+    let end = Timestamp(now.0.saturating_add(AHEAD_US));
+    let both = shifts(before, now, end).into_iter().chain(shifts(after, now, end));
+    let mut handovers = Vec::from_iter(both.map(|shift| shift.from.max(now)));
+    handovers.sort();
+    handovers.dedup();
+
+    let mut news: BTreeMap<UserName, Vec<String>> = BTreeMap::new();
+    for (team, other, adverb) in [(after, before, "now"), (before, after, "no longer")] {
+        for user in team.rotation.people.iter().filter(|user| !other.rotation.people.contains(user)) {
+            news.insert(user.clone(), vec![format!("You are {adverb} in the rotation.")]);
+        }
+    }
+
+    for (team, other, verb) in [(after, before, "gain"), (before, after, "lose")] {
+        let mut first = BTreeMap::new();
+        for &at in &handovers {
+            if let Some(user) = shift_at(team, at).user.filter(|user| shift_at(other, at).user.as_ref() != Some(user)) {
+                first.entry(user).or_insert(at);
+            }
+        }
+
+        for (user, at) in first {
+            news.entry(user).or_default().push(format!("The first shift that you {verb} {}.", start(at, now)));
+        }
+    }
+    news
+}
+
+fn start(at: Timestamp, now: Timestamp) -> String {
+    if at == now {
+        return "is the present one".to_owned();
+    }
+    format!("begins at {:.16} UTC", Instant(at).to_string().replace('T', " "))
+}
+
+async fn post(context: &Context<'_>, user: &UserName, changed_at: Timestamp, news: &str) -> Result<(), ApiError> {
+    let author = context.me()?;
+    if author == *user {
+        return Ok(());
+    }
+
+    let service = &context.api.service;
+    let text = Text::new(&format!("<@{author}> {news} See the schedule: {}/alerts/teams", context.api.url))?;
+    let channel = service.open_with_own_bot(user).await?;
+
+    // A repeated request has the same `changed_at`, so it posts nothing new.
+    let key = format!("shifts-{changed_at}-{channel}");
+    let owner = names::scoped_key(UserName::own_bot(), Some(key.as_str()))?;
+    service.write_past_aborts(owner, Proof::Operator, Post { channel, text, create_channel: false }).await?;
+    Ok(())
+}
+
+/// The change is stored already, so a failure is only logged. A person without access to the team learns nothing.
+pub(super) async fn tell(context: &Context<'_>, before: &TeamView, after: &TeamView, changed_at: Timestamp) {
+    let mut news = differences(&before.team, &after.team, team_now(context.api));
+    news.retain(|user, _| before.people.iter().chain(&after.people).any(|one| one.user == *user && one.can_ring));
+
+    let team = literal(after.handle.as_str());
+    let posts = async {
+        for (user, sentences) in &news {
+            let words = format!("changed your shifts in the on-call team {team}. {}", sentences.join(" "));
+            if let Err(error) = post(context, user, changed_at, &words).await {
+                log::warn!("on call: a person is not told of a changed shift: {}", error.detail());
+            }
+        }
+    };
+
+    if timeout(WAIT_MAX, Box::pin(posts)).await.is_err() {
+        log::warn!("on call: some people are not told of changed shifts, because the cluster is slow");
+    }
+}
