@@ -2,7 +2,7 @@
 
 use data_encoding::HEXLOWER;
 use lockstep_actors::wall_clock;
-use lockstep_chat::{AlertCard, Caller, OnCallRefusal, Packed, Proof, Refusal, Text, UserName};
+use lockstep_chat::{AlertCard, OnCallRefusal, Packed, Refusal, Text};
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::parse::markdown::escaped;
@@ -17,11 +17,6 @@ pub(crate) const TRIES_MAX: usize = 5;
 pub(crate) fn team_now(api: &ClientApi) -> Timestamp {
     let Some((clock, read_at)) = api.watched.findings().clock else { return wall_clock::now() };
     Timestamp(clock.0.saturating_add(u64::try_from(read_at.elapsed().as_micros()).unwrap_or_default()))
-}
-
-/// The author of the messages of sources and timers.
-pub(crate) fn own_bot() -> Caller {
-    Caller { user: UserName::own_bot(), proof: Proof::Operator }
 }
 
 /// Whether the write had no effect, and may succeed after a new read of its team.

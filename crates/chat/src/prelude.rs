@@ -33,8 +33,8 @@ pub use crate::messages::conditions::Once;
 pub use crate::messages::forwards::NO_COMMENT;
 pub use crate::on_call::records::*;
 pub use crate::on_call::{
-    AlertTask, AlertTimer, NTFY_SERVERS_MAX, ON_CALL_TEAMS_MAX, OVERRIDES_MAX, POLICY_STEPS_MAX, RING_DEVICES_MAX,
-    ROTATION_PEOPLE_MAX, STEP_PEOPLE_MAX, TEAM_SOURCES_MAX,
+    AlertTask, AlertTimer, NTFY_SERVERS_MAX, ON_CALL_TEAMS_MAX, OVERRIDES_MAX, RING_DEVICES_MAX, ROTATION_PEOPLE_MAX,
+    STEP_PEOPLE_MAX, TEAM_SOURCES_MAX,
 };
 pub use crate::ops::*;
 pub use crate::previews::lacks_preview;

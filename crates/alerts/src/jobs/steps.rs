@@ -4,7 +4,7 @@
 //! set aside: each round tries it again.
 
 use super::notices;
-use crate::proposals::{is_stale, own_bot, team_now};
+use crate::proposals::{is_stale, team_now};
 use actix_web::{rt, web};
 use futures_util::{StreamExt, stream};
 use lockstep_actors::gateway::ClusterReport;
@@ -15,6 +15,7 @@ use lockstep_chat::{
 use lockstep_gateway::error::{ApiError, Failure};
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
 use lockstep_gateway::on_call::duty;
+use lockstep_gateway::service::own_bot;
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::Stored;
 use lockstep_gateway::upkeep::machines::team_clock;
@@ -90,7 +91,7 @@ async fn fire(api: &ClientApi, timer: AlertTimer, view: Option<&TeamView>) -> Re
     let duty = view.map_or(Duty { now, ..Duty::default() }, |view| duty(&view.team, now));
     let due = DueTimer { timer, duty, text }.into();
 
-    match api.service.write_by(&own_bot(), FireAlertTimer { due }).await.map_err(ApiError::from) {
+    match api.service.write_by(&own_bot::caller(), FireAlertTimer { due }).await.map_err(ApiError::from) {
         // Another gateway was faster, or the team has changed. The next round sees which.
         Err(error) if is_stale(&error) => Ok(()),
         written => written.map(drop),

@@ -1,7 +1,7 @@
 //! Finds the source of a request, and stores its notice or its error.
 
 use super::notice::{self, Notice};
-use crate::proposals::{TRIES_MAX, is_stale, own_bot, team_now};
+use crate::proposals::{TRIES_MAX, is_stale, team_now};
 use actix_web::{HttpRequest, web};
 use lockstep_chat::{
     ALERT_KEY_BYTES_MAX, AlertSource, NoteOnCall, OnCallNote, OnCallRefusal, OnCallTeam, Packed, ReadAlertSource,
@@ -14,6 +14,7 @@ use lockstep_gateway::json::alerts::format_name;
 use lockstep_gateway::limits::key::ClientKey;
 use lockstep_gateway::on_call::duty;
 use lockstep_gateway::parse::json_guard;
+use lockstep_gateway::service::own_bot;
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::Value;
@@ -110,7 +111,7 @@ impl<'a> Intake<'a> {
             ended: notice.ended.clone(),
             signal: notice.signal.clone(),
         };
-        Ok(self.api.service.write_by(&own_bot(), ReportAlert { report: report.into() }).await?.at)
+        Ok(self.api.service.write_by(&own_bot::caller(), ReportAlert { report: report.into() }).await?.at)
     }
 
     /// Stores an error for the source's row, unless the cause is an outage or overload.

@@ -9,7 +9,7 @@ use crate::types::time::DECIMAL_TIMESTAMP_MAX;
 pub const ON_CALL_TEAMS_MAX: usize = 100;
 pub const ROTATION_PEOPLE_MAX: usize = 50;
 pub const OVERRIDES_MAX: usize = 100;
-pub const POLICY_STEPS_MAX: usize = 10;
+const POLICY_STEPS_MAX: usize = 10;
 pub const TEAM_SOURCES_MAX: usize = 50;
 /// A further device is refused, because replacing one would silence a phone.
 pub const RING_DEVICES_MAX: usize = 10;

@@ -11,7 +11,7 @@ mod caller;
 pub mod files;
 pub mod groups;
 pub mod operator;
-mod own_bot;
+pub mod own_bot;
 pub mod pages;
 pub mod positions;
 mod recent;

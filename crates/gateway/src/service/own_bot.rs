@@ -5,7 +5,7 @@ use crate::error::Failure;
 use crate::parse::names::direct_name;
 use lockstep_chat::{Caller, ChannelName, OpenConversation, Opening, PrepareOwnBot, Proof, UserName};
 
-pub(super) fn caller() -> Caller {
+pub fn caller() -> Caller {
     Caller { user: UserName::own_bot(), proof: Proof::Operator }
 }
 

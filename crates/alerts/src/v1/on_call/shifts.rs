@@ -5,11 +5,9 @@
 use super::EDIT_ERRORS;
 use super::teams::change_team;
 use crate::proposals::{new_secret, secret_text, team_now};
+use crate::v1::rings::devices::own_pager;
 use actix_web::http::Method;
-use lockstep_chat::{
-    ChangePager, Invalid, OVERRIDES_MAX, OnCallChange, Packed, PagerBy, PagerChange, ReadPagers, Refusal,
-    ShiftOverride, UserName,
-};
+use lockstep_chat::{ChangePager, Invalid, OVERRIDES_MAX, OnCallChange, PagerChange, Refusal, ShiftOverride, UserName};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::on_call::{OnCallTeamJson, OverrideJson};
@@ -78,11 +76,6 @@ struct CalendarLink {
     url: String,
 }
 
-async fn calendar_code(context: &Context<'_>) -> Result<Option<Packed>, ApiError> {
-    let found = context.read_own(ReadPagers { by: PagerBy::User(context.me()?) }).await?.pop();
-    Ok(found.and_then(|(_, pager)| pager.calendar))
-}
-
 impl Endpoint for LinkCalendar {
     const SPEC: Spec = Spec::new("shift_calendar_link", Method::POST, "/v1/me/shifts/link", Rights::All)
         .errors(&[Code::InvalidOnCall])
@@ -93,13 +86,13 @@ impl Endpoint for LinkCalendar {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         context.check_writer(None).await?;
 
-        if self.renew == Some(true) || calendar_code(context).await?.is_none() {
+        if self.renew == Some(true) || own_pager(context).await?.calendar.is_none() {
             let change = Box::new(PagerChange::Calendar(Some(new_secret()?)));
             context.write(ChangePager { user: context.me()?, change }).await?;
         }
 
         // A retry draws a secret that is not stored. The stored one is missing only if the access has just ended.
-        let code = calendar_code(context).await?.ok_or(Refusal::Unauthenticated)?;
+        let code = own_pager(context).await?.calendar.ok_or(Refusal::Unauthenticated)?;
         Reply::of(&CalendarLink { url: format!("{}/v1/shifts/{}", context.api.url, secret_text(&code)) })
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! Not here: the requests that the sources send.
 
-use super::{find_team, team_to_change};
+use super::{team_to_change, teams};
 use crate::proposals::{new_secret, secret_text, team_now};
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
@@ -137,7 +137,7 @@ async fn change_team(
 ) -> Result<(Timestamp, AlertSources), ApiError> {
     let team = team_to_change(context, name).await?.team;
     let done = context.write(ChangeOnCallTeam { team: team.id, change: change.into() }).await?;
-    Ok((done.at, AlertSources::of(&find_team(context, &team.group).await?, &context.api.url)))
+    Ok((done.at, AlertSources::of(&teams::read(context, team.id).await?, &context.api.url)))
 }
 
 impl Endpoint for List {

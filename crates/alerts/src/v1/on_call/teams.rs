@@ -53,7 +53,7 @@ async fn list(context: &Context<'_>) -> Result<OnCallJson, ApiError> {
     Ok(OnCallJson { teams: views.iter().map(|view| OnCallTeamJson::of(view, now)).collect() })
 }
 
-async fn read(context: &Context<'_>, team: Timestamp) -> Result<TeamView, ApiError> {
+pub(super) async fn read(context: &Context<'_>, team: Timestamp) -> Result<TeamView, ApiError> {
     let found = context.read(ReadOnCallTeams { team: Some(team) }).await?.pop();
     found.ok_or_else(|| Refusal::OnCall(OnCallRefusal::TeamNotFound).into())
 }

@@ -124,7 +124,7 @@ impl RingDeviceJson {
     }
 }
 
-async fn own_pager(context: &Context<'_>) -> Result<Pager, ApiError> {
+pub(crate) async fn own_pager(context: &Context<'_>) -> Result<Pager, ApiError> {
     let mut found = context.read_own(ReadPagers { by: PagerBy::User(context.me()?) }).await?;
     Ok(found.pop().map(|(_, pager)| pager).unwrap_or_default())
 }

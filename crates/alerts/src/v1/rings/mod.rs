@@ -1,6 +1,6 @@
 //! The rings of the open page, and the answer to a ring.
 
-mod devices;
+pub(super) mod devices;
 mod preview;
 mod settings;
 
