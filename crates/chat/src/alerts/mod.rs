@@ -45,7 +45,7 @@ pub mod ops {
 pub(crate) use hooks::forget;
 pub(crate) use index::{has_open, open_in};
 
-use crate::on_call::{self, OnCallTeam};
+use crate::on_call::{self, OnCallTeam, require_valid, seconds_after};
 use crate::request::context::Context;
 use crate::request::read::Reader;
 use crate::table::failure::{Failure, require};
@@ -70,10 +70,6 @@ fn prefix(word: &str) -> Vec<u8> {
     compose(b'S', &["alert", word], None)
 }
 
-fn seconds_after(time: Timestamp, seconds: u64) -> Timestamp {
-    Timestamp(time.0.saturating_add(seconds.saturating_mul(1_000_000)))
-}
-
 /// Also finds an alert of the current entry, whose message has no block yet.
 fn find(store: &Overlay<'_>, id: Timestamp) -> Result<Option<Alert>> {
     let Some(channel) = index::channel_of(store, id)? else { return Ok(None) };
@@ -94,10 +90,6 @@ fn require_team(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<O
     let team = on_call::team(store, id)?.ok_or(Refusal::OnCall(OnCallRefusal::TeamNotFound))?;
     require(Reader::user(user).may_see(store, &team.channel)?, OnCallRefusal::TeamNotFound.into())?;
     Ok(team)
-}
-
-fn require_valid(is_valid: bool, rule: &str) -> Result<(), Failure> {
-    require(is_valid, OnCallRefusal::Invalid(rule.to_owned()).into())
 }
 
 fn check_text(text: &str) -> Result<(), Failure> {

@@ -23,46 +23,49 @@ const ADDRESS_BYTES_MAX: usize = 2_048;
 /// From 1900-01-01 to 2200-01-01, so that no sum of days overflows.
 const FIRST_DAYS: std::ops::Range<i32> = -25_567..84_006;
 
-pub(super) fn check(holds: bool, rule: &str) -> Result<(), Failure> {
+pub(crate) fn require_valid(holds: bool, rule: &str) -> Result<(), Failure> {
     if holds { Ok(()) } else { Err(OnCallRefusal::invalid(rule).into()) }
 }
 
 pub(super) fn check_rotation(rotation: &Rotation) -> Result<(), Failure> {
-    check(rotation.people.len() <= ROTATION_PEOPLE_MAX, "a rotation has at most 50 people; remove some")?;
-    check(matches!(rotation.days, 1 | 7), "a shift must last one day or one week")?;
-    check(rotation.minute < 24 * 60, "the handover must be between 00:00 and 23:59")?;
-    check(FIRST_DAYS.contains(&rotation.first_day), "a rotation must start in the years 1900 to 2199")
+    require_valid(rotation.people.len() <= ROTATION_PEOPLE_MAX, "a rotation has at most 50 people; remove some")?;
+    require_valid(matches!(rotation.days, 1 | 7), "a shift must last one day or one week")?;
+    require_valid(rotation.minute < 24 * 60, "the handover must be between 00:00 and 23:59")?;
+    require_valid(FIRST_DAYS.contains(&rotation.first_day), "a rotation must start in the years 1900 to 2199")
 }
 
 pub(super) fn check_override(shift: &ShiftOverride) -> Result<(), Failure> {
-    check(shift.from < shift.until, "an override must end after it begins")?;
-    check(shift.until <= DECIMAL_TIMESTAMP_MAX, "an override must end before the year 2286")
+    require_valid(shift.from < shift.until, "an override must end after it begins")?;
+    require_valid(shift.until <= DECIMAL_TIMESTAMP_MAX, "an override must end before the year 2286")
 }
 
 pub(super) fn check_policy(policy: &EscalationPolicy) -> Result<(), Failure> {
     let steps = &policy.steps;
-    check((1..=POLICY_STEPS_MAX).contains(&steps.len()), "an escalation policy must have 1 to 10 steps")?;
-    check(steps.first().is_some_and(|step| step.after_s == 0), "the first step must ring at once")?;
-    check(steps.is_sorted_by(|one, next| one.after_s < next.after_s), "each step must be later than the one before")?;
+    require_valid((1..=POLICY_STEPS_MAX).contains(&steps.len()), "an escalation policy must have 1 to 10 steps")?;
+    require_valid(steps.first().is_some_and(|step| step.after_s == 0), "the first step must ring at once")?;
+    require_valid(
+        steps.is_sorted_by(|one, next| one.after_s < next.after_s),
+        "each step must be later than the one before",
+    )?;
 
-    check(steps.iter().all(|step| step.after_s < policy.round_s), "a round must end after its last step")?;
-    check(policy.round_s <= DAY_S, "a round must end within 24 hours")?;
-    check(policy.repeats <= REPEATS_MAX, "an escalation policy repeats at most 9 times")
+    require_valid(steps.iter().all(|step| step.after_s < policy.round_s), "a round must end after its last step")?;
+    require_valid(policy.round_s <= DAY_S, "a round must end within 24 hours")?;
+    require_valid(policy.repeats <= REPEATS_MAX, "an escalation policy repeats at most 9 times")
 }
 
 pub(super) fn check_period(format: SourceFormat, period_s: Option<u32>) -> Result<(), Failure> {
     if format != SourceFormat::Heartbeat {
-        return check(period_s.is_none(), "only a heartbeat has a period; leave it out");
+        return require_valid(period_s.is_none(), "only a heartbeat has a period; leave it out");
     }
 
     let is_valid = period_s.is_some_and(|period_s| (1..=35 * DAY_S).contains(&period_s));
-    check(is_valid, "a heartbeat needs a period of 1 second to 35 days")
+    require_valid(is_valid, "a heartbeat needs a period of 1 second to 35 days")
 }
 
 pub(super) fn check_secret(secret: &Packed) -> Result<(), Failure> {
-    check((16..=64).contains(&secret.0.len()), "a secret must have 16 to 64 bytes")
+    require_valid((16..=64).contains(&secret.0.len()), "a secret must have 16 to 64 bytes")
 }
 
 pub(super) fn check_address(address: &[u8]) -> Result<(), Failure> {
-    check((1..=ADDRESS_BYTES_MAX).contains(&address.len()), "an address or a key must have 1 to 2,048 bytes")
+    require_valid((1..=ADDRESS_BYTES_MAX).contains(&address.len()), "an address or a key must have 1 to 2,048 bytes")
 }

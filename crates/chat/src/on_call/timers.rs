@@ -87,3 +87,7 @@ pub(crate) fn set_monthly(store: &mut Overlay<'_>, due_at: Option<Timestamp>) ->
     store.set(key("monthly"), due_at.as_ref().map(encode));
     Ok(())
 }
+
+pub(crate) fn seconds_after(time: Timestamp, seconds: u64) -> Timestamp {
+    Timestamp(time.0.saturating_add(seconds.saturating_mul(1_000_000)))
+}

@@ -45,7 +45,10 @@ impl AddOnCallTeam {
 
         let teams = on_call::all_teams(store)?;
         require(teams.iter().all(|team| team.group != group.key), OnCallRefusal::TeamExists.into())?;
-        limits::check(teams.len() < ON_CALL_TEAMS_MAX, "there are at most 100 on-call teams; remove one first")?;
+        limits::require_valid(
+            teams.len() < ON_CALL_TEAMS_MAX,
+            "there are at most 100 on-call teams; remove one first",
+        )?;
 
         limits::check_secret(&new.ring_key)?;
         limits::check_rotation(&new.rotation)?;
@@ -111,7 +114,7 @@ impl Operation for AddOnCallTeam {
 
 pub(super) fn require_usable(store: &Overlay<'_>, channel: &ChannelName, user: &UserName) -> Result<(), Failure> {
     conversations::require_writable(store, channel, user)?;
-    limits::check(!channel.is_direct(), "an on-call team cannot use a direct conversation; choose a channel")
+    limits::require_valid(!channel.is_direct(), "an on-call team cannot use a direct conversation; choose a channel")
 }
 
 pub(super) fn require_ringable<'u>(

@@ -20,9 +20,8 @@ use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-const SECOND_US: u64 = 1_000_000;
 /// The schedule shows the past week, so an override stays that long after its end.
-const OVERRIDE_KEPT_US: u64 = 7 * 86_400 * SECOND_US;
+const OVERRIDE_KEPT_US: u64 = 7 * 86_400 * 1_000_000;
 
 /// The gateway adds each `now` and each `secret`. Stored: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -115,7 +114,7 @@ impl ChangeOnCallTeam {
             OnCallChange::Overrides { add, remove, now } => {
                 let fits = add.len().max(remove.len()) <= OVERRIDES_MAX
                     && overrides_after(&team, add, remove, *now).len() <= OVERRIDES_MAX;
-                limits::check(fits, "a schedule has at most 100 overrides; remove some first")?;
+                limits::require_valid(fits, "a schedule has at most 100 overrides; remove some first")?;
                 add.iter().try_for_each(limits::check_override)?;
                 require_ringable(store, &team.channel, add.iter().map(|shift| &shift.user))?;
             }
@@ -124,9 +123,12 @@ impl ChangeOnCallTeam {
                 if *format == SourceFormat::Problems {
                     require_admin(store, user)?;
                     let is_first = others.iter().all(|other| other.format != *format);
-                    limits::check(is_first, "this team gets Lockstep's problems already; use that source")?;
+                    limits::require_valid(is_first, "this team gets Lockstep's problems already; use that source")?;
                 }
-                limits::check(others.len() < TEAM_SOURCES_MAX, "a team has at most 50 sources; remove one first")?;
+                limits::require_valid(
+                    others.len() < TEAM_SOURCES_MAX,
+                    "a team has at most 50 sources; remove one first",
+                )?;
                 limits::check_period(*format, *period_s)?;
                 require_unused(store, secret)?;
             }
@@ -244,7 +246,10 @@ fn require_admin(store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
 
 fn require_unused(store: &Overlay<'_>, secret: &Packed) -> Result<(), Failure> {
     limits::check_secret(secret)?;
-    limits::check(sources::source_by_secret(store, secret)?.is_none(), "a source has this secret already; try again")
+    limits::require_valid(
+        sources::source_by_secret(store, secret)?.is_none(),
+        "a source has this secret already; try again",
+    )
 }
 
 /// An override that is added again moves to the end, where it wins.
@@ -264,7 +269,7 @@ fn revise(context: &mut Context<'_, '_, '_>, team: OnCallTeam) {
 
 fn set_period(store: &mut Overlay<'_>, source: &mut AlertSource, period_s: u32, now: Timestamp) {
     if source.due_at.is_some() && source.period_s != Some(period_s) {
-        let due_at = Timestamp(now.0.saturating_add(u64::from(period_s) * SECOND_US));
+        let due_at = on_call::seconds_after(now, period_s.into());
         on_call::set_deadline(store, source, Some(due_at));
     }
     source.period_s = Some(period_s);

@@ -72,8 +72,11 @@ impl Operation for ChangePager {
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         if !self.is_removal() {
             require(self.user == *user, Refusal::TokenTooWeak)?;
-            limits::check(on_call::has_teams(store)?, "there is no on-call team yet; ask an admin to add one")?;
-            limits::check(teams::is_active_person(store, user)?, "only people are rung; use a person's account")?;
+            limits::require_valid(on_call::has_teams(store)?, "there is no on-call team yet; ask an admin to add one")?;
+            limits::require_valid(
+                teams::is_active_person(store, user)?,
+                "only people are rung; use a person's account",
+            )?;
         }
 
         match &*self.change {
@@ -112,7 +115,7 @@ fn check_device(store: &Overlay<'_>, user: &UserName, address: &DeviceAddress) -
     match address {
         DeviceAddress::WebPush(push) => {
             let fits = push.public_key.0.len() + push.secret.0.len() <= PUSH_KEYS_BYTES_MAX;
-            limits::check(fits, "the keys of a push subscription have at most 256 bytes; subscribe again")?;
+            limits::require_valid(fits, "the keys of a push subscription have at most 256 bytes; subscribe again")?;
         }
         DeviceAddress::Ntfy { topic } => require_unused(store, pagers::TOPIC, topic)?,
         DeviceAddress::ForeignNtfy { url: text } | DeviceAddress::Pushover { key: text } => {
@@ -122,12 +125,12 @@ fn check_device(store: &Overlay<'_>, user: &UserName, address: &DeviceAddress) -
 
     let devices = on_call::pager(store, user)?.devices;
     let others = devices.iter().filter(|device| !device.address.is_same_device(address)).count();
-    limits::check(others < RING_DEVICES_MAX, "a person has at most 10 devices that ring; remove one first")
+    limits::require_valid(others < RING_DEVICES_MAX, "a person has at most 10 devices that ring; remove one first")
 }
 
 fn require_unused(store: &Overlay<'_>, index: &str, secret: &Packed) -> Result<(), Failure> {
     limits::check_secret(secret)?;
-    limits::check(pagers::owner_of(store, index, secret)?.is_none(), "this topic or code is in use; try again")
+    limits::require_valid(pagers::owner_of(store, index, secret)?.is_none(), "this topic or code is in use; try again")
 }
 
 fn add_device(pager: &mut Pager, new: RingDevice) -> Timestamp {

@@ -68,7 +68,10 @@ impl Operation for ChangeOnCallSettings {
                 limits::check_secret(secret)?;
             }
             OnCallSetting::NtfyServers(urls) => {
-                limits::check(urls.len() <= NTFY_SERVERS_MAX, "at most 20 ntfy servers are allowed; remove some")?;
+                limits::require_valid(
+                    urls.len() <= NTFY_SERVERS_MAX,
+                    "at most 20 ntfy servers are allowed; remove some",
+                )?;
                 urls.iter().try_for_each(|url| limits::check_address(url.as_bytes()))?;
             }
             OnCallSetting::Pushover(None)
