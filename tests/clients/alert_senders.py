@@ -21,7 +21,8 @@ def use_pagerduty():
     assert client.trigger("Queue is long", "db1", dedup_key=key) == key
     assert client.acknowledge(key) == key
     assert client.resolve(key) == key
-    client.submit("A change rings nobody")
+    # Without a timestamp, version 7.2.0 of the client fails before it sends.
+    client.submit("A change rings nobody", timestamp="2027-01-01T00:00:00Z")
 
     with raises(pagerduty.HttpError) as refused:
         pagerduty.EventsApiV2Client(WRONG_KEY, base_url=PAGERDUTY_URL).trigger("Lost", "db1")

@@ -137,7 +137,7 @@ fn answer_on_a_phone(bob: &mut Audit, team: &OnCall) {
 fn a_page_rings_and_its_card_and_timeline_follow_it_to_its_end() {
     let team = OnCall::start(SMALL_WITH_EDITS);
     team.set_policy(&[(0, "on_call"), (3_600, "everybody")], 7_200);
-    team.ada().does("POST", "/v1/channels/incidents/members", &json!({ "handle": "bob" }));
+    team.bob().does("POST", "/v1/channels/incidents/members", &json!({ "handle": "bob" }));
     let mut bob = Audit::start();
     arrive(&mut bob.browser, &team.cluster, "bob", "/c/incidents");
     // A new password ends a person's devices, so the phone comes after it.
