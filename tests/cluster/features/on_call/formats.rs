@@ -11,12 +11,13 @@ const NONE: &Value = &Value::Null;
 #[test]
 fn each_format_opens_and_resolves_an_alert_and_its_row_shows_an_error() {
     let team = OnCall::start(SMALL);
+    let inbox = team.bob().inbox("");
     grafana(&team);
     pagerduty(&team);
     opsgenie(&team);
 
     assert_eq!(["open", "resolved"].map(|state| team.alerts(state).len()), [0, 3]);
-    assert_eq!(team.bob().inbox(""), [""; 0], "a source mentions nobody");
+    assert_eq!(team.bob().inbox(""), inbox, "a source mentions nobody");
 }
 
 fn row(team: &OnCall, source: &Value) -> Value {
