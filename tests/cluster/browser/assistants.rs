@@ -108,9 +108,8 @@ fn a_person_connects_changes_and_disconnects_an_assistant() {
     audit.browser.click(button("Sign out"));
     audit.browser.fill(field("signin", "handle"), "bob");
     audit.browser.fill(field("signin", "password"), PASSWORD);
-    audit.browser.wait_for(css("[data-testid=terms-summary]").showing("Quill may read all your conversations"));
+    audit.browser.wait_for(css("[data-testid=terms-summary]").showing("No conversation is chosen yet"));
     audit.browser.click("[name=may][value=write]");
-    audit.browser.click("[name=where][value=chosen]");
     audit.browser.fill(field("consent", "channel"), "general");
     audit.browser.wait_for(button("Remove #general"));
     inspect(&mut audit, "assistant-consent", &[], "[data-testid=consent]");
@@ -126,7 +125,9 @@ fn a_person_connects_changes_and_disconnects_an_assistant() {
     inspect(&mut audit, "assistant-settings", &[], "[data-testid=assistant]");
     audit.browser.click(button("Change Quill"));
     audit.browser.click("[name=may][value=read]");
-    audit.browser.click(button("Save"));
+    audit.browser.click("[name=where][value=public]");
+    audit.browser.click(button("Allow"));
+    audit.browser.wait_for(css("[data-testid=assistant]").showing("Public channels only"));
     audit.browser.wait_for(css("[data-testid=assistant]").showing("Only read"));
     audit.browser.click(button("Disconnect Quill"));
     audit.browser.click("[data-testid=confirm] .danger");

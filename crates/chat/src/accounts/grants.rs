@@ -1,9 +1,10 @@
 //! Grants: what an assistant may do for its person. A grant belongs to a token, and goes with it.
 
+use crate::request::reach::Granted;
 use crate::table::keys::compose;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
-use crate::types::names::{ChannelName, UserName};
+use crate::types::names::UserName;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -16,8 +17,7 @@ pub const GRANTED_MAX: usize = 50;
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct GrantTerms {
     pub may_write: bool,
-    /// `None` for all that the person may read.
-    pub channels: Option<Vec<ChannelName>>,
+    pub channels: Granted,
     pub ends_at: Timestamp,
 }
 

@@ -7,6 +7,7 @@ use crate::channels::{conversations, renames};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::reach::Granted;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
@@ -25,13 +26,15 @@ const GRANTS_MAX: usize = 50;
 
 /// The terms with the sorted keys of their conversations, which the user must see.
 fn resolve_terms(store: &Overlay<'_>, user: &UserName, terms: &GrantTerms) -> Result<GrantTerms, Failure> {
+    let Granted::Only(names) = &terms.channels else { return Ok(terms.clone()) };
+
     let mut keys = BTreeSet::new();
-    for name in terms.channels.iter().flatten().take(GRANTED_MAX) {
+    for name in names.iter().take(GRANTED_MAX) {
         let key = renames::key_of(store, name)?;
         conversations::require_visible(store, &key, user)?;
         keys.insert(key);
     }
-    Ok(GrantTerms { channels: terms.channels.as_ref().map(|_| keys.into_iter().collect()), ..*terms })
+    Ok(GrantTerms { channels: Granted::Only(keys.into_iter().collect()), ..*terms })
 }
 
 fn timer(user: &UserName, id: Timestamp, grant: &Grant) -> Timer {
@@ -83,6 +86,10 @@ impl Operation for CreateGrant {
         whole_request(b"CreateGrant", &self.consent)
     }
 
+    fn content_since(&self) -> u16 {
+        self.consent.terms.channels.since()
+    }
+
     fn right(&self) -> Right<'_> {
         Right::Write
     }
@@ -127,6 +134,10 @@ impl Operation for ChangeGrant {
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"ChangeGrant", self)
+    }
+
+    fn content_since(&self) -> u16 {
+        self.terms.channels.since()
     }
 
     fn right(&self) -> Right<'_> {

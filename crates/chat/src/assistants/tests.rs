@@ -10,7 +10,7 @@ fn allow(cluster: &mut Cluster, policy: AssistantPolicy) {
 }
 
 fn terms(may_write: bool) -> GrantTerms {
-    GrantTerms { may_write, channels: Some(vec![channel("general")]), ends_at: ENDS_AT }
+    GrantTerms { may_write, channels: Granted::Only(vec![channel("general")]), ends_at: ENDS_AT }
 }
 
 fn name() -> Label {
@@ -78,7 +78,7 @@ fn an_assistant_writes_only_with_its_mark_and_within_its_terms() {
         write(&mut cluster, marked("general", Some(PostPart::Answers(hidden)))),
         Some(Refusal::MessageNotFound(hidden))
     );
-    let wider = ChangeGrant { id, terms: GrantTerms { channels: None, ..terms(true) }.into() };
+    let wider = ChangeGrant { id, terms: GrantTerms { channels: Granted::All, ..terms(true) }.into() };
     let unlisted: [Action; 3] = [
         RichPost { with: Vec::new(), ..marked("general", None) }.into(),
         marked("general", Some(PostPart::Forward(hidden))).into(),
@@ -138,4 +138,51 @@ fn a_grant_ends_without_its_timer() {
     let asked = crate::Query::from(ReadAssistantPolicy).by(caller);
     let is_allowed = |now| crate::query(&cluster.disk.at(Timestamp(now)), &asked).is_ok();
     assert_eq!([ENDS_AT.0 - 1, ENDS_AT.0].map(is_allowed), [true, false]);
+}
+
+fn public_terms() -> GrantTerms {
+    GrantTerms { channels: Granted::Public, ..terms(true) }
+}
+
+#[test]
+fn a_public_grant_reaches_later_channels_and_nothing_private() {
+    let (mut cluster, id, [first, second]) = granted(true);
+    cluster.upgrade(12);
+    cluster.by("bob", ChangeGrant { id, terms: public_terms().into() }).expect("changed");
+
+    let direct = OpenConversation { channel: ChannelName::of_direct([1; 20]), ..numbered_channel(1) };
+    for open in [numbered_channel(1), direct] {
+        let key = open.channel.clone();
+        cluster.by("bob", open).expect("opened");
+        let post = rich_post(key.as_str(), "hello @bob", vec![PostPart::Mentions(vec![user("bob")])]);
+        let id = cluster.by("eve", post).expect("posted").message().expect("a message").id;
+        assert!(cluster.read("bob", ReadMessage { id }).is_ok());
+
+        assert_eq!(read(&cluster, ReadMessage { id }), Err(Refusal::MessageNotFound(id)));
+        assert!(read(&cluster, ReadReplies { id, page: page(10) }).is_err());
+        assert!(read(&cluster, ReadWithoutHiddenReplies { channel: key.clone(), page: page(10) }).is_err());
+        let refusal = write(&mut cluster, marked(key.as_str(), None));
+        assert_eq!(refusal, Some(Refusal::ChannelNotFound(key)));
+    }
+
+    let inbox = read(&cluster, ReadInbox { user: user("bob"), reasons: Vec::new(), limit: 10, before: None });
+    assert_eq!(Vec::from_iter(inbox.expect("the inbox").by_id.into_keys()), [first, second]);
+    let joined = read(&cluster, ReadJoined { user: user("bob") }).expect("a list");
+    assert!(joined.iter().all(|one| !one.conversation.channel.name.is_private()));
+
+    cluster.by("ada", create("later")).expect("created");
+    assert_eq!(write(&mut cluster, marked("later", None)), None);
+}
+
+#[test]
+fn version_11_reads_its_grants_and_gets_no_public_one() {
+    let names = vec![channel("general")];
+    assert_eq!(postcard::to_stdvec(&Granted::All), postcard::to_stdvec(&None::<Vec<ChannelName>>));
+    assert_eq!(postcard::to_stdvec(&Granted::Only(names.clone())), postcard::to_stdvec(&Some(names)));
+
+    for (terms, since) in [(terms(true), 11), (public_terms(), 12)] {
+        let consent = Consent { name: name(), host: "quill.example".to_owned(), terms: terms.clone() }.into();
+        assert_eq!(Action::from(CreateGrant { token: token(ASSISTANT).into(), consent }).since(), since);
+        assert_eq!(Action::from(ChangeGrant { id: ENDS_AT, terms: terms.into() }).since(), since);
+    }
 }

@@ -95,9 +95,17 @@ impl Read for ReadInbox {
         let limit = self.limit.clamp(1, PAGE_MAX) as usize;
         let has_reason = |item: &Item| self.reasons.is_empty() || self.reasons.contains(&item.reason);
         let keeps = |item: &Item| Ok(has_reason(item) && reader.is_granted(&item.channel));
-        let channels = reader.granted().unwrap_or_default();
+        let channels = if let Reader::Assistant(_, granted) = reader { granted.named() } else { &[] };
         let wanted = Wanted { before: self.before, channels, keeps: &keeps, ..Wanted::newest(limit + 1, limit + 1) };
-        let Collected { mut items, complete_from, .. } = sources::collect(store, &self.user, wanted)?;
+        let Collected { mut items, complete_from, .. } = if reader.is_public_only() {
+            // A busy direct conversation would otherwise end the page, and its cursor would tell of that.
+            let mut public = candidates::all(store, &self.user)?;
+            public.retain(|candidate| reader.is_granted(&candidate.channel));
+            candidates::read_positions(store, &self.user, &mut public)?;
+            sources::collect_in(store, &self.user, wanted, &public)?
+        } else {
+            sources::collect(store, &self.user, wanted)?
+        };
         items.retain(|id, _| Some(*id) >= complete_from);
         let is_full = items.len() > limit;
         let shown = || items.values().rev().take(limit);

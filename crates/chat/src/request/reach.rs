@@ -12,10 +12,12 @@ use crate::table::memo::{self, Fact};
 use crate::table::overlay::Overlay;
 use crate::table::{keys, scan};
 use crate::types::events::ACCOUNTS;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::people::Reach;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 pub(crate) fn of(store: &Overlay<'_>, user: &UserName) -> Result<Reach> {
@@ -26,6 +28,41 @@ pub(crate) fn is_guest(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
     Ok(of(store, user)? == Reach::Guest)
 }
 
+/// The conversations of a grant, as far as its person may see them. Stored: add new variants at the end.
+/// Cluster version 11 reads the first two as `None` and `Some`.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Granted {
+    All,
+    Only(Vec<ChannelName>),
+    /// All public channels, also later ones.
+    Public,
+}
+
+impl Granted {
+    pub(crate) fn covers(&self, key: &ChannelName) -> bool {
+        match self {
+            Self::All => true,
+            Self::Only(keys) => keys.contains(key),
+            Self::Public => !key.is_private() && *key != *ACCOUNTS,
+        }
+    }
+
+    /// The conversations that the person has chosen one by one. An empty list says nothing about the access.
+    pub fn named(&self) -> &[ChannelName] {
+        match self {
+            Self::Only(names) => names,
+            Self::All | Self::Public => &[],
+        }
+    }
+
+    pub(crate) fn since(&self) -> u16 {
+        match self {
+            Self::All | Self::Only(_) => 0,
+            Self::Public => Feature::PublicGrants.since(),
+        }
+    }
+}
+
 /// The caller of a read, or of a write that reads.
 #[derive(Clone, Copy)]
 pub enum Reader<'a> {
@@ -33,8 +70,8 @@ pub enum Reader<'a> {
     User(Option<&'a UserName>),
     /// Sees every conversation, as an export does. The calling code must restrict access.
     Unrestricted,
-    /// An assistant of this user, with the conversations of its grant. `None` for all.
-    Assistant(&'a UserName, Option<&'a [ChannelName]>),
+    /// An assistant of this user, with the conversations of its grant.
+    Assistant(&'a UserName, &'a Granted),
 }
 
 impl<'a> Reader<'a> {
@@ -51,14 +88,17 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// The conversations to which a grant narrows the reader. Its person may have left some of them.
-    pub(crate) fn granted(self) -> Option<&'a [ChannelName]> {
-        if let Self::Assistant(_, channels) = self { channels } else { None }
+    /// Whether a grant hides all private conversations.
+    pub(crate) fn is_public_only(self) -> bool {
+        matches!(self, Self::Assistant(_, Granted::Public))
     }
 
     /// For a read of the user's own lists, which hold only what the user may see.
     pub(crate) fn is_granted(self, channel: &ChannelName) -> bool {
-        self.granted().is_none_or(|granted| granted.contains(channel))
+        match self {
+            Self::Assistant(_, granted) => granted.covers(channel),
+            Self::User(_) | Self::Unrestricted => true,
+        }
     }
 
     pub(crate) fn reach(self, store: &Overlay<'_>) -> Result<Reach> {
@@ -90,8 +130,11 @@ impl<'a> Reader<'a> {
         match self {
             Self::User(Some(user)) if of(store, user)? != Reach::Team => conversations(store, user).map(Some),
             Self::User(_) | Self::Unrestricted => Ok(None),
-            Self::Assistant(user, None) => Self::user(user).limited_to(store),
-            Self::Assistant(_, Some(granted)) => {
+            Self::Assistant(user, Granted::All | Granted::Public) => {
+                let own = Self::user(user).limited_to(store)?;
+                Ok(own.map(|own| own.into_iter().filter(|channel| self.is_granted(channel)).collect()))
+            }
+            Self::Assistant(_, Granted::Only(granted)) => {
                 let seen = |channel: &ChannelName| Ok(self.may_see(store, channel)?.then(|| channel.clone()));
                 granted.iter().filter_map(|channel| seen(channel).transpose()).collect::<Result<_>>().map(Some)
             }

@@ -9,7 +9,8 @@ use actix_web::http::Method;
 use data_encoding::BASE64URL_NOPAD as BASE64;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    AgentRefusal, Caller, Consent, Invalid, Label, ReadAssistantPolicy, ReadChannel, Refusal, UserName,
+    AgentRefusal, Caller, Consent, Feature, GrantTerms, Granted, Invalid, Label, ReadAssistantPolicy, ReadChannel,
+    Refusal, UserName,
 };
 use lockstep_gateway::auth::seals::Sealed;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
@@ -211,6 +212,17 @@ pub(super) struct GivenConsent {
     url: String,
 }
 
+/// The person can still correct the choice here, and the assistant cannot.
+async fn check_terms(context: &Context<'_>, terms: &GrantTerms) -> Result<(), ApiError> {
+    if terms.channels == Granted::Public {
+        context.api.service.require_version(Feature::PublicGrants.since()).await?;
+    }
+    for channel in terms.channels.named() {
+        context.read(ReadChannel { channel: channel.clone() }).await?;
+    }
+    Ok(())
+}
+
 impl Endpoint for Allow {
     const SPEC: Spec = Spec::new("give_consent", Method::POST, "/v1/assistants/consents", Rights::All)
         .errors(&[Code::ChannelNotFound]);
@@ -225,10 +237,7 @@ impl Endpoint for Allow {
         let request = request.filter(|request| request.user == caller.user && request.ends_at > now());
         let request = request.ok_or_else(|| Invalid::new("request", "has expired; load the page again"))?;
         let terms = sent.terms.checked()?;
-        // The person can still correct a conversation here, and the assistant cannot.
-        for channel in terms.channels.iter().flatten() {
-            context.read(ReadChannel { channel: channel.clone() }).await?;
-        }
+        check_terms(context, &terms).await?;
         let consent = Consent { name: request.name.clone(), host: request.receiver.clone(), terms };
         let ends_at = Timestamp(now().0 + CODE_LIFE_US);
         let code = context.api.seals.seal(&AuthorizationCode {

@@ -2,7 +2,9 @@
 
 use actix_web::http::Method;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{Activity, Assistant, ChangeGrant, ChannelName, GRANTED_MAX, GrantTerms, Invalid, ReadAssistants};
+use lockstep_chat::{
+    Activity, Assistant, ChangeGrant, ChannelName, GRANTED_MAX, GrantTerms, Granted, Invalid, ReadAssistants,
+};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::{Id, Instant};
@@ -61,8 +63,11 @@ struct AssistantJson<'a> {
     /// Where it comes from. `localhost` stands for a program on the person's computer.
     host: &'a str,
     write: bool,
-    /// Null for all conversations.
+    /// Null for all conversations. Empty with `public_only`.
     channels: Option<Vec<&'a str>>,
+    /// It may use all public channels, and nothing private.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    public_only: bool,
     ends_at: Instant,
     ended: bool,
     /// Its last 50 reads and its last 50 writes, the newest first.
@@ -71,12 +76,14 @@ struct AssistantJson<'a> {
 
 impl<'a> From<&'a Assistant> for AssistantJson<'a> {
     fn from(Assistant { id, name, grant, activity }: &'a Assistant) -> Self {
+        let granted = &grant.terms.channels;
         Self {
             id: Id(*id),
             name: name.as_str(),
             host: &grant.host,
             write: grant.terms.may_write,
-            channels: grant.terms.channels.as_ref().map(|all| all.iter().map(ChannelName::as_str).collect()),
+            channels: (*granted != Granted::All).then(|| granted.named().iter().map(ChannelName::as_str).collect()),
+            public_only: *granted == Granted::Public,
             ends_at: Instant(grant.terms.ends_at),
             ended: grant.has_ended,
             activity: activity.iter().map(ActivityJson::from).collect(),
@@ -111,6 +118,9 @@ pub struct Terms {
     #[serde(deserialize_with = "Option::deserialize")]
     #[schema(required)]
     channels: Option<Vec<String>>,
+    /// Allows all public channels, also later ones, and nothing private. `channels` must then be empty or null.
+    #[serde(default)]
+    public_only: bool,
     /// At most a year ahead.
     #[schema(format = DateTime)]
     ends_at: String,
@@ -121,18 +131,25 @@ impl JsonBody for Terms {
 }
 
 impl Terms {
+    fn granted(&self) -> Result<Granted, ApiError> {
+        let rule = match (self.channels.as_deref(), self.public_only) {
+            (None | Some([]), true) => return Ok(Granted::Public),
+            (None, false) => return Ok(Granted::All),
+            (Some(all), false) if (1..=GRANTED_MAX).contains(&all.len()) => {
+                return Ok(Granted::Only(all.iter().map(|name| names::channel(name)).collect::<Result<_, _>>()?));
+            }
+            (Some(_), false) => format!("has 1 to {GRANTED_MAX} conversations, or is null for all"),
+            (Some(_), true) => "must be empty or null with public_only".to_owned(),
+        };
+        Err(Invalid::new("channels", rule).into())
+    }
+
     pub fn checked(&self) -> Result<GrantTerms, ApiError> {
-        if self.channels.as_ref().is_some_and(|all| !(1..=GRANTED_MAX).contains(&all.len())) {
-            return Err(
-                Invalid::new("channels", format!("has 1 to {GRANTED_MAX} conversations, or is null for all")).into()
-            );
-        }
+        let channels = self.granted()?;
         let ends_at = instants::of_field("ends_at", &self.ends_at)?;
         if ends_at <= now() || ends_at.0 - now().0.min(ends_at.0) > LIFE_US_MAX {
             return Err(Invalid::new("ends_at", "must lie in the future, and at most a year ahead").into());
         }
-        let channels =
-            self.channels.as_ref().map(|all| all.iter().map(|name| names::channel(name)).collect()).transpose()?;
         Ok(GrantTerms { may_write: self.write, channels, ends_at })
     }
 }
@@ -153,5 +170,21 @@ impl Endpoint for Change {
         context.check_writer(None).await?;
         context.write(ChangeGrant { id: self.id, terms: terms.checked()?.into() }).await?;
         Reply::of(&ChangedAssistant { id: Id(self.id) })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn public_only_never_becomes_all_conversations() {
+        let granted = |channels, public_only| {
+            Terms { write: false, channels, public_only, ends_at: String::new() }.granted().ok()
+        };
+        assert_eq!(granted(None, true), Some(Granted::Public));
+        assert_eq!(granted(Some(Vec::new()), true), Some(Granted::Public));
+        assert_eq!(granted(Some(vec!["general".to_owned()]), true), None);
+        assert_eq!(granted(Some(Vec::new()), false), None, "an old client sends back what it has read");
     }
 }

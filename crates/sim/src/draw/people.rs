@@ -3,7 +3,7 @@
 use super::dice::{Dice, Drawn, valid};
 use lockstep_chat::{
     AccountAttribute, AccountKind, Action, Activity, AssistantPolicy, ChangeEmail, ChangeGroup, ChangeSignIn,
-    Concealed, Consent, EmailAddress, EmailChange, Factor, FactorChange, GrantTerms, GroupChange, GroupOrigin,
+    Concealed, Consent, EmailAddress, EmailChange, Factor, FactorChange, GrantTerms, Granted, GroupChange, GroupOrigin,
     GroupRole, GuestAccess, JoinLink, LinkKind, LinkMail, NewGroup, Nonce, OperationKind as Kind, PasswordUse, Person,
     PersonChange, Provider, QuietHours, Reach, ReachChange, ReadGroups, Scope, Source, SubjectHash, TeamChange,
     TokenHash, TokenKind, UserName, Visitor,
@@ -210,7 +210,8 @@ impl Dice<'_> {
     }
 
     pub(super) fn terms(&self) -> GrantTerms {
-        GrantTerms { may_write: self.bool(), channels: self.bool().then(|| self.channels()), ends_at: self.time() }
+        let channels = one_of!(self; Granted::All, Granted::Only(self.channels()), Granted::Public);
+        GrantTerms { may_write: self.bool(), channels, ends_at: self.time() }
     }
 
     pub(super) fn consent(&self) -> Drawn<Consent> {

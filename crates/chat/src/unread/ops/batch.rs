@@ -11,6 +11,7 @@ use crate::channels::{conversations, renames};
 use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::reach::Granted;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
@@ -116,7 +117,7 @@ impl Operation for StorePositions {
             for (PositionMove { channel, .. }, place) in own.iter().zip(&mut places) {
                 let refusal = match &granted {
                     Err(refusal) => refusal.clone(),
-                    Ok(Some(granted)) if !granted.contains(&renames::key_of(store, channel)?) => {
+                    Ok(Some(granted)) if !granted.covers(&renames::key_of(store, channel)?) => {
                         Refusal::ChannelNotFound(channel.clone())
                     }
                     Ok(_) => continue,
@@ -155,10 +156,10 @@ impl Operation for StorePositions {
 }
 
 /// Returns the conversations to which a grant narrows the reader.
-fn check_reader(store: &Overlay<'_>, reader: &Caller) -> Result<Option<Vec<ChannelName>>, Failure> {
+fn check_reader(store: &Overlay<'_>, reader: &Caller) -> Result<Option<Granted>, Failure> {
     let mut authorizer = Authorizer::of(store);
     authorizer.check((&reader.user, reader.proof), Right::Write)?;
-    Ok(authorizer.terms(reader.proof)?.and_then(|terms| terms.channels))
+    Ok(authorizer.terms(reader.proof)?.map(|terms| terms.channels))
 }
 
 /// The key of the conversation, if it exists and the user may see it. Only a further name costs a second look.

@@ -54,19 +54,30 @@ function duration(choice, set) {
 
 /** @param {string} name @param {Choice} choice */
 function rights(name, choice) {
-  const { write, isAll, channels: { length } } = choice;
+  const { write, where, channels: { length } } = choice;
   const end = endOf(choice);
   const values = { assistant: h("bdi", null, name), date: end ? showDate(end) : "" };
-  if (isAll && write) {
+  if (where === "public" && write) {
+    return end
+      ? rich("{assistant} may read and write in public channels until {date}", values)
+      : rich("{assistant} may read and write in public channels", values);
+  }
+  if (where === "public") {
+    return end
+      ? rich("{assistant} may read public channels until {date}", values)
+      : rich("{assistant} may read public channels", values);
+  }
+  if (where === "all" && write) {
     return end
       ? rich("{assistant} may read and write in all your conversations until {date}", values)
       : rich("{assistant} may read and write in all your conversations", values);
   }
-  if (isAll) {
+  if (where === "all") {
     return end
       ? rich("{assistant} may read all your conversations until {date}", values)
       : rich("{assistant} may read all your conversations", values);
   }
+  if (!length) return t("No conversation is chosen yet");
   if (write) {
     return end
       ? richPlural(
@@ -124,11 +135,11 @@ export function TermsFields({ name, choice, onChange }) {
     checked: choice.write === write,
     onChange: () => set({ write }),
   });
-  const where = (/** @type {boolean} */ isAll) => ({
+  const where = (/** @type {Choice["where"]} */ value) => ({
     name: "where",
-    value: isAll ? "all" : "chosen",
-    checked: choice.isAll === isAll,
-    onChange: () => set({ isAll }),
+    value,
+    checked: choice.where === value,
+    onChange: () => set({ where: value }),
   });
   return h(
     "div",
@@ -142,11 +153,13 @@ export function TermsFields({ name, choice, onChange }) {
     ),
     group(
       t("Where"),
-      h("div", { class: "options" }, [
-        option(where(false), t("Chosen conversations"), t("No others are visible to it")),
-        option(where(true), t("All my conversations"), t("Also private and direct ones")),
+      h("div", { class: "options of-places" }, [
+        option(where("chosen"), t("Chosen conversations"), t("No others are visible to it")),
+        option(where("public"), t("Public channels only"), t("Also those that are created later")),
+        option(where("all"), t("All my conversations"), t("Also private and direct ones")),
       ]),
-      !choice.isAll && h(ConversationPicker, { chosen: choice.channels, onChange: (channels) => set({ channels }) }),
+      choice.where === "chosen" &&
+        h(ConversationPicker, { chosen: choice.channels, onChange: (channels) => set({ channels }) }),
     ),
     group(t("For how long"), duration(choice, set)),
     summary(name, choice),

@@ -27,7 +27,7 @@ function Change({ assistant, close }) {
   const send = () => request("PUT", `/v1/assistants/${assistant.id}`, termsOf(choice)).then(close);
   return h(
     Form,
-    { testid: "assistant-terms", action: t("Save"), cancel: close, send },
+    { testid: "assistant-terms", action: t("Allow"), cancel: close, send },
     h(TermsFields, { name: assistant.name, choice, onChange: setChoice }),
   );
 }
@@ -58,10 +58,11 @@ async function disconnect({ id, name, ended }) {
 }
 
 /** @param {Assistant} assistant */
-function facts({ write, channels, ends_at }) {
+function facts({ write, channels, public_only, ends_at }) {
+  const listed = channels ? enumerated(channels.map(labelOf)) : t("All your conversations");
   const all = [
     [t("Access|noun"), write ? t("Read and write") : t("Only read")],
-    [t("Where"), channels ? enumerated(channels.map(labelOf)) : t("All your conversations")],
+    [t("Where"), public_only ? t("Public channels only") : listed],
     [t("Ends|before a date"), showEnd(ends_at)],
   ];
   return h(

@@ -8,16 +8,21 @@ import { showEnd, showUse } from "./words.js";
 const NOW = Date.parse("2027-03-09T12:00:00Z");
 const at = (ms) => new Date(NOW + ms).toISOString();
 
-test("one click allows reading everywhere for 30 days", () => {
-  assert.deepEqual(termsOf(FIRST_CHOICE, NOW), { write: false, channels: null, ends_at: at(30 * DAY_MS) });
+test("one click gives no conversation away", () => {
+  assert.throws(() => termsOf(FIRST_CHOICE, NOW), /at least one/);
 });
 
-test("an empty list of conversations never becomes all of them", () => {
-  assert.throws(() => termsOf({ ...FIRST_CHOICE, isAll: false }, NOW), /at least one/);
+test("each choice of conversations reaches the server, and comes back", () => {
+  const sent = { chosen: { channels: ["a"] }, public: { channels: [], public_only: true }, all: { channels: null } };
+  for (const [where, fields] of Object.entries(sent)) {
+    const terms = termsOf({ ...FIRST_CHOICE, where, channels: ["a"] }, NOW);
+    assert.deepEqual(terms, { write: false, ...fields, ends_at: at(30 * DAY_MS) });
+    assert.equal(choiceOf(terms).where, where);
+  }
 });
 
 test("a date lies within the next year", () => {
-  const until = (date) => () => termsOf({ ...FIRST_CHOICE, days: null, date }, NOW);
+  const until = (date) => () => termsOf({ ...FIRST_CHOICE, where: "all", days: null, date }, NOW);
   for (const days of [0, 365]) assert.doesNotThrow(until(dayOf(NOW + days * DAY_MS)));
   for (const date of ["", dayOf(NOW - DAY_MS), dayOf(NOW + 367 * DAY_MS)]) assert.throws(until(date), /next year/);
 });
