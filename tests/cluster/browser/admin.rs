@@ -60,8 +60,7 @@ fn an_admin_manages_the_team_its_people_and_its_webhooks() {
     ada.wait_for(css("body").showing("Larkfield"));
     ada.fill("[data-testid=default-channels] [name=channel]", "ale");
     ada.wait_for(css("[data-testid=default-channels] .pick").showing("alerts"));
-    ada.click(button("Save channels"));
-    ada.wait_for(css("[data-testid=toasts]").showing("default channels"));
+    ada.wait_for("[data-setting=default_channels][data-state=saved]");
     picture_in_each_look(&mut ada, "admin-team");
 
     ada.click("main a[href='/admin/people']");

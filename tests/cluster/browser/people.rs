@@ -156,6 +156,7 @@ fn a_token_needs_the_password_and_a_new_password_offers_to_revoke_it() {
     ada.type_keys(&ESCAPE.to_string());
 
     let programs = || operator(&cluster, &["token", "list", "ada"]).to_string().matches(r#""program""#).count();
+    ada.click(button("Change password"));
     ada.run(&format!(r#"document.querySelector("[name=old]").value = "{PASSWORD}""#));
     ada.fill(field("password", "password"), "another horse battery");
     assert!(text(&mut ada, "lasting-tokens").contains("backup"));

@@ -6,10 +6,11 @@ import { useEffect } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
 import { replace, route } from "../../store/router.js";
 import { loadSession, session } from "../../store/session.js";
-import { Check, Field, Form } from "../ui/form.js";
+import { Field, Form } from "../ui/form.js";
+import { Setting } from "../ui/setting.js";
 import { attempt, toast } from "../ui/toast.js";
 import { askWithPassword } from "./password.js";
-import { setPreference } from "./pause.js";
+import { savePreference } from "./pause.js";
 
 /** @param {string} code the part of the mail's link after `#` */
 async function confirm(code) {
@@ -53,19 +54,19 @@ export function Email() {
     autocomplete: "email",
     required: true,
   };
-  const onChange = () => setPreference({ missed_mail: !missed_mail });
   return [
     h(
       Form,
-      { key: email ?? "", testid: "email", action: t("Save address"), quiet: true, send },
+      { key: email ?? "", testid: "email", action: t("Send the link"), quiet: true, send },
       h(Field, { ...field, value: new_email ?? email ?? "", hint }),
     ),
-    email && h(Check, {
+    email && h(Setting, {
+      kind: "switch",
       name: "missed_mail",
       label: t("Mail me what I have missed"),
       hint: t("One mail for all messages that stay new in your inbox for a while."),
-      checked: missed_mail,
-      onChange,
+      value: missed_mail,
+      save: (missed_mail) => savePreference({ missed_mail }),
     }),
     removeButton,
   ];

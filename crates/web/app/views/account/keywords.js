@@ -3,15 +3,13 @@
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { session } from "../../store/session.js";
-import { Field, Form } from "../ui/form.js";
-import { toast } from "../ui/toast.js";
+import { Setting } from "../ui/setting.js";
 import { savePreference } from "./pause.js";
 
-/** @param {Record<string, string>} fields */
-async function send(fields) {
-  const words = fields.keywords.split(/[,，、]/).map((word) => word.trim()).filter(Boolean);
-  await savePreference({ keywords: [...new Set(words)] });
-  toast(t("Your keywords are saved."));
+/** @param {string} text */
+function save(text) {
+  const words = text.split(/[,，、]/).map((word) => word.trim()).filter(Boolean);
+  return savePreference({ keywords: [...new Set(words)] });
 }
 
 export function Keywords() {
@@ -19,9 +17,14 @@ export function Keywords() {
   const hint = t(
     "Separate them with commas. Whole words count, in any case, but not in threads or muted conversations.",
   );
-  return h(
-    Form,
-    { testid: "keywords", action: t("Save keywords"), quiet: true, send },
-    h(Field, { label: t("Keywords"), name: "keywords", value, autocapitalize: "none", hint }),
-  );
+  return h(Setting, {
+    name: "keywords",
+    testid: "keywords",
+    kind: "text",
+    label: t("Your keywords"),
+    hint,
+    input: { autocapitalize: "none" },
+    value,
+    save,
+  });
 }

@@ -6,15 +6,18 @@ import { useState } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
 import { wantsNotifications } from "../../store/preferences.js";
 import { isShared } from "../../store/session.js";
-import { Check, ErrorNote } from "../ui/form.js";
+import { ErrorNote } from "../ui/form.js";
+import { Setting } from "../ui/setting.js";
 import { Devices } from "./devices.js";
 import { Email } from "./email.js";
 import { Keywords } from "./keywords.js";
 import { setting } from "./parts.js";
-import { Pause, QuietHours } from "./pause.js";
+import { Pause } from "./pause.js";
 import { QuietDays } from "./quiet-days.js";
+import { QuietHours } from "./quiet-hours.js";
 
 const WHAT = t("For direct messages, mentions and replies in your threads.");
+const BLOCKED = t("Your browser blocks notifications. Allow them in its settings for this site.");
 export const IPHONE = t(
   "On an iPhone or iPad, first add this page to the Home Screen: tap Share, then Add to Home Screen.",
 );
@@ -39,28 +42,36 @@ export function useNotifications() {
     wantsNotifications.value = false;
     wantsNotifications.value = isGranted;
     setAsking(false);
-    setRefusal(
-      isOn || isGranted ? "" : t("Your browser blocks notifications. Allow them in its settings for this site."),
-    );
+    setRefusal(isOn || isGranted ? "" : BLOCKED);
+    return isGranted;
   };
   return { isOn: isOn || isAsking, isPossible: isPossible(), refusal, toggle };
 }
 
 function NotificationChoice() {
   const { isOn, isPossible, refusal, toggle } = useNotifications();
+  const save = async (/** @type {boolean} */ next) => {
+    if (await toggle() !== next) throw new Error(BLOCKED);
+  };
+  const ask = (/** @type {boolean} */ next) =>
+    !next && Boolean(ringDevice.value) && {
+      title: t("Turn off notifications?"),
+      text: t("If you turn this off, alerts no longer ring here while the page is closed."),
+      action: t("Turn off"),
+      danger: true,
+    };
   return [
-    h(Check, {
+    h(Setting, {
+      kind: "switch",
       name: "notices",
       label: t("Show notifications"),
-      hint: [
-        WHAT,
-        ringDevice.value && [" ", t("If you turn this off, alerts no longer ring here while the page is closed.")],
-      ],
-      checked: isOn,
+      hint: isPossible ? WHAT : refusal,
+      value: isOn,
       disabled: !isPossible,
-      onChange: toggle,
+      ask,
+      save,
+      isLocal: true,
     }),
-    h("p", { class: refusal ? "muted" : "unseen", role: "status" }, refusal),
     isOn && pushError.value &&
     h(ErrorNote, null, t("Notifications come only while this page is open. {reason}", { reason: pushError.value })),
   ];

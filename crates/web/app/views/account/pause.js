@@ -1,23 +1,22 @@
-// The pause of notifications, and the quiet hours.
+// The pause of notifications.
 
 import { request } from "../../api/client.js";
-import { browserZone } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { isSameDay, showClock, showDay } from "../../lib/time.js";
 import { isPaused } from "../../store/quiet.js";
 import { loadSession, session } from "../../store/session.js";
-import { Check, Field, Form } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
+import { thenReload } from "../ui/saving.js";
 import { attempt, toast } from "../ui/toast.js";
 
 const MINUTE_MS = 60_000;
 
 /** @param {object} patch */
-export const savePreference = (patch) => request("PATCH", "/v1/me/notifications", patch).finally(loadSession);
+export const savePreference = (patch) => thenReload(request("PATCH", "/v1/me/notifications", patch), loadSession);
 
 /** @param {object} patch */
-export const setPreference = (patch) => attempt(savePreference(patch));
+const setPreference = (patch) => attempt(savePreference(patch));
 
 /** 9 o'clock in this many days. @param {number} days */
 function morning(days) {
@@ -61,35 +60,5 @@ export function Pause() {
   return [
     isOn && h("p", null, pausedText(session.value?.paused_until ?? "")),
     h("div", { class: "buttons" }, h("button", button, isOn ? t("Resume notifications") : t("Pause notifications"))),
-  ];
-}
-
-/** @param {string} saved */
-export const zoneNote = (saved) =>
-  h(
-    "p",
-    { class: "meta" },
-    t("Time zone: {zone}.", { zone: saved }),
-    saved !== browserZone() && [" ", t("Saving changes it to {zone}.", { zone: browserZone() })],
-  );
-
-export function QuietHours() {
-  const hours = session.value?.quiet_hours;
-  const time_zone = browserZone();
-  const onChange = () => setPreference({ quiet_hours: hours ? null : { from: "22:00", to: "08:00", time_zone } });
-  const send = async (/** @type {Record<string, string>} */ { from, to }) => {
-    await savePreference({ quiet_hours: { from, to, time_zone } });
-    toast(t("Your quiet hours are saved."));
-  };
-  /** @param {string} label @param {"from" | "to"} name */
-  const time = (label, name) => h(Field, { label, name, type: "time", required: true, value: hours?.[name] });
-  return [
-    h(Check, { name: "quiet", label: t("Be quiet at the same hours each day"), checked: Boolean(hours), onChange }),
-    hours && h(
-      Form,
-      { testid: "quiet-hours", action: t("Save hours"), quiet: true, send },
-      h("div", { class: "hours" }, time(t("From|time of day"), "from"), time(t("To|time of day"), "to")),
-      zoneNote(hours.time_zone),
-    ),
   ];
 }

@@ -1,45 +1,80 @@
 // The team's choice of the assistants that people may connect.
 
-import { request } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { useState } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
+import { setting } from "../account/parts.js";
+import { openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
-import { toast } from "../ui/toast.js";
-import { RadioGroup } from "./parts.js";
+import { CANCELLED } from "../ui/saving.js";
+import { Setting } from "../ui/setting.js";
+/** @import { Question } from "../ui/saving.js" */
+
+/** @typedef {(policy: string) => Promise<unknown>} Save */
 
 const CHOICES = [
-  ["all", t("Any assistant"), t("Each person decides what theirs may read and write.")],
-  ["some", t("Only from these hosts"), ""],
-  ["off", t("No assistants"), t("Those that are connected stop working.")],
+  { value: "all", label: t("Any assistant"), hint: t("Each person decides what theirs may read and write.") },
+  { value: "some", label: t("Only from these hosts") },
+  { value: "off", label: t("No assistants"), hint: t("Those that are connected stop working.") },
 ];
+/** @type {Record<string, Question | undefined>} */
+const QUESTIONS = {
+  all: {
+    title: t("Allow any assistant?"),
+    text: t("The texts that an assistant reads leave your server."),
+    action: t("Allow"),
+  },
+  off: {
+    title: t("Turn off all assistants?"),
+    text: t("Those that are connected stop working."),
+    action: t("Turn off"),
+    danger: true,
+  },
+};
+const NEW_HOSTS = {
+  title: t("Allow only these hosts?"),
+  text: t("People can connect assistants from these hosts. All others stop working."),
+  action: t("Allow"),
+};
 const HOSTS = {
   label: t("Allowed hosts"),
   name: "assistants",
-  // deno-lint-ignore texts/untranslated
-  placeholder: "claude.ai, localhost",
   hint: t("With commas between them. localhost stands for programs on a person's computer."),
-  autocapitalize: "none",
-  required: true,
 };
+// deno-lint-ignore texts/untranslated
+const INPUT = { placeholder: "claude.ai, localhost", autocapitalize: "none", required: true };
 
-/** @param {{ saved: string }} props */
-export function Assistants({ saved }) {
+/** The choice cannot be stored without its hosts, so it must not stand on the screen without them. @param {Save} save */
+async function askForHosts(save) {
+  /** @type {Promise<unknown>} */
+  let saving = Promise.resolve(CANCELLED);
+  const { title, text, action } = NEW_HOSTS;
+  await openDialog({ title, class: "narrow" }, (close) => {
+    const send = (/** @type {Record<string, string>} */ { assistants }) => saving = save(assistants).then(close);
+    return h(
+      Form,
+      { testid: "assistant-hosts", action, cancel: close, send },
+      h("p", { class: "muted" }, text),
+      h(Field, { ...HOSTS, ...INPUT }),
+    );
+  }).closed;
+  return saving;
+}
+
+/** @param {{ saved: string, save: Save }} props */
+export function Assistants({ saved, save }) {
   const isList = saved !== "all" && saved !== "off";
-  const [choice, setChoice] = useState(isList ? "some" : saved);
-  const send = async (/** @type {Record<string, string>} */ { assistants }) => {
-    await request("PATCH", "/v1/team", { assistants: choice === "some" ? assistants : choice });
-    toast(t("The setting for assistants is saved."));
-  };
-  return h(
-    Form,
-    { testid: "team-assistants", action: t("Save assistants"), send },
-    h(RadioGroup, { legend: t("Assistants"), name: "policy", choices: CHOICES, chosen: choice, onChange: setChoice }),
-    choice === "some" && h(Field, { ...HOSTS, value: isList ? saved : "" }),
-    h(
-      "p",
-      { class: "meta" },
-      t("This governs the AI assistants that people connect. It does not govern tokens that they make by hand."),
-    ),
+  return setting(
+    t("Assistants"),
+    t("This governs the AI assistants that people connect. It does not govern tokens that they make by hand."),
+    h(Setting, {
+      name: "policy",
+      kind: "radio",
+      label: t("Allowed assistants"),
+      choices: CHOICES,
+      value: isList ? "some" : saved,
+      ask: (choice) => QUESTIONS[choice],
+      save: (choice) => choice === "some" ? askForHosts(save) : save(choice),
+    }),
+    isList && h(Setting, { ...HOSTS, kind: "text", input: INPUT, value: saved, ask: () => NEW_HOSTS, save }),
   );
 }

@@ -16,7 +16,8 @@ import { Filter } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
 import { More, usePages } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
-import { attempt, toast } from "../ui/toast.js";
+import { RowSwitch } from "../ui/setting.js";
+import { toast } from "../ui/toast.js";
 import { actionsCell, actionsColumn, AdminTable, column, wideColumn } from "./parts.js";
 /** @import { FoundChannel } from "../../api/types.js" */
 
@@ -24,29 +25,17 @@ const PAGE_ROWS = 50;
 
 /** @param {{ name: string }} props */
 function ReadOnly({ name: key }) {
-  const [guess, setGuess] = useState(/** @type {boolean | null} */ (null));
   const { read_only = false, archived } = channel(key);
-  const checked = guess ?? read_only;
-  const onChange = async () => {
-    setGuess(!checked);
-    const isSaved = await attempt(changeChannel(key, { read_only: !checked }));
-    if (isSaved) {
-      toast(
-        checked
-          ? t("Everybody can write in {channel}.", { channel: labelOf(key) })
-          : t("Only admins and apps can write in {channel}.", { channel: labelOf(key) }),
-      );
-    }
-    setGuess(null);
+  const save = async (/** @type {boolean} */ read_only) => {
+    await changeChannel(key, { read_only });
+    toast(
+      read_only
+        ? t("Only admins and apps can write in {channel}.", { channel: labelOf(key) })
+        : t("Everybody can write in {channel}.", { channel: labelOf(key) }),
+    );
   };
-  return h("input", {
-    type: "checkbox",
-    role: "switch",
-    "aria-label": t("{channel} is read-only", { channel: labelOf(key) }),
-    checked,
-    disabled: archived,
-    onChange,
-  });
+  const label = t("{channel} is read-only", { channel: labelOf(key) });
+  return h(RowSwitch, { name: "read_only", label, value: read_only, disabled: archived, save });
 }
 
 /** @param {{ found: FoundChannel, isDefault: boolean }} props */

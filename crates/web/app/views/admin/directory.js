@@ -6,6 +6,7 @@ import { plural, rich, richPlural, t } from "../../lib/language.js";
 import { showSince } from "../../lib/time.js";
 import { ErrorNote, Form } from "../ui/form.js";
 import { More, usePages } from "../ui/pages.js";
+import { FactRow } from "../ui/setting.js";
 import { toast } from "../ui/toast.js";
 /** @import { Directory, DirectorySource } from "../../api/types.js" */
 
@@ -58,7 +59,11 @@ export function CompanyDirectory() {
     "div",
     { class: "fields" },
     list.items.map((source) => sourceLines(source, list.reload)),
-    list.isEmpty && h("p", null, rich("Off. The server's operator sets it up with {scim} or {ldap}.", { scim, ldap })),
+    list.isEmpty && h(FactRow, {
+      icon: "company",
+      title: t("No directory"),
+      text: rich("Off. The server's operator sets it up with {scim} or {ldap}.", { scim, ldap }),
+    }),
     h(More, { list }),
   );
 }

@@ -5,6 +5,7 @@ import { useEffect } from "../../lib/hooks.js";
 import { showNumber, t } from "../../lib/language.js";
 import { lazy } from "../../lib/lazy.js";
 import { isAdmin, session } from "../../store/session.js";
+import { Loading } from "../ui/loading.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { Apps } from "./apps.js";
 import { Audit } from "./audit.js";
@@ -23,7 +24,7 @@ const onCall = lazy(() => import("../on-call/settings.js"), "views/on-call/on-ca
 
 function OnCall() {
   const code = onCall();
-  return code && h(code.OnCallSettings, null);
+  return code ? h(code.OnCallSettings, null) : h(Loading, {});
 }
 
 /** The first tabs list what the team has. A rule separates them from the settings. */

@@ -1,5 +1,6 @@
 // The tab with the team's rules for the sign-in.
 
+import { ApiError } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { rich, t } from "../../lib/language.js";
@@ -7,40 +8,66 @@ import { loadSession } from "../../store/session.js";
 import { setting } from "../account/parts.js";
 import { askAsAdmin } from "../account/password.js";
 import { rules } from "../account/single-sign-on.js";
-import { Check, Form } from "../ui/form.js";
-import { toast } from "../ui/toast.js";
+import { thenReload } from "../ui/saving.js";
+import { FactRow, Setting } from "../ui/setting.js";
 import { CompanyDirectory } from "./directory.js";
 
 const PASSWORDS = [
-  ["on", t("Everyone"), t("People choose between a password and single sign-on.")],
-  ["admins", t("Only admins"), t("They can still sign in while the provider is down.")],
-  ["off", t("Nobody"), t("While the provider is down, only the server's operator can let people in.")],
+  { value: "on", label: t("Everyone"), hint: t("People choose between a password and single sign-on.") },
+  { value: "admins", label: t("Only admins"), hint: t("They can still sign in while the provider is down.") },
+  {
+    value: "off",
+    label: t("Nobody"),
+    hint: t("While the provider is down, only the server's operator can let people in."),
+  },
 ];
 
 /** @param {object} change */
-async function save(change) {
-  const answer = await askAsAdmin("PATCH", "/v1/team/sign-in", change).catch(() => null);
-  if (answer?.status !== 200) return answer;
-  toast(t("The rule is saved."));
-  await loadSession();
+function save(change) {
+  const asked = askAsAdmin("PATCH", "/v1/team/sign-in", change).catch(() => Promise.reject(new ApiError(null)));
+  return thenReload(asked, loadSession);
 }
 
-function Passwords() {
-  const choices = PASSWORDS.map(([value, label, hint]) =>
-    h(Check, { type: "radio", name: "passwords", value, label, hint, defaultChecked: value === rules().passwords })
-  );
-  return h(Form, { testid: "passwords", action: t("Save"), quiet: true, send: save }, choices);
-}
+const Passwords = () =>
+  h(Setting, {
+    name: "passwords",
+    kind: "radio",
+    label: t("Allow passwords for"),
+    choices: PASSWORDS,
+    value: rules().passwords,
+    ask: (next) => ({
+      title: t("Change who may use a password?"),
+      text: PASSWORDS.find(({ value }) => value === next)?.hint,
+      action: t("Change"),
+      danger: next !== "on",
+    }),
+    save: (passwords) => save({ passwords }),
+  });
 
-function SecondFactor() {
-  const isRequired = rules().second_factor_required;
-  const text = isRequired ? t("Required. People without one set it up at their next sign-in.") : t(
-    "Optional. If you require it, everyone with a password and no second factor is signed out, and must set one up. That includes you.",
-  );
-  const action = isRequired ? t("Make it optional") : t("Require it");
-  const send = () => save({ second_factor_required: !isRequired });
-  return h(Form, { testid: "factor-rule", action, quiet: true, send }, h("p", null, text));
-}
+const REQUIRE = {
+  title: t("Require a second factor?"),
+  text: t("Everyone with a password and no second factor is signed out, and must set one up. That includes you."),
+  action: t("Require it"),
+  danger: true,
+};
+const RELAX = {
+  title: t("Make the second factor optional?"),
+  text: t("A password alone then opens each account that has no second factor."),
+  action: t("Make it optional"),
+  danger: true,
+};
+
+const SecondFactor = () =>
+  h(Setting, {
+    name: "second_factor_required",
+    testid: "factor-rule",
+    kind: "switch",
+    label: t("Require a second factor"),
+    hint: t("People without one set it up at their next sign-in."),
+    value: rules().second_factor_required,
+    ask: (isOn) => isOn ? REQUIRE : RELAX,
+    save: (second_factor_required) => save({ second_factor_required }),
+  });
 
 export function SignInRules() {
   useEffect(() => void loadSession(), []);
@@ -54,7 +81,7 @@ export function SignInRules() {
     setting(
       t("Single sign-on"),
       t("Through a provider of OpenID Connect."),
-      h("p", null, status),
+      h(FactRow, { icon: "key", title: provider || t("No provider"), text: status }),
     ),
     provider && setting(t("Passwords"), t("The people who may sign in with one."), h(Passwords, null)),
     setting(t("Company directory"), t("It adds and removes people and groups."), h(CompanyDirectory, null)),

@@ -1,45 +1,45 @@
-// The tab with the team's name and its default channels.
+// The tab with the settings of the whole team.
 
-import { get, reasonOf, request } from "../../api/client.js";
+import { get, request } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { useEffect, useState } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
 import { loadTeam } from "../../store/session.js";
-import { Check, ErrorNote, Field, Form } from "../ui/form.js";
-import { attempt, toast } from "../ui/toast.js";
+import { setting } from "../account/parts.js";
+import { Loading, useLoad } from "../ui/loading.js";
+import { thenReload } from "../ui/saving.js";
+import { Setting } from "../ui/setting.js";
+import { useWatch } from "../ui/watch.js";
 import { Assistants } from "./assistants.js";
 import { Calls } from "./calls.js";
 import { ChannelPicker } from "./channel-picker.js";
 /** @import { Team as Settings } from "../../api/types.js" */
 
-/** @param {{ name: string }} props */
-function Name({ name }) {
-  const send = async (/** @type {Record<string, string>} */ fields) => {
-    await request("PATCH", "/v1/team", { name: fields.name });
-    await loadTeam();
-    toast(t("The team's name is saved."));
-  };
-  const hint = t("It stands above the sidebar, and on the sign-in page for anybody to see.");
-  return h(
-    Form,
-    { testid: "team-name", action: t("Save name"), send },
-    h(Field, { label: t("Team name"), name: "name", value: name, placeholder: "Lockstep", maxlength: 80, hint }),
-  );
-}
+/** @typedef {(change: object) => Promise<unknown>} Save */
 
-/** @param {{ saved: string[] }} props */
-function DefaultChannels({ saved }) {
-  const [chosen, setChosen] = useState(saved);
-  const send = async () => {
-    await request("PATCH", "/v1/team", { default_channels: chosen });
-    toast(t("The default channels are saved."));
-  };
-  return h(
-    Form,
-    { testid: "default-channels", action: t("Save channels"), send },
-    h(ChannelPicker, { label: t("Default channels"), chosen, onChange: setChosen }),
-    h("p", { class: "meta" }, t("New people begin in these public channels. Existing accounts keep their channels.")),
-  );
+/** @param {Settings} team @param {Save} save */
+function basics(team, save) {
+  const label = t("Default channels");
+  return [
+    h(Setting, {
+      name: "name",
+      testid: "team-name",
+      kind: "text",
+      label: t("Team name"),
+      hint: t("It stands above the sidebar, and on the sign-in page for anybody to see."),
+      input: { placeholder: "Lockstep", maxlength: 80 },
+      value: team.name ?? "",
+      save: (name) => save({ name }).then(loadTeam),
+    }),
+    h(Setting, {
+      name: "default_channels",
+      testid: "default-channels",
+      kind: (saver) => h(ChannelPicker, { label, chosen: saver.shown, onChange: (keys) => saver.choose(keys) }),
+      label,
+      hint: t("New people begin in these public channels. Existing accounts keep their channels."),
+      value: team.default_channels,
+      save: (default_channels) => save({ default_channels }),
+    }),
+  ];
 }
 
 const PUSH_TEXT = {
@@ -60,34 +60,32 @@ const LINK_PREVIEWS = {
   hint: t("The server fetches each linked page once, so that site learns of the link. Readers contact no other site."),
 };
 
-/** @param {{ name: string, label: string, hint: string, saved: boolean }} props */
-function Switch({ name, label, hint, saved }) {
-  const [checked, setChecked] = useState(saved);
-  const onChange = async () => {
-    setChecked(!checked);
-    if (!await attempt(request("PATCH", "/v1/team", { [name]: !checked }))) setChecked(checked);
-  };
-  return h(Check, { name, label, hint, checked, onChange });
-}
+/** Each of these lets data leave the server, so turning it on asks first. @param {Record<string, unknown>} team @param {Save} save */
+const privacy = (team, save) =>
+  [LINK_PREVIEWS, PUSH_TEXT, MAIL_TEXT].map(({ name, label, hint }) =>
+    name in team && h(Setting, {
+      name,
+      kind: "switch",
+      label,
+      hint,
+      value: team[name],
+      ask: (isOn) => isOn && { title: label, text: hint, action: t("Turn on") },
+      save: (isOn) => save({ [name]: isOn }),
+    })
+  );
 
 export function Team() {
-  const [team, setTeam] = useState(/** @type {Settings | null} */ (null));
-  const [error, setError] = useState("");
-  useEffect(() => {
-    const reading = new AbortController();
-    get("/v1/team", { signal: reading.signal }).then(setTeam, (thrown) => setError(reasonOf(thrown)));
-    return () => reading.abort();
-  }, []);
-  if (!team) return error ? h(ErrorNote, null, error) : h("p", { class: "muted late" }, t("Loading…"));
-  return h(
-    "div",
-    { class: "admin-team" },
-    h(Name, { name: team.name ?? "" }),
-    h(DefaultChannels, { saved: team.default_channels }),
-    "link_previews" in team && h(Switch, { ...LINK_PREVIEWS, saved: team.link_previews }),
-    h(Switch, { ...PUSH_TEXT, saved: team.push_text }),
-    h(Switch, { ...MAIL_TEXT, saved: team.mail_text }),
-    "assistants" in team && h(Assistants, { saved: team.assistants }),
+  const loaded = useLoad("", () => /** @type {Promise<Settings>} */ (get("/v1/team")));
+  useWatch(({ type }) => type === "team_changed", loaded.reload);
+  const team = loaded.value;
+  if (!team) return h(Loading, { of: loaded });
+
+  /** @type {Save} */
+  const save = (change) => thenReload(request("PATCH", "/v1/team", change), loaded.reload);
+  return [
+    setting(t("Team"), null, basics(team, save)),
+    setting(t("Privacy"), t("The data that may leave your server."), privacy(team, save)),
+    "assistants" in team && h(Assistants, { saved: team.assistants, save: (assistants) => save({ assistants }) }),
     "calls" in team && h(Calls, { saved: team.calls }),
-  );
+  ];
 }

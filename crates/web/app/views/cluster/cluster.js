@@ -7,6 +7,7 @@ import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { showSince } from "../../lib/time.js";
 import { isAdmin, session } from "../../store/session.js";
+import { Loading } from "../ui/loading.js";
 import { Screen } from "../ui/screen.js";
 import { Drawing, travel, YOU } from "./drawing.js";
 import { health } from "./health.js";
@@ -31,7 +32,7 @@ export const HealthBanner = ({ level, headline, note, testid }) =>
 
 /** @param {{ cluster: Cluster | null, error: string }} props */
 function Summary({ cluster, error }) {
-  if (!cluster && !error) return h("p", { class: "muted late", "data-testid": "outlook" }, t("Asking the gateway …"));
+  if (!cluster && !error) return h(Loading, {});
   const { level, headline } = cluster && !error
     ? health(cluster)
     : { level: "bad", headline: t("The state is not known.") };

@@ -119,8 +119,8 @@ function Single({ machine }) {
       "dl",
       null,
       fact(t("People connected"), machine.people, (count) => showNumber(count)),
-      fact(t("Messages"), machine.messages_bytes, showSize),
-      fact(t("Files"), machine.files_bytes, showSize),
+      fact(t("Size of messages"), machine.messages_bytes, showSize),
+      fact(t("Size of files"), machine.files_bytes, showSize),
       fact(t("Free on the disk"), machine.free_bytes, free),
     ),
   );

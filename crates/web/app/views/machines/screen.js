@@ -9,6 +9,7 @@ import { showClock, showDay, sleep } from "../../lib/time.js";
 import { loadCluster } from "../../store/connection.js";
 import { isAdmin } from "../../store/session.js";
 import { Details, HealthBanner } from "../cluster/cluster.js";
+import { Loading } from "../ui/loading.js";
 import { Screen } from "../ui/screen.js";
 import { Advice } from "./advice.js";
 import { take } from "./attention.js";
@@ -86,7 +87,7 @@ function Machines() {
         ),
       tools: h("a", { class: "tool worded", href: "/cluster?details" }, t("Technical details"), icon("forward")),
     },
-    seen ? h(Overview, seen) : h("p", { class: "muted late" }, t("Asking the machines …")),
+    seen ? h(Overview, seen) : h(Loading, {}),
   );
 }
 

@@ -7,6 +7,7 @@ import { icon } from "../../lib/icons.js";
 import { locale, t } from "../../lib/language.js";
 import { showClock } from "../../lib/time.js";
 import { confirmed } from "../ui/dialog.js";
+import { Loading } from "../ui/loading.js";
 import { openMenu } from "../ui/menu.js";
 import { More, usePages } from "../ui/pages.js";
 /** @import { Shift } from "../../api/types.js" */
@@ -84,7 +85,7 @@ function Select({ chosen, select, options }) {
   );
 }
 
-export const loadingNote = () => h("p", { class: "muted more-rows late" }, t("Loading…"));
+export const loadingNote = () => h(Loading, {});
 
 /** Reads one answer, and keeps it during a reload. @template T @param {string} path */
 export function useAnswer(path) {

@@ -13,6 +13,8 @@ import { dotted, lasted, wayName } from "../alerts/words.js";
 import { showWhen } from "../times/when.js";
 import { confirmed } from "../ui/dialog.js";
 import { Secret } from "../ui/form.js";
+import { thenReload } from "../ui/saving.js";
+import { ofBrowser, RowSwitch } from "../ui/setting.js";
 import { attempt } from "../ui/toast.js";
 import { useWatch } from "../ui/watch.js";
 import { DeviceKinds } from "./add-device.js";
@@ -62,28 +64,28 @@ function DeviceList({ setup, test, reload }) {
   ];
 }
 
-/** @param {string} label @param {boolean} checked @param {() => unknown} onChange */
-const toggle = (label, checked, onChange) =>
-  h("label", { class: "tool" }, h("input", { type: "checkbox", "aria-label": label, checked, onChange }));
-
 /** @param {RingSetup} setup @param {() => unknown} reload */
 function otherWays(setup, reload) {
   const { mail, email } = session.value ?? {};
   const address = email ?? h("a", { class: "link", href: "/settings/notifications" }, t("Add your address"));
-  const setMail = () => attempt(request("PATCH", SETUP_API, { mail: !setup.mail })).then(reload);
+  const setMail = (/** @type {boolean} */ mail) => thenReload(request("PATCH", SETUP_API, { mail }), reload);
   return h(
     "ul",
     { class: "box on-call-list" },
     wayRow(
       { sign: "speaker", name: t("The open page"), text: t("Rings aloud while Lockstep is open") },
       button([icon("play"), t("Play the sound")], () => playRing(), { class: "tool worded" }),
-      toggle(t("Ring in the open page"), ringsAloud.value, () => ringsAloud.value = !ringsAloud.value),
+      h(RowSwitch, { ...ofBrowser("rings-aloud", ringsAloud), label: t("Ring in the open page") }),
     ),
-    wayRow({
-      sign: "mail",
-      name: t("E-mail"),
-      text: mail ? address : t("This server sends no mail. Its operator can turn that on."),
-    }, mail && email && toggle(t("Send alerts by mail"), setup.mail, setMail)),
+    wayRow(
+      {
+        sign: "mail",
+        name: t("E-mail"),
+        text: mail ? address : t("This server sends no mail. Its operator can turn that on."),
+      },
+      mail && email &&
+        h(RowSwitch, { name: "mail", label: t("Send alerts by mail"), value: setup.mail, save: setMail }),
+    ),
   );
 }
 

@@ -5,13 +5,13 @@ import { t } from "../../lib/language.js";
 import { Table } from "../../lib/signal.js";
 import { findTeam, learnTeam } from "../../store/on-call.js";
 import { me } from "../../store/session.js";
+import { inTurn } from "../ui/saving.js";
 import { attempt, toast } from "../ui/toast.js";
 import { coverOf } from "./shifts.js";
 /** @import { OnCallTeam, Shift, ShiftOverride } from "../../api/types.js" */
 
 /** The state of the last change, by the team's key. @type {Table<"saving" | "saved" | "failed">} */
 export const saveStates = new Table();
-let queue = Promise.resolve();
 
 /** @param {OnCallTeam} team */
 export const teamApi = ({ team }) => `/v1/on-call/teams/${encodeURIComponent(team)}`;
@@ -22,7 +22,8 @@ export const teamApi = ({ team }) => `/v1/on-call/teams/${encodeURIComponent(tea
  */
 export function saveTeam(team, change) {
   const send = async () => learnTeam(await request("PATCH", teamApi(team), change(findTeam(team.team) ?? team)));
-  queue = queue.then(async () => {
+  saveStates.set(team.team, "saving");
+  inTurn(async () => {
     saveStates.set(team.team, "saving");
     saveStates.set(team.team, await attempt(send()) ? "saved" : "failed");
   });

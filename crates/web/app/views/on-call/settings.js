@@ -7,7 +7,9 @@ import { t } from "../../lib/language.js";
 import { loadOnCall } from "../../store/on-call.js";
 import { hasOnCall } from "../../store/session.js";
 import { setting } from "../account/parts.js";
-import { Check, Field, Form, Secret } from "../ui/form.js";
+import { Field, Form, Secret } from "../ui/form.js";
+import { thenReload } from "../ui/saving.js";
+import { Setting } from "../ui/setting.js";
 import { attempt, toast } from "../ui/toast.js";
 import { button, mayRemove, said, useAnswer } from "./parts.js";
 import { Teams } from "./teams.js";
@@ -24,7 +26,11 @@ const SETTINGS_API = "/v1/on-call/settings";
  */
 function secretForm(field, state, save) {
   /** @param {Record<string, string>} fields @param {HTMLFormElement} form */
-  const send = (fields, form) => save({ [field.name]: fields[field.name].trim() }).then(() => form.reset());
+  const send = async (fields, form) => {
+    await save({ [field.name]: fields[field.name].trim() });
+    form.reset();
+    toast(t("Saved|a change"));
+  };
   const remove = async () => {
     if (await mayRemove(field.label, t("Nobody is rung in this way any more."))) await save({ [field.name]: "" });
   };
@@ -41,7 +47,7 @@ function secretForm(field, state, save) {
     ),
     h(
       Form,
-      { testid: field.name, action: t("Save"), quiet: true, send },
+      { testid: field.name, action: t("Connect"), quiet: true, send },
       h(Field, { ...field, required: true, pattern: ".*\\S.*", spellcheck: false }),
     ),
   ];
@@ -49,21 +55,19 @@ function secretForm(field, state, save) {
 
 /** @param {string[]} servers @param {Save} save */
 const serversForm = (servers, save) =>
-  h(
-    Form,
-    {
-      testid: "ntfy_servers",
-      action: t("Save"),
-      quiet: true,
-      send: (fields) => save({ ntfy_servers: fields.ntfy_servers.split(/[\s,]+/).filter(Boolean) }),
-    },
-    h(Field, {
-      label: t("Allowed servers"),
-      name: "ntfy_servers",
-      value: servers.join(", "),
-      hint: t("Addresses such as https://ntfy.sh, with commas between them."),
+  h(Setting, {
+    name: "ntfy_servers",
+    kind: "text",
+    label: t("Allowed servers"),
+    hint: t("Addresses such as https://ntfy.sh, with commas between them."),
+    value: servers.join(", "),
+    ask: () => ({
+      title: t("Allow only these servers?"),
+      text: t("They can read the alerts that they deliver. Check that nobody depends on a server that you remove."),
+      action: t("Allow"),
     }),
-  );
+    save: (text) => save({ ntfy_servers: text.split(/[\s,]+/).filter(Boolean) }),
+  });
 
 function Services() {
   /** @type {ReturnType<typeof useAnswer<RingSettings>>} */
@@ -73,9 +77,8 @@ function Services() {
 
   /** @type {Save} */
   const save = async (change) => {
-    const { webhook_secret } = await request("PATCH", SETTINGS_API, change).finally(reload);
+    const { webhook_secret } = await thenReload(request("PATCH", SETTINGS_API, change), reload);
     if ("webhook_url" in change) setSecret(webhook_secret ?? "");
-    toast(t("Saved|a change"));
   };
   const { monthly_test, pushover, webhook, ntfy_servers } = answer;
   return h(
@@ -84,12 +87,13 @@ function Services() {
     setting(
       t("Monthly test"),
       t("A test shows who can be rung, before a real alert needs them."),
-      h(Check, {
+      h(Setting, {
+        kind: "switch",
         name: "monthly_test",
         label: t("Ring everybody in an on-call team every 30 days"),
         hint: t("It rings at the time of day at which you turn this on."),
-        checked: monthly_test,
-        onChange: () => attempt(save({ monthly_test: !monthly_test })),
+        value: monthly_test,
+        save: (monthly_test) => save({ monthly_test }),
       }),
     ),
     setting(

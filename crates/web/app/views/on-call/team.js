@@ -10,11 +10,12 @@ import { findTeam, loadOnCall, onCallTeams } from "../../store/on-call.js";
 import { go } from "../../store/router.js";
 import { hasOnCall, isAdmin, loadTeam } from "../../store/session.js";
 import { Empty, Screen } from "../ui/screen.js";
+import { SaveState } from "../ui/setting.js";
 import { attempt } from "../ui/toast.js";
 import { channelChoice } from "./choose.js";
 import { Escalation } from "./escalation.js";
 import { Notices } from "./notices.js";
-import { actionsButton, button, loadingNote, mayRemove, said, teamSection } from "./parts.js";
+import { actionsButton, button, loadingNote, mayRemove, teamSection } from "./parts.js";
 import { saveStates, saveTeam, teamApi } from "./saving.js";
 import { Schedule } from "./schedule.js";
 import { Sources } from "./sources.js";
@@ -34,15 +35,9 @@ async function remove(team) {
 
 /** @param {OnCallTeam} team */
 function tools(team) {
-  const state = saveStates.get(team.team);
-  const states = {
-    saving: said("clock", t("Saving…")),
-    saved: said("check", t("Saved|a change")),
-    failed: said("warning", t("Not saved"), "warn"),
-  };
   const label = t("Send a test alert");
   return [
-    h("span", { role: "status" }, state && states[state]),
+    h(SaveState, { state: saveStates.get(team.team) }),
     button([icon("ring"), h("span", { class: "wide-only" }, label)], () => openTest(team), { "aria-label": label }),
     isAdmin() && actionsButton(team.title, [
       { label: t("Change its name or members"), icon: "people", href: "/admin/groups" },

@@ -1,11 +1,10 @@
 // The setting for the language.
 
 import { h } from "../../lib/dom.js";
-import { browserLanguage, LANGUAGES, t } from "../../lib/language.js";
+import { useState } from "../../lib/hooks.js";
+import { browserLanguage, language, LANGUAGES, t } from "../../lib/language.js";
 import { chooseLanguage, keptChoice } from "../../store/language.js";
-import { setting } from "../account/parts.js";
-import { Form } from "../ui/form.js";
-import { toast } from "../ui/toast.js";
+import { Setting } from "../ui/setting.js";
 
 /** A person must find their language on a page that they cannot read. @param {string} tag */
 function ownName(tag) {
@@ -13,24 +12,33 @@ function ownName(tag) {
   return name[0].toLocaleUpperCase(tag) + name.slice(1);
 }
 
-/** @param {Record<string, string>} fields */
-async function save({ language }) {
-  if (await chooseLanguage(language || null)) return toast(t("Your language is saved."));
-  throw new Error(t("This browser keeps no settings, so the page cannot change its language."));
+/** An arrow key changes a closed list, and must not reload the page. @param {string} choice */
+function ask(choice) {
+  const tag = choice || browserLanguage;
+  return tag !== language &&
+    { title: t("Change the language?"), text: t("The page reloads."), action: ownName(tag), isCautious: false };
 }
 
 export function LanguageSetting() {
-  const option = (/** @type {string} */ tag) =>
-    h("option", { value: tag, lang: tag, selected: tag === keptChoice() }, ownName(tag));
-  const select = h(
-    "select",
-    { class: "input", name: "language", "aria-label": t("Language") },
-    h("option", { value: "" }, t("The browser's language ({name})", { name: ownName(browserLanguage) })),
-    LANGUAGES.map(option),
-  );
-  return setting(
-    t("Language"),
-    t("For the page, pushes and mails. An AI model made the translations, so they may have mistakes."),
-    h(Form, { testid: "language", action: t("Save language"), quiet: true, send: save }, select),
-  );
+  const [value, setValue] = useState(keptChoice() ?? "");
+  const save = async (/** @type {string} */ choice) => {
+    if (!await chooseLanguage(choice || null)) {
+      throw new Error(t("This browser keeps no settings, so the page cannot change its language."));
+    }
+    setValue(choice);
+  };
+  return h(Setting, {
+    name: "language",
+    kind: "select",
+    label: t("Language"),
+    hint: t("For the page, pushes and mails. An AI model made the translations, so they may have mistakes."),
+    choices: [
+      { value: "", label: t("The browser's language ({name})", { name: ownName(browserLanguage) }) },
+      ...LANGUAGES.map((tag) => ({ value: tag, label: ownName(tag), lang: tag })),
+    ],
+    value,
+    ask,
+    save,
+    isLocal: true,
+  });
 }

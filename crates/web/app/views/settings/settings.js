@@ -9,38 +9,20 @@ import { lazy } from "../../lib/lazy.js";
 import { learnPerson, person } from "../../store/people.js";
 import { enterKey, plainField, theme } from "../../store/preferences.js";
 import { hasOnCall, me, session } from "../../store/session.js";
-import { setPassword } from "../account/new-password.js";
 import { NotificationSettings } from "../account/notifications.js";
 import { setting } from "../account/parts.js";
-import { PASSWORD_RULE, passwordField, username } from "../account/password.js";
 import { Portrait } from "../account/portrait.js";
 import { askToSignOut } from "../account/sign-out.js";
 import { saveBrowserZone } from "../account/zone.js";
 import { Avatar } from "../ui/avatar.js";
-import { Check, Field, Form } from "../ui/form.js";
+import { Loading } from "../ui/loading.js";
 import { Screen } from "../ui/screen.js";
-import { attempt, toast } from "../ui/toast.js";
+import { ofBrowser, Setting } from "../ui/setting.js";
+import { attempt } from "../ui/toast.js";
 import { LanguageSetting } from "./language.js";
 import { Tokens } from "./tokens.js";
 import { WaysIn } from "./ways-in.js";
 /** @import { Route } from "../../store/router.js" */
-
-/**
- * @template {string} T
- * @param {{ name: string, label: string, class: string }} group
- * @param {{ value: T }} chosen
- * @param {[T, string, string?][]} options each with its value, its label and a hint
- */
-function choices({ name, label, class: classes }, chosen, options) {
-  const option = (/** @type {[T, string, string?]} */ [value, text, hint]) =>
-    h(
-      "label",
-      { class: "option choice" },
-      h("input", { type: "radio", name, checked: chosen.value === value, onChange: () => chosen.value = value }),
-      h("span", { class: "grow" }, h("b", null, text), hint && h("span", { class: "meta" }, hint)),
-    );
-  return h("div", { class: classes, role: "radiogroup", "aria-label": label }, options.map(option));
-}
 
 /** @param {Blob | null} picture */
 async function savePicture(picture) {
@@ -51,20 +33,11 @@ async function savePicture(picture) {
   learnPerson({ handle: me(), picture: answer.picture });
 }
 
-/** @param {Record<string, string>} fields */
-async function saveName(fields) {
-  const display_name = fields.display_name.trim() || null;
-  await request("PATCH", "/v1/me", { display_name });
-  learnPerson({ handle: me(), display_name });
-  toast(t("Your name is saved."));
-}
-
-/** @param {Record<string, string>} fields */
-async function saveTitle(fields) {
-  const title = fields.title.trim() || null;
-  await request("PATCH", "/v1/me", { title });
-  learnPerson({ handle: me(), title });
-  toast(t("Your title is saved."));
+/** @param {"display_name" | "title"} field @param {string} text */
+async function saveProfile(field, text) {
+  const change = { [field]: text.trim() || null };
+  await request("PATCH", "/v1/me", change);
+  learnPerson({ ...change, handle: me() });
 }
 
 /** @param {string} saved */
@@ -82,45 +55,61 @@ function zoneLine(saved) {
 function Profile() {
   const { display_name, picture, title, time_zone } = person(me());
   const hint = t("The page cuts out the square in the middle.");
-  const name = {
-    label: t("Full name"),
-    name: "display_name",
-    autocomplete: "name",
-    maxlength: 80,
-    value: display_name ?? "",
-  };
   return [
     h(Portrait, { hasPicture: Boolean(picture), hint, save: savePicture }, h(Avatar, { handle: me(), size: "l" })),
-    h(Form, { testid: "display-name", action: t("Save name"), quiet: true, send: saveName }, h(Field, name)),
-    h(
-      Form,
-      { testid: "title", action: t("Save title"), quiet: true, send: saveTitle },
-      h(Field, {
-        label: t("Title|job"),
-        name: "title",
-        maxlength: 80,
-        value: title ?? "",
-        hint: t("What you do in the team."),
-      }),
-    ),
+    h(Setting, {
+      name: "display_name",
+      testid: "display-name",
+      kind: "text",
+      label: t("Full name"),
+      input: { autocomplete: "name", maxlength: 80 },
+      value: display_name ?? "",
+      save: (text) => saveProfile("display_name", text),
+    }),
+    h(Setting, {
+      name: "title",
+      testid: "title",
+      kind: "text",
+      label: t("Title|job"),
+      hint: t("What you do in the team."),
+      input: { maxlength: 80 },
+      value: title ?? "",
+      save: (text) => saveProfile("title", text),
+    }),
     time_zone && zoneLine(time_zone),
   ];
 }
 
-const passwordForm = () =>
-  h(
-    Form,
-    {
-      testid: "password",
-      action: t("Change password"),
-      quiet: true,
-      blame: { wrong_password: "old" },
-      send: ({ old, password }) => setPassword({ old, password }),
-    },
-    username(me()),
-    passwordField(t("Current password"), "current-password", { name: "old" }),
-    passwordField(t("New password"), "new-password", { hint: PASSWORD_RULE }),
-  );
+const Theme = () =>
+  h(Setting, {
+    ...ofBrowser("theme", theme),
+    kind: "select",
+    label: t("Theme"),
+    hint: t("For this browser."),
+    choices: [
+      { value: "auto", label: t("System|theme") },
+      { value: "light", label: t("Light|theme") },
+      { value: "dark", label: t("Dark|theme") },
+    ],
+  });
+
+const Writing = () => [
+  h(Setting, {
+    ...ofBrowser("enter", enterKey),
+    kind: "radio",
+    label: t("Enter key"),
+    choices: [
+      { value: "sends", label: t("Sends the message"), hint: t("Shift+Enter starts a new line.") },
+      { value: "adds", label: t("Starts a new line"), hint: t("Ctrl+Enter sends the message.") },
+    ],
+  }),
+  h(Setting, {
+    ...ofBrowser("plain-field", plainField),
+    kind: "switch",
+    label: t("Write in a plain field"),
+    hint: t("The composer shows signs such as *bold* instead of formats."),
+  }),
+];
 
 function Account() {
   const hasAccount = session.value?.account;
@@ -133,37 +122,9 @@ function Account() {
         ? h(Profile, null)
         : h("p", null, t("A full name and a picture need an account. An admin can create one.")),
     ),
-    h(LanguageSetting, null),
-    setting(
-      t("Theme"),
-      t("For this browser."),
-      choices({ name: "theme", label: t("Theme"), class: "choices across" }, theme, [
-        ["auto", t("System|theme")],
-        ["light", t("Light|theme")],
-        ["dark", t("Dark|theme")],
-      ]),
-    ),
-    setting(
-      t("Enter key"),
-      t("While you write a message."),
-      choices({ name: "enter", label: t("Enter key"), class: "choices" }, enterKey, [
-        ["sends", t("Sends the message"), t("Shift+Enter starts a new line.")],
-        ["adds", t("Starts a new line"), t("Ctrl+Enter sends the message.")],
-      ]),
-    ),
-    setting(
-      t("Composer"),
-      t("For this browser."),
-      h(Check, {
-        name: "plain-field",
-        label: t("Write in a plain field"),
-        hint: t("The composer shows signs such as *bold* instead of formats."),
-        checked: plainField.value,
-        onChange: () => plainField.value = !plainField.value,
-      }),
-    ),
-    hasAccount &&
-    h(WaysIn, null, setting(t("Password"), t("A new password signs your other browsers out."), passwordForm())),
+    setting(t("Appearance"), null, h(LanguageSetting, null), h(Theme, null)),
+    setting(t("Composer"), t("For this browser."), h(Writing, null)),
+    hasAccount && h(WaysIn, null),
     hasAccount && setting(t("Browsers and programs"), t("Each has a token, and acts in your name."), h(Tokens, null)),
   ];
 }
@@ -172,14 +133,14 @@ const assistants = lazy(() => import("../assistants/settings.js"), "views/assist
 
 function Assistants() {
   const code = assistants();
-  return code && h(code.AssistantSettings, null);
+  return code ? h(code.AssistantSettings, null) : h(Loading, {});
 }
 
 const reach = lazy(() => import("../on-call/reach.js"), "views/on-call/on-call.css");
 
 function Rings() {
   const code = reach();
-  return code && h(code.Reach, null);
+  return code ? h(code.Reach, null) : h(Loading, {});
 }
 
 const TABS = [

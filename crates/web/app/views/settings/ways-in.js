@@ -1,19 +1,21 @@
 // The settings for the user's ways into the account: the password, its second factor, and single sign-on.
 
-import { askOverHttp, getOrNull } from "../../api/client.js";
+import { askOverHttp, get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { useEffect, useState } from "../../lib/hooks.js";
 import { plural, t } from "../../lib/language.js";
 import { me } from "../../store/session.js";
 import { setUpFactor, showRecoveryCodes } from "../account/codes.js";
+import { setPassword } from "../account/new-password.js";
 import { setting } from "../account/parts.js";
-import { askWithPassword, passwordField, username } from "../account/password.js";
+import { askWithPassword, PASSWORD_RULE, passwordField, username } from "../account/password.js";
 import { leaveForProvider, rules } from "../account/single-sign-on.js";
-import { confirmed } from "../ui/dialog.js";
+import { confirmed, openDialog } from "../ui/dialog.js";
+import { Form } from "../ui/form.js";
+import { Loading, useLoad } from "../ui/loading.js";
+import { FactRow } from "../ui/setting.js";
 import { isDone } from "../ui/toast.js";
 /** @import { Answer } from "../../api/client.js" */
 /** @import { OwnSignIn } from "../../api/types.js" */
-/** @import { Child } from "../../lib/dom.js" */
 
 function setUp() {
   const more = [username(me()), passwordField(t("Your password"), "current-password")];
@@ -36,19 +38,43 @@ async function turnOff() {
 
 const connect = () => askWithPassword("POST", "/v1/sso", { connect: true, next: "/settings" }).then(leaveForProvider);
 
-/** `children` is the setting for the password. @param {{ children?: Child }} props */
-export function WaysIn({ children }) {
-  const [own, setOwn] = useState(/** @type {OwnSignIn | null} */ (null));
-  const load = () => void getOrNull("/v1/me/sign-in").then(setOwn);
-  useEffect(load, []);
+/** @param {() => void} close */
+const passwordForm = (close) =>
+  h(
+    Form,
+    {
+      testid: "password",
+      action: t("Change password"),
+      cancel: close,
+      blame: { wrong_password: "old" },
+      send: ({ old, password }) => setPassword({ old, password }),
+    },
+    username(me()),
+    passwordField(t("Current password"), "current-password", { name: "old" }),
+    passwordField(t("New password"), "new-password", { hint: PASSWORD_RULE }),
+  );
+
+function passwordRow() {
+  const title = t("Change password");
+  const onClick = () => openDialog({ title, class: "narrow" }, passwordForm);
+  return h(
+    FactRow,
+    { icon: "lock", title: t("Your password") },
+    h("button", { type: "button", class: "button s", onClick }, title),
+  );
+}
+
+export function WaysIn() {
+  const loaded = useLoad("", () => /** @type {Promise<OwnSignIn>} */ (get("/v1/me/sign-in")));
+  const own = loaded.value;
   /** @param {string} label @param {() => Promise<Answer | null | undefined>} act */
   const button = (label, act) => {
     const onClick = async () => {
       const answer = await act().catch(() => null);
       if (answer !== undefined && answer?.body.code !== "cancelled") isDone(answer);
-      load();
+      loaded.reload();
     };
-    return h("button", { type: "button", class: "button", onClick }, label);
+    return h("button", { type: "button", class: "button s", onClick }, label);
   };
   const { provider } = rules();
   const status = own?.second_factor
@@ -62,19 +88,23 @@ export function WaysIn({ children }) {
     ? [button(t("New recovery codes"), renew), button(t("Turn off"), turnOff)]
     : button(t("Set up"), setUp);
   return [
-    (!provider || own?.password) && children,
+    (!provider || own?.password) &&
+    setting(t("Password"), t("A new password signs your other browsers out."), passwordRow()),
+    !own && setting(t("Second factor"), null, h(Loading, { of: loaded, rows: 1 })),
     own?.password && setting(
       t("Second factor"),
       t("Your password also needs a code from an app on your phone."),
-      h("p", { "data-testid": "second-factor" }, status),
-      h("div", { class: "buttons" }, buttons),
+      h(FactRow, { icon: "shield", title: t("Authenticator app"), text: status, testid: "second-factor" }, buttons),
     ),
     own && provider && setting(
       t("Single sign-on"),
       t("Sign in with {provider}.", { provider }),
-      h("p", { "data-testid": "connected" }, own.sso ? t("Your account is connected.") : t("Not connected yet.")),
-      (own.password || !own.sso) &&
-        h("div", { class: "buttons" }, button(own.sso ? t("Connect again") : t("Connect"), connect)),
+      h(FactRow, {
+        icon: "key",
+        title: provider,
+        text: own.sso ? t("Your account is connected.") : t("Not connected yet."),
+        testid: "connected",
+      }, (own.password || !own.sso) && button(own.sso ? t("Connect again") : t("Connect"), connect)),
     ),
   ];
 }

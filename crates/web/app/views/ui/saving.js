@@ -3,12 +3,11 @@
 // A failure reverts a choice, keeps typed text, and says why: beside the control, or in a toast if that is gone.
 
 import { ApiError, reasonOf } from "../../api/client.js";
-import { useLayoutEffect, useMemo } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
 import { holdReload } from "../../lib/reload.js";
 import { signal } from "../../lib/signal.js";
-import { confirmed } from "./dialog.js";
-import { toast } from "./toast.js";
+/** @import { confirmed } from "./dialog.js" */
+/** @import { toast } from "./toast.js" */
 
 /** @typedef {"idle" | "typing" | "saving" | "saved" | "failed"} State */
 /** @typedef {Parameters<typeof confirmed>[0]} Question */
@@ -71,8 +70,8 @@ export class Saver {
   #fault = "";
   #release = () => {};
 
-  /** @param {Rule} rule */
-  constructor(rule, tell = { confirmed, toast }) {
+  /** @param {Rule} rule @param {{ confirmed: typeof confirmed, toast: typeof toast }} tell */
+  constructor(rule, tell) {
     this.rule = rule;
     this.tell = tell;
   }
@@ -159,12 +158,4 @@ export class Saver {
       this.tell.toast(t("Not saved: {name}. {reason}", { name: this.rule.label, reason }), { bad: true });
     }
   }
-}
-
-/** @param {Rule} rule */
-export function useSaver(rule) {
-  const saver = useMemo(() => new Saver(rule), []);
-  saver.rule = rule;
-  useLayoutEffect(() => () => saver.leave(), []);
-  return saver;
 }

@@ -1,16 +1,17 @@
 // The rows and groups of all settings. No setting has a Save button: `saving.js` has the rule.
 
 import { h } from "../../lib/dom.js";
-import { useEffect, useId } from "../../lib/hooks.js";
+import { useEffect, useId, useLayoutEffect, useMemo } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { read } from "../../store/keep.js";
+import { confirmed } from "./dialog.js";
 import { ErrorNote } from "./form.js";
-import { useSaver } from "./saving.js";
+import { Saver } from "./saving.js";
 import { toast } from "./toast.js";
 /** @import { Child, Props } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
-/** @import { Rule, Saver, State } from "./saving.js" */
+/** @import { Rule, State } from "./saving.js" */
 
 /** @typedef {{ value: any, label: string, hint?: Child, lang?: string }} Choice */
 /**
@@ -31,6 +32,14 @@ const STATES = {
   saved: ["check", t("Saved|a change")],
   failed: ["warning", t("Not saved")],
 };
+
+/** @param {Rule} rule */
+function useSaver(rule) {
+  const saver = useMemo(() => new Saver(rule, { confirmed, toast }), []);
+  saver.rule = rule;
+  useLayoutEffect(() => () => saver.leave(), []);
+  return saver;
+}
 
 /** @param {{ state?: State, isBrief?: boolean }} props */
 export function SaveState({ state = "idle", isBrief }) {
