@@ -22,6 +22,8 @@ const PAUSE_MS = 400;
 
 /** Null without an inbox. */
 export const summary = signal(/** @type {InboxSummary | null} */ (null));
+/** Whether the cluster has answered, also that it has no inbox. */
+export const isInboxKnown = signal(false);
 /** The items that the user has dismissed here, until a read of the cluster confirms it. @type {Table<boolean>} */
 const hidden = new Table();
 
@@ -48,6 +50,7 @@ async function show(answer) {
   const lacksOlder = answer?.has_more && answer.items.length < LISTED_MAX;
   const next = lacksOlder ? { ...answer, items: await olderToo(answer.items) } : answer;
   summary.value = next;
+  isInboxKnown.value = true;
 
   const fromAnywhere = next?.items.filter((one) => one.reason === "mention" || isReminder(one)) ?? [];
   need("inbox", fromAnywhere.map(({ channel }) => channel));

@@ -4,7 +4,9 @@ import { isPhone } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef } from "../../lib/hooks.js";
 import { showCapped, t } from "../../lib/language.js";
+import { isInboxKnown } from "../../store/inbox.js";
 import { isShared } from "../../store/session.js";
+import { Loading } from "../ui/loading.js";
 import { focus } from "../ui/pointer.js";
 import { Empty, Screen } from "../ui/screen.js";
 /** @import { Child } from "../../lib/dom.js" */
@@ -59,6 +61,8 @@ export const tabLink = (href, label, isCurrent, count) =>
 
 /** Stands for the inbox and the threads where the cluster has none. @param {{ name: string, title: string }} props */
 export function NoInbox(props) {
+  if (isShared() && !isInboxKnown.value) return h(Screen, props, h(Loading, null));
+
   const text = isShared()
     ? t("It appears once the cluster answers, and an operator has finished its upgrade.")
     : t("It needs accounts. Ask your admin to switch sign-in on.");
