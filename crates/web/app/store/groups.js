@@ -4,6 +4,7 @@ import { getOrNull } from "../api/client.js";
 import { signal } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
 import { dueRenewal } from "./changes.js";
+import { isGuestAccount } from "./people.js";
 import { isGuest, isShared, me } from "./session.js";
 /** @import { Group } from "../api/types.js" */
 
@@ -24,5 +25,11 @@ export const loadGroupsSoon = () => timer ||= setTimeout(loadGroups, PAUSE_MS);
 /** @param {string} name the present handle, or the first one */
 export const findGroup = (name) => groups.value.find(({ key, handle }) => name === handle || name === key);
 
-/** Whether a mention of this name reaches the user. @param {string} name */
-export const meansMe = (name) => name === me() || Boolean(findGroup(name)?.joined);
+/** The group that a mention reaches. A guest's message mentions none. @param {string} name @param {string} [author] */
+export function mentionedGroup(name, author) {
+  const group = findGroup(name);
+  return group && author && isGuestAccount(author) ? undefined : group;
+}
+
+/** Whether a mention of this name reaches the user. @param {string} name @param {string} [author] */
+export const meansMe = (name, author) => name === me() || Boolean(mentionedGroup(name, author)?.joined);

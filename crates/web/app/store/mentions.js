@@ -8,8 +8,8 @@ import { levelOf } from "./inbox.js";
 import { me } from "./session.js";
 /** @import { Event, Message } from "../api/types.js" */
 
-/** @param {{ text: string }} message */
-export const mentionsMe = ({ text }) => mentioned(text).some(meansMe);
+/** @param {{ text: string, user?: string }} message */
+export const mentionsMe = ({ text, user }) => mentioned(text).some((name) => meansMe(name, user));
 
 /** The cluster decides. This only saves a read for most messages. @param {Message} message @param {Event} event */
 export const mayBeForMe = ({ user, channel, thread, text }, { for_you }) =>

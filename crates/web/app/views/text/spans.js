@@ -6,7 +6,7 @@ import { emojiOf } from "../../emoji/emoji.js";
 import { Emoji, isEmoji } from "../../emoji/view.js";
 import { h } from "../../lib/dom.js";
 import { showWhole } from "../../lib/time.js";
-import { findGroup, meansMe } from "../../store/groups.js";
+import { meansMe, mentionedGroup } from "../../store/groups.js";
 import { hits } from "../../text/found.js";
 import { BOLD, ITALIC, STRUCK } from "../../text/parts.js";
 import { showProfile } from "../people/entrance.js";
@@ -16,6 +16,7 @@ import { hostWarning } from "./link.js";
 /**
  * @typedef {object} Options
  * @property {string[]} [words] The words to mark.
+ * @property {string} [author] The handle of the person who wrote the text.
  * @property {boolean} [inert] Draws no links and no buttons, for a text that stands inside a link.
  */
 
@@ -60,9 +61,9 @@ export function marked(texts, words) {
  * @param {Child} content
  * @param {Options} options
  */
-function pill({ kind, target }, content, { inert }) {
+function pill({ kind, target }, content, { inert, author }) {
   const isPerson = kind === "mention";
-  const isGroup = isPerson && findGroup(target);
+  const isGroup = isPerson && mentionedGroup(target, author);
   if (!isGroup && !(isPerson ? personName(target) : channelName(target))) return h("bdi", null, content);
   const props = { class: isPerson && meansMe(target) ? "mention you" : "mention", dir: "auto" };
   if (inert || isGroup) return h("span", props, content);

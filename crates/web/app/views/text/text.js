@@ -54,16 +54,16 @@ function layout(parts, code) {
   return { blocks, first: portions[0], isLong, lines: blocks.reduce((sum, block) => sum + linesOf(block), 0) };
 }
 
-/** @param {Block[]} blocks */
-const mentionsMe = (blocks) =>
-  blocks.some(({ spans }) => spans.some(({ kind, target }) => kind === "mention" && meansMe(target)));
+/** @param {Block[]} blocks @param {string} [author] */
+const mentionsMe = (blocks, author) =>
+  blocks.some(({ spans }) => spans.some(({ kind, target }) => kind === "mention" && meansMe(target, author)));
 
 /**
  * A message's text. A long one is folded. `after` stands at the end of the last line, and is no part of the text.
  * A text that has grown before the user's eyes stays unfolded, and keeps its elements from piece to piece.
  * @param {{ text: string, after?: Child, testid?: string | null, isGrowing?: boolean } & Options} props
  */
-export function Text({ text, after, testid = "text", isGrowing = false, words, inert }) {
+export function Text({ text, after, testid = "text", isGrowing = false, words, inert, author }) {
   const parts = useMemo(() => partsOf(text), [text]);
   const code = parts.some(isDelimiter) && tables();
   const { blocks, first, isLong, lines } = useMemo(() => layout(parts, code), [parts, code]);
@@ -76,7 +76,7 @@ export function Text({ text, after, testid = "text", isGrowing = false, words, i
     : lines > LINES_MAX
     ? plural(lines, "Show all {count} line", "Show all {count} lines", { count: lines })
     : t("Show more");
-  const hidesMe = isFolded && !mentionsMe(first) && mentionsMe(blocks);
+  const hidesMe = isFolded && !mentionsMe(first, author) && mentionsMe(blocks, author);
   const unfold = { type: "button", class: "link unfold", "aria-expanded": isOpen, onClick: () => setOpen(!isOpen) };
   return h(
     "div",
@@ -87,7 +87,7 @@ export function Text({ text, after, testid = "text", isGrowing = false, words, i
       h(
         OrPlain,
         { key: isGrowing ? "" : text, text },
-        shown.map((blocks, place) => h(Portion, { blocks, isLater: place > 0, isFolded, words, inert })),
+        shown.map((blocks, place) => h(Portion, { blocks, isLater: place > 0, isFolded, words, inert, author })),
       ),
     ),
     isLong && !isGrowing &&
