@@ -17,6 +17,10 @@ fn a_mention_stays_until_its_text_was_on_the_screen() {
 
     team.open("/c/general");
     rows_at_the_edges_stay(&mut team, &in_channel);
+    // The last line stands at the height of the floating buttons, but beside them.
+    scroll(&mut team, &in_channel[36], "row.bottom + 10 - list.bottom");
+    assert!(wait_until_seen(&mut team, &in_channel[36]).contains(&in_channel[37]));
+
     team.ada.look_like(PHONE);
     team.open(&format!("/c/general?thread={first}"));
     rows_at_the_edges_stay(&mut team, &in_thread);

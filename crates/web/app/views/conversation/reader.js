@@ -8,7 +8,7 @@ import { openTimeline, timelineOf } from "../../store/timelines.js";
 import { NOTHING_READ } from "../../store/unread.js";
 import { Anchor } from "./anchor.js";
 import { Marker } from "./marker.js";
-import { mentionsIn, screenOf, Sight, textOf } from "./sight.js";
+import { mentionsIn, screenFor, screenOf, Sight, textOf } from "./sight.js";
 import { follow, FOLLOWED_MAX, widen } from "./span.js";
 import { TabStop } from "./tab-stop.js";
 import { isInFront, isWatching } from "./watching.js";
@@ -265,8 +265,11 @@ export class Reader {
     if (!this.anchor) return;
     const rows = this.anchor.visible();
     this.#tabStop?.offer(rows.at(-1));
-    const screen = screenOf(this.anchor.scroller);
-    const readable = rows.filter((row) => this.#sight.shows(row, textOf(row), screen, mentionsIn(row)));
+    const { scroller } = this.anchor;
+    const screen = screenOf(scroller);
+    const readable = rows.filter((row) =>
+      this.#sight.shows(row, textOf(row), screenFor(row, scroller, screen), mentionsIn(row))
+    );
     const isWaiting = this.marker.look(readable.flatMap((row) => row.dataset.id ?? []));
     if (isWaiting || !isWatching()) this.#lookSoon();
   }

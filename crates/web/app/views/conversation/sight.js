@@ -33,9 +33,11 @@ export class Sight {
   }
 }
 
-/** A row without a text has files, or the note that it was deleted. @param {Element} row @returns {Extent} */
-export const textOf = (row) =>
-  (row.querySelector(".text, .cards") ?? row.querySelector(".body") ?? row).getBoundingClientRect();
+/** A row without a text has files, or the note that it was deleted. @param {Element} row */
+const contentOf = (row) => row.querySelector(".text, .cards") ?? row.querySelector(".body") ?? row;
+
+/** @param {Element} row @returns {Extent} */
+export const textOf = (row) => contentOf(row).getBoundingClientRect();
 
 /** The mentions of the reader. One in the folded part of a text is nowhere, and one in a forward is none. @param {Element} row @returns {Extent[]} */
 export const mentionsIn = (row) =>
@@ -54,4 +56,34 @@ export function screenOf(scroller) {
   const bar = scroller.parentElement?.querySelector(".unread-above")?.getBoundingClientRect();
   const belowDate = date && date.top <= top + 1 ? date.bottom : top;
   return { top: Math.max(belowDate, bar?.bottom ?? top), bottom: jump?.top ?? bottom };
+}
+
+/** Whether a box lies over letters of an element. It looks from the end, and stops above the box. @param {Element} element @param {DOMRect} box */
+function isCovered(element, box) {
+  const texts = document.createTreeWalker(element, NodeFilter.SHOW_TEXT);
+  const range = new Range();
+  for (let text = texts.lastChild(); text; text = texts.previousNode()) {
+    range.selectNodeContents(text);
+    const lines = [...range.getClientRects()];
+    const low = lines.filter(({ bottom }) => bottom > box.top + SLACK_PX);
+    if (low.some(({ left, right }) => left < box.right && right > box.left)) return true;
+    if (low.length < lines.length) return false;
+  }
+  return false;
+}
+
+/**
+ * The floating buttons are narrow. For a text that ends beside them, the screen reaches down to the list's edge.
+ * @param {Element} row @param {Element} scroller @param {Extent} screen @returns {Extent}
+ */
+export function screenFor(row, scroller, screen) {
+  const end = textOf(row).bottom;
+  if (end <= screen.bottom) return screen;
+  const { bottom } = scroller.getBoundingClientRect();
+  if (end > bottom + SLACK_PX) return screen;
+
+  const buttons = [...scroller.parentElement?.querySelectorAll(".over-end > :not([hidden])") ?? []];
+  return buttons.some((button) => isCovered(contentOf(row), button.getBoundingClientRect()))
+    ? screen
+    : { ...screen, bottom };
 }
