@@ -2,6 +2,7 @@
 //! `cargo test --profile dist --test cluster measure::page:: -- --ignored --nocapture --test-threads=1`.
 //!
 //! `LOCKSTEP_PAGE_MESSAGES` sets how many messages are scrolled past. The test prints all figures before it fails.
+//! With `LOCKSTEP_PAGE_TIMES=print`, no time fails it. That suits a machine that does other work, too.
 
 use crate::support::browser::{Browser, LAPTOP};
 use crate::support::element::button;
@@ -44,8 +45,9 @@ struct Bench {
 
 impl Bench {
     fn report(&mut self, what: &'static str, figure: f64, bar: f64, unit: &str) {
-        println!("{what}: {figure:.1} {unit} (bar: {bar} {unit})");
-        if figure > bar {
+        println!("the page, {what}: {figure:.1} {unit} (bar: {bar} {unit})");
+        let is_only_printed = unit == "ms" && std::env::var("LOCKSTEP_PAGE_TIMES").is_ok_and(|value| value == "print");
+        if figure > bar && !is_only_printed {
             self.missed.push(what);
         }
     }
@@ -122,6 +124,8 @@ impl Bench {
             document.querySelector("[data-testid=sidebar] a[href='/c/{channel}']").click();
             return shown.then((at) => at - begun)"#
         );
+        // The drawing of the last conversation is no part of this switch.
+        self.browser.run("return new Promise((done) => requestIdleCallback(() => done(), { timeout: 2000 }))");
         let time = self.number(&script);
         self.browser.until("all rows", r#"return document.querySelectorAll("[data-testid=message]").length >= 100"#);
         time
@@ -132,7 +136,36 @@ impl Bench {
             bench.switch_to("other");
             bench.switch_to("long")
         });
-        self.report("switch to a conversation that was open before", time, 125.0, "ms");
+        self.report("switch to a conversation that was open before", time, 50.0, "ms");
+    }
+
+    /// The time for which the page's thread has worked so far.
+    fn busy_ms(&mut self) -> f64 {
+        let answer = self.browser.devtools("Performance.getMetrics", &json!({}));
+        let metrics = answer["metrics"].as_array().expect("a list");
+        let tasks = metrics.iter().find(|metric| metric["name"] == "TaskDuration").expect("the time of all tasks");
+        tasks["value"].as_f64().expect("seconds") * 1e3
+    }
+
+    /// All work from a key until its frame is painted. The wait for the screen's next refresh does not count.
+    fn press(&mut self, key: char) -> f64 {
+        let painted = "new Promise((done) => requestAnimationFrame(() => setTimeout(done)))";
+        let before = self.busy_ms();
+        self.browser.devtools("Input.dispatchKeyEvent", &json!({ "type": "keyDown", "key": key, "text": key }));
+        self.browser.devtools("Runtime.evaluate", &json!({ "expression": painted, "awaitPromise": true }));
+        self.busy_ms() - before
+    }
+
+    fn keys(&mut self) {
+        let text = ["The quick brown fox jumps over the lazy dog."; 4].join(" ");
+        self.browser.click_with_mouse("[data-testid=composer][contenteditable]");
+        self.browser.devtools("Performance.enable", &json!({}));
+        let mut times = Vec::from_iter(text.chars().map(|key| self.press(key)));
+        self.browser.devtools("Performance.disable", &json!({}));
+        assert_eq!(self.browser.run("return document.activeElement.value"), text);
+
+        times.sort_by(f64::total_cmp);
+        self.report("a key in the composer, p95", times[times.len() * 95 / 100], 16.0, "ms");
     }
 
     fn scroll_past_all(&mut self, count: u32) {
@@ -234,6 +267,7 @@ fn bar_the_page_stays_small_and_quick() {
     bench.browser.devtools("Network.disable", &json!({}));
     bench.second_visit();
     bench.switch();
+    bench.keys();
     bench.scroll_past_all(count);
     bench.flood();
     bench.longest_messages();

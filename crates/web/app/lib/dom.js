@@ -155,6 +155,11 @@ function remove(drawn, isTop = true) {
  * @param {(Drawn | null)[]} old @param {(VNode | null)[]} vnodes
  */
 function match(old, vnodes) {
+  // Most drawings keep each child in its place, and need no tables.
+  const stays = (/** @type {VNode | null} */ vnode, /** @type {number} */ index) =>
+    old[index]?.vnode.type === vnode?.type && old[index]?.vnode.key === vnode?.key;
+  if (old.length === vnodes.length && vnodes.every(stays)) return old;
+
   const left = new Set(old);
   const keyed = new Map(old.filter((kid) => kid?.vnode.key !== undefined).map((kid) => [kid?.vnode.key, kid]));
   const matches = vnodes.map((vnode, index) => {
