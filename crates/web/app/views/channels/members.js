@@ -6,9 +6,10 @@ import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
-import { labelOf } from "../../store/channels.js";
+import { isDirect, labelOf } from "../../store/channels.js";
 import { nameOf, searchPeople } from "../../store/people.js";
 import { me } from "../../store/session.js";
+import { openWider } from "../people/direct.js";
 import { openProfile } from "../people/profile.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Filter, Form } from "../ui/form.js";
@@ -16,15 +17,18 @@ import { More, usePages } from "../ui/pages.js";
 import { PeoplePicker, personLine } from "../ui/people-picker.js";
 import { attempt, toast } from "../ui/toast.js";
 import { useWatch } from "../ui/watch.js";
-import { mayAddPeople, mayRemovePeople } from "./rights.js";
+import { mayAddPeople, mayRemovePeople, mayWiden } from "./rights.js";
 /** @import { Page } from "../ui/pages.js" */
 
 const PAGE = 50;
 
-/** @param {string} key */
-export const openAddPeople = (key) =>
+/** @param {string} key @param {string[]} [first] the people who are chosen at first */
+export const openAddPeople = (key, first = []) => isDirect(key) ? openWider(key, first) : addToChannel(key, first);
+
+/** @param {string} key @param {string[]} first */
+const addToChannel = (key, first) =>
   openDialog({ title: t("Add people to {channel}", { channel: labelOf(key) }) }, (close) => {
-    const [chosen, onChange] = useState(/** @type {string[]} */ ([]));
+    const [chosen, onChange] = useState(first);
     const send = async () => {
       for (const handle of chosen) {
         await request("POST", `${channelApi(key)}/members`, { handle });
@@ -105,7 +109,7 @@ export function Members({ name: key }) {
       "div",
       { class: "row" },
       h(Filter, { label: t("Find members"), class: "s grow", value: typed, onInput, autofocus: !isPhone() }),
-      mayAddPeople(key) && h("button", add, icon("plus"), t("Add people")),
+      (mayAddPeople(key) || mayWiden(key)) && h("button", add, icon("plus"), t("Add people")),
     ),
     list.isEmpty
       ? h(

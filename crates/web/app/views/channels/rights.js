@@ -6,6 +6,8 @@ import { isJoined } from "../../store/joined.js";
 import { nameOf, person } from "../../store/people.js";
 import { isAdmin, isGuest, isShared, me, session } from "../../store/session.js";
 
+const DIRECT_MEMBERS_MAX = 9;
+
 /** @param {string} key */
 const isInCharge = (key) => isAdmin() || (!isGuest() && channel(key).created_by === me());
 
@@ -18,6 +20,11 @@ export const maySetTopic = (key) => mayChange(key) || (mayAddPeople(key) && !cha
 /** @param {string} key */
 export const mayAddPeople = (key) =>
   isShared() && !isGuest() && !isDirect(key) && isJoined(key) && !channel(key).archived;
+
+/** Whether a new direct conversation can have the people of this one, and more. @param {string} key */
+export const mayWiden = (key) =>
+  isDirect(key) && partnersOf(key).length + 1 < DIRECT_MEMBERS_MAX &&
+  partnersOf(key).some((handle) => handle !== me() && person(handle).kind !== "bot");
 
 /** @param {string} key */
 export const mayRemovePeople = (key) => isPrivate(key) && !isDirect(key) && isInCharge(key);

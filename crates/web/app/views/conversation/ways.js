@@ -8,8 +8,8 @@ export const starsPath = (key) => `/stars?in=${encodeURIComponent(key)}`;
 /** @param {string} key @param {"about" | "members"} [tab] */
 export const showDetails = async (key, tab) => (await import("../channels/details.js")).openDetails(key, tab);
 
-/** @param {string} key */
-export const addPeople = async (key) => (await import("../channels/details.js")).openAddPeople(key);
+/** @param {string} key @param {string[]} [handles] */
+export const addPeople = async (key, handles) => (await import("../channels/details.js")).openAddPeople(key, handles);
 
 /** @param {Element} anchor @param {Reader} reader @param {number} [at] */
 export const showDates = async (anchor, reader, at) => (await import("./dates.js")).openDateMenu(anchor, reader, at);

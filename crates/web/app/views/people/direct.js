@@ -3,8 +3,11 @@
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
+import { partnersOf } from "../../store/channels.js";
 import { openConversation } from "../../store/joined.js";
+import { person } from "../../store/people.js";
 import { channelPath, go } from "../../store/router.js";
+import { me } from "../../store/session.js";
 import { openDialog } from "../ui/dialog.js";
 import { Form } from "../ui/form.js";
 import { PeoplePicker } from "../ui/people-picker.js";
@@ -16,9 +19,14 @@ const open = async (handles) => go(channelPath(await openConversation(handles)))
 /** A toast tells of a refusal. @param {string[]} handles */
 export const openDirect = (handles) => attempt(open(handles));
 
-export const openNewMessage = () =>
-  openDialog({ title: t("New message"), testid: "new-message" }, (close) => {
-    const [chosen, onChange] = useState(/** @type {string[]} */ ([]));
+/**
+ * `present` are in the conversation in any case, and `first` are chosen at first.
+ * @param {{ title: string, note?: string, present?: string[], first?: string[] }} options
+ */
+const askForPeople = ({ title, note, present = [], first = [] }) =>
+  openDialog({ title, testid: "new-message" }, (close) => {
+    const exclude = present.length ? [...present, me()] : [];
+    const [chosen, onChange] = useState(first.filter((handle) => !exclude.includes(handle)));
     return h(
       Form,
       {
@@ -26,8 +34,22 @@ export const openNewMessage = () =>
         action: t("Start conversation"),
         cancel: close,
         disabled: !chosen.length,
-        send: () => open(chosen),
+        send: () => open([...present, ...chosen]),
       },
-      h(PeoplePicker, { label: t("To|recipients"), chosen, onChange, autofocus: true }),
+      note && h("p", { class: "muted" }, note),
+      h(PeoplePicker, { label: t("To|recipients"), chosen, onChange, exclude, autofocus: true }),
     );
+  });
+
+export const openNewMessage = () => askForPeople({ title: t("New message") });
+
+/** The members of a direct conversation never change, so more people get another one. @param {string} key @param {string[]} first */
+export const openWider = (key, first) =>
+  askForPeople({
+    title: t("Add people"),
+    note: t(
+      "This opens a separate conversation for all of you. The people you add do not see the messages of this one.",
+    ),
+    present: partnersOf(key).filter((handle) => !person(handle).disabled),
+    first,
   });
