@@ -8,7 +8,7 @@ const SKIPPED = /\/vendor\/|\.test\.js$|[/.]worker\.js$|\/lib\/icons\.js$/;
 
 const SHOWN = /^(label|title|hint|placeholder|alt|aria-(label|description|valuetext|roledescription))$/;
 const HIDDEN =
-  /^(class(es)?|\w*Class(es)?|rel|d|style|transform|viewBox|autocomplete|testid|data-.*|aria-keyshortcuts)$/;
+  /^(class(es)?|\w*Class(es)?|keys|rel|d|style|transform|viewBox|autocomplete|testid|data-.*|aria-keyshortcuts)$/;
 const HIDDEN_CALL = /^(querySelector(All)?|closest|matches|matchMedia|RegExp|setProperty)$/;
 const NAME = /^(Lockstep|Slack|Edge|Opera|Firefox|Chrome|Safari|Linux)$/;
 const KEY = /^(Enter|Escape|Tab|Home|End|Backspace|Delete|Shift|Control|Alt|Meta|Space|Process|Dead)$/;

@@ -7,40 +7,38 @@ import { t } from "../../lib/language.js";
 import { Table } from "../../lib/signal.js";
 import { allCommands, apps, interact, isOfApp, loadApps, runShortcut, shortcutsOf } from "../../store/apps.js";
 import { draft, dropText } from "../../store/drafts.js";
-import { later } from "../../store/later.js";
-import { hasOnCall } from "../../store/session.js";
 import { resolveNamesNow } from "../../store/typed-names.js";
 import { escape } from "../../text/escape.js";
 import { attempt } from "../ui/toast.js";
+import { actionsIn } from "./actions.js";
+import { reactionIn, reactToLast } from "./last.js";
 import { messageOf } from "./outgoing.js";
 import { MATCH, ranked } from "./rank.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
 /** @import { AppOffer } from "../../api/types.js" */
 /** @import { Place } from "../../store/drafts.js" */
+/** @import { Action } from "./actions.js" */
 /** @import { Choice } from "./choices.js" */
 
-// deno-lint-ignore texts/untranslated
-const REMIND_WORDS = "me to";
+/** @typedef {{ command: string, usage_hint?: string, description?: string, app: Pick<AppOffer, "name" | "title">, action?: Action }} Command */
 
-/** The page's own commands. An app's command of the same name replaces one, so that the app keeps working. */
-const OWN = [
-  { command: "/me", usage_hint: t("[text]"), description: t("Say what you do, in italics") },
-  { command: "/page", usage_hint: t("[@team] [what is wrong]"), description: t("Ring the person on call") },
-  {
-    command: "/remind",
-    usage_hint: t("{keywords} [what] [when]", { keywords: REMIND_WORDS }),
-    description: t("Set a reminder"),
-  },
-  { command: "/shrug", usage_hint: t("[text]"), description: t("Add {shrug}", { shrug: "¯\\_(ツ)_/¯" }) },
-].map((one) => ({ ...one, app: { name: "Lockstep", title: "" } }));
+const PAGE = { name: "Lockstep", title: "" };
 
-const ownCommands = () => OWN.filter(({ command }) => command !== "/page" || hasOnCall());
+/** These only change the text, which then goes out as a message. */
+const OF_TEXT = [
+  { command: "/me", description: t("Say what you do, in italics") },
+  { command: "/shrug", description: t("Add {shrug}", { shrug: "¯\\_(ツ)_/¯" }) },
+].map((one) => ({ ...one, usage_hint: t("[text]"), app: PAGE }));
 
-const offered = () => [
-  ...ownCommands().filter(({ command }) => !isOfApp(command) && (command !== "/remind" || later.value)),
-  ...allCommands(),
-];
+/** An app's command replaces the page's own of that name, so that the app keeps working. @param {Place} place @returns {Command[]} */
+function offered(place) {
+  const own = actionsIn(place).flatMap((action) => {
+    const { command, usage, label } = action;
+    return command ? { command, usage_hint: usage, description: label, app: PAGE, action } : [];
+  });
+  return [...[...own, ...OF_TEXT].filter(({ command }) => !isOfApp(command)), ...allCommands()];
+}
 
 /** The last command of each place. It runs until it has a failure. @type {Table<{ failure?: string }>} */
 const runs = new Table();
@@ -54,12 +52,17 @@ export const commandOf = (text) => text.match(/^\/[\p{L}\p{N}_.-][^\s/]*(?=\s|$)
 /** Whether a text pages an on-call team. @param {string} text */
 export const isPaging = (text) => commandOf(text)?.toLowerCase() === "/page" && !isOfApp("/page");
 
-/** Whether a text is for an app or a reminder, and no message. @param {string} text */
-export const isCommand = (text) => Boolean(commandOf(text)) && messageOf(text) === text;
+/** Whether a text is a command or a reaction, and no message. @param {string} text */
+export const isCommand = (text) => Boolean(commandOf(text) ?? reactionIn(text)) && messageOf(text) === text;
 
 /** @param {string} text */
-const knownIn = (text) =>
-  [...allCommands(), ...ownCommands()].find(({ command }) => command === commandOf(text)?.toLowerCase());
+const wordsOf = (text) => text.slice(commandOf(text)?.length).trim();
+
+/** @param {Place} place @param {string} text */
+function knownIn(place, text) {
+  const typed = commandOf(text)?.toLowerCase();
+  return typed ? offered(place).find(({ command }) => command === typed) : undefined;
+}
 
 /** @param {IconName} sign @param {Child} name @param {{ description?: string, app: Pick<AppOffer, "name" | "title"> }} one */
 const row = (sign, name, { description, app }) => [
@@ -68,9 +71,9 @@ const row = (sign, name, { description, app }) => [
   h("bdi", { class: "meta cut" }, app.title || app.name),
 ];
 
-/** Commands, and then global shortcuts. @param {string} typed without the slash @returns {Choice[]} */
-export function commandChoices(typed) {
-  const commands = offered().map((one) => ({
+/** Commands, and then global shortcuts. @param {string} typed without the slash @param {string} channel @returns {Choice[]} */
+export function commandChoices(typed, channel) {
+  const commands = offered({ channel }).map((one) => ({
     ...one,
     name: one.command.slice(1),
     title: one.app.title,
@@ -107,17 +110,30 @@ async function isMeantAsMessage(text) {
   });
 }
 
-/** @param {Place} place @param {string} text */
-async function carryOut(place, text) {
-  const command = commandOf(text)?.toLowerCase();
+/** Gives `false` if the draft is to stay. @param {Command} known @param {Place} place @param {string} text */
+async function carryOut({ command, app, action }, place, text) {
+  if (app !== PAGE) return interact("command", { ...place, text: (await resolveNamesNow(escape(text))).text });
+  if (!action) throw new Error(t('Write what you do, such as "/me is at lunch".'));
+
+  const words = wordsOf(text);
+  if (words && !action.usage) throw new Error(t("{command} takes no text. Send it alone.", { command }));
+  return action.run(place, words);
+}
+
+/** @param {Place} place @param {string} text @returns {Promise<"ran" | "message" | "kept">} */
+async function outcomeOf(place, text) {
+  const emoji = reactionIn(text);
+  if (emoji) {
+    await reactToLast(place, emoji);
+    return "ran";
+  }
+
   // A pasted command comes before the list of apps, which may have one of this name.
-  if (command === "/page" && !apps.peek()) await loadApps();
-  const own = command && !isOfApp(command) ? command : undefined;
-  if (own === "/me") throw new Error(t('Write what you do, such as "/me is at lunch".'));
-  if (own === "/remind") await (await import("./later.js")).remind(text.slice(own.length));
-  else if (own === "/page") await (await import("../alerts/page.js")).runPaging(text, place.channel);
-  else await interact("command", { ...place, text: (await resolveNamesNow(escape(text))).text });
-  dropText(place, text);
+  const hasList = (apps.peek() && knownIn(place, text)) || await loadApps();
+  const known = knownIn(place, text);
+  if (!known && !hasList) throw new ApiError();
+  if (!known) return await isMeantAsMessage(text) ? "message" : "kept";
+  return await carryOut(known, place, text) === false ? "kept" : "ran";
 }
 
 /**
@@ -131,9 +147,8 @@ export async function runCommand(place) {
   if (runs.peek(key) && !runs.peek(key)?.failure) return "kept";
   runs.set(key, {});
   try {
-    if (!knownIn(text) && !await loadApps()) throw new ApiError();
-    const outcome = knownIn(text) ? "ran" : await isMeantAsMessage(text) ? "message" : "kept";
-    if (outcome === "ran") await carryOut(place, text);
+    const outcome = await outcomeOf(place, text);
+    if (outcome === "ran") dropText(place, text);
     runs.delete(key);
     return outcome;
   } catch (error) {
@@ -151,14 +166,20 @@ export function forgetFailure(place) {
   if (runs.peek(keyOf(place))?.failure) runs.delete(keyOf(place));
 }
 
-/** Names the app that gets the draft, and the command's arguments. @param {{ place: Place }} props */
-export function CommandLine({ place }) {
-  const known = knownIn(draft(place).text);
+/** @param {Place} place @returns {Child} */
+function lineOf(place) {
+  const { text } = draft(place);
+  if (reactionIn(text)) return t("This adds a reaction to the last message.");
+  const known = knownIn(place, text);
+  if (!known) return null;
+
   const run = runs.get(keyOf(place));
-  const app = known?.app.title || known?.app.name || "";
-  const words = known &&
-    (run && !run.failure
-      ? t("Waiting for {app}…", { app })
-      : [h("b", null, known.command), ` ${known.usage_hint ?? ""} · ${app}`]);
-  return h("p", { class: "command-line meta cut", role: "status", "data-testid": "command" }, words);
+  const app = known.app.title || known.app.name;
+  if (run && !run.failure) return t("Waiting for {app}…", { app });
+  return known.action?.line?.(place, wordsOf(text)) ||
+    [h("b", null, known.command), ` ${known.usage_hint ?? ""} · ${known.app === PAGE ? known.description : app}`];
 }
+
+/** Says what Enter will do with a command, or names the app that gets it. @param {{ place: Place }} props */
+export const CommandLine = ({ place }) =>
+  h("div", { class: "command-line meta", role: "status", "data-testid": "command" }, lineOf(place));

@@ -4,6 +4,7 @@ import { ApiError } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { apps, loadApps } from "../../store/apps.js";
+import { openChannel } from "../../store/router.js";
 import { Combobox } from "../ui/combobox.js";
 import { openPopover } from "../ui/popover.js";
 import { apply } from "./apply.js";
@@ -14,9 +15,12 @@ import { keepSelection } from "./tools.js";
 const NONE = t("No app has commands or shortcuts yet. An admin can add apps.");
 
 /** @param {string} typed */
+const choicesOf = (typed) => commandChoices(typed, openChannel() ?? "");
+
+/** @param {string} typed */
 async function find(typed) {
   if ((!typed || !apps.peek()) && !await loadApps()) throw new ApiError();
-  return commandChoices(typed.replace(/^\//, "")).map(({ name, content }) => ({ value: name, content }));
+  return choicesOf(typed.replace(/^\//, "")).map(({ name, content }) => ({ value: name, content }));
 }
 
 /** A chosen command goes before the draft, which becomes its arguments. @param {HTMLElement} button @param {FieldRef} field */
@@ -25,7 +29,7 @@ export function openLauncher(button, field) {
   const restore = keepSelection(field);
   const { closed } = openPopover(button, { label, testid: "launcher", class: "app-options wide" }, (close) => {
     const onPick = async (/** @type {string} */ name) => {
-      const { text, onTake } = commandChoices("").find((one) => one.name === name) ?? {};
+      const { text, onTake } = choicesOf("").find((one) => one.name === name) ?? {};
       close();
       await closed;
       const old = commandOf(field.current?.value ?? "");

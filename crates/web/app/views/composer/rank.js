@@ -17,7 +17,7 @@ const NAME =
 // A first name and the beginning of a surname.
 const FULL_NAME = /(?:^|\s)(@)([\p{L}\p{M}-]+ [\p{L}\p{M}-]+)$/u;
 // Two characters in lower case, so that `:D`, `:p` and `:DD` stay.
-const EMOJI = /(?:^|[\s([{])(:)([a-z0-9+-][a-z0-9_+-]+)$/;
+const EMOJI = /(?:^\+?|[\s([{])(:)([a-z0-9+-][a-z0-9_+-]+)$/;
 const TOKEN_LENGTH_MAX = 80;
 
 /** The name that is being typed at the caret. @param {string} before @returns {Token | undefined} */

@@ -1,38 +1,25 @@
 // Keys, clicks and the modals of apps, which work on every screen.
 
-import { COMMAND } from "../../lib/device.js";
 import { loadSheet } from "../../lib/lazy.js";
 import { viewNews } from "../../store/apps.js";
-import { countIn } from "../../store/inbox.js";
-import { channelPath, go, openChannel } from "../../store/router.js";
+import { go } from "../../store/router.js";
 import { me } from "../../store/session.js";
-import { sidebarKeys } from "../../store/sidebar.js";
-import { hasUnread } from "../../store/unread.js";
+import { ACTIONS, addActions, isOffered } from "../composer/actions.js";
 import { attempt } from "../ui/toast.js";
-import { openSwitcher } from "./switcher.js";
-
-export const showKeys = () => attempt(import("./keys.js").then(({ openKeys }) => openKeys(COMMAND)));
-
-/** @param {number} step @param {boolean} isForUnread */
-function goToNeighbour(step, isForUnread) {
-  const open = openChannel() ?? "";
-  const isWanted = (/** @type {string} */ key) => !isForUnread || key === open || hasUnread(key) || countIn(key);
-  const keys = sidebarKeys().filter(isWanted);
-  const at = keys.indexOf(open);
-  const next = keys.at(at < 0 ? Math.min(step, 0) : (at + step) % keys.length);
-  if (next && next !== open) go(channelPath(next));
-}
+import { SHELL_ACTIONS } from "./actions.js";
+import { isChord } from "./chords.js";
+import { openPlace, runHere } from "./places.js";
 
 export function listenToKeys() {
+  addActions(SHELL_ACTIONS);
   document.addEventListener("keydown", (event) => {
+    if (!(event.ctrlKey || event.metaKey || event.altKey)) return;
     if (event.isComposing || event.defaultPrevented || !me() || document.querySelector("dialog[open]")) return;
-    const isCommand = (event.ctrlKey || event.metaKey) && !event.altKey;
-    const step = event.altKey && { ArrowUp: -1, ArrowDown: 1 }[event.key];
-    if (isCommand && !event.shiftKey && event.key?.toLowerCase() === "k") openSwitcher();
-    else if (isCommand && event.key === "/") showKeys();
-    else if (step) goToNeighbour(step, event.shiftKey);
-    else return;
+
+    const action = ACTIONS.find((one) => one.keys && isChord(event, one.keys) && isOffered(one, openPlace()));
+    if (!action) return;
     event.preventDefault();
+    attempt(runHere(action));
   });
 }
 

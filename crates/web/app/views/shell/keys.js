@@ -1,32 +1,32 @@
 // The dialog that lists the keys.
 
+import { COMMAND } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { enterKey } from "../../store/preferences.js";
+import { ACTIONS } from "../composer/actions.js";
 import { openDialog } from "../ui/dialog.js";
+import { showChord } from "./chords.js";
 
-const [ALT, SHIFT, ENTER, ESC] = [t("Alt|key"), t("Shift|key"), t("Enter|key"), t("Esc|key")];
+const [SHIFT, ENTER, ESC] = [t("Shift|key"), t("Enter|key"), t("Esc|key")];
 
-/** Each line of a group has an action, and its keys. @type {(command: string) => [string, string[][]][]} */
-const allKeys = (command) => [
+/** Each line of a group has an action, and its keys. @type {() => [string, string[][]][]} */
+const allKeys = () => [
   [t("Navigation"), [
-    [t("Search, or go to a conversation"), `${command} K`],
-    [t("Previous or next conversation"), `${ALT} ↑`, `${ALT} ↓`],
-    [t("Previous or next unread conversation"), `${ALT} ${SHIFT} ↑`, `${ALT} ${SHIFT} ↓`],
-    [t("Mark the conversation as read"), `${SHIFT} ${ESC}`],
+    ...ACTIONS.flatMap(({ label, keys }) => keys ? [[label, showChord(keys)]] : []),
     [t("Close, or return to the composer"), ESC],
-    [t("Show this list"), `${command} /`],
+    [t("Mark the conversation as read"), ESC, `${SHIFT} ${ESC}`],
   ]],
   [t("Writing"), [
-    [t("Send"), enterKey.value === "sends" ? ENTER : `${command} ${ENTER}`],
+    [t("Send"), enterKey.value === "sends" ? ENTER : `${COMMAND} ${ENTER}`],
     [t("New line"), enterKey.value === "sends" ? `${SHIFT} ${ENTER}` : ENTER],
-    [t("Bold, italic"), `${command} B`, `${command} I`],
-    [t("Strikethrough"), `${command} ${SHIFT} X`],
-    [t("Code"), `${command} ${SHIFT} C`],
-    [t("Link|noun"), `${command} ${SHIFT} U`],
-    [t("Numbered list"), `${command} ${SHIFT} 7`],
-    [t("Bulleted list"), `${command} ${SHIFT} 8`],
-    [t("Quote|noun"), `${command} ${SHIFT} 9`],
+    [t("Bold, italic"), `${COMMAND} B`, `${COMMAND} I`],
+    [t("Strikethrough"), `${COMMAND} ${SHIFT} X`],
+    [t("Code"), `${COMMAND} ${SHIFT} C`],
+    [t("Link|noun"), `${COMMAND} ${SHIFT} U`],
+    [t("Numbered list"), `${COMMAND} ${SHIFT} 7`],
+    [t("Bulleted list"), `${COMMAND} ${SHIFT} 8`],
+    [t("Quote|noun"), `${COMMAND} ${SHIFT} 9`],
     [t("Scroll the messages"), t("Page Up|key"), t("Page Down|key")],
     [t("Edit your last message"), "↑"],
     [t("Go to the messages"), `${SHIFT} ${t("Tab|key")}`],
@@ -37,7 +37,7 @@ const allKeys = (command) => [
     [t("React"), "R"],
     [t("Forward"), "F"],
     [t("Save for later"), "L"],
-    [t("Star for the channel"), "S"],
+    [t("Star (pin) for the channel"), "S", "P"],
     [t("Copy link"), "C"],
     [t("Mark as unread"), "U"],
     [t("Edit"), "E"],
@@ -45,8 +45,7 @@ const allKeys = (command) => [
   ]],
 ];
 
-/** @param {string} command the name of the key that this system has for Ctrl */
-export function openKeys(command) {
+export function openKeys() {
   const line = (/** @type {string[]} */ [action, ...keys]) =>
     h(
       "div",
@@ -58,6 +57,6 @@ export function openKeys(command) {
     h("section", null, h("h3", null, title), h("dl", null, lines.map(line)));
   openDialog(
     { title: t("Keyboard shortcuts"), testid: "keys", class: "shortcuts" },
-    () => allKeys(command).map(group),
+    () => allKeys().map(group),
   );
 }

@@ -11,12 +11,10 @@ import { askToSignOut } from "../account/sign-out.js";
 import { newSection } from "../channels/arranging.js";
 import { Avatar } from "../ui/avatar.js";
 import { openMenu } from "../ui/menu.js";
+import { newChannel, setStatus, showKeys } from "./actions.js";
 import { clusterState } from "./health.js";
-import { showKeys } from "./input.js";
 
-const setStatus = async () => (await import("../account/status.js")).openStatus();
 const pause = () => import("../account/pause.js");
-const newChannel = async () => (await import("../channels/create.js")).openCreateChannel();
 
 /** The item's label names the subject already. A translation cannot be cut, so it stays whole. @param {string} words */
 const briefly = (words) => language === "en" ? sentence(words.replace(/^(Cluster|Server) /, "")) : words;
@@ -42,7 +40,7 @@ export function openOwnMenu(anchor) {
     label: t("Your menu"),
     head,
     items: [
-      isShared() && { label: person(me()).status ?? t("Set a status"), icon: "smile", run: setStatus },
+      isShared() && { label: person(me()).status ?? t("Set a status"), icon: "smile", run: () => setStatus() },
       isShared() &&
       (isPaused(session.value)
         ? { label: t("Resume notifications"), icon: "bell", run: async () => (await pause()).resume() }

@@ -1,4 +1,4 @@
-// The places that the switcher offers: the user's conversations and the screens at once, and others from the server.
+// The places that the switcher offers: the user's conversations, the screens and the actions at once, and others from the server.
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
@@ -12,16 +12,20 @@ import { hasOnCall, isAdmin, isGuest, isShared } from "../../store/session.js";
 import { sidebarKeys } from "../../store/sidebar.js";
 import { hasUnread } from "../../store/unread.js";
 import { signOf } from "../channels/sign.js";
+import { actionsIn } from "../composer/actions.js";
 import { Avatar } from "../ui/avatar.js";
 import { NO_MATCH, rank, wordsOf } from "../ui/rank.js";
 import { attempt } from "../ui/toast.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
+/** @import { Action } from "../composer/actions.js" */
 
-/** The `id` begins with `#` for a channel, `@` for people, and `/` for a screen. `begin` creates a conversation. */
-/** @typedef {{ id: string, sign: Child, title: string, note?: string | false, names: string[], count?: number, open?: () => unknown, begin?: () => Promise<string> }} Place */
+/** The `id` begins with `#` for a channel, `@` for people, `/` for a screen, and `>` for an action. `begin` creates a conversation. */
+/** @typedef {{ id: string, sign: Child, title: string, note?: string | false, names: string[], count?: number, keys?: string, open?: () => unknown, begin?: () => Promise<string> }} Place */
 
 const PLACES_MAX = 12;
+/** The fit of an action, by the rank of its names. */
+const ACTION_FITS = [1.5, 2.25, 2.5];
 /** @type {[string, string, IconName][]} */
 const SCREENS = [
   [t("Inbox"), "/inbox", "inbox"],
@@ -80,6 +84,45 @@ const screens = () =>
     .filter(([, path]) => !["/alerts", "/settings/rings"].includes(path) || hasOnCall())
     .map(([title, path, sign]) => ({ id: path, sign: icon(sign), title, names: [title], open: () => go(path) }));
 
+export const openPlace = () => ({ channel: openChannel() ?? "" });
+
+/** @param {Action} action */
+export const runHere = async (action) => await action.run(openPlace(), "");
+
+/** @returns {Place[]} */
+const actions = () =>
+  actionsIn(openPlace()).filter(({ isUnlisted }) => !isUnlisted).map((action) => {
+    const { id, label, words = "", command = "", keys } = action;
+    const names = [label, ...words.split(" "), command, command.slice(1)].filter(Boolean);
+    return {
+      id: `>${id}`,
+      sign: icon(action.icon),
+      title: label,
+      note: command,
+      keys,
+      names,
+      open: () => attempt(runHere(action)),
+    };
+  });
+
+/** An action follows each place whose name begins with the text, and needs the beginning of a word. @param {Place} place @param {string} typed */
+export function fitOf({ id, names }, typed) {
+  const fit = rank(names, typed);
+  return id.startsWith(">") ? ACTION_FITS[fit] ?? NO_MATCH : fit;
+}
+
+/** @param {string} words */
+export const searchAll = (words) => go(`/search?q=${encodeURIComponent(words)}`);
+
+/** @param {string} words @param {(words: string) => unknown} search @returns {Place} */
+export const searchPlace = (words, search) => ({
+  id: "search",
+  sign: icon("search"),
+  title: words ? t("Search for “{words}”", { words }) : t("Search messages"),
+  names: [],
+  open: () => attempt(Promise.resolve(search(words))),
+});
+
 /** Other channels and people. A part that the server refuses is left out. @param {string} typed @param {AbortSignal} signal */
 export async function askServer(typed, signal) {
   const query = { q: wordsOf(typed).length ? typed.replace(/^[#@]/, "").slice(0, 80) : "", limit: PLACES_MAX };
@@ -101,18 +144,11 @@ export function placesFor(typed, found) {
     );
   }
   const sign = /^[#@]/.exec(typed)?.[0] ?? "";
-  const ranked = [...[...joined.value].map(conversation), ...found, ...screens()]
-    .map((place) => ({ place, fit: rank(place.names, typed) }))
+  const ranked = [...[...joined.value].map(conversation), ...found, ...screens(), ...actions()]
+    .map((place) => ({ place, fit: fitOf(place, typed) }))
     .filter(({ place, fit }) => fit < NO_MATCH && place.id.startsWith(sign))
     .sort((a, b) => a.fit - b.fit);
   const seen = new Set();
   const best = ranked.map(({ place }) => place).filter(({ id }) => !seen.has(id) && seen.add(id)).slice(0, PLACES_MAX);
-  const open = () => go(`/search?q=${encodeURIComponent(typed)}`);
-  return [...best, {
-    id: "search",
-    sign: icon("search"),
-    title: t("Search for “{words}”", { words: typed }),
-    names: [],
-    open,
-  }];
+  return [...best, searchPlace(typed, searchAll)];
 }

@@ -1,4 +1,4 @@
-// Ctrl+K: the quickest way to a conversation, a person or a screen.
+// Ctrl+K: the quickest way to a conversation, a person, a screen or an action.
 // It is part of the first script, because keys that are typed while it loads would land in the composer.
 
 import { h } from "../../lib/dom.js";
@@ -8,10 +8,12 @@ import { t } from "../../lib/language.js";
 import { draft, setDraft } from "../../store/drafts.js";
 import { channelPath, go } from "../../store/router.js";
 import { openDialog } from "../ui/dialog.js";
-import { rank } from "../ui/rank.js";
 import { attempt } from "../ui/toast.js";
-import { askServer, placesFor } from "./places.js";
+import { showChord } from "./chords.js";
+import { askServer, fitOf, placesFor, searchPlace } from "./places.js";
 /** @import { Place } from "./places.js" */
+
+/** `sign` counts as typed first. With `search`, the field only searches. @typedef {{ label?: string, sign?: string, search?: (words: string) => unknown }} Mode */
 
 const TYPING_MS = 80;
 /** After this time, Enter takes the best place that the browser knows. */
@@ -42,6 +44,7 @@ const Option = ({ place, id, isActive, choose }) =>
     place.sign,
     h("bdi", { class: "cut" }, place.title),
     place.note && h("span", { class: "meta cut" }, place.note),
+    place.keys && h("kbd", { class: "end wide-only" }, showChord(place.keys)),
     Boolean(place.count) && h("span", { class: "count end" }, place.count),
   );
 
@@ -56,17 +59,17 @@ async function beginWhileTyping(begin, field) {
   if (field.isConnected) go(channelPath(channel));
 }
 
-/** @param {{ close: () => void }} props */
-function Switcher({ close }) {
+/** @param {Mode & { close: () => void }} props */
+function Switcher({ close, label, sign = "", search }) {
   const [text, setText] = useState("");
   // The selection stays with its place when the server's places arrive.
   const [chosen, setChosen] = useState("");
   const [isEntered, setEntered] = useState(false);
   const [opening, setOpening] = useState("");
   const field = useRef(/** @type {HTMLInputElement | null} */ (null));
-  const typed = text.trim();
-  const [found, isComplete] = useFound(typed);
-  const places = placesFor(typed, found);
+  const typed = (text.startsWith(sign) ? "" : sign) + text.trim();
+  const [found, isComplete] = useFound(search ? "" : typed);
+  const places = search ? [searchPlace(typed, search)] : placesFor(typed, found);
   const active = Math.max(0, places.findIndex(({ id }) => id === chosen));
   const choose = (/** @type {Place} */ place) => {
     if (opening) return;
@@ -80,7 +83,7 @@ function Switcher({ close }) {
     attempt(beginWhileTyping(place.begin, field.current)).then(() => setOpening(""));
   };
   // Enter can come before the answer of the server, which may have a better place.
-  const isSure = isComplete || chosen !== "" || rank(places[0].names, typed) <= 1;
+  const isSure = isComplete || chosen !== "" || fitOf(places[0], typed) <= 1;
   useEffect(() => void (isEntered && isSure && choose(places[active])));
   useEffect(() => document.getElementById(`place-${active}`)?.scrollIntoView({ block: "nearest" }), [active]);
   const onKeyDown = (/** @type {KeyboardEvent} */ event) => {
@@ -99,13 +102,13 @@ function Switcher({ close }) {
   };
   const input = h("input", {
     role: "combobox",
-    "aria-label": t("Go to"),
+    "aria-label": label ?? t("Go to"),
     "aria-expanded": true,
     "aria-controls": "places",
     "aria-autocomplete": "list",
     "aria-activedescendant": `place-${active}`,
     ref: field,
-    placeholder: opening ? t("Message {name}", { name: opening }) : t("Search or go to"),
+    placeholder: opening ? t("Message {name}", { name: opening }) : label ?? t("Search, go to, or do something"),
     autocomplete: "off",
     autocapitalize: "none",
     autofocus: true,
@@ -127,9 +130,12 @@ function Switcher({ close }) {
   ];
 }
 
-export function openSwitcher() {
+/** @param {Mode} mode */
+export function openFinder(mode) {
   openDialog(
-    { title: t("Go to"), testid: "switcher", class: "switcher", bare: true },
-    (close) => h(Switcher, { close }),
+    { title: mode.label ?? t("Go to"), testid: "switcher", class: "switcher", bare: true },
+    (close) => h(Switcher, { ...mode, close }),
   );
 }
+
+export const openSwitcher = () => openFinder({});

@@ -1,0 +1,171 @@
+// The actions that lead through the page, or change the account. `composer/actions.js` describes the list.
+
+import { withQuery } from "../../api/client.js";
+import { t } from "../../lib/language.js";
+import { labelOf } from "../../store/channels.js";
+import { countIn } from "../../store/inbox.js";
+import { theme } from "../../store/preferences.js";
+import { isPaused } from "../../store/quiet.js";
+import { channelPath, go, openChannel } from "../../store/router.js";
+import { isAdmin, isGuest, isShared, session } from "../../store/session.js";
+import { sidebarKeys } from "../../store/sidebar.js";
+import { resolveNamesNow } from "../../store/typed-names.js";
+import { hasUnread } from "../../store/unread.js";
+import { escape } from "../../text/escape.js";
+import { mentioned } from "../../text/plain.js";
+import { mayAddPeople, mayWiden } from "../channels/rights.js";
+import { markOpenRead } from "../conversation/escape.js";
+import { addPeople, showDetails, starsPath } from "../conversation/ways.js";
+import { attempt } from "../ui/toast.js";
+import { searchAll } from "./places.js";
+import { openFinder, openSwitcher } from "./switcher.js";
+/** @import { Place } from "../../store/drafts.js" */
+/** @import { Action } from "../composer/actions.js" */
+
+export const showKeys = () => attempt(import("./keys.js").then(({ openKeys }) => openKeys()));
+export const newChannel = async () => (await import("../channels/create.js")).openCreateChannel();
+
+/** Without a text, a dialog asks for it. */
+export async function setStatus(text = "") {
+  const { openStatus, setStatusNow } = await import("../account/status.js");
+  if (text) await setStatusNow(text);
+  else openStatus();
+}
+
+/** @param {number} step @param {boolean} isForUnread */
+function goToNeighbour(step, isForUnread) {
+  const open = openChannel() ?? "";
+  const isWanted = (/** @type {string} */ key) => !isForUnread || key === open || hasUnread(key) || countIn(key);
+  const keys = sidebarKeys().filter(isWanted);
+  const at = keys.indexOf(open);
+  const next = keys.at(at < 0 ? Math.min(step, 0) : (at + step) % keys.length);
+  if (next && next !== open) go(channelPath(next));
+}
+
+/** @param {Place} place */
+function searchHere({ channel }) {
+  const search = async (/** @type {string} */ words) => {
+    const { placeValue } = await import("../search/names.js");
+    const { withFilters } = await import("../search/query.js");
+    go(withQuery("/search", { q: withFilters(words, { in: await placeValue(channel) }) }));
+  };
+  openFinder({ label: t("Search in {conversation}", { conversation: labelOf(channel) }), search });
+}
+
+/** The dialog says what the new people will see, so it opens also for typed names. @param {Place} place @param {string} words */
+async function invite({ channel }, words) {
+  const { text, unknown } = await resolveNamesNow(escape(words));
+  await addPeople(channel, mentioned(text).filter((handle) => !unknown.includes(handle)));
+}
+
+/** @type {(name: typeof theme.value, label: string, word: string) => Action} */
+const themeAction = (name, label, word) => ({
+  id: name,
+  label,
+  icon: "eye",
+  words: `${name} ${word}`,
+  run: () => theme.value = name,
+});
+
+/** Ctrl+K lists the places themselves. @type {Omit<Action, "id" | "icon">[]} */
+const MOVES = [
+  { label: t("Search, or go to a conversation"), keys: "Mod+K", run: openSwitcher },
+  {
+    label: t("Direct messages"),
+    keys: "Mod+Shift+K",
+    run: () => openFinder({ label: t("Direct messages"), sign: "@" }),
+  },
+  { label: t("Inbox"), keys: "Mod+Shift+M", when: () => isShared(), run: () => go("/inbox") },
+  { label: t("All unread"), keys: "Mod+Shift+A", run: () => go("/unread") },
+  { label: t("Previous conversation"), keys: "Alt+ArrowUp", run: () => goToNeighbour(-1, false) },
+  { label: t("Next conversation"), keys: "Alt+ArrowDown", run: () => goToNeighbour(1, false) },
+  { label: t("Previous unread conversation"), keys: "Alt+Shift+ArrowUp", run: () => goToNeighbour(-1, true) },
+  { label: t("Next unread conversation"), keys: "Alt+Shift+ArrowDown", run: () => goToNeighbour(1, true) },
+];
+
+/** @type {Action[]} */
+export const SHELL_ACTIONS = [
+  ...MOVES.map((move) => /** @type {Action} */ ({ ...move, id: move.keys, icon: "forward", isUnlisted: true })),
+  {
+    id: "search",
+    label: t("Search messages"),
+    icon: "search",
+    keys: "Mod+G",
+    command: "/search",
+    usage: t("[text]"),
+    isUnlisted: true,
+    run: (_, words) => words ? searchAll(words) : openFinder({ label: t("Search messages"), search: searchAll }),
+  },
+  {
+    id: "find",
+    label: t("Search in this conversation"),
+    icon: "search",
+    keys: "Mod+F",
+    needsPlace: true,
+    run: searchHere,
+  },
+  { id: "keys", label: t("Keyboard shortcuts"), icon: "keyboard", keys: "Mod+/", command: "/keys", run: showKeys },
+  {
+    id: "stars",
+    label: t("Starred (pinned) messages"),
+    icon: "star",
+    words: t("pin pins pinned|words that find the stars"),
+    run: ({ channel }) => go(channel ? starsPath(channel) : "/stars"),
+  },
+  { id: "read", label: t("Mark the conversation as read"), icon: "check", needsPlace: true, run: markOpenRead },
+  { id: "details", label: t("Details"), icon: "info", needsPlace: true, run: ({ channel }) => showDetails(channel) },
+  {
+    id: "add",
+    label: t("Add people"),
+    icon: "plus",
+    command: "/invite",
+    usage: t("[@name]"),
+    needsPlace: true,
+    words: t("Invite"),
+    when: ({ channel }) => mayAddPeople(channel) || mayWiden(channel),
+    run: invite,
+  },
+  {
+    id: "invite",
+    label: t("Invite people"),
+    icon: "people",
+    words: "invite",
+    when: () => isAdmin(),
+    run: () => go("/admin/people"),
+  },
+  {
+    id: "write",
+    label: t("New message"),
+    icon: "edit",
+    when: () => isShared(),
+    run: async () => (await import("../people/direct.js")).openNewMessage(),
+  },
+  { id: "channel", label: t("Create a channel"), icon: "hash", when: () => !isGuest(), run: newChannel },
+  {
+    id: "status",
+    label: t("Set a status"),
+    icon: "smile",
+    command: "/status",
+    usage: t("[text]"),
+    when: () => isShared(),
+    run: (_, words) => setStatus(words),
+  },
+  {
+    id: "pause",
+    label: t("Pause notifications"),
+    icon: "mute",
+    command: "/dnd",
+    when: () => isShared(),
+    run: async () => void (await import("../account/pause.js")).openPauseMenu(null),
+  },
+  {
+    id: "resume",
+    label: t("Resume notifications"),
+    icon: "bell",
+    when: () => isPaused(session.value),
+    run: async () => (await import("../account/pause.js")).resume(),
+  },
+  themeAction("dark", t("Dark theme"), t("Dark|theme")),
+  themeAction("light", t("Light theme"), t("Light|theme")),
+  themeAction("auto", t("Theme of the system"), t("System|theme")),
+];
