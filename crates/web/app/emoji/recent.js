@@ -4,6 +4,8 @@ import { kept } from "../store/keep.js";
 import { COMMON } from "./emoji.js";
 
 const RECENT_MAX = 8;
+/** The quick reactions that have a skin tone. */
+const HANDS = ["+1", "pray"];
 
 const recent = kept("reactions", /** @type {string[]} */ ([]));
 
@@ -18,6 +20,12 @@ export function oftenUsed() {
   const common = [...COMMON.keys()].filter((name) => !recent.value.some((one) => base(one) === name));
   return [...recent.value, ...common].slice(0, RECENT_MAX);
 }
+
+/** People click these without looking, so no use moves them. @param {number} count */
+export const quickNames = (count) =>
+  [...COMMON.keys()].slice(0, count).map((name) =>
+    skinTone.value > 1 && HANDS.includes(name) ? `${name}::skin-tone-${skinTone.value}` : name
+  );
 
 /** @param {string} name */
 export function noteUse(name) {

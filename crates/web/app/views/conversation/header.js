@@ -16,8 +16,10 @@ import { Face } from "../people/presence.js";
 import { Line } from "../text/text.js";
 import { Avatar, guestMark } from "../ui/avatar.js";
 import { BackButton } from "../ui/back.js";
+import { attempt } from "../ui/toast.js";
 import { findMembers, membersOf } from "./faces.js";
-import { showDetails, starsPath } from "./ways.js";
+import { StarsLink } from "./stars.js";
+import { showDetails } from "./ways.js";
 /** @import { Reader } from "./reader.js" */
 
 /** @param {{ channel: string }} props */
@@ -62,7 +64,8 @@ function Names({ channel: key }) {
     { class: "names" },
     h(
       "h1",
-      { class: "cut" },
+      // The keyboard reaches the details through the menu.
+      { class: "cut", onClick: () => attempt(showDetails(key)) },
       sign,
       h("bdi", null, titleOf(key)),
       archived && h("span", { class: "tag" }, t("Archived")),
@@ -87,16 +90,7 @@ export function Header({ reader }) {
     h(BackButton, null),
     h(Names, { channel: key }),
     onCallViews()?.headerButton(key),
-    h(
-      "a",
-      {
-        class: "tool wide-only",
-        href: starsPath(key),
-        title: t("Starred messages"),
-        "aria-label": t("Starred messages"),
-      },
-      icon("star"),
-    ),
+    h(StarsLink, { reader }),
     h("a", { class: "tool phone-only", href: "/search", "aria-label": t("Search") }, icon("search")),
     !isDirect(key) && h(Members, { channel: key }),
     h("span", { class: "divider wide-only" }),

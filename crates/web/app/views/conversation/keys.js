@@ -25,6 +25,7 @@ function actionsOf(message, row, reader) {
     t: canReply(message, reader) && (() => openThread(message.thread ?? message.id)),
     r: isThere && (() => pickReaction(/** @type {HTMLElement | null} */ (row.querySelector(".to-react")), message)),
     s: isThere && (() => toggleStar(message)),
+    p: isThere && (() => toggleStar(message)),
     e: () => edit(message, reader),
     f: isThere && canForward() && (() => forward(message)),
     l: isThere && Boolean(summary.value) && (() => toggleSaved(message)),

@@ -15,6 +15,7 @@ import { route } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { alertViews } from "../alerts/entrance.js";
 import { aliasOf } from "../people/author.js";
+import { Loading } from "../ui/loading.js";
 import { Beginning } from "./beginning.js";
 import { layOut } from "./layout.js";
 import { MessageRow } from "./message.js";
@@ -148,6 +149,7 @@ function Rows({ reader }) {
   return h(
     "div",
     null,
+    timeline.window.value.status === "loading" && h(Loading, null),
     reachesStart && !thread && h(Beginning, { channel }),
     h(
       "div",
@@ -195,10 +197,14 @@ function UnreadAbove({ reader }) {
 }
 
 /** @param {{ reader: Reader }} props */
-function InThreads({ reader }) {
+export function InThreads({ reader }) {
   const code = !reader.place.thread && !route.value.query.has("thread") && reader.marker.items.length > 0 && news();
   return code && h(code.InThreads, { reader });
 }
+
+/** Tells the style of the toolbars whether a key or the pointer came last. @param {Event} event */
+const noteInput = ({ type, currentTarget }) =>
+  /** @type {Element} */ (currentTarget).toggleAttribute("data-keys", type === "keyup");
 
 /** A reader belongs to one list for its whole life. */
 export const List = memo((/** @type {{ reader: Reader }} */ { reader }) => {
@@ -216,8 +222,13 @@ export const List = memo((/** @type {{ reader: Reader }} */ { reader }) => {
     Fragment,
     null,
     h(UnreadAbove, { reader }),
-    h("div", { class: "scroll feed", "data-testid": "messages", ref: scroller }, h(Rows, { reader })),
+    h("div", {
+      class: "scroll feed",
+      "data-testid": "messages",
+      ref: scroller,
+      onKeyUp: noteInput,
+      onPointerMove: noteInput,
+    }, h(Rows, { reader })),
     h(Jump, { reader }),
-    h(InThreads, { reader }),
   );
 });

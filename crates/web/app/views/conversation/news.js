@@ -36,7 +36,7 @@ export function UnreadAbove({ reader }) {
       h("button", { type: "button", onClick: goThere }, t("Go there")),
       h(
         "button",
-        { type: "button", title: `${t("Shift|key")}+${t("Esc|key")}`, onClick: () => marker.markAllRead() },
+        { type: "button", title: t("Esc|key"), onClick: () => marker.markAllRead() },
         t("Mark as read"),
       ),
     ]),
@@ -75,11 +75,11 @@ export function InThreads({ reader }) {
   const oldest = items.at(-1);
   if (!oldest) return null;
   const threads = new Set(items.map(({ thread }) => thread)).size;
+  const link = { class: "link", href: channelPath(oldest.channel, oldest.id), title: t("Open the thread") };
   return h(
-    "div",
-    { class: "offer-bar", "data-testid": "in-threads" },
-    icon("thread"),
-    h("span", { class: "grow" }, threadNews(items.length, threads, items.every(isMention))),
-    h("a", { class: "button s", href: channelPath(oldest.channel, oldest.id) }, t("Open the thread")),
+    "p",
+    { class: "in-threads row meta", "data-testid": "in-threads" },
+    icon("thread", "s"),
+    h("a", link, threadNews(items.length, threads, items.every(isMention))),
   );
 }

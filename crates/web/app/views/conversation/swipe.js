@@ -1,4 +1,4 @@
-// Swipes in a list of messages: to the right leads back, and to the left opens a message's thread.
+// Swipes in a list of messages: to the right leads back, and to the left opens a message's thread. A tap opens it, too.
 
 import { peekMessage } from "../../store/messages.js";
 import { openThread } from "./actions.js";
@@ -32,8 +32,21 @@ function swipeOf(way, target, scroller, reader) {
   return { moved: row, way, run: () => openThread(message.thread ?? message.id) };
 }
 
+/** A tap on a control belongs to that control. @param {MouseEvent} event @param {Reader} reader */
+function onTap({ target, defaultPrevented }, reader) {
+  if (defaultPrevented || reader.editing.peek() || !(target instanceof Element)) return;
+
+  const hit = target.closest(
+    "article, a, button, label, input, select, textarea, summary, form, audio, video, [role], .avatar",
+  );
+  const message = hit?.matches("article") && peekMessage(hit.getAttribute("data-id") ?? "");
+  if (message && canReply(message, reader)) openThread(message.thread ?? message.id);
+}
+
 /** @param {HTMLElement} scroller @param {Reader} reader */
 export function listenToSwipes(scroller, reader) {
+  scroller.addEventListener("click", (event) => onTap(event, reader));
+
   /** @type {{ x: number, y: number, target: Element, swipe?: Swipe, distance: number } | undefined} */
   let touch;
   const end = () => {

@@ -1,10 +1,9 @@
 // The toolbar of the message under the pointer or the focus. The arrow keys move in it.
 
 import { h } from "../../lib/dom.js";
-import { useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
-import { oftenUsed } from "../../emoji/recent.js";
-import { Emoji, isEmoji } from "../../emoji/view.js";
+import { quickNames } from "../../emoji/recent.js";
+import { Emoji } from "../../emoji/view.js";
 import { t } from "../../lib/language.js";
 import { isSaved } from "../../store/later.js";
 import { isShared, me } from "../../store/session.js";
@@ -32,9 +31,6 @@ export function quickReaction(message, name, before) {
   return h("button", { ...props, tabindex: before ? undefined : -1, onClick }, h(Emoji, { name }));
 }
 
-/** The often used reactions that have a picture. @param {number} count */
-export const quickNames = (count) => oftenUsed().filter(isEmoji).slice(0, count);
-
 /** @param {KeyboardEvent} event */
 function moveFocus(event) {
   const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
@@ -47,9 +43,6 @@ function moveFocus(event) {
 
 /** @param {{ message: Message, reader: Reader, wasVisited: boolean }} props */
 export function Toolbar({ message, reader, wasVisited }) {
-  // The order stays while the user clicks, although each click counts as a use.
-  const quick = useRef(/** @type {string[]} */ ([]));
-  if (wasVisited && quick.current.length < QUICK_MAX) quick.current = quickNames(QUICK_MAX);
   /** @type {(name: IconName, label: string, key: string, run: (button: HTMLElement) => unknown, more?: object) => any} */
   const tool = (name, label, key, run, more) => {
     const onClick = (/** @type {Event} */ event) => run(/** @type {HTMLElement} */ (event.currentTarget));
@@ -67,14 +60,14 @@ export function Toolbar({ message, reader, wasVisited }) {
   return h(
     "div",
     { class: "toolbar", role: "toolbar", "aria-label": t("Message actions"), onKeyDown: moveFocus },
-    quick.current.map((name) => quickReaction(message, name)),
+    wasVisited && quickNames(QUICK_MAX).map((name) => quickReaction(message, name)),
     wasVisited && h("span", { class: "divider" }),
     tool("react", t("React"), "R", (button) => pickReaction(button, message)),
     canReply(message, reader) && tool("thread", t("Reply in thread"), "T", () => openThread(thread)),
     // An open cluster has no saved messages.
     isShared()
       ? tool("later", t("Save for later"), "L", () => toggleSaved(message), { "aria-pressed": isSaved(message.id) })
-      : tool("star", t("Star for the channel"), "S", () => toggleStar(message), { "aria-pressed": isStarred }),
+      : tool("star", t("Star (pin) for the channel"), "S", () => toggleStar(message), { "aria-pressed": isStarred }),
     tool("more", t("More actions"), "", (button) => openActions(button, message, reader), { "aria-haspopup": "menu" }),
   );
 }

@@ -1,4 +1,4 @@
-// The row below a message: its reactions, its stars, and the way into its thread.
+// The row below a message: its reactions, and the way into its thread.
 
 import { h } from "../../lib/dom.js";
 import { useEffect, useRef } from "../../lib/hooks.js";
@@ -12,7 +12,7 @@ import { newItems } from "../../store/inbox.js";
 import { nameOf } from "../../store/people.js";
 import { me } from "../../store/session.js";
 import { Avatar } from "../ui/avatar.js";
-import { openThread, toggleStar } from "./actions.js";
+import { openThread } from "./actions.js";
 import { findRepliers, repliersOf } from "./faces.js";
 /** @import { Reaction } from "../../api/types.js" */
 /** @import { Message } from "../../store/messages.js" */
@@ -40,20 +40,6 @@ function reaction(message, { name, count, users }) {
     },
     isEmoji(name) ? h(Emoji, { name }) : h("span", { class: "cut" }, `:${name}:`),
     ` ${count}`,
-  );
-}
-
-/** @param {Message} message */
-function stars(message) {
-  const { starred_by: handles } = message;
-  const title = t("Starred by {names}", { names: namesOf(handles, handles.length) });
-  const props = { type: "button", class: "reaction stars", title, "aria-pressed": handles.includes(me()) };
-  const label = `${plural(handles.length, "{count} star.", "{count} stars.")} ${title}`;
-  return h(
-    "button",
-    { ...props, "aria-label": label, onClick: () => toggleStar(message) },
-    icon("star"),
-    handles.length,
   );
 }
 
@@ -97,7 +83,6 @@ function Replies({ message }) {
 export function Under({ message, isInThread }) {
   const hasReplies = Boolean(message.reply_count) && !isInThread;
   const reactions = message.deleted_at ? [] : message.reactions;
-  const hasStars = !message.deleted_at && message.starred_by.length > 0;
   const isDrafted = !isInThread && hasDraftReply({ channel: message.channel, thread: message.id });
   const draft = {
     type: "button",
@@ -105,11 +90,10 @@ export function Under({ message, isInThread }) {
     "data-testid": "draft-reply",
     onClick: () => openThread(message.id),
   };
-  return (hasReplies || isDrafted || hasStars || reactions.length > 0) && h(
+  return (hasReplies || isDrafted || reactions.length > 0) && h(
     "div",
     { class: "under" },
     reactions.map((one) => reaction(message, one)),
-    hasStars && stars(message),
     hasReplies && h(Replies, { message }),
     isDrafted && h("button", draft, icon("edit", "s"), h("b", null, t("Draft reply"))),
   );

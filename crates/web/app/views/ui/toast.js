@@ -1,4 +1,4 @@
-// Short notices at the lower edge of the window, which go away by themselves.
+// Short notices that go away by themselves. They stand at the top, away from the newest message.
 
 import { ApiError, reasonOf } from "../../api/client.js";
 import { h, render } from "../../lib/dom.js";
