@@ -25,6 +25,8 @@ pub struct Search<'s> {
     pub count: usize,
     /// How many more words the prefixes may stand for. Beyond that, a prefix with many words is left to the store.
     pub words_left: usize,
+    /// How many more words it may compare with the parts of its conditions. Then it ends before the next segment.
+    pub walked_left: usize,
     /// After this many bytes of segments from the disk, the search ends before the next such segment.
     pub read_bytes_max: u64,
     pub found: BTreeSet<Rank>,
@@ -53,7 +55,8 @@ impl Search<'_> {
         while let Some((posted_at, place)) = turns.pop().filter(|(posted_at, _)| !self.is_too_early(*posted_at)) {
             let segment = &segments[place];
             let must_read = cursors[place].is_none() && segment.in_memory().is_none();
-            let is_spent = steps > STEPS_MAX || (must_read && read_bytes > self.read_bytes_max);
+            let has_walked_enough = cursors[place].is_none() && self.walked_left == 0;
+            let is_spent = steps > STEPS_MAX || has_walked_enough || (must_read && read_bytes > self.read_bytes_max);
             let passed = Rank::first_at(Timestamp(posted_at.saturating_add(1)));
             if is_spent && passed < self.before {
                 self.complete_from = passed;
@@ -76,6 +79,9 @@ impl Search<'_> {
     /// `None` if no message of the segment meets one of the conditions.
     fn open(&mut self, segment: &PlacedSegment) -> Result<Option<Cursor>> {
         let segment = segment.load()?;
+        let walks = self.conditions.iter().filter(|condition| !condition.parts.is_empty()).count();
+        self.walked_left = self.walked_left.saturating_sub(walks * segment.word_count());
+
         let Some(unions) = segment.unions(&self.conditions, &mut self.words_left)? else { return Ok(None) };
         let columns = segment.columns.clone();
         Ok(Some(Cursor { next: columns.first_until(self.before.posted_at), columns, unions }))

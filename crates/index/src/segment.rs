@@ -5,6 +5,7 @@ use crate::fields::{ID, POSTED_AT, READERS, TERMS};
 use crate::union::Union;
 use lockstep_chat::Timestamp;
 use lockstep_chat::types::index::Rank;
+use lockstep_text::may_hide_words;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -18,10 +19,13 @@ const WORDS_MIN: usize = 500;
 /// Only this many conditions are used, the rarest ones.
 const CONDITIONS_MAX: usize = 6;
 
-/// A message must have one of the terms, or a term with the prefix.
+/// A message must have one of the terms, a word with one of the prefixes, or a word that may hold one of the parts.
+#[derive(Default)]
 pub struct Condition<'c> {
     pub terms: BTreeSet<String>,
-    pub prefix: Option<&'c str>,
+    pub prefixes: BTreeSet<&'c str>,
+    /// These cost a walk through the whole dictionary.
+    pub parts: Vec<&'c str>,
 }
 
 /// The dictionary and the columns, in memory. Each search reads its lists of messages from the file.
@@ -52,23 +56,43 @@ impl Segment {
         Ok(segment)
     }
 
-    /// `None` if the prefix stands for too many words.
+    pub fn word_count(&self) -> usize {
+        self.terms.terms().num_terms()
+    }
+
+    /// `None` if the condition stands for too many words.
     fn look_up(
         &self,
-        Condition { terms, prefix }: &Condition<'_>,
+        Condition { terms, prefixes, parts }: &Condition<'_>,
         words_left: &mut usize,
     ) -> Result<Option<Vec<TermInfo>>> {
         let (dictionary, mut found) = (self.terms.terms(), Vec::new());
-        if let Some(prefix) = prefix {
+        let mut take = |word: &TermInfo| {
+            *words_left = words_left.saturating_sub(1);
+            found.push(word.clone());
+            *words_left > 0 || found.len() <= WORDS_MIN
+        };
+
+        for prefix in prefixes {
             let mut words = dictionary.range().ge(prefix).lt([prefix.as_bytes(), &[u8::MAX]].concat()).into_stream()?;
             while words.advance() {
-                *words_left = words_left.saturating_sub(1);
-                if *words_left == 0 && found.len() >= WORDS_MIN {
+                if !take(words.value()) {
                     return Ok(None);
                 }
-                found.push(words.value().clone());
             }
         }
+
+        if !parts.is_empty() {
+            let may_hold = |word: &str| may_hide_words(word) || parts.iter().any(|part| word.contains(*part));
+            // Earlier terms begin with a sign or a digit.
+            let mut words = dictionary.range().ge("a").into_stream()?;
+            while words.advance() {
+                if str::from_utf8(words.key()).is_ok_and(may_hold) && !take(words.value()) {
+                    return Ok(None);
+                }
+            }
+        }
+
         for term in terms {
             found.extend(dictionary.get(term)?);
         }

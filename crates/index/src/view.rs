@@ -6,7 +6,8 @@ use crate::names::Names;
 use crate::search::Search;
 use crate::segment::Condition;
 use lockstep_chat::types::index::{Coverage, Proposals, Rank, SearchIndex, Wish};
-use lockstep_text::{Token, tokens};
+use lockstep_text::{LooseWord, Token, tokens};
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -15,6 +16,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 const WORDS_MAX: usize = 200_000;
 /// How many bytes of segments one search reads from the disk: about 100 ms. A smaller budget of memory lowers it.
 const READ_BYTES_MAX: u64 = 128 << 20;
+/// How many words of a search are looked for inside other words: the longest. The others are left to the store.
+const WALKS_MAX: usize = 3;
+/// A search that has compared them with this many words opens no further segment.
+const WALKED_MAX: usize = 500_000;
 /// Further tokens of a search are left to the store.
 const TOKENS_MAX: usize = 32;
 
@@ -29,25 +34,64 @@ pub struct View {
     pub is_damaged: Arc<AtomicBool>,
 }
 
+fn any_of<'c>(terms: impl IntoIterator<Item = String>) -> Condition<'c> {
+    Condition { terms: terms.into_iter().collect(), ..Condition::default() }
+}
+
 impl View {
+    /// A message must have one of these tokens, in its text or in a display name.
+    fn of_tokens<'w>(&self, choices: &[Token<'w>], wish: &Wish<'_>) -> Condition<'w> {
+        let mut condition = Condition::default();
+        for token in choices {
+            condition.terms.extend(self.names.mentions(*token, &wish.renamed));
+            if token.is_open {
+                condition.prefixes.insert(token.text);
+            } else {
+                condition.terms.insert(token.text.to_owned());
+            }
+        }
+        condition
+    }
+
+    /// One condition for each token of the word, which any of its spellings can meet.
+    fn of_loose<'w>(&self, word: &'w LooseWord, wish: &Wish<'_>) -> Vec<Condition<'w>> {
+        let mut spellings = Vec::from_iter(word.spellings().map(tokens));
+        let mut all = Vec::new();
+        while all.len() < TOKENS_MAX
+            && let Some(choices) = spellings.iter_mut().map(|rest| rest.next()).collect::<Option<Vec<_>>>()
+        {
+            let mut condition = self.of_tokens(&choices, wish);
+            if word.may_be_inside() {
+                condition.parts.extend(std::mem::take(&mut condition.prefixes));
+            }
+            all.push(condition);
+        }
+        all
+    }
+
+    /// The cheapest come first, because one that no message meets saves the others.
     fn conditions<'w>(&self, wish: &'w Wish<'_>) -> Vec<Condition<'w>> {
-        let of_token = |token: Token<'w>| {
-            let mut terms = self.names.mentions(token, &wish.renamed);
-            terms.extend((!token.is_open).then(|| token.text.to_owned()));
-            Condition { terms, prefix: token.is_open.then_some(token.text) }
-        };
         let filters = [
             wish.author.map(|author| fields::author(author.as_str())),
             wish.channel.map(fields::channel),
             wish.has_file.then(|| fields::HAS_FILE.to_owned()),
         ];
-        let filters = filters.into_iter().flatten().map(|term| Condition { terms: [term].into(), prefix: None });
-        let reach =
-            wish.only.iter().map(|all| Condition { terms: all.iter().map(fields::channel).collect(), prefix: None });
-        filters
-            .chain(reach)
-            .chain(wish.phrases.iter().flat_map(|phrase| tokens(phrase)).take(TOKENS_MAX).map(of_token))
-            .collect()
+        let mut all = Vec::from_iter(filters.into_iter().flatten().map(|term| any_of([term])));
+        all.extend(wish.only.iter().map(|only| any_of(only.iter().map(fields::channel))));
+
+        let searched = wish.channel.map(std::slice::from_ref).or(wish.private.as_deref());
+        if let (Some(user), Some(searched)) = (wish.addressee, searched) {
+            let direct = searched.iter().filter(|channel| channel.is_direct()).map(fields::channel);
+            all.push(any_of(direct.chain([fields::mention(user.as_str())])));
+        }
+
+        let (mut walked, others): (Vec<&LooseWord>, _) = wish.loose.iter().partition(|word| word.may_be_inside());
+        walked.sort_by_key(|word| Reverse(word.folded().len()));
+        walked.truncate(WALKS_MAX);
+        let loose = others.into_iter().chain(walked).flat_map(|word| self.of_loose(word, wish));
+        let phrases = wish.phrases.iter().flat_map(|phrase| tokens(phrase)).map(|token| self.of_tokens(&[token], wish));
+        all.extend(phrases.chain(loose).take(TOKENS_MAX));
+        all
     }
 }
 
@@ -65,6 +109,7 @@ impl SearchIndex for View {
             from: wish.from,
             count,
             words_left: WORDS_MAX,
+            walked_left: WALKED_MAX,
             read_bytes_max: READ_BYTES_MAX.min(self.memory_bytes),
             found: BTreeSet::new(),
             complete_from: Rank::default(),

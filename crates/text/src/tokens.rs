@@ -14,9 +14,18 @@ pub struct Token<'t> {
     pub is_open: bool,
 }
 
+/// A letter or a digit of a script that has blanks between its words.
+pub(crate) fn is_spaced(letter: char) -> bool {
+    is_letter(letter) && !is_unspaced(letter)
+}
+
+/// Whether a loose word can lie in the part of a word that this token leaves out. A digit rules that out, as in a hash.
+pub fn may_hide_words(token: &str) -> bool {
+    token.len() >= CHARS_MAX && token.chars().count() == CHARS_MAX && !token.bytes().any(|byte| byte.is_ascii_digit())
+}
+
 /// The words, and each sign beyond ASCII. In scripts without spaces, each character forms a token with the next one.
 pub fn tokens(folded: &str) -> impl Iterator<Item = Token<'_>> {
-    let is_spaced = |letter: char| is_letter(letter) && !is_unspaced(letter);
     let mut rest = folded;
     std::iter::from_fn(move || {
         let from = rest.trim_start_matches(|letter: char| letter.is_ascii() && !letter.is_ascii_alphanumeric());

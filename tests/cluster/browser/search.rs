@@ -73,6 +73,34 @@ fn a_found_message_opens_among_its_neighbours() {
     phone.picture(&pictures().join("search-phone.png"));
 }
 
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn word_forms_are_found_and_hits_can_come_by_relevance() {
+    const LINKED: &str = "Frühjahrskampagne https://wiki.example/plan";
+    let cluster = Cluster::ready(SMALL);
+    for text in ["Kampagne von Müller", LINKED] {
+        assert_eq!(cluster.insist(&Request::post("/v1/channels/general/messages", text)).status, 201);
+    }
+    let mut ada = Browser::start(LAPTOP);
+    enter(&mut ada, cluster.client_ports[0], "ada", "general");
+    ada.open(&format!("http://{}/search", cluster.client_ports[0]));
+    finds(&mut ada, "Mueller", &["Kampagne von Müller"], &["Müller"]);
+    finds(&mut ada, "kampagne", &[LINKED, "Kampagne von Müller"], &["kampagne", "Kampagne"]);
+
+    ada.click(button("Newest first"));
+    ada.click(button("Most relevant first"));
+    ada.until("the whole word first", r#"return document.querySelector(".hits mark")?.innerText === "Kampagne""#);
+    picture(&mut ada, "search-relevance");
+    ada.click(button("More filters"));
+    ada.click(button("Has link"));
+    has_search(&mut ada, "kampagne has:link", 1, 1);
+
+    finds(&mut ada, "has:reaction", &[], &[]);
+    ada.until("a sentence", r#"return document.querySelector(".results").innerText.includes("has no filter")"#);
+    ada.look_like(PHONE);
+    ada.until("a field for a finger", r#"return document.querySelector("main [name=q]").offsetHeight >= 44"#);
+}
+
 /// A cluster whose `general` has one message of today. Behind it are `count` imported ones for each of three days.
 /// Their texts name the day of November 2023 in Tokyo, where it is one day later than in UTC.
 fn with_history(count: u64) -> Cluster {

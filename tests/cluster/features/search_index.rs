@@ -59,3 +59,35 @@ fn a_search_stays_right_while_the_index_is_stale_deleted_or_damaged() {
     let is_empty = |place| metrics.contains(&format!("\nlockstep_search_index_bytes{{place=\"{place}\"}} 0\n"));
     assert!(is_empty("disk") && !is_empty("memory"), "{metrics}");
 }
+
+#[test]
+fn pages_by_relevance_have_each_hit_once_while_messages_change() {
+    let (cluster, tokens) = closed(SMALL);
+    let ada = Person(&cluster, &tokens["admin"]);
+    let post = |text: &str| ada.posts("ops", &json!({ "text": text }));
+    let path = "/v1/search?q=kampagne&words=loose&sort=relevance&limit=90";
+    let get = |path: &str| ada.does("GET", path, &Value::Null);
+    let ids_of = |page: &Value| {
+        Vec::from_iter(
+            page["messages"].as_array().expect("hits").iter().map(|hit| hit["id"].as_str().expect("an id").to_owned()),
+        )
+    };
+
+    let [beyond_window, whole, beginning] = ["Kampagne", "Kampagne", "Kampagnen"].map(post);
+    let mut inside = Vec::from_iter((0..198).map(|_| post("Frühjahrskampagne")));
+    inside.reverse();
+    assert_eq!(ids_of(&get("/v1/search?q=kampagne")), [beginning.clone(), whole.clone(), beyond_window.clone()]);
+
+    let mut page = get(path);
+    let mut found = ids_of(&page);
+    post("Kampagne");
+    ada.does("DELETE", &format!("/v1/messages/{}", inside.remove(100)), &Value::Null);
+    ada.does("PATCH", &format!("/v1/messages/{}", inside[150]), &json!({ "text": "Kampagne" }));
+    while let Some(cursor) = page["next"].as_str().map(str::to_owned) {
+        let other_search = format!("/v1/search?q=other&sort=relevance&cursor={cursor}");
+        assert_eq!(ada.asks("GET", &other_search, &Value::Null).status, 400);
+        page = get(&format!("{path}&cursor={cursor}"));
+        found.extend(ids_of(&page));
+    }
+    assert_eq!(found, [vec![whole, beginning], inside, vec![beyond_window]].concat());
+}

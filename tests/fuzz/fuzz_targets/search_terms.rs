@@ -44,11 +44,11 @@ fuzz_target!(|data: &[u8]| {
     let other = post(&port, BOB, &general(), OTHER).expect("a text");
 
     if let Some(hits) = search(&port, typed) {
-        let may_find_other = typed.contains(':') || fold(typed).contains(OTHER);
+        let may_find_other = fold(typed).contains(':') || fold(typed).contains(OTHER);
         assert!(may_find_other || !hits.contains(&other), "{typed:?} finds {OTHER:?}");
         let fewer = search(&port, &format!("a {typed}")).unwrap_or_default();
         // Beside another word, `-word` excludes.
-        assert!(typed.contains('-') || fewer.iter().all(|hit| hits.contains(hit)), "{fewer:?} is not a part of {hits:?}");
+        assert!(fold(typed).contains('-') || fewer.iter().all(|hit| hits.contains(hit)), "{fewer:?} is not a part of {hits:?}");
     }
     // Markup is not searched as it is typed.
     let words = text.split_whitespace().filter(|_| !text.contains(['<', '&', '`', '[']));

@@ -114,6 +114,17 @@ pub enum Place {
     Drafts {
         after: DraftPlace,
     },
+    Relevant(Ranking),
+}
+
+/// A place among hits that come by relevance.
+#[derive(Serialize, Deserialize)]
+pub struct Ranking {
+    /// The remaining hits of the current window, the best first.
+    pub rest: Vec<Timestamp>,
+    /// Reads the next window, if `has_older` says that there is one.
+    pub read: FindMessages,
+    pub has_older: bool,
 }
 
 /// The list that a cursor belongs to. Add variants at the end.

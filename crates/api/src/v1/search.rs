@@ -1,7 +1,9 @@
 //! Finds messages by their words.
 
-use super::paging::{List, PageJson, Paging, Place};
-use crate::compat::v9;
+mod relevance;
+
+use super::paging::{List, PageJson, Paging, Place, Ranking};
+use crate::compat::{v9, v11};
 use actix_web::http::Method;
 use jiff::tz::TimeZone;
 use lockstep_chat::{FindMessages, Hits, Invalid, MessageList, MessagePage, Period, ReadSearch, Term};
@@ -10,8 +12,9 @@ use lockstep_gateway::endpoint::parameters::Value;
 use lockstep_gateway::endpoint::values::text;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::parse::search_terms::{Matching, narrowed};
 use lockstep_protocol::operation::OperationError;
-use utoipa::openapi::schema::ObjectBuilder;
+use utoipa::openapi::schema::{ObjectBuilder, Type};
 
 /// The search as it was typed. Its meaning depends on the caller.
 struct Terms(String);
@@ -26,11 +29,56 @@ impl Value for Terms {
     }
 }
 
+struct Words(Matching);
+
+impl Value for Words {
+    const DEFAULT: Option<Self> = Some(Self(Matching::Prefix));
+
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        match text {
+            "prefix" => Ok(Self(Matching::Prefix)),
+            "loose" => Ok(Self(Matching::Loose)),
+            _ => Err(Invalid::new(name, "must be prefix or loose").into()),
+        }
+    }
+
+    fn schema() -> ObjectBuilder {
+        ObjectBuilder::new().schema_type(Type::String).enum_values(Some(["prefix", "loose"]))
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Sort {
+    Newest,
+    Relevance,
+}
+
+impl Value for Sort {
+    const DEFAULT: Option<Self> = Some(Self::Newest);
+
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        match text {
+            "newest" => Ok(Self::Newest),
+            "relevance" => Ok(Self::Relevance),
+            _ => Err(Invalid::new(name, "must be newest or relevance").into()),
+        }
+    }
+
+    fn schema() -> ObjectBuilder {
+        ObjectBuilder::new().schema_type(Type::String).enum_values(Some(["newest", "relevance"]))
+    }
+}
+
 parameters! {
-    /// Finds messages in all conversations that the caller may read. The newest come first.
+    /// Finds messages in all conversations that the caller may read. By default, the newest come first.
     pub(super) struct Search {
-        /// The words to find. It also takes `"a phrase"`, `-word`, `from:`, `in:`, `has:file`, `before:`, `after:` and `on:`.
+        /// The words to find. It also takes `"a phrase"`, `-word`, `from:`, `in:`, `before:`, `after:`, `on:` and `during:`.
+        /// Further filters are `has:file`, `has:link`, `has:pin`, `is:thread`, `is:saved` and `to:me`.
         q: Terms,
+        /// `loose` also finds words inside longer ones, and takes `ue` for `ü`. The default is `prefix`.
+        words: Words,
+        /// `relevance` sorts up to 200 of the newest hits by their match, and then the next ones. The default is `newest`.
+        sort: Sort,
         /// The time zone of the days in `q`. The default is UTC.
         time_zone: TimeZone,
         paging: Paging,
@@ -43,11 +91,36 @@ impl Endpoint for Search {
     type Answer<'a> = PageJson<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let (terms, days) = terms_of(context, &self.q.0, &self.time_zone).await?;
-        if let Some(read) = self.read(&terms, days)? {
+        let (terms, days) = terms_of(context, &self.q.0, &self.time_zone, self.words.0).await?;
+        let first = self.first_read(terms, days)?;
+
+        let answered = match self.sort {
+            Sort::Newest => self.newest(context, first, days).await,
+            Sort::Relevance => relevance::answer(context, self.ranking(first)?).await,
+        };
+        match answered {
+            Err(error) if lacks_direct(&error) && narrowed(&self.q.0).contains(":@") => no_hits(),
+            answered => answered,
+        }
+    }
+}
+
+impl Search {
+    fn first_read(&self, terms: Vec<Term>, days: Period) -> Result<FindMessages, ApiError> {
+        let (page, period) = self.paging.first();
+        if page.ascending {
+            return Err(Invalid::new("order", "must be desc: a search shows the newest messages first").into());
+        }
+
+        let ids = Period { before: page.before, after: page.after };
+        Ok(FindMessages { terms, period: period.within(days), ids, limit: page.limit, resume: Box::default() })
+    }
+
+    async fn newest(&self, context: &Context<'_>, first: FindMessages, days: Period) -> Answered<Self> {
+        let terms = v11::strict(&first.terms);
+        if let Some(read) = self.resumed(first, v9::knows(&terms))? {
             match by_time(context, read).await {
                 Err(error) if v9::must_search_by_id(&error, &terms, days) => {}
-                Err(error) if lacks_direct(&error) && self.q.0.contains(":@") => return no_hits(),
                 answered => return answered,
             }
         }
@@ -56,30 +129,26 @@ impl Endpoint for Search {
         let list = List::Search { terms: terms.clone() };
         self.paging.answer(context, list, |page| ReadSearch { terms: terms.clone(), page }).await
     }
-}
 
-impl Search {
     /// `None` for a cursor of another form.
-    fn read(&self, terms: &[Term], days: Period) -> Result<Option<FindMessages>, ApiError> {
-        let (page, period) = self.paging.first();
-        if page.ascending {
-            return Err(Invalid::new("order", "must be desc: a search shows the newest messages first").into());
-        }
-        let ids = Period { before: page.before, after: page.after };
-        let limit = page.limit;
-        let decode =
-            |text: &str| Place::decode(text).filter(|place| v9::knows(terms) || matches!(place, Place::Hits(_)));
+    fn resumed(&self, first: FindMessages, may_be_by_id: bool) -> Result<Option<FindMessages>, ApiError> {
+        let decode = |text: &str| Place::decode(text).filter(|place| may_be_by_id || matches!(place, Place::Hits(_)));
         Ok(match self.paging.cursor().decode(decode)? {
-            Some(Place::Hits(read)) if read.terms == terms => Some(FindMessages { limit, ..read }),
+            Some(Place::Hits(read)) if read.terms == first.terms => Some(FindMessages { limit: first.limit, ..read }),
             Some(_) => None,
-            None => Some(FindMessages {
-                terms: terms.to_vec(),
-                period: period.within(days),
-                ids,
-                limit,
-                resume: Box::default(),
-            }),
+            None => Some(first),
         })
+    }
+
+    fn ranking(&self, first: FindMessages) -> Result<Ranking, ApiError> {
+        let resumed = self.paging.cursor().decode(|text| match Place::decode(text)? {
+            Place::Relevant(mut ranking) if ranking.read.terms == first.terms => {
+                ranking.read.limit = first.limit;
+                Some(ranking)
+            }
+            _ => None,
+        })?;
+        Ok(resumed.unwrap_or(Ranking { rest: Vec::new(), read: first, has_older: true }))
     }
 }
 
@@ -93,7 +162,7 @@ fn no_hits() -> Answered<Search> {
 }
 
 async fn by_time(context: &Context<'_>, read: FindMessages) -> Answered<Search> {
-    let Hits { page, next } = context.read(read.clone()).await?;
+    let Hits { page, next } = v11::find(context, &read).await?;
     let next = next.and_then(|resume| Place::Hits(FindMessages { resume: resume.into(), ..read }).encode());
     Reply::of(&PageJson::of(&page, next))
 }

@@ -7,14 +7,14 @@ use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::names::{Label, UserName};
 use crate::types::notes::File;
-use lockstep_text::{contains_at_word_start, fold, has_markup, parse};
+use lockstep_text::{Fit, LooseWord, contains_at_word_start, fold, has_markup, parse};
 use std::borrow::Cow;
 use std::cell::Cell;
 use std::collections::BTreeMap;
 
 /// The work of folding one byte that is not ASCII, of parsing one byte, and of looking one record up.
 const FOLD_WORK: usize = 16;
-const PARSE_WORK: usize = 16;
+pub(super) const PARSE_WORK: usize = 16;
 pub(super) const LOOKUP_WORK: usize = 8 << 10;
 const PHRASE_BYTES_PER_UNIT: usize = 64;
 /// Later mentions of a text keep their handles, because a display name can be hundreds of times as long.
@@ -23,12 +23,15 @@ const NAMES_MAX: usize = 100;
 const BETWEEN: &str = "\0";
 
 pub(super) struct Matcher<'m> {
-    store: &'m Overlay<'m>,
-    reader: Reader<'m>,
+    pub(super) store: &'m Overlay<'m>,
+    pub(super) reader: Reader<'m>,
     pub(super) author: Vec<&'m UserName>,
     /// Folded again, because a gateway of an earlier release folds less.
     pub(super) phrases: Vec<String>,
+    pub(super) loose: Vec<LooseWord>,
     excluded: Vec<String>,
+    /// The terms that `filters.rs` checks.
+    pub(super) filters: Vec<&'m Term>,
     pub(super) has_file: bool,
     /// Caches the display name of each mentioned handle.
     names: BTreeMap<String, Option<Label>>,
@@ -38,8 +41,9 @@ pub(super) struct Matcher<'m> {
 
 impl<'m> Matcher<'m> {
     pub(super) fn new(store: &'m Overlay<'m>, reader: Reader<'m>, terms: &'m [Term]) -> Self {
-        let (author, phrases, excluded, names) = Default::default();
-        let mut matcher = Self { store, reader, author, phrases, excluded, has_file: false, names, work: 0 };
+        let (author, phrases, loose, excluded, filters, names) = Default::default();
+        let mut matcher =
+            Self { store, reader, author, phrases, loose, excluded, filters, has_file: false, names, work: 0 };
         for term in terms {
             match term {
                 Term::Words(words) => matcher.phrases.push(fold(words)),
@@ -47,6 +51,10 @@ impl<'m> Matcher<'m> {
                 Term::In(_) => {}
                 Term::Without(words) => matcher.excluded.push(fold(words)),
                 Term::HasFile => matcher.has_file = true,
+                Term::Loose(word) => matcher.loose.push(LooseWord::new(word)),
+                Term::HasLink | Term::HasStar | Term::InThread | Term::Saved | Term::ToMe | Term::Among(_) => {
+                    matcher.filters.push(term);
+                }
             }
         }
         matcher
@@ -54,13 +62,13 @@ impl<'m> Matcher<'m> {
 
     /// Whether a file can make a message match.
     pub(super) fn needs_files(&self) -> bool {
-        self.has_file || !self.phrases.is_empty()
+        self.has_file || !self.phrases.is_empty() || !self.loose.is_empty()
     }
 
-    /// The text as people see it. Mentioned people have their handles, and their display names if the reader knows them.
-    fn seen<'t>(&mut self, text: &'t str) -> Result<Cow<'t, str>> {
+    /// The text as people see it, with handles. The second text has the display names, if the reader knows any.
+    fn seen<'t>(&mut self, text: &'t str) -> Result<(Cow<'t, str>, String)> {
         if !has_markup(text) {
-            return Ok(text.into());
+            return Ok((text.into(), String::new()));
         }
         self.work += PARSE_WORK * text.len();
         let parts = parse(text);
@@ -77,13 +85,14 @@ impl<'m> Matcher<'m> {
         }
         let name_of = |handle: &str| self.names.get(handle)?.as_ref().map(Label::as_str);
         let mut seen = parts.plain();
+        let mut named = String::new();
         if handles.iter().any(|handle| name_of(handle).is_some()) {
             let left = Cell::new(NAMES_MAX);
             let is_allowed = |_: &_| left.replace(left.get().saturating_sub(1)) > 0;
-            seen.extend([BETWEEN, &parts.plain_with_names(|handle| name_of(handle).filter(is_allowed))]);
+            named = parts.plain_with_names(|handle| name_of(handle).filter(is_allowed));
         }
         seen.extend(parts.hidden_addresses().flat_map(|address| [BETWEEN, address]));
-        Ok(seen.into())
+        Ok((seen.into(), named))
     }
 
     fn folded(&mut self, text: &str) -> String {
@@ -98,26 +107,38 @@ impl<'m> Matcher<'m> {
             || files.iter().any(|file| {
                 let name = self.folded(file.info.name.as_str());
                 self.phrases.iter().any(|words| has(&name, words, &mut self.work))
+                    || self.loose.iter().any(|word| fit(word, file.info.name.as_str(), &name, &mut self.work).is_some())
             })
     }
 
-    /// Whether a message matches all terms. A message without text and files never matches.
+    /// Whether a message matches all terms but the filters. A message without text and files never matches.
     pub(super) fn matches(&mut self, user: &str, text: &str, files: &[File]) -> Result<bool> {
         self.work += text.len();
         let is_of_author = self.author.iter().all(|author| author.as_str().eq_ignore_ascii_case(user));
         if !is_of_author || ((text.is_empty() || self.has_file) && files.is_empty()) {
             return Ok(false);
         }
-        if self.phrases.is_empty() && self.excluded.is_empty() {
+        if self.phrases.is_empty() && self.loose.is_empty() && self.excluded.is_empty() {
             return Ok(true);
         }
-        let mut seen = self.seen(text)?;
+        let (mut seen, named) = self.seen(text)?;
         for file in files {
             seen.to_mut().extend([BETWEEN, file.info.name.as_str()]);
         }
         let folded = self.folded(&seen);
-        let mut is_there = |words: &String| has(&folded, words, &mut self.work);
-        Ok(self.phrases.iter().all(&mut is_there) && !self.excluded.iter().any(is_there))
+        let folded_named = self.folded(&named);
+
+        let mut is_there =
+            |words: &String| has(&folded, words, &mut self.work) || has(&folded_named, words, &mut self.work);
+        if !self.phrases.iter().all(&mut is_there) || self.excluded.iter().any(is_there) {
+            return Ok(false);
+        }
+
+        // The index finds a display name only by the beginnings of its words.
+        Ok(self.loose.iter().all(|word| {
+            fit(word, &seen, &folded, &mut self.work).is_some()
+                || fit(word, &named, &folded_named, &mut self.work) >= Some(Fit::Beginning)
+        }))
     }
 }
 
@@ -125,6 +146,15 @@ fn has(folded: &str, words: &str, work: &mut usize) -> bool {
     // Each word of the text may be compared with the whole phrase.
     *work += folded.len() * (1 + words.len() / PHRASE_BYTES_PER_UNIT);
     contains_at_word_start(folded, words)
+}
+
+fn fit(word: &LooseWord, text: &str, folded: &str, work: &mut usize) -> Option<Fit> {
+    let spellings = word.spellings().count();
+    *work += spellings * folded.len() * (1 + word.folded().len() / PHRASE_BYTES_PER_UNIT);
+    if spellings > 1 && !text.is_ascii() {
+        *work += FOLD_WORK * folded.len().max(text.len());
+    }
+    word.fit(text, folded)
 }
 
 #[cfg(test)]
@@ -138,7 +168,8 @@ mod tests {
         let change = UserChange::DisplayName(Label::new(&"\u{fdfa}".repeat(80)).ok()).into();
         cluster.by("eve", ChangeUser { user: user("eve"), change }).expect("renamed");
         let (store, text) = (Overlay::new(&cluster.disk), "@eve ".repeat(8_000));
-        let seen = Matcher::new(&store, Reader::Unrestricted, &[]).seen(&text).expect("reads").len();
+        let (plain, named) = Matcher::new(&store, Reader::Unrestricted, &[]).seen(&text).expect("reads");
+        let seen = plain.len() + named.len();
         assert!((2 * text.len()..3 * text.len()).contains(&seen), "{seen} bytes");
     }
 }

@@ -3,10 +3,11 @@
 //! A search word matches the beginning of a word: `deploy` finds `deployed`. In scripts without spaces, it matches
 //! anywhere.
 //!
-//! Reading order: `matcher` (what matches), `walk` (the scan), `ranked` (the order, and the use of an index).
+//! Reading order: `matcher` and `filters` (what matches), `walk` (the scan), `ranked` (the order, and the use of an index).
 //! `documents` and `revisions` supply the crate `index`.
 
 pub mod documents;
+mod filters;
 mod matcher;
 pub(crate) mod ranked;
 pub mod reads;
@@ -16,7 +17,9 @@ mod walk;
 pub use walk::SCANNED_MAX;
 pub(crate) use walk::find;
 
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// A search condition. Sent between processes: add new variants at the end.
@@ -29,6 +32,40 @@ pub enum Term {
     /// A folded phrase that the message must not have. From cluster version 10 on, as is the next one.
     Without(Box<str>),
     HasFile,
+    /// An address of the web. From cluster version 12 on, as are the next ones.
+    HasLink,
+    /// The star of anybody.
+    HasStar,
+    /// A reply, or a message with replies.
+    InThread,
+    /// By the reader.
+    Saved,
+    /// A message of somebody else that mentions the reader, or is in a direct conversation.
+    ToMe,
+    /// A [`lockstep_text::LooseWord`], normalized by [`lockstep_text::fold_but_umlauts`].
+    Loose(Box<str>),
+    /// One of these messages.
+    Among(Vec<Timestamp>),
+}
+
+impl Term {
+    /// The word or the phrase that a hit must have.
+    pub fn words(&self) -> Option<&str> {
+        if let Self::Words(words) | Self::Loose(words) = self { Some(words) } else { None }
+    }
+
+    fn since(&self) -> u16 {
+        match self {
+            Self::Words(_) | Self::From(_) | Self::In(_) | Self::Without(_) | Self::HasFile => 0,
+            Self::HasLink
+            | Self::HasStar
+            | Self::InThread
+            | Self::Saved
+            | Self::ToMe
+            | Self::Loose(_)
+            | Self::Among(_) => Feature::SearchFilters.since(),
+        }
+    }
 }
 
 /// The channel that the search is limited to.

@@ -12,7 +12,6 @@ use super::reads::FindMessages;
 use super::revisions::{self, Revision};
 use super::walk::{WORK_MAX, Walk};
 use crate::channels::memberships::{self, JOINED_MAX};
-use crate::messages::forwards;
 use crate::request::read::Reader;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
@@ -104,8 +103,7 @@ impl<'b> Best<'b> {
         let own = known.map_or_else(|| notes::of(store, &block.channel, id), Ok)?;
         let Some(rank) = self.rank(id, &own) else { return Ok(()) };
         let message = blocks::read_at(store, &block, id)?;
-        let text = forwards::with_copy(store, id, message.text.as_str(), &own)?;
-        if walk.matcher.matches(message.user.as_str(), &text, notes::files(&own))? {
+        if walk.matcher.confirms(&message, &own)? {
             self.hits.insert(rank, message);
             self.keep(self.limit + HELD_MAX);
         }
@@ -124,6 +122,29 @@ impl<'b> Best<'b> {
         settled <= self.floor || (self.hits.len() > self.limit && self.hits.range(settled..).count() > self.limit)
     }
 
+    /// The ranks of those messages that exist, may be seen, and lie within the bounds.
+    fn ranks_of(&self, walk: &mut Walk<'_>, ids: Vec<Timestamp>) -> Result<BTreeSet<Rank>> {
+        let mut ranks = BTreeSet::new();
+        for id in ids {
+            let Some(block) = blocks::find_block(walk.store, id)? else { continue };
+            if walk.may_see(&block.channel)? {
+                ranks.extend(self.rank(id, &notes::of(walk.store, &block.channel, id)?));
+            }
+        }
+        Ok(ranks)
+    }
+
+    /// Offers the highest first. Returns the rank at which the page is full or its budget is spent, if that happens.
+    fn offer_all(&mut self, walk: &mut Walk<'_>, ranks: BTreeSet<Rank>) -> Result<Option<Rank>> {
+        for rank in ranks.into_iter().rev() {
+            self.offer(walk, rank.id, None)?;
+            if self.is_enough(rank) || walk.matcher.work >= WORK_MAX {
+                return Ok(Some(rank));
+            }
+        }
+        Ok(None)
+    }
+
     /// Returns the rank from which on all hits are known. `None` if the index is damaged.
     fn ask(
         &mut self,
@@ -135,11 +156,8 @@ impl<'b> Best<'b> {
         for count in [self.limit + 1, PROPOSALS_MAX] {
             let Some(Proposals { ranks, complete_from }) = index.propose(&wish, count) else { return Ok(None) };
             proposed.extend(ranks);
-            for rank in proposed.split_off(&complete_from).into_iter().rev() {
-                self.offer(walk, rank.id, None)?;
-                if self.is_enough(rank) || walk.matcher.work >= WORK_MAX {
-                    return Ok(Some(rank));
-                }
+            if let Some(settled) = self.offer_all(walk, proposed.split_off(&complete_from))? {
+                return Ok(Some(settled));
             }
             wish.before = complete_from;
             if self.is_enough(complete_from) {
@@ -157,19 +175,20 @@ impl<'b> Best<'b> {
         (index, revised): Lagging<'_>,
     ) -> Result<Option<Rank>> {
         let mut renamed = Vec::new();
-        let mut changed = BTreeSet::new();
+        let mut changed = Vec::new();
         for revision in revised {
             match revision {
                 Revision::Name(user) => renamed.push(user),
-                Revision::Message(id) => {
-                    let Some(block) = blocks::find_block(walk.store, id)? else { continue };
-                    changed.extend(self.rank(id, &notes::of(walk.store, &block.channel, id)?));
-                }
+                Revision::Message(id) => changed.push(id),
             }
         }
+        let changed = self.ranks_of(walk, changed)?;
+
         walk.matcher.work = 0;
         let wish = Wish {
             phrases: walk.matcher.phrases.clone(),
+            loose: walk.matcher.loose.clone(),
+            addressee: walk.matcher.addressee(),
             author: walk.matcher.author.first().copied(),
             channel: walk.channel,
             has_file: walk.matcher.has_file,
@@ -198,7 +217,7 @@ impl<'b> Best<'b> {
         Ok((stopped_at.unwrap_or(end), stopped_at.is_none()))
     }
 
-    fn finish(mut self, settled: Rank, scanned_from: Timestamp) -> Hits<Ranked> {
+    fn finish(mut self, settled: Rank, scanned_from: Option<Timestamp>) -> Hits<Ranked> {
         let settled = settled.max(self.floor).min(self.before);
         let mut page = Vec::new();
         let has_settled = |hits: &BTreeMap<Rank, _>| hits.range(settled..).next().is_some();
@@ -209,7 +228,7 @@ impl<'b> Best<'b> {
         self.keep(HELD_MAX);
         let held = self.hits.keys().map(|rank| rank.id).collect();
         let next = match before > self.floor {
-            true => Resume { before: Some(before), scanned_from: Some(scanned_from), held, floor: self.floor },
+            true => Resume { before: Some(before), scanned_from, held, floor: self.floor },
             false => Resume::below(before),
         };
         Hits { page, next: (before > Rank::default()).then_some(next) }
@@ -240,11 +259,17 @@ fn private_of(store: &Overlay<'_>, reader: Reader<'_>) -> Result<Option<Vec<Chan
 pub(super) fn find(store: &Overlay<'_>, reader: Reader<'_>, read: &FindMessages) -> Result<Hits<Ranked>, Failure> {
     let mut walk = Walk::new(store, reader, &read.terms, read.period)?;
     let mut best = Best::new(read);
+    if let Some(ids) = walk.matcher.listed(walk.channel)? {
+        let ranks = best.ranks_of(&mut walk, ids)?;
+        let settled = best.offer_all(&mut walk, ranks)?.unwrap_or_default();
+        return Ok(best.finish(settled, None));
+    }
+
     for id in read.resume.held.iter().take(HELD_MAX) {
         best.offer(&mut walk, *id, None)?;
     }
     // The index would propose every message for a search such as `->`, and the scan reads them faster.
-    let is_signs = |term: &Term| matches!(term, Term::Words(words) if tokens(words).next().is_none());
+    let is_signs = |term: &Term| term.words().is_some_and(|words| tokens(words).next().is_none());
     let mut index =
         if read.terms.iter().any(is_signs) && read.terms.iter().all(is_signs) { None } else { usable_index(store)? };
     let mut from = read.resume.scanned_from;
@@ -258,7 +283,7 @@ pub(super) fn find(store: &Overlay<'_>, reader: Reader<'_>, read: &FindMessages)
             None => Some(Rank::default()),
         };
         if let Some(settled) = settled {
-            return Ok(best.finish(settled, scanned_from));
+            return Ok(best.finish(settled, Some(scanned_from)));
         }
         from = Some(scanned_from);
     }

@@ -6,7 +6,6 @@
 use super::matcher::{LOOKUP_WORK, Matcher};
 use super::{Term, channel_of};
 use crate::channels;
-use crate::messages::forwards;
 use crate::request::read::{Reader, Selection};
 use crate::table::failure::Failure;
 use crate::table::kv::{Direction, Result};
@@ -144,10 +143,11 @@ impl<'w> Walk<'w> {
         Ok(())
     }
 
-    /// Checks what the block does not tell: an edited text, a copy, the files, and the time of posting.
+    /// Checks what the block does not tell: an edited text, a copy, the files, the filters, and the time of posting.
     fn confirm(&mut self, Candidate { id, channel, is_match }: &Candidate) -> Result<bool> {
         let has_period = self.period != Period::default();
-        if *is_match && !has_period {
+        let is_settled = *is_match && self.matcher.filters.is_empty();
+        if is_settled && !has_period {
             return Ok(true);
         }
         self.matcher.work += LOOKUP_WORK;
@@ -155,13 +155,12 @@ impl<'w> Walk<'w> {
         if notes::is_deleted(&own) || (has_period && !self.period.has(notes::posted_at(*id, &own))) {
             return Ok(false);
         }
-        if *is_match {
+        if is_settled {
             return Ok(true);
         }
         self.matcher.work += LOOKUP_WORK;
         let message = blocks::read(self.store, channel, *id)?;
-        let text = forwards::with_copy(self.store, *id, message.text.as_str(), &own)?;
-        self.matcher.matches(message.user.as_str(), &text, notes::files(&own))
+        self.matcher.confirms(&message, &own)
     }
 
     pub(super) fn may_see(&mut self, channel: &ChannelName) -> Result<bool> {

@@ -2,6 +2,7 @@
 
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
+use lockstep_text::LooseWord;
 use serde::{Deserialize, Serialize};
 
 /// The place of a message among the hits of a search. The highest rank comes first.
@@ -37,6 +38,9 @@ pub struct Coverage {
 pub struct Wish<'w> {
     /// Folded.
     pub phrases: Vec<String>,
+    pub loose: Vec<LooseWord>,
+    /// A hit mentions this user, or is in one of the direct conversations of `private`.
+    pub addressee: Option<&'w UserName>,
     pub author: Option<&'w UserName>,
     pub channel: Option<&'w ChannelName>,
     pub has_file: bool,

@@ -6,9 +6,11 @@ use crate::compat::v9;
 use crate::endpoint::Context;
 use crate::error::ApiError;
 use crate::parse::names;
-use crate::parse::search_terms::{self, Named, Searcher, named};
+use crate::parse::search_terms::{self, Matching, Named, Searcher, named, narrowed};
 use jiff::tz::TimeZone;
-use lockstep_chat::{FindChannels, FindUsers, Invalid, Label, Period, ReadJoined, Term, UserFilter, Window, fold};
+use lockstep_chat::{
+    FindChannels, FindUsers, Invalid, Label, Period, Proof, ReadJoined, Term, UserFilter, Window, fold,
+};
 
 /// Equal names come first, and two are enough to see that a name is ambiguous.
 const WINDOW: Window = Window { skip: 0, limit: 10 };
@@ -91,7 +93,18 @@ async fn replaced(context: &Context<'_>, typed: &str) -> Result<String, ApiError
 }
 
 /// The meaning that a typed search has for the caller.
-pub async fn terms_of(context: &Context<'_>, typed: &str, zone: &TimeZone) -> Result<(Vec<Term>, Period), ApiError> {
-    let searcher = Searcher { me: &|| context.me(), direct_name: names::direct_name, zone };
-    search_terms::terms(&replaced(context, typed).await?, &searcher)
+pub async fn terms_of(
+    context: &Context<'_>,
+    typed: &str,
+    zone: &TimeZone,
+    matching: Matching,
+) -> Result<(Vec<Term>, Period), ApiError> {
+    let searcher = Searcher { me: &|| context.me(), direct_name: names::direct_name, zone, matching };
+    let (terms, period) = search_terms::terms(&replaced(context, &narrowed(typed)).await?, &searcher)?;
+
+    // A search does not believe a claimed name, so these filters would silently find nothing.
+    if context.caller.proof == Proof::Claimed && terms.iter().any(|term| matches!(term, Term::Saved | Term::ToMe)) {
+        return Err(Invalid::new("q", "has is:saved or to:me, which need an account; sign in, or send a token").into());
+    }
+    Ok((terms, period))
 }

@@ -8,13 +8,22 @@ use jiff::tz::TimeZone;
 use lockstep_actors::wall_clock;
 use lockstep_chat::{ChannelName, Invalid, Period, Term, UserName, fold};
 use lockstep_protocol::ids::Timestamp;
+use lockstep_text::fold_but_umlauts;
 use std::ops::Range;
 
 /// The most words, phrases and conditions in one search.
 const TERMS_MAX: usize = 20;
 /// Filters of Slack that this search lacks. As words, they would silently find nothing.
-const LACKING_FILTERS: [&str; 9] =
-    ["has:link", "has:links", "has:pin", "has:star", "has:reaction", "is:thread", "is:saved", "is:dm", "to:me"];
+const LACKING_FILTERS: [&str; 2] = ["has:reaction", "is:dm"];
+
+/// The meaning of a word without quotes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Matching {
+    /// `Term::Words`.
+    Prefix,
+    /// `Term::Loose`.
+    Loose,
+}
 
 /// Resolves `from:me`, `in:@ada` and days.
 #[derive(Clone, Copy)]
@@ -23,12 +32,22 @@ pub struct Searcher<'s> {
     /// Gets the sorted members of a direct conversation.
     pub direct_name: fn(&[UserName]) -> ChannelName,
     pub zone: &'s TimeZone,
+    pub matching: Matching,
 }
 
 impl std::fmt::Debug for Searcher<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("Searcher")
     }
+}
+
+/// Replaces the wide forms of ASCII, which Japanese and Chinese keyboards type: `in：＃general`.
+pub fn narrowed(typed: &str) -> String {
+    let narrow = |letter: char| match letter {
+        '！'..='～' => char::from_u32(u32::from(letter) - u32::from('！') + u32::from('!')).unwrap_or(letter),
+        _ => letter,
+    };
+    typed.chars().map(narrow).collect()
 }
 
 /// Phones insert typographic quotes, and Chinese and Japanese have their own.
@@ -103,19 +122,28 @@ fn term(typed: &str, searcher: &Searcher<'_>) -> Result<Term, ApiError> {
         }
         (Some(user), _) => Ok(Term::From(names::handle(user)?)),
         (_, Some(channel)) => Ok(Term::In(names::channel(channel)?)),
-        (None, None) if ["has:file", "has:files"].iter().any(|one| typed.eq_ignore_ascii_case(one)) => {
-            Ok(Term::HasFile)
-        }
-        (None, None) if LACKING_FILTERS.iter().any(|one| typed.eq_ignore_ascii_case(one)) => {
-            let known = "from:, in:, has:file, before:, after: and on:";
-            Err(Invalid::new(
-                "q",
-                format!("has the unknown filter {typed}; use {known}, or put it in quotes to find that text"),
-            )
-            .into())
-        }
-        (None, None) => Ok(Term::Words(without_punctuation(&fold(typed)).into())),
+        (None, None) => word_or_flag(typed, searcher.matching),
     }
+}
+
+/// A flag is a filter without a value of the searcher's choice.
+fn word_or_flag(typed: &str, matching: Matching) -> Result<Term, ApiError> {
+    Ok(match typed.to_ascii_lowercase().as_str() {
+        "has:file" | "has:files" => Term::HasFile,
+        "has:link" | "has:links" => Term::HasLink,
+        "has:pin" | "has:star" => Term::HasStar,
+        "is:thread" => Term::InThread,
+        "is:saved" => Term::Saved,
+        "to:me" => Term::ToMe,
+        lacking if LACKING_FILTERS.contains(&lacking) => {
+            let reason = format!("has the unknown filter {typed}; remove it, or put it in quotes to find that text");
+            return Err(Invalid::new("q", reason).into());
+        }
+        _ => match matching {
+            Matching::Prefix => Term::Words(without_punctuation(&fold(typed)).into()),
+            Matching::Loose => Term::Loose(without_punctuation(&fold_but_umlauts(typed)).into()),
+        },
+    })
 }
 
 /// Drops the signs of a sentence around a word, and the `*` that people add out of habit. `c++` and `?!` stay.
@@ -125,15 +153,17 @@ fn without_punctuation(word: &str) -> &str {
     if bare.contains(char::is_alphanumeric) { bare } else { word }
 }
 
-/// The period of `before:`, `after:` or `on:`. `None` for any other word, such as `on:click`.
+/// The period of `before:`, `after:`, `on:` or `during:`. `None` for any other word, such as `on:click`.
 fn period_of(typed: &str, zone: &TimeZone) -> Result<Option<Period>, ApiError> {
     let typed = typed.to_ascii_lowercase();
-    let Some((filter @ ("before" | "after" | "on"), value)) = typed.split_once(':') else { return Ok(None) };
+    let Some((filter @ ("before" | "after" | "on" | "during"), value)) = typed.split_once(':') else { return Ok(None) };
     let just_before = |at: Timestamp| at.0.checked_sub(1).map(Timestamp);
-    Ok(Some(match (filter, days::parse(value, zone, wall_clock::now())) {
+    let parse = if filter == "during" { days::during } else { days::parse };
+    Ok(Some(match (filter, parse(value, zone, wall_clock::now())) {
         ("before", Some(day)) => Period { before: Some(day.start), after: None },
         ("after", Some(day)) => Period { before: None, after: just_before(day.end) },
         (_, Some(day)) => Period { before: Some(day.end), after: just_before(day.start) },
+        ("during", None) => return Ok(None),
         (_, None) if value.starts_with(|first: char| !first.is_ascii_digit()) => return Ok(None),
         (_, None) => {
             let reason = format!("needs a day directly after {filter}:, such as {filter}:2026-03-01 or {filter}:today");
@@ -155,8 +185,9 @@ fn pieces(typed: &str, searcher: &Searcher<'_>, may_exclude: bool) -> Result<(Ve
         let days = if is_phrase { None } else { period_of(piece, searcher.zone)? };
         match (if is_phrase { Term::Words(fold(piece).into()) } else { term(piece, searcher)? }, days, excluded) {
             // An empty phrase would match every message. Folding also empties a lone accent.
-            (Term::Words(words), ..) if words.trim().is_empty() => {}
+            (Term::Words(words) | Term::Loose(words), ..) if words.trim().is_empty() => {}
             (Term::Words(words), None, Some(_)) => terms.push(Term::Without(words)),
+            (Term::Loose(word), None, Some(_)) => terms.push(Term::Without(fold(&word).into())),
             (_, _, Some(_)) => {
                 return Err(
                     Invalid::new("q", "can exclude only words and phrases; remove the - before the filter").into()
@@ -171,11 +202,12 @@ fn pieces(typed: &str, searcher: &Searcher<'_>, may_exclude: bool) -> Result<(Ve
 
 /// Parses a search. `fold` normalizes its words and phrases: lower case, without accents.
 pub fn terms(typed: &str, searcher: &Searcher<'_>) -> Result<(Vec<Term>, Period), ApiError> {
-    let (mut terms, period) = pieces(typed, searcher, true)?;
+    let typed = narrowed(typed);
+    let (mut terms, period) = pieces(&typed, searcher, true)?;
     let has_days = period != Period::default();
     // A person who types only `-Wall` looks for it.
     if !has_days && terms.iter().all(|term| matches!(term, Term::Without(_))) {
-        (terms, _) = pieces(typed, searcher, false)?;
+        (terms, _) = pieces(&typed, searcher, false)?;
     }
     if terms.iter().filter(|term| matches!(term, Term::In(_))).count() > 1 {
         return Err(Invalid::new("q", "names several channels with in:; name one, or none to search all").into());
@@ -193,6 +225,10 @@ mod tests {
     use crate::parse::instants;
 
     fn search(typed: &str) -> Result<(Vec<Term>, Period), ApiError> {
+        search_with(typed, Matching::Prefix)
+    }
+
+    fn search_with(typed: &str, matching: Matching) -> Result<(Vec<Term>, Period), ApiError> {
         let direct_name =
             |members: &[UserName]| ChannelName::new(&format!("{}-{}", members[0], members[1])).expect("a name");
         super::terms(
@@ -201,6 +237,7 @@ mod tests {
                 me: &|| names::handle("kim"),
                 direct_name,
                 zone: &TimeZone::get("Europe/Berlin").expect("a zone"),
+                matching,
             },
         )
     }
@@ -217,12 +254,26 @@ mod tests {
         for (typed, expected) in [
             ("on:2026-03-29", [false, true, true, false]),
             ("a Before:2026/3/29", [true, false, false, false]),
+            ("during:2026-03 during:2026-03-29", [false, true, true, false]),
             ("after:2026-03-29", [false, false, false, true]),
             ("after:2026-03-28 before:2026-03-30 before:2027-01-01", [false, true, true, false]),
         ] {
             assert_eq!(times.map(|time| search(typed).expect("a search").1.has(time)), expected, "{typed}");
         }
         assert!(["on:2026-02-30", "after:1/2/26", "on: today"].iter().all(|typed| search(typed).is_err()));
+    }
+
+    #[test]
+    fn flags_wide_signs_and_loose_words_are_read() {
+        let loose = |typed: &str| search_with(typed, Matching::Loose).expect("a search").0;
+
+        let flags = [Term::HasLink, Term::HasStar, Term::HasStar, Term::InThread, Term::Saved, Term::ToMe];
+        assert_eq!(loose("HAS:link has:pin has:star is:thread is:saved to:me"), flags);
+        assert_eq!(loose("in：＃find\u{3000}東京 ｆｒｏｍ：＠ada"), loose("in:find 東京 from:ada"));
+
+        let words = [Term::Loose("mu\u{308}ller".into()), Term::Words("bar".into()), Term::Without("ol".into())];
+        assert_eq!(loose("Müller, \"Bär\" -Öl \u{308}"), words);
+        assert_eq!(loose("during:lunch"), [Term::Loose("during:lunch".into())]);
     }
 
     #[test]
@@ -262,9 +313,7 @@ mod tests {
             assert_eq!(terms(typed).expect("a search"), expected, "{typed}");
         }
         let long = "word ".repeat(TERMS_MAX + 1);
-        for refused in
-            ["", " ", "\"\"", "\u{301}", "from: ada", "in:", "in:a/b", "in:a in:b", "has:link", long.as_str()]
-        {
+        for refused in ["", " ", "\"\"", "\u{301}", "from: ada", "in:", "in:a/b", "in:a in:b", "is:dm", long.as_str()] {
             assert!(matches!(terms(refused), Err(ApiError::InvalidArgument(_))), "{refused}");
         }
     }

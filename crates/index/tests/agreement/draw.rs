@@ -8,10 +8,10 @@ use lockstep_chat::*;
 const USERS: [&str; 4] = ["ada", "bob", "eve", "kim"];
 const CHANNELS: [&str; 4] = ["general", "brief", "GAAAAAAAAAAAAAAAAAAAA", "GBBBBBBBBBBBBBBBBBBBB"];
 #[rustfmt::skip]
-const WORDS: [&str; 26] = [
+const WORDS: [&str; 28] = [
     "deploy", "Deployed", "redeploy", "Éclair", "straße", "c++", "v1.2", "?!", "部署完成", "完", "ทดสอบ", "배포를", "🎉", "*bold*",
     "`a_b`", "@ada", "@bob", "<@UADAZ9Z9Z9>", "<https://wiki.example/plan|map>", "&lt;div", "Love", "lace", "s", "(x)",
-    "pneumonoultramicroscopicsilicovolcano", "pneumonoultramicroscopicsand",
+    "pneumonoultramicroscopicsilicovolcano", "pneumonoultramicroscopicsand", "Müller", "mueller",
 ];
 
 pub fn user(random: &mut Rng) -> UserName {
@@ -111,6 +111,9 @@ pub fn search(random: &mut Rng, last: Timestamp) -> FindMessages {
         1 if place == 0 => Term::In(channel(random.usize(..4))),
         2 => Term::HasFile,
         3 if place > 0 => Term::Without(phrase(random)),
+        4 if place > 0 => [Term::ToMe, Term::HasLink][random.usize(..2)].clone(),
+        5..7 => Term::Loose(phrase(random)),
+        7 => Term::Loose(["müller", "mueller", "muel", "volcano", "eploy", "velace"][random.usize(..6)].into()),
         _ => Term::Words(phrase(random)),
     });
     let read = search_for(terms.collect(), [2, 20, 20][random.usize(..3)]);

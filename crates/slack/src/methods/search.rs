@@ -9,7 +9,7 @@ use jiff::tz::TimeZone;
 use lockstep_chat::{FindMessages, Hits, MessagePage, PAGE_MAX, Period};
 use lockstep_gateway::limits::memory::Claim;
 use lockstep_gateway::parse::names::direct_name;
-use lockstep_gateway::parse::search_terms::{Searcher, terms};
+use lockstep_gateway::parse::search_terms::{Matching, Searcher, terms};
 use serde_json::json;
 use std::collections::BTreeMap;
 
@@ -29,8 +29,10 @@ impl SlackRequest<'_> {
     async fn hits(&self, query: &str, claim: &mut Claim) -> Result<(Vec<MessagePage>, bool), SlackError> {
         let typed =
             String::from_iter(query.split(' ').map(|word| with_names(word).unwrap_or_else(|| word.to_owned()) + " "));
-        let (terms, period) =
-            terms(&typed, &Searcher { me: &|| Ok(self.me.clone()), direct_name, zone: &TimeZone::UTC })?;
+        let (terms, period) = terms(
+            &typed,
+            &Searcher { me: &|| Ok(self.me.clone()), direct_name, zone: &TimeZone::UTC, matching: Matching::Prefix },
+        )?;
         let mut read = FindMessages { terms, period, ids: Period::default(), limit: PAGE_MAX, resume: Box::default() };
         let mut pages = Vec::new();
         while read.limit > 0 && pages.len() < READS_MAX && claim.bytes() < PAGE_BYTES_MAX {
