@@ -53,7 +53,11 @@ function row(file, { id, channel, user, posted_at }, all) {
 /** @param {{ channel: string }} props */
 function Files({ channel }) {
   const [typed, onInput] = useState("");
-  const list = useMessages("/v1/search", { q: `has:file in:${channel} ${typed}`.trim() });
+  const list = useMessages(
+    "/v1/search",
+    { q: `has:file in:${channel} ${typed}`.trim(), words: "loose" },
+    t("Try a word of the file's name, or of its message."),
+  );
   useWatch(
     ({ type, message }) => type === "message_posted" && message?.channel === channel && message.files?.length,
     list.reload,

@@ -1,4 +1,4 @@
-// The chips that narrow a search to an author, a conversation, a time or messages with files.
+// The chips that narrow a search to an author, a conversation, a time or a kind of message.
 
 import { DAY_FIELD } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
@@ -17,10 +17,19 @@ import { matchPeople, personLine } from "../ui/people-picker.js";
 import { openPopover } from "../ui/popover.js";
 import { authorValue, placeValue } from "./names.js";
 import { RECENT, showPeriod, withPeriod, withRecent } from "./period.js";
-import { valuesOf, withFilters } from "./query.js";
+import { hasFlag, valuesOf, withFilters, withFlag } from "./query.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
 /** @import { Match } from "../ui/combobox.js" */
+
+/** The choices of "More filters". @type {{ flag: string, sign: IconName, label: string, needsAccount?: boolean }[]} */
+const FLAGS = [
+  { flag: "has:link", sign: "link", label: t("Has link") },
+  { flag: "has:star", sign: "star", label: t("Starred") },
+  { flag: "is:thread", sign: "thread", label: t("In a thread|filter") },
+  { flag: "is:saved", sign: "later", label: t("Saved|messages"), needsAccount: true },
+  { flag: "to:me", sign: "at", label: t("To me"), needsAccount: true },
+];
 
 /** An open cluster has authors without an account. @param {string} typed @param {AbortSignal} signal */
 async function matchAuthors(typed, signal) {
@@ -94,7 +103,7 @@ function openPeriods(anchor, typed, search) {
 
 /**
  * A chip with a value removes it. Any other one opens its choices, or sets the only one.
- * @param {{ sign: IconName, label: string, value: Child, open: (anchor: Element) => unknown, clear: () => void, hasChoices?: boolean }} props
+ * @param {{ sign: IconName, label: string, value: Child, open: (anchor: Element) => unknown, clear?: () => void, hasChoices?: boolean }} props
  */
 const Chip = ({ sign, label, value, open, clear, hasChoices = true }) =>
   h(
@@ -103,7 +112,7 @@ const Chip = ({ sign, label, value, open, clear, hasChoices = true }) =>
       type: "button",
       class: "chip",
       "aria-pressed": Boolean(value),
-      onClick: (/** @type {any} */ event) => value ? clear() : open(event.currentTarget),
+      onClick: (/** @type {any} */ event) => value ? clear?.() : open(event.currentTarget),
     },
     icon(sign),
     h("span", { class: "cut" }, value || label),
@@ -131,12 +140,36 @@ function showPlace(place) {
   return isDirect(key) ? rich("With {names}", { names: label }) : rich("In {channel}", { channel: label });
 }
 
+/** A chip for files, one for each other active flag, and a menu of the rest. @param {string} query @param {(flag: string, isOn: boolean) => void} set */
+function flagChips(query, set) {
+  const chip = (/** @type {typeof FLAGS[number]} */ { flag, sign, label }) =>
+    h(Chip, {
+      key: flag,
+      sign,
+      label,
+      value: hasFlag(query, flag) && bold(label),
+      open: () => set(flag, true),
+      clear: () => set(flag, false),
+      hasChoices: false,
+    });
+
+  const offered = FLAGS.filter(({ flag, needsAccount }) => !hasFlag(query, flag) && (!needsAccount || isShared()));
+  const items = offered.map(({ flag, sign, label }) => ({ label, icon: sign, run: () => set(flag, true) }));
+  const label = t("More filters");
+  return [
+    chip({ flag: "has:file", sign: "attach", label: t("Has file") }),
+    ...FLAGS.filter(({ flag }) => hasFlag(query, flag)).map(chip),
+    items.length > 0 &&
+    h(Chip, { key: "more", sign: "plus", label, value: null, open: (anchor) => openMenu(anchor, { label, items }) }),
+  ];
+}
+
 /** @param {{ query: string, typed: string, search: (query: string) => void }} props */
 export function Filters({ query, typed, search }) {
   const [author] = valuesOf(query, "from");
   const [place] = valuesOf(query, "in");
   const period = showPeriod(query);
-  const set = (/** @type {"from" | "in" | "has"} */ filter) => (/** @type {string | null} */ value = null) =>
+  const set = (/** @type {"from" | "in"} */ filter) => (/** @type {string | null} */ value = null) =>
     search(withFilters(typed, { [filter]: value }));
   return h(
     "div",
@@ -162,13 +195,6 @@ export function Filters({ query, typed, search }) {
       open: (anchor) => openPeriods(anchor, typed, search),
       clear: () => search(withPeriod(typed)),
     }),
-    h(Chip, {
-      sign: "attach",
-      label: t("Has file"),
-      value: valuesOf(query, "has").length > 0 && bold(t("Has file")),
-      open: () => set("has")("file"),
-      clear: set("has"),
-      hasChoices: false,
-    }),
+    flagChips(query, (flag, isOn) => search(withFlag(typed, flag, isOn))),
   );
 }

@@ -1,6 +1,6 @@
 // Lists of messages from many conversations. Each message is a card that leads to its place.
 
-import { withQuery } from "../../api/client.js";
+import { ApiError, withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
@@ -25,15 +25,27 @@ import { codeExcerpt, excerpt, isLong, partsAround } from "./excerpt.js";
 const PAGE = 20;
 const TITLE_MAX = 40;
 
-/** The gateway may return a short page after a long scan, so this reads on until it has a whole one. @param {string} path @param {Record<string, string | undefined>} query */
-export const useMessages = (path, query) =>
+/** @param {unknown} error @param {string} [refusal] @returns {never} */
+function throwReworded(error, refusal) {
+  if (refusal && error instanceof ApiError && error.body.field === "q") error.message = refusal;
+  throw error;
+}
+
+/**
+ * The gateway may return a short page after a long scan, so this reads on until it has a whole one.
+ * @param {string} path @param {Record<string, string | undefined>} query
+ * @param {string} [refusal] the sentence for a refused `q`
+ */
+export const useMessages = (path, query, refusal) =>
   usePages(withQuery(path, query), async (cursor, signal) => {
     /** @type {string[]} */
     const items = [];
     /** @type {string | null | undefined} */
     let next = cursor;
     do {
-      const page = await readMessages(withQuery(path, { ...query, limit: PAGE, cursor: next }), signal);
+      /** @type {Awaited<ReturnType<typeof readMessages>>} */
+      const page = await readMessages(withQuery(path, { ...query, limit: PAGE, cursor: next }), signal)
+        .catch((error) => throwReworded(error, refusal));
       items.push(...page.messages.map(({ id }) => id));
       next = page.has_more ? page.next : null;
     } while (next && items.length < PAGE);

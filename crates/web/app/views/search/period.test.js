@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { monthBefore } from "../../lib/days.js";
 import { test } from "node:test";
-import { hasPeriod, showPeriod, withPeriod, withRecent } from "./period.js";
+import { hasPeriod, namedMonth, showPeriod, withPeriod, withPlainDays, withRecent } from "./period.js";
 
 test("chosen days are included, in either order, and replace the typed ones", () => {
   assert.equal(withPeriod("x on:today", "2024-03-01", "2024-12-31"), "x after:2024-02-29 before:2025-01-01");
@@ -28,4 +28,15 @@ test("only a day outside a phrase needs a time zone", () => {
 
 test("a month ago is in the previous month", () => {
   assert.deepEqual(["2024-03-31", "2024-01-15"].map(monthBefore), ["2024-02-29", "2023-12-15"]);
+});
+
+test("during takes a year or a month, also by its name in the page's language", () => {
+  assert.equal(withPlainDays("x during:2024"), "x after:2023-12-31 before:2025-01-01");
+  assert.equal(withPlainDays('during:2024/2 "during:2024"'), 'after:2024-01-31 before:2024-03-01 "during:2024"');
+  assert.match(withPlainDays("during:March"), /-04-01$/);
+  for (const [name, tag] of [["märz", "de"], ["Mars", "fr"], ["3月", "ja"]]) {
+    assert.match(namedMonth(name, tag), /-03$/);
+  }
+  assert.equal(withPeriod("x during:2024"), "x");
+  assert.equal(showPeriod("during:lunch"), "Invalid date");
 });

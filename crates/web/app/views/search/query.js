@@ -3,7 +3,7 @@
 
 import { QUOTES, wordsOf } from "../../text/found.js";
 
-/** @typedef {"from" | "in" | "has" | "before" | "after" | "on"} Filter */
+/** @typedef {"from" | "in" | "before" | "after" | "on" | "during"} Filter */
 
 /** The beginning of a phrase, or of a name in quotes. */
 const OPENING = `-?(?:(?:from|in):[@#]?)?[${QUOTES}]`;
@@ -11,10 +11,21 @@ const QUOTE = new RegExp(`[${QUOTES}]`, "g");
 const PIECE = new RegExp(`${OPENING}[^${QUOTES}]*[${QUOTES}]?|\\S+`, "gi");
 const OPEN_PHRASE = new RegExp(`^${OPENING}[^${QUOTES}]*$`, "i");
 const EXCLUDED = new RegExp(`^-[\\p{Alphabetic}${QUOTES}]`, "u");
-const FILTER = /^(?:from:|in:|has:files?$|(?:before|after|on):(?:\d|$|today$|yesterday$))/i;
+const FILTER =
+  /^(?:from:|in:|during:|(?:has:(?:files?|links?|pin|star)|is:(?:thread|saved)|to:me)$|(?:before|after|on):(?:\d|$|today$|yesterday$))/i;
 
-/** A phrase in quotes is one piece, and never a filter. @param {string} query @returns {string[]} */
-const piecesOf = (query) => query.match(PIECE) ?? [];
+/** A phrase in quotes is one piece, and never a filter. Wide signs become ASCII. @param {string} query @returns {string[]} */
+export const piecesOf = (query) =>
+  query.replace(/[\uff01-\uff5e]/g, (sign) => sign.normalize("NFKC")).match(PIECE) ?? [];
+
+/** @param {string} piece */
+export const isFilter = (piece) => FILTER.test(piece);
+
+/** The usual spelling of a flag, which is a filter such as `has:file`. @param {string} piece */
+const flagOf = (piece) => piece.toLowerCase().replace(/^(has:file|has:link)s$/, "$1").replace(/^has:pin$/, "has:star");
+
+/** @param {string} query @param {string} flag */
+export const hasFlag = (query, flag) => piecesOf(query).some((piece) => flagOf(piece) === flag);
 
 /** @param {string} piece @param {string} filter */
 const is = (piece, filter) => FILTER.test(piece) && piece.toLowerCase().startsWith(`${filter}:`);
@@ -34,9 +45,18 @@ const quoted = (value) => /\s/.test(value) ? value.replace(/^(@?)(.*)$/s, '$1"$2
 /** Sets filters, and removes those that are null. @param {string} query @param {Partial<Record<Filter, string | null>>} filters */
 export function withFilters(query, filters) {
   const kept = piecesOf(query).filter((piece) => !Object.keys(filters).some((filter) => is(piece, filter)));
+  const added = Object.entries(filters).flatMap(([filter, value]) => value ? `${filter}:${quoted(value)}` : []);
+  return rewritten(query, kept, added);
+}
+
+/** Sets or removes one flag, and keeps the others. @param {string} query @param {string} flag @param {boolean} isOn */
+export const withFlag = (query, flag, isOn) =>
+  rewritten(query, piecesOf(query).filter((piece) => flagOf(piece) !== flag), isOn ? [flag] : []);
+
+/** @param {string} query @param {string[]} kept of its pieces @param {string[]} added filters */
+function rewritten(query, kept, added) {
   // An open quote would swallow the filters.
   const closed = kept.map((piece) => OPEN_PHRASE.test(piece) ? `${piece}"` : piece);
-  const added = Object.entries(filters).flatMap(([filter, value]) => value ? `${filter}:${quoted(value)}` : []);
   // Beside a filter, a lone `-Wall` would turn into an excluded word.
   const mustQuote = added.length > 0 && !hasFilters(query);
   const words = mustQuote ? closed.map((piece) => piece.replace(/^-\p{Alphabetic}.*/u, '"$&"')) : closed;
@@ -57,4 +77,4 @@ export const hasFilters = (query) => wantedPieces(query).length < piecesOf(query
 export const withoutFilters = (query) => wantedPieces(query).join(" ");
 
 /** The words and phrases that a hit highlights. @param {string} query */
-export const markedWords = (query) => wordsOf(withoutFilters(query));
+export const markedWords = (query) => wordsOf(withoutFilters(query), true);

@@ -1,23 +1,27 @@
 // The search in all messages. The address holds its words and filters, so a reload and Back keep them.
 
 import { withQuery } from "../../api/client.js";
-import { browserZone, today } from "../../lib/days.js";
+import { browserZone } from "../../lib/days.js";
 import { isPhone } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
 import { replace } from "../../store/router.js";
-import { me } from "../../store/session.js";
+import { isShared } from "../../store/session.js";
 import { useFocus } from "../ui/focus.js";
-import { Filter } from "../ui/form.js";
+import { ErrorNote, Filter } from "../ui/form.js";
+import { chosenMark, openMenu } from "../ui/menu.js";
 import { More } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { styled } from "../ui/styled.js";
 import { useWatch } from "../ui/watch.js";
 import { Filters } from "./filters.js";
 import { Hits, useMessages } from "./hits.js";
-import { hasPeriod, RECENT, withRecent } from "./period.js";
+import { hasPeriod, RECENT, withPlainDays, withRecent } from "./period.js";
+import { problemOf, refusalOf } from "./problems.js";
 import { hasFilters, markedWords, withoutFilters } from "./query.js";
+import { tips } from "./tips.js";
 /** @import { Route } from "../../store/router.js" */
 
 /** Bookmarks of earlier releases have their period in `days`. @param {Route} route */
@@ -27,60 +31,70 @@ function queryOf({ query }) {
   return days === 1 || RECENT.has(days) ? withRecent(typed, days) : typed;
 }
 
-function tips() {
-  const tip = (/** @type {string} */ example, /** @type {string} */ meaning) =>
-    h("div", null, h("dt", null, example), h("dd", { class: "meta" }, meaning));
+/** The orders of the hits, by the parameter `sort`. @type {Record<string, string>} */
+const ORDERS = { newest: t("Newest first"), relevance: t("Most relevant first") };
+
+/** @param {string} q @param {string} sort */
+const searchPath = (q, sort) => withQuery("/search", { q, sort: sort === "newest" ? null : sort });
+
+/** @param {string} query @param {string} sort */
+function orderButton(query, sort) {
+  const items = Object.entries(ORDERS).map(([order, label]) => ({
+    label,
+    hint: order === sort && chosenMark(),
+    run: () => replace(searchPath(query, order)),
+  }));
+  const onClick = (/** @type {any} */ event) =>
+    openMenu(event.currentTarget, { label: t("Order of the results"), items });
   return h(
-    "div",
-    { class: "tips" },
-    h("h2", null, t("Type to narrow it down")),
-    h(
-      "dl",
-      null,
-      tip(`from:${me()}`, t("Written by a person, or from:me")),
-      tip(`from:"${t("Ann Alpha|example of a name")}"`, t("A name with blanks needs quotes")),
-      tip("in:#general", t("In a channel")),
-      tip(`in:@${t("name|of a person")}`, t("In a direct conversation")),
-      tip(`before:${today().slice(0, 8)}01`, t("Before a day. Also after: and on:")),
-      tip("on:yesterday", t("On that day. Also on:today")),
-      tip("has:file", t("With a file or an image")),
-      tip(`"${t("exact words")}"`, t("This phrase, in this order")),
-      tip("deploy -staging", t('Without a word, or -"a phrase"')),
-      tip("depl", t("Words that begin like this")),
-    ),
+    "button",
+    { type: "button", class: "button s", "aria-haspopup": "menu", onClick },
+    ORDERS[sort],
+    icon("down", "s"),
   );
 }
 
-/** @param {{ query: string }} props */
-function Results({ query }) {
+/** @param {{ query: string, sort: string }} props */
+function Results({ query, sort }) {
   const time_zone = hasPeriod(query) ? browserZone() : undefined;
-  const list = useMessages("/v1/search", { q: query, time_zone });
+  const list = useMessages(
+    "/v1/search",
+    { q: withPlainDays(query), words: "loose", sort, time_zone },
+    refusalOf(query),
+  );
   useWatch(() => false, list.reload);
   const words = useMemo(() => markedWords(query), [query]);
   const bare = withoutFilters(query);
   const wider = bare && hasFilters(query) &&
-    h("a", { class: "button", href: withQuery("/search", { q: bare }) }, t("Search without filters"));
+    h("a", { class: "button", href: searchPath(bare, sort) }, t("Search without filters"));
   const { length } = list.items;
-  const count = list.next
+  const first = sort === "newest"
     ? plural(length, "The newest result", "The newest {count} results", { count: length })
-    : plural(length, "{count} result", "{count} results");
-  const summary = list.items.length > 0 &&
-    [
-      h("b", null, count),
-      !list.next && list.items.length > 1 && h("span", { class: "muted" }, ` · ${t("Newest first")}`),
-    ];
+    : plural(length, "The first result", "The first {count} results", { count: length });
+  const count = list.next ? first : plural(length, "{count} result", "{count} results");
+  const status = h(
+    "p",
+    { role: "status" },
+    length > 0 && h("b", null, count),
+    list.isEmpty && h("span", { class: "unseen" }, t("No results")),
+  );
   return [
-    h("p", { role: "status" }, summary, list.isEmpty && h("span", { class: "unseen" }, t("No results"))),
+    h("div", { class: "found-head" }, status, words.length > 0 && !list.isEmpty && orderButton(query, sort)),
     list.isEmpty &&
     h(Empty, { icon: "search", title: t("No results"), text: t("Check the spelling, or try fewer words.") }, wider),
-    h(Hits, { ids: list.items, words }),
-    h(More, { list, label: t("Search further back") }),
+    list.isCurrent && h(Hits, { ids: list.items, words }),
+    h(More, {
+      list: list.isCurrent ? list : { ...list, key: null },
+      label: sort === "newest" ? t("Search further back") : t("Show more"),
+    }),
   ];
 }
 
 /** @param {{ route: Route }} props */
 function Searching({ route }) {
   const query = queryOf(route);
+  const sort = route.query.get("sort") === "relevance" ? "relevance" : "newest";
+  const problem = problemOf(query, Boolean(isShared()));
   const [typed, onInput] = useState(query);
   // Enter searches again, also for the same words.
   const [round, setRound] = useState(0);
@@ -88,7 +102,7 @@ function Searching({ route }) {
   useFocus("main [name=q]", !query || !isPhone());
   const search = (/** @type {string} */ text) => {
     onInput(text);
-    replace(withQuery("/search", { q: text.trim() }));
+    replace(searchPath(text.trim(), sort));
     setRound(round + 1);
   };
   const onSubmit = (/** @type {Event} */ event) => {
@@ -120,8 +134,10 @@ function Searching({ route }) {
       h(
         "div",
         { class: "results" },
-        query
-          ? h(Results, { key: `${round} ${query}`, query })
+        problem
+          ? h(ErrorNote, null, problem)
+          : query
+          ? h(Results, { key: `${round} ${query}`, query, sort })
           : h(Empty, { icon: "search", title: t("What are you looking for?"), text }),
       ),
       tips(),
