@@ -4,8 +4,24 @@ import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { openLayer } from "./layer.js";
+import { hasUnkeptText, watchTyping } from "./typed.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Body } from "./layer.js" */
+
+/** The question before typed text is lost. @returns {Promise<boolean>} */
+export const mayDiscard = () =>
+  confirmed({
+    title: t("Discard your entries?"),
+    action: t("Discard"),
+    cancel: t("Keep editing"),
+    danger: true,
+    isCautious: true,
+  });
+
+/** For Esc, Back and the X. Without typed text, it closes at once. @param {Element} dialog @param {() => void} close */
+async function closeOrAsk(dialog, close) {
+  if (!hasUnkeptText(dialog) || await mayDiscard()) close();
+}
 
 /** @param {{ close: () => void, children?: Child }} props */
 export const DialogHead = ({ close, children }) =>
@@ -13,7 +29,12 @@ export const DialogHead = ({ close, children }) =>
     "div",
     { class: "dialog-head" },
     h("h2", null, children),
-    h("button", { type: "button", class: "tool", "aria-label": t("Close"), onClick: close }, icon("close")),
+    h("button", {
+      type: "button",
+      class: "tool",
+      "aria-label": t("Close"),
+      onClick: (/** @type {any} */ event) => closeOrAsk(event.currentTarget.closest("dialog"), close),
+    }, icon("close")),
   );
 
 /**
@@ -24,7 +45,11 @@ export const DialogHead = ({ close, children }) =>
 export function openDialog({ title, testid, class: classes = "", bare }, body) {
   /** @type {Body} */
   const framed = (close) => [h(DialogHead, { close }, title), h("div", { class: "dialog-body" }, body(close))];
-  const layer = openLayer({ label: title, testid, class: `dialog ${classes}` }, bare ? body : framed);
+  /** @returns {Promise<void>} */
+  const dismiss = () => closeOrAsk(layer.element, layer.close);
+  const layer = openLayer({ label: title, testid, class: `dialog ${classes}`, dismiss }, bare ? body : framed);
+  watchTyping(layer.element);
+
   /** @type {HTMLElement | null} */
   const field = layer.element.querySelector("[autofocus]") ?? layer.element.querySelector("input:not([hidden])");
   if (!bare) field?.focus();

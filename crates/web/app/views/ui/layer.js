@@ -45,7 +45,7 @@ function keepFocus() {
 }
 
 /**
- * `body` is drawn as a component, so hooks and signals work in it. Esc and a click beside it call `dismiss`, if given.
+ * `body` is drawn as a component, so hooks and signals work in it. Esc, Back and a click beside it call `dismiss`, if given.
  * @param {{ label: string, class: string, testid?: string, anchor?: Element | null, dismiss?: () => void }} options
  * @param {Body} body
  * @returns {Layer}
@@ -71,7 +71,13 @@ export function openLayer({ label, class: classes, testid, anchor, dismiss }, bo
     anchor?.setAttribute("aria-expanded", "false");
     resolve();
   };
-  const release = overlay(close);
+  const release = overlay(close, dismiss);
+  // Android's Back comes as this event. A field for files has one of the same name.
+  element.addEventListener("cancel", (event) => {
+    if (!dismiss || event.target !== element || !event.cancelable) return;
+    event.preventDefault();
+    dismiss();
+  });
   element.addEventListener("close", close);
   keepKeys(element, dismiss ?? close);
   closeOnClickBeside(element, dismiss ?? close);
