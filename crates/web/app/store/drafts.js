@@ -2,12 +2,15 @@
 // `shared-drafts.js` brings the texts to the user's other devices.
 
 import { signal, Table } from "../lib/signal.js";
+import { keepEdit, unsavedEdits } from "./edits.js";
 import { moveToTab, names, onOtherTab, read, takeFromTab, write } from "./keep.js";
 import { me, session } from "./session.js";
+import { withChange } from "./unsent-file.js";
+/** @import { UnsentFile } from "./unsent-file.js" */
 
 /** @typedef {{ channel: string, thread?: string | null }} Place */
 /** What the cluster had at last, and the later saves without an answer. @typedef {{ text: string, revision: unknown, unanswered: string[] }} Base */
-/** `files` are records that JSON can hold. @typedef {{ text: string, files: any[], savedAt: number, base?: Base }} Draft */
+/** `files` are of the type `UnsentFile`. @typedef {{ text: string, files: any[], savedAt: number, base?: Base }} Draft */
 
 const SAVE_AFTER_MS = 200;
 
@@ -15,6 +18,8 @@ const SAVE_AFTER_MS = 200;
 const drafts = new Table();
 /** The names of the drafts that are not empty. */
 const filled = signal(/** @type {ReadonlySet<string>} */ (new Set()));
+/** Counts the changes of files, so that their readers do not run for each key. */
+const fileChanges = signal(0);
 /** Another tab may have a newer draft, so only the changes of this tab are saved. @type {Set<string>} */
 const unsaved = new Set();
 /** Where the user has last changed a text in this tab. */
@@ -28,15 +33,25 @@ const isFilled = ({ text, files }) => Boolean(text.trim() || files.length);
 
 /** @param {string} name @param {Draft} draft */
 function put(name, draft) {
+  const { files = [] } = drafts.peek(name) ?? {};
   drafts.set(name, draft);
+  if (files !== draft.files && (files.length || draft.files.length)) fileChanges.value = fileChanges.peek() + 1;
   if (isFilled(draft) === filled.peek().has(name)) return;
   const others = [...filled.peek()].filter((other) => other !== name);
   filled.value = new Set(isFilled(draft) ? [...others, name] : others);
 }
 
+/** The files of release 0.2.0 have no keys. @param {UnsentFile} file */
+const withKey = (file) => ({ ...file, key: file.key ?? `${file.at} ${file.id} ${file.name}` });
+
 /** @param {string} name */
 const load = (name) =>
-  put(name, { text: read(name, ""), files: read(`${name}:files`, []), savedAt: 0, ...read(`${name}:state`, {}) });
+  put(name, {
+    text: read(name, ""),
+    files: read(`${name}:files`, []).map(withKey),
+    savedAt: 0,
+    ...read(`${name}:state`, {}),
+  });
 
 /** @param {Place} place */
 export function draft(place) {
@@ -62,8 +77,8 @@ export function setDraft(place, fields) {
   put(name, next);
   if (!unsaved.size) setTimeout(save, SAVE_AFTER_MS);
   unsaved.add(name);
-  // A text that was just sent must not come back after a crash.
-  if (!next.text) save();
+  // A text that was just sent must not come back after a crash. Other tabs must know of a file at once.
+  if (!next.text || fields.files) save();
   if ("text" in fields) lastTyped.value = { ...place };
 }
 
@@ -72,6 +87,22 @@ export function storeDraft(place, fields) {
   put(nameOf(place), { ...draft(place), ...fields });
   unsaved.add(nameOf(place));
   save();
+}
+
+/** The files of all drafts of the user. @returns {{ channel: string, file: UnsentFile }[]} */
+export function draftFiles() {
+  if (!fileChanges.value) return [];
+  return ownPlaces().flatMap((place) =>
+    drafts.peek(nameOf(place))?.files.map((file) => ({ channel: place.channel, file })) ?? []
+  );
+}
+
+/** @param {string} key @param {Partial<UnsentFile>} fields */
+export function changeDraftFile(key, fields) {
+  for (const place of ownPlaces()) {
+    const files = withChange(draft(place).files, key, fields);
+    if (files) storeDraft(place, { files });
+  }
 }
 
 /** Removes a text that has gone out. The user may have typed on meanwhile. @param {Place} place @param {string} sent */
@@ -84,12 +115,13 @@ export function dropText(place, sent) {
 export const keptPlaces = () =>
   placesOf(drafts.keys().filter((name) => drafts.peek(name)?.text || drafts.peek(name)?.base));
 
-/** The conversations in which the user has a draft, also in a thread. */
-export const draftedChannels = () => ownPlaces().map(({ channel }) => channel);
+/** The conversations in which the user has a draft or an unsaved edit, also in a thread. */
+export const draftedChannels = () => [...ownPlaces(), ...unsavedEdits()].map(({ channel }) => channel);
 
-/** Removes the drafts of a conversation and of its threads. @param {string} key */
+/** Removes the drafts and unsaved edits of a conversation and of its threads. @param {string} key */
 export function dropDrafts(key) {
   for (const place of ownPlaces()) if (place.channel === key) setDraft(place, { text: "", files: [] });
+  for (const { id, channel } of unsavedEdits()) if (channel === key) keepEdit(id, undefined);
 }
 
 const ownPlaces = () => placesOf([...filled.value]);

@@ -3,8 +3,8 @@
 import { kept, read, write } from "./keep.js";
 import { me } from "./session.js";
 
-/** `known` is the last edit that the text has seen. The server refuses to replace a later one. */
-/** @typedef {{ text: string, known: string | null }} Edit */
+/** `known` is the last edit that the text has seen. The server refuses to replace a later one. Old edits name no channel. */
+/** @typedef {{ text: string, known: string | null, channel?: string, savedAt?: number }} Edit */
 
 /** @param {string} id */
 const nameOf = (id) => `edit:${me()}:${id}`;
@@ -24,3 +24,11 @@ export function keepEdit(id, edit) {
   if (hasUnsavedEdit(id) === Boolean(edit)) return;
   begun.value = edit ? [...begun.value, name] : begun.value.filter((other) => other !== name);
 }
+
+/** The user's edits, each with the id of its message. */
+export const unsavedEdits = () =>
+  begun.value.filter((name) => name.startsWith(nameOf(""))).flatMap((name) => {
+    const id = name.slice(nameOf("").length);
+    const edit = unsavedEdit(id);
+    return edit?.channel ? { ...edit, id, channel: edit.channel } : [];
+  });

@@ -1,12 +1,13 @@
 // The browser's local storage. The page also works without it.
 
 import { signal } from "../lib/signal.js";
+import { eraseBytes } from "./bytes.js";
 
 const PREFIX = "lockstep:";
 /** The copy of the store for the next visit. It is the only value that may be dropped to make room. */
 export const SNAPSHOT = "snapshot";
 
-let isSealed = false;
+let mayWrite = true;
 
 /** @type {<T>(name: string, fallback: T) => T} */
 export const read = (name, fallback) => {
@@ -17,18 +18,19 @@ export const read = (name, fallback) => {
   }
 };
 
-/** Writes a value; undefined removes it. @param {string} name @param {unknown} value */
+/** Writes a value; undefined removes it. Tells whether the browser has taken it. @param {string} name @param {unknown} value */
 export function write(name, value) {
-  for (let attempt = 0; attempt < 2 && !isSealed; attempt += 1) {
+  for (let attempt = 0; attempt < 2 && mayWrite; attempt += 1) {
     try {
       if (attempt) localStorage.removeItem(PREFIX + SNAPSHOT);
       if (value === undefined) localStorage.removeItem(PREFIX + name);
       else localStorage.setItem(PREFIX + name, JSON.stringify(value));
-      return;
+      return true;
     } catch {
       // The storage is full or disabled.
     }
   }
+  return false;
 }
 
 /** The names of the stored values. */
@@ -62,12 +64,16 @@ export const takeFromTab = (start) => move(() => [sessionStorage, localStorage],
 
 /** Ends all writing, so that a tab which is about to close brings nothing back. */
 export function seal() {
-  isSealed = true;
+  mayWrite = false;
 }
 
+export const isSealed = () => !mayWrite;
+
+/** Also removes the bytes of unsent files. It never rejects, and waits for at most 2 s. */
 export function forgetAll() {
   seal();
   for (const name of names()) localStorage.removeItem(PREFIX + name);
+  return eraseBytes();
 }
 
 /** Calls `hear` with the name of each value that another tab changes. @param {(name: string) => void} hear */

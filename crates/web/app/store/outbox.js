@@ -1,5 +1,7 @@
 // Pending messages. Each is saved before its first request, and sent with one idempotency key until it is answered.
 // So nothing is lost when the gateway, the network or the tab dies, and nothing is stored twice.
+//
+// An entry waits for its uploads, then fixes its body, and then posts. It holds up its conversation until it has failed.
 
 import {
   ask,
@@ -23,17 +25,21 @@ import { addMessage } from "./timelines.js";
 import { skipUnread } from "./inbox.js";
 import { resolveNames, tellOfUnknown } from "./typed-names.js";
 import { markRead, readUpTo } from "./unread.js";
+import { isExpired, isOnlyInMemory, needsUpload, renewed, withChange } from "./unsent-file.js";
 /** @import { Timeline } from "./timeline.js" */
+/** @import { UnsentFile } from "./unsent-file.js" */
 
-/** `text` is as the API takes it, and `files` are ids. `attached` has the files as the draft had them. */
+/** `text` is as the API takes it, and `fields` go into the request's body. The ids in `files` follow from `attached`. */
 /**
  * @typedef {{ channel: string, text: string, thread?: string | null, broadcast?: boolean, files?: string[],
- *   attached?: unknown[] }} Post
+ *   attached?: UnsentFile[], fields?: Record<string, unknown> }} Post
  */
 /**
  * `after` is the conversation's last id at the first request. `canStop` comes after a long wait.
  * With `hasNames`, the text has names that are not yet turned into usernames. `unknown` has those of nobody.
- * @typedef {Post & { id: string, key: string, at: number, user: string, state: "sending" | "waiting" | "failed",
+ * `triedAt` is null before the first request. Old entries lack it. With `isUnsaved`, only this tab has the entry.
+ * @typedef {Post & { id: string, key: string, at: number, user: string, triedAt?: number | null,
+ *   state: "uploading" | "sending" | "waiting" | "failed", isUnsaved?: boolean,
  *   reason?: string, after?: string, canStop?: boolean, hasNames?: boolean, unknown?: string[] }} Entry
  */
 
@@ -57,17 +63,27 @@ const listeners = new Map();
 
 export const failedEntries = () => outbox.value.filter(({ state }) => state === "failed");
 
+/** Whether the entry outlasts this tab. @param {Entry} entry */
+export const isSafe = ({ isUnsaved, attached = [] }) => !isUnsaved && !attached.some(isOnlyInMemory);
+
+/** Whether the entry waits for the files of an earlier one. @param {Entry} entry */
+export function isHeldUp({ id, channel, state, triedAt }) {
+  if (state !== "sending" || triedAt !== null) return false;
+  const first = outbox.value.find((one) => one.id === id || (one.channel === channel && one.state === "uploading"));
+  return first?.state === "uploading";
+}
+
 /** @param {string} id */
 const entryOf = (id) => outbox.peek().find((entry) => entry.id === id);
 
 /** Other tabs write to the same list. @param {string} id @param {Entry | null} next */
 function store(id, next) {
-  const put = (/** @type {Entry[]} */ entries) => {
+  const put = (/** @type {Entry[]} */ entries, /** @type {boolean} */ isUnsaved) => {
     const all = entries.some((entry) => entry.id === id) || !next ? entries : [...entries, next];
-    return all.flatMap((entry) => (entry.id === id ? next ?? [] : entry));
+    return all.flatMap((entry) => (entry.id !== id ? entry : next ? { ...next, isUnsaved } : []));
   };
-  write(NAME, put(read(NAME, [])));
-  outbox.value = put(outbox.peek());
+  const isSaved = write(NAME, put(read(NAME, []), false));
+  outbox.value = put(outbox.peek(), !isSaved);
   if (!next) listeners.delete(id);
 }
 
@@ -75,6 +91,24 @@ function store(id, next) {
 function change(id, fields) {
   const entry = entryOf(id);
   if (entry) store(id, { ...entry, ...fields });
+}
+
+/** The state of an entry whose ids of files are not fixed yet. @param {UnsentFile[]} attached @returns {Partial<Entry>} */
+function stateWith(attached) {
+  const refused = attached.find(({ reason }) => reason);
+  if (refused) return { attached, state: "failed", reason: `${refused.name}: ${refused.reason}` };
+  if (attached.some(needsUpload)) return { attached, state: "uploading" };
+  return { attached, state: "sending", files: attached.flatMap(({ id }) => id ?? []) };
+}
+
+/** @param {string} key @param {Partial<UnsentFile>} fields */
+export function changeEntryFile(key, fields) {
+  for (const entry of outbox.peek()) {
+    const attached = withChange(entry.attached ?? [], key, fields);
+    if (!attached) continue;
+    change(entry.id, entry.state === "uploading" ? stateWith(attached) : { attached });
+    run(entry.channel);
+  }
 }
 
 /**
@@ -86,17 +120,33 @@ export function send(post, onStored) {
   const key = newKey();
   const hasNames = typedNames(post.text).length > 0;
   if (onStored) listeners.set(key, onStored);
-  store(key, { ...post, id: key, key, at: Date.now(), user: me(), state: "sending", hasNames });
+  const uploads = !post.files && post.attached?.length ? stateWith(post.attached.map(renewed)) : {};
+  store(key, {
+    ...post,
+    id: key,
+    key,
+    at: Date.now(),
+    triedAt: null,
+    user: me(),
+    state: "sending",
+    hasNames,
+    ...uploads,
+  });
   // The message may be stored much later, behind others that the user has not seen.
   if (!post.thread) skipUnread(post.channel, true);
   run(post.channel);
 }
 
+/** @param {Entry} entry */
+const isTooOld = ({ at, triedAt = at }) => triedAt !== null && Date.now() - triedAt > AGE_MAX_MS;
+
 /** The key stays, so a message that is already stored is not doubled. @param {Entry} entry */
-export function tryAgain({ id, channel, at }) {
+export function tryAgain(entry) {
+  const { id, channel, files, attached } = entry;
   // The user has read that a message of this age may be stored already.
-  const renewed = Date.now() - at > AGE_MAX_MS ? { at: Date.now() } : {};
-  change(id, { ...renewed, state: "sending", reason: undefined, canStop: false });
+  const times = isTooOld(entry) ? { at: Date.now(), triedAt: Date.now() } : {};
+  const uploads = !files && attached ? stateWith(attached.map((file) => renewed({ ...file, reason: undefined }))) : {};
+  change(id, { ...times, state: "sending", reason: undefined, canStop: false, ...uploads });
   run(channel);
 }
 
@@ -104,7 +154,10 @@ export function tryAgain({ id, channel, at }) {
 export const stopTrying = ({ id }) => change(id, { state: "failed", reason: t("It may have been stored.") });
 
 /** @param {Entry} entry */
-export const discard = ({ id }) => store(id, null);
+export function discard({ id, channel }) {
+  store(id, null);
+  run(channel);
+}
 
 /**
  * The entries to show at the end of a timeline. A message's event or page can come before the answer to its post.
@@ -128,7 +181,7 @@ async function run(channel) {
   if (busy.has(channel)) return;
   busy.add(channel);
   const next = () => outbox.peek().find((entry) => entry.channel === channel && entry.state !== "failed");
-  for (let entry = next(); entry; entry = next()) {
+  for (let entry = next(); entry && entry.state !== "uploading"; entry = next()) {
     const { id } = entry;
     const timers = [
       setTimeout(() => wait(id), WAITING_AFTER_MS),
@@ -151,27 +204,41 @@ async function resolve(id) {
 }
 
 /** Several tabs may send one entry, so all must come to the same next key. @param {string} key */
-const keyAfter = (key) => key.replace(/.{8}$/, (end) => ((parseInt(end, 16) + 1) >>> 0).toString(16).padStart(8, "0"));
+export const keyAfter = (key) =>
+  key.replace(/.{8}$/, (end) => ((parseInt(end, 16) + 1) >>> 0).toString(16).padStart(8, "0"));
+
+/** @param {Entry} entry */
+const isPosting = ({ state }) => state === "sending" || state === "waiting";
+
+/** The refusal proves that the message is not stored, so its body may change. @param {Entry} entry */
+function uploadAgain({ id, key, attached = [] }) {
+  const untried = { key: keyAfter(key), files: undefined, after: undefined, triedAt: null, canStop: false };
+  const entry = entryOf(id);
+  // The user may have stopped it, or another tab may have been quicker.
+  if (entry?.key === key && isPosting(entry)) change(id, { ...untried, ...stateWith(attached.map(renewed)) });
+}
 
 /** @param {string} id */
 async function deliver(id) {
-  for (let failures = 1, entry; (entry = entryOf(id)) && entry.state !== "failed"; failures += 1) {
-    const { channel, key, text, thread, broadcast, files } = entry;
-    if (Date.now() - entry.at > AGE_MAX_MS) {
+  for (let failures = 1, entry; (entry = entryOf(id)) && isPosting(entry); failures += 1) {
+    const { channel, key, text, thread, broadcast, files, fields } = entry;
+    if (isTooOld(entry)) {
       return change(id, {
         state: "failed",
         reason: t("It is too old to be sent again safely. It may have been stored."),
       });
     }
-    if (entry.after === undefined) change(id, { after: lastIds.get(channel) ?? "" });
+    if (entry.after === undefined) change(id, { after: lastIds.get(channel) ?? "", triedAt: Date.now() });
     const body = {
       text,
       thread: thread ?? undefined,
       broadcast: broadcast || undefined,
       files: files?.length ? files : undefined,
+      ...fields,
     };
     const answer = await ask("POST", `${channelApi(channel)}/messages`, { key, body }).catch(() => null);
     if (answer && answer.status < 300 && answer.body.message) return stored(id, answer.body.message, answer.copies);
+    if (answer?.body.code === "file_not_found" && entry.attached?.some(isExpired)) return uploadAgain(entry);
     if (answer?.body.code === "aborted") {
       // It never took effect, and never will under this key.
       change(id, { key: keyAfter(key) });
@@ -224,11 +291,16 @@ const savedEntries = () => read(NAME, /** @type {Entry[]} */ ([])).filter(({ use
 onOtherTab((name) => {
   if (name !== NAME) return;
   const saved = savedEntries();
-  const isUnderWay = (/** @type {Entry} */ { id, channel, state }) =>
-    busy.has(channel) && state !== "failed" && !saved.some((entry) => entry.id === id);
-  outbox.value = [...outbox.peek().filter(isUnderWay), ...saved].sort((a, b) => a.at - b.at);
-  // The other tab may be closed before the connection is back.
+  const before = outbox.peek();
+  const isUnderWay = (/** @type {Entry} */ entry) =>
+    busy.has(entry.channel) && isPosting(entry) && entry.triedAt !== null && !saved.some(({ id }) => id === entry.id);
+  const unsaved = before.filter(({ isUnsaved }) => isUnsaved);
+  const others = [...before.filter(isUnderWay), ...saved].filter((entry) => !unsaved.some(({ id }) => id === entry.id));
+  outbox.value = [...others, ...unsaved].sort((a, b) => a.at - b.at);
+
+  // The other tab may be closed before the connection is back, or right after an upload.
   for (const { channel, state } of saved) if (state === "waiting") run(channel);
+  for (const { channel, state } of before) if (state === "uploading") run(channel);
 });
 
 /** Sends what an earlier visit has left. Several tabs may do so: the key makes that harmless. */

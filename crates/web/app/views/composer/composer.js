@@ -15,20 +15,22 @@ import { later, scheduledIn } from "../../store/later.js";
 import { send } from "../../store/outbox.js";
 import { isGuest } from "../../store/session.js";
 import { tellTyping } from "../../store/signals.js";
+import { namesOf, needsUpload } from "../../store/unsent-file.js";
 import { escape } from "../../text/escape.js";
 import { agentViews } from "../agents/entrance.js";
 import { onCallViews } from "../alerts/entrance.js";
 import { whyClosed } from "../channels/rights.js";
-import { filesOf, filesToSend, pasteFiles } from "../files/drafts.js";
+import { filesOf, pasteFiles, renewFiles } from "../files/drafts.js";
 import { AttachButton, Tray } from "../files/tray.js";
 import { Typing } from "../people/presence.js";
-import { attempt } from "../ui/toast.js";
+import { confirmed } from "../ui/dialog.js";
+import { attempt, toast } from "../ui/toast.js";
 import { apply } from "./apply.js";
 import { commandFailure, CommandLine, forgetFailure, isCommand, isPaging, keyOf, runCommand } from "./commands.js";
 import { lengthError, TextField } from "./field.js";
 import { appendLines } from "./format.js";
 import { Formats, tool } from "./formats.js";
-import { mayNotifyAll, messageOf } from "./outgoing.js";
+import { messageOf, questionBefore } from "./outgoing.js";
 import { emojiButton, insert } from "./tools.js";
 
 /** @import { Message } from "../../store/messages.js" */
@@ -137,44 +139,57 @@ function alsoBox(channel, checked, set) {
 
 /** @param {Place} place @param {boolean} broadcast @param {Props["onDone"]} onStored */
 function sendDraft(place, broadcast, onStored) {
-  const { text } = draft(place);
-  const { names, ...files } = filesToSend(place);
-  send({ ...place, text: escape(text.trim() ? messageOf(text) : names), ...files, broadcast }, onStored);
+  const { text, files: attached } = draft(place);
+  send({ ...place, text: escape(text.trim() ? messageOf(text) : namesOf(attached)), attached, broadcast }, onStored);
   setDraft(place, { text: "", files: [] });
+}
+
+/** Why the draft cannot be sent, else "". @param {Place} place */
+function draftError(place) {
+  const refused = filesOf(place).find(({ reason }) => reason);
+  return refused ? t("Remove {name} to send this message.", { name: refused.name }) : lengthError(draft(place).text);
+}
+
+/** The cluster keeps a scheduled message, so it needs the files first. @param {Element} anchor @param {Place} place @param {boolean} broadcast */
+async function scheduleDraft(anchor, place, broadcast) {
+  const { sendLater } = await import("./later.js");
+  renewFiles(place);
+  if (filesOf(place).some(needsUpload)) throw new Error(t("Choose a time once the files are uploaded."));
+  return sendLater(anchor, place, broadcast);
 }
 
 /** The ways in which a draft leaves the composer. @param {Place} place @param {FieldRef} field @param {Props} props */
 function useSending(place, field, { onSent, onDone }) {
   const [broadcast, setBroadcast] = useState(false);
-  /** A question is open, or the cluster is asked to schedule the draft. */
+  /** The cluster is asked to schedule the draft. */
   const isBusy = useRef(false);
-  const alone = async (/** @type {() => Promise<unknown>} */ work) => {
-    if (isBusy.current) return;
-    isBusy.current = true;
-    await attempt(work());
-    isBusy.current = false;
-  };
+  const tellBusy = () => toast(t("This message is being scheduled. Wait for the answer."));
   const end = () => {
     setBroadcast(false);
     field.current?.focus({ preventScroll: true });
   };
   const post = async () => {
-    const mayGo = mayNotifyAll(place, draft(place).text, broadcast);
-    if (mayGo !== true && !await mayGo) return;
+    const question = questionBefore(place, draft(place).text, broadcast);
+    if (question && !await confirmed(question)) return;
     sendDraft(place, broadcast, onDone);
     end();
     onSent?.();
   };
   const submit = async () => {
+    if (isBusy.current) return tellBusy();
     const { text } = draft(place);
     const outcome = isCommand(text) ? await runCommand(place) : "message";
-    if (outcome === "message") return alone(post);
+    if (outcome === "message") return attempt(post());
     if (outcome === "kept") return;
     onDone?.(text);
     onSent?.();
   };
-  const sendLater = (/** @type {Element} */ anchor) =>
-    alone(async () => await (await import("./later.js")).sendLater(anchor, place, broadcast) && end());
+  const sendLater = async (/** @type {Element} */ anchor) => {
+    if (isBusy.current) return tellBusy();
+    isBusy.current = true;
+    await attempt(scheduleDraft(anchor, place, broadcast).then((isScheduled) => isScheduled && end()));
+    isBusy.current = false;
+  };
   return { broadcast, setBroadcast, submit, sendLater };
 }
 
@@ -230,9 +245,8 @@ function Box(props) {
   const { text } = draft(place);
   const reason = whyClosed(channel);
   const isClosed = Boolean(reason);
-  const files = filesOf(place);
-  const error = lengthError(text);
-  const canSend = !isClosed && !error && files.isReady && Boolean(text.trim() || !files.isEmpty);
+  const error = draftError(place);
+  const canSend = !isClosed && !error && Boolean(text.trim() || filesOf(place).length);
   const submit = () => canSend && sending.submit();
   const sendLater = canSend && later.value && !isCommand(text) ? sending.sendLater : undefined;
 

@@ -18,6 +18,7 @@ import { emojiButton } from "./tools.js";
 
 /** @import { Message } from "../../store/messages.js" */
 
+const EMPTY = t("A message needs a text. To remove it, delete it in its menu.");
 const MEANWHILE = t("The message was changed in another window. Save again to replace that text.");
 
 /** The text of an edit, and the way to save it. @param {Message} message @param {() => void} onClose */
@@ -30,7 +31,7 @@ function useEdit(message, onClose) {
   useLayoutEffect(() => () => isOpen.current = false, []);
   const change = (/** @type {typeof edit} */ next) => {
     setEdit(next);
-    keepEdit(message.id, next.text === first ? undefined : next);
+    keepEdit(message.id, next.text === first ? undefined : { ...next, channel: message.channel, savedAt: Date.now() });
   };
   const end = () => {
     keepEdit(message.id, undefined);
@@ -39,6 +40,7 @@ function useEdit(message, onClose) {
   const tooLong = lengthError(edit.text);
   const canSave = !isSaving && !tooLong && Boolean(edit.text.trim());
   const save = async () => {
+    if (!edit.text.trim()) return setError(EMPTY);
     if (!canSave) return;
     if (edit.text === first && !error) return end();
     // The extras of a message from a Slack client hold its old text, too.
@@ -65,7 +67,10 @@ function useEdit(message, onClose) {
       }
     }
   };
-  const setText = (/** @type {string} */ text) => change({ ...edit, text });
+  const setText = (/** @type {string} */ text) => {
+    if (error === EMPTY) setError("");
+    change({ ...edit, text });
+  };
   return { text: edit.text, setText, error: tooLong || error, isSaving, canSave, save, end };
 }
 

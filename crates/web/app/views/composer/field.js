@@ -1,7 +1,7 @@
 // The text field of the composer and of the editor: the rules of Enter, format keys, paste, and suggestions.
 
 import { isTouch } from "../../lib/device.js";
-import { h } from "../../lib/dom.js";
+import { flush, h } from "../../lib/dom.js";
 import { useId, useLayoutEffect, useRef } from "../../lib/hooks.js";
 import { plural, showNumber } from "../../lib/language.js";
 import { lazy } from "../../lib/lazy.js";
@@ -127,10 +127,14 @@ export function TextField({ field, channel, label, value, attributes, hasCommand
     fit(field.current);
     if (!value) list.close();
   }, [value]);
-  // A command stays in the field after Enter.
+  const newest = useRef(onSubmit);
+  newest.current = onSubmit;
   const submit = () => {
+    // A command stays in the field after Enter.
     list.close();
-    onSubmit();
+    // The formatted field may report its last characters only with Enter, and the last drawing lacks them.
+    flush();
+    newest.current();
   };
   const onkeydown = (/** @type {KeyboardEvent} */ event) => {
     // Safari ends the composition of an input method before it reports the key.

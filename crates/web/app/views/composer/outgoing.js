@@ -17,23 +17,27 @@ export function messageOf(text) {
   return `${words.trimEnd()} ¯\\_(ツ)_/¯`.trimStart();
 }
 
-/** True at once if there is nothing to ask. @param {Place} place @param {string} text @param {boolean} broadcast */
-export function mayNotifyAll({ channel, thread }, text, broadcast) {
+/** The question before a text notifies a large channel, or nothing. @param {Place} place @param {string} text @param {boolean} broadcast */
+export function questionBefore({ channel, thread }, text, broadcast) {
   const count = channelOf(channel).member_count ?? 0;
   const isLarge = count >= ASKS_FROM_MEMBERS && !isDirect(channel) && (!thread || broadcast);
   const group = isLarge && partsOf(escape(text)).flatMap(({ spans }) => spans).find(({ kind }) => kind === "group");
-  return !group || import("../ui/dialog.js").then(({ confirmed }) =>
-    confirmed({
-      title: t("Notify everybody in {channel}?", { channel: labelOf(channel) }),
-      text: plural(
-        count,
-        "The channel has {count} member, and {mention} reaches all of them.",
-        "The channel has {count} members, and {mention} reaches all of them.",
-        { mention: `@${group.target}` },
-      ),
-      action: t("Notify everybody"),
-      cancel: t("Keep editing"),
-      isCautious: true,
-    })
-  );
+  return group && {
+    title: t("Notify everybody in {channel}?", { channel: labelOf(channel) }),
+    text: plural(
+      count,
+      "The channel has {count} member, and {mention} reaches all of them.",
+      "The channel has {count} members, and {mention} reaches all of them.",
+      { mention: `@${group.target}` },
+    ),
+    action: t("Notify everybody"),
+    cancel: t("Keep editing"),
+    isCautious: true,
+  };
+}
+
+/** True at once if there is nothing to ask. @param {Place} place @param {string} text @param {boolean} broadcast */
+export function mayNotifyAll(place, text, broadcast) {
+  const question = questionBefore(place, text, broadcast);
+  return !question || import("../ui/dialog.js").then(({ confirmed }) => confirmed(question));
 }

@@ -1,45 +1,59 @@
-// A message of the outbox: it is being sent, waits, or has failed.
+// A message of the outbox: it uploads its files, is being sent, waits, or has failed.
 
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { showClock } from "../../lib/time.js";
 import { channel as channelOf } from "../../store/channels.js";
+import { connection } from "../../store/connection.js";
 import { draft, setDraft } from "../../store/drafts.js";
-import { discard, stopTrying, tryAgain } from "../../store/outbox.js";
+import { discard, isHeldUp, isSafe, stopTrying, tryAgain } from "../../store/outbox.js";
 import { nameOf, people } from "../../store/people.js";
+import { namesOf } from "../../store/unsent-file.js";
 import { typed } from "../../text/escape.js";
 import { withUsernames } from "../../text/typed-names.js";
-import { insertText } from "../composer/composer.js";
+import { focusComposer, insertText } from "../composer/composer.js";
+import { PendingFiles } from "../files/tray.js";
 import { MessageAvatar, MessageHead } from "../people/author.js";
 import { spokenText, Text } from "../text/text.js";
 import { copyText } from "./actions.js";
 /** @import { Entry } from "../../store/outbox.js" */
 
 /** @param {Entry} entry */
+const hasOwnText = ({ text, attached = [] }) => typed(text) !== namesOf(attached);
+
+/** Moves the text and the files back into the draft. @param {Entry} entry */
 function edit(entry) {
   const { channel, thread, text, attached = [] } = entry;
   const place = { channel, thread: thread ?? undefined };
   setDraft(place, { files: [...draft(place).files, ...attached] });
-  insertText(place, typed(text));
+  if (hasOwnText(entry)) insertText(place, typed(text));
+  else focusComposer(place);
   discard(entry);
 }
 
 /** @param {Entry} entry */
+function whyWaiting({ state, reason = "" }) {
+  if (state === "waiting") return reason;
+  if (connection.value.isTroubled) return t("Waiting for the connection");
+  return state === "uploading" ? t("Goes out when its files are uploaded") : t("Goes out after your earlier message");
+}
+
+/** Before its first request, a message can return to the draft. A draft cannot hold `fields`. @param {Entry} entry */
+function wayOut(entry) {
+  const link = (/** @type {string} */ label, /** @type {(entry: Entry) => void} */ run) =>
+    h("button", { type: "button", class: "link", onClick: () => run(entry) }, label);
+  if (entry.state === "waiting") return entry.canStop && link(t("Stop trying"), stopTrying);
+  return entry.fields ? link(t("Discard"), discard) : link(t("Cancel"), edit);
+}
+
+/** @param {Entry} entry */
 function waiting(entry) {
-  const stop = h("button", { type: "button", class: "link", onClick: () => stopTrying(entry) }, t("Stop trying"));
-  return h(
-    "p",
-    { class: "status" },
-    icon("clock"),
-    h(
-      "span",
-      { class: "grow" },
-      t("{reason}. It is safe on this device.|unsent message", { reason: entry.reason ?? "" }),
-      " ",
-      entry.canStop && stop,
-    ),
-  );
+  const reason = whyWaiting(entry);
+  const words = isSafe(entry)
+    ? t("{reason}. It is safe on this device.|unsent message", { reason })
+    : t("{reason}. Keep this tab open.|unsent message", { reason });
+  return h("p", { class: "status" }, icon("clock"), h("span", { class: "grow" }, words, " ", wayOut(entry)));
 }
 
 /** "Edit" moves the text into the composer, so it needs one that takes text. @param {Entry} entry @param {boolean} canEdit */
@@ -55,21 +69,22 @@ const failed = (entry, canEdit) => [
 
 /**
  * The people that the page knows give a preview of the mentions. A name in doubt must not look like a mention.
- * @param {Entry} entry
+ * @param {Entry} entry @param {boolean} isSending
  */
-function content({ text, hasNames, state }) {
+function content({ text, hasNames, state }, isSending) {
   const preview = hasNames ? withUsernames(text, people.values()) : null;
   if (preview && (state === "failed" || preview.ambiguous.length)) {
     return h("div", { class: "text plain", "data-testid": "text", dir: "auto" }, typed(text));
   }
-  const after = state === "sending" && h("span", { class: "receipt late" }, t("Sending|state"));
+  const after = isSending && h("span", { class: "receipt late" }, t("Sending|state"));
   return h(Text, { text: preview?.text ?? text, after });
 }
 
 /** `isAway`: the row stands outside of its conversation. @typedef {{ entry: Entry, isContinued: boolean, isAway?: boolean }} Props */
 
 export const PendingRow = memo((/** @type {Props} */ { entry, isContinued, isAway }) => {
-  const { user, text, state, at } = entry;
+  const { user, text, at, attached = [] } = entry;
+  const state = isHeldUp(entry) ? "waiting" : entry.state;
   const message = { user, posted_at: new Date(at).toISOString() };
   const hasHead = !isContinued || state === "failed";
   const note = state === "failed" ? t("failed|message") : t("not sent yet");
@@ -88,9 +103,10 @@ export const PendingRow = memo((/** @type {Props} */ { entry, isContinued, isAwa
       "div",
       { class: "body" },
       hasHead && h(MessageHead, { message }),
-      content(entry),
-      state === "waiting" && waiting(entry),
-      state === "failed" && failed(entry, !isAway && !channelOf(entry.channel).archived),
+      hasOwnText(entry) && content(entry, state === "sending"),
+      attached.length > 0 && h(PendingFiles, { files: attached }),
+      (state === "waiting" || state === "uploading") && waiting(entry),
+      state === "failed" && failed(entry, !isAway && !entry.fields && !channelOf(entry.channel).archived),
     ),
   );
 });

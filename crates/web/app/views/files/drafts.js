@@ -1,115 +1,80 @@
 // The files of a draft. Each is uploaded at once, also while its conversation is closed, and goes with the next message.
 
-import { newKey, reasonOf } from "../../api/client.js";
+import { newKey } from "../../api/client.js";
+import { isTouch } from "../../lib/device.js";
 import { plural, t } from "../../lib/language.js";
-import { Table } from "../../lib/signal.js";
-import { draft, setDraft } from "../../store/drafts.js";
-import { kindOf } from "./describe.js";
-import { thumbnailOf } from "./thumbnail.js";
-import { upload, uploadThumbnail } from "./upload.js";
+import { draft, setDraft, storeDraft } from "../../store/drafts.js";
+import { send } from "../../store/outbox.js";
+import { isExpired, namesOf, renewed } from "../../store/unsent-file.js";
+import { escape } from "../../text/escape.js";
+import { pastedFiles } from "./clipboard.js";
+import { takeBytes } from "./transfers.js";
 /** @import { Place } from "../../store/drafts.js" */
-
-/**
- * A file, as the draft keeps it. It has an `id` once it is stored, or the `reason` why it is not.
- * @typedef {{ key: string, name: string, size: number, at: number, id?: string, isImage?: boolean, reason?: string }} Kept
- */
-/** @typedef {{ stop: AbortController, share: number, preview?: HTMLCanvasElement }} Transfer */
-/** @typedef {Kept & { transfer?: Transfer }} Row */
+/** @import { UnsentFile } from "../../store/unsent-file.js" */
 
 const FILES_MAX = 10;
-// The cluster removes a file that no message has after 24 hours.
-const AGE_MAX_MS = 23 * 3_600_000;
 
-/** The uploads that this tab has under way. @type {Table<Transfer>} */
-const transfers = new Table();
+/** @param {Place} place @returns {UnsentFile[]} */
+export const filesOf = (place) => draft(place).files;
 
-/** The last upload of each conversation. @type {Map<string, Promise<void>>} */
-const queues = new Map();
-
-/** The drafts of release 0.2.0 have no keys. @param {Place} place @returns {Kept[]} */
-const kept = (place) => draft(place).files.map((file) => ({ key: `${file.at} ${file.id} ${file.name}`, ...file }));
-
-/** @param {Place} place @returns {Row[]} */
-export const rowsOf = (place) =>
-  kept(place).map((file) => {
-    const transfer = transfers.get(file.key);
-    if (transfer || file.reason || (file.id && Date.now() - file.at < AGE_MAX_MS)) return { ...file, transfer };
-    const reason = file.id
-      ? t("The upload has expired. Attach the file again.")
-      : t("The upload was interrupted. Attach the file again.");
-    return { ...file, id: undefined, reason };
-  });
-
-/** @param {Place} place */
-export function filesOf(place) {
-  const { files } = draft(place);
-  return { isEmpty: !files.length, isReady: files.every(({ id, at }) => id && Date.now() - at < AGE_MAX_MS) };
+/** @param {File} file @param {UnsentFile[]} earlier */
+function whyRefused(file, earlier) {
+  if (earlier.filter(({ reason }) => !reason).length >= FILES_MAX) {
+    return plural(FILES_MAX, "A message has at most {count} file.", "A message has at most {count} files.");
+  }
+  if (!file.size) return t("This file is empty.");
 }
 
-/**
- * A message lists its files in the order in which their uploads began. So each waits for the `previous` one, which
- * also leaves the browser's connections to other requests.
- * @param {Place} place @param {File} file @param {string} key @param {Promise<void> | undefined} previous
- */
-async function transfer(place, file, key, previous) {
-  const stop = new AbortController();
-  /** @param {Partial<Transfer>} fields */
-  const show = (fields) =>
-    stop.signal.aborted || transfers.set(key, { stop, share: 0, ...transfers.peek(key), ...fields });
-  /** @param {Partial<Kept>} fields */
-  const end = (fields) => {
-    transfers.delete(key);
-    if (!kept(place).some((one) => one.key === key)) return;
-    setDraft(place, { files: kept(place).map((one) => (one.key === key ? { ...one, ...fields } : one)) });
-  };
-  show({});
-  try {
-    const thumbnail = await thumbnailOf(file);
-    show({ preview: thumbnail?.preview });
-    await previous;
-    const stored = await upload(place.channel, file, { signal: stop.signal, onProgress: (share) => show({ share }) });
-    const isImage = kindOf(stored) === "image";
-    if (isImage && thumbnail?.blob) await uploadThumbnail(stored.id, thumbnail.blob);
-    end({ id: stored.id, isImage });
-  } catch (error) {
-    end({ reason: reasonOf(error) });
+/** Takes the bytes of new files, and returns all records. @param {UnsentFile[]} earlier @param {Iterable<File>} files */
+function withNew(earlier, files) {
+  const all = [...earlier];
+  for (const file of files) {
+    const key = newKey();
+    const reason = whyRefused(file, all);
+    all.push({ key, name: file.name, size: file.size, at: Date.now(), reason });
+    if (!reason) takeBytes(key, file);
   }
+  return all;
 }
 
 /** @param {Place} place @param {Iterable<File>} files */
-export function attach(place, files) {
-  for (const file of files) {
-    const isFull = rowsOf(place).filter(({ reason }) => !reason).length >= FILES_MAX;
-    const reason = isFull
-      ? plural(FILES_MAX, "A message has at most {count} file.", "A message has at most {count} files.")
-      : file.size
-      ? undefined
-      : t("This file is empty.");
-    const key = newKey();
-    setDraft(place, { files: [...kept(place), { key, name: file.name, size: file.size, at: Date.now(), reason }] });
-    if (!reason) queues.set(place.channel, transfer(place, file, key, queues.get(place.channel)));
-  }
-}
+export const attach = (place, files) => setDraft(place, { files: withNew(filesOf(place), files) });
 
 /** @param {Place} place @param {string} key */
-export function detach(place, key) {
-  transfers.peek(key)?.stop.abort();
-  transfers.delete(key);
-  setDraft(place, { files: kept(place).filter((one) => one.key !== key) });
+export const detach = (place, key) => setDraft(place, { files: filesOf(place).filter((file) => file.key !== key) });
+
+/** Uploads the expired files of a draft again. @param {Place} place */
+export function renewFiles(place) {
+  if (filesOf(place).some(isExpired)) storeDraft(place, { files: filesOf(place).map(renewed) });
 }
 
-/** The files and their ids for the next message, and the names for one without a text. @param {Place} place */
+/**
+ * Sends files as a message of their own, and leaves the draft as it is.
+ * @param {Place} place @param {File[]} files @param {{ broadcast?: boolean, onStored?: (text: string) => void }} options
+ */
+export function sendFiles(place, files, { broadcast, onStored } = {}) {
+  const attached = withNew([], files);
+  send({ ...place, text: escape(namesOf(attached)), attached, broadcast }, onStored);
+}
+
+/** The ids of the uploaded files, and the names for a message without a text. @param {Place} place */
 export function filesToSend(place) {
-  const all = kept(place);
-  return { attached: all, files: all.flatMap(({ id }) => id ?? []), names: all.map(({ name }) => name).join(", ") };
+  const all = filesOf(place);
+  return { files: all.flatMap(({ id }) => id ?? []), names: namesOf(all) };
 }
 
-/** Office programs copy a picture of the text along with the text. @param {Place} place @param {ClipboardEvent} event */
+/** @param {Place} place @param {ClipboardEvent} event */
 export function pasteFiles(place, event) {
-  const given = event.clipboardData;
-  if (!given?.files.length || given.types.includes("text/plain")) return;
+  const files = pastedFiles(event.clipboardData);
+  if (!files.length) return;
   event.preventDefault();
-  attach(place, given.files);
+  attach(place, files);
+}
+
+/** Gives the focus to the composer's text, so that Enter sends. @param {Element | null} around */
+export function focusText(around) {
+  const field = around?.querySelector("[data-testid=composer]");
+  if (field instanceof HTMLElement) field.focus({ preventScroll: true });
 }
 
 /** The listeners for an element that takes dropped files. @param {Place} place */
@@ -129,6 +94,7 @@ export function dropZone(place) {
       if (!event.dataTransfer?.files.length) return;
       event.preventDefault();
       attach(place, event.dataTransfer.files);
+      if (!isTouch()) focusText(/** @type {Element} */ (event.currentTarget));
     },
   };
 }

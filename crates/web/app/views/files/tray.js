@@ -1,14 +1,20 @@
-// The files of a draft in the composer, and the button that adds some.
+// The files of a draft or of a message that waits, and the button that adds some.
 
 import { urlOf } from "../../api/client.js";
+import { isTouch } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
-import { useLayoutEffect, useRef } from "../../lib/hooks.js";
+import { useEffect, useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
-import { showFacts, thumbnailPath } from "./describe.js";
-import { attach, detach, rowsOf } from "./drafts.js";
+import { lazy } from "../../lib/lazy.js";
+import { isOnlyInMemory } from "../../store/unsent-file.js";
+import { showFacts, thumbnailPath, voiceSeconds } from "./describe.js";
+import { attach, detach, filesOf, focusText, renewFiles } from "./drafts.js";
+import { transfers } from "./transfers.js";
 /** @import { Place } from "../../store/drafts.js" */
-/** @import { Row } from "./drafts.js" */
+/** @import { UnsentFile } from "../../store/unsent-file.js" */
+
+const voiceCode = lazy(() => import("./voice.js"), "views/files/voice.css");
 
 /** The content security policy allows no `blob:` address, so the preview is a canvas. @param {{ canvas: HTMLCanvasElement }} props */
 function Preview({ canvas }) {
@@ -17,45 +23,71 @@ function Preview({ canvas }) {
   return h("span", { class: "tile", ref: tile });
 }
 
-/** @param {Row} row */
-function tile({ id, isImage, reason, transfer }) {
-  if (transfer?.preview) return h(Preview, { canvas: transfer.preview });
+/** @param {UnsentFile} file @param {HTMLCanvasElement | undefined} preview */
+function tile({ id, isImage, reason }, preview) {
+  if (preview) return h(Preview, { canvas: preview });
   const image = id && isImage && h("img", { src: urlOf(thumbnailPath(id)), alt: "" });
   return h("span", { class: "tile" }, image || icon(reason ? "warning" : "file"));
 }
 
+/** @param {UnsentFile} file @param {string | undefined} reason */
+function card(file, reason) {
+  const { key, name } = file;
+  const transfer = transfers.get(key);
+  return [
+    tile(file, transfer?.preview),
+    h(
+      "span",
+      { class: "grow" },
+      h("b", { class: "cut", title: name }, h("bdi", null, voiceSeconds(file) ? t("Voice message") : name)),
+      h("span", { class: "meta", role: reason ? "alert" : null, key: reason }, reason ?? showFacts(file)),
+    ),
+    transfer && h("progress", { max: 1, value: transfer.share, "aria-label": t("Upload of {name}", { name }) }),
+  ];
+}
+
+/** A recording plays once it is uploaded. @param {{ place: Place, file: UnsentFile }} props */
+function DraftFile({ place, file }) {
+  const { key, id, name, size, reason } = file;
+  const [unplayable, setUnplayable] = useState("");
+  const Voice = id && id !== unplayable && voiceSeconds(file) ? voiceCode()?.Voice : undefined;
+  /** The button vanishes, so the focus goes to the text. @param {Event} event */
+  const remove = (event) => {
+    focusText(/** @type {Element} */ (event.currentTarget).closest(".composer"));
+    detach(place, key);
+  };
+
+  return h(
+    "li",
+    {
+      class: Voice ? "file recorded" : reason ? "file refused" : "file",
+      "data-testid": "attachment",
+      "data-safe": !isOnlyInMemory(file),
+    },
+    Voice && id
+      ? h(Voice, { file: { id, name, size, type: "" }, onError: () => setUnplayable(id) })
+      : card(file, reason),
+    h(
+      "button",
+      { type: "button", class: "tool", "aria-label": t("Remove {name}", { name }), onClick: remove },
+      icon("close"),
+    ),
+  );
+}
+
 /** @param {{ place: Place }} props */
 export function Tray({ place }) {
-  const rows = rowsOf(place);
-  if (!rows.length) return null;
-  /** @param {Row} row */
-  const item = (row) => {
-    const { key, name, reason, transfer } = row;
-    /** The button vanishes, so the focus goes to the text. @param {Event} event */
-    const remove = (event) => {
-      const box = /** @type {Element} */ (event.currentTarget).closest(".composer");
-      /** @type {HTMLElement | null | undefined} */ (box?.querySelector(".typed > *"))?.focus();
-      detach(place, key);
-    };
-    return h(
-      "li",
-      { key, class: reason ? "file refused" : "file", "data-testid": "attachment" },
-      tile(row),
-      h(
-        "span",
-        { class: "grow" },
-        h("b", { class: "cut", title: name }, h("bdi", null, name)),
-        h("span", { class: "meta", role: reason ? "alert" : null, key: reason }, reason ?? showFacts(row)),
-      ),
-      transfer && h("progress", { max: 1, value: transfer.share, "aria-label": t("Upload of {name}", { name }) }),
-      h(
-        "button",
-        { type: "button", class: "tool", "aria-label": t("Remove {name}", { name }), onClick: remove },
-        icon("close"),
-      ),
-    );
-  };
-  return h("ul", { class: "tray", "aria-label": t("Attached files") }, rows.map(item));
+  const rows = filesOf(place).map((file) => h(DraftFile, { key: file.key, place, file }));
+  useEffect(() => renewFiles(place));
+  return rows.length > 0 && h("ul", { class: "tray", "aria-label": t("Attached files") }, rows);
+}
+
+/** The message itself tells why a file was refused. @param {{ files: UnsentFile[] }} props */
+export function PendingFiles({ files }) {
+  const rows = files.map((file) =>
+    h("li", { key: file.key, class: file.reason ? "file refused" : "file" }, card(file, undefined))
+  );
+  return h("ul", { class: "tray of-message", "aria-label": t("Attached files") }, rows);
 }
 
 /** @param {{ place: Place, class?: string }} props */
@@ -65,6 +97,7 @@ export function AttachButton({ place, class: classes = "tool" }) {
     if (!field.current) return;
     attach(place, field.current.files ?? []);
     field.current.value = "";
+    if (!isTouch()) focusText(field.current.closest(".composer"));
   };
   const label = { "aria-label": t("Attach files"), title: t("Attach files") };
   return [

@@ -7,6 +7,7 @@ import {
   bodyOf,
   get,
   isPassing,
+  link,
   machine,
   newKey,
   pause,
@@ -14,6 +15,7 @@ import {
   userHeaders,
 } from "../../api/client.js";
 import { showNumber, t } from "../../lib/language.js";
+import { keyAfter } from "../../store/outbox.js";
 import { thumbnailPath } from "./describe.js";
 /** @import { Answer } from "../../api/client.js" */
 /** @import { Attached } from "./describe.js" */
@@ -68,19 +70,21 @@ const checkReadable = (file) =>
 
 /**
  * Tries until the file is stored, refused or aborted. The message of an error is a sentence for the user.
- * @param {string} channel @param {File} file @param {Watch} watch
+ * @param {string} channel @param {File} file @param {Watch & { key: string }} watch
  * @returns {Promise<Attached>}
  */
 export async function upload(channel, file, watch) {
   const path = `/v1/channels/${encodeURIComponent(channel)}/files?name=${encodeURIComponent(file.name)}`;
   await checkSize(file, watch.signal);
-  for (let failures = 1, key = newKey();; failures += 1) {
+  for (let failures = 1, key = watch.key;; failures += 1) {
     await checkReadable(file);
     watch.signal.throwIfAborted();
     // A proxy may take the whole file before it passes it on, so each try waits longer.
     const answer = await send(path, file, key, { ...watch, patienceMs: 3 * ANSWER_MS * failures });
     if (answer.status === 201) return answer.body.file;
-    if (answer.body.code === "aborted") key = newKey();
+    if (answer.body.code === "aborted") key = keyAfter(key);
+    // The file waits for the next sign-in.
+    else if (answer.status === 401) link.onUnauthorized();
     else if (answer.status && !isPassing(answer)) throw new ApiError(answer);
     await pause(pauseAfter(failures));
   }

@@ -1,14 +1,17 @@
-// Unsent texts: the scheduled messages that failed, and the drafts.
+// Unsent texts: the scheduled messages that failed, the unsaved edits, and the drafts.
 
 import { explain } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { plural, t } from "../../lib/language.js";
+import { plural, rich, t } from "../../lib/language.js";
 import { showSince } from "../../lib/time.js";
+import { labelOf } from "../../store/channels.js";
 import { allDrafts, setDraft } from "../../store/drafts.js";
+import { keepEdit, unsavedEdits } from "../../store/edits.js";
 import { scheduled } from "../../store/later.js";
 import { channelPath } from "../../store/router.js";
 import { escape, typed } from "../../text/escape.js";
+import { voiceSeconds } from "../files/describe.js";
 import { actionButton } from "../inbox/card.js";
 import { showWhen } from "../times/when.js";
 import { confirmed } from "../ui/dialog.js";
@@ -21,7 +24,7 @@ import { destination, Entries, Entry, pictureOf, textButton, tile } from "./entr
 
 const failed = () => scheduled.value.filter(({ failure }) => failure);
 
-export const countDrafts = () => failed().length + allDrafts().length;
+export const countDrafts = () => failed().length + unsavedEdits().length + allDrafts().length;
 
 /** @param {Scheduled} one */
 function failedRow({ id, at, text, channel, thread, failure }) {
@@ -53,6 +56,33 @@ async function discard(place) {
   if (await confirmed(question)) setDraft(place, { text: "", files: [] });
 }
 
+/** @param {string} id */
+async function discardEdit(id) {
+  const question = { title: t("Discard your entries?"), action: t("Discard"), danger: true };
+  if (await confirmed(question)) keepEdit(id, undefined);
+}
+
+/** @param {ReturnType<typeof unsavedEdits>[number]} edit */
+function editRow({ id, channel, text, savedAt }) {
+  const conversation = h("bdi", null, labelOf(channel));
+  const about = [
+    h("b", null, rich("Unsaved edit in {conversation}", { conversation })),
+    savedAt && ` · ${showSince(savedAt)}`,
+  ];
+  return h(
+    Entry,
+    { key: `edit-${id}`, picture: tile("edit"), about, text: escape(text.trim()) },
+    actionButton({ label: t("Discard"), icon: "delete", key: "", run: () => discardEdit(id) }),
+    h("a", { class: "button s", href: channelPath(channel, id) }, t("Continue")),
+  );
+}
+
+/** @param {{ name: string }[]} files */
+const filesInWords = (files) =>
+  files.length === 1 && voiceSeconds(files[0])
+    ? t("Voice message")
+    : plural(files.length, "{count} file", "{count} files");
+
 /** @param {ReturnType<typeof allDrafts>[number]} draft */
 function draftRow({ channel, thread, text, files, savedAt }) {
   const place = { channel, thread };
@@ -63,7 +93,7 @@ function draftRow({ channel, thread, text, files, savedAt }) {
       key: `${channel} ${thread}`,
       picture: pictureOf(place),
       about,
-      text: escape(text.trim()) || plural(files.length, "{count} file", "{count} files"),
+      text: escape(text.trim()) || filesInWords(files),
     },
     actionButton({ label: t("Delete the draft"), icon: "delete", key: "", run: () => discard(place) }),
     h("a", { class: "button s", href: channelPath(channel, null, thread) }, t("Continue")),
@@ -71,7 +101,7 @@ function draftRow({ channel, thread, text, files, savedAt }) {
 }
 
 export function Drafts() {
-  const rows = [...failed().map(failedRow), ...allDrafts().map(draftRow)];
+  const rows = [...failed().map(failedRow), ...unsavedEdits().map(editRow), ...allDrafts().map(draftRow)];
   const text = t("What you have begun to write and not sent waits here.");
   return rows.length ? h(Entries, { rows }) : h(Empty, { icon: "edit", title: t("No drafts"), text });
 }
