@@ -1,6 +1,7 @@
 //! axe-core finds no fault of accessibility on any screen of the web page, or in its main dialogs.
 
-use crate::support::accounts::operator;
+use super::screens::{DIALOGS, SCREENS, Screen, add_leads};
+use crate::support::accounts::{Person, operator};
 use crate::support::axe::{Audit, LOOKS};
 use crate::support::browser::{Browser, ESCAPE};
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
@@ -8,47 +9,24 @@ use crate::support::http::Request;
 use crate::support::page::accept;
 use serde_json::{Value, json};
 
-/// The scripts that open a dialog over the conversation, and a selector of its content.
-const DIALOGS: &[(&[&str], &str)] = &[
+/// Further dialogs, in the form of `DIALOGS`.
+const MORE_DIALOGS: &[(&[&str], &str)] = &[
     (&["press('React')"], "[data-testid=picker] [data-name=grinning]"),
-    (&["press('More actions')"], "[data-testid=actions]"),
     (&["press('More actions')", "press('Delete', '[role=menuitem]')"], "[data-testid=confirm]"),
-    (&["press('Channel actions')", "press('Details', '[role=menuitem]')"], "[data-testid=details]"),
-    (&["press('Channel actions')", "press('Members', '[role=menuitem]')"], "[data-testid=member]"),
     (&["press('Channel actions')", "press('Add people', '[role=menuitem]')"], "[data-testid=add-member]"),
     (&["one('[data-testid=author]').click()"], "[data-testid=profile]"),
-    (&["press('New message')"], "[data-testid=new-message]"),
-    (&["press('Your menu')"], "dialog [role=menuitem]"),
     (&["press('Actions for general')"], "[data-testid=row-menu]"),
     (&["key('k')"], "[data-testid=switcher] [role=option]"),
-    (&["key('/')"], "[data-testid=keys]"),
 ];
 
-/// A path, and a selector of its content.
-const SCREENS: &[(&str, &str)] = &[
-    ("/c/nowhere", "[data-testid=missing]"),
-    ("/search?q=release", "[data-testid=search] [data-testid=result]"),
-    ("/stars", "[data-testid=stars] [data-testid=result]"),
-    ("/inbox", "[data-testid=inbox] [data-testid=item] .message"),
-    ("/threads", "[data-testid=threads] [data-testid=item] .message"),
-    ("/people", "[data-testid=person]"),
-    ("/settings", "[data-testid=display-name]"),
-    ("/settings/notifications", "[name=quiet]"),
-    ("/unsubscribe#AAAA", "[data-testid=unsubscribe]"),
-    ("/cluster", "[data-testid=machine]"),
-    ("/cluster?details", "[data-testid=node]"),
-    ("/setup", "[name=start]"),
-    ("/setup?step=slack", "[data-testid=secret]"),
-    ("/setup?step=fresh", ".admin-setup .admin-lead + .admin-lead"),
-    ("/admin/people", "[data-testid=user]"),
-    ("/admin/groups", "[data-testid=group]"),
-    ("/admin/channels", "[data-testid=channel]"),
-    ("/admin/webhooks", "[data-testid=webhook]"),
-    ("/admin/team", "[data-testid=default-channels]"),
-    ("/admin/sign-in", "[data-testid=factor-rule]"),
-    ("/admin/storage", "[aria-label=Disks]"),
-    ("/admin/audit", "[data-testid=audit-entry]"),
-    ("/channels", "main[data-testid=channels] [data-testid=result]"),
+/// Further states of screens.
+const MORE_SCREENS: &[Screen] = &[
+    Screen { path: "/unsubscribe#AAAA", ready: "[data-testid=unsubscribe]" },
+    Screen { path: "/cluster?details", ready: "[data-testid=node]" },
+    Screen { path: "/setup?step=slack", ready: "[data-testid=secret]" },
+    Screen { path: "/setup?step=fresh", ready: ".admin-setup .admin-lead + .admin-lead" },
+    Screen { path: "/admin/storage", ready: "[aria-label=Disks]" },
+    Screen { path: "/channels", ready: "main[data-testid=channels] [data-testid=result]" },
 ];
 
 /// Fills a channel as ada, and returns the id of a thread.
@@ -77,12 +55,13 @@ fn talk(browser: &mut Browser) -> Value {
 fn axe_finds_nothing_on_any_screen() {
     let cluster = Cluster::ready(SMALL_WITH_EDITS);
     let link = operator(&cluster, &["user", "add", "ada", "--admin"]);
-    let first = json!({ "text": "Hello, @ada" });
+    let first = json!({ "text": "Hallo, @ada" });
     assert_eq!(cluster.insist(&Request::with_body("POST", "/v1/channels/general/messages", &first)).status, 201);
     operator(&cluster, &["webhook", "create", "general"]);
     operator(&cluster, &["auth", "on"]);
     operator(&cluster, &["user", "add", "nora", "--guest", "--channels", "general"]);
-    operator(&cluster, &["group", "add", "leads", "--add", "ada"]);
+    let token = operator(&cluster, &["token", "create", "ada", "tests"]);
+    add_leads(&Person(&cluster, &format!("Bearer {}", token["token"].as_str().expect("a token"))));
     let mut audit = Audit::start();
     let url = format!("http://{}/c/general", cluster.client_ports[0]);
     for address in [link["link"].as_str().expect("a link"), &url] {
@@ -95,7 +74,7 @@ fn axe_finds_nothing_on_any_screen() {
     for _ in LOOKS {
         audit.check(&[], "main:has([data-testid=card]) .keyword");
     }
-    for (scripts, selector) in DIALOGS {
+    for (scripts, selector) in DIALOGS.iter().chain(MORE_DIALOGS) {
         audit.check(scripts, selector);
         audit.browser.type_keys(&ESCAPE.to_string());
         audit.browser.wait_for_no("dialog");
@@ -110,8 +89,8 @@ fn axe_finds_nothing_on_any_screen() {
     let hook = operator(&cluster, &["webhook", "create", "news"]);
     let path = format!("/hooks/{}", hook["url"].as_str().and_then(|url| url.rsplit('/').next()).expect("a secret"));
     assert_eq!(cluster.insist(&Request::post(&path, "Look, @ada")).status, 200);
-    for (path, selector) in SCREENS {
-        audit.check(&[&format!("go('{path}')")], selector);
+    for Screen { path, ready } in SCREENS.iter().chain(MORE_SCREENS) {
+        audit.check(&[&format!("go('{path}')")], ready);
     }
     audit.check(&["one('[data-testid=create-channel]').click()"], "[data-testid=new-channel]");
     audit.checks |= 1; // Only a phone has this button, and every second look is a phone.

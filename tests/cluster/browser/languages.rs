@@ -1,5 +1,6 @@
 //! The page in other languages: the choice of a language, and room for longer texts.
 
+use super::screens::{DIALOGS, SCREENS, Screen, with_team};
 use crate::support::accounts::{Person, closed, operator};
 use crate::support::browser::{Browser, ESCAPE, LAPTOP, PHONE};
 use crate::support::call_page::{plug_in, team_in_browsers};
@@ -9,44 +10,7 @@ use crate::support::harness::SMALL_WITH_EDITS;
 use crate::support::page::{LIVE, PASSWORD, accept, url};
 use serde_json::{Value, json};
 
-/// A path, and a selector of its content.
-const SCREENS: &[(&str, &str)] = &[
-    ("/c/nowhere", "[data-testid=missing]"),
-    ("/search?q=Hallo", "[data-testid=search] [data-testid=result]"),
-    ("/stars", "[data-testid=stars] [data-testid=result]"),
-    ("/inbox", "[data-testid=inbox] [data-testid=item] .message"),
-    ("/threads", "[data-testid=threads] [data-testid=item] .message"),
-    ("/later/drafts", "[data-testid=later] .empty"),
-    ("/files/general", "[data-testid=shared-files] .empty"),
-    ("/people", "[data-testid=person]"),
-    ("/channels", "main[data-testid=channels] [data-testid=result]"),
-    ("/settings", "[data-testid=display-name]"),
-    ("/settings/notifications", "[name=quiet]"),
-    ("/cluster", "[data-testid=machine]"),
-    ("/setup", "[name=start]"),
-    ("/admin/people", "[data-testid=user]"),
-    ("/admin/groups", "[data-testid=group]"),
-    ("/admin/channels", "[data-testid=channel]"),
-    ("/admin/webhooks", "[data-testid=webhook]"),
-    ("/admin/on-call", "[data-testid=admin] .empty"),
-    ("/admin/team", "[data-testid=default-channels]"),
-    ("/admin/sign-in", "[data-testid=factor-rule]"),
-    ("/admin/storage", "[data-testid=admin] section"),
-    ("/admin/audit", "[data-testid=audit-entry]"),
-    ("/c/general", "[data-testid=conversation] [data-testid=message]"),
-];
-
-/// The scripts that open a dialog over the conversation, and a selector of its content.
-const DIALOGS: &[(&[&str], &str)] = &[
-    (&["press('More actions')"], "[data-testid=actions]"),
-    (&["press('Channel actions')", "press('Details')"], "[data-testid=details]"),
-    (&["press('Channel actions')", "press('Members')"], "[data-testid=member]"),
-    (&["press('New message')"], "[data-testid=new-message]"),
-    (&["press('Your menu')"], "dialog [role=menuitem]"),
-    (&["press('Your menu')", "press('Keyboard shortcuts')"], "[data-testid=keys]"),
-];
-
-/// The same for the steps of a call, from its ring on.
+/// The scripts for the steps of a call, from its ring on, and a selector of each result.
 const CALL_SCREENS: &[(&[&str], &str)] = &[
     (&[], "[data-testid=ring]"),
     (&["press('Join the call')"], "[data-testid=call-dock][data-state=connected]"),
@@ -105,7 +69,7 @@ const CUT_OFF: &str = r#"const CONTROLS = "button, a, summary, label, th, h1, [r
 /// Lists the texts with words outside all brackets. A sentence may span several nodes, so the depth carries over.
 const UNTRANSLATED: &str = r#"const THEIRS = "code, kbd, time, .avatar, [data-testid=search] dt, [data-testid=text], " +
       "[data-testid=machine] :is(h2, h3)";
-    const NAMES = /\b(ada|bob|admin|operator|webhook|general|leads|Hallo|Danke|Lockstep)\b/gi;
+    const NAMES = /\b(ada|bob|admin|operator|webhook|general|news|leads|Hallo|Danke|Lockstep)\b/gi;
     const dates = [...Array(12).keys()].flatMap((at) => ["long", "short"].flatMap((form) =>
       new Date(2024, at, at + 1).toLocaleDateString("en", { month: form, weekday: form }).split(" ")));
     const days = [...Array(7).keys()].flatMap((at) =>
@@ -171,45 +135,27 @@ fn faults_after(browser: &mut Browser, scripts: &[&str], selector: &str) -> Vec<
     found.map(|fault| format!("{scripts:?}: {fault}")).collect()
 }
 
-/// Gives ada a thread, a star and a reaction. `UNTRANSLATED` knows these texts.
-fn talk(ada: &Person<'_>, bob: &Person<'_>) {
-    bob.posts("general", &json!({ "text": "Hallo" }));
-    for handle in ["ada", "bob"] {
-        ada.does("POST", "/v1/channels/general/members", &json!({ "handle": handle }));
-    }
-    let id = ada.posts("general", &json!({ "text": "Hallo" }));
-    bob.posts("general", &json!({ "text": "Danke", "thread": id }));
-    for mark in ["star", "reactions?name=tada"] {
-        ada.does("PUT", &format!("/v1/messages/{id}/{mark}"), &Value::Null);
-    }
-}
-
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn longer_texts_fit_their_controls_and_none_is_untranslated() {
-    let (cluster, tokens) = closed(SMALL_WITH_EDITS);
-    let bob = Person(&cluster, &tokens["member"]);
-    talk(&Person(&cluster, &tokens["admin"]), &bob);
-    operator(&cluster, &["webhook", "create", "general"]);
-    operator(&cluster, &["group", "add", "leads", "--add", "ada"]);
-    let mut browser = Browser::start(LAPTOP);
-    accept(&mut browser, &operator(&cluster, &["user", "reset", "ada"]), "ada");
+    with_team(walk_with_longer_texts);
+}
+
+fn walk_with_longer_texts(browser: &mut Browser) {
     browser.run(r#"localStorage["lockstep:language"] = '"en-XA"'"#);
 
     let mut report = Vec::new();
     for look in [LAPTOP, PHONE] {
         browser.look_like(look);
-        browser.open(&format!("{}/people", url(cluster.client_ports[0])));
-        wait_for_language(&mut browser, "en-XA");
+        browser.reload();
+        wait_for_language(browser, "en-XA");
         browser.until("live events", LIVE);
-        // The walk ends in the channel, which empties the inbox.
-        bob.posts("general", &json!({ "text": "Hallo @ada" }));
         let mut faults = Vec::new();
-        for (path, selector) in SCREENS {
-            faults.extend(faults_after(&mut browser, &[&format!("go('{path}')")], selector));
+        for Screen { path, ready } in SCREENS {
+            faults.extend(faults_after(browser, &[&format!("go('{path}')")], ready));
         }
         for (scripts, selector) in DIALOGS {
-            faults.extend(faults_after(&mut browser, scripts, selector));
+            faults.extend(faults_after(browser, scripts, selector));
             browser.type_keys(&ESCAPE.to_string());
             browser.wait_for_no("dialog");
         }
