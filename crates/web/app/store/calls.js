@@ -4,8 +4,15 @@ import { signal, Table } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
 import { readList } from "./changes.js";
 import { keepLoaded, onEvent } from "./events.js";
-import { me, session } from "./session.js";
+import { moveToTab, read, takeFromTab, write } from "./keep.js";
+import { confirmed, me, session } from "./session.js";
 /** @import { RunningCall, RunningCalls } from "../api/types.js" */
+
+/** @typedef {{ key: string, id: string, client: string, microphone: boolean, hadPicture: boolean }} Seat */
+
+/** A call waits this long for a person whom it has lost. */
+export const RETURN_MS = 30_000;
+const SEAT = "call-seat";
 
 /** By conversation. @type {Table<RunningCall>} */
 export const calls = new Table();
@@ -37,6 +44,24 @@ export const loadCalls = coalesced(async () => {
   for (const key of calls.keys()) calls.delete(key);
   found.calls.forEach(learn);
 });
+
+/** For the next page in this tab. After a sign-out, nothing is written. @param {Seat} seat */
+export function keepSeat(seat) {
+  write(SEAT, { ...seat, user: me(), at: Date.now() });
+  moveToTab(SEAT);
+}
+
+/** Gives the seat once, and only just after a reload. Back, or a restored tab, must open no microphone. */
+export async function takeSeat() {
+  if (!takeFromTab(SEAT).length) return null;
+  const seat = read(SEAT, /** @type {Seat & { user: string, at: number } | null} */ (null));
+  write(SEAT, undefined);
+
+  const [visit] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+  if (!seat || visit?.type !== "reload") return null;
+  await confirmed;
+  return seat.user === me() && Date.now() - seat.at < RETURN_MS ? seat : null;
+}
 
 export function startCalls() {
   keepLoaded(["team_changed"], loadCalls);

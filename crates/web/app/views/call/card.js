@@ -10,6 +10,7 @@ import { me } from "../../store/session.js";
 import { localText, NO_TITLE } from "../text/stock.js";
 import { Line } from "../text/text.js";
 import { Avatar } from "../ui/avatar.js";
+import { CheckButton } from "./controls.js";
 import { joinCall } from "./entrance.js";
 import { firstName, showLength, useLength } from "./words.js";
 /** @import { CallState, Message } from "../../api/types.js" */
@@ -49,6 +50,7 @@ function Running({ message: { channel, id, text, posted_at: postedAt }, call }) 
     faces(call.people),
     callService.value !== "off" &&
       h("button", { type: "button", class: "button primary", onClick }, isIn ? t("Open") : t("Join|a call")),
+    h(CheckButton, { channel }),
   );
 }
 

@@ -1,19 +1,27 @@
 // One WebRTC connection to a call's server. It is never negotiated again: after any trouble, the page makes a new one.
 
-/** @typedef {"microphone" | "camera" | "screen"} Source */
+import { signal } from "../../lib/signal.js";
+/** @import { CallAnswer } from "../../api/types.js" */
+/** @import { Source } from "../../store/captures.js" */
+
 /** @typedef {Record<Source, boolean> & { view: string, hang_up?: boolean }} Signalling */
 /** @typedef {{ user: string, microphone: boolean, camera: boolean, weak: boolean }} Person */
 /** @typedef {{ screen: boolean, cameras: (string | null)[], paused: boolean }} Slots */
+/** @typedef {{ people: Person[], sharing: string | null }} Present */
 /**
- * @typedef {{ type: "people", people: Person[], sharing: string | null } | { type: "speaking", users: string[] } |
- *   { type: "slots" } & Slots | { type: "end", reason: string } | { type: "beat" }} Notice
+ * @typedef {{ type: "people" } & Present | { type: "speaking", users: string[] } | { type: "slots" } & Slots |
+ *   { type: "end", reason: string } | { type: "beat" }} Notice
  */
+
+/** @type {Slots} */
+export const NO_SLOTS = { screen: false, cameras: [], paused: false };
 
 const VOICE_SLOTS = 4;
 const CAMERA_SLOTS = 8;
 /** The server sends a beat this often. */
 const BEAT_MS = 250;
 const SILENCE_MS = 1_750;
+const HANG_UP_MS = 1_000;
 
 /** The rates are also in `crates/media/src/video.rs`. */
 const CAMERA_LAYERS = [
@@ -45,13 +53,20 @@ export class Connection {
   /** By the wall clock, which also runs while the computer sleeps. */
   heardAt = 0;
   #bytes = 0;
+  #isClosed = false;
+  /** @type {RTCSessionDescriptionInit | undefined} */
+  #offer;
   /** @type {(reason: string) => void} */
   #end = () => {};
   /** Resolves with "silent", "closed", or the server's reason. @type {Promise<string>} */
   ended = new Promise((resolve) => this.#end = resolve);
 
-  /** @param {(notice: Notice) => void} hear */
-  constructor(hear) {
+  // The server's last notices.
+  present = signal(/** @type {Present | null} */ (null));
+  speaking = signal(/** @type {string[]} */ ([]));
+  slots = signal(NO_SLOTS);
+
+  constructor() {
     this.senders = {
       microphone: this.#add("audio", { direction: "sendonly" }).sender,
       camera: this.#add("video", { direction: "sendonly", sendEncodings: CAMERA_LAYERS }).sender,
@@ -60,12 +75,16 @@ export class Connection {
     this.voices = Array.from({ length: VOICE_SLOTS }, () => this.#addSlot("audio"));
     this.screen = this.#addSlot("video");
     this.cameras = Array.from({ length: CAMERA_SLOTS }, () => this.#addSlot("video"));
-    this.#channel.onmessage = ({ data }) => {
-      this.heardAt = Date.now();
-      const notice = JSON.parse(data);
-      if (notice.type === "end") this.#end(notice.reason);
-      else hear(notice);
-    };
+    this.#channel.onmessage = ({ data }) => this.#hear(JSON.parse(data));
+  }
+
+  /** @param {Notice} notice */
+  #hear(notice) {
+    this.heardAt = Date.now();
+    if (notice.type === "people") this.present.value = notice;
+    if (notice.type === "speaking") this.speaking.value = notice.users;
+    if (notice.type === "slots") this.slots.value = notice;
+    if (notice.type === "end") this.#end(notice.reason);
   }
 
   /** @param {"audio" | "video"} kind @param {RTCRtpTransceiverInit} options */
@@ -83,13 +102,26 @@ export class Connection {
   }
 
   async offer() {
-    await this.#peer.setLocalDescription();
-    return this.#peer.localDescription?.sdp ?? "";
+    this.#offer = await this.#peer.createOffer();
+    return this.#offer.sdp ?? "";
   }
 
-  /** Resolves with whether the connection has opened in time. @param {string} sdp @param {number} waitMs */
-  async accept(sdp, waitMs) {
+  /** @param {RTCIceServer[]} iceServers */
+  #addRelays(iceServers) {
+    try {
+      this.#peer.setConfiguration({ ...this.#peer.getConfiguration(), iceServers });
+    } catch {
+      // This browser refuses an address. The direct ways may still work.
+    }
+  }
+
+  /** Resolves with whether the connection has opened in time. @param {CallAnswer} answer @param {number} waitMs */
+  async accept({ answer: sdp, ice_servers: relays }, waitMs) {
+    // The browser looks for its ways at `setLocalDescription`, so it must know the TURN servers before.
+    if (relays?.length) this.#addRelays(relays);
+    await this.#peer.setLocalDescription(this.#offer);
     await this.#peer.setRemoteDescription({ type: "answer", sdp });
+
     const isOpen = await new Promise((resolve) => {
       this.#channel.onopen = () => resolve(true);
       this.ended.then(() => resolve(false));
@@ -117,8 +149,8 @@ export class Connection {
 
   /** @param {Record<Source, MediaStreamTrack | null>} tracks @param {string} view */
   update(tracks, view) {
-    if (this.#channel.readyState !== "open") return;
-    this.tell({ microphone: !!tracks.microphone, camera: !!tracks.camera, screen: !!tracks.screen, view });
+    if (this.#isClosed || this.#channel.readyState !== "open") return;
+    this.#tell({ microphone: !!tracks.microphone, camera: !!tracks.camera, screen: !!tracks.screen, view });
     for (const source of /** @type {Source[]} */ (Object.keys(tracks))) {
       const sender = this.senders[source];
       const isNewCamera = source === "camera" && tracks.camera && sender.track !== tracks.camera;
@@ -129,12 +161,19 @@ export class Connection {
   }
 
   /** @param {Partial<Signalling>} signalling */
-  tell(signalling) {
-    if (this.#channel.readyState === "open") this.#channel.send(JSON.stringify(signalling));
+  #tell(signalling) {
+    if (!this.#isClosed && this.#channel.readyState === "open") this.#channel.send(JSON.stringify(signalling));
+  }
+
+  hangUp() {
+    this.#tell({ hang_up: true });
+    this.close(HANG_UP_MS);
   }
 
   /** @param {number} afterMs the time for a last message */
   close(afterMs = 0) {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     this.#end("closed");
     this.#channel.onmessage = null;
     setTimeout(() => this.#peer.close(), afterMs);

@@ -1,41 +1,59 @@
-// The buttons that the dock and the stage share.
+// The buttons that several views of a call share.
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { callHere, isStageOpen } from "../../store/calls.js";
 import { channelPath, go, openChannel } from "../../store/router.js";
-import { isOn, toggle } from "./devices.js";
+import { callDevices } from "./devices.js";
+import { checkDevices, mayCheckDevices } from "./entrance.js";
+import { floatable, isFloating, toggleFloating } from "./floating.js";
 import { leave } from "./session.js";
 import { sign } from "./signs.js";
 /** @import { Child } from "../../lib/dom.js" */
+/** @import { Devices } from "./devices.js" */
 
 /** The word stays for screen readers where the styles hide it. @param {string} word @param {Child} picture @param {string} classes @param {() => unknown} onClick */
 const control = (word, picture, classes, onClick) =>
   h("button", { type: "button", class: `button ${classes}`, title: word, onClick }, picture, h("span", null, word));
 
-export const MuteButton = () =>
-  isOn("microphone")
-    ? control(t("Mute|microphone"), icon("microphone"), "", () => toggle("microphone"))
-    : control(t("Unmute|microphone"), sign("muted"), "off", () => toggle("microphone"));
-
-export const CameraButton = () =>
-  control(
-    isOn("camera") ? t("Stop camera") : t("Start camera"),
-    sign("video"),
-    isOn("camera") ? "on" : "",
-    () => toggle("camera"),
+/** @param {string} label @param {Child} picture @param {(event: Event) => unknown} onClick @param {boolean} [isPressed] */
+export const iconTool = (label, picture, onClick, isPressed) =>
+  h(
+    "button",
+    { type: "button", class: "tool", title: label, "aria-label": label, "aria-pressed": isPressed, onClick },
+    picture,
   );
+
+/** @param {{ devices?: Devices }} props */
+export const MuteButton = ({ devices = callDevices }) =>
+  devices.isOn("microphone")
+    ? control(t("Mute|microphone"), icon("microphone"), "", () => devices.toggle("microphone"))
+    : control(t("Unmute|microphone"), sign("muted"), "off", () => devices.toggle("microphone"));
+
+/** @param {{ devices?: Devices }} props */
+export function CameraButton({ devices = callDevices }) {
+  const isOn = devices.isOn("camera");
+  const classes = isOn ? "film on" : "film";
+  return control(isOn ? t("Stop camera") : t("Start camera"), sign("video"), classes, () => devices.toggle("camera"));
+}
+
+/** @param {{ channel: string }} props */
+export const CheckButton = ({ channel: key }) =>
+  mayCheckDevices(key) && iconTool(t("Check devices"), icon("settings"), () => checkDevices(key));
+
+export const FloatButton = () =>
+  floatable.value && iconTool(t("Floating window"), sign("float"), toggleFloating, isFloating.value);
 
 /** Phones cannot share their screen. */
 export const ShareButton = () =>
   "getDisplayMedia" in (navigator.mediaDevices ?? {}) &&
   control(
-    isOn("screen") ? t("Stop sharing") : t("Share|the screen"),
+    callDevices.isOn("screen") ? t("Stop sharing") : t("Share|the screen"),
     sign("screen"),
     // deno-lint-ignore texts/untranslated
-    isOn("screen") ? "share on" : "share",
-    () => toggle("screen"),
+    callDevices.isOn("screen") ? "share on" : "share",
+    () => callDevices.toggle("screen"),
   );
 
 /** For a button that goes away with its click, and would take the focus with it. */
@@ -60,5 +78,5 @@ export function openStage() {
 addEventListener("keydown", (event) => {
   if (!callHere.peek() || event.code !== "Space" || !event.shiftKey || !(event.ctrlKey || event.metaKey)) return;
   event.preventDefault();
-  toggle("microphone");
+  callDevices.toggle("microphone");
 });

@@ -6,8 +6,9 @@ import { t } from "../../lib/language.js";
 import { Check } from "../ui/form.js";
 import { openPopover } from "../ui/popover.js";
 import { chosen } from "./chosen.js";
-import { choose, tracks } from "./devices.js";
+import { callDevices } from "./devices.js";
 import { chime, watchLevel } from "./sounds.js";
+/** @import { Devices } from "./devices.js" */
 
 const KINDS = /** @type {const} */ ([
   ["microphone", "audioinput", t("Microphone")],
@@ -24,37 +25,40 @@ function Level({ track }) {
   return h("span", { class: "level", "aria-hidden": true }, bars);
 }
 
-function Devices() {
+/** @param {{ devices: Devices }} props */
+export function DeviceList({ devices }) {
+  const tracks = devices.tracks.value;
   const [all, setAll] = useState(/** @type {MediaDeviceInfo[]} */ ([]));
   useEffect(() => {
     const list = () => navigator.mediaDevices?.enumerateDevices().then(setAll);
     list();
     navigator.mediaDevices?.addEventListener("devicechange", list);
     return () => navigator.mediaDevices?.removeEventListener("devicechange", list);
-  }, []);
+  }, [tracks]);
   return KINDS.map(([name, kind, title]) => {
     // A browser names its devices only after the user has allowed one of their kind.
-    const devices = all.filter((device) => device.kind === kind && device.label);
-    const track = name === "speaker" ? null : tracks.value[name];
+    const found = all.filter((device) => device.kind === kind && device.label);
+    const track = name === "speaker" ? null : tracks[name];
     const wanted = track?.getSettings().deviceId ?? chosen.value[name];
-    const current = devices.find(({ deviceId }) => deviceId === wanted) ?? devices[0];
+    const current = found.find(({ deviceId }) => deviceId === wanted) ?? found[0];
     const none = name === "speaker" ? t("The system chooses the speaker.") : t("Turn it on once, to choose one.");
     return h(
       "fieldset",
       null,
       h("legend", { class: "label" }, title),
       name === "microphone" && track && h(Level, { track }),
-      name === "speaker" && h("button", { type: "button", class: "link", onClick: chime }, t("Play a sound")),
-      devices.map((device) =>
+      name === "speaker" &&
+        h("button", { type: "button", class: "link", onClick: () => chime("ring") }, t("Play a sound")),
+      found.map((device) =>
         h(Check, {
           type: "radio",
           name,
           label: device.label,
           checked: device === current,
-          onChange: () => choose(name, device.deviceId),
+          onChange: () => devices.choose(name, device.deviceId),
         })
       ),
-      !devices.length && h("p", { class: "meta" }, none),
+      !found.length && h("p", { class: "meta" }, none),
     );
   });
 }
@@ -65,4 +69,4 @@ export const openDeviceMenu = ({ currentTarget }) =>
     label: t("Devices"),
     class: "call-devices",
     testid: "call-devices",
-  }, () => h(Devices));
+  }, () => h(DeviceList, { devices: callDevices }));

@@ -1,112 +1,122 @@
-// The microphone, the camera, the screen and the speaker. Only a click turns one on, and they outlast a connection.
+// The microphone, the camera and the screen of a call, or of the check before it. They outlast a connection.
 
-import { effect, signal, Table } from "../../lib/signal.js";
+import { signal, Table } from "../../lib/signal.js";
+import { capture, setMuted } from "../../store/captures.js";
 import { chosen, openChosen } from "./chosen.js";
-/** @import { Source } from "./connection.js" */
+/** @import { Owner, Purpose, Source } from "../../store/captures.js" */
 
 /** @type {Record<Source, MediaStreamTrack | null>} */
 const NONE = { microphone: null, camera: null, screen: null };
 
-/** What the others get. */
-export const tracks = signal(NONE);
-/** A device that did not start, with the name of the browser's error. */
-export const failure = signal(/** @type {{ source: Source, name: string } | null} */ (null));
-
-/** A muted microphone stays open, so that the first word after the click is heard. @type {MediaStreamTrack | null} */
-let mutedTrack = null;
-/** The devices that are starting. A later wish makes the browser's answer worthless. @type {Table<symbol>} */
-const starting = new Table();
-
-/** @param {Source} source */
-function capture(source) {
-  const { mediaDevices: devices } = navigator;
-  if (!devices) throw new DOMException("", "InsecureError");
-
-  if (source === "microphone") return openChosen(source, { echoCancellation: true, noiseSuppression: true });
-  if (source === "camera") return openChosen(source, { width: 1280, height: 720, frameRate: 24 });
-  return devices.getDisplayMedia({ video: { width: { max: 1920 }, height: { max: 1200 }, frameRate: 15 } });
+/** @param {Source} source @param {Owner} owner */
+function open(source, owner) {
+  if (source === "microphone") return openChosen(source, owner, { echoCancellation: true, noiseSuppression: true });
+  if (source === "camera") return openChosen(source, owner, { width: 1280, height: 720, frameRate: 24 });
+  return capture(source, owner, { width: { max: 1920 }, height: { max: 1200 }, frameRate: 15 });
 }
 
-/** @param {Source} source @param {MediaStreamTrack | null} track */
-function put(source, track) {
-  starting.delete(source);
-  const old = tracks.peek()[source];
-  if (old !== mutedTrack) old?.stop();
-  tracks.value = { ...tracks.peek(), [source]: track };
-}
+export class Devices {
+  /** The tracks that are on. */
+  tracks = signal(NONE);
+  /** A device that did not start, with the name of the browser's error. */
+  failure = signal(/** @type {{ source: Source, name: string } | null} */ (null));
+  /** By source. A device without a track is starting. @type {Table<{ stop: AbortController, track?: MediaStreamTrack }>} */
+  #open = new Table();
+  #purpose;
 
-/** @param {Source} source */
-export function turnOff(source) {
-  const track = tracks.peek()[source];
-  if (source === "microphone" && track) mutedTrack = Object.assign(track, { enabled: false });
-  put(source, null);
-}
-
-/** Also replaces a device that is on. @param {Source} source */
-export async function turnOn(source) {
-  if (source === "microphone" && mutedTrack?.readyState === "live") {
-    put(source, Object.assign(mutedTrack, { enabled: true }));
-    return void (mutedTrack = null);
+  /** @param {Purpose} purpose */
+  constructor(purpose) {
+    this.#purpose = purpose;
   }
-  const wish = Symbol();
-  starting.set(source, wish);
-  try {
-    const [track] = (await capture(source)).getTracks();
-    if (wish !== starting.get(source)) return track.stop();
-    if (source === "screen") track.contentHint = "detail";
-    track.onended = () => {
-      if (tracks.peek()[source] !== track) return;
-      put(source, null);
-      if (source !== "screen") failure.value = { source, name: "NotFoundError" };
+
+  /** Whether the device is on, or about to be. @param {Source} source */
+  isOn(source) {
+    const device = this.#open.get(source);
+    return Boolean(this.tracks.value[source] || (device && !device.track));
+  }
+
+  /** A muted microphone counts, too. */
+  isAnyOpen() {
+    return this.#open.keys().length > 0;
+  }
+
+  /** @param {Source} source */
+  async turnOn(source) {
+    const device = this.#open.peek(source);
+    if (!device) return await this.#start(source);
+    if (!device.track) return;
+
+    setMuted(device.track, false);
+    this.#put(source, device.track);
+  }
+
+  /** A muted microphone stays open, so that the first word after the next click is heard. @param {Source} source */
+  turnOff(source) {
+    const track = this.#open.peek(source)?.track;
+    if (source !== "microphone" || !track) return this.#close(source);
+
+    setMuted(track, true);
+    this.#put(source, null);
+  }
+
+  /** @param {Source} source */
+  toggle(source) {
+    return this.isOn(source) ? this.turnOff(source) : this.turnOn(source);
+  }
+
+  closeAll() {
+    for (const source of /** @type {Source[]} */ (Object.keys(NONE))) this.#close(source);
+    this.failure.value = null;
+  }
+
+  /** @param {Source | "speaker"} kind @param {string} id */
+  choose(kind, id) {
+    chosen.value = { ...chosen.value, [kind]: id };
+    if (kind === "speaker") return;
+
+    // Phones open only one device of a kind.
+    const wasOn = this.isOn(kind);
+    this.#close(kind);
+    if (wasOn) this.turnOn(kind);
+  }
+
+  /** @param {Source} source */
+  async #start(source) {
+    const stop = new AbortController();
+    const onEnd = (/** @type {boolean} */ isLost) => {
+      if (isLost && source !== "screen" && this.isOn(source)) this.failure.value = { source, name: "NotFoundError" };
+      this.#close(source);
     };
-    failure.value = null;
-    put(source, track);
-  } catch (error) {
-    const { name } = /** @type {Error} */ (error);
-    const isCancelled = source === "screen" && name === "NotAllowedError" && !/system/i.test(String(error));
-    if (wish !== starting.get(source)) return;
-    starting.delete(source);
-    if (!isCancelled) failure.value = { source, name };
+    this.#open.set(source, { stop });
+
+    try {
+      const track = await open(source, { purpose: this.#purpose, signal: stop.signal, onEnd });
+      if (!track || stop.signal.aborted) return;
+      if (source === "screen") track.contentHint = "detail";
+      if (this.failure.peek()?.source === source) this.failure.value = null;
+      this.#open.set(source, { stop, track });
+      this.#put(source, track);
+    } catch (error) {
+      if (stop.signal.aborted) return;
+      const { name } = /** @type {Error} */ (error);
+      const isCancelled = source === "screen" && name === "NotAllowedError" && !/system/i.test(String(error));
+      this.#close(source);
+      if (!isCancelled) this.failure.value = { source, name };
+    }
+  }
+
+  /** @param {Source} source */
+  #close(source) {
+    this.#open.peek(source)?.stop.abort();
+    this.#open.delete(source);
+    this.#put(source, null);
+  }
+
+  /** @param {Source} source @param {MediaStreamTrack | null} track */
+  #put(source, track) {
+    this.tracks.value = { ...this.tracks.peek(), [source]: track };
   }
 }
 
-/** Whether the device is on, or about to be. @param {Source} source */
-export const isOn = (source) => Boolean(tracks.value[source] || starting.get(source));
-
-/** @param {Source} source */
-export const toggle = (source) => isOn(source) ? turnOff(source) : turnOn(source);
-
-function closeMuted() {
-  mutedTrack?.stop();
-  mutedTrack = null;
-}
-
-export function turnAllOff() {
-  closeMuted();
-  for (const source of /** @type {Source[]} */ (Object.keys(NONE))) put(source, null);
-  failure.value = null;
-}
-
-/** @param {Source | "speaker"} kind @param {string} id */
-export function choose(kind, id) {
-  chosen.value = { ...chosen.value, [kind]: id };
-  if (kind === "microphone") closeMuted();
-  if (kind === "speaker" || !isOn(kind)) return;
-
-  // Phones open only one device of a kind.
-  put(kind, null);
-  turnOn(kind);
-}
-
-/** Plays a stream on the chosen speaker. Returns the function that ends it. @param {MediaStream} stream */
-export function play(stream) {
-  const audio = new Audio();
-  audio.srcObject = stream;
-  // A speaker that is gone leaves the default one.
-  const stop = effect(() => void (chosen.value.speaker && audio.setSinkId?.(chosen.value.speaker).catch(() => {})));
-  audio.play().catch(() => {}); // A ring can come before the user's first click.
-  return () => {
-    stop();
-    audio.srcObject = null;
-  };
-}
+/** The others in the call get these. */
+export const callDevices = new Devices("call");

@@ -1,8 +1,10 @@
 import "../../../tools/storage.js";
 import assert from "node:assert/strict";
+import { captures } from "../../store/captures.js";
 import { Recording } from "../composer/voice/recording.js";
-import { choose, failure, tracks, turnAllOff, turnOn } from "./devices.js";
+import { callDevices } from "./devices.js";
 
+const { failure, tracks } = callDevices;
 const SOURCES = ["microphone", "camera"];
 
 /** Devices as in Chromium, which obeys only an exact id. Returns the requested ids. @param {string[]} ids @param {string} [refusal] */
@@ -20,7 +22,7 @@ function plugIn(ids, refusal) {
     return Promise.resolve(id).then(answer);
   };
 
-  turnAllOff();
+  callDevices.closeAll();
   navigator.mediaDevices = { getUserMedia };
   return requests;
 }
@@ -31,60 +33,56 @@ const answered = () => new Promise((done) => setTimeout(done));
 for (const source of SOURCES) {
   Deno.test(`a call uses the chosen ${source}, and changes it at once`, async () => {
     plugIn(["default", "usb", "headset"]);
-    choose(source, "usb");
-    await turnOn(source);
+    callDevices.choose(source, "usb");
+    await callDevices.turnOn(source);
     assert.equal(tracks.value[source].id, "usb");
 
-    choose(source, "headset");
+    callDevices.choose(source, "headset");
     await answered();
     assert.equal(tracks.value[source].id, "headset");
   });
 
   Deno.test(`a choice counts while the ${source} is still starting`, async () => {
     plugIn(["default", "usb", "headset"]);
-    await turnOn(source);
+    await callDevices.turnOn(source);
 
-    choose(source, "usb");
-    choose(source, "headset");
+    callDevices.choose(source, "usb");
+    callDevices.choose(source, "headset");
     await answered();
     assert.equal(tracks.value[source].id, "headset");
   });
 
   Deno.test(`the default ${source} stands in until the chosen one returns`, async () => {
     plugIn(["default"]);
-    choose(source, "usb");
-    await turnOn(source);
+    callDevices.choose(source, "usb");
+    await callDevices.turnOn(source);
     assert.deepEqual([tracks.value[source].id, failure.value], ["default", null]);
 
     plugIn([]);
-    await turnOn(source);
+    await callDevices.turnOn(source);
     assert.deepEqual(failure.value, { source, name: "NotFoundError" });
 
     plugIn(["default", "usb"]);
-    await turnOn(source);
+    await callDevices.turnOn(source);
     assert.equal(tracks.value[source].id, "usb");
   });
 
   Deno.test(`a refused or busy ${source} is reported, and no other one is tried`, async () => {
     for (const name of ["NotAllowedError", "NotReadableError"]) {
       const requests = plugIn(["default", "usb"], name);
-      choose(source, "usb");
-      await turnOn(source);
+      callDevices.choose(source, "usb");
+      await callDevices.turnOn(source);
       assert.deepEqual([requests, failure.value], [["usb"], { source, name }]);
     }
   });
 }
 
 Deno.test("a voice message uses the chosen microphone, or the default one if it is gone", async () => {
-  globalThis.AudioContext = class {
-    close() {}
-  };
   const requests = plugIn(["default"]);
-  choose("microphone", "usb");
+  callDevices.choose("microphone", "usb");
 
   const recording = new Recording();
-  const started = recording.start();
-  recording.close();
-  await started;
+  await assert.rejects(recording.start(), /cannot record/, "Deno has no recorder");
+  assert.deepEqual(captures.value, []);
   assert.deepEqual(requests, ["usb", "default"]);
 });

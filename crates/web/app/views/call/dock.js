@@ -6,10 +6,11 @@ import { enumerated, plural, t } from "../../lib/language.js";
 import { callHere, calls } from "../../store/calls.js";
 import { labelOf } from "../../store/channels.js";
 import { me } from "../../store/session.js";
-import { CameraButton, LeaveButton, MuteButton, openStage, ShareButton } from "./controls.js";
-import { isOn } from "./devices.js";
-import { isUnanswered, people, phase, sharing, speaking } from "./session.js";
+import { hasRung } from "./company.js";
+import { CameraButton, FloatButton, LeaveButton, MuteButton, openStage, ShareButton } from "./controls.js";
+import { featured, people, phase, sharing, speaking } from "./roster.js";
 import { sign } from "./signs.js";
+import { Video } from "./video.js";
 import { firstName } from "./words.js";
 
 /** One line about what is going on. */
@@ -25,7 +26,24 @@ export function statusText() {
   if (speaker) return t("{name} is speaking", { name: firstName(speaker) });
   if (people.value.length > 1) return plural(people.value.length, "{count} person", "{count} people");
   if (rings.length) return t("Calling {names}…", { names: enumerated(rings.map(({ user }) => firstName(user))) });
-  return isUnanswered.value ? t("No answer") : t("Only you are here");
+  return hasRung.value ? t("No answer") : t("Only you are here");
+}
+
+/** A camera or a screen shows without a click. */
+function Picture() {
+  if (!featured.value) return null;
+  const { user, stream } = featured.value;
+  return h(
+    "figure",
+    { class: "camera", "data-testid": "call-picture" },
+    h(
+      "button",
+      { type: "button", class: "enlarge", "aria-label": t("Expand the call"), onClick: openStage },
+      h(Video, { stream, label: firstName(user) }),
+    ),
+    h(FloatButton),
+    h("figcaption", null, h("bdi", { class: "cut" }, firstName(user))),
+  );
 }
 
 export function CallDock() {
@@ -39,6 +57,7 @@ export function CallDock() {
       "data-testid": "call-dock",
       "data-state": phase.value,
     },
+    h(Picture),
     h(
       "header",
       null,
@@ -58,7 +77,6 @@ export function CallDock() {
         onClick: openStage,
       }, sign("expand")),
     ),
-    // A camera that is on must be in sight.
-    h("div", { class: "row" }, h(MuteButton), isOn("camera") && h(CameraButton), h(ShareButton), h(LeaveButton)),
+    h("div", { class: "row" }, h(MuteButton), h(CameraButton), h(ShareButton), h(LeaveButton)),
   );
 }

@@ -10,7 +10,7 @@ import { openDialog } from "../ui/dialog.js";
 import { Form } from "../ui/form.js";
 import { PeoplePicker, personLine } from "../ui/people-picker.js";
 import { attempt, toast } from "../ui/toast.js";
-import { people } from "./session.js";
+import { people } from "./roster.js";
 
 /** @param {string} key @param {string} user */
 export const ringPath = (key, user) => `${channelApi(key)}/call/rings/${encodeURIComponent(user)}`;

@@ -3,7 +3,6 @@
 import { ApiError, bodyOf, channelApi, machine, userHeaders } from "../../api/client.js";
 import { sleep } from "../../lib/time.js";
 import { read } from "../../store/keep.js";
-import { CLIENT } from "../../store/signals.js";
 /** @import { CallAnswer } from "../../api/types.js" */
 
 const HEAD_START_MS = 150;
@@ -28,7 +27,7 @@ function findGateway() {
 /**
  * It throws an `ApiError`, with the status 0 if no gateway answers.
  * @param {string} key
- * @param {{ offer: string, call?: string, resumes: boolean, unreachable?: number }} fields
+ * @param {{ offer: string, call?: string, client: string, resumes: boolean, unreachable?: number }} fields
  * @returns {Promise<CallAnswer>}
  */
 export async function sendOffer(key, fields) {
@@ -37,7 +36,7 @@ export async function sendOffer(key, fields) {
       method: "POST",
       credentials: "include",
       headers: { ...userHeaders(), "Content-Type": "application/json" },
-      body: JSON.stringify({ ...fields, client: CLIENT }),
+      body: JSON.stringify(fields),
       signal: AbortSignal.timeout(ANSWER_MS),
     });
     return { status: answer.status, body: bodyOf(answer.status, await answer.text()) };

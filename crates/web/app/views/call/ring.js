@@ -14,25 +14,15 @@ import { channelPath, go } from "../../store/router.js";
 import { me, session } from "../../store/session.js";
 import { Avatar } from "../ui/avatar.js";
 import { attempt } from "../ui/toast.js";
-import { focusCallButton } from "./controls.js";
+import { CheckButton, focusCallButton } from "./controls.js";
+import { joinCall } from "./entrance.js";
 import { ringPath } from "./invite.js";
-import { chime } from "./sounds.js";
+import { keepRinging } from "./sounds.js";
 import { firstName } from "./words.js";
 
-/** @typedef {(key: string, id?: string) => Promise<unknown>} Join */
-
-const REPEAT_MS = 2_500;
-/** The server ends a ring after 45 s. A page that has lost its connection would not learn it. */
-const SOUND_MS = 45_000;
-
-/** @param {{ channel: string, id: string, by: string, join: Join }} props */
-function Ring({ channel: key, id, by, join }) {
-  useEffect(() => {
-    const until = Date.now() + SOUND_MS;
-    const timer = setInterval(() => Date.now() < until && chime(), REPEAT_MS);
-    chime();
-    return () => clearInterval(timer);
-  }, []);
+/** @param {{ channel: string, id: string, by: string }} props */
+function Ring({ channel: key, id, by }) {
+  useEffect(() => keepRinging("ring"), []);
   const others = isDirect(key) ? partnersOf(key).filter((user) => user !== by).map(firstName) : [];
   const title = !isDirect(key)
     ? t("{name} invites you to a call in {channel}", { name: nameOf(by), channel: labelOf(key) })
@@ -42,7 +32,7 @@ function Ring({ channel: key, id, by, join }) {
   const note = callHere.value ? t("You leave your present call") : t("You join with the camera off");
   const accept = () => {
     go(channelPath(key));
-    attempt(join(key, id));
+    joinCall(key, id);
     focusCallButton();
   };
   return h(
@@ -63,15 +53,15 @@ function Ring({ channel: key, id, by, join }) {
         t("Not now|join a call"),
       ),
       h("button", { type: "button", class: "button primary", onClick: accept }, icon("call"), t("Join|a call")),
+      h(CheckButton, { channel: key }),
     ),
   );
 }
 
-/** @param {{ join: Join }} props */
-export const Rings = ({ join }) =>
+export const Rings = () =>
   !isQuiet(session.value) && calls.keys().map((key) => {
     const running = calls.get(key);
     const ring = running?.call.ringing.find(({ user }) => user === me());
     const isWanted = callHere.value !== key && levelOf(key) !== "mute";
-    return running && ring && isWanted && h(Ring, { key, channel: key, id: running.id, by: ring.by, join });
+    return running && ring && isWanted && h(Ring, { key, channel: key, id: running.id, by: ring.by });
   });

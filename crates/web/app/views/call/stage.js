@@ -1,7 +1,7 @@
 // The call in the place of its conversation: the shared screen, the people, and the controls.
 
 import { h } from "../../lib/dom.js";
-import { useEffect, useMemo, useRef } from "../../lib/hooks.js";
+import { useEffect, useRef } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
 import { calls, isStageOpen } from "../../store/calls.js";
@@ -10,35 +10,32 @@ import { nameOf } from "../../store/people.js";
 import { channelPath, go, route } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { Avatar } from "../ui/avatar.js";
-import { CameraButton, focusCallButton, LeaveButton, MuteButton, ShareButton } from "./controls.js";
+import {
+  CameraButton,
+  FloatButton,
+  focusCallButton,
+  iconTool,
+  LeaveButton,
+  MuteButton,
+  ShareButton,
+} from "./controls.js";
 import { openDeviceMenu } from "./device-menu.js";
-import { tracks } from "./devices.js";
+import { callDevices } from "./devices.js";
 import { statusText } from "./dock.js";
 import { openInvitation } from "./invite.js";
-import { connection, people, phase, sharing, slots, speaking, view } from "./session.js";
+import { cameraOf, people, phase, sharedScreen, sharing, slots, speaking } from "./roster.js";
+import { stageView } from "./session.js";
 import { sign } from "./signs.js";
+import { Mirror, Video } from "./video.js";
 import { callTitle, firstName, useLength } from "./words.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Person } from "./connection.js" */
 
-/** @param {{ stream: MediaStream, label: string, isMirror?: boolean }} props */
-function Video({ stream, label, isMirror }) {
-  const element = useRef(/** @type {HTMLVideoElement | null} */ (null));
-  useEffect(() => {
-    const video = /** @type {HTMLVideoElement} */ (element.current);
-    Object.assign(video, { muted: true, srcObject: stream });
-    video.play().catch(() => {}); // Another stream has interrupted it.
-    return () => video.srcObject = null;
-  }, [stream]);
-  return h("video", { ref: element, class: isMirror ? "mirror" : null, playsinline: true, "aria-label": label });
-}
-
 /** @param {{ person: Person }} props */
 function Tile({ person: { user, microphone, weak } }) {
   const isOwn = user === me();
-  const ownTrack = isOwn ? tracks.value.camera : null;
-  const ownStream = useMemo(() => ownTrack && new MediaStream([ownTrack]), [ownTrack]);
-  const stream = ownStream ?? connection.value?.cameras[slots.value.cameras.indexOf(user)];
+  const ownTrack = isOwn ? callDevices.tracks.value.camera : null;
+  const stream = cameraOf(user);
   const speaks = speaking.value.includes(user);
   const notes = [isOwn ? t("You") : nameOf(user), !microphone && t("muted|microphone"), weak && t("weak connection")];
   return h(
@@ -49,7 +46,11 @@ function Tile({ person: { user, microphone, weak } }) {
       "data-testid": "tile",
       "data-user": user,
     },
-    stream ? h(Video, { stream, label: t("Camera"), isMirror: isOwn }) : h(Avatar, { handle: user }),
+    ownTrack
+      ? h(Mirror, { track: ownTrack })
+      : stream
+      ? h(Video, { stream, label: t("Camera") })
+      : h(Avatar, { handle: user }),
     h(
       "figcaption",
       null,
@@ -63,7 +64,7 @@ function Tile({ person: { user, microphone, weak } }) {
 /** @param {{ user: string }} props */
 function Screen({ user }) {
   const title = user === me() ? t("Your screen") : t("{name}’s screen", { name: firstName(user) });
-  const stream = slots.value.screen && connection.value?.screen;
+  const stream = sharedScreen();
   const enlarge = (/** @type {Event} */ { currentTarget }) =>
     /** @type {Element} */ (currentTarget).closest("figure")?.querySelector("video")?.requestFullscreen?.();
   // One's own screen would show itself without end.
@@ -76,16 +77,10 @@ function Screen({ user }) {
       null,
       sign("screen"),
       h("span", { class: "grow cut" }, title),
-      stream &&
-        h("button", {
-          type: "button",
-          class: "tool",
-          title: t("Full screen"),
-          "aria-label": t("Full screen"),
-          onClick: enlarge,
-        }, sign("expand")),
+      stream && iconTool(t("Full screen"), sign("expand"), enlarge),
     ),
-    stream ? h(Video, { stream, label: title }) : h("p", { class: "muted" }, note),
+    user !== me() && h(Video, { stream, label: title }),
+    !stream && h("p", { class: "muted" }, note),
   );
 }
 
@@ -98,15 +93,12 @@ function Trouble() {
   return title && h("p", { class: "call-trouble" }, h("b", null, title), " ", text);
 }
 
-/** The server sends only the videos that the page shows. @param {string} size */
+/** @param {string} size */
 function useView(size) {
   useEffect(() => {
-    const tell = () => view.value = document.hidden ? "none" : size;
-    tell();
-    document.addEventListener("visibilitychange", tell);
-    return () => document.removeEventListener("visibilitychange", tell);
+    stageView.value = size;
+    return () => stageView.value = "small";
   }, [size]);
-  useEffect(() => () => view.value = "none", []);
 }
 
 /** The stage closes for any other screen, and for a click on its own conversation. Its thread may open beside it. */
@@ -165,6 +157,7 @@ function Bar({ channel: key }) {
     ),
     id && !isComplete && tool(isDirect(key) ? t("Ring again") : t("Invite"), icon("people"), () => openInvitation(key)),
     id && tool(t("Thread"), icon("thread"), () => go(channelPath(key, null, hasThread ? null : id)), hasThread),
+    h(FloatButton),
     tool(t("Minimise"), sign("shrink"), minimise),
   );
 }

@@ -1,4 +1,4 @@
-// The notices for a device that does not start, and for a lost call. Screen readers also learn who comes and goes.
+// The notices for blocked sound, a device that is off, and a lost call. Screen readers also learn who comes and goes.
 
 import { h } from "../../lib/dom.js";
 import { useRef } from "../../lib/hooks.js";
@@ -7,14 +7,15 @@ import { t } from "../../lib/language.js";
 import { callHere } from "../../store/calls.js";
 import { labelOf } from "../../store/channels.js";
 import { nameOf } from "../../store/people.js";
-import { me } from "../../store/session.js";
-import { attempt } from "../ui/toast.js";
-import { failure, isOn, tracks, turnOn } from "./devices.js";
+import { closure, hasRung } from "./company.js";
+import { callDevices } from "./devices.js";
 import { statusText } from "./dock.js";
-import { dropped, isUnanswered, people, phase, sharing } from "./session.js";
+import { joinCall } from "./entrance.js";
+import { others, phase, sharing } from "./roster.js";
+import { dropped, leave } from "./session.js";
+import { isSoundBlocked, unblockSound } from "./speaker.js";
 /** @import { Child } from "../../lib/dom.js" */
-/** @import { Source } from "./connection.js" */
-/** @import { Join } from "./ring.js" */
+/** @import { Source } from "../../store/captures.js" */
 
 const TITLES = {
   microphone: t("You can listen, but not speak"),
@@ -41,7 +42,7 @@ const ADVICE = {
 };
 
 /** @param {Source} source @param {string} name of the browser's error */
-function adviceFor(source, name) {
+export function adviceFor(source, name) {
   if (source !== "screen") return ADVICE[source][name] ?? ADVICE[source].other;
   return name === "InsecureError"
     ? t("Browsers allow the screen only with https://. Ask your admin for such an address.")
@@ -68,29 +69,54 @@ const notice = (title, text, choices) =>
     ),
   );
 
-/** @param {{ join: Join }} props */
-export function Troubles({ join }) {
-  if (failure.value) {
-    const { source, name } = failure.value;
-    return notice(TITLES[source], adviceFor(source, name), [
-      [t("Try again"), () => turnOn(source)],
-      [source === "microphone" ? t("Only listen") : t("Close"), () => failure.value = null],
-    ]);
+export const Troubles = () => [h(Silence), h(DeviceFailure), h(Closure), h(Dropped)];
+
+const Silence = () =>
+  isSoundBlocked.value &&
+  notice(t("You cannot hear the call"), t("Your browser plays sound only after a click."), [[
+    t("Turn on sound"),
+    unblockSound,
+  ]]);
+
+function DeviceFailure() {
+  const { failure } = callDevices;
+  if (!failure.value) return null;
+  const { source, name } = failure.value;
+  return notice(TITLES[source], adviceFor(source, name), [
+    [t("Try again"), () => callDevices.turnOn(source)],
+    [source === "microphone" ? t("Only listen") : t("Close"), () => failure.value = null],
+  ]);
+}
+
+function Closure() {
+  if (!closure.value) return null;
+  const title = t("Nobody sees or hears you");
+  const dismiss = () => closure.value = null;
+  if (closure.value === "paused") {
+    const text = t("You are alone, so the call ends soon. If the last person returns, your microphone turns on again.");
+    return notice(title, text, [[t("Leave|a call"), leave], [t("Stay muted"), dismiss]]);
   }
+  return notice(title, t("Your devices were turned off, because you were alone in the call."), [
+    [t("Unmute|microphone"), () => callDevices.turnOn("microphone")],
+    [t("Close"), dismiss],
+  ]);
+}
+
+function Dropped() {
   if (!dropped.value) return null;
   const { key, id, wasConnected } = dropped.value;
   const title = wasConnected ? t("You dropped out of the call") : t("Your browser cannot reach the call");
   const text = wasConnected
     ? t("It may go on in {conversation}.", { conversation: labelOf(key) })
     : t("A firewall may block its port. Try another network, or ask an admin to test calls in the team's settings.");
-  return notice(title, text, [[t("Join again"), () => attempt(join(key, id))], [
+  return notice(title, text, [[t("Join again"), () => joinCall(key, id)], [
     t("Close"),
     () => dropped.value = null,
   ]]);
 }
 
 export function Announcements() {
-  const now = people.value.map(({ user }) => user).filter((user) => user !== me());
+  const now = others.value;
   const last = useRef({ users: now, text: "" });
   const { users: before } = last.current;
   const changes = [
@@ -104,13 +130,13 @@ export function Announcements() {
       connected: t("You are in the call."),
       reconnecting: t("Reconnecting."),
     }[phase.value],
-    tracks.value.microphone
+    callDevices.tracks.value.microphone
       ? t("Your microphone is on.")
-      : isOn("microphone")
+      : callDevices.isOn("microphone")
       ? t("Your microphone starts.")
       : t("You are muted."),
     sharing.value && t("{name} shares a screen.", { name: nameOf(sharing.value) }),
-    isUnanswered.value && statusText(),
+    hasRung.value && statusText(),
     last.current.text,
   ];
   return h(

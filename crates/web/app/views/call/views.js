@@ -11,6 +11,7 @@ import { Rings } from "./ring.js";
 import { enter } from "./session.js";
 import { CallStage } from "./stage.js";
 import { Announcements, Troubles } from "./trouble.js";
+/** @import { Entry } from "./session.js" */
 
 export const Card = CallCard;
 export const Dock = CallDock;
@@ -19,8 +20,8 @@ export const Notices = () =>
   h(
     "aside",
     { class: "call-notices", "aria-label": t("Calls") },
-    h(Rings, { join }),
-    h(Troubles, { join }),
+    h(Rings),
+    h(Troubles),
     h(Announcements),
   );
 
@@ -39,11 +40,14 @@ async function postLink(key) {
   }
 }
 
-/** It throws an error with a sentence for the user. @param {string} key @param {string} [id] the call that is meant */
-export async function join(key, id) {
+/**
+ * It throws an error with a sentence for the user.
+ * @param {string} key @param {string} [id] the call that is meant @param {Entry} [entry]
+ */
+export async function join(key, id, entry) {
   if (!id && callService.peek() !== "built_in") return await postLink(key);
-  const entering = enter(key, id);
+  const entering = enter(key, id, entry);
   // A phone shows no sidebar, and so no dock.
-  if (isPhone()) isStageOpen.value = true;
+  if (isPhone() && !entry?.client) isStageOpen.value = true;
   await entering;
 }

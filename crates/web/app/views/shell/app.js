@@ -8,9 +8,10 @@ import { summary } from "../../store/inbox.js";
 import { openChannel, route } from "../../store/router.js";
 import { hasOnCall, me, session } from "../../store/session.js";
 import { onCallViews } from "../alerts/entrance.js";
-import { CallPart } from "../call/entrance.js";
+import { CallPart, returnToCall } from "../call/entrance.js";
 import { allNew, isSidebarOpen, newText, openSidebar } from "../ui/back.js";
 import { Announcer } from "./announcer.js";
+import { showCaptures } from "./captures.js";
 import { ConnectionBar } from "./connection.js";
 import { Home, Visit } from "./home.js";
 import { Consent, Invitation, JoinTeam, RingLink, screenOf, SignIn, Unsubscribe } from "./routes.js";
@@ -107,6 +108,9 @@ function Frame() {
 }
 
 export function App() {
+  useEffect(showCaptures, []);
+  useEffect(returnToCall, []);
+
   const { screen, hash } = route.value;
   if (!session.value) return h("div", { class: "app" }, h("div", { class: "workspace" }, h(ConnectionBar)));
   if (screen === "invite" && (hash || !me())) return h(Invitation, { route: route.value });

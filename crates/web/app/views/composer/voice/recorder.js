@@ -1,14 +1,11 @@
 // The bar that takes the composer's place during a voice message: record, listen, discard, send.
 
-import { reasonOf } from "../../../api/client.js";
 import { h } from "../../../lib/dom.js";
 import { useLayoutEffect, useRef, useState } from "../../../lib/hooks.js";
 import { icon } from "../../../lib/icons.js";
 import { t } from "../../../lib/language.js";
-import { notify } from "../../../store/notice.js";
-import { send } from "../../../store/outbox.js";
-import { attach } from "../../files/drafts.js";
-import { upload } from "../../files/upload.js";
+import { holdReload } from "../../../lib/reload.js";
+import { attach, sendFiles } from "../../files/drafts.js";
 import { attempt, toast } from "../../ui/toast.js";
 import { tool } from "../formats.js";
 import { Recording } from "./recording.js";
@@ -34,12 +31,12 @@ function wave({ levels, state, seconds, length }) {
 /** @param {Props} props */
 function useRecording({ place, broadcast, onSent, onDone, onClose }) {
   const [recording] = useState(() => new Recording());
-  const [transfer] = useState(() => new AbortController());
-  const [isSending, setSending] = useState(false);
   /** Whether the user has sent or discarded it. */
   const isDecided = useRef(false);
+  useLayoutEffect(holdReload, []);
   useLayoutEffect(() => {
-    attempt(recording.start()).then((hasStarted) => hasStarted || onClose());
+    // A discarded recording gets its answer late, and must not close the next one.
+    attempt(recording.start()).then(() => recording.state.peek() === "asking" && !isDecided.current && onClose());
     const ask = (/** @type {Event} */ event) => recording.length && event.preventDefault();
     addEventListener("beforeunload", ask);
     return async () => {
@@ -52,38 +49,54 @@ function useRecording({ place, broadcast, onSent, onDone, onClose }) {
   }, []);
   const discard = () => {
     isDecided.current = true;
-    transfer.abort();
     onClose();
   };
   const submit = async () => {
     if (isDecided.current) return;
     isDecided.current = true;
-    setSending(true);
-    const file = /** @type {File} */ (await recording.stop());
-    try {
-      const { id } = await upload(place.channel, file, { signal: transfer.signal, onProgress() {} });
-      const attached = [{ key: id, id, name: file.name, size: file.size, at: Date.now() }];
-      send({ ...place, text: file.name, files: [id], attached, broadcast }, onDone);
-      onSent?.();
-      onClose();
-    } catch (error) {
-      if (transfer.signal.aborted) return;
-      notify(`${t("The voice message was not sent.")} ${reasonOf(error)}`);
-      isDecided.current = false;
-      setSending(false);
-    }
+    const file = await recording.stop();
+    onClose();
+    if (!file?.size) return toast(t("The recording is empty, and was not sent."), { bad: true });
+
+    sendFiles(place, [file], { broadcast, onStored: onDone });
+    onSent?.();
   };
-  return { recording, isSending, discard, submit };
+  return { recording, discard, submit };
+}
+
+/**
+ * Stops the recording when its bar leaves sight. A phone hides a pane without removing it.
+ * Returns the function that ends the watch.
+ * @param {HTMLElement} bar @param {Recording} recording
+ */
+function stopOutOfSight(bar, recording) {
+  const check = () => {
+    if (!document.hidden && bar.getClientRects().length) return;
+    if (recording.state.peek() === "recording") toast(t("The recording has stopped. It waits in its conversation."));
+    recording.stop();
+  };
+  const sizes = new ResizeObserver(check);
+  sizes.observe(bar);
+  document.addEventListener("visibilitychange", check);
+  // The user may have turned away while this code loaded.
+  check();
+
+  return () => {
+    sizes.disconnect();
+    document.removeEventListener("visibilitychange", check);
+  };
 }
 
 /** @param {Props} props */
 export function Recorder(props) {
-  const { recording, isSending, discard, submit } = useRecording(props);
+  const { recording, discard, submit } = useRecording(props);
   const group = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => group.current?.focus(), []);
+  useLayoutEffect(() => group.current && stopOutOfSight(group.current, recording), []);
+
   const state = recording.state.value;
   const seconds = Math.floor(recording.seconds.value);
-  const note = state === "asking" ? t("Allow the microphone to begin.") : isSending ? t("Sending…") : "";
+  const note = state === "asking" ? t("Allow the microphone to begin.") : "";
   return h(
     "div",
     {
@@ -110,7 +123,6 @@ export function Recorder(props) {
     tool(t("Send the voice message"), "send", submit, {
       class: "tool send",
       disabled: state === "asking",
-      "aria-busy": isSending,
     }),
   );
 }

@@ -2,7 +2,9 @@
 
 import { t } from "../../../lib/language.js";
 import { signal } from "../../../lib/signal.js";
+import { holdAudio, wakeAudio } from "../../call/audio.js";
 import { openChosen } from "../../call/chosen.js";
+import { watchLevel } from "../../call/sounds.js";
 import { voiceName } from "../../files/describe.js";
 
 const SECONDS_MAX = 300;
@@ -22,7 +24,8 @@ export class Recording {
   /** From 0 to 1, for each tick. @type {number[]} */
   levels = [];
   length = 0;
-  #audio = new AudioContext();
+  #microphone = new AbortController();
+  #releaseAudio = holdAudio();
   /** @type {MediaRecorder | undefined} */
   #recorder;
   /** @type {Promise<File> | undefined} */
@@ -33,45 +36,47 @@ export class Recording {
   #timer;
   #isClosed = false;
 
-  /** It throws a sentence for the user. */
+  /** Resolves when the browser has answered. It throws a sentence for the user. */
   async start() {
-    const stream = await openChosen("microphone").catch(({ name }) => {
+    const { signal } = this.#microphone;
+    const opening = openChosen("microphone", { purpose: "recording", signal, onEnd: () => this.stop() });
+    const track = await opening.catch(({ name }) => {
       throw new Error(REASONS[name] ?? t("The microphone does not start. Another program may be using it."));
     });
-    const release = () => stream.getTracks().forEach((track) => track.stop());
-    if (this.#isClosed) return release();
+    if (!track || signal.aborted) return;
+
     try {
-      this.#record(stream, release);
+      this.#record(track);
     } catch {
-      release();
+      this.stop();
       throw new Error(t("This browser cannot record sound."));
     }
   }
 
-  /** @param {MediaStream} stream @param {() => void} release */
-  #record(stream, release) {
+  /** @param {MediaStreamTrack} track */
+  #record(track) {
     const mimeType = TYPES.find((type) => MediaRecorder.isTypeSupported(type));
-    const recorder = this.#recorder = new MediaRecorder(stream, { mimeType, audioBitsPerSecond: 64_000 });
-    const analyser = this.#audio.createAnalyser();
-    this.#audio.createMediaStreamSource(stream).connect(analyser);
-    this.#audio.resume();
+    const recorder = this.#recorder = new MediaRecorder(new MediaStream([track]), {
+      mimeType,
+      audioBitsPerSecond: 64_000,
+    });
+    const stopWatching = watchLevel(track, (level) => this.levels.push(level));
+    this.#microphone.signal.addEventListener("abort", stopWatching);
+
     /** @type {Blob[]} */
     const parts = [];
     recorder.ondataavailable = ({ data }) => parts.push(data);
     // It also stops when the microphone is unplugged.
     this.#file = new Promise((resolve) => {
       recorder.onstop = () => {
-        release();
+        this.#microphone.abort();
         this.#enter("stopped");
         const [type] = (parts[0]?.type || mimeType || "audio/webm").split(";");
         resolve(new File(parts, voiceName(this.length, type), { type }));
       };
     });
     recorder.start();
-    const samples = new Float32Array(analyser.fftSize);
     this.#enter("recording", (seconds) => {
-      analyser.getFloatTimeDomainData(samples);
-      this.levels.push(Math.min(1, Math.sqrt(Math.max(...samples))));
       this.length = seconds;
       if (seconds >= SECONDS_MAX) this.stop();
     });
@@ -89,17 +94,18 @@ export class Recording {
   /** Ends the recording or the playback, and gives the file if there is one. */
   stop() {
     if (this.#recorder?.state === "recording") this.#recorder.stop();
+    this.#microphone.abort();
     this.#player?.stop();
     return this.#file;
   }
 
   /** The content security policy allows no `blob:` address, so no `audio` element can play it. */
   async play() {
-    this.#audio.resume();
-    const buffer = await this.#audio.decodeAudioData(await (await this.#file ?? new Blob()).arrayBuffer());
+    const audio = wakeAudio();
+    const buffer = await audio.decodeAudioData(await (await this.#file ?? new Blob()).arrayBuffer());
     if (this.#isClosed || this.#player) return;
-    this.#player = Object.assign(this.#audio.createBufferSource(), { buffer });
-    this.#player.connect(this.#audio.destination);
+    this.#player = Object.assign(audio.createBufferSource(), { buffer });
+    this.#player.connect(audio.destination);
     this.#player.onended = () => {
       this.#player = undefined;
       this.#enter("stopped");
@@ -113,7 +119,7 @@ export class Recording {
     const file = this.stop();
     this.#isClosed = true;
     clearInterval(this.#timer);
-    this.#audio.close();
+    this.#releaseAudio();
     return file;
   }
 }
