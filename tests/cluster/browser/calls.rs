@@ -1,11 +1,12 @@
 //! Calls in Chromium. `programs/servers/calls.rs` has those with Firefox, and with real networks.
 
 use crate::support::accounts::{Person, operator};
-use crate::support::axe::faults_of;
 use crate::support::browser::{Browser, ESCAPE, PHONE};
-use crate::support::call_page::{chromium, hears, sees_camera, sees_screen, team_in_browsers};
+use crate::support::call_page::{
+    chromium, hears, look, plug_in_at_load, sees_camera, sees_screen, team_in_browsers, uses_devices,
+};
 use crate::support::callers::{CALL_SETTINGS, media_process};
-use crate::support::element::{button, named};
+use crate::support::element::{button, css, named};
 use crate::support::harness::{Cluster, Plan, SMALL};
 use crate::support::page::{LIVE, accept, picture, picture_in_each_look, url};
 use nix::sys::signal::{Signal, kill};
@@ -13,12 +14,7 @@ use serde_json::json;
 
 const RED: &str = "#ff0000";
 const GREEN: &str = "#00ff00";
-
-/// Saves a picture, and checks the screen with axe.
-fn look(browser: &mut Browser, name: &str) {
-    picture(browser, name);
-    assert_eq!(faults_of(browser), json!([]), "{name}");
-}
+const VOICES: &str = r#"[...document.querySelectorAll("[data-testid=call-voice]")]"#;
 
 #[test]
 #[ignore = "needs Chromium: run .ci/full browser"]
@@ -53,6 +49,8 @@ fn a_call_carries_voices_cameras_and_a_screen_and_survives_its_process() {
     look(&mut bob, "call-devices");
     bob.type_keys(&ESCAPE.to_string());
 
+    bob.click_with_mouse(button("Full screen"));
+    bob.wait_for("video:fullscreen");
     kill(media_process(cluster.gateways[0].id()).expect("a media process"), Signal::SIGKILL).expect("killed");
     for browser in [&mut ada, &mut bob] {
         browser.until(
@@ -64,6 +62,8 @@ fn a_call_carries_voices_cameras_and_a_screen_and_survives_its_process() {
     sees_screen(&mut bob);
     hears(&mut bob, &[]);
     assert_eq!(ada.run("return questions"), 1, "the screen returns without a question");
+    bob.wait_for("video:fullscreen");
+    bob.run("return document.exitFullscreen()");
 
     for browser in [&mut ada, &mut bob] {
         browser.click(button("Leave"));
@@ -103,6 +103,9 @@ fn a_direct_call_rings_and_a_refused_microphone_gets_advice() {
     bob.until("one dock on a phone", docks);
     look(&mut bob, "call-phone-dock");
     ada.click(button("Leave"));
+    bob.wait_for(css("[data-testid=call-notice]").showing("Nobody sees or hears you"));
+    uses_devices(&mut bob, 0);
+    picture(&mut bob, "call-alone");
 
     // A microphone that starts slowly counts as on, and the button stops it.
     bob.click(button("Leave"));
@@ -113,6 +116,36 @@ fn a_direct_call_rings_and_a_refused_microphone_gets_advice() {
     bob.click(button("Start a call"));
     bob.click(button("Mute"));
     bob.until("the closed microphone", r#"allow(); return late.getTracks()[0].readyState === "ended""#);
+}
+
+#[test]
+#[ignore = "needs Chromium: run .ci/full browser"]
+fn a_camera_shows_and_floats_without_the_stage_and_a_reload_returns_to_the_call() {
+    const PLAY_ONLY_AFTER_A_CLICK: &str = r#"const { play } = HTMLMediaElement.prototype;
+        addEventListener("pointerdown", () => window.wasClicked = true, true);
+        HTMLAudioElement.prototype.play = function () {
+          return window.wasClicked ? play.call(this) : Promise.reject(new DOMException("", "NotAllowedError"));
+        };"#;
+    let (_cluster, [mut ada, mut bob], _) = team_in_browsers(CALL_SETTINGS);
+    ada.click(button("Start a call"));
+    bob.click(button("Join the call"));
+    ada.click(button("Start camera"));
+    bob.until("the camera in the dock", &format!("return colourOf('[data-testid=call-picture]') === {RED:?}"));
+    picture_in_each_look(&mut bob, "call-dock-camera");
+    bob.click_with_mouse(button("Floating window"));
+    bob.until("the floating window", "return document.pictureInPictureElement?.videoWidth > 0");
+
+    plug_in_at_load(&mut ada, 600, RED, PLAY_ONLY_AFTER_A_CLICK);
+    ada.reload();
+    hears(&mut bob, &[600]);
+    uses_devices(&mut ada, 1);
+    bob.until("no window without a camera", "return !document.pictureInPictureElement");
+
+    ada.wait_for(css("[data-testid=call-notice]").showing("You cannot hear the call"));
+    look(&mut ada, "call-sound-blocked");
+    ada.click_with_mouse(button("Turn on sound"));
+    ada.until("the voices", &format!("return {VOICES}.filter((one) => !one.paused).length === 4"));
+    hears(&mut ada, &[900]);
 }
 
 #[test]
@@ -136,17 +169,13 @@ fn a_first_offer_is_repeated_twice_before_the_page_names_the_cause() {
     ada.until("the connection", r#"return peers.at(-1).connectionState === "connected""#);
 }
 
-/// Keeps the tracks that the page opens and the elements that it plays. The browser still chooses the devices.
+/// Keeps the tracks that the page opens. The browser still chooses the devices.
 const WATCH_DEVICES: &str = r#"window.opened = [];
-    window.players = [];
     const open = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
     navigator.mediaDevices.getUserMedia = async (wanted) => {
       const stream = await open(wanted);
       opened.push(...stream.getTracks());
       return stream;
-    };
-    window.Audio = class extends Audio {
-      constructor() { super(); players.push(this); }
     };"#;
 
 /// Waits until exactly these microphones and cameras are open, in alphabetical order.
@@ -193,7 +222,7 @@ fn calls_and_voice_messages_use_the_chosen_devices_or_the_default_ones() {
         ada.wait_for(named("[data-testid=call-devices] label:has(:checked)", label));
     }
     let speaker = r#"JSON.parse(localStorage["lockstep:call-devices"]).speaker"#;
-    ada.until("the speaker", &format!("return players.length > 0 && players.every((one) => one.sinkId === {speaker})"));
+    ada.until("the speaker", &format!("return {VOICES}.filter((one) => one.sinkId === {speaker}).length === 4"));
     look(ada, "call-devices-chosen");
     ada.type_keys(&ESCAPE.to_string());
 

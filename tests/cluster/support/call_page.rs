@@ -1,15 +1,17 @@
 //! Browsers with fake devices, and what arrives in them: the pitch of a tone, and the colour of decoded frames.
 
 use super::accounts::{Person, operator};
+use super::axe::faults_of;
 use super::browser::{Browser, LAPTOP, program};
 use super::harness::{Cluster, Plan, SMALL};
-use super::page::{LIVE, accept, url};
+use super::page::{LIVE, accept, picture, url};
 use serde_json::json;
 use std::process::Command;
 
 /// Makes the page's devices give a tone and a plain colour, and keeps its connections for the checks.
 const DEVICES: &str = r##"window.peers = [];
     window.questions = 0;
+    window.granted = [];
     window.RTCPeerConnection = class extends RTCPeerConnection {
       constructor(options) { super(options); peers.push(this); }
     };
@@ -31,6 +33,7 @@ const DEVICES: &str = r##"window.peers = [];
       }, 1000 / rate);
       const stream = canvas.captureStream();
       stream.getTracks()[0].getSettings = () => ({ width, height });
+      granted.push(stream);
       return stream;
     };
     const real = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
@@ -42,6 +45,7 @@ const DEVICES: &str = r##"window.peers = [];
       const out = sound.createMediaStreamDestination();
       tone.connect(new GainNode(sound, { gain: 0.3 })).connect(out);
       tone.start();
+      granted.push(out.stream);
       return out.stream;
     };
     navigator.mediaDevices.getDisplayMedia = async () => (questions += 1, picture("#0000ff", 1280, 720, 5));
@@ -93,9 +97,31 @@ pub fn firefox() -> Browser {
     )
 }
 
+fn devices(pitch: u32, colour: &str) -> String {
+    DEVICES.replace("PITCH", &pitch.to_string()).replace("COLOUR", &format!("{colour:?}"))
+}
+
 /// Call it after the page has loaded. `pitch` is a multiple of 100 Hz, and each part of `colour` is 00 or ff.
 pub fn plug_in(browser: &mut Browser, pitch: u32, colour: &str) {
-    browser.run(&DEVICES.replace("PITCH", &pitch.to_string()).replace("COLOUR", &format!("{colour:?}")));
+    browser.run(&devices(pitch, colour));
+}
+
+/// Gives each later page of Chromium the devices, and runs the script `more`, before the page's own code.
+pub fn plug_in_at_load(browser: &mut Browser, pitch: u32, colour: &str, more: &str) {
+    let source = format!("{{ {}\n{more} }}", devices(pitch, colour));
+    browser.devtools("Page.addScriptToEvaluateOnNewDocument", &json!({ "source": source }));
+}
+
+/// Waits until this many microphones, cameras and screens are open.
+pub fn uses_devices(browser: &mut Browser, count: usize) {
+    let open = r#"granted.filter((stream) => stream.getTracks()[0].readyState === "live").length"#;
+    browser.until(&format!("{count} open devices"), &format!("return {open} === {count}"));
+}
+
+/// Saves a picture, and checks the screen with axe.
+pub fn look(browser: &mut Browser, name: &str) {
+    picture(browser, name);
+    assert_eq!(faults_of(browser), json!([]), "{name}");
 }
 
 /// Waits until exactly these tones arrive, the lowest first.
