@@ -148,6 +148,7 @@ impl Subject {
             }
             message.starred_by.clear();
             notes.retain(|note| !matches!(note, Note::Alert(alert) if alert.changed_at > event.at));
+            notes.retain(|note| !matches!(note, Note::Poll(poll) if poll.changed_at > event.at));
             for note in notes.iter_mut() {
                 match note {
                     Note::Call(call) => call.hide_after(event.at),
@@ -249,6 +250,7 @@ impl<'k> Subjects<'k> {
             | Change::MessageReacted { id, .. }
             | Change::PreviewChanged { id, .. }
             | Change::AlertChanged { id, .. }
+            | Change::PollChanged { id, .. }
             | Change::CallChanged { id, .. } => {
                 return self.single(*id);
             }

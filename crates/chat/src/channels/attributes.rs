@@ -20,6 +20,8 @@ crate::types::attributes::attributes! {
     PurposeSet(purpose_set: Setter) since 10,
     /// Only admins and bots post.
     ReadOnly(read_only: ()) since 11,
+    /// The last change of the bookmarks, while there are any. Only `ChangeBookmarks` sets it.
+    BookmarkedAt(bookmarked_at: Timestamp) since 12,
 }
 
 /// The user who set a text, and the time.
@@ -30,7 +32,9 @@ impl ChannelAttribute {
         match self {
             Self::Purpose(_) => Some(ChannelEdit::Purpose),
             Self::Name(_) => Some(ChannelEdit::Name),
-            Self::NamedAt(_) | Self::TopicSet(_) | Self::PurposeSet(_) | Self::ReadOnly(_) => None,
+            Self::NamedAt(_) | Self::TopicSet(_) | Self::PurposeSet(_) | Self::ReadOnly(_) | Self::BookmarkedAt(_) => {
+                None
+            }
         }
     }
 }

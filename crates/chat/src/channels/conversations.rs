@@ -87,12 +87,15 @@ pub(crate) fn put_details(store: &mut Overlay<'_>, channel: &ChannelName, detail
     store.put(keys::details(channel), encode(details));
 }
 
-/// Replaces the details of a new or removed channel, and removes its attributes. The retention period stays, because
-/// only an operator may end it.
+/// Replaces the details of a new or removed channel, and removes its attributes and bookmarks. The retention period
+/// stays, because only an operator may end it.
 pub(crate) fn reset_details(store: &mut Overlay<'_>, channel: &ChannelName, new: Details) -> Result<()> {
     let new = Details { retention_us: details(store, channel)?.retention_us, ..new };
     store.set(keys::details(channel), (new != Details::default()).then(|| encode(&new)));
-    store.delete_if_present(keys::channel_attributes(channel))?;
+    // A channel with bookmarks always has an attribute.
+    if store.delete_if_present(keys::channel_attributes(channel))? {
+        store.delete_if_present(keys::bookmarks(channel))?;
+    }
     Ok(())
 }
 

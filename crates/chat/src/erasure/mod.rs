@@ -1,4 +1,4 @@
-//! Erases one person: their messages, files, reactions, stars and profile. `lockstep user erase` sends these operations.
+//! Erases one person: their messages, files, reactions, stars, votes and profile. `lockstep user erase` sends these operations.
 //!
 //! The handle stays with the disabled account, so that nobody inherits its conversations, and in the audit trail. A removed
 //! address stays, too, because it keeps single sign-on from giving the person a new account.
@@ -23,7 +23,7 @@ use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::Note;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
-use crate::{accounts, alerts, files, push, reactions, sign_in, stars};
+use crate::{accounts, alerts, files, polls, push, reactions, sign_in, stars};
 use serde::{Deserialize, Serialize};
 
 /// The most messages of one `EraseTraces`.
@@ -35,7 +35,7 @@ fn require_disabled(store: &Overlay<'_>, user: &UserName) -> Result<(), Failure>
     require(accounts::require_known(store, user)?.is_disabled, Refusal::UserExists(user.clone()))
 }
 
-/// The messages in which a pair of the store names this user: as author, in a call or an alert, or for a star or a reaction.
+/// The messages in which a pair of the store names this user: as author, in a call or an alert, or for a star, a vote or a reaction.
 pub fn traces_in(key: &[u8], value: &[u8], user: &UserName) -> Result<Vec<(ChannelName, Timestamp)>> {
     if let Some(channel) = keys::channel_of_block(key)? {
         let records = blocks::records(key, value).map(|found| Ok(found?.0)).collect::<Result<Vec<_>>>()?;
@@ -48,6 +48,9 @@ pub fn traces_in(key: &[u8], value: &[u8], user: &UserName) -> Result<Vec<(Chann
     if let Some(message) = alerts::hooks::trace_in(key, value, user)? {
         return Ok(vec![message]);
     }
+    if let Some(message) = polls::trace_in(key, user)? {
+        return Ok(vec![message]);
+    }
     let Some(message) = keys::message_of_user_list(key)? else { return Ok(Vec::new()) };
     Ok(Vec::from_iter(decode::<Vec<UserName>>(key, value)?.contains(user).then_some(message)))
 }
@@ -58,6 +61,8 @@ fn remove_from_notes(notes: &mut [Note], user: &UserName) -> bool {
             call.remove(user)
         } else if let Note::Alert(alert) = note {
             alerts::hooks::erase_from_note(alert, user)
+        } else if let Note::Poll(poll) = note {
+            poll.remove_face(user)
         } else {
             false
         }
@@ -125,6 +130,9 @@ fn erase_from(context: &mut Context<'_, '_, '_>, block: &BlockRef, id: Timestamp
     }
     if notes::alert(&notes).is_some() {
         alerts::hooks::erase_from_timeline(context.store, id, user)?;
+    }
+    if notes::poll(&notes).is_some() {
+        polls::erase_vote(context.store, message, user);
     }
     for reaction in reactions::all(context.store, message)?.iter().filter(|reaction| reaction.users.contains(user)) {
         if reactions::set(context.store, message, (user, &reaction.name, false))?.is_some_and(|left| !left.has_any) {

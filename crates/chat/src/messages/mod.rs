@@ -23,7 +23,7 @@ use crate::types::names::{ChannelName, Extras, UserName};
 use crate::types::notes::{Note, Notes};
 use crate::types::page::MessageRef;
 use crate::types::time::Timestamp;
-use crate::{alerts, files, previews, stars, threads};
+use crate::{alerts, files, polls, previews, stars, threads};
 
 /// Reads a message as clients see it. `starred_by` saves reading its stars.
 pub(crate) fn read(
@@ -81,7 +81,7 @@ pub(crate) fn with_notes(store: &Overlay<'_>, mut page: MessagePage, mut known: 
         complete(store, (channel, id), &mut notes, &mut room)?;
         let long = notes.iter().filter(|note| {
             matches!(note, Note::Extras(_) | Note::Files(_) | Note::Forward(_) | Note::Preview(_) | Note::Call(_))
-                || matches!(note, Note::Alert(_))
+                || matches!(note, Note::Alert(_) | Note::Poll(_))
         });
         bytes += long.map(Note::bytes).sum::<usize>();
         if bytes > PAGE_BYTES_MAX {
@@ -123,6 +123,7 @@ pub(crate) fn remove_records(store: &mut Overlay<'_>, (channel, id): MessageKey<
     let mut notes = notes::of(store, channel, id)?;
     let thread = notes::thread(&notes).map(|(thread, _)| thread);
     previews::remove(store, id, &mut notes);
+    polls::remove(store, (channel, id), &notes)?;
     for note in notes {
         match note {
             Note::HasForward => store.delete(forwards::key(id)),

@@ -14,6 +14,7 @@ use crate::alerts::reads::{AlertPage, AlertStory, Rings, TestResults};
 use crate::apps::StoredApp;
 use crate::apps::late::LateEvent;
 use crate::assistants::reads::Assistant;
+use crate::bookmarks::Bookmark;
 use crate::calls::reads::{Calls, Hosting};
 use crate::changes::{OwnChanges, OwnPage};
 use crate::channels::attributes::ChannelAttributes;
@@ -44,6 +45,7 @@ use crate::notifications::audience::Audience;
 use crate::notifications::news::News;
 use crate::on_call::reads::{OnCallSetup, TeamView};
 use crate::on_call::{AlertSource, AlertTimer, OnCallTeam, Pager};
+use crate::polls::reads::VoterPage;
 use crate::previews::PostWork;
 use crate::provisioning::Listing;
 use crate::push::{Device, PushKey};
@@ -61,6 +63,7 @@ use crate::types::names::{ChannelName, EmailAddress, Label, Password, UserName};
 use crate::types::notes::{File, Notes};
 use crate::types::packed::Packed;
 use crate::types::page::Messages;
+use crate::types::polls::PollVote;
 use crate::types::time::Timestamp;
 use crate::vault::VaultRecord;
 use serde::{Deserialize, Serialize};
@@ -202,6 +205,9 @@ pub enum Found {
     Alert(Box<AlertStory>),
     Rings(Box<Rings>),
     TestResults(Box<TestResults>),
+    Vote(PollVote),
+    Voters(VoterPage),
+    Bookmarks(Vec<Bookmark>),
 }
 
 impl Found {
@@ -435,6 +441,9 @@ plain_answers! {
     AlertTimers(Vec<AlertTimer>),
     Alerts(AlertPage),
     Users(Vec<UserName>),
+    Vote(PollVote),
+    Voters(VoterPage),
+    Bookmarks(Vec<Bookmark>),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

@@ -8,6 +8,7 @@ use crate::types::alerts::Alert;
 use crate::types::calls::CallNote;
 use crate::types::names::ChannelName;
 use crate::types::notes::{File, Note};
+use crate::types::polls::Poll;
 use crate::types::time::Timestamp;
 
 pub(crate) fn of(store: &Overlay<'_>, channel: &ChannelName, id: Timestamp) -> Result<Vec<Note>> {
@@ -50,6 +51,10 @@ pub fn call(notes: &[Note]) -> Option<&CallNote> {
 
 pub fn alert(notes: &[Note]) -> Option<&Alert> {
     notes.iter().find_map(|note| if let Note::Alert(alert) = note { Some(&**alert) } else { None })
+}
+
+pub fn poll(notes: &[Note]) -> Option<&Poll> {
+    notes.iter().find_map(|note| if let Note::Poll(poll) = note { Some(&**poll) } else { None })
 }
 
 pub fn growing(notes: &[Note]) -> Option<&Growing> {

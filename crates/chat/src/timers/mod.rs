@@ -30,6 +30,8 @@ pub enum Task {
     CheckStream(Timestamp),
     /// Ends this grant of the user.
     EndGrant(UserName, Timestamp),
+    /// Closes the poll of this message.
+    ClosePoll(Timestamp),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -43,7 +45,7 @@ impl Timer {
     fn key(&self) -> Vec<u8> {
         let order = match self.task {
             Task::Send(_, id) => id.0,
-            Task::EndAccess(_) | Task::Remind(..) | Task::CheckStream(_) | Task::EndGrant(..) => 0,
+            Task::EndAccess(_) | Task::Remind(..) | Task::CheckStream(_) | Task::EndGrant(..) | Task::ClosePoll(_) => 0,
         };
         [&compose(b'S', &["timer"], Some(self.due_at.0))[..], &order.to_be_bytes(), &encode(&self.task)].concat()
     }

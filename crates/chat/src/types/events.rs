@@ -31,6 +31,7 @@ impl Event {
             | Change::MessageGrown { id, .. }
             | Change::MessageFinished { id, .. }
             | Change::AlertChanged { id, .. }
+            | Change::PollChanged { id, .. }
             | Change::CallChanged { id, .. } => Some(id),
             _ => None,
         }
@@ -173,6 +174,11 @@ pub enum Change {
     OnCallChanged {
         channel: ChannelName,
     },
+    /// The poll of this message has other votes, or has closed. The event's user is the poll's author.
+    PollChanged {
+        channel: ChannelName,
+        id: Timestamp,
+    },
 }
 
 /// Stored on disk: add new variants at the end.
@@ -267,6 +273,7 @@ impl Change {
             Self::CallChanged { .. } => "call_changed",
             Self::AlertChanged { .. } => "alert_changed",
             Self::OnCallChanged { .. } => "on_call_changed",
+            Self::PollChanged { .. } => "poll_changed",
         }
     }
 
@@ -281,6 +288,7 @@ impl Change {
             | Self::PreviewChanged { channel, .. }
             | Self::CallChanged { channel, .. }
             | Self::AlertChanged { channel, .. }
+            | Self::PollChanged { channel, .. }
             | Self::OnCallChanged { channel }
             | Self::MessageGrown { channel, .. }
             | Self::MessageFinished { channel, .. }

@@ -6,6 +6,7 @@ use crate::types::agents::{Growing, StreamEnd};
 use crate::types::alerts::Alert;
 use crate::types::calls::CallNote;
 use crate::types::names::{ChannelName, Emoji, Extras, FileName, Label, MimeType, Text, UserName};
+use crate::types::polls::Poll;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -51,6 +52,7 @@ pub enum Note {
     /// A message that was streamed, and the timestamp of its end.
     Streamed(StreamEnd, Timestamp),
     Alert(Box<Alert>),
+    Poll(Box<Poll>),
 }
 
 /// The copy of a forwarded message. It does not follow the edits or the deletion of its source.
@@ -97,6 +99,7 @@ impl Note {
             Self::Preview(preview) => preview.bytes(),
             Self::Call(call) => call.bytes(),
             Self::Alert(alert) => alert.bytes(),
+            Self::Poll(poll) => poll.bytes(),
             _ => SMALL_NOTE_BYTES,
         }
     }
@@ -104,7 +107,7 @@ impl Note {
     /// Whether the note stands for content of the message. `DeleteMessage` removes these notes, and also `EditedAt`.
     pub(crate) fn is_content(&self) -> bool {
         matches!(self, Self::HasReactions | Self::HasExtras | Self::Files(_) | Self::HasForward | Self::Preview(_))
-            || matches!(self, Self::Call(_) | Self::Growing(_) | Self::Streamed(..) | Self::Alert(_))
+            || matches!(self, Self::Call(_) | Self::Growing(_) | Self::Streamed(..) | Self::Alert(_) | Self::Poll(_))
     }
 
     /// Notes are sorted by rank, so that equal states have equal bytes.
@@ -124,6 +127,7 @@ impl Note {
             Self::Via(_) => 11,
             Self::Growing(_) | Self::Streamed(..) => 12,
             Self::Alert(_) => 13,
+            Self::Poll(_) => 14,
         }
     }
 }

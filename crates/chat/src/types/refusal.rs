@@ -7,6 +7,7 @@ use crate::types::names::{ChannelName, Emoji, Label, UserName};
 use crate::types::nesting::wrapped;
 use crate::types::on_call::OnCallRefusal;
 use crate::types::people::PeopleRefusal;
+use crate::types::polls::PollRefusal;
 use crate::types::sign_in::SignInRefusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -158,6 +159,10 @@ pub enum Refusal {
     Moves(Vec<RefusedMove>),
     #[error("{0}")]
     OnCall(OnCallRefusal),
+    #[error("{0}")]
+    Poll(PollRefusal),
+    #[error("the conversation has no bookmark {0}; read its bookmarks again")]
+    BookmarkNotFound(Timestamp),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -183,6 +188,10 @@ pub enum Kept {
     OwnEmoji,
     #[error("an account streams at most 1,000 messages at a time; finish some first")]
     Streams,
+    #[error("a conversation has at most 30 bookmarks; remove one first")]
+    Bookmarks,
+    #[error("a poll has at most 10,000 voters; ask its author for a second poll")]
+    Voters,
 }
 
 impl From<PeopleRefusal> for Refusal {
@@ -223,6 +232,8 @@ impl Refusal {
             Self::Call(refusal) => refusal.code(),
             Self::Agent(refusal) => refusal.code(),
             Self::OnCall(refusal) => refusal.code(),
+            Self::Poll(refusal) => refusal.code(),
+            Self::BookmarkNotFound(_) => "bookmark_not_found",
             Self::ScheduledNotFound(_) => "scheduled_not_found",
             Self::TooManyKept(_) => "too_many_kept",
             Self::ChangedMeanwhile => "changed_meanwhile",

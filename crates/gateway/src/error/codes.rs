@@ -63,6 +63,8 @@ codes! {
     GroupNotFound: NOT_FOUND, "group_not_found", "There is no group with this handle.";
     ScheduledNotFound: NOT_FOUND, "scheduled_not_found", "The caller has no such scheduled message. It may have been sent.";
     EmojiNotFound: NOT_FOUND, "emoji_not_found", "There is no custom emoji with this name.";
+    PollNotFound: NOT_FOUND, "poll_not_found", "The message has no poll.";
+    BookmarkNotFound: NOT_FOUND, "bookmark_not_found", "The conversation has no such bookmark. It may be removed already.";
     OnCallTeamNotFound: NOT_FOUND, "on_call_team_not_found", "The on-call team does not exist, or the caller cannot see its channel.";
     AlertSourceNotFound: NOT_FOUND, "alert_source_not_found", "The on-call team has no such source.";
     AlertNotFound: NOT_FOUND, "alert_not_found", "The alert does not exist, or the caller cannot see its channel.";
@@ -90,6 +92,8 @@ codes! {
     AppNotInConversation: CONFLICT, "app_not_in_conversation", "The app may not read this message. Add its bot first.";
     CallEnded: CONFLICT, "call_ended", "The call has ended.";
     CallElsewhere: CONFLICT, "call_elsewhere", "The user is in a call on another device.";
+    PollClosed: CONFLICT, "poll_closed", "The poll is closed, so its votes no longer change.";
+    PollHasVotes: CONFLICT, "poll_has_votes", "The poll has votes, so its question no longer changes.";
     InteractionOutdated: CONFLICT, "interaction_outdated", "The message or the view no longer has this element, or is closed.";
     OnCallChanged: CONFLICT, "on_call_changed", "The on-call team has changed meanwhile. Send the request again.";
     OnCallTeamExists: CONFLICT, "on_call_team_exists", "The group has an on-call team already.";

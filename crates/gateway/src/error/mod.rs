@@ -10,7 +10,9 @@ pub use codes::Code;
 use actix_web::http::StatusCode;
 use actix_web::http::header::{ALLOW, CONTENT_RANGE, RETRY_AFTER, WWW_AUTHENTICATE};
 use actix_web::{HttpResponse, ResponseError};
-use lockstep_chat::{AgentRefusal, CallRefusal, Invalid, OnCallRefusal, PeopleRefusal, Refusal, SignInRefusal};
+use lockstep_chat::{
+    AgentRefusal, CallRefusal, Invalid, OnCallRefusal, PeopleRefusal, PollRefusal, Refusal, SignInRefusal,
+};
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
 use lockstep_protocol::walls::Panicked;
 use serde::Serialize;
@@ -340,7 +342,10 @@ fn operation_row(error: &OperationError) -> (Code, &'static str) {
                 StatusCode::FORBIDDEN => "This user may not do this",
                 StatusCode::NOT_FOUND => "There is nothing of this name",
                 StatusCode::CONFLICT
-                    if !matches!(refusal, Refusal::ChangedMeanwhile | Refusal::Call(_) | Refusal::OnCall(_)) =>
+                    if !matches!(
+                        refusal,
+                        Refusal::ChangedMeanwhile | Refusal::Call(_) | Refusal::OnCall(_) | Refusal::Poll(_)
+                    ) =>
                 {
                     "This name is taken"
                 }
@@ -363,6 +368,8 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::Call(refusal) => call_code(refusal),
         Refusal::Agent(refusal) => agent_code(refusal),
         Refusal::OnCall(refusal) => on_call_code(refusal),
+        Refusal::Poll(refusal) => poll_code(*refusal),
+        Refusal::BookmarkNotFound(_) => Code::BookmarkNotFound,
         Refusal::ScheduledNotFound(_) => Code::ScheduledNotFound,
         Refusal::TooManyKept(_) => Code::TooManyKept,
         Refusal::ChangedMeanwhile => Code::ChangedMeanwhile,
@@ -449,6 +456,17 @@ fn on_call_code(refusal: &OnCallRefusal) -> Code {
         OnCallRefusal::TooManyAlerts => Code::TooManyAlerts,
         OnCallRefusal::CannotRing(_) => Code::CannotBeRung,
         OnCallRefusal::Invalid(_) => Code::InvalidOnCall,
+    }
+}
+
+fn poll_code(refusal: PollRefusal) -> Code {
+    match refusal {
+        PollRefusal::NotFound => Code::PollNotFound,
+        PollRefusal::Closed => Code::PollClosed,
+        PollRefusal::HasVotes => Code::PollHasVotes,
+        PollRefusal::NotAuthor => Code::NotAuthor,
+        PollRefusal::Options | PollRefusal::Combined | PollRefusal::Choice => Code::InvalidArgument,
+        PollRefusal::ClusterOpen => Code::ClusterOpen,
     }
 }
 

@@ -28,6 +28,9 @@ pub struct ChannelJson<'a> {
     /// Only admins and apps post.
     #[serde(skip_serializing_if = "Not::not")]
     read_only: bool,
+    /// Present while the channel has bookmarks. It changes with them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    bookmarked_at: Option<Instant>,
     /// How long messages are kept, if not for ever.
     #[serde(skip_serializing_if = "Option::is_none")]
     retention_days: Option<u64>,
@@ -38,7 +41,14 @@ impl<'a> From<&'a DescribedChannel> for ChannelJson<'a> {
         let purpose = described.attributes.purpose.as_ref().map(Purpose::as_str);
         let current_name = described.attributes.name.as_ref().map(ChannelName::as_str);
         let read_only = described.attributes.read_only.is_some();
-        Self { purpose, current_name, read_only, ..Self::of(&described.channel, described.details.as_ref()) }
+        let bookmarked_at = described.attributes.bookmarked_at.map(Instant);
+        Self {
+            purpose,
+            current_name,
+            read_only,
+            bookmarked_at,
+            ..Self::of(&described.channel, described.details.as_ref())
+        }
     }
 }
 
@@ -53,6 +63,7 @@ impl<'a> ChannelJson<'a> {
             purpose: None,
             current_name: None,
             read_only: false,
+            bookmarked_at: None,
             archived: details.is_some_and(|details| details.is_archived),
             retention_days: details.and_then(retention_days),
         }

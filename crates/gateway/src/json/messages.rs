@@ -3,6 +3,7 @@
 use super::alerts::AlertJson;
 use super::calls::CallJson;
 use super::plain_json::{self, PlainStr};
+use super::polls::PollJson;
 use super::{Id, Instant};
 use crate::parse::json_guard::has_reserved_key;
 use lockstep_chat::{
@@ -72,6 +73,9 @@ pub struct MessageJson<'a> {
     /// The alert that the message shows.
     #[serde(skip_serializing_if = "Option::is_none")]
     alert: Option<Box<AlertJson>>,
+    /// The poll whose question is the text.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    poll: Option<PollJson<'a>>,
     /// The name of the assistant that has written the message for its author.
     #[serde(skip_serializing_if = "Option::is_none")]
     via: Option<&'a str>,
@@ -233,6 +237,7 @@ impl<'a> MessageJson<'a> {
             preview: None,
             call: None,
             alert: None,
+            poll: None,
             via: None,
             stream: None,
         };
@@ -255,6 +260,7 @@ impl<'a> MessageJson<'a> {
                 Note::Preview(preview) => json.preview = Some(PreviewJson::new(id, preview)),
                 Note::Call(call) => json.call = Some(CallJson::from(&**call)),
                 Note::Alert(alert) => json.alert = Some(Box::new(AlertJson::from(&**alert))),
+                Note::Poll(poll) => json.poll = Some(PollJson::from(&**poll)),
                 Note::Via(name) => json.via = Some(name.as_str()),
                 Note::Growing(growing) => json.stream = Some(StreamJson::from(&**growing)),
                 Note::Streamed(end, _) => json.stream = Some(end.into()),

@@ -11,7 +11,8 @@ use lockstep_api::v1::audit::AuditList;
 use lockstep_api::v1::later::{DraftJson, ScheduledJson};
 use lockstep_chat::export::{ExportedConversation, list, own_profile, read};
 use lockstep_chat::{
-    Act, File as Attached, Note, PAGE_MAX, Profile, Query, ReadDrafts, ReadHistory, ReadScheduledPage, UserName,
+    Act, File as Attached, Note, PAGE_MAX, Profile, Query, ReadDrafts, ReadHistory, ReadScheduledPage, ReadVote,
+    UserName,
 };
 use lockstep_gateway::json::{instant, messages};
 use lockstep_gateway::service::audit::Filter;
@@ -37,6 +38,8 @@ struct Archive<'a> {
     files: Vec<Attached>,
     /// The stars and reactions that the person gave.
     marks: Vec<Value>,
+    /// Without those in anonymous polls, because the operator can read the archive.
+    votes: Vec<Value>,
 }
 
 /// Returns the numbers of messages and of files.
@@ -52,7 +55,8 @@ pub fn run(config: &Path, user: &UserName, path: &Path) -> Result<(u64, usize), 
         let conversations = conversations.map_err(ExportError::Table)?.concat();
         let progress = ExportProgress { phase: Phase::of("reading conversations", conversations.len()), stop };
         let zip = ZipWriter::new(BufWriter::new(file));
-        let archive = Archive { kv, user, zip, progress, messages: 0, files: Vec::new(), marks: Vec::new() };
+        let archive =
+            Archive { kv, user, zip, progress, messages: 0, files: Vec::new(), marks: Vec::new(), votes: Vec::new() };
         Ok(archive.write(&conversations, &installer.storage.kv_mut().files)?)
     })
 }
@@ -78,6 +82,7 @@ impl Archive<'_> {
             ("account.json", self.account()?),
             ("conversations.json", joined.collect()),
             ("reactions.json", std::mem::take(&mut self.marks).into()),
+            ("votes.json", std::mem::take(&mut self.votes).into()),
             ("drafts.json", self.drafts()?),
             ("scheduled.json", self.scheduled()?),
             ("on-call.json", on_call::of(&self.kv, self.user)?),
@@ -104,6 +109,14 @@ impl Archive<'_> {
                         reactions.extend(all.iter().filter(|one| one.users.contains(self.user)).map(|one| &one.name))
                     }
                     Note::Files(files) if is_own => self.files.extend(files.iter().cloned()),
+                    Note::Poll(_) => {
+                        let vote = read(&self.kv, &ReadVote { id: message.id, user: self.user.clone() })?;
+                        let options = Vec::from_iter(vote.unwrap_or_default().places());
+                        if !options.is_empty() {
+                            let id = message.id.to_string();
+                            self.votes.push(json!({ "channel": channel, "message": id, "options": options }));
+                        }
+                    }
                     _ => {}
                 }
             }

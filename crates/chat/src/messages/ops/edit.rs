@@ -27,7 +27,7 @@ use crate::types::names::{Extras, Text, UserName};
 use crate::types::notes::Note;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
-use crate::{access, alerts, files, previews, reactions};
+use crate::{access, alerts, files, polls, previews, reactions};
 use serde::{Deserialize, Serialize};
 
 /// Only the author may edit a message. From cluster version 10 on, the primary logs a [`RichEdit`] instead.
@@ -125,6 +125,7 @@ impl EditMessage {
         require(!notes::is_deleted(&message.notes), Refusal::MessageDeleted(self.id))?;
         require(message.author == *user, Refusal::NotAuthor(self.id))?;
         require(notes::growing(&message.notes).is_none(), AgentRefusal::StillGrowing(self.id).into())?;
+        polls::require_no_votes(&message.notes)?;
         conversations::require_unarchived(store, &message.block.channel)?;
         conversations::check_read_only(store, &message.block.channel, user)?;
         let edited_at = notes::edited_at(&message.notes);
@@ -275,6 +276,7 @@ pub(crate) fn remove_content(
 ) -> Result<()> {
     let channel = &block.channel;
     alerts::hooks::stop_and_remove(context, &notes)?;
+    polls::remove(context.store, (channel, id), &notes)?;
     blocks::set_text(context.store, block, id, None)?;
     notes::files(&notes).iter().try_for_each(|file| files::remove(context.store, file.id))?;
     context.store.delete(keys::extras(channel, id));
