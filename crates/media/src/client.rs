@@ -1,8 +1,9 @@
 //! A client without a browser, for tests and benchmarks. It has no I/O, and sends marked bytes instead of real media.
 
-use crate::crypto;
+use crate::clock::sender_time;
 use crate::peer::{channel_config, with_codecs};
 use crate::signalling::{CAMERA_SLOTS, LAYER_NAMES, Notice, PageState, VOICE_SLOTS};
+use crate::{crypto, video, voices};
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
@@ -22,12 +23,23 @@ const FRAGMENT_BYTES: usize = 1_000;
 const CAMERA_FRAGMENTS: [usize; 3] = [1, 4, 12];
 const SCREEN_FRAGMENTS: [usize; 2] = [2, 12];
 
+/// The stream of a packet, and its time as a browser would find it.
+#[derive(Clone, Copy, Debug)]
+pub struct Timing {
+    pub mid: Mid,
+    /// Its time by the server's reports, minus the time of capture that the sender has written into it.
+    pub offset_s: f64,
+}
+
 /// The packets that have arrived, by the mark of their sender.
 #[derive(Clone, Debug, Default)]
 pub struct Received {
     pub sounds: BTreeMap<u8, usize>,
     /// By mark, whether it is the screen, and layer.
     pub fragments: BTreeMap<(u8, bool, u8), usize>,
+    /// Of the last packet, as the next one.
+    pub sound_timings: BTreeMap<u8, Timing>,
+    pub video_timings: BTreeMap<u8, Timing>,
     /// Of any kind, also those without media.
     pub datagrams: usize,
     /// Without beats.
@@ -59,7 +71,13 @@ pub struct Client {
     layers: Vec<Layer>,
     /// Sounds and frames so far, and the time of the first.
     made: (u32, u32, Instant),
+    next_sound_at: Instant,
     told: Option<PageState>,
+    pub level_db: i8,
+    /// The true length of a packet of 20 ms. The clock of a real microphone drifts.
+    pub sound_interval: Duration,
+    /// The time between the capture of a frame and its packets.
+    pub video_delay: Duration,
     pub page_state: PageState,
     /// With true, the client sends its sound although its page's state says that the microphone is off.
     pub ignores_mute: bool,
@@ -98,7 +116,11 @@ impl Client {
             microphone,
             layers,
             made: (0, 0, now),
+            next_sound_at: now,
             told: None,
+            level_db: -20,
+            sound_interval: SOUND_INTERVAL,
+            video_delay: Duration::ZERO,
             page_state: PageState::default(),
             ignores_mute: false,
             received: Received::default(),
@@ -126,24 +148,32 @@ impl Client {
             let is_sent = self.rtc.channel(self.channel).is_some_and(|mut open| open.write(false, &json).is_ok());
             self.told = is_sent.then_some(self.page_state);
         }
-        while self.made.2 + SOUND_INTERVAL * self.made.0 <= now {
+        while self.next_sound_at <= now {
             self.made.0 += 1;
-            self.speak(now);
+            self.speak(self.next_sound_at);
+            self.next_sound_at += self.sound_interval;
         }
-        while self.made.2 + FRAME_INTERVAL * self.made.1 <= now {
+        while self.made.2 + FRAME_INTERVAL * self.made.1 + self.video_delay <= now {
+            let captured_at = self.made.2 + FRAME_INTERVAL * self.made.1;
             self.made.1 += 1;
-            self.film(now);
+            self.film(captured_at);
         }
         self.rtc.handle_input(Input::Timeout(now)).expect("the connection works");
         self.drain();
     }
 
-    fn speak(&mut self, now: Instant) {
+    fn stamp(&self, captured_at: Instant) -> [u8; 8] {
+        (captured_at - self.made.2).as_secs_f64().to_le_bytes()
+    }
+
+    fn speak(&mut self, captured_at: Instant) {
         let opus = self.rtc.codec_config().find(|codec| codec.spec().codec == Codec::Opus).expect("Opus").pt();
-        let level = ExtensionValues { audio_level: Some(-20), voice_activity: Some(true), ..Default::default() };
+        let level =
+            ExtensionValues { audio_level: Some(self.level_db), voice_activity: Some(true), ..Default::default() };
         let count = self.made.0;
-        let packet =
-            RtpWrite::new(opus, u64::from(count).into(), count.wrapping_mul(960), now, [self.mark; SOUND_BYTES]);
+        let mut payload = [self.mark; SOUND_BYTES];
+        payload[1..9].copy_from_slice(&self.stamp(captured_at));
+        let packet = RtpWrite::new(opus, u64::from(count).into(), count.wrapping_mul(960), captured_at, payload);
         if self.told.is_some_and(|told| told.microphone || self.ignores_mute) {
             self.rtc
                 .direct_api()
@@ -153,7 +183,8 @@ impl Client {
         }
     }
 
-    fn film(&mut self, now: Instant) {
+    fn film(&mut self, captured_at: Instant) {
+        let stamp = self.stamp(captured_at);
         let vp8 = self.rtc.codec_config().find(|codec| codec.spec().codec == Codec::Vp8).expect("VP8").pt();
         let PageState { camera, screen, .. } = self.told.unwrap_or_default();
         let [high, low] = (self.made.1 as u16 | 0x8000).to_be_bytes();
@@ -166,9 +197,11 @@ impl Client {
                 let start = if index == 0 { 0x90 } else { 0x80 };
                 let mut payload =
                     vec![start, 0x80, high, low, is_delta, self.mark, layer.is_screen.into(), layer.number as u8];
+                payload.extend(stamp);
                 payload.resize(FRAGMENT_BYTES, 0);
                 layer.sequence += 1;
-                let packet = RtpWrite::new(vp8, layer.sequence.into(), self.made.1.wrapping_mul(9_000), now, payload);
+                let packet =
+                    RtpWrite::new(vp8, layer.sequence.into(), self.made.1.wrapping_mul(9_000), captured_at, payload);
                 stream.write_rtp(packet.marker(index + 1 == count).nackable(true));
             }
         }
@@ -193,11 +226,26 @@ impl Client {
         }
     }
 
-    fn count(&mut self, RtpPacket { payload, .. }: &RtpPacket) {
-        if let (FRAGMENT_BYTES, [_, _, _, _, _, mark, is_screen, layer, ..]) = (payload.len(), &**payload) {
+    fn count(&mut self, packet: &RtpPacket) {
+        let payload = &*packet.payload;
+        if let (FRAGMENT_BYTES, [_, _, _, _, _, mark, is_screen, layer, stamp @ ..]) = (payload.len(), payload) {
             *self.received.fragments.entry((*mark, *is_screen == 1, *layer)).or_default() += 1;
-        } else if let Some(mark) = RedDecoder::decode(payload).ok().and_then(|blocks| blocks.last()?.payload.first()) {
+            if let Some(timing) = self.timing(packet, video::RATE, stamp) {
+                self.received.video_timings.insert(*mark, timing);
+            }
+        } else if let Ok(blocks) = RedDecoder::decode(payload)
+            && let Some((mark, stamp)) = blocks.last().and_then(|block| block.payload.split_first())
+        {
             *self.received.sounds.entry(*mark).or_default() += 1;
+            if let Some(timing) = self.timing(packet, voices::RATE, stamp) {
+                self.received.sound_timings.insert(*mark, timing);
+            }
         }
+    }
+
+    fn timing(&mut self, packet: &RtpPacket, rate: u32, stamp: &[u8]) -> Option<Timing> {
+        let mid = self.rtc.direct_api().stream_rx(&packet.header.ssrc)?.mid();
+        let captured_s = f64::from_le_bytes(*stamp.first_chunk::<8>()?);
+        Some(Timing { mid, offset_s: sender_time(packet, rate)? - captured_s })
     }
 }

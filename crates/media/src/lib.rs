@@ -9,7 +9,8 @@
 //! | `room` | the people of one call, and what each of them gets |
 //! | `member` | one person in a call: their page's state, their sources and their slots |
 //! | `peer` | the WebRTC connection of one person |
-//! | `voices`, `video`, `budget` | choose the sources for a receiver's slots |
+//! | `voices`, `loudness`, `video`, `cameras`, `budget` | choose the sources for a receiver's slots |
+//! | `clock`, `pairing` | let a browser align a voice with its camera |
 //! | `slot` | renumbers the packets of changing sources |
 //! | [`signalling`], [`control`] | the messages of the page, and those of the gateway |
 //! | `crypto` | the ciphers for the WebRTC library |
@@ -17,11 +18,15 @@
 //! Not here: rights, and the choice of a call's server (`lockstep_gateway::media`).
 
 mod budget;
+mod cameras;
 #[cfg(any(test, feature = "client"))]
 pub mod client;
+mod clock;
 pub mod control;
 mod crypto;
+mod loudness;
 mod member;
+mod pairing;
 mod peer;
 mod port;
 pub mod process;

@@ -1,6 +1,7 @@
 //! One person in a call: their page's state, their sources and their slots.
 
 use crate::budget::{self, Offer};
+use crate::cameras;
 use crate::control::SessionId;
 use crate::peer::Peer;
 use crate::signalling::{CAMERA_SLOTS, Notice, PageState, Person, View};
@@ -18,6 +19,8 @@ const PICTURE_BYTES_A_SECOND_MAX: usize = 1_500_000;
 const OVERHEAD_BYTES: usize = 70;
 /// The share of a link's estimate that media may use, in percent. The rest is for headers and repeated packets.
 const USABLE: u64 = 90;
+/// An estimate often dips for a moment. People hear only of a shortage that lasts this long.
+const SHORTAGE_MIN: Duration = Duration::from_secs(3);
 
 /// The bytes of the current second.
 #[derive(Default)]
@@ -51,8 +54,8 @@ pub(crate) struct Member {
     pub(crate) was_reachable: bool,
     /// The screen, and then the cameras.
     pub(crate) slots: [VideoSlot; 1 + CAMERA_SLOTS],
-    /// Whether cameras are left out for the sake of the sound.
-    pub(crate) has_paused: bool,
+    /// Since when pictures are left out for the sake of the sound.
+    short_since: Option<Instant>,
     camera: Source,
     screen: Source,
     sound_allowance: Allowance,
@@ -78,7 +81,7 @@ impl Member {
             spoke_at: None,
             was_reachable: false,
             slots: Default::default(),
-            has_paused: false,
+            short_since: None,
             camera: Source::default(),
             screen: Source::default(),
             sound_allowance: Allowance::default(),
@@ -110,9 +113,14 @@ impl Member {
         self.page_state().microphone && self.spoke_at.is_some_and(|at| now - at < PAUSE)
     }
 
+    pub(crate) fn has_paused(&self, now: Instant) -> bool {
+        self.short_since.is_some_and(|since| now - since >= SHORTAGE_MIN)
+    }
+
     pub(crate) fn person(&self, now: Instant) -> Option<Person> {
         let PageState { microphone, camera, .. } = self.page_state?;
-        Some(Person { user: self.user.clone(), microphone, camera, weak: self.has_paused || !self.is_reachable(now) })
+        let weak = self.has_paused(now) || !self.is_reachable(now);
+        Some(Person { user: self.user.clone(), microphone, camera, weak })
     }
 
     pub(crate) fn source(&mut self, kind: Kind) -> &mut Source {
@@ -138,7 +146,7 @@ impl Member {
 
     pub(crate) fn forward(&mut self, feed: Feed, fragment: &Fragment, now: Instant) {
         for (index, slot) in self.slots.iter_mut().enumerate().filter(|(index, _)| kind_of(*index) == fragment.kind) {
-            if let Some(counters) = slot.pass(feed, fragment, now) {
+            if let Some(counters) = slot.pass(feed, fragment) {
                 self.peer.send_picture(index, fragment, counters, now);
             }
         }
@@ -163,8 +171,14 @@ impl Member {
         }
     }
 
-    /// Fills the slots from `pictures`, which has the most important one first. A camera keeps its slot.
-    pub(crate) fn choose(&mut self, pictures: &[&Picture], voices_rate: u64, now: Instant) {
+    /// Fills the slots from `pictures`, which has the most important one first. `voices` has the holder of each voice.
+    pub(crate) fn choose(
+        &mut self,
+        pictures: &[&Picture],
+        voices: &[Option<SessionId>],
+        voices_rate: u64,
+        now: Instant,
+    ) {
         let is_looking = self.is_reachable(now) && self.page_state().view != View::None;
         let screens = pictures.iter().filter(|picture| picture.kind == Kind::Screen).count();
         let pictures = &pictures[..pictures.len().min(if is_looking { screens + CAMERA_SLOTS } else { 0 })];
@@ -172,20 +186,24 @@ impl Member {
         let layers = budget::divide((self.peer.estimate * USABLE / 100).saturating_sub(voices_rate), &offers);
         let wanted_rate = voices_rate + offers.iter().map(Offer::rate_max).sum::<u64>();
         self.peer.want_rate(wanted_rate * 100 / USABLE, now);
-        self.has_paused = layers.contains(&None);
+        self.short_since = layers.contains(&None).then_some(self.short_since.unwrap_or(now));
 
-        let chosen =
-            pictures.iter().zip(layers).filter_map(|(picture, layer)| Some((self.slot_of(picture), picture, layer?)));
-        let mut chosen = Vec::from_iter(chosen);
-        chosen.sort_by_key(|(slot, ..)| slot.is_none());
-        let mut wanted = [None; 1 + CAMERA_SLOTS];
-        for (slot, picture, layer) in chosen {
-            let free = || (0..wanted.len()).find(|slot| kind_of(*slot) == picture.kind && wanted[*slot].is_none());
-            if let Some(slot) = slot.or_else(free) {
-                wanted[slot] = Some(Feed { sender: picture.sender, layer });
-            }
+        let chosen = |kind: Kind| -> Vec<Feed> {
+            let of_kind = pictures.iter().zip(&layers).filter(|(picture, _)| picture.kind == kind);
+            of_kind.filter_map(|(picture, layer)| layer.map(|layer| Feed { sender: picture.sender, layer })).collect()
+        };
+        self.slots[0].want(chosen(Kind::Screen).pop());
+        self.place_cameras(&chosen(Kind::Camera), voices);
+    }
+
+    fn place_cameras(&mut self, chosen: &[Feed], voices: &[Option<SessionId>]) {
+        let slots = &mut self.slots[1..][..self.peer.camera_slots()];
+        let wanted = Vec::from_iter(slots.iter().map(VideoSlot::wanted));
+        let flowing = Vec::from_iter(slots.iter().map(VideoSlot::flowing));
+
+        for (slot, feed) in slots.iter_mut().zip(cameras::place(chosen, voices, &wanted, &flowing)) {
+            slot.want(feed);
         }
-        self.slots.iter_mut().zip(wanted).for_each(|(slot, feed)| slot.want(feed));
     }
 
     pub(crate) fn ask_for_key_frames(&mut self, now: Instant) {

@@ -1,13 +1,15 @@
 //! The WebRTC connection of one person: which stream of the offer has which job, and the packets in our own types.
 
+use crate::clock::{SenderClock, sender_time};
 use crate::control::{Admission, OFFER_BYTES_MAX};
+use crate::pairing::with_pairs;
 use crate::signalling::{CAMERA_SLOTS, Notice, PageState, VOICE_SLOTS};
 use crate::slot::{Counters, Slot};
-use crate::video::{Fragment, Kind};
+use crate::video::{self, Fragment, Kind};
 use crate::voices::{self, Sound};
 use ring::rand::{SystemRandom, generate};
 use std::net::SocketAddr;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 use str0m::bwe::{Bitrate, BweKind};
 use str0m::change::SdpOffer;
 use str0m::channel::{ChannelConfig, ChannelId};
@@ -25,9 +27,12 @@ const BUFFERED_BYTES_MAX: u32 = 64 << 10;
 pub(crate) const PAYLOAD_BYTES_MAX: usize = 1_300;
 /// Enough for the slow screen and a voice. The library then probes for more.
 const FIRST_ESTIMATE: u64 = 600_000;
+/// As for video. A browser needs two reports of a voice before it aligns the camera.
+const SOUND_REPORT_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Adds the codecs, and the packet mode, which both ends of a test need.
+/// Adds the codecs, the reports and the packet mode, which both ends of a test need.
 pub(crate) fn with_codecs(config: RtcConfig) -> RtcConfig {
+    let config = config.set_rtcp_report_interval_audio(SOUND_REPORT_INTERVAL);
     config.set_rtp_mode(true).clear_codecs().enable_opus(true, true).enable_vp8(true)
 }
 
@@ -61,6 +66,7 @@ pub(crate) struct Peer {
     channel: ChannelId,
     addresses: Vec<SocketAddr>,
     streams: Streams,
+    clock: SenderClock,
     /// The cipher counts a stream's packets from 0, so a late joiner cannot get the numbers of the room.
     voices: [Slot; VOICE_SLOTS],
     opus: PayloadParams,
@@ -111,13 +117,19 @@ impl Peer {
             channel,
             addresses: admission.addresses.clone(),
             streams: Streams::default(),
+            clock: SenderClock::new(now),
             voices: Default::default(),
             estimate: FIRST_ESTIMATE,
             wanted_rate: 0,
             due: now,
         };
         // A silent microphone then sends 3 packets a second instead of 50.
-        Ok((peer, answer.to_sdp_string().replace("useinbandfec=1", "useinbandfec=1;usedtx=1")))
+        Ok((peer, with_pairs(&answer.to_sdp_string()).replace("useinbandfec=1", "useinbandfec=1;usedtx=1")))
+    }
+
+    /// An offer may have fewer than a page has.
+    pub(crate) fn camera_slots(&self) -> usize {
+        self.streams.video_slots.len().saturating_sub(1).min(CAMERA_SLOTS)
     }
 
     pub(crate) fn is_alive(&self) -> bool {
@@ -192,16 +204,24 @@ impl Peer {
         }
     }
 
-    fn read_packet(&mut self, RtpPacket { seq_no, header, payload, .. }: RtpPacket) -> Option<Incoming> {
-        if payload.len() > PAYLOAD_BYTES_MAX {
+    fn read_packet(&mut self, packet: RtpPacket) -> Option<Incoming> {
+        if packet.payload.len() > PAYLOAD_BYTES_MAX {
             return None;
         }
-        let is_red = self.opus.red() == Some(header.payload_type);
-        if is_red || self.opus.pt() == header.payload_type {
+
+        let is_red = self.opus.red() == Some(packet.header.payload_type);
+        let is_sound = is_red || self.opus.pt() == packet.header.payload_type;
+        let time = sender_time(&packet, if is_sound { voices::RATE } else { video::RATE });
+        let RtpPacket { seq_no, header, payload, timestamp: arrival, .. } = packet;
+
+        if is_sound {
+            let captured_at = self.clock.captured_at(time, arrival);
             let counters = Counters { sequence: *seq_no, time: header.timestamp, ..Counters::default() };
-            let sound = Sound { counters, opus: payload, earlier: None, level: header.ext_vals.audio_level };
+            let sound =
+                Sound { counters, opus: payload, earlier: None, level: header.ext_vals.audio_level, captured_at };
             return if is_red { sound.unpacked() } else { Some(sound) }.map(Incoming::Sound);
         }
+
         let (mid, rid) = self.rtc.direct_api().stream_rx(&header.ssrc).map(|stream| (stream.mid(), stream.rid()))?;
         Some(Incoming::Picture(Fragment {
             kind: *SENT_KINDS.get(self.streams.sent_pictures.iter().position(|known| *known == mid)?)?,
@@ -211,6 +231,7 @@ impl Peer {
             ends_frame: header.marker,
             orientation: header.ext_vals.video_orientation,
             descriptor: Vp8Descriptor::parse(&payload).ok()?,
+            captured_at: self.clock.captured_at(time, arrival),
             payload,
         }))
     }
@@ -227,22 +248,29 @@ impl Peer {
     }
 
     pub(crate) fn send_sound(&mut self, slot: usize, sound: &Sound, now: Instant) {
-        let Some(counters) = self.voices[slot].renumber(sound.counters, voices::RATE, now) else { return };
+        let Some(counters) = self.voices[slot].renumber(sound.counters, voices::RATE, sound.captured_at) else {
+            return;
+        };
         let (payload_type, payload) = match self.opus.red() {
             Some(red) => (red, sound.packed(*self.opus.pt())),
             None => (self.opus.pt(), sound.opus.clone()),
         };
-        let packet = RtpWrite::new(payload_type, counters.sequence.into(), counters.time, now, payload);
+        let packet = RtpWrite::new(payload_type, counters.sequence.into(), counters.time, sound.captured_at, payload);
         self.write(self.streams.voice_slots.get(slot).copied(), packet, now);
     }
 
     pub(crate) fn send_picture(&mut self, slot: usize, fragment: &Fragment, counters: Counters, now: Instant) {
         let Some(vp8) = self.vp8 else { return };
-        let mut packet =
-            RtpWrite::new(vp8.pt(), counters.sequence.into(), counters.time, now, fragment.payload.clone())
-                .marker(fragment.ends_frame)
-                .ext_vals(ExtensionValues { video_orientation: fragment.orientation, ..ExtensionValues::default() })
-                .nackable(true);
+        let mut packet = RtpWrite::new(
+            vp8.pt(),
+            counters.sequence.into(),
+            counters.time,
+            fragment.captured_at,
+            fragment.payload.clone(),
+        )
+        .marker(fragment.ends_frame)
+        .ext_vals(ExtensionValues { video_orientation: fragment.orientation, ..ExtensionValues::default() })
+        .nackable(true);
         if let Some(patch) = fragment.patch(counters) {
             packet = packet.vp8_patch(patch);
         }
@@ -260,6 +288,9 @@ impl Peer {
 
     /// The library probes the link up to this rate.
     pub(crate) fn want_rate(&mut self, rate: u64, now: Instant) {
+        // A probe has at most twice this rate, and its result replaces the estimate. After a probe for a lone voice,
+        // the best link would seem too weak for the first pictures.
+        let rate = if rate == 0 { 0 } else { rate.max(FIRST_ESTIMATE) };
         if std::mem::replace(&mut self.wanted_rate, rate) != rate {
             self.rtc.bwe().set_bitrate(Bitrate::ZERO, Bitrate::bps(rate));
             self.due = now;

@@ -75,13 +75,15 @@ impl Room {
 
     /// The screen, and then the cameras of the last speakers.
     fn pictures(&mut self, now: Instant) -> Vec<Picture> {
+        let holders = self.voices.holders();
         let mut all = Vec::new();
         for (&sender, member) in self.members.iter_mut().filter(|(_, member)| member.is_reachable(now)) {
             for (kind, is_on) in
                 [(Kind::Screen, self.sharer == Some(sender)), (Kind::Camera, member.page_state().camera)]
             {
                 // People who speak at the same time would swap their ranks with each packet.
-                let rank = (kind == Kind::Camera, !member.is_speaking(now));
+                let is_heard = member.is_speaking(now) && holders.contains(&Some(sender));
+                let rank = (kind == Kind::Camera, !is_heard, !member.is_speaking(now));
                 let rank = (rank, Reverse(member.spoke_at.filter(|_| !member.is_speaking(now))));
                 let layers = if is_on { member.source(kind).layers(kind, now) } else { Vec::new() };
                 all.extend((!layers.is_empty()).then_some((rank, Picture { sender, kind, layers })));
@@ -97,7 +99,7 @@ impl Room {
         let mut awaited = Vec::new();
         for (&session, member) in &mut self.members {
             let of_others = Vec::from_iter(pictures.iter().filter(|picture| picture.sender != session));
-            member.choose(&of_others, VOICE_RATE * self.voices.count_without(session), now);
+            member.choose(&of_others, &self.voices.holders(), VOICE_RATE * self.voices.count_without(session), now);
             let waiting = member.slots.iter().enumerate().filter(|(_, slot)| slot.wanted() != slot.flowing());
             awaited.extend(waiting.filter_map(|(index, slot)| Some((kind_of(index), slot.wanted()?))));
         }
@@ -116,12 +118,14 @@ impl Room {
             people: self.members.values().filter_map(|member| member.person(now)).collect(),
             sharing: self.sharer.and_then(user_of),
         };
-        let speakers = self.members.values().filter(|member| member.is_speaking(now));
+        let holders = self.voices.holders();
+        let heard = self.members.iter().filter(|(session, _)| holders.contains(&Some(**session)));
+        let speakers = heard.map(|(_, member)| member).filter(|member| member.is_speaking(now));
         let speaking = Notice::Speaking { users: speakers.map(|member| member.user.clone()).collect() };
-        let shown = |Member { slots, has_paused, .. }: &Member| Shown {
-            screen: slots[0].flowing().is_some(),
-            cameras: std::array::from_fn(|camera| user_of(slots[1 + camera].flowing()?.sender)),
-            paused: *has_paused,
+        let shown = |member: &Member| Shown {
+            screen: member.slots[0].flowing().is_some(),
+            cameras: std::array::from_fn(|camera| user_of(member.slots[1 + camera].flowing()?.sender)),
+            paused: member.has_paused(now),
         };
         let all_shown = Vec::from_iter(self.members.values().map(shown));
         for (member, shown) in

@@ -1,4 +1,6 @@
 //! Renumbers the packets of changing sources, so that a receiver sees one stream without a jump.
+//!
+//! Between two sources, the RTP time advances as the times of capture do. So earlier sender reports stay true.
 
 use std::time::Instant;
 
@@ -43,32 +45,33 @@ pub(crate) struct Slot {
     offset: Counters,
     /// The source's first packet in this slot. An earlier one would reuse a number.
     first_sequence: u64,
-    /// The newest packet as the receiver got it.
+    /// The newest packet as the receiver got it, and the time of its capture.
     newest: Option<(Counters, Instant)>,
 }
 
 impl Slot {
     /// Makes this packet of a new source follow the last one. `rate` is the clock of the codec in Hz.
-    pub(crate) fn switch(&mut self, first: Counters, rate: u32, now: Instant) {
-        let (last, at) = self.newest.unwrap_or((Counters::default(), now));
+    pub(crate) fn switch(&mut self, first: Counters, rate: u32, captured_at: Instant) {
+        let (last, at) = self.newest.unwrap_or((Counters::default(), captured_at));
         // The times of RTP wrap around.
-        let time = (now.duration_since(at).as_micros() * u128::from(rate) / 1_000_000).max(1) as u32;
+        let time = (captured_at.duration_since(at).as_micros() * u128::from(rate) / 1_000_000).max(1) as u32;
         self.offset = last.plus(Counters { sequence: 1, time, picture: 1, base_picture: 1 }).minus(first);
         self.first_sequence = first.sequence;
     }
 
     /// Gaps stay, so that the receiver asks for a lost packet. `None` for a packet that the slot cannot carry.
-    pub(crate) fn renumber(&mut self, packet: Counters, rate: u32, now: Instant) -> Option<Counters> {
+    pub(crate) fn renumber(&mut self, packet: Counters, rate: u32, captured_at: Instant) -> Option<Counters> {
         if packet.sequence < self.first_sequence {
             return None;
         }
         let newest = self.newest.map_or(0, |(newest, _)| newest.sequence);
-        if packet.plus(self.offset).sequence > newest + GAP_MAX {
-            self.switch(packet, rate, now);
+        // The library reports the RTP time 0 before the first packet, so each stream begins there.
+        if self.newest.is_none() || packet.plus(self.offset).sequence > newest + GAP_MAX {
+            self.switch(packet, rate, captured_at);
         }
         let sent = packet.plus(self.offset);
         if sent.sequence > newest {
-            self.newest = Some((sent, now));
+            self.newest = Some((sent, captured_at));
         }
         Some(sent)
     }

@@ -1,5 +1,7 @@
 //! Calls between clients and a server, in simulated time and over simulated links.
 
+mod video;
+
 use crate::client::{Client, Received};
 use crate::control::{Admission, Instruction, Report, RoomId, SessionId};
 use crate::peer::Incoming;
@@ -7,7 +9,7 @@ use crate::server::Server;
 use crate::signalling::{Ending, Notice, PageState, View};
 use crate::slot::Counters;
 use crate::voices::Sound;
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 use str0m::net::Protocol;
@@ -31,6 +33,9 @@ fn server_address() -> SocketAddr {
 /// A client, and its link from the server.
 struct Guest {
     client: Client,
+    answer: String,
+    /// Replaces the server's estimate of the link.
+    estimate: Option<u64>,
     /// In bit/s.
     rate: u64,
     /// Whether its packets reach the server.
@@ -67,10 +72,13 @@ impl Call {
     fn join(&mut self, room: u64, page_state: PageState) {
         let mark = self.guests.len() as u8;
         let (mut client, offer) = Client::new(address(mark), mark, self.now);
-        client.accept(&self.offer(room, offer).expect("a valid offer"));
+        let answer = self.offer(room, offer).expect("a valid offer");
+        client.accept(&answer);
         client.page_state = page_state;
         self.guests.push(Guest {
             client,
+            answer,
+            estimate: None,
             rate: 50_000_000,
             is_heard: true,
             free_at: self.now,
@@ -88,6 +96,10 @@ impl Call {
             guest.client.advance(now);
             for (_, bytes) in guest.client.outgoing.drain(..).filter(|_| guest.is_heard) {
                 self.server.receive((Protocol::Udp, address(mark as u8)), None, &bytes, now);
+            }
+            if let Some(estimate) = guest.estimate {
+                let member = self.server.room(RoomId(1)).members.get_mut(&SessionId(mark as u64));
+                member.expect("a member").peer.estimate = estimate;
             }
         }
         assert!((0..100).any(|_| self.server.advance(now) > now), "the server comes to rest");
@@ -129,6 +141,24 @@ fn a_person_hears_the_others_of_the_call_and_nobody_else() {
     let heard = call.run(1_000);
     assert_eq!(Vec::from_iter(heard.iter().map(voices)), [vec![1], vec![0], vec![0, 1], vec![]]);
     assert_eq!(heard[2].sounds[&0], 50);
+}
+
+#[test]
+fn a_loud_speaker_displaces_the_quietest_noise_and_only_the_heard_are_named() {
+    let mut call = Call::with(&[SPEAKS, SPEAKS, SPEAKS, SPEAKS, LISTENS]);
+    for (guest, level_db) in call.guests.iter_mut().zip([-20, -20, -24, -20, -21]) {
+        guest.client.level_db = level_db;
+    }
+    call.guests[4].client.page_state = SPEAKS;
+
+    let alike = call.run(1_000).remove(0);
+    assert_eq!(voices(&alike), [1, 2, 3]);
+    assert!(!alike.notices.iter().any(|notice| matches!(notice, Notice::Speaking { .. })), "{alike:?}");
+
+    call.guests[4].client.level_db = -10;
+    let users = Vec::from([0, 1, 3, 4].map(|mark| format!("user{mark}")));
+    assert!(call.run(300)[0].notices.contains(&Notice::Speaking { users }));
+    assert_eq!(call.run(1_000)[0].sounds, BTreeMap::from([(1, 50), (3, 50), (4, 50)]));
 }
 
 #[test]
@@ -209,7 +239,7 @@ fn a_late_joiner_hears_a_voice_whose_packets_have_outrun_16_bits() {
     let mut call = Call::with(&[SPEAKS]);
     let speak = |call: &mut Call, sequence| {
         let counters = Counters { sequence, ..Counters::default() };
-        let sound = Sound { counters, opus: [9].into(), earlier: None, level: None };
+        let sound = Sound { counters, opus: [9].into(), earlier: None, level: None, captured_at: call.now };
         call.server.room(RoomId(1)).receive(SessionId(0), Incoming::Sound(sound), call.now);
     };
     (1..=80).for_each(|number| speak(&mut call, 900 * number));

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use str0m::media::Rid;
 use str0m::rtp::{VideoOrientation, Vp8Descriptor, Vp8Patch};
 
-const RATE: u32 = 90_000;
+pub(crate) const RATE: u32 = 90_000;
 /// The least time between two requests for a key frame of one layer, if a slot waits for it.
 const SWITCH_PAUSE: Duration = Duration::from_millis(500);
 /// The same if a receiver has lost packets. All receivers of the layer pay for a key frame.
@@ -49,6 +49,7 @@ pub(crate) struct Fragment {
     pub(crate) rid: Option<Rid>,
     pub(crate) sequence: u64,
     pub(crate) time: u32,
+    pub(crate) captured_at: Instant,
     pub(crate) ends_frame: bool,
     pub(crate) orientation: Option<VideoOrientation>,
     pub(crate) descriptor: Vp8Descriptor,
@@ -179,11 +180,15 @@ impl VideoSlot {
     }
 
     /// The counters for the receiver, if the slot carries this packet.
-    pub(crate) fn pass(&mut self, feed: Feed, fragment: &Fragment, now: Instant) -> Option<Counters> {
+    pub(crate) fn pass(&mut self, feed: Feed, fragment: &Fragment) -> Option<Counters> {
         if self.wanted == Some(feed) && self.flowing != self.wanted && fragment.starts_key_frame() {
             self.flowing = self.wanted;
-            self.slot.switch(fragment.counters(), RATE, now);
+            self.slot.switch(fragment.counters(), RATE, fragment.captured_at);
         }
-        self.flowing.filter(|flowing| *flowing == feed).and_then(|_| self.slot.renumber(fragment.counters(), RATE, now))
+        if self.flowing != Some(feed) {
+            return None;
+        }
+
+        self.slot.renumber(fragment.counters(), RATE, fragment.captured_at)
     }
 }

@@ -8,9 +8,13 @@
 #[path = "../../../crates/media/src"]
 mod media {
     pub mod budget;
+    pub mod cameras;
+    pub mod clock;
     pub mod control;
     pub mod crypto;
+    pub mod loudness;
     pub mod member;
+    pub mod pairing;
     pub mod peer;
     pub mod room;
     pub mod server;
@@ -23,7 +27,10 @@ mod media {
 use control::{Admission, Instruction, Report, RoomId, SessionId};
 use libfuzzer_sys::fuzz_target;
 use lockstep_fuzz::child;
-use media::{budget, control, crypto, member, peer, room, server, signalling, slot, video, voices};
+use media::{
+    budget, cameras, clock, control, crypto, loudness, member, pairing, peer, room, server, signalling, slot, video,
+    voices,
+};
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 use str0m::net::Protocol;
@@ -49,7 +56,13 @@ fn check_session(offer: String, packet: &[u8]) {
 
 /// The packet as decrypted sound with redundancy. A receiver gets the same sound.
 fn check_sound(packet: &[u8]) {
-    let sound = |opus| voices::Sound { counters: slot::Counters::default(), opus, earlier: None, level: None };
+    let sound = |opus| voices::Sound {
+        counters: slot::Counters::default(),
+        opus,
+        earlier: None,
+        level: None,
+        captured_at: Instant::now(),
+    };
     let Some(sent) = sound(packet.into()).unpacked() else { return };
     assert_eq!(sound(sent.packed(111)).unpacked().map(|received| received.opus), Some(sent.opus));
 }
