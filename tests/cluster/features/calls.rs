@@ -2,7 +2,7 @@
 
 use crate::support::accounts::{Person, add_user, closed};
 use crate::support::callers::{CALL_SETTINGS, Caller, Dial, media_process};
-use crate::support::gate::eventually;
+use crate::support::gate::{WIDE, eventually};
 use crate::support::harness::{Cluster, Plan, SMALL, TWO_GATEWAYS};
 use crate::support::push_service::PushService;
 use lockstep_media::signalling::{Ending, Notice};
@@ -157,6 +157,41 @@ fn a_call_outlasts_damaged_packets_its_media_process_and_its_gateway() {
     hear_each_other(&both);
     let state = std::fs::read_to_string(format!("/proc/{process}/stat")).unwrap_or_default();
     assert!(state.is_empty() || state.contains(") Z "), "the media process ends with its gateway: {state}");
+}
+
+#[test]
+fn a_person_has_one_seat_at_two_gateways_and_a_stop_moves_the_call_first() {
+    let (mut cluster, tokens) = team(Plan { settings: CALL_SETTINGS, ..TWO_GATEWAYS });
+    let ada = Person(&cluster, &tokens[0]);
+    let direct = conversation(&ada, &json!({ "members": ["bob"] }));
+    let all = dials(&cluster, &tokens, "general");
+
+    // Ada is on her phone, in a call of the second gateway. Her laptop may not return, but its click wins.
+    let bob = Dial { gateway: 0, ..all[1] }.join(&cluster);
+    let phone = Dial { gateway: 1, channel: &direct, mark: 7, ..all[0] }.join(&cluster);
+    wait_for_call(&ada, &phone, |call| call["people"] == json!(["ada"]));
+    is_told(&all[0].resume(&cluster, &bob), Ending::Elsewhere);
+    let old = [all[0].join(&cluster), bob];
+    is_told(&phone, Ending::Elsewhere);
+    hear_each_other(&old);
+    wait_for_call(&ada, &old[0], |call| call["people"].as_array().is_some_and(|people| people.len() == 2));
+
+    // A terminal and systemd signal the media process, too.
+    let process = media_process(cluster.gateways[0].id()).expect("a media process");
+    for signal in [Signal::SIGINT, Signal::SIGTERM] {
+        kill(process, signal).expect("signalled");
+    }
+    cluster.gateways[0].signal(Signal::SIGTERM);
+    let moved = wait_for_call(&ada, &old[0], |call| call["number"] != old[0].call["number"]);
+    hear_each_other(&old);
+
+    let new = [0, 1].map(|at| Dial { gateway: 1, ..all[at] }.resume(&cluster, &old[at]));
+    hear_each_other(&new);
+    assert_eq!(new[0].call["number"], moved["number"]);
+
+    old.iter().for_each(Caller::hang_up);
+    assert!(cluster.gateways[0].wait(WIDE).success());
+    hear_each_other(&new);
 }
 
 #[test]

@@ -74,7 +74,12 @@ impl Entry<'_> {
                 let welcome = admit(self.api, &own, server, Some(call.place()), self.applicant.clone()).await?;
                 return Ok((call.place(), welcome));
             }
-            lost_race(self.api.service.write_as_operator(SteerCall::new(&call, Steering::MoveTo(server))).await)?;
+
+            let moved = self.api.service.write_as_operator(SteerCall::new(&call, Steering::MoveTo(server))).await;
+            if moved.is_ok() {
+                self.api.media.figures.count_move(false);
+            }
+            lost_race(moved)?;
             has_chosen = true;
         }
         Err(CallRefusal::Changed.into())

@@ -2,9 +2,11 @@
 
 use super::addresses::CallPort;
 use super::child::Child;
+use super::hand_over::HandOver;
+use super::one_seat::{self, Return};
 use super::roll_call::RollCall;
 use super::seats::Seats;
-use crate::signals::calls::{Applicant, Asked, Presence, REQUESTS_MAX, Reply, Request, Welcome};
+use crate::signals::calls::{Applicant, Asked, Presence, REQUESTS_MAX, Reply, Request, Seated, Welcome};
 use crate::state::ClientApi;
 use futures_util::future::{OptionFuture, join_all};
 use futures_util::stream::{self, StreamExt};
@@ -59,17 +61,23 @@ pub async fn run(api: Arc<ClientApi>, name: Label, port: CallPort) {
 async fn host_calls(api: &ClientApi, name: Label, port: CallPort, inbox: &mut mpsc::Receiver<Asked>) {
     let shared = Shared { api, name, seats: RefCell::default(), has_orders: Notify::new(), has_work: Notify::new() };
     let (writes, unwritten) = watch::channel(Vec::new());
+    let (returns, unconfirmed) = mpsc::channel(REQUESTS_MAX);
+    let hand_over = HandOver { api, own: &shared.name, seats: &shared.seats, has_orders: &shared.has_orders };
     let host = Host {
         shared: &shared,
+        returns,
         port,
         child: None,
         failures: Vec::new(),
         waiting: HashMap::new(),
         used_at: Instant::now(),
     };
+
     tokio::join!(
+        hand_over.at_stop(),
         host.serve(inbox),
         shared.answer_others(),
+        one_seat::hear_objections(unconfirmed, |session| shared.displace(session)),
         shared.check(writes),
         shared.write(unwritten),
         shared.sweep()
@@ -77,6 +85,11 @@ async fn host_calls(api: &ClientApi, name: Label, port: CallPort, inbox: &mut mp
 }
 
 impl Shared<'_> {
+    fn displace(&self, session: SessionId) {
+        self.seats.borrow_mut().displace(session);
+        self.has_orders.notify_one();
+    }
+
     async fn answer_others(&self) {
         let mut questions = self.api.signals.questions();
         let answer = async |(number, bytes): (u64, Vec<u8>)| {
@@ -150,6 +163,7 @@ impl Shared<'_> {
 
 struct Host<'a> {
     shared: &'a Shared<'a>,
+    returns: mpsc::Sender<Return>,
     port: CallPort,
     child: Option<Child>,
     /// Those of the last minute, with their causes.
@@ -164,6 +178,9 @@ impl Host<'_> {
         let mut beats = interval(BEAT);
         beats.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
+            let (calls, people) = self.shared.seats.borrow().load();
+            self.shared.api.media.figures.set_load(calls, people);
+
             let is_running = self.child.is_some();
             tokio::select! {
                 biased;
@@ -180,6 +197,7 @@ impl Host<'_> {
 
     fn fail(&mut self, cause: String) {
         log::warn!("calls: {cause}");
+        self.shared.api.media.figures.count_failure();
         self.child = None;
         self.waiting.clear();
         self.failures.push((Instant::now(), cause));
@@ -207,27 +225,33 @@ impl Host<'_> {
         let mut seats = self.shared.seats.borrow_mut();
         match report {
             Report::Answer(session, answer) => {
-                let addresses = self.child.as_ref().map(|child| child.addresses.clone()).unwrap_or_default();
+                let Some(child) = &self.child else { return };
                 let reply = answer.inspect_err(|_| seats.forget(session, false));
                 let reply = reply.map_or_else(Reply::FaultyOffer, |answer| {
+                    let answer = child.with_web_port(answer);
+                    let addresses = child.addresses.clone();
                     Reply::Admitted(Welcome { answer, addresses, is_in_container: *IS_IN_CONTAINER })
                 });
                 self.waiting.remove(&session).map(|reply_to| reply_to.send(reply));
             }
             Report::Reachable(session, is_reachable) => seats.set_reachable(session, is_reachable),
             Report::Left { session, has_hung_up } => seats.forget(session, has_hung_up),
-            Report::Listening(_) | Report::Beat => {}
+            Report::Listening(_) | Report::Beat | Report::Traffic { .. } => {}
         }
     }
 
     /// Starts the process if need be. An error is the reason why this gateway carries no calls now.
     async fn prepare(&mut self) -> Result<&Child, String> {
+        if self.shared.api.media.is_stopping() {
+            return Err("the gateway is stopping".to_owned());
+        }
+
         self.used_at = Instant::now();
         self.failures.retain(|(at, _)| at.elapsed() < Duration::from_secs(60));
         let backs_off =
             self.failures.len() >= FAILURES_MAX && self.failures.last().is_some_and(|(at, _)| at.elapsed() < BACK_OFF);
         if self.child.is_none() && !backs_off {
-            match Child::start(&self.port).await {
+            match Child::start(&self.port, &self.shared.api.media).await {
                 Ok(child) => self.child = Some(child),
                 Err(cause) => self.fail(cause),
             }
@@ -246,6 +270,11 @@ impl Host<'_> {
                 fault: self.prepare().await.err(),
                 is_reached: call.is_some_and(|call| self.shared.seats.borrow().is_reached(call)),
             }),
+            Request::Seated(seated) if seated.server == self.shared.name => return,
+            Request::Seated(seated) => match self.shared.seats.borrow_mut().yield_to(&seated) {
+                Ok(()) => return,
+                Err(refusal) => Reply::Refused(refusal),
+            },
             Request::Admit { server, .. } if server != self.shared.name => return,
             Request::Admit { call, applicant, .. } => match self.admit(call, *applicant).await {
                 Ok(session) => return drop(self.waiting.insert(session, reply_to)),
@@ -260,6 +289,18 @@ impl Host<'_> {
         let id = call.as_ref().map(|call| call.id.0);
         let mut seats = self.shared.seats.borrow_mut();
         let session = seats.admit(call, &applicant)?;
+
+        if id.is_some() {
+            let seated = Seated {
+                server: self.shared.name.clone(),
+                user: applicant.caller.user.clone(),
+                client: applicant.client,
+                is_returning: applicant.is_returning,
+            };
+            one_seat::announce(self.shared.api, session, seated, &self.returns);
+            self.shared.api.media.figures.count_admission();
+        }
+
         // A test has a room of its own: the ids of messages are far above those of sessions.
         let room = RoomId(id.unwrap_or(session.0));
         let user = applicant.caller.user.to_string();

@@ -2,7 +2,7 @@
 
 use super::waits::Waits;
 use crate::signals::ClientId;
-use crate::signals::calls::Applicant;
+use crate::signals::calls::{Applicant, Seated};
 use lockstep_chat::{
     CALL_PEOPLE_MAX, CallPlace, CallRefusal, CallService, Caller, ChannelName, Hosting, RunningCall, SteerCall,
     Steering,
@@ -10,7 +10,7 @@ use lockstep_chat::{
 use lockstep_media::control::{Instruction, SessionId};
 use lockstep_media::signalling::Ending;
 use lockstep_protocol::ids::Timestamp;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 use std::time::Instant;
 
 const SEATS_MAX: usize = 500;
@@ -23,6 +23,8 @@ struct Seat {
     /// Whether the person has been connected to this call.
     has_entered: bool,
     is_reachable: bool,
+    /// The person is on another device. The seat ends as soon as its page can be told.
+    is_displaced: bool,
 }
 
 impl Seat {
@@ -36,6 +38,7 @@ pub(super) struct Seats {
     /// In the order of their admission.
     all: BTreeMap<SessionId, Seat>,
     last_session: u64,
+    is_handing_over: bool,
     /// For each call of this server.
     waits: BTreeMap<Timestamp, Waits>,
     /// For the media process.
@@ -49,6 +52,48 @@ impl Seats {
 
     pub(super) fn is_reached(&self, call: Timestamp) -> bool {
         self.all.values().any(|seat| seat.is_in(call) && seat.is_reachable)
+    }
+
+    /// Tests of the port do not count, as in the next two.
+    pub(super) fn is_anybody_reached(&self) -> bool {
+        self.all.values().any(|seat| seat.call.is_some() && seat.is_reachable)
+    }
+
+    /// The numbers of calls and of their people.
+    pub(super) fn load(&self) -> (usize, usize) {
+        let ids = self.all.values().filter_map(|seat| seat.call.as_ref()).map(|call| call.id.0);
+        (ids.clone().collect::<HashSet<_>>().len(), ids.count())
+    }
+
+    /// Returns the calls to move. From now on, a seat outlasts the move of its call.
+    pub(super) fn begin_hand_over(&mut self) -> Vec<CallPlace> {
+        self.is_handing_over = true;
+        let places: HashSet<_> = self.all.values().filter_map(|seat| seat.call.clone()).collect();
+        Vec::from_iter(places)
+    }
+
+    /// Follows an admission at another server. An error is this server's objection.
+    pub(super) fn yield_to(&mut self, seated: &Seated) -> Result<(), CallRefusal> {
+        let is_rival =
+            |seat: &Seat| seat.call.is_some() && seat.caller.user == seated.user && seat.client != seated.client;
+        let Some((&session, seat)) = self.all.iter().find(|(_, seat)| is_rival(seat)) else { return Ok(()) };
+
+        if seated.is_returning {
+            return if seat.is_reachable { Err(CallRefusal::Elsewhere) } else { Ok(()) };
+        }
+
+        self.displace(session);
+        Ok(())
+    }
+
+    /// A page that is still connecting would miss the reason, and would blame the server. So its seat ends later.
+    pub(super) fn displace(&mut self, session: SessionId) {
+        let Some(seat) = self.all.get_mut(&session) else { return };
+
+        seat.is_displaced = true;
+        if seat.is_reachable {
+            self.dismiss(session, Ending::Elsewhere);
+        }
     }
 
     fn dismiss(&mut self, session: SessionId, reason: Ending) -> Option<Seat> {
@@ -70,7 +115,8 @@ impl Seats {
         let old =
             self.all.iter().find(|(_, seat)| is_own(seat)).map(|(session, seat)| (*session, seat.client == *client));
         let others = self.all.values().filter(|seat| !is_own(seat));
-        if *is_returning && old.is_some_and(|(_, is_same_device)| !is_same_device) {
+        let is_rival = |seat: &Seat| is_own(seat) && seat.client != *client && !seat.is_displaced;
+        if *is_returning && self.all.values().any(is_rival) {
             return Err(CallRefusal::Elsewhere);
         }
         if others.clone().count() >= SEATS_MAX {
@@ -83,7 +129,14 @@ impl Seats {
         let old = old.and_then(|(session, is_same_device)| self.dismiss(session, reason(is_same_device)));
         let has_entered = old.zip(call.as_ref()).is_some_and(|(old, call)| old.has_entered && old.is_in(call.id));
         self.last_session += 1;
-        let seat = Seat { caller: caller.clone(), client: *client, call, has_entered, is_reachable: false };
+        let seat = Seat {
+            caller: caller.clone(),
+            client: *client,
+            call,
+            has_entered,
+            is_reachable: false,
+            is_displaced: false,
+        };
         self.all.insert(SessionId(self.last_session), seat);
         Ok(SessionId(self.last_session))
     }
@@ -92,6 +145,9 @@ impl Seats {
         if let Some(seat) = self.all.get_mut(&session) {
             seat.is_reachable = is_reachable;
             seat.has_entered |= is_reachable;
+            if seat.is_displaced {
+                self.displace(session);
+            }
         }
     }
 
@@ -117,16 +173,20 @@ impl Seats {
     /// Dismisses those of `sessions` that must go. Returns the writes that the calls of this server need.
     pub(super) fn reconcile(&mut self, sessions: &[SessionId], found: &Hosting, now: Instant) -> Vec<SteerCall> {
         let running = &found.calls.running;
+        let is_on = found.calls.service == CallService::BuiltIn;
+        let ends_with_move = !self.is_handing_over || !is_on;
+
         for (session, may_stay) in sessions.iter().zip(&found.may_stay) {
             let Some(place) = self.all.get(session).and_then(|seat| seat.call.as_ref()) else { continue };
             if !may_stay {
                 self.dismiss(*session, Ending::Removed);
-            } else if !running.iter().any(|call| call.id == place.id && call.note.number == place.number) {
+            } else if ends_with_move
+                && !running.iter().any(|call| call.id == place.id && call.note.number == place.number)
+            {
                 self.dismiss(*session, Ending::Moved);
             }
         }
         self.waits.retain(|id, _| running.iter().any(|call| call.id == *id));
-        let is_on = found.calls.service == CallService::BuiltIn;
         let steer = |call| Some(SteerCall::new(call, if is_on { self.steering(call, now)? } else { Steering::End }));
         running.iter().filter_map(steer).collect()
     }
@@ -194,6 +254,45 @@ mod tests {
         (1..CALL_PEOPLE_MAX).for_each(|number| drop(admit(&mut seats, &format!("user{number}"), 1, false)));
         assert_eq!(admit(&mut seats, "bob", 1, false), Err(CallRefusal::Full));
         assert!(admit(&mut seats, "ada", 2, true).is_ok(), "a full call takes its own people back");
+    }
+
+    #[test]
+    fn a_click_at_another_server_takes_the_seat_as_soon_as_its_page_can_be_told() {
+        let server = Label::new("two").expect("a name");
+        let seated = |name, device, is_returning| Seated {
+            server: server.clone(),
+            user: user(name),
+            client: ClientId(device),
+            is_returning,
+        };
+        let mut seats = Seats::default();
+        let session = admit(&mut seats, "ada", 1, false).expect("a seat");
+
+        for harmless in [seated("bob", 2, false), seated("ada", 1, false), seated("ada", 1, true)] {
+            assert_eq!(seats.yield_to(&harmless), Ok(()));
+        }
+        assert_eq!(seats.yield_to(&seated("ada", 2, true)), Err(CallRefusal::Elsewhere));
+
+        seats.set_reachable(session, false);
+        assert_eq!(seats.yield_to(&seated("ada", 2, true)), Ok(()));
+        assert_eq!(seats.yield_to(&seated("ada", 2, false)), Ok(()));
+        assert!(seats.instructions.is_empty());
+
+        seats.set_reachable(session, true);
+        assert!(matches!(seats.instructions[..], [Instruction::Dismiss(_, Ending::Elsewhere)]));
+    }
+
+    #[test]
+    fn during_a_hand_over_a_seat_outlasts_the_move_but_not_its_right() {
+        let mut seats = Seats::default();
+        let sessions = ["ada", "bob"].map(|name| admit(&mut seats, name, 1, false).expect("a seat"));
+        assert_eq!(seats.load(), (1, 2));
+        assert_eq!(seats.begin_hand_over(), [call(1, &[]).place()]);
+
+        let calls = Calls { service: CallService::BuiltIn, running: Vec::new() };
+        seats.reconcile(&sessions, &Hosting { calls, may_stay: vec![true, false] }, Instant::now());
+        assert!(matches!(seats.instructions[..], [Instruction::Dismiss(_, Ending::Removed)]));
+        assert_eq!(seats.people().0, [sessions[0]]);
     }
 
     #[test]
