@@ -1,16 +1,18 @@
 //! The bars of calls. Run by name, while nothing else runs:
 //! `cargo test --profile dist --test cluster measure::calls:: -- --ignored --nocapture`.
 //!
-//! `LOCKSTEP_CALL_MINUTES` sets the length of the long call.
+//! `LOCKSTEP_CALL_MINUTES` sets the length of the long call, and of the one for lip sync.
 
 use crate::support::accounts::{Person, add_user, closed};
 use crate::support::bad_link::{BadLink, GOOD, Quality};
 use crate::support::browser::Browser;
+use crate::support::call_meters::{beep_and_flash, lip_gap_ms, longest_silence_ms, watch_silence};
 use crate::support::call_page::{hears, sees_camera, team_in_browsers};
 use crate::support::callers::{CALL_SETTINGS, Caller, Dial, media_process};
 use crate::support::element::button;
 use crate::support::gate::{self, eventually};
 use crate::support::harness::{Cluster, Plan, SMALL};
+use crate::support::page::LIVE;
 use lockstep_media::signalling::PageState;
 use serde_json::{Value, json};
 use std::thread::sleep;
@@ -18,6 +20,10 @@ use std::time::{Duration, Instant};
 
 const PEOPLE: usize = 25;
 const WATCHED_FOR: Duration = Duration::from_secs(20);
+
+fn call_minutes(default: u64) -> u64 {
+    std::env::var("LOCKSTEP_CALL_MINUTES").map_or(default, |text| text.parse().expect("a number"))
+}
 
 struct Team {
     cluster: Cluster,
@@ -141,7 +147,7 @@ fn bar_nothing_stays_after_many_joins_and_a_long_call() {
     println!("after 20 joins: {}", settled());
     (0..50).for_each(|_| visit(20, Duration::ZERO));
     println!("after 1,000 more: {}", settled());
-    let minutes = std::env::var("LOCKSTEP_CALL_MINUTES").map_or(60, |text| text.parse().expect("a number"));
+    let minutes = call_minutes(60);
     visit(4, Duration::from_secs(60 * minutes));
     println!("after a call of {minutes} minutes: {}", settled());
     drop(speaker);
@@ -200,4 +206,66 @@ fn bar_the_first_sound_and_bad_links() {
     watch("5 % loss and 100 ms", &mut both);
     link.set(Quality { bits_a_second: 500_000, ..GOOD });
     watch("500 kbit/s", &mut both);
+}
+
+/// On loopback, even separate streams arrive together. So the voices get a long buffer, which the cameras must follow.
+#[test]
+#[ignore = "measures; run by name"]
+fn bar_lips_are_in_sync_after_five_minutes() {
+    const UNPAIR: &str = r#"const set = RTCPeerConnection.prototype.setRemoteDescription;
+        RTCPeerConnection.prototype.setRemoteDescription = function ({ type, sdp }) {
+          const apart = (part) => part.startsWith("video") ? part.replaceAll(":speaker", ":apart") : part;
+          return set.call(this, { type, sdp: sdp.split("\nm=").map(apart).join("\nm=") });
+        }"#;
+    const DELAY_VOICES: &str = r#"for (const receiver of peers.at(-1).getReceivers()) {
+          if (receiver.track.kind === "audio") receiver.jitterBufferTarget = 400;
+        }"#;
+
+    let (_cluster, mut both, _) = team_in_browsers(CALL_SETTINGS);
+    both.iter_mut().for_each(beep_and_flash);
+    both[0].run(UNPAIR);
+    both[0].click(button("Start a call"));
+    both[1].click(button("Join the call"));
+
+    for browser in &mut both {
+        hears(browser, &[600]);
+        browser.run(DELAY_VOICES);
+        browser.click(button("Expand the call"));
+        browser.click(button("Start camera"));
+    }
+    let minutes = call_minutes(5);
+    sleep(Duration::from_secs(60 * minutes));
+
+    let paired = lip_gap_ms(&mut both[1], "ada");
+    let unpaired = lip_gap_ms(&mut both[0], "bob");
+    println!("sound against picture after {minutes} minutes: {paired:.0} ms; as separate streams: {unpaired:.0} ms");
+    assert_eq!(both[1].run("return peers.length"), 1, "the connection with the long buffer has lasted");
+    assert!(paired <= 100.0 && unpaired > 100.0);
+}
+
+/// The gateway that stops also serves both pages. The crash shows that the meter finds silence.
+#[test]
+#[ignore = "measures; run by name"]
+fn bar_an_orderly_stop_is_hardly_heard() {
+    let (mut cluster, mut both, _) = team_in_browsers(CALL_SETTINGS);
+    cluster.add_gateway(false);
+    eventually("the second gateway", || cluster.client(1).get("/readyz").ok().filter(|reply| reply.status == 200));
+
+    both[0].click(button("Start a call"));
+    both[1].click(button("Join the call"));
+    both.iter_mut().for_each(watch_silence);
+
+    cluster.gateways[0].stop();
+    let at_stop = both.each_mut().map(longest_silence_ms);
+
+    cluster.gateways[0].start();
+    for browser in &mut both {
+        browser.until("live events", LIVE);
+    }
+    cluster.gateways[1].kill();
+    let at_crash = both.each_mut().map(longest_silence_ms);
+
+    println!("the longest silence of each person: {at_stop:.0?} ms at an orderly stop, {at_crash:.0?} ms at a crash");
+    assert!(at_stop.iter().all(|silence| *silence <= 1_000.0));
+    assert!(at_crash.iter().all(|silence| *silence > 1_000.0));
 }
