@@ -98,8 +98,50 @@ fn reminders_and_keywords_reach_the_inbox_and_the_phone() {
         ada.posts("general", &json!({ "text": text }));
     }
     service.wait_for("phone", "the DEPLOY is done", 201);
-    assert_eq!(bob.inbox(""), ["keyword the DEPLOY is done", "direct Reminder: stretch", "reminder sign this :tada:"]);
+    assert_eq!(
+        bob.inbox(""),
+        ["keyword the DEPLOY is done", "reminder Reminder: stretch", "reminder sign this :tada:"]
+    );
     assert_eq!(bob.inbox("&list=mentions"), ["null the DEPLOY is done"]);
+}
+
+#[test]
+fn a_reminder_repeats_in_a_channel_and_the_bot_tells_of_its_end_in_the_readers_language() {
+    let (cluster, tokens) = closed(TWO_GATEWAYS);
+    let ada = Person(&cluster, &tokens["admin"]);
+    let bob = Person(&cluster, &tokens["member"]);
+    let first = ada.posts("general", &json!({ "text": "first" }));
+    bob.does("PATCH", "/v1/me/notifications", &json!({ "language": "de" }));
+
+    let rule = json!({ "every": "day", "interval": 2, "time_zone": "Asia/Tokyo" });
+    let body = json!({ "text": "Stand-up", "at": in_seconds(-5 * FAR_S), "channel": "general", "repeat": rule });
+    for (field, value) in [("interval", json!(0)), ("weekdays", json!([1])), ("time_zone", json!("Mars"))] {
+        let mut wrong = body.clone();
+        wrong["repeat"][field] = value;
+        assert_eq!(bob.asks("POST", "/v1/reminders", &wrong).json["field"], field);
+    }
+
+    // Three turns have passed, and one post stands for all.
+    bob.does("POST", "/v1/reminders", &body);
+    eventually("the post", || (history(&ada).len() > 1).then_some(()));
+    let waiting = &bob.does("GET", "/v1/scheduled", NONE)["scheduled"][0];
+    let second =
+        |one: &Value| one["at"].as_str().expect("a text").parse::<jiff::Timestamp>().expect("a time").as_second();
+    assert_eq!(second(waiting) / 60, (second(&body) + 6 * FAR_S) / 60);
+    assert_eq!((&waiting["repeat"], &waiting["reminder"]), (&rule, &json!(true)));
+    assert_eq!(history(&ada), ["first", "Erinnerung: Stand-up"]);
+
+    let told = |words: &str| eventually("a notice", || bob.inbox("").into_iter().find(|item| item.contains(words)));
+    bob.does("PUT", &format!("/v1/messages/{first}/reminder"), &json!({ "at": in_seconds(FAR_S) }));
+    ada.does("DELETE", &format!("/v1/messages/{first}"), NONE);
+    bob.does("PUT", &format!("/v1/messages/{first}/reminder"), &json!({ "at": in_seconds(0) }));
+    told("die Nachricht dazu wurde gelöscht");
+
+    let path = format!("/v1/scheduled/{}", waiting["id"].as_str().expect("an id"));
+    ada.does("PATCH", "/v1/channels/general", &json!({ "archived": true }));
+    bob.does("PATCH", &path, &json!({ "at": in_seconds(0) }));
+    let notice = told("Der Channel wurde archiviert");
+    assert!(["<#CGENERAL", "/later/drafts|Entwürfe>", "Stand-up"].iter().all(|part| notice.contains(part)), "{notice}");
 }
 
 #[test]

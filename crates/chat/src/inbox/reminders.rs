@@ -63,6 +63,30 @@ pub(crate) fn fire(context: &mut Context<'_, '_, '_>, user: &UserName, id: Times
     Ok(())
 }
 
+/// Makes the message of this operation a reminder that has fired. The message itself causes the notification.
+pub(crate) fn mark_post_as_due(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
+    let id = context.at;
+    marks::set(context.store, id, keys::reminded(user).key(id), Some(encode(&id)))?;
+    marks::set_saved(context.store, user, id, true)?;
+    context.emit(Change::InboxChanged { user: user.clone() });
+    Ok(())
+}
+
+/// Returns the conversation of the deleted message. `None` also if the user may no longer read it.
+pub(crate) fn unsave_if_deleted(
+    store: &mut Overlay<'_>,
+    user: &UserName,
+    id: Timestamp,
+) -> Result<Option<ChannelName>> {
+    let Some(channel) = readable(store, user, id)? else { return Ok(None) };
+    if !notes::is_deleted(&notes::of(store, &channel, id)?) {
+        return Ok(None);
+    }
+
+    marks::set_saved(store, user, id, false)?;
+    Ok(Some(channel))
+}
+
 /// Saves a message for the caller, and sets or moves its reminder. Without a time, it only removes the reminder.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct SetReminder {

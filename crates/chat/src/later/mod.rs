@@ -3,23 +3,29 @@
 //! Each is a record with a timer. When it is due, a gateway sends an ordinary post that carries the record's [`Ticket`].
 //! That post is refused unless the record is unchanged, and its apply removes the record. So a message goes out once, and
 //! with the rights of that moment. If it is refused, the record stays without a timer, and a notice tells its author.
+//! The post of a repeating reminder also names the next turn, and puts the record back with a new revision.
 
 pub mod ops;
+pub mod plan;
 pub mod reads;
 
+use crate::accounts::{self, attributes};
 use crate::files::uploads;
+use crate::inbox::reminders;
 use crate::messages::ops::{Post, PostPart, RichPost, Ticket};
 use crate::request::context::Context;
 use crate::table::counts::Count;
-use crate::table::failure::Failure;
+use crate::table::failure::{Failure, require};
 use crate::table::keys::{compose, under};
 use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::{Overlay, encode};
 use crate::timers::{Task, Timer};
 use crate::types::events::PersonalList;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, Text, UserName};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
+use plan::{ReminderPlan, Repeat};
 use serde::{Deserialize, Serialize};
 
 /// Stored: add new variants at the end.
@@ -31,6 +37,10 @@ pub enum Destination {
     Reminder,
     /// Like `Reminder`, for a text of the program. No list shows it.
     Notice,
+    /// A reminder that repeats, or is for a conversation. From cluster version 12 on, as the next one.
+    Planned(Box<ReminderPlan>),
+    /// A notice that the message of a due reminder was deleted in this conversation. The gateway words it.
+    LostReminder(ChannelName),
 }
 
 /// Why a message was not sent.
@@ -70,16 +80,48 @@ fn require_known(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<
 }
 
 /// The record, if it is as the ticket's maker has read it.
-pub(crate) fn require_current(store: &Overlay<'_>, ticket: &Ticket) -> Result<Scheduled, Failure> {
+fn require_current(store: &Overlay<'_>, ticket: &Ticket) -> Result<Scheduled, Failure> {
     let found = require_known(store, &ticket.user, ticket.id)?;
     if found.revision == ticket.revision { Ok(found) } else { Err(Refusal::ChangedMeanwhile.into()) }
 }
 
+/// A ticket must be current. A post names a later turn exactly if its ticket's record repeats.
+pub(crate) fn check_post(store: &Overlay<'_>, post: &RichPost) -> Result<(), Failure> {
+    let record = post.ticket().map(|ticket| require_current(store, ticket)).transpose()?;
+    let fits = match record.filter(|record| record.destination.repeat().is_some()) {
+        Some(record) => post.next_turn() > Some(record.due_at),
+        None => post.next_turn().is_none(),
+    };
+    require(fits, Refusal::ChangedMeanwhile)
+}
+
 impl Destination {
+    /// The conversation in which the author posts. `None` if the program's own bot writes to the author.
+    pub fn channel(&self) -> Option<&ChannelName> {
+        match self {
+            Self::Conversation(channel, _) => Some(channel),
+            Self::Planned(plan) => plan.channel.as_ref(),
+            Self::Reminder | Self::Notice | Self::LostReminder(_) => None,
+        }
+    }
+
+    pub fn repeat(&self) -> Option<&Repeat> {
+        if let Self::Planned(plan) = self { plan.repeat.as_ref() } else { None }
+    }
+
+    /// Whether the program has scheduled it, and not the user.
+    pub fn is_notice(&self) -> bool {
+        matches!(self, Self::Notice | Self::LostReminder(_))
+    }
+
+    pub fn is_own_reminder(&self) -> bool {
+        self.channel().is_none() && !self.is_notice()
+    }
+
     pub fn parts(&self) -> &[PostPart] {
         match self {
             Self::Conversation(_, parts) => parts,
-            Self::Reminder | Self::Notice => &[],
+            Self::Reminder | Self::Notice | Self::Planned(_) | Self::LostReminder(_) => &[],
         }
     }
 
@@ -130,9 +172,46 @@ impl Scheduled {
 }
 
 /// Runs after the post that carries this ticket.
-pub(crate) fn sent(context: &mut Context<'_, '_, '_>, ticket: &Ticket) -> Result<(), Failure> {
-    require_current(context.store, ticket)?.remove_record(context.store, &ticket.user)?;
-    context.emit_list(&ticket.user, PersonalList::Later);
+pub(crate) fn sent(context: &mut Context<'_, '_, '_>, ticket: &Ticket, next: Option<Timestamp>) -> Result<(), Failure> {
+    let user = &ticket.user;
+    let old = require_current(context.store, ticket)?;
+    old.remove_record(context.store, user)?;
+
+    if context.has(Feature::DueReminders) && old.destination.is_own_reminder() {
+        reminders::mark_post_as_due(context, user)?;
+    }
+    if let Some(due_at) = next {
+        Scheduled { revision: context.at, due_at, ..old }.put(context.store, user)?;
+    }
+    context.emit_list(user, PersonalList::Later);
+    Ok(())
+}
+
+fn can_tell(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    Ok(accounts::is_closed(store)? && !attributes::is_bot(store, user)?)
+}
+
+/// Fires the reminder of a message. If the message was deleted, a notice takes its place.
+pub(crate) fn remind(
+    context: &mut Context<'_, '_, '_>,
+    user: &UserName,
+    id: Timestamp,
+    due_at: Timestamp,
+) -> Result<()> {
+    reminders::fire(context, user, id)?;
+    if !context.has(Feature::DueReminders) {
+        return Ok(());
+    }
+
+    let Some(channel) = reminders::unsave_if_deleted(context.store, user, id)? else { return Ok(()) };
+    let is_enabled = accounts::find(context.store, user)?.is_some_and(|account| !account.is_disabled);
+    // Only the newest timestamp is a free id.
+    if context.is_newest && is_enabled && can_tell(context.store, user)? {
+        let at = context.at;
+        let destination = Destination::LostReminder(channel);
+        Scheduled { id: at, revision: at, due_at, text: Text::deleted(), destination, unsent: None }
+            .put(context.store, user)?;
+    }
     Ok(())
 }
 
@@ -141,5 +220,7 @@ pub(crate) fn remove_all(store: &mut Overlay<'_>, user: &UserName) -> Result<()>
     store.records::<Scheduled>(&all_of(user, None))?.iter().try_for_each(|one| one.remove(store, user))
 }
 
+#[cfg(test)]
+mod reminder_tests;
 #[cfg(test)]
 mod tests;

@@ -1,7 +1,7 @@
 //! Schedule a message, change it, and return it to its author.
 
-use super::{Destination, Scheduled, Unsent, count, require_current, require_known};
-use crate::accounts::{self, attributes};
+use super::{Destination, Scheduled, Unsent, can_tell, count, require_current, require_known};
+use crate::accounts;
 use crate::files::uploads;
 use crate::messages::grant;
 use crate::messages::ops::{PostPart, Ticket};
@@ -14,6 +14,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::PersonalList;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, Text, UserName};
 use crate::types::refusal::{Kept, Refusal};
 use crate::types::time::Timestamp;
@@ -34,14 +35,17 @@ impl ScheduleMessage {
     fn check_grant(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<(), Failure> {
         match &*self.destination {
             Destination::Conversation(channel, parts) => grant::check_post(store, reader, channel, parts),
-            Destination::Reminder | Destination::Notice => Err(Refusal::TokenTooWeak.into()),
+            Destination::Reminder | Destination::Notice | Destination::Planned(_) | Destination::LostReminder(_) => {
+                Err(Refusal::TokenTooWeak.into())
+            }
         }
     }
 
     fn channel_mut(&mut self) -> Option<&mut ChannelName> {
         match &mut *self.destination {
             Destination::Conversation(channel, _) => Some(channel),
-            Destination::Reminder | Destination::Notice => None,
+            Destination::Planned(plan) => plan.channel.as_mut(),
+            Destination::Reminder | Destination::Notice | Destination::LostReminder(_) => None,
         }
     }
 }
@@ -54,6 +58,16 @@ impl Operation for ScheduleMessage {
     const FULL_DISK: FullDisk<Self> = FullDisk::AsText;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Sometimes(Self::channel_mut);
 
+    fn content_since(&self) -> u16 {
+        match &*self.destination {
+            Destination::Conversation(channel, _) => {
+                self.destination.post(channel.clone(), self.text.clone()).content_since()
+            }
+            Destination::Reminder | Destination::Notice => 0,
+            Destination::Planned(_) | Destination::LostReminder(_) => Feature::DueReminders.since(),
+        }
+    }
+
     fn text_bytes(&self) -> usize {
         self.text.as_str().len() + encode(&self.destination).len()
     }
@@ -65,17 +79,20 @@ impl Operation for ScheduleMessage {
     fn right(&self) -> Right<'_> {
         match &*self.destination {
             Destination::Conversation(channel, _) => Right::Post(channel),
-            Destination::Reminder => Right::Write,
-            Destination::Notice => Right::Operator,
+            Destination::Reminder | Destination::Planned(_) => Right::Write,
+            Destination::Notice | Destination::LostReminder(_) => Right::Operator,
         }
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        match &*self.destination {
-            Destination::Conversation(channel, _) => {
+        let cannot_wait = |part: &PostPart| matches!(part, PostPart::Next(_) | PostPart::Poll(_));
+        require(!self.destination.parts().iter().any(cannot_wait), Refusal::TokenTooWeak)?;
+
+        match self.destination.channel() {
+            Some(channel) => {
                 self.destination.post(channel.clone(), self.text.clone()).validate(store, user)?;
             }
-            Destination::Reminder | Destination::Notice => accounts::require_closed(store)?,
+            None => accounts::require_closed(store)?,
         }
         // An operation before this one may have ended the caller's access, with all of the caller's records.
         require(!accounts::find(store, user)?.is_some_and(|account| account.is_disabled), Refusal::Unauthenticated)?;
@@ -200,13 +217,14 @@ impl Operation for ReturnScheduled {
         let old = require_current(context.store, &self.ticket)?;
         context.require_newest()?;
         old.remove_record(context.store, user)?;
-        let can_tell = accounts::is_closed(context.store)? && !attributes::is_bot(context.store, user)?;
-        if can_tell && matches!(old.destination, Destination::Conversation(..)) {
+        if can_tell(context.store, user)?
+            && matches!(old.destination, Destination::Conversation(..) | Destination::Planned(_))
+        {
             let text = self.notice.clone();
             let notice = Scheduled { id: at, revision: at, text, destination: Destination::Notice, ..old.clone() };
             Scheduled { unsent: None, ..notice }.put(context.store, user)?;
         }
-        if old.destination != Destination::Notice {
+        if !old.destination.is_notice() {
             Scheduled { revision: at, unsent: Some((*self.unsent).clone()), ..old }.put(context.store, user)?;
         }
         context.emit_list(user, PersonalList::Later);

@@ -12,11 +12,11 @@ fn schedule(cluster: &mut Cluster, due_at: u64, parts: Vec<PostPart>) -> Schedul
     *cluster.read("bob", ReadScheduled { user: user("bob"), id }).expect("a record")
 }
 
-fn post_of(scheduled: &Scheduled) -> RichPost {
+pub(super) fn post_of(scheduled: &Scheduled) -> RichPost {
     scheduled.post(&user("bob"), channel("general"), scheduled.text.clone())
 }
 
-fn timers(cluster: &Cluster) -> Vec<Timer> {
+pub(super) fn timers(cluster: &Cluster) -> Vec<Timer> {
     cluster.read("operator", ReadTimers { after: None }).expect("timers")
 }
 

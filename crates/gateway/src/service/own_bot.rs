@@ -15,7 +15,7 @@ fn members(user: &UserName) -> Vec<UserName> {
     members
 }
 
-pub(super) fn conversation_with(user: &UserName) -> ChannelName {
+pub(crate) fn conversation_with(user: &UserName) -> ChannelName {
     direct_name(&members(user))
 }
 

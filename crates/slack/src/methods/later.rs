@@ -110,7 +110,13 @@ impl SlackRequest<'_> {
     }
 
     fn shown_reminder(&self, one: &Scheduled) -> Option<Value> {
-        (one.destination == Destination::Reminder).then(|| self.reminder_json(one.id, &one.text, one.due_at))
+        if !one.destination.is_own_reminder() {
+            return None;
+        }
+
+        let mut shown = self.reminder_json(one.id, &one.text, one.due_at);
+        shown["recurring"] = json!(one.destination.repeat().is_some());
+        Some(shown)
     }
 
     fn asked_reminder(&self) -> Result<Option<Timestamp>, SlackError> {
@@ -126,7 +132,7 @@ impl SlackRequest<'_> {
             ));
         }
         if self.parameters.json("recurrence").is_some() {
-            return Err(SlackError::because("cannot_parse", "recurrence: a reminder comes once; leave it out"));
+            return Err(SlackError::because("cannot_parse", "recurrence: leave it out, or use POST /v1/reminders"));
         }
         let no_time = || SlackError::because("cannot_parse", "time: must be seconds since 1970, or seconds from now");
         let time_s = self.seconds("time").ok_or_else(no_time)?;

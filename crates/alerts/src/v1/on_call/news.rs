@@ -4,9 +4,11 @@
 
 use crate::proposals::{literal, team_now};
 use lockstep_chat::{OnCallTeam, Post, Proof, TeamView, Text, UserName};
+use lockstep_gateway::actions::bot_words::language_of;
 use lockstep_gateway::endpoint::Context;
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::json::Instant;
+use lockstep_gateway::languages::Language;
 use lockstep_gateway::on_call::{shift_at, shifts};
 use lockstep_gateway::parse::instants::DAY_US;
 use lockstep_gateway::parse::names;
@@ -20,22 +22,34 @@ const AHEAD_US: u64 = 366 * DAY_US;
 /// The answer to a stored change waits this long for its messages.
 const WAIT_MAX: Duration = Duration::from_secs(5);
 
-/// The sentences for each person whose place or coming shifts differ. Only the first gain and loss are named.
-fn differences(before: &OnCallTeam, after: &OnCallTeam, now: Timestamp) -> BTreeMap<UserName, Vec<String>> {
+#[derive(Clone, Copy)]
+enum News {
+    Rotation {
+        is_in: bool,
+    },
+    /// The present shift has no `start`.
+    Shift {
+        is_gained: bool,
+        start: Option<Timestamp>,
+    },
+}
+
+/// The news for each person whose place or coming shifts differ. Only the first gain and loss are named.
+fn differences(before: &OnCallTeam, after: &OnCallTeam, now: Timestamp) -> BTreeMap<UserName, Vec<News>> {
     let end = Timestamp(now.0.saturating_add(AHEAD_US));
     let both = shifts(before, now, end).into_iter().chain(shifts(after, now, end));
     let mut handovers = Vec::from_iter(both.map(|shift| shift.from.max(now)));
     handovers.sort();
     handovers.dedup();
 
-    let mut news: BTreeMap<UserName, Vec<String>> = BTreeMap::new();
-    for (team, other, adverb) in [(after, before, "now"), (before, after, "no longer")] {
+    let mut news: BTreeMap<UserName, Vec<News>> = BTreeMap::new();
+    for (team, other, is_in) in [(after, before, true), (before, after, false)] {
         for user in team.rotation.people.iter().filter(|user| !other.rotation.people.contains(user)) {
-            news.insert(user.clone(), vec![format!("You are {adverb} in the rotation.")]);
+            news.insert(user.clone(), vec![News::Rotation { is_in }]);
         }
     }
 
-    for (team, other, verb) in [(after, before, "gain"), (before, after, "lose")] {
+    for (team, other, is_gained) in [(after, before, true), (before, after, false)] {
         let mut first = BTreeMap::new();
         for &at in &handovers {
             if let Some(user) = shift_at(team, at).user.filter(|user| shift_at(other, at).user.as_ref() != Some(user)) {
@@ -44,27 +58,60 @@ fn differences(before: &OnCallTeam, after: &OnCallTeam, now: Timestamp) -> BTree
         }
 
         for (user, at) in first {
-            news.entry(user).or_default().push(format!("The first shift that you {verb} {}.", start(at, now)));
+            news.entry(user).or_default().push(News::Shift { is_gained, start: (at != now).then_some(at) });
         }
     }
     news
 }
 
-fn start(at: Timestamp, now: Timestamp) -> String {
-    if at == now {
-        return "is the present one".to_owned();
+fn sentence(language: &Language, news: News) -> String {
+    match news {
+        News::Rotation { is_in: true } => language.text("You are now in the rotation.", &[]),
+        News::Rotation { is_in: false } => language.text("You are no longer in the rotation.", &[]),
+        News::Shift { is_gained: true, start: None } => {
+            language.text("The first shift that you gain is the present one.", &[])
+        }
+        News::Shift { is_gained: false, start: None } => {
+            language.text("The first shift that you lose is the present one.", &[])
+        }
+        News::Shift { is_gained, start: Some(at) } => {
+            let time = format!("{:.16} UTC", Instant(at).to_string().replace('T', " "));
+            let values = [("time", time.as_str())];
+            if is_gained {
+                language.text("The first shift that you gain begins at {time}.", &values)
+            } else {
+                language.text("The first shift that you lose begins at {time}.", &values)
+            }
+        }
     }
-    format!("begins at {:.16} UTC", Instant(at).to_string().replace('T', " "))
 }
 
-async fn post(context: &Context<'_>, user: &UserName, changed_at: Timestamp, news: &str) -> Result<(), ApiError> {
+fn words(language: &Language, author: &UserName, team: &str, news: &[News], url: &str) -> String {
+    let name = format!("<@{author}>");
+    let link = format!("{url}/alerts/teams");
+    let values = [("name", name.as_str()), ("team", team), ("link", link.as_str())];
+
+    let mut all = vec![language.text("{name} changed your shifts in the on-call team {team}.", &values)];
+    all.extend(news.iter().map(|one| sentence(language, *one)));
+    all.push(language.text("See the schedule: {link}", &values));
+    all.join(" ")
+}
+
+async fn post(
+    context: &Context<'_>,
+    user: &UserName,
+    changed_at: Timestamp,
+    team: &str,
+    news: &[News],
+) -> Result<(), ApiError> {
     let author = context.me()?;
     if author == *user {
         return Ok(());
     }
 
     let service = &context.api.service;
-    let text = Text::new(&format!("<@{author}> {news} See the schedule: {}/alerts/teams", context.api.url))?;
+    let language = language_of(context.api, user).await;
+    let text = Text::new(&words(language, &author, team, news, &context.api.url))?;
     let channel = service.open_with_own_bot(user).await?;
 
     // A repeated request has the same `changed_at`, so it posts nothing new.
@@ -81,9 +128,8 @@ pub(super) async fn tell(context: &Context<'_>, before: &TeamView, after: &TeamV
 
     let team = literal(after.handle.as_str());
     let posts = async {
-        for (user, sentences) in &news {
-            let words = format!("changed your shifts in the on-call team {team}. {}", sentences.join(" "));
-            if let Err(error) = post(context, user, changed_at, &words).await {
+        for (user, own) in &news {
+            if let Err(error) = post(context, user, changed_at, &team, own).await {
                 log::warn!("on call: a person is not told of a changed shift: {}", error.detail());
             }
         }

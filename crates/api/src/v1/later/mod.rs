@@ -2,6 +2,7 @@
 
 mod drafts;
 mod reminders;
+mod repeats;
 mod scheduled;
 
 pub use drafts::DraftJson;

@@ -1,11 +1,12 @@
 //! Schedules messages and reminders with a text, and lists, changes and sends them.
 
+use super::repeats::RepeatJson;
 use crate::v1::messages::WrittenJson;
 use crate::v1::paging::Place;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    ChangeScheduled, ChannelName, Destination, Invalid, PostPart, ReadScheduled, ReadScheduledPage, ScheduleMessage,
-    Scheduled, ScheduledChange, ScheduledPage, Text, Unsent,
+    ChangeScheduled, ChannelName, Destination, Invalid, PostPart, ReadScheduled, ReadScheduledPage, ReminderPlan,
+    ScheduleMessage, Scheduled, ScheduledChange, ScheduledPage, Text, Unsent,
 };
 use lockstep_gateway::endpoint::spec::MESSAGE_BYTES;
 use lockstep_gateway::endpoint::values::{Cursor, Limit};
@@ -13,6 +14,7 @@ use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, R
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::{Id, Instant};
 use lockstep_gateway::parse::instants::due_at;
+use lockstep_gateway::parse::names;
 use lockstep_gateway::parse::post_options::PostOptions;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -61,7 +63,7 @@ parameters! {
         channel: ChannelName,
     }
 
-    /// Sets a reminder with a text. When it is due, the server's own bot writes the text to the caller.
+    /// Sets a reminder with a text, which may repeat. Without a `channel`, the server's own bot writes it to the caller.
     struct Remind {}
 
     /// Changes the text or the time of a scheduled message. A new time gives one that has failed another try.
@@ -96,8 +98,13 @@ pub struct ScheduledJson<'a> {
     id: Id,
     at: Instant,
     text: &'a str,
-    /// Null for a reminder.
+    /// Null for a reminder to the caller.
     channel: Option<&'a str>,
+    /// True for a reminder that has a `channel` or a `repeat`.
+    #[serde(skip_serializing_if = "Not::not")]
+    reminder: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    repeat: Option<RepeatJson>,
     #[serde(skip_serializing_if = "Option::is_none")]
     thread: Option<Id>,
     #[serde(skip_serializing_if = "Not::not")]
@@ -111,11 +118,10 @@ pub struct ScheduledJson<'a> {
 impl<'a> ScheduledJson<'a> {
     /// `None` for a notice of the program.
     pub fn of(Scheduled { id, due_at, text, destination, unsent, .. }: &'a Scheduled) -> Option<Self> {
-        let channel = match destination {
-            Destination::Conversation(channel, _) => Some(channel.as_str()),
-            Destination::Reminder => None,
-            Destination::Notice => return None,
-        };
+        if destination.is_notice() {
+            return None;
+        }
+
         let reply = |part: &PostPart| {
             if let PostPart::Reply { to, is_shown } = part { Some((Id(*to), *is_shown)) } else { None }
         };
@@ -124,7 +130,9 @@ impl<'a> ScheduledJson<'a> {
             id: Id(*id),
             at: Instant(*due_at),
             text: text.as_str(),
-            channel,
+            channel: destination.channel().map(ChannelName::as_str),
+            reminder: matches!(destination, Destination::Planned(_)),
+            repeat: destination.repeat().map(RepeatJson::from),
             thread,
             broadcast: is_shown == Some(true),
             files: destination.files().map(Id).collect(),
@@ -217,6 +225,23 @@ struct NewReminder {
     /// At most 366 days ahead.
     #[schema(format = DateTime)]
     at: String,
+    /// The conversation in which the caller posts the reminder, with the rights of that time.
+    channel: Option<String>,
+    /// With it, `at` is the first turn.
+    repeat: Option<RepeatJson>,
+}
+
+impl NewReminder {
+    fn destination(&self) -> Result<Destination, ApiError> {
+        if self.channel.is_none() && self.repeat.is_none() {
+            return Ok(Destination::Reminder);
+        }
+
+        let first = due_at(&self.at)?;
+        let channel = self.channel.as_deref().map(names::channel).transpose()?;
+        let repeat = self.repeat.as_ref().map(|rule| rule.starting(first)).transpose()?;
+        Ok(Destination::Planned(Box::new(ReminderPlan { channel, repeat })))
+    }
 }
 
 impl JsonBody for NewReminder {
@@ -226,13 +251,19 @@ impl JsonBody for NewReminder {
 impl Endpoint for Remind {
     const SPEC: Spec = Spec::new("remind", Method::POST, "/v1/reminders", Rights::All)
         .statuses(&[StatusCode::CREATED])
-        .errors(&[Code::TooManyKept, Code::ClusterOpen])
+        .errors(&[
+            Code::TooManyKept,
+            Code::ClusterOpen,
+            Code::ChannelNotFound,
+            Code::ChannelArchived,
+            Code::ChannelReadOnly,
+        ])
         .answer_bytes(0);
     type Body = NewReminder;
     type Answer<'a> = ScheduledId;
 
     async fn handle(self, context: &Context<'_>, new: NewReminder) -> Answered<Self> {
-        Reply::of(&schedule(context, &new.text, &new.at, Destination::Reminder).await?)
+        Reply::of(&schedule(context, &new.text, &new.at, new.destination()?).await?)
     }
 }
 
