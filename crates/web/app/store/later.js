@@ -1,20 +1,29 @@
 // The user's saved messages, their reminders, and scheduled messages. The writes throw an `ApiError`.
 
 import { channelApi, request } from "../api/client.js";
+import { browserZone } from "../lib/days.js";
 import { signal, Table } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
 import { readList } from "./changes.js";
 import { keepLoaded } from "./events.js";
 import { isShared } from "./session.js";
-/** @import { Later, Scheduled } from "../api/types.js" */
+/** @import { Later, Repeat, Scheduled } from "../api/types.js" */
 /** @import { Place } from "./drafts.js" */
+
+/** A repeat in the time zone of this device. @typedef {Omit<Repeat, "time_zone">} Rule */
 
 /** Null while the cluster has no reminders: it is open, or its upgrade is not finished. */
 export const later = signal(/** @type {Later | null} */ (null));
-/** Soonest first. One without a channel is a reminder, and one with a failure waits for its author. */
+/** Soonest first. It also has the reminders with a text. One with a failure waits for its author. */
 export const scheduled = signal(/** @type {Scheduled[]} */ ([]));
 /** The time of each saved message's reminder, or "". A row depends only on its own message. @type {Table<string>} */
 const marks = new Table();
+
+/** The lists that the server has sent. @type {Table<boolean>} */
+const known = new Table();
+
+/** Until then, an empty list says nothing. */
+export const isLaterKnown = () => !isShared() || Boolean(known.get("later") && known.get("scheduled"));
 
 const loadLater = coalesced(async () => {
   /** @type {Later | null} */
@@ -23,6 +32,7 @@ const loadLater = coalesced(async () => {
   for (const { message, at } of next?.reminders ?? []) times.set(message, at ?? "");
   for (const id of marks.keys()) if (!times.has(id)) marks.delete(id);
   times.forEach((at, id) => marks.set(id, at));
+  known.set("later", true);
 });
 
 export const loadScheduled = coalesced(async () => {
@@ -34,6 +44,7 @@ export const loadScheduled = coalesced(async () => {
     if (!(cursor = page?.has_more && page.next)) break;
   }
   scheduled.value = all.sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
+  known.set("scheduled", true);
 });
 
 keepLoaded(["later_changed", "inbox_changed"], loadLater);
@@ -52,13 +63,21 @@ export const setSaved = (id, isOn) => request(isOn ? "PUT" : "DELETE", `/v1/mess
 export const remind = (id, at) =>
   request(at ? "PUT" : "DELETE", `/v1/messages/${id}/reminder`, at ? { at } : undefined).then(loadLater);
 
+/** Whether it is a message that will go out, and no reminder. @param {Scheduled} one */
+export const isWaitingMessage = ({ channel, reminder, failure }) => Boolean(channel) && !reminder && !failure;
+
 /** The messages that will go out there, soonest first. @param {Place} place */
 export const scheduledIn = ({ channel, thread }) =>
-  scheduled.value.filter((one) => one.channel === channel && (one.thread ?? "") === (thread ?? "") && !one.failure);
+  scheduled.value.filter((one) =>
+    one.channel === channel && (one.thread ?? "") === (thread ?? "") && isWaitingMessage(one)
+  );
 
 /** `files` are ids. @param {Place & { text: string, broadcast?: boolean, files?: string[] }} message @param {Date} at */
 export const schedule = ({ channel, ...message }, at) =>
   request("POST", `${channelApi(channel)}/scheduled`, { ...message, at }).then(() => void loadScheduled());
 
-/** A reminder without a message. @param {string} text @param {Date} at */
-export const remindOf = (text, at) => request("POST", "/v1/reminders", { text, at }).then(() => void loadScheduled());
+/** A reminder without a message. @param {{ text: string, at: Date, channel?: string, repeat?: Rule }} reminder */
+export const remindOf = ({ repeat, ...reminder }) =>
+  request("POST", "/v1/reminders", { ...reminder, repeat: repeat && { ...repeat, time_zone: browserZone() } }).then(
+    () => void loadScheduled(),
+  );

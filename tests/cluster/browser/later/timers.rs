@@ -2,9 +2,10 @@
 
 use super::{Team, button_beside, inspect, link, wait_for_texts};
 use crate::support::axe::Audit;
+use crate::support::browser::{LAPTOP, Look, PHONE};
 use crate::support::element::{button, css};
 use crate::support::gate::eventually;
-use crate::support::page::{picture, wait_for_messages};
+use crate::support::page::{picture, picture_in_each_look, say, wait_for_messages};
 use serde_json::{Value, json};
 
 const CONTROL: u8 = 2;
@@ -126,5 +127,49 @@ fn scheduled_messages_are_edited_and_sent_and_a_failed_one_waits_with_the_drafts
     wait_for_texts(&mut audit, "[data-testid=entry] .words", &["half an answer"]);
     audit.browser.click(button_beside("half an answer", "Continue"));
     audit.browser.wait_for("[data-testid=thread] [data-testid=composer]");
+    audit.finish();
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver, and Python's axe-playwright-python"]
+fn a_repeating_reminder_shows_its_time_first_and_a_due_one_stays() {
+    let (team, mut audit) = Team::start();
+    let scheduled = || team.bob().does("GET", "/v1/scheduled", &Value::Null)["scheduled"].take();
+    audit.browser.click(link("/c/general"));
+    audit.browser.click_with_mouse("[data-testid=composer].rich");
+    audit.browser.type_keys("/remind #design jeden Werktag um 9:30 Stand-up");
+    audit.browser.wait_for(css("[data-testid=remind-line]").showing("Every weekday · To #design · Stand-up"));
+    picture_in_each_look(&mut audit.browser, "remind-line");
+    audit.browser.look_like(LAPTOP);
+    assert_eq!(scheduled(), json!([]));
+
+    say(&mut audit.browser, "");
+    let set = eventually("the reminder", || scheduled().get(0).cloned());
+    assert_eq!((&set["channel"], &set["repeat"]["weekdays"]), (&json!("design"), &json!([1, 2, 3, 4, 5])));
+
+    audit.browser.click(link("/later"));
+    audit.browser.click(link("/later/reminders"));
+    audit.browser.click(button("Set a reminder"));
+    inspect(&mut audit, "remind-dialog", "[data-testid=new-reminder]");
+    audit.browser.run("document.querySelector('dialog [name=day]').stepUp()");
+    audit.browser.fill("dialog [name=text]", "stretch");
+    wait_for_texts(&mut audit, TABS, &["Saved", "Reminders2", "Scheduled", "Drafts"]);
+    inspect(&mut audit, "later-repeating", "[data-testid=entry]");
+
+    audit.browser.run(NOTIFICATIONS);
+    let path = format!("/v1/scheduled/{}", scheduled()[1]["id"].as_str().expect("an id"));
+    team.bob().does("PATCH", &path, &json!({ "at": PAST }));
+    audit.browser.until("a notification", "return told.length > 0");
+    audit.browser.click(link("/inbox"));
+    audit.browser.wait_for(button_beside("stretch", "Remind me"));
+
+    team.bob().does("PATCH", "/v1/me/notifications", &json!({ "language": "de" }));
+    audit.browser.run(r#"localStorage["lockstep:language"] = '"de"'"#);
+    audit.browser.look_like(Look { width: 360, ..PHONE });
+    audit.browser.open(&format!("http://{}/later/drafts", team.cluster.client_ports[0]));
+    wait_for_texts(&mut audit, TABS, &["Gespeichert1", "Erinnerungen1", "Geplant", "Entwürfe"]);
+    let is_whole = "return document.querySelector('.bar .tabs [aria-current]').getBoundingClientRect().right <= 360";
+    audit.browser.until("the whole tab", is_whole);
+    picture(&mut audit.browser, "later-german-phone");
     audit.finish();
 }

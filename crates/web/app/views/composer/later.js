@@ -1,19 +1,16 @@
-// The composer's part of Later: "Send later", `/remind`, and the line about messages that will go out.
+// The composer's part of Later: "Send later", and the line about messages that will go out.
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { language, locale, plural, t } from "../../lib/language.js";
 import { daysAgo, showClock } from "../../lib/time.js";
 import { draft, dropText, setDraft } from "../../store/drafts.js";
-import { later, remindOf, schedule } from "../../store/later.js";
-import { go } from "../../store/router.js";
+import { schedule } from "../../store/later.js";
 import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
 import { escape } from "../../text/escape.js";
 import { filesToSend } from "../files/drafts.js";
 import { chooseTime } from "../times/times.js";
-import { toast } from "../ui/toast.js";
 import { mayNotifyAll, messageOf } from "./outgoing.js";
-import { readReminder } from "./remind.js";
 /** @import { Place } from "../../store/drafts.js" */
 
 /** The coming week's days go by their names. @param {Date | string} at */
@@ -25,16 +22,6 @@ function partsOf(at) {
     isNear ? { weekday: "long" } : { month: "long", day: "numeric" },
   );
   return { ahead, isNear, day, time: showClock(at) };
-}
-
-/** @param {Date | string} at */
-function reminderText(at) {
-  const { ahead, isNear, day, time } = partsOf(at);
-  if (ahead === 0) return t("You will be reminded today at {time}.", { time });
-  if (ahead === 1) return t("You will be reminded tomorrow at {time}.", { time });
-  return isNear
-    ? t("You will be reminded on {weekday} at {time}.", { weekday: day, time })
-    : t("You will be reminded on {date} at {time}.", { date: day, time });
 }
 
 /** @param {number} count @param {Date | string} at of the first message */
@@ -84,15 +71,6 @@ export async function sendLater(anchor, place, broadcast) {
   dropText(place, typed);
   tellOfUnknown(unknown);
   return true;
-}
-
-/** @param {string} words behind `/remind` */
-export async function remind(words) {
-  if (!later.peek()) throw new Error(t("Reminders need an account, and a server whose upgrade is finished."));
-  if (words.trim() === "list") return go("/later/reminders");
-  const { text, at } = readReminder(words, new Date());
-  await remindOf(escape(text), at);
-  toast(reminderText(at));
 }
 
 /** @param {{ waiting: { at: string }[] }} props soonest first */

@@ -42,8 +42,6 @@ Deno.test("any other form gets a reason", () => {
     "me tomorrow": /needs a text and a time/,
     "me tomorrow at 9": /needs a text and a time/,
     "me to call Ada soon": /needs a text and a time/,
-    "@bob to call tomorrow": /only yourself/,
-    "me to stretch every Monday at 9": /comes once/,
     "me to call at 25:00": /no such time/,
     "me to call on Feb 30": /no such time/,
     "me to call today at 8am": /has passed/,
@@ -126,7 +124,8 @@ Deno.test("a time inside the text is refused", () => {
 
 Deno.test("a time that is understood only in part is refused, wherever its pieces stand", () => {
   const days = `
-    daily; weekly; every Monday; every other week; each morning; on weekdays; on Mondays; Mon-Fri; on 9/4;
+    hourly; biweekly; every second Monday; every month on Friday; daily until Friday; every 100 days;
+    every day except Monday; every other weekday; tomorrow daily; starting Monday; every Monday for 3 weeks; Mon-Fri; on 9/4;
     on 9.4.; 9.4.2027; 9-Apr; in April; mid-April; the 15th; on the first of May; in 2028; tomorow; tmrw;
     on Wendsday; yesterday; next month; this weekend; at the end of the month; a week from Monday;
     two days before Monday; the Monday after next; last Monday; in a few days; in twenty days; in a fortnight;
@@ -155,7 +154,7 @@ Deno.test("a refusal names the words in doubt", () => {
     "me to make slides for Monday at 4pm": /"for" may belong/,
     "me at 4pm to book a table at 8pm": /"at 8pm" may belong/,
     "me to eat at 3pm EST": /time zone.*without "EST"/,
-    "me to eat daily at 9": /comes once.*in quotes/,
+    "me at 9 weekly report": /"weekly" may belong.*in quotes/,
     "me to eat on Monday, 9 April": /no such time/,
     "me to eat on January 1 at 8am": /has passed/,
     "me to eat on 9 April 2026": /has passed/,
@@ -199,4 +198,40 @@ Deno.test("ordinary texts need no quotes", () => {
 
 Deno.test("a month later is at most the last day of that month", () => {
   assert.deepEqual(readReminder("me to pay in a month", new Date(2027, 0, 31, 10)).at, new Date(2027, 1, 28, 10));
+});
+
+Deno.test("a repeat gives its rule and its first turn", () => {
+  const weekly = (weekdays, interval = 1) => ({ every: "week", interval, weekdays });
+  const cases = {
+    "daily|at 9": [[1, 2, 9], { every: "day", interval: 1 }],
+    "every evening": [[1, 1, 18], { every: "day", interval: 1 }],
+    "every 3 days|starting tomorrow|at 4pm": [[1, 2, 16], { every: "day", interval: 3 }],
+    "every weekday|at 9:30": [[1, 4, 9, 30], weekly([1, 2, 3, 4, 5])],
+    "every Sunday, Tuesday and Friday|at 4pm": [[1, 1, 16], weekly([2, 5, 7])],
+    "on Mondays": [[1, 4, 9], weekly([1])],
+    "weekly|at 9": [[1, 8, 9], weekly([5])],
+    "every other Thursday|starting January 10": [[1, 14, 9], weekly([4], 2)],
+    "every 2 weeks|on Tuesday": [[1, 5, 9], weekly([2], 2)],
+    "every Sunday|at midnight": [[1, 4, 0], weekly([1])],
+    "on the 1st of every month": [[2, 1, 9], { every: "month", interval: 1 }],
+    "every quarter|on the 31st": [[1, 31, 9], { every: "month", interval: 3 }],
+    "every year|on 9 April": [[4, 9, 9], { every: "year", interval: 1 }],
+  };
+  for (const [time, [[month, ...rest], repeat]] of Object.entries(cases)) {
+    for (const words of sentences(time, "to eat")) {
+      assert.deepEqual(
+        readReminder(words, NEW_YEAR),
+        { text: "eat", at: new Date(2027, month - 1, ...rest), repeat },
+        words,
+      );
+    }
+  }
+});
+
+Deno.test("only the first word names another reader", () => {
+  const targets = { "@bob": "@bob", "＃general,": "#general", "@2fast": "@2fast", "@me": undefined, "@3pm": undefined };
+  for (const [first, expected] of Object.entries(targets)) {
+    const { target, text } = readReminder(`${first} to ask @eve tomorrow`, NOW);
+    assert.deepEqual([target, text], [expected, "ask @eve"]);
+  }
 });

@@ -2,7 +2,7 @@
 
 import { request } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { useEffect, useRef, useState } from "../../lib/hooks.js";
+import { useEffect, useRef } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
 import { loadScheduled } from "../../store/later.js";
 import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
@@ -13,6 +13,7 @@ import { chooseTime } from "../times/times.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Form } from "../ui/form.js";
 import { attempt, toast } from "../ui/toast.js";
+import { useTyped } from "../ui/typed.js";
 
 /** It also reads the list after a refusal, because the message may have gone out. @param {string} method @param {string} path @param {object} [body] */
 const write = (method, path, body) =>
@@ -40,32 +41,47 @@ export async function askToDelete(id) {
   if (await confirmed({ title: t("Delete this message?"), text, action: t("Delete"), danger: true })) await cancel(id);
 }
 
+/** @param {string} id */
+export async function askToEnd(id) {
+  const question = {
+    title: t("Delete this reminder?"),
+    text: t("It will not come again."),
+    action: t("Delete"),
+    danger: true,
+  };
+  if (await confirmed(question)) await cancel(id);
+}
+
 /** @typedef {{ id: string, text: string, channel?: string | null }} Edited */
 
 /** @param {{ scheduled: Edited, close: () => void }} props */
 function Edit({ scheduled: { id, text: stored, channel }, close }) {
   const first = editable(stored);
-  const [value, setValue] = useState(first);
+  const [value, setValue, forget] = useTyped(`scheduled:${id}`, first);
   const field = useRef(/** @type {HTMLTextAreaElement | null} */ (null));
   // A layout effect would come before the dialog opens.
   useEffect(() => {
     field.current?.focus();
-    field.current?.setSelectionRange(first.length, first.length);
+    field.current?.setSelectionRange(value.length, value.length);
   }, []);
   const error = lengthError(value);
   const disabled = Boolean(error) || !value.trim();
+  const end = () => {
+    forget();
+    close();
+  };
   const send = async () => {
-    if (value === first) return close();
+    if (value === first) return end();
     const { text, unknown } = await resolveNamesNow(escape(value));
     await write("PATCH", id, { text });
     tellOfUnknown(unknown);
-    close();
+    end();
   };
   const onSubmit = () => disabled || field.current?.closest("form")?.requestSubmit();
-  const attributes = { "data-testid": "editor" };
+  const attributes = { "data-testid": "editor", "data-kept": "" };
   return h(
     Form,
-    { action: t("Save"), send, cancel: close, disabled },
+    { action: t("Save"), send, cancel: end, disabled },
     h(
       "div",
       { class: "composer editor downward scheduled-text" },
@@ -77,8 +93,8 @@ function Edit({ scheduled: { id, text: stored, channel }, close }) {
 }
 
 /** @param {Edited} scheduled */
-export const edit = (scheduled) =>
+export const edit = (scheduled, title = t("Edit the scheduled message")) =>
   openDialog(
-    { title: t("Edit the scheduled message"), testid: "edit-scheduled" },
+    { title, testid: "edit-scheduled" },
     (close) => h(Edit, { scheduled, close }),
   );

@@ -4,23 +4,32 @@ import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { summary } from "../../store/inbox.js";
-import { later } from "../../store/later.js";
+import { isLaterKnown, later } from "../../store/later.js";
 import { tabLink } from "../inbox/cards.js";
+import { Loading } from "../ui/loading.js";
 import { Screen } from "../ui/screen.js";
 import { countDrafts, Drafts } from "./drafts.js";
 import { allReminders, Reminders } from "./reminders.js";
 import { Saved } from "./saved.js";
 import { Scheduled, waiting } from "./scheduled.js";
+/** @import { Child } from "../../lib/dom.js" */
 /** @import { Route } from "../../store/router.js" */
+
+const Waiting = () => h(Loading, {});
+const mayHaveTimers = () => later.value || !isLaterKnown();
+/** @param {() => Child} view */
+const onceKnown = (view) => isLaterKnown() ? view : Waiting;
 
 /** An open cluster has only drafts, and one with an unfinished upgrade has no timers. */
 const tabs = () =>
   [
     summary.value && { name: "", label: t("Saved|messages"), count: later.value?.saved.length ?? 0, view: Saved },
-    later.value && { name: "reminders", label: t("Reminders"), count: allReminders().length, view: Reminders },
-    later.value && { name: "scheduled", label: t("Scheduled|messages"), count: waiting().length, view: Scheduled },
+    mayHaveTimers() &&
+    { name: "reminders", label: t("Reminders"), count: allReminders().length, view: onceKnown(Reminders) },
+    mayHaveTimers() &&
+    { name: "scheduled", label: t("Scheduled|messages"), count: waiting().length, view: onceKnown(Scheduled) },
     { name: "drafts", label: t("Drafts"), count: countDrafts(), view: Drafts },
-  ].flatMap((tab) => tab ?? []);
+  ].flatMap((tab) => tab || []);
 
 /** @param {{ route: Route }} props */
 export function Later({ route }) {
@@ -34,7 +43,8 @@ export function Later({ route }) {
     {
       name: "later",
       title: t("Later"),
-      tabs: h("nav", { class: "tabs", "aria-label": t("Kind") }, links),
+      // The counts widen the tabs, so the open one must come into view again.
+      tabs: h("nav", { key: String(isLaterKnown()), class: "tabs", "aria-label": t("Kind") }, links),
       tools: summary.value && h("span", { class: "meta only-you" }, icon("lock", "s"), t("Only you see this")),
     },
     h(current.view, { key: current.name }),

@@ -1,26 +1,29 @@
 // The reminders that are not due yet, soonest first: those of messages, and those of `/remind`.
 
+import { browserZone } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { rich, t } from "../../lib/language.js";
 import { isDirect, labelOf } from "../../store/channels.js";
-import { later, scheduled } from "../../store/later.js";
+import { isWaitingMessage, later, scheduled } from "../../store/later.js";
 import { message } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { gistOf } from "../cards/content.js";
+import { askForReminder } from "../composer/remind/dialog.js";
 import { doneAction, finish, remindActions, setAllSaved } from "../inbox/actions.js";
 import { actionButton } from "../inbox/card.js";
 import { authorOf, MessageAvatar, viaOf } from "../people/author.js";
-import { showWhen } from "../times/when.js";
+import { showRepeat, showWhen } from "../times/when.js";
 import { Empty } from "../ui/screen.js";
-import { cancel, reschedule } from "./changes.js";
-import { Entries, Entry, tile } from "./entry.js";
+import { askToEnd, cancel, edit, reschedule } from "./changes.js";
+import { destination, Entries, Entry, pictureOf, textButton, tile } from "./entry.js";
+/** @import { Scheduled } from "../../api/types.js" */
 /** @import { Action } from "../inbox/card.js" */
 
-/** Only a reminder without a message has a text. @returns {{ id: string, at: string, text?: string }[]} */
+/** Only a reminder without a message has a text. @returns {({ id: string, at: string } | Scheduled)[]} */
 export const allReminders = () =>
   [
     ...later.value?.reminders.flatMap(({ message: id, at }) => at ? { id, at } : []) ?? [],
-    ...scheduled.value.filter(({ channel, failure }) => !channel && !failure),
+    ...scheduled.value.filter((one) => !isWaitingMessage(one) && !one.failure),
   ].sort((a, b) => Date.parse(a.at) - Date.parse(b.at));
 
 /** A row has the time in its first line, and takes no keys. @param {Action[]} actions */
@@ -54,26 +57,34 @@ function OfMessage({ id, at }) {
   );
 }
 
-/** @param {{ id: string, at: string, text: string }} props */
-const OfText = ({ id, at, text }) =>
-  h(
+/** "Done" would not say that it ends a series, or that others get no reminder. @param {{ reminder: Scheduled }} props */
+function OfText({ reminder }) {
+  const { id, at, text, channel, repeat } = reminder;
+  const about = [h("b", null, showWhen(at)), channel && [" · ", destination({ channel })]];
+  const zone = repeat && repeat.time_zone !== browserZone() && ` · ${repeat.time_zone}`;
+  const note = repeat && h("span", { class: "meta" }, showRepeat(repeat), zone);
+  const move = repeat ? t("Move only the next reminder") : t("Change the reminder: {when}", { when: showWhen(at) });
+
+  return h(
     Entry,
-    { picture: tile("clock"), about: h("b", null, showWhen(at)), text },
+    { picture: channel ? pictureOf({ channel }) : tile("clock"), about, text, note },
     buttons([
-      {
-        label: t("Change the reminder: {when}", { when: showWhen(at) }),
-        icon: "clock",
-        key: "",
-        run: (button) => reschedule(button, id, "remind"),
-      },
-      doneAction(() => cancel(id)),
+      { label: t("Edit"), icon: "edit", key: "", run: () => edit(reminder, t("Reminder")) },
+      { label: move, icon: "clock", key: "", run: (button) => reschedule(button, id, "remind") },
+      repeat || channel
+        ? { label: t("Delete"), icon: "delete", key: "", run: () => askToEnd(id) }
+        : doneAction(() => cancel(id)),
     ]),
   );
+}
 
 export function Reminders() {
-  const rows = allReminders().map(({ id, at, text }) =>
-    text === undefined ? h(OfMessage, { key: id, id, at }) : h(OfText, { key: id, id, at, text })
+  const rows = allReminders().map((one) =>
+    "text" in one ? h(OfText, { key: one.id, reminder: one }) : h(OfMessage, { key: one.id, ...one })
   );
+  const add = textButton(t("Set a reminder"), () => askForReminder(""));
   const text = t("Choose “Remind me” in the menu of a message, or type /remind. A due reminder comes to your inbox.");
-  return rows.length ? h(Entries, { rows }) : h(Empty, { icon: "clock", title: t("No reminders"), text });
+  return rows.length
+    ? [h(Entries, { rows }), h("p", { class: "more-rows" }, add)]
+    : h(Empty, { icon: "clock", title: t("No reminders"), text }, add);
 }

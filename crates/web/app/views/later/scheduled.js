@@ -3,7 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
-import { scheduled } from "../../store/later.js";
+import { isWaitingMessage, scheduled } from "../../store/later.js";
 import { channelPath } from "../../store/router.js";
 import { typed } from "../../text/escape.js";
 import { actionButton } from "../inbox/card.js";
@@ -16,7 +16,7 @@ import { askToDelete, edit, reschedule, sendNow } from "./changes.js";
 import { destination, Entries, Entry, pictureOf, textButton } from "./entry.js";
 /** @import { Scheduled as Waiting } from "../../api/types.js" */
 
-export const waiting = () => scheduled.value.filter(({ channel, failure }) => channel && !failure);
+export const waiting = () => scheduled.value.filter(isWaitingMessage);
 
 /** @param {Waiting} one */
 function row(one) {

@@ -2,6 +2,7 @@
 
 import { browserZone, dayOf } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
+import { useState } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
 import { showClock } from "../../lib/time.js";
 import { openDialog } from "../ui/dialog.js";
@@ -13,36 +14,40 @@ import { presets } from "./presets.js";
 const AHEAD_MAX_MS = 365 * 86_400_000;
 const TITLES = { remind: t("Remind me"), send: t("Send later") };
 
+/** The fields `day` and `time` of a form. They begin with the next full hour. */
+export function TimeFields() {
+  const [now] = useState(Date.now());
+  const nextHour = new Date(new Date(now).setMinutes(60));
+  const days = { value: dayOf(nextHour), min: dayOf(now), max: dayOf(now + AHEAD_MAX_MS) };
+  const value = `${String(nextHour.getHours()).padStart(2, "0")}:00`;
+  const hint = t("Your time zone is {zone}.", { zone: browserZone().replaceAll("_", " ") });
+
+  return [
+    h(Field, { label: t("Day"), name: "day", type: "date", required: true, ...days }),
+    h(Field, { label: t("Time|of day"), name: "time", type: "time", required: true, value, hint }),
+  ];
+}
+
+/** The time of `TimeFields`. It throws if that has passed. @param {Record<string, string>} fields */
+export function timeIn({ day, time }) {
+  const at = new Date(`${day}T${time}`);
+  if (!(at.getTime() > Date.now())) throw new Error(t("That time has passed. Choose a later one."));
+  return at;
+}
+
 /** @param {"remind" | "send"} kind */
 async function askForTime(kind) {
   /** @type {Date | undefined} */
   let chosen;
-  const now = Date.now();
-  const nextHour = new Date(new Date().setMinutes(60));
-  const zone = browserZone().replaceAll("_", " ");
   await openDialog({ title: TITLES[kind], testid: "choose-time", class: "narrow" }, (close) => {
-    const send = (/** @type {Record<string, string>} */ { day, time }) => {
-      const at = new Date(`${day}T${time}`);
-      if (!(at.getTime() > Date.now())) {
-        return Promise.reject(new Error(t("That time has passed. Choose a later one.")));
-      }
-      chosen = at;
+    const send = (/** @type {Record<string, string>} */ fields) => {
+      chosen = timeIn(fields);
       return Promise.resolve(close());
     };
-    const days = { value: dayOf(nextHour.getTime()), min: dayOf(now), max: dayOf(now + AHEAD_MAX_MS) };
-    const value = `${String(nextHour.getHours()).padStart(2, "0")}:00`;
     return h(
       Form,
       { action: kind === "send" ? t("Schedule") : t("Set the reminder"), send, cancel: close },
-      h(Field, { label: t("Day"), name: "day", type: "date", required: true, ...days }),
-      h(Field, {
-        label: t("Time|of day"),
-        name: "time",
-        type: "time",
-        required: true,
-        value,
-        hint: t("Your time zone is {zone}.", { zone }),
-      }),
+      h(TimeFields, null),
     );
   }).closed;
   return chosen;

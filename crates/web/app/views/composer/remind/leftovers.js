@@ -35,6 +35,7 @@ const TIME_WORDS = anywhere([
   `(?!sun\\b|sat\\b)(?:${WEEKDAY})|(?:on|next|this) (?:sun|sat)`,
   `(?:next|this|last|coming|following|(?:end|start|beginning|middle) of(?: the)?|(?:at|on|over) the) ${PERIOD}`,
   "next (?:hour|wk|mo|yr)",
+  `(?:\\d+|${COUNT}) times|(?:except|but not)(?: on)? holidays`,
   `(?:on|for|${NEAR}) (?:christmas|xmas|easter|new year\\S*|thanksgiving|halloween)`,
   // Dates.
   `(?:in|on|of|next|this|early|mid|late|${NEAR})[ -](?:${MONTH})`,
@@ -54,7 +55,8 @@ const TIME_WORDS = anywhere([
 ]);
 
 /** These words change a time that they touch: "the Friday after", "before Monday", "tomorrow 3". */
-const TOUCHING = `${NEAR}|from|past|or|and|between|next|last|every|each|early|late|later|earlier|sun|sat|${PERIOD}|` +
+const TOUCHING =
+  `${NEAR}|from|starting|except|through|past|or|and|between|next|last|every|each|early|late|later|earlier|sun|sat|${PERIOD}|` +
   `${HALF}|${COUNT}|\\d{1,2}(?:[.:-]\\d{1,2})?(?:st|nd|rd|th)?|[012]?\\d(?:00|15|30|45)|20[2-9]\\d`;
 const BEFORE_TIME = new RegExp(`(?<=^|\\s)(?:${TOUCHING}|the|an?|of|for|to|about|since|following|coming)(?=,?$)`, "i");
 const BEHIND_TIME = new RegExp(
@@ -64,15 +66,12 @@ const BEHIND_TIME = new RegExp(
   "i",
 );
 
-/** @param {string} sentence */
-export const repeatIn = (sentence) => REPEAT.exec(sentence)?.[0];
-
 /** The name of a time zone behind a clock time. @param {string} sentence */
 export const zoneIn = (sentence) => ZONE.exec(sentence)?.[0];
 
 /** Quotations in the text are masked with U+FFFC. @param {string} text @param {{ followsTime: boolean, precedesTime: boolean }} place */
 export function leftoverIn(text, { followsTime, precedesTime }) {
-  const patterns = [TIME_WORDS];
+  const patterns = [REPEAT, TIME_WORDS];
   if (followsTime) patterns.push(BEHIND_TIME);
   if (precedesTime) patterns.push(BEFORE_TIME);
 

@@ -4,7 +4,7 @@
 import { AMOUNT, COUNTS } from "./pieces.js";
 /** @import { Parts } from "./pieces.js" */
 
-const WEEKDAYS = "sun mon tue wed thu fri sat".split(" ");
+export const WEEKDAYS = "sun mon tue wed thu fri sat".split(" ");
 const MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec".split(" ");
 const MORNING_HOUR = 9;
 /**
@@ -21,11 +21,12 @@ const PARTS_OF_DAY = {
 const UNIT_MS = { s: 1_000, m: 60_000, h: 3_600_000 };
 
 /** It counts on the calendar, so a change of the clocks moves no hour. @param {Date} at @param {number} days */
-const daysAfter = (at, days) => new Date(at.getFullYear(), at.getMonth(), at.getDate() + days);
+export const daysAfter = (at, days) => new Date(at.getFullYear(), at.getMonth(), at.getDate() + days);
 
 /** @param {string} word */
-function countOf(word) {
+export function countOf(word) {
   if (word === "half an") return 0.5;
+  if (word === "other") return 2;
   if (word === "a" || word === "an") return 1;
   return COUNTS.indexOf(word) + 1 || Number(word);
 }
@@ -64,7 +65,7 @@ function dayOfDate({ year, month, date }, now) {
 }
 
 /** Null if the calendar has no such day. @param {Parts} parts @param {Date} now */
-function dayOf(parts, now) {
+export function dayOf(parts, now) {
   const { span, date, near, weekday, which } = parts;
   if (span) return dayAfterSpan(span, now);
   if (date) return dayOfDate(parts, now);
@@ -85,12 +86,12 @@ function hoursOfClock({ named, hour = "", minute, half, part }) {
   if (Number(minute) > 59 || number > (half ? 12 : 23)) return [];
   if (part === "night" && number === 12 && half !== "pm") return [24];
   if (half) return [number % 12 + (half === "pm" ? 12 : 0)];
-  if (number >= 12 || hour.startsWith("0")) return [number];
+  if (number >= 12 || (hour.startsWith("0") && !part)) return [number];
   return number <= 6 && !part ? [number + 12] : [number, number + 12];
 }
 
 /** @param {Parts} parts */
-function hoursOf(parts) {
+export function hoursOf(parts) {
   if (!parts.part) return parts.clock ? hoursOfClock(parts) : [MORNING_HOUR];
 
   const { usual, min, max } = PARTS_OF_DAY[parts.part];
@@ -101,7 +102,7 @@ function hoursOf(parts) {
 export function momentOf(parts, now) {
   const { span, weekday, clock, part } = parts;
   const day = dayOf(parts, now);
-  if (!day || (weekday && !weekday.startsWith(WEEKDAYS[day.getDay()]))) return null;
+  if (!day || parts.starting || (weekday && !weekday.startsWith(WEEKDAYS[day.getDay()]))) return null;
 
   const { months, days, ms } = lengthOf(span ?? "");
   if (ms && (clock || part || weekday)) return null;

@@ -1,5 +1,8 @@
 // The English pieces of a time, such as "tomorrow" and "at 3pm". It takes them from both ends of a sentence.
+// Another language translates each phrase into English first.
 // deno-lint-ignore-file texts/untranslated
+
+/** @import { Grammar } from "./phrases.js" */
 
 /** The named groups of the patterns below. @typedef {Record<string, string | undefined>} Parts */
 /** @typedef {{ words: string, parts: Parts }} Piece */
@@ -14,7 +17,9 @@ export const PART_OF_DAY = "morning|afternoon|evening|night";
 export const AMOUNT = `(\\d{1,6}(?:\\.\\d+)? ?|(?:half an|an?|${COUNTS.join("|")}) )` +
   "(months?|s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:(?:ou)?rs?)?|d(?:ays?)?|w(?:eeks?)?)(?![a-z])";
 
-const WORDS_MAX = 10;
+const WORDS_MAX = 16;
+/** More pieces than this cannot fit together. */
+const PIECES_MAX = 6;
 const SPAN = `(?<span>${AMOUNT}(?:(?: and)? ?${AMOUNT})*)`;
 const DATE = "(?<date>\\d{1,2})(?:st|nd|rd|th)?";
 const YEAR = "(?: (?<year>20\\d\\d))?";
@@ -31,8 +36,19 @@ const DAYS = [
   // A bare "sun" is more often the star.
   `(?!sun\\b)(?:on )?(?:(?<which>this|next) )?(?<weekday>${WEEKDAY})`,
 ];
+const EVERY = `(?:every|each)(?: (?<interval>other|[1-9]\\d?|${COUNTS.join("|")}))?`;
+const WEEKDAYS = `(?<weekdays>(?:${WEEKDAY})s?(?:(?: and)? (?:${WEEKDAY})s?)*|(?:week|work)days?|weekends?)`;
+const REPEATS = [
+  `${EVERY} (?<unit>day|week|month|quarter|year)s?`,
+  `${EVERY} (?:weeks? (?:on )?)?${WEEKDAYS}`,
+  `(?:on )?(?=\\w+days|weekends)${WEEKDAYS}`,
+  `(?<day>(?:on )?the ${DATE}) of ${EVERY} (?<unit>month)s?`,
+  "(?<adverb>daily|everyday|weekly|monthly|quarterly|yearly|annually)",
+];
 const PATTERNS = [
-  ...DAYS.map((day) => `${day}(?: ${PART})?`),
+  ...DAYS.map((day) => `(?<starting>starting )?${day}(?: ${PART})?`),
+  ...REPEATS.map((repeat) => `(?<repeat>${repeat})(?: ${PART})?`),
+  `(?<repeat>${EVERY}) ${PART}`,
   `(?<day>in ${SPAN}(?: from now)?)`,
   `(?<day>${SPAN} from now)`,
   `(?<day>(?<near>this)) ${PART}`,
@@ -44,26 +60,33 @@ const PATTERNS = [
   "(?<clock>(?<hour>\\d{1,2}):(?<minute>\\d\\d))",
 ].map((pattern) => new RegExp(`^(?:${pattern})$`));
 
-/** @param {string} word */
-const normalized = (word) => word.toLowerCase().replace(/([ap])\.m\b/, "$1m").replace(/[,.!:]{1,3}$/, "");
-
-/** @param {string[]} words @returns {Piece | undefined} */
-function pieceOf(words) {
-  const phrase = words.map(normalized).join(" ");
-  const groups = PATTERNS.map((pattern) => pattern.exec(phrase)?.groups).find(Boolean);
+/** @param {string} words @param {Grammar} grammar @returns {Piece | undefined} */
+function pieceOf(words, grammar) {
+  const phrase = grammar.toEnglish(words);
+  const groups = phrase && PATTERNS.map((pattern) => pattern.exec(phrase)?.groups).find(Boolean);
   if (!groups) return;
 
-  return { words: words.join(" "), parts: Object.fromEntries(Object.entries(groups).filter(([, part]) => part)) };
+  return { words, parts: Object.fromEntries(Object.entries(groups).filter(([, part]) => part)) };
 }
 
-/** Removes pieces from one end of `words`, and prefers long ones. @param {RegExpMatchArray[]} words @param {"start" | "end"} side */
-function take(words, side) {
+/** @param {RegExpExecArray[]} words */
+function rangeOf(words) {
+  const last = words.at(-1);
+  return { start: words[0]?.index ?? 0, end: last ? last.index + last[0].length : 0 };
+}
+
+/**
+ * Removes pieces from one end of `words`, and prefers long ones.
+ * @param {RegExpExecArray[]} words @param {"start" | "end"} side @param {Grammar} grammar
+ */
+function take(words, side, grammar) {
   const pieces = [];
   let count = Math.min(WORDS_MAX, words.length);
 
-  while (count > 0) {
+  while (count > 0 && pieces.length < PIECES_MAX) {
     const from = side === "start" ? 0 : words.length - count;
-    const piece = pieceOf(words.slice(from, from + count).map(([word]) => word));
+    const { start, end } = rangeOf(words.slice(from, from + count));
+    const piece = pieceOf(words[0].input.slice(start, end), grammar);
     if (piece) {
       pieces.push(piece);
       words.splice(from, count);
@@ -75,12 +98,11 @@ function take(words, side) {
   return pieces;
 }
 
-/** The pieces at both ends, and the range of the text between them. @param {string} sentence */
-export function splitPieces(sentence) {
-  const words = [...sentence.matchAll(/\S+/g)];
-  const before = take(words, "start");
-  const behind = take(words, "end");
+/** The pieces at both ends, and the range of the text between them. @param {string} sentence @param {Grammar} grammar */
+export function splitPieces(sentence, grammar) {
+  const words = [...sentence.matchAll(grammar.word ?? /\S+/g)];
+  const before = take(words, "start", grammar);
+  const behind = take(words, "end", grammar);
 
-  const last = words.at(-1);
-  return { before, behind, start: words[0]?.index ?? 0, end: last ? last.index + last[0].length : 0 };
+  return { grammar, before, behind, ...rangeOf(words) };
 }
