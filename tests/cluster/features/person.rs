@@ -2,6 +2,7 @@
 
 use crate::support::accounts::{Person, closed, operate};
 use crate::support::files::{MARK_BYTES, Uploader, found, noise};
+use crate::support::gate::eventually;
 use crate::support::harness::SMALL;
 use serde_json::{Value, json};
 use std::io::Read;
@@ -13,6 +14,18 @@ fn unzipped(path: &std::path::Path) -> String {
         zip.by_index(index).expect("an entry").read_to_string(&mut all).expect("text");
     }
     all
+}
+
+fn is_told(person: &Person<'_>, words: &str) -> bool {
+    person.inbox("").iter().any(|item| item.contains(words))
+}
+
+/// Returns the text of a reminder that the bot has written to the person.
+fn due_reminder(person: &Person<'_>) -> String {
+    let words = noise(MARK_BYTES);
+    person.does("POST", "/v1/reminders", &json!({ "text": words, "at": jiff::Timestamp::now().to_string() }));
+    eventually("the reminder", || is_told(person, &words).then_some(()));
+    words
 }
 
 #[test]
@@ -43,6 +56,7 @@ fn a_person_gets_only_their_own_data_and_then_none_of_it_stays() {
     );
     assert!(!all.contains(&others));
 
+    let [kept, reminder] = [&ada, &bob].map(due_reminder);
     operate(&cluster, "user erase bob").is(2, &["Add --yes"]);
     operate(&cluster, "user erase bob --yes").is(0, &["erased from 4 messages"]);
     operate(&cluster, "user erase bob --yes").is(0, &["erased from 0 messages"]);
@@ -51,7 +65,8 @@ fn a_person_gets_only_their_own_data_and_then_none_of_it_stays() {
     let thread = ada.does("GET", &format!("/v1/messages/{reply}"), &Value::Null).to_string();
     assert!(thread.contains(&others) && !thread.contains("bob") && !history.contains("bob"), "{history} {thread}");
     operate(&cluster, "erase").is(0, &[]);
-    assert_eq!(found(&cluster.data_dir(1), &[&public, &private, &name, &draft, &later, &file.content]), "");
+    assert_eq!(found(&cluster.data_dir(1), &[&public, &private, &name, &draft, &later, &reminder, &file.content]), "");
+    assert!(is_told(&ada, &kept), "the bot's messages to others stay");
 
     let types = |query: &str| {
         let page = ada.does("GET", &format!("/v1/audit?{query}"), &Value::Null);

@@ -15,7 +15,7 @@ fn members(user: &UserName) -> Vec<UserName> {
     members
 }
 
-pub(crate) fn conversation_with(user: &UserName) -> ChannelName {
+pub fn conversation_with(user: &UserName) -> ChannelName {
     direct_name(&members(user))
 }
 
