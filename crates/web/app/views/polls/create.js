@@ -17,6 +17,7 @@ import { faultOf, OPTIONS_MAX, readPoll, tidied } from "./words.js";
 /** @typedef {{ question: string, options: string[], multiple: boolean, anonymous: boolean, hours: number }} Draft */
 /** @typedef {(fields: Partial<Draft>) => void} Change */
 /** @typedef {{ currentTarget: HTMLInputElement }} Typed */
+/** @typedef {(question: string) => boolean | Promise<boolean>} MayPost */
 
 const HOURS = [1, 4, 24, 72, 168, 0];
 
@@ -82,18 +83,23 @@ function endField(hours, change) {
   return h("label", { class: "row poll-end" }, t("Closes|poll"), select);
 }
 
-/** It throws if the draft is no poll. @param {Place} place @param {Draft} draft */
-function post(place, { question, options: typed, multiple, anonymous, hours }) {
+/**
+ * Gives whether the poll is in the outbox. It throws if the draft is no poll.
+ * @param {Place} place @param {Draft} draft @param {MayPost} mayPost
+ */
+async function post(place, { question, options: typed, multiple, anonymous, hours }, mayPost) {
   const options = tidied(typed);
   const fault = faultOf(question, options);
   if (fault) throw new Error(fault);
+  if (!await mayPost(question)) return false;
 
   const closes_at = hours ? new Date(Date.now() + hours * 3_600_000).toISOString() : undefined;
   send({ ...place, text: escape(question.trim()), fields: { poll: { options, multiple, anonymous, closes_at } } });
+  return true;
 }
 
-/** @param {{ place: Place, words: string, close: () => void, onPosted: () => void }} props */
-function NewPoll({ place, words, close, onPosted }) {
+/** @param {{ place: Place, words: string, mayPost: MayPost, close: () => void, onPosted: () => void }} props */
+function NewPoll({ place, words, mayPost, close, onPosted }) {
   const first = { ...readPoll(words), multiple: false, anonymous: false, hours: 24 };
   const [kept, keep, forget] = useTyped(["poll", place.channel, place.thread, words].join(" "), JSON.stringify(first));
   /** @type {Draft} */
@@ -107,12 +113,12 @@ function NewPoll({ place, words, close, onPosted }) {
     onChange: () => change({ [name]: !draft[name] }),
   });
   const onInput = (/** @type {Typed} */ event) => change({ question: event.currentTarget.value });
-  const submit = () => {
-    post(place, draft);
+  const submit = async () => {
+    if (!await post(place, draft, mayPost)) return;
+
     forget();
     onPosted();
     close();
-    return Promise.resolve();
   };
 
   return h(
@@ -143,13 +149,15 @@ function NewPoll({ place, words, close, onPosted }) {
   );
 }
 
-/** Gives false if the words were not posted, so that the composer keeps them. @param {Place} place @param {string} words */
-export async function openPoll(place, words) {
+/**
+ * Gives false if the words were not posted, so that the composer keeps them.
+ * @param {Place} place @param {string} words @param {MayPost} mayPost
+ */
+export async function openPoll(place, words, mayPost) {
   await loadSheet("views/polls/polls.css");
 
   let isPosted = false;
-  const onPosted = () => isPosted = true;
-  await openDialog({ title: t("New poll"), class: "narrow" }, (close) => h(NewPoll, { place, words, close, onPosted }))
-    .closed;
+  const props = { place, words, mayPost, onPosted: () => isPosted = true };
+  await openDialog({ title: t("New poll"), class: "narrow" }, (close) => h(NewPoll, { ...props, close })).closed;
   return isPosted || !words;
 }
