@@ -7,6 +7,7 @@ import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
+import { isOffline } from "../../lib/network.js";
 import { Table } from "../../lib/signal.js";
 import { reloadChannel } from "../../store/channels.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
@@ -107,13 +108,14 @@ const tool = (label, sign, onClick) =>
 export function Bar({ channel: key, changedAt, mayChange }) {
   useEffect(() => void load(key, changedAt), [key, changedAt]);
   const { all, error } = lists.get(key) ?? {};
+  const waiting = isOffline() ? t("This needs a connection. It loads as soon as you are back.") : t("Loading…");
   const label = t("Edit a bookmark");
   const items = all?.map((one) => ({ label: one.title, run: () => openForm(key, one) }));
 
   return h(
     "nav",
     { class: "bookmarks", "aria-label": t("Bookmarks"), "data-testid": "bookmarks" },
-    h("div", { class: "bookmark-links" }, all?.map(link) ?? h("span", { class: "meta late" }, error ?? t("Loading…"))),
+    h("div", { class: "bookmark-links" }, all?.map(link) ?? h("span", { class: "meta late" }, error ?? waiting)),
     error && tool(t("Try again"), "retry", () => load(key, changedAt)),
     mayChange && tool(t("Add a bookmark"), "plus", () => addBookmark(key)),
     mayChange && items && tool(label, "edit", (event) => openMenu(event.currentTarget, { label, items })),

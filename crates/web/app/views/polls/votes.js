@@ -1,6 +1,7 @@
 // The user's own votes. The counts always come from the server, so they never show a vote that is not stored.
 //
-// A poll has one request under way at a time, and the last choice wins. A vote that fails is taken back, and says so.
+// A poll has one request under way at a time, and the last choice wins. A refused vote is taken back, and says so.
+// Without an answer it is repeated, and the browser asks before it closes the page.
 
 import { getOrNull, reasonOf, request } from "../../api/client.js";
 import { t } from "../../lib/language.js";
@@ -8,10 +9,8 @@ import { Table } from "../../lib/signal.js";
 import { reread } from "../../store/messages.js";
 import { notify } from "../../store/notice.js";
 import { me } from "../../store/session.js";
+import { holdPage } from "../ui/saving.js";
 /** @import { Poll } from "../../api/types.js" */
-
-/** With their pauses, these attempts outlast the election of a primary. */
-const ATTEMPTS = 6;
 
 /** As the server has told them. @type {Table<number[]>} */
 const stored = new Table();
@@ -44,11 +43,12 @@ export async function vote(id, chosen) {
   sending.set(id, chosen);
   if (isBusy) return;
 
+  const release = holdPage();
   try {
     let options;
     do {
       options = sending.peek(id) ?? chosen;
-      await request("PUT", `/v1/messages/${id}/vote`, { options }, ATTEMPTS);
+      await request("PUT", `/v1/messages/${id}/vote`, { options }, Infinity);
       stored.set(id, options);
       await reread(id);
     } while (sending.peek(id) !== options);
@@ -59,4 +59,5 @@ export async function vote(id, chosen) {
     loadVote(id);
   }
   sending.delete(id);
+  release();
 }

@@ -36,6 +36,16 @@ test("the last choice wins, also over a late read", async () => {
   assert.deepEqual([ownVote(id, HIDDEN), isSending(id)], [[2], false]);
 });
 
+test("the page asks before it closes with an unsent vote", async () => {
+  const mayClose = () => dispatchEvent(new Event("beforeunload", { cancelable: true }));
+  const { read, next } = await begin([0]);
+  await read.answer({ status: 200, body: { options: [] } });
+  assert.equal(mayClose(), false);
+
+  while (next()) await next().answer();
+  assert.equal(mayClose(), true);
+});
+
 test("a refused vote is taken back, and says why", async () => {
   const { id, read, next } = await begin([1]);
   await read.answer({ status: 200, body: { options: [0] } });

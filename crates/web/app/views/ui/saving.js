@@ -24,7 +24,7 @@ import { signal } from "../../lib/signal.js";
 export const CANCELLED = { status: 400, body: { code: "cancelled" } };
 
 /** Makes the browser ask before it closes the page. Returns the function that ends this. */
-function holdPage() {
+export function holdPage() {
   const held = new AbortController();
   const release = () => held.abort();
   held.signal.addEventListener("abort", holdReload());
