@@ -76,13 +76,28 @@ export function isHeldUp({ id, channel, state, triedAt }) {
 /** @param {string} id */
 const entryOf = (id) => outbox.peek().find((entry) => entry.id === id);
 
+/**
+ * A page of an older release posts each entry of its user, also without its uploads and `fields`.
+ * So the storage names the user of such an entry as `author`, which that page does not read.
+ * @param {Entry} entry
+ */
+function forStorage(entry) {
+  const { user, fields, files, attached } = entry;
+  return fields || (attached?.length && !files) ? { ...entry, user: "", author: user } : entry;
+}
+
+/** @returns {Entry[]} */
+const readEntries = () =>
+  read(NAME, /** @type {(Entry & { author?: string })[]} */ ([]))
+    .map(({ author, ...entry }) => ({ ...entry, user: author ?? entry.user }));
+
 /** Other tabs write to the same list. @param {string} id @param {Entry | null} next */
 function store(id, next) {
   const put = (/** @type {Entry[]} */ entries, /** @type {boolean} */ isUnsaved) => {
     const all = entries.some((entry) => entry.id === id) || !next ? entries : [...entries, next];
     return all.flatMap((entry) => (entry.id !== id ? entry : next ? { ...next, isUnsaved } : []));
   };
-  const isSaved = write(NAME, put(read(NAME, []), false));
+  const isSaved = write(NAME, put(readEntries(), false).map(forStorage));
   outbox.value = put(outbox.peek(), !isSaved);
   if (!next) listeners.delete(id);
 }
@@ -285,7 +300,7 @@ async function wait(id) {
   if (isLeaderless && entryOf(id)?.state === "waiting") change(id, { reason: t("Waiting for a new primary") });
 }
 
-const savedEntries = () => read(NAME, /** @type {Entry[]} */ ([])).filter(({ user }) => user === me());
+const savedEntries = () => readEntries().filter(({ user }) => user === me());
 
 // All tabs have one list, so that their messages keep their order. An entry that is under way here stays until its answer.
 onOtherTab((name) => {

@@ -21,7 +21,7 @@ export async function keepBytes(key, file) {
 }
 
 /** @param {string} key */
-export const bytesOf = async (key) => held.get(key) ?? (read(MARK + key, 0) ? await readBytes(key) : undefined);
+export const keptCopyOf = async (key) => (read(MARK + key, 0) ? await readBytes(key) : undefined);
 
 /** Whether a stored draft or entry of any user names the file. @param {string} key */
 const isNamed = (key) =>

@@ -14,9 +14,9 @@ import { changeEntryFile, outbox } from "../../store/outbox.js";
 import { confirmed } from "../../store/session.js";
 import { isOnlyInMemory, needsUpload } from "../../store/unsent-file.js";
 import { kindOf } from "./describe.js";
-import { bytesOf, dropBytes, dropOrphans, held, keepBytes } from "./kept-bytes.js";
+import { dropBytes, dropOrphans, held, keepBytes, keptCopyOf } from "./kept-bytes.js";
 import { thumbnailOf } from "./thumbnail.js";
-import { upload, uploadThumbnail } from "./upload.js";
+import { UnreadableFile, upload, uploadThumbnail } from "./upload.js";
 /** @import { UnsentFile } from "../../store/unsent-file.js" */
 
 /** Without `isOwn`, this tab only watches. @typedef {{ stop: AbortController, share: number, isOwn?: boolean, preview?: HTMLCanvasElement }} Transfer */
@@ -55,7 +55,7 @@ async function waitForBytes({ key, formerId }, signal, show) {
   for (let isFirst = true;; isFirst = false) {
     const { at, share } = read(LEASE + key, { at: 0, share: 0 });
     const silenceMs = Math.abs(Date.now() - at);
-    const bytes = held.get(key) ?? (silenceMs > TAKE_OVER_MS && await bytesOf(key));
+    const bytes = held.get(key) ?? (silenceMs > TAKE_OVER_MS && await keptCopyOf(key));
     signal.throwIfAborted();
     if (bytes) return bytes;
     // Another tab's lease may come just after its record.
@@ -97,7 +97,14 @@ async function transfer(channel, file, stop, previous) {
   signal.throwIfAborted();
 
   const key = file.formerId ? `${file.formerId}-${file.key}` : file.key;
-  const stored = await upload(channel, bytes, { key, signal, onProgress: (share) => show({ share }) });
+  const watch = { key, signal, onProgress: (/** @type {number} */ share) => show({ share }) };
+  const stored = await upload(channel, bytes, watch).catch(async (error) => {
+    // The user may have moved or changed the original since.
+    const copy = error instanceof UnreadableFile && await keptCopyOf(file.key);
+    if (!copy) throw error;
+    return upload(channel, copy, watch);
+  });
+
   const isImage = kindOf(stored) === "image";
   if (isImage && thumbnail?.blob) await uploadThumbnail(stored.id, thumbnail.blob);
   return { id: stored.id, isImage, at: Date.now() };

@@ -164,3 +164,45 @@ test("the tab is guarded while it alone has a file or a message", async () => {
   await uploads[0].store("1");
   assert.deepEqual([stored(), asksBeforeLeaving()], [["look 1", "next"], false]);
 });
+
+test("a page of an older release finds no entry that it would post without its files or fields", async () => {
+  const stored = connect();
+  send({ ...PLACE, text: "look", attached: [newFile()] });
+  send({ ...PLACE, text: "lunch?", fields: { poll: {} } });
+  send({ ...PLACE, text: "next", attached: [] });
+  assert.deepEqual(read("outbox", []).filter(({ user }) => user === "ada").map(({ text }) => text), ["next"]);
+
+  resumeOutbox();
+  await turn();
+  await uploads[0].store("1");
+  assert.deepEqual(stored(), ["look 1", "lunch?", "next"]);
+});
+
+/** An IndexedDB that answers each request with `result`. */
+function databaseWith(result) {
+  const soon = (target, listener) => {
+    queueMicrotask(() => target[listener]());
+    return target;
+  };
+  const ask = () => ({ result });
+  const transaction = () => soon({ objectStore: () => ({ get: ask, delete: ask }) }, "oncomplete");
+  return { open: () => soon({ result: { transaction, close() {} } }, "onsuccess") };
+}
+
+test("the kept copy goes out if the original is deleted while its message waits", async () => {
+  const stored = connect();
+  const file = newFile();
+  send({ ...PLACE, text: "look", attached: [file] });
+  await turn();
+
+  const original = held.get(file.key);
+  globalThis.indexedDB = databaseWith({ ...original });
+  original.slice = () => ({ arrayBuffer: () => Promise.reject(new Error("not found")) });
+  await uploads[0].answer(0, {});
+  await retry();
+  assert.deepEqual(states(), ["uploading"]);
+
+  await uploads[0].store("1");
+  delete globalThis.indexedDB;
+  assert.deepEqual(stored(), ["look 1"]);
+});

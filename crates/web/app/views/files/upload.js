@@ -62,10 +62,12 @@ async function checkSize(file, signal) {
   throw new Error(t("A file has at most {size} MiB. Compress it, or post a link.", { size }));
 }
 
+export class UnreadableFile extends Error {}
+
 /** Without this check, a file that was moved or changed would look like a lost connection. @param {File} file */
 const checkReadable = (file) =>
   file.slice(0, 1).arrayBuffer().catch(() => {
-    throw new Error(t("This file cannot be read. Attach it again."));
+    throw new UnreadableFile(t("This file cannot be read. Attach it again."));
   });
 
 /**
