@@ -159,6 +159,11 @@ fn text_survives(ada: &mut Browser, buttons: &[&str]) {
         assert_eq!(ada.run(&format!(r#"return {FIELD}.value.includes("words")"#)), true, "{buttons:?}");
     }
 
+    if buttons.contains(&"Details") {
+        ada.click("dialog [role=tab][aria-selected=false]");
+        ada.click(button("Keep editing"));
+    }
+
     press_close(ada);
     if !is_kept {
         ada.click(button("Discard"));

@@ -18,9 +18,13 @@ export const mayDiscard = () =>
     isCautious: true,
   });
 
-/** For Esc, Back and the X. Without typed text, it closes at once. @param {Element} dialog @param {() => void} close */
-async function closeOrAsk(dialog, close) {
-  if (!hasUnkeptText(dialog) || await mayDiscard()) close();
+/**
+ * For Esc, Back, the X and a change of the tab. Without typed text, it leaves at once.
+ * @param {Element | null} inside the dialog, or a part of it @param {() => void} leave
+ */
+export async function leaveOrAsk(inside, leave) {
+  const dialog = inside?.closest("dialog");
+  if (!dialog || !hasUnkeptText(dialog) || await mayDiscard()) leave();
 }
 
 /** @param {{ close: () => void, children?: Child }} props */
@@ -33,7 +37,7 @@ export const DialogHead = ({ close, children }) =>
       type: "button",
       class: "tool",
       "aria-label": t("Close"),
-      onClick: (/** @type {any} */ event) => closeOrAsk(event.currentTarget.closest("dialog"), close),
+      onClick: (/** @type {any} */ event) => leaveOrAsk(event.currentTarget, close),
     }, icon("close")),
   );
 
@@ -46,7 +50,7 @@ export function openDialog({ title, testid, class: classes = "", bare }, body) {
   /** @type {Body} */
   const framed = (close) => [h(DialogHead, { close }, title), h("div", { class: "dialog-body" }, body(close))];
   /** @returns {Promise<void>} */
-  const dismiss = () => closeOrAsk(layer.element, layer.close);
+  const dismiss = () => leaveOrAsk(layer.element, layer.close);
   const layer = openLayer({ label: title, testid, class: `dialog ${classes}`, dismiss }, bare ? body : framed);
   watchTyping(layer.element);
 
