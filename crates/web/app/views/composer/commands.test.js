@@ -46,6 +46,7 @@ test("an app's command wins, also before the list of apps has loaded", async () 
 
 test("a typed reaction goes to the last message, and only in an open list", async () => {
   assert.deepEqual(["+:tada: ", "+:tada: yes", ":tada:"].map(isCommand), [true, false, false]);
+  assert.ok(isCommand("+:नमस्ते:"));
   const [, last] = [{}, {}, { deleted_at: "today" }].map((more) =>
     gateway.post("bob", { text: "", reactions: [], ...more })
   );

@@ -9,7 +9,7 @@ import { timelineOf } from "../../store/timelines.js";
 /** @import { Place } from "../../store/drafts.js" */
 
 /** The emoji's name, if the whole text is like `+:tada:`. @param {string} text */
-export const reactionIn = (text) => text.match(/^\+:([\p{L}\p{N}_+'-]+(?:::skin-tone-[\d-]+)?):\s*$/u)?.[1];
+export const reactionIn = (text) => text.match(/^\+:([\p{L}\p{M}\p{N}_+'-]+(?:::skin-tone-[\d-]+)?):\s*$/u)?.[1];
 
 /** It throws rather than give another message than the user means. @param {Place} place */
 function lastIn({ channel, thread }) {
@@ -28,7 +28,7 @@ function lastIn({ channel, thread }) {
 /** `thumbsup` and `+1` are one reaction, so it takes the emoji's first name. @param {Place} place @param {string} typed */
 export async function reactToLast(place, typed) {
   const message = lastIn(place);
-  const [name, ...tone] = typed.toLowerCase().split("::");
+  const [name, ...tone] = typed.toLowerCase().normalize().split("::");
   if (!COMMON.has(name) && !emojiTable.peek()) await loadEmoji();
 
   // A reaction waits for the connection by itself.
