@@ -1,5 +1,6 @@
 //! Reads typed names: `@ada`, `#general` and `:tada:`. The text of each span is its source.
 
+use crate::emoji::is_wide_letter;
 use crate::letters::{ascii_run, first, is_of_word};
 use crate::parts::{Span, SpanKind};
 
@@ -51,8 +52,12 @@ pub fn name(text: &str, Place { before, is_italic, follows_name }: Place) -> Opt
 /// The name between the colons at the beginning of a text.
 fn emoji_name(text: &str) -> Option<&str> {
     let rest = text.strip_prefix(':')?;
-    let name = ascii_run(rest, |byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_' | b'+' | b'-'));
-    ((1..=NAME_MAX).contains(&name.len()) && rest[name.len()..].starts_with(':')).then_some(name)
+    let is_of_name = |letter: char| matches!(letter, 'a'..='z' | '0'..='9' | '_' | '+' | '-') || is_wide_letter(letter);
+    let (name, behind) = rest.split_at(rest.find(|letter| !is_of_name(letter))?);
+
+    // In scripts without spaces, an address follows a word at once: `参考:こちらhttps://`.
+    let is_scheme = !name.is_ascii() && behind.starts_with("://");
+    (behind.starts_with(':') && !is_scheme && (1..=NAME_MAX).contains(&name.chars().count())).then_some(name)
 }
 
 fn is_skin_tone(name: &str) -> bool {
@@ -70,6 +75,6 @@ pub fn emoji(before: char, text: &str) -> Option<Span> {
     let next = behind.strip_prefix(':').filter(|_| emoji_name(behind).is_none()).unwrap_or(behind);
     let touched = usize::from(is_of_word(before)) + usize::from(is_of_word(first(next)));
     let is_no_number = name.bytes().any(|byte| matches!(byte, b'g'..=b'z'));
-    let is_long = name == "+1" || (name.len() >= 3 && (is_no_number || before == ' '));
+    let is_long = name == "+1" || !name.is_ascii() || (name.len() >= 3 && (is_no_number || before == ' '));
     (touched <= usize::from(is_long)).then(|| Span::new(SpanKind::Emoji, whole, &whole[1..whole.len() - 1]))
 }

@@ -6,6 +6,7 @@ use super::target::Target;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{print, safe};
 use crate::cli::common::{Failure, block_on};
+use crate::cli::compat::v11::is_name_too_new;
 use clap::{Args, Subcommand};
 use files::Source;
 use lockstep_api::v1::emoji::{EmojiList, addition, alias_of};
@@ -60,7 +61,8 @@ struct Report {
 
 fn change_for(file: &str, content: Result<Vec<u8>, String>) -> Result<ChangeEmoji, String> {
     let stem = file.rsplit('/').next().and_then(|name| Some(name.rsplit_once('.')?.0)).unwrap_or(file);
-    let name = names::custom_emoji(&stem.replace([' ', '.'], "_")).map_err(|invalid| invalid.reason)?;
+    let name = names::custom_emoji(&stem.replace(|sign: char| sign == '.' || sign.is_whitespace(), "_"))
+        .map_err(|invalid| invalid.reason)?;
     let picture = small_picture(content?).map_err(|error| match error {
         ApiError::InvalidArgument(invalid) => format!("it {}", invalid.reason),
         _ => "it is larger than 128 KiB; shrink the picture".to_owned(),
@@ -87,6 +89,11 @@ async fn add(operator: &Operator, path: &Path) -> Result<Report, Failure> {
         match operator.service().write_by(&caller(), change).await {
             Ok(_) => report.added.push(name),
             Err(CallFailure::Operation(OperationError::Refused(Refusal::EmojiTaken(_)))) => report.present.push(name),
+            Err(failure) if is_name_too_new(&failure) => {
+                report
+                    .refused
+                    .push(format!("{file}: a name beyond a-z needs a finished upgrade; run `lockstep upgrade`"));
+            }
             Err(failure) => return Err(failure.into()),
         }
     }

@@ -1,6 +1,7 @@
 //! The steps of commands for a cluster whose upgrade is unfinished. `lockstep_gateway::compat` has the rules.
 
 pub mod v10;
+pub mod v11;
 pub mod v9;
 
 use super::common::Failure;

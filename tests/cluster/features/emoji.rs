@@ -54,3 +54,31 @@ fn a_folder_or_a_zip_is_added_at_once_and_each_refused_file_is_named() {
     let left = operate(&cluster, "emoji list").is(0, &[]).to_owned();
     assert_eq!(Vec::from_iter(left.lines().filter(|line| line.starts_with(':'))), [":c++:"]);
 }
+
+#[test]
+fn a_name_in_another_script_is_the_same_for_the_command_and_both_apis() {
+    let (cluster, tokens) = closed(SMALL);
+    let folder = cluster.path("set");
+    std::fs::create_dir_all(&folder).expect("made");
+    // A Mac writes an umlaut as two characters.
+    for name in ["Gro\u{308}ße", "ok_確認中", "привет", "了解"] {
+        std::fs::write(folder.join(format!("{name}.gif")), GIF).expect("written");
+    }
+
+    let (code, report) = lockstep(&cluster, &["emoji", "add", &folder.to_string_lossy()]);
+    assert_eq!((code, &report["added"]), (Some(0), &json!(["größe", "ok_確認中", "привет", "了解"])));
+
+    let bob = Person(&cluster, &tokens["member"]);
+    let listed = bob.does("GET", "/v1/emoji", &Value::Null);
+    let path = listed["emoji"][3]["picture"].as_str().expect("a path");
+    assert_eq!(bob.asks("GET", path, &Value::Null).header("content-type"), Some("image/gif"));
+
+    let id = bob.posts("general", &json!({ "text": "hello" }));
+    bob.does("PUT", &format!("/v1/messages/{id}/reactions?name=gro%CC%88%C3%9Fe"), &Value::Null);
+    let same = json!({ "channel": "CGENERALZ9", "timestamp": id, "name": "GRÖßE" });
+    slack::call(&cluster, &tokens["admin"], "reactions.add", same);
+
+    let read = bob.does("GET", &format!("/v1/messages/{id}"), &Value::Null);
+    let reaction = &read["message"]["reactions"][0];
+    assert_eq!((&reaction["name"], &reaction["count"]), (&json!("größe"), &json!(2)));
+}

@@ -122,6 +122,13 @@ impl Operation for ChangeEmoji {
     const FULL_DISK: FullDisk<Self> = FullDisk::AsFileIf(|emoji| matches!(*emoji.change, EmojiChange::Add(_)));
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
 
+    fn content_since(&self) -> u16 {
+        match &*self.change {
+            EmojiChange::AliasOfCustom(of) | EmojiChange::AliasOfStandard(of) => self.name.since().max(of.since()),
+            EmojiChange::Add(_) | EmojiChange::Remove => self.name.since(),
+        }
+    }
+
     fn text_bytes(&self) -> usize {
         if let EmojiChange::Add(picture) = &*self.change { picture.content.0.len() } else { 0 }
     }
@@ -198,6 +205,10 @@ impl Read for ReadEmojiPicture {
     type Output = Picture;
 
     const COST: Cost = Cost::Page;
+
+    fn content_since(&self) -> u16 {
+        self.name.since()
+    }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Picture, Failure> {
         Ok(store.read(&picture_key(&self.name))?.ok_or_else(|| Refusal::EmojiNotFound(self.name.clone()))?)

@@ -56,6 +56,10 @@ impl Operation for React {
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
 
+    fn content_since(&self) -> u16 {
+        self.name.since()
+    }
+
     fn request_identity(&self) -> Vec<u8> {
         let kind = u8::from(self.on) + 2 * u8::from(self.refuse_if_unchanged);
         [&b"i"[..], &self.id.0.to_be_bytes(), &[kind], self.name.as_str().as_bytes()].concat()

@@ -2,6 +2,7 @@
 //!
 //! Limits that end in `_CHARS_MAX` count Unicode scalar values.
 
+use crate::types::feature::Feature;
 use serde::de::Visitor;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
@@ -114,9 +115,11 @@ checked_text! {
 
 checked_text! {
     /// A reaction name in Slack's form: `tada`, `+1`, `clap::skin-tone-3`. It need not be a known emoji.
+    ///
+    /// Decoding checks it, so its rule needs no table of Unicode, which releases change. The gateway has a narrower rule.
     Emoji,
     valid: |text| text.len() <= EMOJI_BYTES_MAX && text.splitn(2, "::").all(is_emoji_part),
-    error: ("name", "a reaction is a name such as tada or +1: at most 80 of a-z, 0-9, _, - and +"),
+    error: ("name", "a reaction is a name such as tada or +1: at most 80 bytes of small letters, digits, _, - and +"),
 }
 
 checked_text! {
@@ -213,7 +216,7 @@ fn is_line_in_bytes(text: &str, bytes_max: usize) -> bool {
 }
 
 fn is_emoji_part(part: &str) -> bool {
-    !part.is_empty() && part.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit() || b"_-+'".contains(&b))
+    !part.is_empty() && part.chars().all(|c| matches!(c, 'a'..='z' | '0'..='9' | '_' | '-' | '+' | '\'' | '\u{a1}'..))
 }
 
 /// Whether a text has 1 to `bytes_max` bytes, all of them visible ASCII.
@@ -278,6 +281,13 @@ impl ChannelName {
         let fits = is_slug(text, CHANNEL_BYTES_MAX, b"_-") || is_private_id(text);
         let reason = "a channel's name is 1 to 80 of a-z, 0-9, _ and -, and begins with a letter or digit";
         fits.then(|| Self(text.into())).ok_or_else(|| Invalid::new("channel", reason))
+    }
+}
+
+impl Emoji {
+    /// The cluster version that can decode this name.
+    pub fn since(&self) -> u16 {
+        if self.0.is_ascii() { 9 } else { Feature::WideEmoji.since() }
     }
 }
 

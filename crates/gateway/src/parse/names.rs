@@ -96,11 +96,21 @@ pub fn time_zone(text: &str) -> Result<Label, Invalid> {
     zone.ok_or_else(|| Invalid::new("time_zone", "must be a name such as Europe/Berlin"))
 }
 
-/// The name of a custom emoji, with or without its colons.
+fn wrong_emoji() -> Invalid {
+    let rule = "an emoji's name is 1 to 80 bytes of letters of any script, digits, _, -, + and ', such as party-parrot";
+    Invalid::new("name", rule)
+}
+
+/// The name of a reaction, with or without its colons. Each name from outside passes here, so that it has one spelling.
+pub fn emoji(text: &str) -> Result<Emoji, Invalid> {
+    let name = lockstep_text::normal_emoji_name(text.trim_matches(':'));
+    name.and_then(|name| Emoji::new(&name).ok()).ok_or_else(wrong_emoji)
+}
+
+/// Like [`emoji`], without a skin tone.
 pub fn custom_emoji(text: &str) -> Result<Emoji, Invalid> {
-    let name = text.trim().trim_matches(':').to_ascii_lowercase();
-    let rule = "an emoji's name is 1 to 80 of a-z, 0-9, _, -, + and ', such as party-parrot";
-    Emoji::new(&name).ok().filter(|_| !name.contains(':')).ok_or_else(|| Invalid::new("name", rule))
+    let name = emoji(text.trim())?;
+    if name.as_str().contains(':') { Err(wrong_emoji()) } else { Ok(name) }
 }
 
 /// The caller of a write and its idempotency key. A write without a key gets a unique one.
@@ -158,6 +168,26 @@ mod tests {
         assert_eq!(before("!"), None);
         let last = before("ada").expect("a name");
         assert!(last < name("ada") && last > name("ad`~~~") && last.as_str().len() == USER_BYTES_MAX);
+    }
+
+    #[test]
+    fn the_name_of_an_emoji_has_one_spelling_in_each_script() {
+        for (typed, name) in [
+            (":OK_確認中:", "ok_確認中"),
+            ("ПРИВЕТ", "привет"),
+            ("Gro\u{308}ße", "größe"),
+            ("か\u{3099}", "が"),
+            ("नमस्ते", "नमस्ते"),
+            ("+1::skin-tone-3", "+1::skin-tone-3"),
+        ] {
+            assert_eq!(emoji(typed).expect("a name").as_str(), name);
+        }
+
+        for typed in ["", "a/b", "🎉", "1\u{fe0f}\u{20e3}", "tada\u{3164}", "a\u{202e}b", "a\u{3000}b"] {
+            assert!(emoji(typed).is_err(), "{typed:?}");
+        }
+        assert_eq!([26, 27].map(|count| emoji(&"了".repeat(count)).is_ok()), [true, false]);
+        assert!(custom_emoji("+1::skin-tone-3").is_err());
     }
 
     #[test]

@@ -8,11 +8,11 @@ use crate::methods::blocks::has_known_type;
 use crate::methods::content::Content;
 use crate::methods::parameters::Parameters;
 use lockstep_chat::{
-    Emoji, Extras, FILES_MAX, FileName, ImportedDetail, ImportedMessage, LISTED_FILES_MAX, ListedFile, TEXT_CHARS_MAX,
-    Text, UserName, slack,
+    Extras, FILES_MAX, FileName, ImportedDetail, ImportedMessage, LISTED_FILES_MAX, ListedFile, TEXT_CHARS_MAX, Text,
+    UserName, slack,
 };
 use lockstep_gateway::parse::json_guard::has_reserved_key;
-use lockstep_gateway::parse::post_options;
+use lockstep_gateway::parse::{names, post_options};
 use lockstep_protocol::ids::Timestamp;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
@@ -352,7 +352,7 @@ impl<'a> Reader<'a> {
             let count = reaction["count"].as_u64().unwrap_or(0);
             let unknown = count.saturating_sub(users.len() as u64);
             self.walk.report.lose_many("reaction whose user is unknown", place, unknown);
-            match Emoji::new(&text(reaction, "name").to_lowercase()) {
+            match names::emoji(text(reaction, "name")) {
                 Ok(name) if !users.is_empty() => with.push(ImportedDetail::Reaction(name, users)),
                 Ok(_) => {}
                 Err(_) => self.walk.report.lose("reaction with a name that is not allowed", place),

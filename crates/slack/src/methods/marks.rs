@@ -9,7 +9,8 @@ use super::refused::SlackError;
 use super::request::{SlackRequest, channel};
 use super::table::Answer;
 use super::view;
-use lockstep_chat::{ChangeStar, ChannelName, Emoji, Message, PAGE_MAX, Page, React, ReadStars, ReadStarsOf, slack};
+use lockstep_chat::{ChangeStar, ChannelName, Message, PAGE_MAX, Page, React, ReadStars, ReadStarsOf, slack};
+use lockstep_gateway::parse::names;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
 use serde_json::{Value, json};
@@ -69,8 +70,8 @@ impl SlackRequest<'_> {
     }
 
     pub async fn react(&self, on: bool) -> Answer {
-        let name = self.parameters.needed("name")?.trim_matches(':').to_ascii_lowercase();
-        let name = Emoji::new(&name).map_err(|invalid| SlackError::because("invalid_name", invalid.reason))?;
+        let name = self.parameters.needed("name")?;
+        let name = names::emoji(name).map_err(|invalid| SlackError::because("invalid_name", invalid.reason))?;
         let reacted = self.write(React { id: self.item().await?.id, name, on, refuse_if_unchanged: true }).await;
         let code = if on { "already_reacted" } else { "no_reaction" };
         reacted.map_err(|refused| refused.replace_code("nothing_to_change", code))?;

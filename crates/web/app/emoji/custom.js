@@ -2,6 +2,7 @@
 
 import { urlOf } from "../api/client.js";
 import { signal } from "../lib/signal.js";
+import { normalName } from "../text/emoji-names.js";
 
 /** @import { CustomEmoji } from "../api/types.js" */
 
@@ -20,8 +21,8 @@ function all() {
   return customs.value;
 }
 
-/** The name for which an alias stands. Any other name stays. A skin tone is kept. @param {string} name */
-export const unaliased = (name) => name.replace(/^[^:]+/, (base) => all()?.get(base)?.alias_of ?? base);
+/** The name for which an alias stands. Any other name only gets its normal spelling. A skin tone is kept. @param {string} name */
+export const unaliased = (name) => normalName(name).replace(/^[^:]+/, (base) => all()?.get(base)?.alias_of ?? base);
 
 /** The address of the picture. A component that calls this is drawn again when the list changes. @param {string} name */
 export function customEmoji(name) {

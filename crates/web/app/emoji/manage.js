@@ -4,30 +4,31 @@ import { pause, reasonOf, request } from "../api/client.js";
 import { h } from "../lib/dom.js";
 import { plural, rich, showNumber, t } from "../lib/language.js";
 import { signal } from "../lib/signal.js";
+import { isEmojiName, NAME_BYTES_MAX } from "../text/emoji-names.js";
 import { confirmed, openDialog } from "../views/ui/dialog.js";
 import { Field, Form } from "../views/ui/form.js";
 import { attempt, toast } from "../views/ui/toast.js";
 import { customs, unaliased } from "./custom.js";
 import { reloadCustom } from "./follow.js";
-import { NAME_MAX, nameOfFile, pictureOf, toName } from "./prepare.js";
+import { nameOfFile, pictureOf, toName } from "./prepare.js";
 
 /** @typedef {{ added: number, refused: [string, string][], isOver: boolean }} Progress */
 
 const SLOW_DOWN_MS = 3_000;
-const NO_NAME = t("A name needs at least one of a-z, 0-9, _, -, + and '.");
+const NO_NAME = t("A name needs 1 to 80 letters or digits. A letter outside a-z counts as two or more.");
 
 /** @param {string} name */
 const pathOf = (name) => `/v1/emoji/${encodeURIComponent(name)}`;
 
 /** @param {string} name @param {File} file */
 async function put(name, file) {
-  if (!name) throw new Error(NO_NAME);
+  if (!isEmojiName(name)) throw new Error(NO_NAME);
   await request("PUT", pathOf(name), await pictureOf(file));
 }
 
 /** @param {string} label @param {string} name @param {object} more */
 const nameField = (label, name, more) =>
-  h(Field, { label, name, required: true, maxlength: NAME_MAX + 2, autocapitalize: "none", ...more });
+  h(Field, { label, name, required: true, maxlength: NAME_BYTES_MAX + 2, autocapitalize: "none", ...more });
 
 /** @param {File} file */
 const addOne = (file) =>
@@ -114,7 +115,7 @@ export const addAlias = (original) =>
     const send = async (/** @type {Record<string, string>} */ fields) => {
       const name = toName(fields.name);
       const of = unaliased(original ?? toName(fields.of));
-      if (!name || !of) throw new Error(NO_NAME);
+      if (!isEmojiName(name) || !isEmojiName(of)) throw new Error(NO_NAME);
       await request("PUT", `${pathOf(name)}/alias`, { of });
       await reloadCustom();
       close();

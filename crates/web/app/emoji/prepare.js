@@ -1,12 +1,12 @@
 // Makes the name and the picture of a new emoji out of a file.
 
 import { t } from "../lib/language.js";
+import { isEmojiName, normalName } from "../text/emoji-names.js";
 import { fit, showSize } from "../views/files/describe.js";
 
 // The gateway's limits.
 const BYTES_MAX = 128 * 1024;
 const SIDE_MAX = 1_024;
-export const NAME_MAX = 80;
 
 const FILE_BYTES_MAX = 50_000_000;
 /** A PNG of this size always stays below `BYTES_MAX`. */
@@ -14,9 +14,10 @@ const BOX = { width: 128, height: 128 };
 const STORED_TYPES = /^image\/(png|jpeg|gif|webp)$/;
 
 /** "Party Parrot" gives "party_parrot". It is empty if no letter is allowed. @param {string} text */
-export const toName = (text) =>
-  text.normalize("NFKD").toLowerCase().replaceAll("ß", "ss").replace(/[^a-z0-9_+'\s.-]/g, "").trim()
-    .replace(/[\s.]+/g, "_").slice(0, NAME_MAX);
+export function toName(text) {
+  const allowed = [...normalName(text)].filter((sign) => /[\s.]/.test(sign) || isEmojiName(sign));
+  return allowed.join("").trim().replace(/[\s.]/g, "_");
+}
 
 /** @param {{ name: string }} file */
 export const nameOfFile = ({ name }) => toName(name.replace(/\.[^.]*$/, ""));

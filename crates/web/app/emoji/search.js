@@ -1,5 +1,7 @@
 // Finds emoji by what a person has typed, the best match first.
 
+import { normalName } from "../text/emoji-names.js";
+
 /** @import { Emoji, Table } from "./table.js" */
 
 const NO_MATCH = 5;
@@ -20,7 +22,7 @@ function rankOf(name, typed) {
 }
 
 /** @param {string} text */
-const typedIn = (text) => spaced(text.trim().replace(/^:|:$/g, ""));
+const typedIn = (text) => spaced(normalName(text.trim()).replace(/^:|:$/g, ""));
 
 /** @typedef {{ name: string, rank: number }} Hit */
 

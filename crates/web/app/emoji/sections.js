@@ -1,6 +1,7 @@
 // The content of the emoji picker: its sections, and the way of the arrow keys through them.
 
 import { plural, t } from "../lib/language.js";
+import { isEmojiName, normalName } from "../text/emoji-names.js";
 import { COMMON } from "./emoji.js";
 import { bestFirst, findEmoji, findNames } from "./search.js";
 import { pictureIn, withTone } from "./table.js";
@@ -17,7 +18,6 @@ export const COLUMNS = 8;
 const HITS_MAX = 200;
 /** Each of the team's emoji is a picture to load. The search finds the others. */
 const TEAM_MAX = 400;
-const REACTION = /^[a-z0-9_+'-]+(::[a-z0-9_+'-]+)?$/;
 
 /** By their names in the table. @type {Record<string, [string, IconName]>} */
 const CATEGORIES = {
@@ -81,9 +81,9 @@ export function foundSections(table, habits, text, anyName) {
   const hits = [...standard, ...findNames([...habits.custom?.keys() ?? []], text)].sort(bestFirst).slice(0, HITS_MAX);
   const found = hits.flatMap(({ name }) => cellsNamed(table, habits, name));
   const cells = [...new Map(found.map((cell) => [cell.name, cell])).values()];
-  const name = text.trim().toLowerCase().replace(/^:|:$/g, "").replace(/\s+/g, "_");
+  const name = normalName(text.trim()).replace(/^:|:$/g, "").replace(/\s+/g, "_");
   const picture = table ? pictureIn(table, name) : COMMON.get(name);
-  const isOffered = !cells.length && (picture || anyName && REACTION.test(name));
+  const isOffered = !cells.length && (picture || anyName && isEmojiName(name));
   if (isOffered) cells.push({ name, title: name, picture, isUnknown: !picture });
   return cells.length ? [{ title: t("Results"), icon: "search", cells }] : [];
 }

@@ -156,7 +156,8 @@ impl<'c> Writer<'c> {
         }
         match step {
             Step::People(people) => self.people(&people).await,
-            Step::Messages(import) => {
+            Step::Messages(mut import) => {
+                self.cluster.fit_reactions(&mut import, &mut self.answers).await?;
                 self.waiting.push(import);
                 Ok(())
             }

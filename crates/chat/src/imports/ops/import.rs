@@ -106,6 +106,11 @@ pub struct ImportedMessage {
 }
 
 impl ImportedMessage {
+    /// The cluster version that can decode all its parts.
+    pub fn since(&self) -> u16 {
+        self.with.iter().map(ImportedDetail::since).max().unwrap_or_default()
+    }
+
     /// Roughly the size in the log.
     pub fn bytes(&self) -> usize {
         let bytes = |part: &ImportedDetail| match part {
@@ -147,11 +152,12 @@ pub enum ImportedDetail {
 }
 
 impl ImportedDetail {
-    /// The cluster version that introduced this variant.
-    fn since(&self) -> u16 {
+    /// The cluster version that can decode this part.
+    pub fn since(&self) -> u16 {
         match self {
             Self::Reply { .. } | Self::EditedAt(_) | Self::DeletedAt(_) => 9,
-            Self::Extras(_) | Self::Reaction(..) | Self::Stars(_) => 9,
+            Self::Extras(_) | Self::Stars(_) => 9,
+            Self::Reaction(name, _) => name.since(),
             Self::ChangedHere(_) | Self::Gone | Self::Files(_) | Self::RemainingFiles(_) => 10,
         }
     }
@@ -176,7 +182,7 @@ impl Operation for Import {
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
 
     fn content_since(&self) -> u16 {
-        self.messages.iter().flat_map(|message| &message.with).map(ImportedDetail::since).max().unwrap_or_default()
+        self.messages.iter().map(ImportedMessage::since).max().unwrap_or_default()
     }
 
     fn text_bytes(&self) -> usize {

@@ -276,6 +276,10 @@ impl Operation for UpdateImported {
     const FULL_DISK: FullDisk<Self> = FullDisk::AsText;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
 
+    fn content_since(&self) -> u16 {
+        self.messages.iter().map(ImportedMessage::since).max().unwrap_or_default()
+    }
+
     fn text_bytes(&self) -> usize {
         self.messages.iter().map(ImportedMessage::bytes).sum()
     }

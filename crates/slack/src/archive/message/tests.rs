@@ -143,3 +143,14 @@ fn a_first_message_in_a_later_file_than_its_reply_is_reported() {
     assert_eq!(days.map(|(day, _)| reader.read(day).len()), [2, 0]);
     assert_eq!(walk.report.left_out, 1);
 }
+
+#[test]
+fn a_reaction_keeps_its_name_in_another_script() {
+    let (messages, _) = read(
+        r#"[{"ts":"T1","user":"U1","text":"hi","reactions":[{"name":"と\u3099うも","users":["U1"],"count":1},
+        {"name":"🎉","users":["U1"],"count":1}]}]"#,
+    );
+
+    let [ImportedDetail::Reaction(name, _)] = &messages[0].with[..] else { panic!("{:?}", messages[0]) };
+    assert_eq!(name.as_str(), "どうも");
+}
