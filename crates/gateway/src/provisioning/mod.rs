@@ -2,6 +2,7 @@
 //!
 //! Not here: how an account follows its listing (`lockstep_chat::provisioning`), and the client of LDAP (`lockstep_outgoing`).
 
+mod group_handles;
 pub mod ldap;
 
 use crate::error::Failure;
@@ -25,9 +26,9 @@ pub fn wished_handle<'t>(texts: impl IntoIterator<Item = &'t str>, fallback: &st
     UserName::handle(wish.as_deref().unwrap_or(fallback)).unwrap_or_else(|_| UserName::anonymous())
 }
 
-/// `Backend Team` gets the handle `backend-team`, and Keycloak's `/eng/backend` gets `eng-backend`.
+/// Its handle follows from its name.
 pub fn new_group(source: Source, id: String, name: &str) -> NewGroup {
-    let handle = wished_handle([name.replace([' ', '/', '@'], "-").as_str()], "group");
+    let handle = group_handles::handle_of(name, &[]);
     NewGroup { handle, title: label(name), origin: GroupOrigin { source, id, data: String::new() } }
 }
 

@@ -204,6 +204,8 @@ pub struct LdapGroup {
     pub path: String,
     pub id: String,
     pub name: String,
+    /// The name in its address, and its login. They often have Latin letters where `name` has none.
+    pub other_names: Vec<String>,
     /// The paths of people, and of nested groups.
     pub members: Vec<String>,
     /// The members of a POSIX group.
@@ -211,14 +213,28 @@ pub struct LdapGroup {
 }
 
 impl LdapGroup {
-    pub(super) const ATTRIBUTES: [&str; 7] =
-        ["cn", "member", "uniqueMember", "memberUid", "objectClass", "primaryGroupToken", "gidNumber"];
+    pub(super) const ATTRIBUTES: [&str; 9] = [
+        "cn",
+        "mail",
+        "sAMAccountName",
+        "member",
+        "uniqueMember",
+        "memberUid",
+        "objectClass",
+        "primaryGroupToken",
+        "gidNumber",
+    ];
 
     pub(super) fn of(entry: &Entry) -> Result<Self, String> {
+        let mailbox = entry.texts("mail").find_map(|address| Some(address.split_once('@')?.0.to_owned()));
+        // A login that Active Directory has made up begins with this sign.
+        let login = entry.first(&["sAMAccountName"]).filter(|login| !login.starts_with('$'));
+
         Ok(Self {
             path: normalized(&entry.dn),
             id: entry.id()?,
             name: entry.first(&["cn"]).unwrap_or_else(|| entry.dn.clone()),
+            other_names: mailbox.into_iter().chain(login).collect(),
             members: entry.members().map(normalized).collect(),
             logins: entry.texts("memberUid").map(str::to_owned).collect(),
         })

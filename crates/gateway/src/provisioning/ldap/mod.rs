@@ -5,6 +5,7 @@
 
 mod plan;
 
+use super::group_handles::handle_of;
 use super::{change_people, editor, groups, label, listings, new_group};
 use crate::error::Failure;
 use crate::service::groups::GroupEditor;
@@ -134,7 +135,10 @@ impl<'a> Sync<'a> {
     }
 
     async fn add(&self, group: &LdapGroup) -> Result<Option<Group>, Failure> {
-        let add = AddGroup { group: new_group(Source::Ldap, group.id.clone(), &group.name).into() };
+        let mut new = new_group(Source::Ldap, group.id.clone(), &group.name);
+        new.handle = handle_of(&group.name, &group.other_names);
+
+        let add = AddGroup { group: new.into() };
         match self.service.write_slowly(&operator::caller(), add).await {
             Ok(_) | Err(Failure::Operation(OperationError::Refused(Refusal::People(PeopleRefusal::Duplicate)))) => {}
             Err(failure) => return Err(failure),
