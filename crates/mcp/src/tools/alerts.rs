@@ -20,10 +20,12 @@ use utoipa::ToSchema;
 #[serde(deny_unknown_fields)]
 pub struct ListAlerts {
     /// With true, it lists the resolved alerts instead.
+    #[serde(default, deserialize_with = "super::arguments::flag")]
     resolved: Option<bool>,
     /// Only the alerts of this `team` from who_is_on_call.
     team: Option<String>,
     /// The most alerts, up to 100. The default is 20.
+    #[serde(default, deserialize_with = "super::arguments::number")]
     limit: Option<u32>,
     /// The `next_cursor` of the previous page.
     cursor: Option<String>,

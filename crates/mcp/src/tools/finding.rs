@@ -50,6 +50,7 @@ pub struct SearchMessages {
     /// The time zone of the days in the query, such as `Europe/Berlin`. The default is UTC.
     time_zone: Option<String>,
     /// The most hits, up to 100. The default is 20.
+    #[serde(default, deserialize_with = "super::arguments::number")]
     limit: Option<u32>,
     /// The `next_cursor` of the previous page.
     cursor: Option<String>,
@@ -82,6 +83,7 @@ pub struct ListConversations {
     /// Only conversations whose name or members have this text.
     query: Option<String>,
     /// The most conversations, up to 100. The default is 20.
+    #[serde(default, deserialize_with = "super::arguments::number")]
     limit: Option<u32>,
     /// The `next_cursor` of the previous page.
     cursor: Option<String>,
@@ -172,6 +174,7 @@ pub struct FindPeople {
     /// Words of a name. Leave it out for everybody.
     query: Option<String>,
     /// The most people, up to 100. The default is 20.
+    #[serde(default, deserialize_with = "super::arguments::number")]
     limit: Option<u32>,
     /// The `next_cursor` of the previous page.
     cursor: Option<String>,

@@ -3,6 +3,7 @@
 
 mod advice;
 mod alerts;
+mod arguments;
 mod files;
 mod finding;
 mod messages;

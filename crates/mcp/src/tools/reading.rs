@@ -33,6 +33,7 @@ pub struct ReadChannel {
     /// Only messages after the one with this id, such as the `last_read_id` of list_conversations.
     after_id: Option<String>,
     /// The most messages, up to 100. The default is 20.
+    #[serde(default, deserialize_with = "super::arguments::number")]
     limit: Option<u32>,
     /// The `next_cursor` of the previous page.
     cursor: Option<String>,
@@ -114,6 +115,7 @@ pub struct ReadInbox {
     /// Only items with this reason: mention, direct, reply, everyone, channel, keyword or reminder.
     reason: Option<String>,
     /// The most items, up to 100. The default is 20.
+    #[serde(default, deserialize_with = "super::arguments::number")]
     limit: Option<u32>,
     /// The `next_cursor` of the previous page.
     cursor: Option<String>,

@@ -1,20 +1,18 @@
 //! The tools that write. Each takes a key. Without one, a repeat within a minute has no second effect.
 
 use super::messages::{Replies, link, time};
-use super::{Outcome, Refused, Session, Tool, id, optional_id};
+use super::{Outcome, Refused, Session, Tool, arguments, id, optional_id};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    Action, AgentRefusal, ChannelName, Destination, Emoji, Invalid, Label, MARKED_MAX, Mark, MarkItems, MarkThreadRead,
-    Note, Once, Opening, Post, PostPart, React, ReadMessage, Refusal, RichPost, Token, TokenKind, TypedWrite,
-    thread_of,
+    Action, AgentRefusal, ChannelName, Destination, Invalid, Label, MARKED_MAX, Mark, MarkItems, MarkThreadRead, Note,
+    Once, Opening, Post, PostPart, React, ReadMessage, Refusal, RichPost, Token, TokenKind, TypedWrite, thread_of,
 };
 use lockstep_gateway::actions::conversations::open_operation;
 use lockstep_gateway::actions::messages::missed_replies;
-use lockstep_gateway::endpoint::parameters::Value as _;
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::Id;
 use lockstep_gateway::parse::instants::due_at;
-use lockstep_gateway::parse::{markdown, names};
+use lockstep_gateway::parse::names;
 use lockstep_protocol::ids::Timestamp;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -112,7 +110,7 @@ impl SendMessage {
             return Err(Invalid::new("last_seen_id", "is for replies; also pass `thread_id`").into());
         }
         with.extend(optional_id("answers_item", self.answers_item.as_deref())?.map(PostPart::Answers));
-        let text = markdown::text_of(&self.text)?;
+        let text = arguments::message_text(&self.text)?;
         let post = Post { channel: session.conversation(&self.channel)?, text, create_channel: false };
         let mut post = RichPost { post: post.into(), with };
         // A model that has lost the result reads the thread again. So its repeat has another `last_seen_id`.
@@ -177,7 +175,7 @@ impl Tool for ScheduleMessage {
             return Err(Invalid::new("at", format!("has passed; it is {} now", time(now()))).into());
         }
         let channel = session.conversation(&self.channel)?;
-        let text = markdown::text_of(&self.text)?;
+        let text = arguments::message_text(&self.text)?;
         let with = |parts| {
             let destination = Destination::Conversation(channel.clone(), parts).into();
             lockstep_chat::ScheduleMessage { due_at, text: text.clone(), destination }
@@ -197,7 +195,7 @@ impl Tool for ScheduleMessage {
 pub struct AddReaction {
     /// The message's `id`.
     message_id: String,
-    /// The emoji's name, such as `tada`, `eyes` or `+1`.
+    /// The emoji's name, such as `tada`, `eyes` or `+1`, or the emoji itself.
     emoji: String,
     /// Any text that is unique for this call. A call with the same key does nothing more, for 24 hours.
     key: Option<String>,
@@ -210,8 +208,7 @@ impl Tool for AddReaction {
 
     async fn run(self, session: &Session<'_>) -> Result<Outcome, Refused> {
         let id = id("message_id", &self.message_id)?;
-        let unknown = |_| Invalid::new("emoji", "must be a name such as tada or +1, and not the picture itself");
-        let name = Emoji::parse("emoji", self.emoji.trim()).map_err(unknown)?;
+        let name = arguments::emoji(&self.emoji)?;
         let result = json!({ "reacted": name, "id": Id(id) });
         let react = React { id, name, on: true, refuse_if_unchanged: true };
         let (noted, is_repeat) = match session.write(self.key.as_deref(), react).await {
