@@ -42,6 +42,28 @@ fn post(cluster: &Cluster, bearer: &str, key: &str, body: &Value) -> String {
 }
 
 #[test]
+#[ignore = "needs Python"]
+fn two_examples_answer_a_person_and_not_each_other() {
+    let (cluster, tokens) = closed(SMALL);
+    let bots = ["scout", "rover"].map(|name| {
+        operator(&cluster, &["user", "add", name, "--bot"]);
+        let made = operator(&cluster, &["token", "create", name, "agent"]);
+        let token = text(&made["token"]);
+        (format!("Bearer {token}"), example(&cluster, token))
+    });
+
+    let bob = Person(&cluster, &tokens["member"]);
+    let question = bob.posts("general", &json!({ "text": "@scout @rover which of you knows?" }));
+    eventually("two answers", || (replies(&bob, &question).len() >= 2).then_some(()));
+
+    // Each answer quotes the question, and so mentions the other bot.
+    for (bearer, _) in &bots {
+        eventually("an empty inbox", || Person(&cluster, bearer).inbox("").is_empty().then_some(()));
+    }
+    assert_eq!(replies(&bob, &question).len(), 2);
+}
+
+#[test]
 #[ignore = "needs Python, and takes minutes"]
 fn s8_three_copies_of_the_example_answer_each_mention_once_while_all_is_killed() {
     const MENTIONS: usize = 1_000;
