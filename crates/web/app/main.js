@@ -2,9 +2,11 @@
 
 import { registerWorker } from "./install/register.js";
 import { h, render } from "./lib/dom.js";
-import { browserLanguage } from "./lib/language.js";
+import { browserLanguage, t } from "./lib/language.js";
+import { onFailedImport } from "./lib/lazy.js";
 import { startCalls } from "./store/calls.js";
 import { read } from "./store/keep.js";
+import { notify } from "./store/notice.js";
 import { route } from "./store/router.js";
 import { confirmed, isShared, me, session, sessionPosition } from "./store/session.js";
 import { startStore } from "./store/start.js";
@@ -38,6 +40,7 @@ function start() {
   render(h(App), document.body);
   keepTitle();
   showNotices();
+  onFailedImport(() => notify(t("This did not load. Check your connection, and try again.")));
   listenToLinks();
   listenToApps();
   watchFocus();

@@ -1,35 +1,99 @@
 // Loads code and style sheets that are no part of the first load.
+//
+// A browser may remember a failed import until the next reload. So a page that is offline and has no worker waits for
+// the gateway before it imports. A failed download is repeated once, when the gateway answers. After that, the page
+// counts as incomplete, and only a reload helps.
 
-import { signal } from "./signal.js";
+import { answers, isOffline, untilAnswer } from "./network.js";
+import { signal, untracked } from "./signal.js";
+
+/** Whether some code has failed to load. */
+export const isIncomplete = signal(false);
+
+/** Browsers give this error no type of its own. @param {unknown} error */
+const isFailedImport = (error) => /dynamically imported module|module script failed/.test(String(error));
+
+/** Only a request gives certainty: a browser without a network still reaches a gateway on its own machine. */
+const mayFail = () => !navigator.serviceWorker?.controller && (navigator.onLine === false || untracked(isOffline));
 
 /** @type {Map<string, Promise<unknown>>} */
 const sheets = new Map();
 
+/** Gives whether the sheet has loaded. @param {string} path @returns {Promise<boolean>} */
+function addSheet(path) {
+  return new Promise((resolve) => {
+    const href = new URL(`../${path}`, import.meta.url).href;
+    const link = Object.assign(document.createElement("link"), { rel: "stylesheet", href });
+    link.onload = () => resolve(true);
+    link.onerror = () => {
+      link.remove();
+      resolve(false);
+    };
+    document.head.append(link);
+  });
+}
+
+/** @param {string} path */
+async function repeatSheet(path) {
+  await untilAnswer();
+  if (!await addSheet(path)) sheets.delete(path);
+}
+
 /** Adds a sheet once. It also resolves after a failure, because a view works without it. @param {string} path in `app` */
 export function loadSheet(path) {
-  const add = (/** @type {(event: unknown) => void} */ done) => {
-    const href = new URL(`../${path}`, import.meta.url).href;
-    document.head.append(
-      Object.assign(document.createElement("link"), { rel: "stylesheet", href, onload: done, onerror: done }),
-    );
-  };
-  const loading = sheets.get(path) ?? new Promise(add);
+  const loading = sheets.get(path) ?? addSheet(path).then((isLoaded) => {
+    if (!isLoaded) repeatSheet(path);
+  });
   sheets.set(path, loading);
   return loading;
 }
 
+/** @template T @param {() => Promise<T>} load */
+async function loadPatiently(load) {
+  if (mayFail()) await untilAnswer();
+  try {
+    return await load();
+  } catch (error) {
+    if (!isFailedImport(error)) throw error;
+    await untilAnswer();
+    return load();
+  }
+}
+
 /**
- * Gives a function that returns the module, or undefined until it and its sheet are there. Its caller is then drawn again.
+ * Gives a function that returns the module, or undefined until it and its sheets are there. Its caller is then drawn again.
  * @template T
- * @param {() => Promise<T>} load @param {string} [sheet]
+ * @param {() => Promise<T>} load @param {string[]} paths of the sheets
  */
-export function lazy(load, sheet) {
+export function lazy(load, ...paths) {
   const loaded = signal(/** @type {T | undefined} */ (undefined));
+  const hasFailed = signal(false);
   /** @type {Promise<unknown> | undefined} */
   let loading;
-  return () => {
-    loading ??= Promise.all([load(), sheet && loadSheet(sheet)])
-      .then(([code]) => loaded.value = code, () => loading = undefined);
+
+  const loadAll = () => Promise.all([load(), ...paths.map(loadSheet)]);
+  const fail = (/** @type {unknown} */ error) => {
+    console.error(error);
+    hasFailed.value = isIncomplete.value = true;
+  };
+  const read = () => {
+    loading ??= loadPatiently(loadAll).then(([code]) => loaded.value = code, fail);
     return loaded.value;
   };
+  return Object.assign(read, { hasFailed });
+}
+
+/** For a click, which must not take effect minutes later. Gives undefined after a failure. @template T @param {() => Promise<T>} load */
+export async function loadNow(load) {
+  if (mayFail() && !await answers()) return undefined;
+  return load().catch(() => void (isIncomplete.value = true));
+}
+
+/** Calls `tell` for each failed import that no code has handled, such as that of a dialog. @param {() => void} tell */
+export function onFailedImport(tell) {
+  addEventListener("unhandledrejection", ({ reason }) => {
+    if (!isFailedImport(reason)) return;
+    isIncomplete.value = true;
+    tell();
+  });
 }

@@ -5,6 +5,7 @@ import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
 import { icon, logo } from "../../lib/icons.js";
 import { plural, rich, t } from "../../lib/language.js";
+import { isOffline } from "../../lib/network.js";
 import {
   channel,
   channels,
@@ -68,7 +69,7 @@ function Row({ name: key }) {
   );
 }
 
-/** The server lists only public channels, so the user's private ones come from the store. @param {string} q @param {boolean} archived */
+/** The server lists only public channels, so the user's private ones come from the store. Offline, all joined ones do. @param {string} q @param {boolean} archived */
 function useChannels(q, archived) {
   const list = usePages(q, async (cursor, signal) => {
     const page = await searchChannels({ q, cursor, limit: PAGE, show: archived ? "archived" : "active" }, signal);
@@ -78,8 +79,10 @@ function useChannels(q, archived) {
     onFocus: true,
   });
   const matches = (/** @type {string} */ key) => fold(q).split(" ").every((word) => fold(titleOf(key)).includes(word));
+  const showsPublic = list.key === null && isOffline();
   const own = [...joined.value].filter((key) =>
-    isPrivate(key) && !isDirect(key) && Boolean(channels.get(key)?.archived) === archived && matches(key)
+    (showsPublic || isPrivate(key)) && !isDirect(key) && Boolean(channels.get(key)?.archived) === archived &&
+    matches(key)
   );
   const keys = [...new Set([...own.sort((a, b) => titleOf(a).localeCompare(titleOf(b))), ...list.items])];
   return { ...list, keys, count: (list.total ?? 0) + own.length, isEmpty: list.isEmpty && !own.length };

@@ -1,5 +1,6 @@
 // All unread messages in one view: a card for each conversation, in the order of the sidebar. Looking marks nothing as read.
 
+import { reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -7,12 +8,14 @@ import { plural, t } from "../../lib/language.js";
 import { iconOf, labelOf, titleOf } from "../../store/channels.js";
 import { resets } from "../../store/connection.js";
 import { isShownIn, newItems } from "../../store/inbox.js";
+import { isJoinedKnown } from "../../store/joined.js";
 import { isGone, readPage, removals } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { sidebarKeys } from "../../store/sidebar.js";
 import { markRead, readUpTo, unread } from "../../store/unread.js";
 import { isBold } from "../ui/back.js";
 import { confirmed } from "../ui/dialog.js";
+import { Loading, useRetry } from "../ui/loading.js";
 import { moreButton } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { mayPass } from "./actions.js";
@@ -35,14 +38,16 @@ const newestOf = (key) => unread.get(key)?.newest ?? "";
 function useUnread(key, limit) {
   const [page, setPage] = useState({ ids: /** @type {string[]} */ ([]), hasMore: false, end: "" });
   const [round, setRound] = useState(0);
+  const [error, setError] = useState("");
   const after = readUpTo(key);
   const newest = newestOf(key);
   useEffect(() => {
     let isCurrent = true;
+    setError("");
     readPage(key, null, { order: "asc", after, limit }).then(({ messages, has_more: hasMore }) => {
       const ids = messages.map(({ id }) => id);
       if (isCurrent) setPage({ ids, hasMore, end: [newest, ...ids.slice(-1)].sort().at(-1) ?? "" });
-    }, () => {});
+    }, (refusal) => isCurrent && setError(reasonOf(refusal)));
     return () => isCurrent = false;
   }, [after, limit, round, resets.value]);
   const isBehind = Boolean(page.end) && !page.hasMore && newest > page.end;
@@ -50,13 +55,16 @@ function useUnread(key, limit) {
     const timer = isBehind ? setTimeout(() => setRound(round + 1), PAUSE_MS) : 0;
     return () => clearTimeout(timer);
   }, [isBehind, page]);
-  return page;
+
+  const attempt = { error, reload: () => setRound(round + 1) };
+  useRetry(attempt);
+  return { ...page, attempt };
 }
 
 /** @param {{ name: string }} props */
 function Conversation({ name: key }) {
   const [limit, setLimit] = useState(MESSAGES_PAGE);
-  const { ids: read, hasMore, end } = useUnread(key, limit);
+  const { ids: read, hasMore, end, attempt } = useUnread(key, limit);
   removals.value;
   const ids = read.filter((id) => !isGone(id));
   // A message that has just arrived was not shown yet, so it stays unread.
@@ -92,6 +100,7 @@ function Conversation({ name: key }) {
       showsAnswers: true,
     },
     wholeMessages(ids, true),
+    (!end || Boolean(attempt.error)) && h(Loading, { of: attempt, rows: 1 }),
     read.length > 0 && !ids.length && !hasMore && h("p", { class: "context" }, t("The new messages were deleted.")),
     hasMore && h("p", { class: "context rest" }, rest),
   );
@@ -124,6 +133,9 @@ export function Unread() {
   const all = { type: "button", class: "tool worded", onClick: () => markAll(keys) };
   const cards = [...placed].slice(0, count).map((key) => h(Conversation, { key, name: key }));
   const text = t("New messages of your conversations appear here, except those of muted ones.");
+  const empty = isJoinedKnown.value
+    ? h(Empty, { icon: "ok", title: t("You have read everything"), text })
+    : h(Loading, {});
   return h(
     Screen,
     {
@@ -131,9 +143,7 @@ export function Unread() {
       title: t("All unread"),
       tools: keys.length > 0 && h("button", all, icon("ok"), t("Mark all as read")),
     },
-    cards.length
-      ? h(Cards, { hints: [["E", t("Mark as read")]] }, cards)
-      : h(Empty, { icon: "ok", title: t("You have read everything"), text }),
+    cards.length ? h(Cards, { hints: [["E", t("Mark as read")]] }, cards) : empty,
     placed.size > count && moreButton(t("Show more conversations"), () => setCount(count + CONVERSATIONS_PAGE)),
   );
 }

@@ -1,11 +1,13 @@
-// The bar that tells of a wait at the start, a lost connection, an unfinished upgrade, or a new version of the page.
+// The bar that tells of a wait at the start, a lost connection, an unfinished upgrade, or a page that needs a reload.
 
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { rich, t } from "../../lib/language.js";
+import { isIncomplete } from "../../lib/lazy.js";
+import { isOffline } from "../../lib/network.js";
 import { connection, gateways, isPageOld } from "../../store/connection.js";
 import { route } from "../../store/router.js";
-import { isWaiting } from "../../store/session.js";
+import { isWaiting, session } from "../../store/session.js";
 import { connectNow } from "../../store/start.js";
 /** @import { Child } from "../../lib/dom.js" */
 
@@ -33,14 +35,18 @@ const line = (sign, text, action, onClick) => [
 
 function content() {
   if (isWaiting.value) return line("info", t("Many people are arriving right now. You will be connected in a moment."));
+  if (!session.value && isOffline()) return line("offline", t("The server does not answer."), t("Try now"), connectNow);
 
   const { state, isTroubled, hasEvents } = connection.value;
   if (state === "live" && isPageOld.value) {
     return line("info", t("There is a new version of this page."), t("Reload"), () => location.reload());
   }
+  if (state === "live" && isIncomplete.value && !isOffline()) {
+    return line("info", t("A part of this page did not load."), t("Reload"), () => location.reload());
+  }
   if (!isTroubled) return null;
   if (state === "offline") {
-    const kept = [" ", t("Keep writing. Your messages go out when you are back.")];
+    const kept = [" ", t("You see an earlier state."), " ", t("Keep writing. Your messages go out when you are back.")];
     const text = navigator.onLine
       ? [h("b", null, t("The server does not answer.")), kept, otherGateways()]
       : [h("b", null, t("You are offline.")), kept];

@@ -10,6 +10,8 @@ import { read, write } from "../../store/keep.js";
 import { channelPath, replace, route } from "../../store/router.js";
 import { isAdmin, isGuest, me, session } from "../../store/session.js";
 import { sidebarKeys } from "../../store/sidebar.js";
+import { Loading } from "../ui/loading.js";
+import { inPane } from "../ui/on-demand.js";
 
 const keptName = () => `last:${me()}`;
 
@@ -37,7 +39,7 @@ export function Home() {
     const asked = route.peek();
     firstPlace().then((path) => route.peek() === asked && replace(path));
   }, [isKnown]);
-  return h("div", { class: "pane" });
+  return inPane(h(Loading, {}));
 }
 
 /** Notes the open conversation. A path with a channel's new name leads to its key. @param {{ name: string }} props */

@@ -1,4 +1,4 @@
-// The screens for a place that cannot be shown.
+// The screen for a place that cannot be shown.
 
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
@@ -18,17 +18,5 @@ export const Missing = () =>
         text: t("This conversation or message does not exist, or you cannot read it."),
       },
       !isGuest() && h("a", { class: "button primary", href: "/channels" }, t("Browse channels")),
-    ),
-  );
-
-/** A browser remembers that a module failed to load, so only a reload helps. */
-export const Unloaded = () =>
-  h(
-    Screen,
-    { name: "unloaded", title: t("Not loaded") },
-    h(
-      Empty,
-      { icon: "offline", title: t("This screen did not load"), text: t("Check your connection, and reload the page.") },
-      h("button", { type: "button", class: "button primary", onClick: () => location.reload() }, t("Reload")),
     ),
   );

@@ -4,7 +4,8 @@ import { reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
-import { ErrorNote } from "./form.js";
+import { isOffline } from "../../lib/network.js";
+import { Loading, useRetry } from "./loading.js";
 
 /** Typing in a filter causes one request, and not one for each letter. */
 const SETTLE_MS = 120;
@@ -50,6 +51,9 @@ export function usePages(key, read) {
       own.reading.abort();
     };
   }, [key]);
+  const reload = () => load([], undefined, own.pages);
+  useRetry({ error: state.error, reload });
+
   const isCurrent = state.key === key;
   return {
     ...state,
@@ -61,19 +65,19 @@ export function usePages(key, read) {
       load(state.items, state.next, 1);
     },
     /** Reads all shown pages again, so the list keeps its length. */
-    reload: () => load([], undefined, own.pages),
+    reload,
     /** @param {(items: T[]) => T[]} change */
     edit: (change) => setState((old) => ({ ...old, items: change(old.items) })),
   };
 }
 
 /**
- * The end of a list: its error, or the button for the next page.
- * @param {{ list: Omit<State<unknown>, "items"> & { more: () => void }, label?: string }} props
+ * The end of a list: its shape while it loads, its error, or the button for the next page.
+ * @param {{ list: Omit<State<unknown>, "items"> & { more: () => void, reload: () => unknown }, label?: string }} props
  */
 export function More({ list, label = t("Show more") }) {
-  if (list.error) return h(ErrorNote, null, list.error);
-  if (list.key === null) return h("p", { class: "muted more-rows late" }, t("Loading…"));
+  if (list.error || list.key === null || (list.isLoading && isOffline())) return h(Loading, { of: list });
+
   const button = { type: "button", class: "button", "aria-busy": list.isLoading, onClick: list.more };
   return Boolean(list.next) && h("div", { class: "more-rows" }, h("button", button, label));
 }

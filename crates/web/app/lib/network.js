@@ -1,0 +1,47 @@
+// Whether the gateway can be reached, and the wait for its return.
+
+import { signal } from "./signal.js";
+
+const PAUSE_MS = 3_000;
+const ANSWER_MS = 10_000;
+
+/** The store sets this while the gateway does not answer. */
+export const isCut = signal(false);
+const isAwaited = signal(false);
+
+export const isOffline = () => isCut.value || isAwaited.value;
+
+/** Asks the page's own address, from which its files come. This does not reach the primary. */
+export const answers = () =>
+  fetch("/healthz", { signal: AbortSignal.timeout(ANSWER_MS) }).then(({ status }) => status < 500, () => false);
+
+/** @returns {Promise<void>} */
+function nextChance() {
+  return new Promise((resolve) => {
+    const end = () => {
+      clearTimeout(timer);
+      unsubscribe();
+      removeEventListener("online", end);
+      resolve();
+    };
+    const timer = setTimeout(end, PAUSE_MS);
+    const unsubscribe = isCut.subscribe(end);
+    addEventListener("online", end);
+  });
+}
+
+/** @type {Promise<void> | undefined} */
+let waiting;
+
+async function wait() {
+  while (!await answers()) {
+    isAwaited.value = true;
+    await nextChance();
+  }
+
+  isAwaited.value = false;
+  waiting = undefined;
+}
+
+/** Resolves when the gateway has answered. All callers share the requests. */
+export const untilAnswer = () => waiting ??= wait();

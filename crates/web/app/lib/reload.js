@@ -1,0 +1,27 @@
+// The page reloads by itself only if that loses nothing, and never in a loop.
+
+const RELOADED_AT = "lockstep:reloaded-at";
+const APART_MIN_MS = 300_000;
+
+/** @type {Set<symbol>} */
+const holds = new Set();
+
+/** Keeps the page from reloading by itself. Gives the release, which may be called twice. @returns {() => void} */
+export function holdReload() {
+  const hold = Symbol();
+  holds.add(hold);
+  return () => void holds.delete(hold);
+}
+
+export const mayReload = () => !holds.size && !document.querySelector("dialog[open]");
+
+export function reloadOnce() {
+  if (!mayReload()) return;
+  try {
+    if (Date.now() - Number(sessionStorage.getItem(RELOADED_AT)) < APART_MIN_MS) return;
+    sessionStorage.setItem(RELOADED_AT, String(Date.now()));
+    location.reload();
+  } catch {
+    // Without storage, the next page would not know of this reload.
+  }
+}
