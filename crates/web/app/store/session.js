@@ -2,6 +2,7 @@
 
 import { askOverHttp, fetchHere, getOrNull, link, machine, pause, pauseAfter, untilRepeat } from "../api/client.js";
 import { t } from "../lib/language.js";
+import { isCut } from "../lib/network.js";
 import { signal } from "../lib/signal.js";
 import { forgetAll, onOtherTab, read, seal, SNAPSHOT, write } from "./keep.js";
 /** @import { Session as Plain } from "../api/types.js" */
@@ -82,6 +83,8 @@ export async function loadSession() {
     const receipt = ["Lockstep-View", "Lockstep-Index"].map((name) => answer?.headers.get(name));
     position = receipt.every(Boolean) ? receipt.join("-") : "";
     tried();
+    // For a user who is signed in, the socket tells this.
+    if (!me()) isCut.value = !answer || answer.status >= 500;
     if (next) {
       const old = session.peek();
       // Without a primary, the answer has no position, and says nothing of the account.
@@ -118,15 +121,15 @@ export async function signOut() {
     link.onUnauthorized = onUnauthorized;
     throw new Error(t("You are still signed in: the cluster does not answer. Try again."));
   }
-  forgetAll();
+  await forgetAll();
   // The request of an assistant waits for the next user.
   if (location.pathname.startsWith("/oauth/")) location.reload();
   else location.assign("/");
 }
 
 link.onUnauthorized = restart;
-onOtherTab((name) => {
+onOtherTab(async (name) => {
   if (name !== SIGNED_IN || !me() || read(SIGNED_IN, false)) return;
-  forgetAll();
+  await forgetAll();
   location.reload();
 });

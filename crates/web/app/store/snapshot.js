@@ -1,17 +1,19 @@
 // A copy of the session, the sidebar and the recent messages in the browser. With it, the page opens at once, and
 // without a network. All of it counts as stale, and is checked when the server answers.
+// It has nothing of a conversation that the user may no longer read, and is rewritten at once when the page learns of that.
 
+import { effect, untracked } from "../lib/signal.js";
 import { mirror } from "./changes.js";
-import { channels, isPrivate, patchChannel } from "./channels.js";
-import { gateways, gatewaysAt } from "./connection.js";
+import { channels, isDirect, patchChannel } from "./channels.js";
+import { connection, gateways, gatewaysAt } from "./connection.js";
 import { summary } from "./inbox.js";
-import { isJoined, isJoinedKnown, joined } from "./joined.js";
+import { isJoined, isJoinedKnown, joined, needsMembership } from "./joined.js";
 import { read, SNAPSHOT, write } from "./keep.js";
 import { learnPosted, peekMessage } from "./messages.js";
 import { keptPeople, learnPerson, people } from "./people.js";
 import { me, session, setSession } from "./session.js";
 import { stored } from "./sidebar.js";
-import { timelineOf, timelines } from "./timelines.js";
+import { drops, dropTimelines, timelineOf, timelines } from "./timelines.js";
 import { unread } from "./unread.js";
 
 const FORMAT = 1;
@@ -24,12 +26,24 @@ const MIRROR_CHARACTERS_MAX = 1_000_000;
 /** A browser that is rarely used must not show messages that were deleted long ago. */
 const AGE_MAX_MS = 14 * 86_400_000;
 
+/** The age counts from here, so a visit without a network does not prolong it. */
+let connectedAt = Date.now();
+
+/** @param {string} key */
+const mayRead = (key) => isJoined(key) || !needsMembership(key);
+
+/** The mirror lags behind the end of a membership, and must not be edited. */
+function wholeMirror() {
+  const isCurrent = mirror.value?.conversations.every(({ name }) => isJoined(name));
+  return isCurrent && JSON.stringify(mirror.value).length <= MIRROR_CHARACTERS_MAX ? mirror.value : null;
+}
+
 /** The newest messages of each timeline, as many as fit. The timeline that was opened last comes first. */
 function recentMessages() {
   let room = CHARACTERS_MAX;
   return [...timelines.values()].reverse().flatMap(({ channel, thread, window }) => {
     const { ids, isAtStart, isAtEnd } = window.peek();
-    if (!isAtEnd || (isPrivate(channel) && !isJoined(channel))) return [];
+    if (!isAtEnd || !mayRead(channel)) return [];
     const messages = [];
     for (const id of ids.slice(-MESSAGES_MAX).reverse()) {
       const message = peekMessage(id);
@@ -48,9 +62,10 @@ function take() {
   const known = keys.flatMap((key) => channels.peek(key) ?? []);
   const authors = lists.flatMap(({ messages }) => messages.map(({ user }) => user));
   const handles = new Set([me(), ...authors, ...known.flatMap(({ members }) => members?.slice(0, 10) ?? [])]);
+  const items = summary.value?.items.filter(({ channel }) => mayRead(channel)).slice(0, ITEMS_MAX) ?? [];
   return {
     format: FORMAT,
-    at: Date.now(),
+    at: connectedAt,
     session: session.value,
     gateways: gateways.value,
     gatewaysAt: gatewaysAt.value,
@@ -59,20 +74,40 @@ function take() {
     channels: known,
     unread: keys.map((key) => ({ key, state: unread.peek(key) })),
     people: [...handles].flatMap((handle) => people.peek(handle) ?? []),
-    inbox: summary.value && { ...summary.value, items: summary.value.items.slice(0, ITEMS_MAX) },
+    inbox: summary.value && { ...summary.value, items },
     lists,
-    mirror: JSON.stringify(mirror.value).length > MIRROR_CHARACTERS_MAX ? null : mirror.value,
+    mirror: wholeMirror(),
     keptPeople: keptPeople.take(),
   };
 }
 
 export function saveSnapshot() {
+  if (connection.peek().state === "live") connectedAt = Date.now();
   if (me() && isJoinedKnown.value) write(SNAPSHOT, take());
+}
+
+/** Erases a conversation when access to it ends. If that happened while the page was closed, only the list tells it. */
+export function followAccess() {
+  let before = joined.peek();
+  joined.subscribe(() => {
+    const lost = [...before].filter((key) => !mayRead(key) && !isDirect(key));
+    before = joined.peek();
+    lost.forEach(dropTimelines);
+  });
+
+  // A hidden tab's timers may wait for minutes, and a microtask does not.
+  let saved = drops.peek();
+  effect(() => {
+    if (saved === drops.value) return;
+    saved = drops.value;
+    untracked(saveSnapshot);
+  });
 }
 
 export function restoreSnapshot() {
   const kept = read(SNAPSHOT, /** @type {ReturnType<typeof take> | null} */ (null));
   if (kept?.format !== FORMAT || !kept.session || Date.now() - kept.at > AGE_MAX_MS) return write(SNAPSHOT, undefined);
+  connectedAt = kept.at;
   kept.people.forEach(learnPerson);
   kept.channels.forEach(patchChannel);
   for (const { key, state } of kept.unread) if (state) unread.set(key, state);

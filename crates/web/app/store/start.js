@@ -3,6 +3,7 @@
 import { endPauses, link } from "../api/client.js";
 import { Socket } from "../api/socket.js";
 import { guarded } from "../lib/dom.js";
+import { isCut } from "../lib/network.js";
 import { hearStatus } from "./agents.js";
 import { APP_SIGNALS, doubtApps } from "./apps.js";
 import { hasChanges, loseChanges } from "./changes.js";
@@ -28,7 +29,7 @@ import {
 } from "./session.js";
 import { shareDrafts } from "./shared-drafts.js";
 import { CLIENT, hearPresent, hearSignal, reportSoon, startSignals } from "./signals.js";
-import { restoreSnapshot, saveSnapshot } from "./snapshot.js";
+import { followAccess, restoreSnapshot, saveSnapshot } from "./snapshot.js";
 import { resetTimelines } from "./timelines.js";
 import { startPositions } from "./unread.js";
 
@@ -68,6 +69,7 @@ function connect(version) {
     untold: retellPeople,
     signedOut: () => link.onUnauthorized(),
     status(status) {
+      isCut.value = status.state === "offline";
       if (JSON.stringify(status) !== JSON.stringify(connection.peek())) connection.value = status;
     },
     hello({ page, user }) {
@@ -98,6 +100,7 @@ function connect(version) {
 }
 
 function keepSnapshots() {
+  followAccess();
   setInterval(() => document.hidden || saveSnapshot(), SAVE_EVERY_MS);
   addEventListener("pagehide", saveSnapshot);
   // A phone ends a hidden page without a word.

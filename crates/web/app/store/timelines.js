@@ -1,5 +1,6 @@
 // The timelines that are open, and those that were open last. All follow the events, so a return needs no request.
 
+import { signal } from "../lib/signal.js";
 import { countMessages, learnPosted, reread, sweepMessages } from "./messages.js";
 import { need } from "./named.js";
 import { me } from "./session.js";
@@ -11,6 +12,8 @@ const SWEEP_EVERY = 1_000;
 
 /** The one that was opened last is the last. @type {Map<string, Timeline>} */
 export const timelines = new Map();
+/** Counts the calls of `dropTimelines`. */
+export const drops = signal(0);
 let sweepAt = SWEEP_EVERY;
 
 /** @param {string} channel @param {string | null} [thread] */
@@ -99,4 +102,5 @@ export function dropTimelines(channel) {
     timeline.window.value = { ids: [], isAtStart: false, isAtEnd: false, status: "missing" };
     if (!timeline.views) timelines.delete(name);
   }
+  drops.value = drops.peek() + 1;
 }
