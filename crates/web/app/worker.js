@@ -8,6 +8,8 @@ const SCREENS = "{screens}".split(" ");
 
 const CACHE = `page-${VERSION}`;
 const ROOT = `/page/${VERSION}/`;
+/** Over HTTP/1.1, a browser has six connections, and the page needs some. */
+const DOWNLOADS_MAX = 4;
 /** After this time without an answer, the kept page opens. */
 const TIMEOUT_MS = 2500;
 /** A browser lets a worker open a window only for a few seconds after a tap. */
@@ -31,14 +33,36 @@ function isOfThisVersion(answer) {
   return answer.ok && (answer.headers.get("Cache-Control") ?? "").includes("immutable");
 }
 
-/** A failure leaves the earlier worker in place, and the browser tries again at the next visit. */
-async function install() {
+/** @param {string} name of a file of this version */
+async function keep(name) {
   const cache = await caches.open(CACHE);
-  for (const address of FILES.map((name) => ROOT + name)) {
-    const answer = await fetch(address);
-    if (!isOfThisVersion(answer)) throw new Error(`${address} is not available.`);
-    await cache.put(address, answer);
-  }
+  const address = ROOT + name;
+  if (await cache.match(address, { ignoreVary: true })) return;
+
+  const answer = await fetch(address);
+  if (!isOfThisVersion(answer)) throw new Error(`${address} is not available.`);
+  await cache.put(address, answer);
+}
+
+/** The page also opens without it, in English. @param {string} tag */
+const keepLanguage = (tag) => keep(`languages/${tag}.json`).catch(() => {});
+
+/** The languages that earlier versions have kept. No page may be open to name them. */
+async function usedLanguages() {
+  const kept = await Promise.all((await caches.keys()).map(async (name) => (await caches.open(name)).keys()));
+  return new Set(kept.flat().flatMap(({ url }) => url.match(/\/languages\/([\w-]+)\.json$/)?.[1] ?? []));
+}
+
+/** A failure leaves the earlier worker in place. The next try fetches only the missing files. */
+async function install() {
+  const waiting = [...FILES];
+  const fetchWaiting = async () => {
+    for (let name = waiting.pop(); name; name = waiting.pop()) await keep(name);
+  };
+  await Promise.all(Array.from({ length: DOWNLOADS_MAX }, fetchWaiting));
+  for (const tag of await usedLanguages()) await keepLanguage(tag);
+
+  const cache = await caches.open(CACHE);
   const page = await fetch("/");
   if (!(await page.clone().text()).includes(ROOT)) throw new Error("The gateway has another version of the page.");
   await cache.put("/", page);
@@ -171,7 +195,7 @@ on(
   ({ action, notification }) => (action === "acknowledge" ? acknowledge : openTapped)(notification),
 );
 on("pushsubscriptionchange", subscribeAgain);
-on("message", () => tidy());
+on("message", ({ data }) => data?.language ? keepLanguage(data.language) : tidy());
 on("install", install);
 on("activate", activate);
 addEventListener("fetch", (plain) => {

@@ -2,23 +2,25 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-const SOURCE = readFileSync(new URL("./worker.js", import.meta.url), "utf8");
+const SOURCE = readFileSync(new URL("./worker.js", import.meta.url), "utf8").replace("{files}", "a.js b.js");
 const PUSH = { title: "Ada", body: "hi", tag: "general", data: { arrived: "2", path: "/c/general" } };
 
 const RING = { ...PUSH, tag: "alert-1", data: { path: "/ring#T", ring: { acknowledge: "/v1/rings/T", label: "Ack" } } };
 
 /** Sends one event to a new worker. Gives the number on the icon, and the path that it has opened. */
-async function send(type, event, { showNotification, fetch }) {
+async function send(type, event, { showNotification, fetch, caches }) {
   const [listeners, seen] = [{}, {}];
   const globals = {
     globalThis: {
       registration: { getNotifications: () => Promise.resolve([]), showNotification },
+      skipWaiting: () => seen.isInstalled = true,
       clients: { matchAll: () => [], openWindow: (path) => seen.opened = path },
     },
     addEventListener: (type, listener) => listeners[type] = listener,
     location: { origin: "https://chat.example" },
     navigator: { setAppBadge: (count) => Promise.resolve(seen.badge = count) },
     fetch,
+    caches,
     AbortSignal: { timeout() {} },
   };
   new Function(...Object.keys(globals), SOURCE)(...Object.values(globals));
@@ -65,4 +67,25 @@ test("the button of a ring opens the page unless the alert has stopped", async (
   }
 
   assert.deepEqual(opened, [undefined, "/ring#T", "/ring#T", "/ring#T"]);
+});
+
+test("a broken installation goes on with the missing files, and keeps the languages in use", async () => {
+  const kept = new Map([["/page/old/languages/de.json", {}]]);
+  const cache = {
+    match: (url) => kept.get(url),
+    put: (url, answer) => kept.set(url, answer),
+    keys: () => [...kept.keys()].map((url) => ({ url })),
+  };
+  const caches = { open: () => cache, keys: () => ["page-old"] };
+  const asked = [];
+  const fetchAllBut = (lost) => (url) => {
+    asked.push(url.replace("/page/{version}/", ""));
+    const headers = { "Cache-Control": "immutable" };
+    return new Response("/page/{version}/", { status: asked.at(-1) === lost ? 502 : 200, headers });
+  };
+
+  assert.ok(!(await send("install", {}, { caches, fetch: fetchAllBut("a.js") })).isInstalled);
+  assert.ok((await send("install", {}, { caches, fetch: fetchAllBut() })).isInstalled);
+  await send("message", { data: { language: "ja" } }, { caches, fetch: fetchAllBut() });
+  assert.deepEqual(asked, ["b.js", "a.js", "a.js", "languages/de.json", "/", "languages/ja.json"]);
 });

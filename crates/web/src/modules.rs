@@ -94,6 +94,12 @@ pub fn on_demand(path: &str, text: &str, joined: &Joined) -> Result<String, Stri
     Ok(format!("{script}{}export {{ {exports} }};\n", module.body))
 }
 
+/// The paths of the modules that this one loads with `import()`.
+pub fn demanded_by(path: &str, text: &str) -> Vec<String> {
+    let code = code_lines(text).concat();
+    code.split("import(\"").skip(1).filter_map(|rest| resolve(path, rest.split_once('"')?.0)).collect()
+}
+
 fn from_table(import: &Import) -> String {
     let names = import.names.strip_prefix("* as ").map_or_else(|| import.names.replace(" as ", ": "), str::to_owned);
     format!("const {names} = {TABLE}[\"{}\"];\n", import.path)

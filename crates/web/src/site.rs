@@ -4,7 +4,7 @@ use crate::modules::{self, ENTRY, Joined};
 use bytes::Bytes;
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::io::Write as _;
 use std::sync::OnceLock;
@@ -116,16 +116,23 @@ fn built(name: &str, sources: &Sources, joined: &Joined, version: &str) -> Resul
     })
 }
 
-/// The worker keeps what the page needs without a network. It keeps translations and the highlighter's languages after
-/// their first use.
+/// The worker keeps what the page needs without a network. Of the translations, it keeps only those in use.
 fn worker(source: &str, sources: &Sources, joined: &Joined, version: &str) -> String {
-    let is_late_module = |name: &str| name.ends_with(".js") && !joined.paths.contains(name) && name != WORKER;
+    let scripts = sources.keys().filter(|name| name.ends_with(".js") && !name.starts_with("vendor/"));
+    let demanded: BTreeSet<_> =
+        scripts.flat_map(|name| modules::demanded_by(name, text(sources, name).unwrap_or_default())).collect();
+
+    // `import()` asks for a module's own path, also if the joined script has the module.
+    let is_late_module = |name: &str| {
+        name.ends_with(".js") && name != WORKER && (demanded.contains(name) || !joined.paths.contains(name))
+    };
     let is_late_sheet =
         |name: &str| name.ends_with(".css") && !text(sources, STYLE).is_some_and(|it| it.contains(name));
     let is_needed = |name: &&str| {
         [ENTRY, STYLE].contains(name)
             || [".json", ".svg", ".woff2"].iter().any(|end| name.ends_with(end))
-            || (is_late_module(name) || is_late_sheet(name)) && !name.starts_with("vendor/")
+            || is_late_module(name)
+            || is_late_sheet(name)
     };
     let names = sources.keys().map(String::as_str).filter(|name| !name.starts_with(LANGUAGES));
     let files: Vec<_> = names.filter(is_needed).collect();
@@ -157,5 +164,27 @@ fn kind(name: &str) -> &'static str {
         Some("png") => "image/png",
         Some("woff2") => "font/woff2",
         _ => "text/plain; charset=utf-8",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Bytes, Site, Sources, WORKER};
+
+    #[test]
+    fn the_worker_keeps_each_script_that_the_page_can_ask_for() {
+        let files = [
+            ("main.js", "import \"./both.js\";\nimport \"./joined.js\";\nimport(\"./views/late.js\");"),
+            ("both.js", ""),
+            ("joined.js", ""),
+            ("views/late.js", "/** @type {import(\"../joined.js\").Type} */\nimport(\"../both.js\");"),
+            ("vendor/editor.js", ""),
+            ("languages/de.json", ""),
+            (WORKER, "{files}"),
+        ];
+        let sources = Sources::from(files.map(|(name, text)| (name.to_owned(), Bytes::from(text))));
+
+        let site = Site::new(&sources).expect("a site");
+        assert_eq!(site.file(WORKER).expect("the worker").plain, "both.js main.js vendor/editor.js views/late.js");
     }
 }

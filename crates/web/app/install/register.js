@@ -1,26 +1,50 @@
 // Registers the service worker. Browsers offer it only over HTTPS and on localhost.
 
+import { language } from "../lib/language.js";
+import { connection } from "../store/connection.js";
 import { go } from "../store/router.js";
+import { firstTry } from "../store/session.js";
 
 /** The worker fetches all files of the page. The first screen's own requests go first. */
-const DELAY_MS = 3000;
+const DELAY_MS = 1000;
+const RETRY_MS = 30_000;
 
 /** @typedef {{ createScriptURL(address: string): string }} Policy */
 /** @typedef {{ trustedTypes?: { createPolicy(name: string, rules: Policy): Policy } }} WithTrustedTypes */
 
-/** @type {Promise<ServiceWorkerRegistration | null> | undefined} */
-let registered;
+/** A page may create it only once. @type {Policy | undefined} */
+let policy;
+let failures = 0;
 
-/** Null if the browser refuses the worker, as for a private window or an unknown certificate. */
+/**
+ * Null if the browser refuses the worker, as for a private window or an unknown certificate.
+ * A further call changes nothing, unless the first installation has failed: then that goes on.
+ */
 export function registration() {
-  if (registered || !("serviceWorker" in navigator)) return registered ?? Promise.resolve(null);
+  if (!("serviceWorker" in navigator)) return Promise.resolve(null);
   const rules = { createScriptURL: () => "/worker.js" };
-  const policy = /** @type {WithTrustedTypes} */ (globalThis).trustedTypes?.createPolicy("worker", rules) ?? rules;
-  return registered = navigator.serviceWorker.register(policy.createScriptURL("")).catch(() => null);
+  policy ??= /** @type {WithTrustedTypes} */ (globalThis).trustedTypes?.createPolicy("worker", rules) ?? rules;
+  return navigator.serviceWorker.register(policy.createScriptURL("")).catch(() => null);
 }
 
-export function registerWorker() {
+async function install() {
+  const { installing, active } = await registration() ?? {};
+  // A first visit has loaded its translations past the worker.
+  if (language !== "en") (installing ?? active)?.postMessage({ language });
+  if (!installing || active) return;
+
+  installing.onstatechange = () => {
+    if (installing.state === "redundant") setTimeout(install, RETRY_MS * ++failures);
+  };
+}
+
+export async function registerWorker() {
   // The worker passes on the tap on a notification.
   navigator.serviceWorker?.addEventListener("message", ({ data }) => data.path && go(data.path));
-  setTimeout(registration, DELAY_MS);
+
+  await firstTry;
+  setTimeout(install, DELAY_MS);
+  connection.subscribe(() => {
+    if (connection.peek().state === "live" && !navigator.serviceWorker?.controller) setTimeout(install, DELAY_MS);
+  });
 }
