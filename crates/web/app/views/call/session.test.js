@@ -142,6 +142,19 @@ Deno.test("blocked sound shows, drops its tones, and starts at any click", async
   assert.deepEqual([isSoundBlocked.value, world.notes], [false, []]);
 });
 
+Deno.test("a voice that the system pauses shows as blocked, and one that the page has ended does not", async () => {
+  await callWith("general", BOTH);
+  const [player] = document.body.childNodes;
+  const pause = () => Object.assign(player, { paused: true }).onpause?.();
+
+  pause();
+  assert.equal(isSoundBlocked.value, true);
+
+  leave();
+  pause();
+  assert.equal(isSoundBlocked.value, false);
+});
+
 Deno.test("the small picture is another person's screen, or the last speaker who has a camera", async () => {
   const all = ["ada", "bob", "cy", "di"];
   const peer = await callWith("general", all);

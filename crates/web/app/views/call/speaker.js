@@ -33,6 +33,16 @@ export function unblockSound() {
   start();
 }
 
+/** The system can pause it, for example for a phone call. The user would then think that nobody speaks. */
+function newPlayer() {
+  const player = document.createElement("audio");
+  player.setAttribute("data-testid", "call-voice");
+  player.onpause = () => {
+    if (player.srcObject && player.paused && !player.ended) isSoundBlocked.value = true;
+  };
+  return player;
+}
+
 /** No streams end the sound. @param {MediaStream[]} streams */
 function play(streams) {
   if (!streams.length) {
@@ -45,8 +55,7 @@ function play(streams) {
   }
 
   streams.forEach((stream, slot) => {
-    const player = players[slot] ??= document.createElement("audio");
-    player.setAttribute("data-testid", "call-voice");
+    const player = players[slot] ??= newPlayer();
     if (player.srcObject !== stream) player.srcObject = stream;
     if (!player.isConnected) document.body.append(player);
     setSpeaker(player);
