@@ -1,7 +1,8 @@
-//! The settings of pushes and mails in a machine's own file, ready for use.
+//! The settings of pushes, mails and TURN in a machine's own file, ready for use.
 
 use crate::http::Policy;
 use crate::mail::Mailer;
+use crate::turn::TurnServer;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -21,4 +22,5 @@ pub struct OutgoingOptions {
     pub mail_timing: MailTiming,
     /// Otherwise link previews come only from the allowed hosts.
     pub previews_any_host: bool,
+    pub turn: Option<TurnServer>,
 }

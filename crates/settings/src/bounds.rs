@@ -148,6 +148,7 @@ fn check_gateway(layers: &Layers) -> Result<(), SettingsError> {
     super::serving::check(layers)?;
     all_or_none(layers, &["gateway.tls_certificate", "gateway.tls_key"])?;
     check_mail(layers)?;
+    check_calls(layers)?;
     if layers.is_empty("gateway.data_nodes") {
         must_be_set(layers, "cluster.seeds", "the peer addresses of data nodes, or set `gateway.data_nodes`")?;
     }
@@ -174,6 +175,18 @@ fn check_mail(layers: &Layers) -> Result<(), SettingsError> {
     match (layers.is_empty("mail.user"), layers.is_empty("mail.password_file")) {
         (false, true) => must_be_set(layers, "mail.password_file", "a file with the password of `mail.user`"),
         (true, false) => must_be_set(layers, "mail.user", "the user for the password in `mail.password_file`"),
+        (true, true) | (false, false) => Ok(()),
+    }
+}
+
+fn check_calls(layers: &Layers) -> Result<(), SettingsError> {
+    for (key, count_max) in [("calls.web_addresses", 8), ("calls.turn_urls", 4)] {
+        refuse_unless(layers.count(key) <= count_max, layers, key, &format!("a list of at most {count_max}"))?;
+    }
+
+    match (layers.is_empty("calls.turn_urls"), layers.is_empty("calls.turn_secret_file")) {
+        (false, true) => must_be_set(layers, "calls.turn_secret_file", "a file with the TURN server's shared secret"),
+        (true, false) => must_be_set(layers, "calls.turn_urls", "the URLs of the TURN server, or remove its secret"),
         (true, true) | (false, false) => Ok(()),
     }
 }

@@ -25,6 +25,7 @@ pub(super) enum Form {
     Texts,
     Addresses,
     Origins,
+    TurnUrls,
     /// IP addresses, and networks of them.
     Networks,
     /// How browsers reach a server.
@@ -41,6 +42,9 @@ const FORMS: &[(&str, Form)] = &[
     ("*.listen", Form::Listen),
     ("*.address", Form::Address),
     ("calls.addresses", Form::Addresses),
+    ("calls.web_addresses", Form::Addresses),
+    ("calls.turn_urls", Form::TurnUrls),
+    ("calls.turn_secret_file", Form::Path),
     ("cluster.seeds", Form::Addresses),
     ("gateway.data_nodes", Form::Addresses),
     ("gateway.allowed_origins", Form::Origins),
@@ -92,6 +96,9 @@ impl Form {
             (Self::Origins, written) => {
                 texts(written).filter(|all| all.iter().all(|text| origin(text).is_some())).map(ValueKind::from)
             }
+            (Self::TurnUrls, written) => {
+                texts(written).filter(|all| all.iter().all(|text| is_turn_url(text))).map(ValueKind::from)
+            }
             (Self::Networks, written) => {
                 texts(written).filter(|all| all.iter().all(|text| network(text).is_some())).map(ValueKind::from)
             }
@@ -114,6 +121,7 @@ impl Form {
             Self::Level => format!("one of {}", LEVELS.join(", ")),
             Self::Texts => "a list of texts, such as [\"a\", \"b\"]; in a variable: a,b".to_owned(),
             Self::Origins => "a list of origins, such as [\"https://chat.example.com\"]".to_owned(),
+            Self::TurnUrls => "a list of TURN URLs, such as [\"turns:turn.example.com:443?transport=tcp\"]".to_owned(),
             Self::Networks => "a list of IP addresses and networks, such as [\"10.1.0.5\", \"10.2.0.0/16\"]".to_owned(),
             Self::Addresses => {
                 "hosts with their ports, such as [\"db-1:7101\", \"db-2:7101\"]; in a variable: db-1:7101,db-2:7101"
@@ -196,6 +204,15 @@ fn texts(written: &RawValue) -> Option<Vec<String>> {
 
 fn between_commas(text: &str) -> impl Iterator<Item = String> {
     text.split(',').map(unquote).filter(|part| !part.is_empty()).map(str::to_owned)
+}
+
+/// One URL that a browser refuses would cost it all the others.
+fn is_turn_url(text: &str) -> bool {
+    let Some((scheme, rest)) = text.split_once(':') else { return false };
+    let (server, transport) = rest.split_once("?transport=").unwrap_or((rest, "tcp"));
+
+    matches!((scheme, transport), ("turn", "udp" | "tcp") | ("turns", "tcp"))
+        && (is_address(server) || is_address(&format!("{server}:3478")))
 }
 
 /// Whether a text has the form `host:port`, with a port above 0. The host need not exist.

@@ -113,12 +113,17 @@ impl Layers {
         }
     }
 
+    /// The length of a list.
+    pub(super) fn count(&self, key: &str) -> usize {
+        match self.values.get(key).map(|placed| &placed.value) {
+            Some(ValueKind::Array(parts)) => parts.len(),
+            Some(_) | None => 0,
+        }
+    }
+
     /// Whether a text or a list is empty.
     pub(super) fn is_empty(&self, key: &str) -> bool {
-        match self.values.get(key).map(|placed| &placed.value) {
-            Some(ValueKind::Array(parts)) => parts.is_empty(),
-            Some(_) | None => self.text(key).is_empty(),
-        }
+        self.count(key) == 0 && self.text(key).is_empty()
     }
 
     /// The values that the file or a variable sets.

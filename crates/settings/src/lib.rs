@@ -90,10 +90,14 @@ impl Settings {
         let layers = layers::Layers::read(file, variables)?;
         bounds::check(&layers, role)?;
         let mut settings = layers.into_settings()?;
-        settings.warnings.extend(secret::permission_warning(&settings.cluster.secret_file, "the cluster's secret"));
-        settings
-            .warnings
-            .extend(secret::permission_warning(&settings.mail.password_file, "the mail server's password"));
+
+        for (file, content) in [
+            (&settings.cluster.secret_file, "the cluster's secret"),
+            (&settings.mail.password_file, "the mail server's password"),
+            (&settings.calls.turn_secret_file, "the TURN server's secret"),
+        ] {
+            settings.warnings.extend(secret::permission_warning(file, content));
+        }
         if !settings.gateway.trusted_proxies.is_empty() {
             settings.warnings.push(TRUSTED_PROXIES.to_owned());
         }

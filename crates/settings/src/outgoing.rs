@@ -1,10 +1,11 @@
-//! Builds the means for pushes and mails from the tables `[mail]` and `[outgoing]`, and from the files that they name.
+//! Builds the means for pushes, mails and TURN from their tables, and from the files that they name.
 
 use super::{MailSettings, Settings, SettingsError, text};
 use lockstep_outgoing::Secret;
 use lockstep_outgoing::http::Policy;
 use lockstep_outgoing::mail::{Mailer, Security, Server, SignIn};
 use lockstep_outgoing::options::{MailTiming, OutgoingOptions};
+use lockstep_outgoing::turn::TurnServer;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -30,6 +31,21 @@ impl MailSettings {
 }
 
 impl Settings {
+    fn turn_server(&self) -> Result<Option<TurnServer>, SettingsError> {
+        if self.calls.turn_urls.is_empty() {
+            return Ok(None);
+        }
+
+        let file = &self.calls.turn_secret_file;
+        let Secret(text) = read_secret(file, "`calls.turn_secret_file`")?;
+        if text.trim().lines().count() != 1 {
+            let reason = "`calls.turn_secret_file` must have one line. Put the TURN server's shared secret into it";
+            return Err(unusable(file, reason.to_owned()));
+        }
+
+        Ok(Some(TurnServer { urls: self.calls.turn_urls.clone(), secret: Secret(text.trim().to_owned()) }))
+    }
+
     pub fn outgoing_policy(&self) -> Result<Policy, SettingsError> {
         let file = Some(&self.outgoing.tls_authority).filter(|file| !file.as_os_str().is_empty());
         let authorities = file.map(|file| lockstep_net::tls::certificates(file)).transpose();
@@ -47,6 +63,7 @@ impl Settings {
             mailer,
             mail_timing: MailTiming { delay, interval },
             previews_any_host: self.outgoing.preview_any_host,
+            turn: self.turn_server()?,
         })
     }
 }

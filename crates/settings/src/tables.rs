@@ -280,6 +280,9 @@ pub struct CallSettings {
     /// [`Settings::calls_listen`] parses it.
     pub listen: String,
     pub addresses: Vec<String>,
+    pub web_addresses: Vec<String>,
+    pub turn_urls: Vec<String>,
+    pub turn_secret_file: PathBuf,
 }
 
 /// The `[witness]` table: a gateway's vote.

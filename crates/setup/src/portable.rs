@@ -8,11 +8,13 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 /// The beginnings of the keys that each machine sets for itself.
-const OWN: [&str; 10] = [
+const OWN: [&str; 12] = [
     "node.",
     "witness.",
     "metrics.",
-    "calls.",
+    "calls.listen",
+    "calls.addresses",
+    "calls.web_addresses",
     "backup.dir",
     "cluster.secret_file",
     "cluster.tls_",
@@ -22,7 +24,7 @@ const OWN: [&str; 10] = [
 ];
 
 /// The beginnings of the keys that would make a rehearsal answer under the team's name.
-const PUBLIC: [&str; 9] = [
+const PUBLIC: [&str; 10] = [
     "gateway.url",
     "gateway.listen",
     "gateway.tls_",
@@ -32,6 +34,7 @@ const PUBLIC: [&str; 9] = [
     "gateway.trusted_proxies",
     "acme.",
     "mail.",
+    "calls.turn_",
 ];
 
 #[derive(Clone, Default, Serialize, Deserialize)]
