@@ -195,7 +195,15 @@ async fn report_no_certificate(service: ClientService, gateway: Label) {
 pub fn call_port(settings: &Settings) -> CallPort {
     let urls = settings.machine_url().into_iter().chain([settings.gateway_url()]);
     let hosts = urls.filter_map(|url| Some(url::Url::parse(&url).ok()?.host_str()?.to_owned()));
-    CallPort { listen: settings.calls_listen(), given: settings.calls.addresses.clone(), hosts: hosts.collect() }
+    let url_port = url::Url::parse(&settings.gateway_url()).ok().and_then(|url| url.port_or_known_default());
+
+    CallPort {
+        listen: settings.calls_listen(),
+        given: settings.calls.addresses.clone(),
+        hosts: hosts.collect(),
+        web_given: settings.calls.web_addresses.clone(),
+        web_port: if settings.gateway.forwarding_proxies.is_empty() { url_port } else { None },
+    }
 }
 
 pub fn team_name(settings: &Settings) -> Option<TeamName> {
@@ -281,6 +289,8 @@ pub fn with_metrics(mut site: Site, metrics: Arc<GatewayMetrics>, others: Source
         deliveries,
         watched,
         arrivals,
+        calls: api.media.figures.clone(),
+        web_port: api.media.web_port.clone(),
     };
     let sources = Sources { gateway: Some(gateway), ..others };
     let shown = sources.clone();

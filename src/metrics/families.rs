@@ -213,6 +213,19 @@ families! {
             label("kind", "the kind of request", &["write", "read"]),
             label("answer", "the answer", &gateway::metrics::ANSWERS),
         ];
+        MEDIA_CALLS = GAUGE("lockstep_media_calls", "Calls whose sound and video this gateway forwards");
+        MEDIA_PEOPLE = GAUGE("lockstep_media_people", "People in the calls of this gateway");
+        MEDIA_ADMISSIONS = COUNTER("lockstep_media_admissions_total", "Devices that this gateway admitted to a call, also after a lost connection");
+        MEDIA_MOVES = COUNTER("lockstep_media_moves_total", "Moves of a call between gateways that this one decided") by [
+            label("cause", "why the call left its gateway", &["stop", "fault"]),
+        ];
+        MEDIA_FAILURES = COUNTER("lockstep_media_process_failures_total", "Times that the media process crashed, fell silent or did not start");
+        MEDIA_BYTES = COUNTER("lockstep_media_bytes_total", "The size of the packets of the media process") by [
+            label("direction", "as the process sees it", &["in", "out"]),
+            label("transport", "the client port counts as TCP, and a TURN server as UDP", &["udp", "tcp"]),
+        ];
+        MEDIA_DROPS = COUNTER("lockstep_media_dropped_packets_total", "Packets of calls that a full or failing socket did not take");
+        MEDIA_WEB_PORT = COUNTER("lockstep_media_web_port_connections_total", "Connections that reached a call or a test through the client port. A browser may try one, and use another way");
     }
 }
 

@@ -20,10 +20,12 @@ use lockstep_gateway::events::Events;
 use lockstep_gateway::job::Job;
 use lockstep_gateway::limits::arrivals::Arrivals;
 use lockstep_gateway::outgoing::Counts;
+use lockstep_gateway::signals::call_figures::Figures;
 use lockstep_gateway::upkeep::Watched;
 use lockstep_gateway::upkeep::problems::Kind;
 use lockstep_jobs::retention::RetentionJob;
 use lockstep_net::Connections;
+use lockstep_net::acceptor::WebPort;
 use lockstep_peer::certificates::Certificates;
 use lockstep_peer::disk::{DiskUsage, disk_usage};
 use lockstep_peer::lanes::{LANES, LaneMetrics};
@@ -62,6 +64,8 @@ pub struct GatewaySource {
     pub deliveries: Arc<[Counts; JobName::ALL.len()]>,
     pub watched: Watched,
     pub arrivals: Arc<Arrivals>,
+    pub calls: Arc<Figures>,
+    pub web_port: Arc<WebPort>,
 }
 
 /// All metric sources of one process.
@@ -101,6 +105,7 @@ impl Sources {
         }
         if let Some(source) = &self.gateway {
             add_gateway(&mut page, source, source.handle.ready().await);
+            add_calls(&mut page, &source.calls, &source.web_port);
         }
         page
     }
@@ -295,4 +300,27 @@ fn add_gateway(page: &mut Page, source: &GatewaySource, is_ready: bool) {
     let sample =
         |(kind, answer, counter): (_, _, &Counter)| (vec![("kind", kind), ("answer", answer)], counter.get() as f64);
     page.each(names::ANSWERS, all.map(sample));
+}
+
+fn add_calls(page: &mut Page, figures: &Figures, web_port: &WebPort) {
+    page.one(names::MEDIA_CALLS, figures.calls.load(Ordering::Relaxed) as f64);
+    page.one(names::MEDIA_PEOPLE, figures.people.load(Ordering::Relaxed) as f64);
+    page.one(names::MEDIA_ADMISSIONS, figures.admissions.get() as f64);
+
+    let moves = [("stop", &figures.moves_at_stop), ("fault", &figures.moves_at_fault)];
+    page.each(names::MEDIA_MOVES, moves.map(|(cause, count)| (vec![("cause", cause)], count.get() as f64)));
+    page.one(names::MEDIA_FAILURES, figures.failures.get() as f64);
+
+    let flows = [
+        ("in", "udp", &figures.udp_in_bytes),
+        ("out", "udp", &figures.udp_out_bytes),
+        ("in", "tcp", &figures.tcp_in_bytes),
+        ("out", "tcp", &figures.tcp_out_bytes),
+    ];
+    let samples = flows.map(|(direction, transport, bytes)| {
+        (vec![("direction", direction), ("transport", transport)], bytes.get() as f64)
+    });
+    page.each(names::MEDIA_BYTES, samples);
+    page.one(names::MEDIA_DROPS, figures.dropped_packets.get() as f64);
+    page.one(names::MEDIA_WEB_PORT, web_port.answered() as f64);
 }

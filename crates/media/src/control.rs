@@ -38,6 +38,17 @@ pub enum Instruction {
     Beat,
 }
 
+/// Counts the packets of the port, without the headers of UDP and TCP.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Traffic {
+    pub udp_in_bytes: u64,
+    pub udp_out_bytes: u64,
+    pub tcp_in_bytes: u64,
+    pub tcp_out_bytes: u64,
+    /// The port could not send them.
+    pub dropped_packets: u64,
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Report {
     /// The first report: the port is open, or the reason why it is not.
@@ -51,5 +62,7 @@ pub enum Report {
         session: SessionId,
         has_hung_up: bool,
     },
+    /// The traffic since the last such report.
+    Traffic(Traffic),
     Beat,
 }

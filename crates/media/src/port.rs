@@ -1,5 +1,6 @@
 //! The port for calls: one UDP socket, and TCP connections for networks that block UDP.
 
+use crate::control::Traffic;
 use crate::server::{Packet, Server};
 use mio::net::{TcpListener, TcpStream, UdpSocket};
 use mio::{Interest, Registry, Token};
@@ -40,7 +41,13 @@ struct Connection {
 
 impl Connection {
     /// Returns whether more may be waiting.
-    fn read(&mut self, buffer: &mut [u8], server: &mut Server, now: Instant) -> io::Result<bool> {
+    fn read(
+        &mut self,
+        buffer: &mut [u8],
+        server: &mut Server,
+        traffic: &mut Traffic,
+        now: Instant,
+    ) -> io::Result<bool> {
         for _ in 0..READS_MAX {
             match self.stream.read(&mut buffer[..FRAME_BYTES_MAX]) {
                 Ok(0) => return Err(ErrorKind::UnexpectedEof.into()),
@@ -54,6 +61,7 @@ impl Connection {
                     return Err(ErrorKind::InvalidData.into());
                 }
                 let Some(frame) = rest.get(..length) else { break };
+                traffic.tcp_in_bytes += length as u64;
                 server.receive((Protocol::Tcp, self.remote), None, frame, now);
                 self.received.drain(..2 + length);
             }
@@ -61,10 +69,13 @@ impl Connection {
         Ok(true)
     }
 
-    fn send(&mut self, bytes: &[u8]) {
+    fn send(&mut self, bytes: &[u8], traffic: &mut Traffic) {
         if let Some(length) = u16::try_from(bytes.len()).ok().filter(|_| self.unsent.len() < UNSENT_BYTES_MAX) {
             self.unsent.extend(length.to_be_bytes());
             self.unsent.extend_from_slice(bytes);
+            traffic.tcp_out_bytes += u64::from(length);
+        } else {
+            traffic.dropped_packets += 1;
         }
         self.flush();
     }
@@ -91,6 +102,7 @@ pub(crate) struct Port {
     buffer: Vec<u8>,
     /// The batch that is being sent.
     joined: Vec<u8>,
+    traffic: Traffic,
 }
 
 /// Counts the first packets that one system call can send. They have one link and one size, but the last may be shorter.
@@ -140,11 +152,16 @@ impl Port {
             last_token: LISTENER,
             buffer: vec![0; READ_BYTES],
             joined: Vec::new(),
+            traffic: Traffic::default(),
         })
     }
 
     pub(crate) fn address(&self) -> SocketAddr {
         self.address
+    }
+
+    pub(crate) fn take_traffic(&mut self) -> Traffic {
+        std::mem::take(&mut self.traffic)
     }
 
     /// Serves a socket that is ready. Returns whether it may still be ready, which no further event would tell.
@@ -156,7 +173,7 @@ impl Port {
                 let Some(connection) = self.connections.get_mut(&token) else { return false };
                 connection.flush();
                 connection
-                    .read(&mut self.buffer, server, Instant::now())
+                    .read(&mut self.buffer, server, &mut self.traffic, Instant::now())
                     .inspect_err(|_| self.close(token))
                     .unwrap_or(false)
             }
@@ -171,6 +188,7 @@ impl Port {
             return error.kind() != ErrorKind::WouldBlock;
         }
         let [RecvMeta { addr, len, stride, dst_ip, .. }] = metas;
+        self.traffic.udp_in_bytes += len as u64;
         for datagram in self.buffer[..len].chunks(stride.max(1)) {
             server.receive((Protocol::Udp, canonical(addr)), dst_ip, datagram, Instant::now());
         }
@@ -222,7 +240,7 @@ impl Port {
                 count = batch_length(packets, self.udp_state.max_gso_segments().min(BATCH_PACKETS_MAX));
                 self.send_datagrams(&packets[..count]);
             } else if let Some(connection) = self.tokens.get(remote).and_then(|token| self.connections.get_mut(token)) {
-                connection.send(bytes);
+                connection.send(bytes, &mut self.traffic);
             }
             packets = &packets[count..];
         }
@@ -240,7 +258,11 @@ impl Port {
         let segment_size = (batch.len() > 1).then_some(bytes.len());
         let transmit = Transmit { destination, ecn: None, contents: &self.joined, segment_size, src_ip: *own_ip };
         // Any datagram may be lost. But a network device may refuse a batch, and still take its parts.
-        if self.udp_state.try_send((&self.udp).into(), &transmit).is_err() && batch.len() > 1 {
+        if self.udp_state.try_send((&self.udp).into(), &transmit).is_ok() {
+            self.traffic.udp_out_bytes += self.joined.len() as u64;
+        } else if batch.len() == 1 {
+            self.traffic.dropped_packets += 1;
+        } else {
             batch.chunks(1).for_each(|one| self.send_datagrams(one));
         }
     }

@@ -74,7 +74,7 @@ pub fn run(listen: SocketAddr) -> io::Result<()> {
             }
             beats_at = now + BEAT;
             port.sweep(&server, now);
-            server.outbox.reports.push(Report::Beat);
+            server.outbox.reports.extend([Report::Traffic(port.take_traffic()), Report::Beat]);
         }
         server.outbox.reports.drain(..).try_for_each(|one| report(&one))?;
         let wait = if ready.is_empty() { due.saturating_duration_since(Instant::now()) } else { Default::default() };

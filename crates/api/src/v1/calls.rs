@@ -20,6 +20,7 @@ use lockstep_gateway::signals::calls::Applicant;
 use lockstep_media::control::OFFER_BYTES_MAX;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
+use std::time::SystemTime;
 use utoipa::ToSchema;
 
 const ROOM: &str = "{room}";
@@ -173,12 +174,33 @@ impl JsonBody for CallOffer {
 }
 
 #[derive(Serialize, ToSchema)]
+struct IceServer {
+    urls: Vec<String>,
+    username: String,
+    /// It is valid for a day.
+    credential: String,
+}
+
+/// Only for a caller who has been admitted.
+fn ice_servers(context: &Context<'_>) -> Result<Vec<IceServer>, ApiError> {
+    let outgoing = &context.api.outgoing;
+    let Some(turn) = &outgoing.turn else { return Ok(Vec::new()) };
+
+    let name = outgoing.mail_keys.turn_name(&context.me()?);
+    let (username, credential) = turn.credentials(&name, SystemTime::now());
+    Ok(vec![IceServer { urls: turn.urls.clone(), username, credential }])
+}
+
+#[derive(Serialize, ToSchema)]
 pub(super) struct CallAnswer {
     /// The id of the call's message.
     id: Id,
     number: u32,
     /// The SDP of WebRTC.
     answer: String,
+    /// The TURN servers for `RTCPeerConnection`. Absent if the gateway has none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    ice_servers: Vec<IceServer>,
 }
 
 impl Endpoint for Join {
@@ -201,7 +223,9 @@ impl Endpoint for Join {
         let applicant = applicant(context, body.offer, ClientId::parse("client", &body.client)?, body.resumes)?;
         let entry = Entry { api: context.api, channel: self.channel, applicant, call, unreachable: body.unreachable };
         let (place, welcome) = entry.enter().await?;
-        Reply::of(&CallAnswer { id: Id(place.id), number: place.number, answer: welcome.answer })
+
+        let ice_servers = ice_servers(context)?;
+        Reply::of(&CallAnswer { id: Id(place.id), number: place.number, answer: welcome.answer, ice_servers })
     }
 }
 
@@ -318,9 +342,15 @@ impl JsonBody for TestOffer {
 #[derive(Serialize, ToSchema)]
 pub(super) struct TestAnswer {
     answer: String,
-    /// The addresses in the answer, each as `ip:port`.
+    /// The addresses of the port for calls in the answer, each as `ip:port`.
     addresses: Vec<String>,
+    /// Those of the client port, which carries calls over TCP. Absent if it carries none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    web_addresses: Vec<String>,
     in_container: bool,
+    /// The TURN servers for `RTCPeerConnection`. Absent if the gateway has none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    ice_servers: Vec<IceServer>,
 }
 
 impl Endpoint for Test {
@@ -336,7 +366,13 @@ impl Endpoint for Test {
         require_tester(context).await?;
         let applicant = applicant(context, offer, ClientId(0), false)?;
         let welcome = entry::test(context.api, Label::new(&server)?, applicant).await?;
-        let addresses = welcome.addresses.iter().map(ToString::to_string).collect();
-        Reply::of(&TestAnswer { answer: welcome.answer, addresses, in_container: welcome.is_in_container })
+
+        Reply::of(&TestAnswer {
+            addresses: welcome.addresses.iter().map(ToString::to_string).collect(),
+            web_addresses: media::web_port::addresses_in(&welcome.answer).iter().map(ToString::to_string).collect(),
+            answer: welcome.answer,
+            in_container: welcome.is_in_container,
+            ice_servers: ice_servers(context)?,
+        })
     }
 }

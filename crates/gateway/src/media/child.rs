@@ -1,9 +1,14 @@
 //! The media process of a gateway. It ends when it is dropped.
 
 use super::addresses::CallPort;
+use super::web_port::with_addresses;
+use crate::signals::call_figures::Figures;
+use crate::signals::calls::Media;
 use lockstep_media::control::{Instruction, Report, SILENCE_MAX};
+use lockstep_net::acceptor::WebPort;
 use lockstep_outgoing::own_program;
 use std::net::SocketAddr;
+use std::sync::Arc;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, Lines};
 use tokio::process::{ChildStdin, ChildStdout};
 use tokio::sync::mpsc;
@@ -15,6 +20,9 @@ pub(super) struct Child {
     reports: Lines<BufReader<ChildStdout>>,
     pub(super) heard_at: Instant,
     pub(super) addresses: Vec<SocketAddr>,
+    web_addresses: Vec<SocketAddr>,
+    web_port: Arc<WebPort>,
+    figures: Arc<Figures>,
 }
 
 async fn write_instructions(
@@ -29,7 +37,7 @@ async fn write_instructions(
 
 impl Child {
     /// Returns when the port is open.
-    pub(super) async fn start(port: &CallPort) -> Result<Self, String> {
+    pub(super) async fn start(port: &CallPort, media: &Media) -> Result<Self, String> {
         let spawn = || own_program::command("media")?.arg(port.listen.to_string()).spawn();
         let mut process = spawn().map_err(|error| format!("the media process does not start: {error}"))?;
         let (Some(input), Some(output)) = (process.stdin.take(), process.stdout.take()) else {
@@ -38,18 +46,34 @@ impl Child {
         let (instructions, unsent) = mpsc::unbounded_channel();
         actix_rt::spawn(write_instructions(input, unsent));
         let reports = BufReader::new(output).lines();
-        let mut child =
-            Self { _process: process, instructions, reports, heard_at: Instant::now(), addresses: Vec::new() };
+        let mut child = Self {
+            _process: process,
+            instructions,
+            reports,
+            heard_at: Instant::now(),
+            addresses: Vec::new(),
+            web_addresses: Vec::new(),
+            web_port: media.web_port.clone(),
+            figures: media.figures.clone(),
+        };
+
         let Ok(Some(Report::Listening(bound))) = timeout(SILENCE_MAX, child.next()).await else {
             return Err("the media process has failed at its start".to_owned());
         };
-        child.addresses = port.addresses(bound?).await;
+        let bound = bound?;
+        (child.addresses, child.web_addresses) = port.addresses(bound).await;
         if child.addresses.is_empty() {
             return Err("no address for calls is found; set `calls.addresses`".to_owned());
         }
+
+        child.web_port.open(bound);
         child.heard_at = Instant::now();
         child.order(Instruction::Beat);
         Ok(child)
+    }
+
+    pub(super) fn with_web_port(&self, answer: String) -> String {
+        with_addresses(&answer, &self.web_addresses)
     }
 
     pub(super) fn order(&self, order: Instruction) {
@@ -60,6 +84,17 @@ impl Child {
     pub(super) async fn next(&mut self) -> Option<Report> {
         let line = self.reports.next_line().await.ok()??;
         self.heard_at = Instant::now();
-        serde_json::from_str(&line).ok()
+
+        let report: Report = serde_json::from_str(&line).ok()?;
+        if let Report::Traffic(traffic) = &report {
+            self.figures.count_traffic(traffic);
+        }
+        Some(report)
+    }
+}
+
+impl Drop for Child {
+    fn drop(&mut self) {
+        self.web_port.close();
     }
 }

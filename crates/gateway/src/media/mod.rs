@@ -7,15 +7,21 @@
 //! | [`host`] | answers these requests, and keeps the media process in step with the log |
 //! | `seats` | decides who may stay, and what the log must learn |
 //! | `waits` | the people and the rings that a call waits for |
+//! | `one_seat` | keeps a person on one device, across gateways |
+//! | `hand_over` | moves the calls of a gateway that stops |
 //! | `child` | the media process |
 //! | [`addresses`] | where browsers reach it |
+//! | [`web_port`] | names the client port in an answer |
 
 pub mod addresses;
 mod child;
 pub mod entry;
+mod hand_over;
 pub mod host;
+mod one_seat;
 mod roll_call;
 mod seats;
 mod waits;
+pub mod web_port;
 
 pub use roll_call::servers;

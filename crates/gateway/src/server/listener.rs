@@ -3,10 +3,9 @@
 //! Not here: accepting and closing connections (`lockstep_net::acceptor`), and the answers (`dispatch.rs`).
 
 use crate::endpoint::Site;
-use crate::events::Events;
 use crate::limits::request::ClientLimits;
 use crate::server::dispatch::configure;
-use crate::service::ClientService;
+use crate::state::ClientApi;
 use actix_web::web;
 use lockstep_net::acceptor::tls::Tls;
 use lockstep_net::acceptor::{self, Port, PortLimits, Server};
@@ -18,23 +17,28 @@ use std::time::Duration;
 /// A client port that is being served. If this is dropped, the port is served until the process ends.
 pub struct ClientServer {
     server: Server,
-    service: ClientService,
-    events: Events,
-    stop_delay: Duration,
+    api: web::Data<ClientApi>,
 }
 
 impl ClientServer {
     /// Keeps serving for `gateway.stop_delay_ms` while `/readyz` says 503, so that load balancers send new clients
-    /// elsewhere. Then closes the port, ends the event streams within 3 s, and answers requests on open connections.
+    /// elsewhere. Meanwhile it moves its calls to another gateway, which may take 8 s.
+    /// Then closes the port, ends the event streams within 3 s, and answers requests on open connections.
     /// Returns when all connections are closed. After 5 s, it waits only for running HTTP handlers.
     pub async fn stop(self) {
-        self.service.leave();
-        if !self.stop_delay.is_zero() {
-            log::info!("/readyz says 503; the client port closes in {:?}", self.stop_delay);
-            tokio::time::sleep(self.stop_delay).await;
-        }
-        self.events.stop();
-        self.server.stop().await;
+        let Self { server, api } = self;
+        api.service.leave();
+
+        let delay = async {
+            if !api.stop_delay.is_zero() {
+                log::info!("/readyz says 503; the client port closes in {:?}", api.stop_delay);
+                tokio::time::sleep(api.stop_delay).await;
+            }
+        };
+        tokio::join!(delay, api.media.hand_over());
+
+        api.events.stop();
+        server.stop().await;
     }
 }
 
@@ -59,12 +63,9 @@ pub fn serve(
     tls: Option<Arc<Tls>>,
     on_thread: impl FnOnce() + Send + 'static,
 ) -> io::Result<ClientServer> {
-    let api = &site.api;
-    let service = api.service.clone();
-    let events = api.events.clone();
-    let stop_delay = api.stop_delay;
+    let api = site.api.clone();
     let port = port(listener, &site, tls);
-    Ok(ClientServer { server: acceptor::serve(port, on_thread, app(site))?, service, events, stop_delay })
+    Ok(ClientServer { server: acceptor::serve(port, on_thread, app(site))?, api })
 }
 
 /// Like `serve`, for a test that measures its own actix thread. The port closes with that thread.
@@ -76,7 +77,8 @@ fn port(listener: TcpListener, site: &Site, tls: Option<Arc<Tls>>) -> Port {
     let limits = site.api.limits.into();
     let connections = site.api.clients.clone();
     let is_closed = site.api.is_port_closed.clone();
-    Port { listener, limits, connections, tls, is_closed }
+    let web_port = Some(site.api.media.web_port.clone());
+    Port { listener, limits, connections, tls, web_port, is_closed }
 }
 
 fn app(site: Site) -> impl FnOnce(&mut web::ServiceConfig) + Send + 'static {

@@ -49,7 +49,7 @@ impl Open {
         all.retain(|one| !one.is_trusted.get() && !one.is_streaming.get());
         all.sort_by_cached_key(|one| (Reverse(self.of(one.address)), one.has_request_in_progress.get(), one.number));
         all.truncate(count);
-        all.iter().for_each(|one| one.shed.notify_one());
+        all.iter().for_each(|one| one.close());
         all.first()?.address
     }
 }
@@ -111,6 +111,21 @@ impl Connection {
     /// Tests have none.
     pub(super) fn of_this_task() -> Option<Rc<Self>> {
         CONNECTION.try_with(Rc::clone).ok()
+    }
+
+    /// Ends the connection's task at its next turn.
+    pub(super) fn close(&self) {
+        self.shed.notify_one();
+    }
+
+    /// A stream may be silent for longer, and a full port spares it.
+    pub(super) fn begin_stream(&self) {
+        self.has_streamed.set(true);
+        self.is_streaming.set(true);
+    }
+
+    pub(super) fn is_streaming(&self) -> bool {
+        self.is_streaming.get()
     }
 
     /// A part of a stream was sent.
@@ -187,10 +202,7 @@ impl Drop for Serving {
 /// Wraps the body of a stream, so that each part that is sent counts as activity. This sends no pings.
 pub fn keep_alive<B: MessageBody>(body: B) -> impl MessageBody<Error = B::Error> {
     // Tests have no connection.
-    let _ = CONNECTION.try_with(|connection| {
-        connection.has_streamed.set(true);
-        connection.is_streaming.set(true);
-    });
+    let _ = CONNECTION.try_with(|connection| connection.begin_stream());
     KeepAlive(Box::pin(body))
 }
 

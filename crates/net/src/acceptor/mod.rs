@@ -13,9 +13,11 @@ mod connection;
 mod pipelining;
 pub mod tls;
 mod upgraded;
+mod web_port;
 
 pub use connection::{Serving, count_activity, keep_alive, trust, until_gone};
 pub use upgraded::Shortcut;
+pub use web_port::WebPort;
 
 use crate::Connections;
 use actix_http::body::BoxBody;
@@ -41,6 +43,7 @@ use std::time::{Duration, Instant};
 use tls::{Io, Tls};
 use tokio::sync::oneshot;
 use tokio_util::either::Either;
+use web_port::Copies;
 
 /// How long a graceful stop waits for connections to close. After this time it waits only for `Serving` guards.
 const STOP_TIMEOUT: Duration = Duration::from_secs(5);
@@ -80,6 +83,8 @@ pub struct Port {
     pub connections: Connections,
     /// None: the port speaks plain HTTP.
     pub tls: Option<Arc<Tls>>,
+    /// None: the port carries no calls.
+    pub web_port: Option<Arc<WebPort>>,
     /// Set when a graceful stop has closed the port: each answer must then end its connection.
     pub is_closed: Arc<AtomicBool>,
 }
@@ -159,7 +164,7 @@ fn start(port: Port, on_thread: Box<dyn FnOnce() + Send>, configure: Configure) 
 }
 
 async fn serve_here(port: Port, configure: Configure, stop_requested: oneshot::Receiver<Stop>) -> io::Result<()> {
-    let Port { listener, limits, connections, tls, is_closed } = port;
+    let Port { listener, limits, connections, tls, web_port, is_closed } = port;
     let failed = || io::Error::other("cannot create the HTTP service");
     let factory = App::new().configure(configure).into_factory();
     let app = Rc::new(factory.new_service(AppConfig::default()).await.map_err(|_| failed())?);
@@ -182,7 +187,8 @@ async fn serve_here(port: Port, configure: Configure, stop_requested: oneshot::R
         .upgrade(fn_service(upgrade))
         .h1(fn_service(call));
     let service = service.new_service(()).await.map_err(|()| failed())?;
-    let acceptor = Acceptor { service: Rc::new(service), open: Rc::default(), limits, tls };
+    let copies = web_port.map(Copies::new);
+    let acceptor = Acceptor { service: Rc::new(service), open: Rc::default(), limits, tls, copies };
     acceptor.serve(TcpListener::from_std(listener)?, stop_requested, &is_closed).await
 }
 
@@ -191,6 +197,7 @@ struct Acceptor<S> {
     open: Rc<Open>,
     limits: PortLimits,
     tls: Option<Arc<Tls>>,
+    copies: Option<Rc<Copies>>,
 }
 
 impl<S: Service<(GatedStream<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
@@ -215,6 +222,10 @@ impl<S: Service<(GatedStream<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
         }
         drop(port);
         is_closed.store(true, Ordering::Relaxed);
+        if let Some(copies) = &self.copies {
+            copies.stop();
+        }
+
         // A connection that is open after this time is idle, carries a stream, or waits for its last answer.
         let _ = tokio::time::timeout(STOP_TIMEOUT, self.until_none(|open| &open.count)).await;
         self.until_none(|open| &open.requests_in_progress).await;
@@ -264,7 +275,7 @@ impl<S: Service<(GatedStream<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
 
     /// Serves a connection in a new task, or closes it if its address has too many. `header_timeout` also limits the
     /// TLS handshake.
-    async fn take(&self, stream: TcpStream) {
+    async fn take(&self, mut stream: TcpStream) {
         let address = stream.peer_addr().ok();
         let ip = address.map(|address| address.ip());
         if self.open.of(ip) >= self.limits.connections_per_address_max {
@@ -276,10 +287,15 @@ impl<S: Service<(GatedStream<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
         }
         let service = self.service.clone();
         let tls = self.tls.clone();
-        let timeout = self.limits.header_timeout;
+        let copies = self.copies.clone().filter(|copies| copies.target().is_some());
+        let mut timeout = self.limits.header_timeout;
         let gate = connection.gate.clone();
         let serve_connection = async move {
             let _ = stream.set_nodelay(true); // A client that has gone is noticed by the first read.
+            if let Some(copies) = copies {
+                timeout = Box::pin(copies.divert(&mut stream, timeout)).await?;
+            }
+
             let io = match tls {
                 // Boxed, because the handshake needs more memory than all that follows.
                 Some(tls) => Box::pin(tls.accept(stream, timeout)).await.ok()?,

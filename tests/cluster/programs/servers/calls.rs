@@ -21,12 +21,17 @@ const PATH: &str = r#"return peers.at(-1).getStats().then((all) => {
       return `${protocol} ${address}`;
     })"#;
 
-fn enter(mut browser: Browser, invitation: &str, user: &str) -> Browser {
+pub(super) fn sign_in(mut browser: Browser, invitation: &str, user: &str) -> Browser {
     browser.open(link(invitation));
     browser.fill(field("signin", "password"), PASSWORD);
     assert_eq!(text(&mut browser, "me"), user);
     browser.open("https://chat.example.com/c/general");
     browser.until("live events", LIVE);
+    browser
+}
+
+fn enter(browser: Browser, invitation: &str, user: &str) -> Browser {
+    let mut browser = sign_in(browser, invitation, user);
     let ask = r#"(n) => fetch(`https://${n}.chat.example.com/v1/session`, { credentials: "include" }).then((one) => one.json())"#;
     browser.until(
         "the cookies",
