@@ -6,26 +6,58 @@ import { useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { showClock } from "../../lib/time.js";
-import { judge, probe } from "../call/port-test.js";
-import { ErrorNote, Field, Form } from "../ui/form.js";
-import { toast } from "../ui/toast.js";
-import { RadioGroup } from "./parts.js";
+import { judge, probeAll } from "../call/port-test.js";
+import { ErrorNote } from "../ui/form.js";
+import { Setting, SettingGroup } from "../ui/setting.js";
+import { askForText } from "./parts.js";
 /** @import { CallServer } from "../../api/types.js" */
 /** @import { Finding } from "../call/port-test.js" */
+/** @import { Question } from "../ui/saving.js" */
 
 /** @typedef {{ name: string, verdict: string, findings: Finding[] }} Result */
 
 /** The server replaces this word, so it is the same in every language. */
 const ROOM = "{room}";
 const CHOICES = [
-  ["built_in", t("On this server"), t("Up to 25 people. It needs one open port.")],
-  ["link", t("At another service"), t("The Call button posts a link to a new room, for example at Jitsi.")],
-  ["off", t("Off"), ""],
+  { value: "built_in", label: t("On this server"), hint: t("Up to 25 people. It needs one open port.") },
+  {
+    value: "link",
+    label: t("At another service"),
+    hint: t("The Call button posts a link to a new room, for example at Jitsi."),
+  },
+  { value: "off", label: t("Off") },
 ];
+/** @type {Record<string, Question | undefined>} */
+const QUESTIONS = {
+  built_in: {
+    title: t("Hold calls on this server?"),
+    text: t("The machines open their port for calls when somebody calls."),
+    action: t("Turn on"),
+  },
+  off: {
+    title: t("Turn off calls?"),
+    text: t("Calls on this server end now, and nobody can start one."),
+    action: t("Turn off"),
+    danger: true,
+  },
+};
+const OTHER_SERVICE = {
+  title: t("Hold calls at another service?"),
+  text: t("Calls on this server end now. The other service decides who may enter its rooms."),
+  action: t("Use this service"),
+  testid: "call-service",
+};
+const PATTERN = {
+  label: t("Address of a room"),
+  name: "pattern",
+  hint: t("{room} becomes a random name.", { room: ROOM }),
+};
+// deno-lint-ignore texts/untranslated
+const INPUT = { placeholder: "https://meet.example.com/{room}", autocapitalize: "none", required: true };
 
 /** @param {CallServer} server @returns {Promise<Result>} */
 async function test({ name, fault }) {
-  if (!fault) return { name, ...judge(await probe(name, "udp"), await probe(name, "tcp")) };
+  if (!fault) return { name, ...judge(await probeAll(name)) };
   const text = t("The server says: {fault}. The setting calls.listen chooses another port.", { fault });
   return {
     name,
@@ -88,34 +120,30 @@ function PortTest() {
   );
 }
 
-/** @param {{ saved: string }} props */
-export function Calls({ saved: first }) {
-  const [saved, setSaved] = useState(first);
+/** @param {{ saved: string, save: (service: string) => Promise<unknown> }} props */
+export function Calls({ saved, save }) {
   const isLink = saved.includes(":");
-  const [choice, setChoice] = useState(isLink ? "link" : saved);
-  const send = async (/** @type {Record<string, string>} */ { pattern }) => {
-    if (choice === "link" && !/^\s*https:\/\/.*\{room\}/.test(pattern)) {
+  const saveLink = (/** @type {string} */ pattern) => {
+    if (!/^\s*https:\/\/.*\{room\}/.test(pattern)) {
       throw new Error(t("The address must begin with https://, and have {room} in it.", { room: ROOM }));
     }
-    setSaved((await request("PATCH", "/v1/team", { calls: choice === "link" ? pattern : choice })).calls);
-    toast(t("The setting for calls is saved."));
+    return save(pattern);
   };
-  const pattern = {
-    label: t("Address of a room"),
-    name: "pattern",
-    value: isLink ? saved : "",
-    // deno-lint-ignore texts/untranslated
-    placeholder: "https://meet.example.com/{room}",
-    hint: t("{room} becomes a random name.", { room: ROOM }),
-    required: true,
-  };
-  return [
-    h(
-      Form,
-      { testid: "team-calls", action: t("Save calls"), send },
-      h(RadioGroup, { legend: t("Calls"), name: "calls", choices: CHOICES, chosen: choice, onChange: setChoice }),
-      choice === "link" && h(Field, pattern),
-    ),
+
+  return h(
+    SettingGroup,
+    { title: t("Calls"), testid: "team-calls" },
+    h(Setting, {
+      name: "calls",
+      kind: "radio",
+      label: t("Service for calls"),
+      choices: CHOICES,
+      value: isLink ? "link" : saved,
+      ask: (choice) => QUESTIONS[choice],
+      save: (choice) =>
+        choice === "link" ? askForText(OTHER_SERVICE, { ...PATTERN, ...INPUT }, saveLink) : save(choice),
+    }),
+    isLink && h(Setting, { ...PATTERN, kind: "text", input: INPUT, value: saved, save: saveLink }),
     saved === "built_in" && h(PortTest),
-  ];
+  );
 }

@@ -1,11 +1,12 @@
-// The parts that the admin's tabs share: tables, the box above them, channels, and the dialog for a secret.
+// The parts that the admin's tabs share: tables, the box above them, channels, and small dialogs.
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { nameOf } from "../../store/people.js";
 import { openDialog } from "../ui/dialog.js";
-import { Check, Secret } from "../ui/form.js";
+import { Field, Form, Secret } from "../ui/form.js";
+import { CANCELLED } from "../ui/saving.js";
 /** @import { FoundUser, Invitation } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
@@ -62,13 +63,18 @@ export const Lead = ({ icon: name, title, text, children }) =>
   );
 
 /**
- * Radio buttons under a legend. Each choice has a value, a label and a hint.
- * @param {{ legend: string, name: string, choices: string[][], chosen: string, onChange: (value: string) => void }} props
+ * The `save` of a choice that cannot be stored without a text, and so must not stand on the screen without it.
+ * @param {{ title: string, text: string, action: string, testid: string }} question
+ * @param {Parameters<typeof Field>[0]} field @param {(text: string) => Promise<unknown>} save
  */
-export function RadioGroup({ legend, name, choices, chosen, onChange }) {
-  const option = (/** @type {string[]} */ [value, label, hint]) =>
-    h(Check, { type: "radio", name, value, label, hint, checked: chosen === value, onChange: () => onChange(value) });
-  return h("fieldset", { class: "fields" }, h("legend", { class: "label" }, legend), choices.map(option));
+export async function askForText({ title, text, action, testid }, field, save) {
+  /** @type {Promise<unknown>} */
+  let saving = Promise.resolve(CANCELLED);
+  await openDialog({ title, class: "narrow" }, (close) => {
+    const send = (/** @type {Record<string, string>} */ fields) => saving = save(fields[field.name]).then(close);
+    return h(Form, { testid, action, cancel: close, send }, h("p", { class: "muted" }, text), h(Field, field));
+  }).closed;
+  return saving;
 }
 
 /** @param {() => void} close */
