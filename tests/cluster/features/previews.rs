@@ -31,7 +31,13 @@ fn unruly_pages_give_a_plain_preview_or_none_and_reach_no_refused_address() {
     let before = post("/page?before");
     ada.does("PATCH", "/v1/team", &json!({ "link_previews": true }));
     let without = ["/bare", "/missing", "/loop", "/huge.gif", &format!("/to?{elsewhere}")].map(post);
+    let without = [&without[..], &["/onward", &format!("/refresh?{elsewhere}")].map(post)[..]].concat();
     let expected = [
+        ("/gzip", "Packed"),
+        ("/picky", "Welcome"),
+        ("/refresh?/page", "Plain"),
+        ("/refresh?app:open", "Redirecting"),
+        (&format!("/based?{elsewhere}"), "Based"),
         ("/japanese", "日本"),
         ("/markup", "<img src=x> *@bob* !"),
         ("/endless", "Endless"),
@@ -42,6 +48,10 @@ fn unruly_pages_give_a_plain_preview_or_none_and_reach_no_refused_address() {
         let found = awaited(&bob, &id);
         assert_eq!((&found["title"], &found["picture"]), (&json!(title), NONE));
     }
+    for (path, title) in [("/based?/media/", "Based"), ("/media/M%C3%A4rz%201.gif", "März 1.gif")] {
+        let found = awaited(&bob, &post(path));
+        assert_eq!((&found["title"], &found["picture"]["width"]), (&json!(title), &json!(1)));
+    }
     let found = awaited(&bob, &post("/to?/page?/picture.gif"));
     assert_eq!((&found["description"], &found["picture"]["width"]), (&json!("About"), &json!(1)));
     let picture = bob.asks("GET", found["picture"]["path"].as_str().expect("a path"), NONE);
@@ -50,6 +60,8 @@ fn unruly_pages_give_a_plain_preview_or_none_and_reach_no_refused_address() {
     assert!(refused.accept().is_err(), "the guard let a connection through");
     let count = |path: &str| site.requests().iter().filter(|one| *one == path).count();
     assert_eq!(["/page?before", "/japanese", "/loop"].map(count), [0, 1, 6]);
+    let refreshes = || site.requests().iter().filter(|path| path.starts_with("/onward")).count();
+    eventually("refreshes end as redirects do", || (refreshes() == 6).then_some(()));
     assert_eq!(bob.inbox(""), [""; 0], "a title mentions nobody");
     assert_eq!(slack::history(&cluster, bob.1, "general")[0]["attachments"][0]["title"], "Plain");
 }

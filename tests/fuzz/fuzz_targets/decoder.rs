@@ -22,9 +22,10 @@ const SLOW_PIXELS: RangeInclusive<u64> = (16 << 10)..=(16 << 20);
 
 fn check_page(data: &[u8]) {
     let (kind, page) = data.split_at(data.iter().position(|byte| *byte == b'\n').unwrap_or(0));
-    let Some(tags) = Tags::of(page, &String::from_utf8_lossy(kind)) else { return };
-    assert!(!tags.title.is_empty());
-    for (text, chars_max) in [(tags.title, TITLE_CHARS_MAX), (tags.description.unwrap_or_default(), 300)] {
+    let tags = Tags::of(page, &String::from_utf8_lossy(kind));
+    let Some(title) = tags.title else { return };
+    assert!(!title.is_empty());
+    for (text, chars_max) in [(title, TITLE_CHARS_MAX), (tags.description.unwrap_or_default(), 300)] {
         assert!(text.chars().count() <= chars_max + 1 && !text.contains(['\n', '\r']), "{text:?}");
     }
 }

@@ -3,7 +3,7 @@
 use super::{Body, Client, Method, TIMEOUT, is_framed, retry_after};
 use crate::fault::{Fault, Step};
 use futures_util::StreamExt;
-use http::header::{CONTENT_TYPE, LOCATION};
+use http::header::{CONTENT_TYPE, LOCATION, SET_COOKIE};
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -14,6 +14,8 @@ pub struct Download {
     pub media_type: String,
     /// The target of a redirect, as the server wrote it.
     pub location: Option<String>,
+    /// The values of `Set-Cookie`.
+    pub(crate) cookies: Vec<String>,
     /// Without a length or chunks, a broken connection looks like the end.
     pub is_framed: bool,
     /// Zero without such a header.
@@ -37,15 +39,21 @@ impl Download {
 impl Client {
     /// Any status is a `Download`. The caller limits its size.
     pub async fn download(&self, address: &str) -> Result<Download, Fault> {
+        self.download_with(address, &[]).await
+    }
+
+    pub(crate) async fn download_with(&self, address: &str, headers: &[(&str, &str)]) -> Result<Download, Fault> {
         let url = self.policy.parse(address)?;
         let host = url.host_str().unwrap_or_default();
-        let sent = timeout(SILENCE_MAX, self.request((Method::GET, &url), &[], Default::default()));
+        let sent = timeout(SILENCE_MAX, self.request((Method::GET, &url), headers, Default::default()));
         let (head, parts) = sent.await.map_err(|_| silent(host))??.into_parts();
         let media_type = head.headers.get(CONTENT_TYPE).and_then(|value| value.to_str().ok());
+        let cookies = head.headers.get_all(SET_COOKIE).into_iter().filter_map(|value| value.to_str().ok());
         Ok(Download {
             status: head.status.as_u16(),
             media_type: media_type.unwrap_or_default().to_ascii_lowercase(),
             location: head.headers.get(LOCATION).map(|value| String::from_utf8_lossy(value.as_bytes()).into_owned()),
+            cookies: cookies.map(str::to_owned).collect(),
             is_framed: is_framed(&head.headers),
             retry_after: retry_after(&head.headers),
             host: host.to_owned(),

@@ -4,7 +4,7 @@
 //! The child reads the bytes from its input. It writes the tags as JSON, or the width, the height and the JPEG.
 
 use super::tags::Tags;
-use super::{PICTURE_BYTES_MAX, Thumbnail};
+use super::{PAGE_BYTES_MAX, PICTURE_BYTES_MAX, Thumbnail, inflate};
 use crate::own_program;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use std::io::{self, Read, Write};
@@ -56,7 +56,7 @@ impl Decoder {
         Ok(parse(&self.decode(picture, None).await?))
     }
 
-    pub(super) async fn tags(&self, page: &[u8], media_type: &str) -> Result<Option<Tags>, DecoderEnded> {
+    pub(super) async fn tags(&self, page: &[u8], media_type: &str) -> Result<Tags, DecoderEnded> {
         Ok(serde_json::from_slice(&self.decode(page, Some(media_type)).await?).unwrap_or_default())
     }
 
@@ -103,6 +103,7 @@ pub fn run(page_type: Option<&str>) -> io::Result<()> {
 
     let mut bytes = Vec::new();
     io::stdin().take(PICTURE_BYTES_MAX as u64).read_to_end(&mut bytes)?;
+    let bytes = inflate::plain(bytes, if page_type.is_some() { PAGE_BYTES_MAX } else { PICTURE_BYTES_MAX });
 
     let mut output = io::stdout();
     if let Some(media_type) = page_type {

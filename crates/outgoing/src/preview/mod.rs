@@ -1,23 +1,28 @@
 //! Fetches the title, the description and a small picture of a linked page.
 //!
-//! Each request passes the guard of `http`, also after a redirect and for the picture. The sizes, the time and the
-//! number of redirects have limits, so a page can cost only a bounded amount of work.
+//! Each request passes the guard of `http`, also after a redirect or a refresh, and for each picture. The sizes, the
+//! time and the number of redirects have limits, so a page can cost only a bounded amount of work.
 
 pub mod decoder;
+mod inflate;
 mod picture;
 mod tags;
+mod visit;
 
 pub use decoder::DecoderEnded;
 pub use picture::Thumbnail;
 
-use crate::http::{Client, Download, Policy, TIMEOUT};
+use crate::http::{Client, Download, Policy};
 use decoder::Decoder;
+use percent_encoding::percent_decode_str;
 use std::sync::Arc;
 use tags::Tags;
-use tokio::time::{Instant, timeout, timeout_at};
-use url::Url;
+use url::{Position, Url};
+use visit::Visit;
 
-const REDIRECTS_MAX: usize = 5;
+const PAGE_TYPES: &str = "text/html,application/xhtml+xml,*/*;q=0.8";
+/// Many servers choose a format by this list.
+const PICTURE_TYPES: &str = "image/jpeg,image/png,image/webp,image/gif,*/*;q=0.5";
 /// Some large sites put their tags behind 600 KB of scripts.
 const PAGE_BYTES_MAX: usize = 1 << 20;
 const PICTURE_BYTES_MAX: usize = 5 << 20;
@@ -38,16 +43,21 @@ pub struct Fetcher {
     decoder: Decoder,
 }
 
-/// Up to `bytes_max` bytes of a body, as far as they come before the deadline.
-async fn beginning(download: &mut Download, bytes_max: usize) -> Vec<u8> {
-    let deadline = Instant::now() + TIMEOUT;
-    let mut bytes = Vec::new();
-    while bytes.len() < bytes_max
-        && let Ok(Ok(Some(part))) = timeout_at(deadline, download.next_part()).await
-    {
-        bytes.extend(part.into_iter().take(bytes_max - bytes.len()));
-    }
-    bytes
+fn site_of(url: &Url) -> String {
+    url.host_str().unwrap_or_default().trim_start_matches("www.").to_owned()
+}
+
+/// A picture has its file's name as the title.
+fn page_of_picture(url: &Url, picture: Thumbnail) -> Page {
+    let name = url.path().rsplit('/').next().unwrap_or_default();
+    let name = percent_decode_str(name).decode_utf8().unwrap_or(name.into());
+    let title = tags::line(&name, tags::TITLE_CHARS_MAX).unwrap_or_else(|| site_of(url));
+    Page { site: site_of(url), title, description: None, picture: Some(picture) }
+}
+
+/// A page that reloads itself, or opens an app, stays in the browser's window.
+fn is_other_page(url: &Url, target: &Url) -> bool {
+    matches!(target.scheme(), "http" | "https") && target[..Position::AfterQuery] != url[..Position::AfterQuery]
 }
 
 impl Fetcher {
@@ -56,27 +66,16 @@ impl Fetcher {
         Self { client: Client::new(policy.clone()), policy, takes_any_host, decoder: Decoder::new(on_panic) }
     }
 
-    /// Follows redirects, and returns the last address with its answer. The guard needs HTTPS, so it replaces HTTP.
-    async fn open(&self, mut url: Url) -> Option<(Url, Download)> {
-        for _ in 0..=REDIRECTS_MAX {
-            if url.scheme() == "http" && !self.policy.exempts(&url) {
-                url.set_scheme("https").ok()?;
-            }
-            if !self.takes_any_host && !self.policy.exempts(&url) {
-                return None;
-            }
-            let download = self.client.download(url.as_str()).await.ok()?;
-            match (download.status, &download.location) {
-                (200, _) => return Some((url, download)),
-                (301..=303 | 307 | 308, Some(location)) => url = url.join(location).ok()?,
-                _ => return None,
-            }
+    /// The guard needs HTTPS, so that replaces HTTP.
+    fn allowed(&self, mut url: Url) -> Option<Url> {
+        if url.scheme() == "http" && !self.policy.exempts(&url) {
+            url.set_scheme("https").ok()?;
         }
-        None
+        (self.takes_any_host || self.policy.exempts(&url)).then_some(url)
     }
 
-    async fn thumbnail(&self, mut download: Download) -> Result<Option<Thumbnail>, DecoderEnded> {
-        let bytes = beginning(&mut download, PICTURE_BYTES_MAX).await;
+    async fn thumbnail(&self, visit: &Visit<'_>, download: Download) -> Result<Option<Thumbnail>, DecoderEnded> {
+        let bytes = visit.read(download, PICTURE_BYTES_MAX).await;
         if bytes.len() >= PICTURE_BYTES_MAX {
             return Ok(None);
         }
@@ -84,33 +83,45 @@ impl Fetcher {
         self.decoder.thumbnail(&bytes).await
     }
 
-    async fn picture_at(&self, page: &Url, address: Option<String>) -> Option<Thumbnail> {
-        let (_, download) = timeout(TIMEOUT, self.open(page.join(&address?).ok()?)).await.ok()??;
-        self.thumbnail(download).await.ok()? // The preview is of use without its picture.
+    /// The preview is of use without its picture, so no failure counts.
+    async fn first_picture(&self, mut visit: Visit<'_>, base: &Url, addresses: &[String]) -> Option<Thumbnail> {
+        for address in addresses {
+            let Ok(url) = base.join(address) else { continue };
+            let Some((_, download)) = visit.open(url, PICTURE_TYPES).await else { continue };
+            if let Ok(Some(picture)) = self.thumbnail(&visit, download).await {
+                return Some(picture);
+            }
+        }
+        None
     }
 
     /// `None` if the address is refused, fails, or is neither a page with a title nor a picture.
     pub async fn fetch(&self, address: &str) -> Result<Option<Page>, DecoderEnded> {
-        let Ok(url) = Url::parse(address) else { return Ok(None) };
-        let Ok(Some((url, mut download))) = timeout(TIMEOUT, self.open(url)).await else { return Ok(None) };
-        let site = url.host_str().unwrap_or_default().trim_start_matches("www.").to_owned();
-        let kind = download.media_type.clone();
+        let Ok(mut next) = Url::parse(address) else { return Ok(None) };
+        let mut visit = Visit::new(self);
+        loop {
+            let Some((url, download)) = visit.open(next, PAGE_TYPES).await else { return Ok(None) };
+            let kind = download.media_type.clone();
+            if kind.starts_with("image/") {
+                return Ok(self.thumbnail(&visit, download).await?.map(|picture| page_of_picture(&url, picture)));
+            }
+            if !kind.is_empty() && !kind.contains("html") {
+                return Ok(None);
+            }
 
-        if kind.starts_with("image/") {
-            let name = url.path().rsplit('/').next().unwrap_or_default();
-            let title = tags::line(name, tags::TITLE_CHARS_MAX).unwrap_or(site.clone());
-            let picture = self.thumbnail(download).await?;
-            return Ok(picture.map(|picture| Page { site, title, description: None, picture: Some(picture) }));
-        }
-        if !kind.is_empty() && !kind.contains("html") {
-            return Ok(None);
-        }
+            let bytes = visit.read(download, PAGE_BYTES_MAX).await;
+            let Tags { title, description, pictures, base, refresh } = self.decoder.tags(&bytes, &kind).await?;
+            let base = base.and_then(|base| url.join(&base).ok()).unwrap_or_else(|| url.clone());
+            if let Some(target) = refresh.and_then(|target| base.join(&target).ok())
+                && is_other_page(&url, &target)
+            {
+                next = target;
+                continue;
+            }
 
-        let bytes = beginning(&mut download, PAGE_BYTES_MAX).await;
-        drop(download);
-        let Some(Tags { title, description, picture }) = self.decoder.tags(&bytes, &kind).await? else {
-            return Ok(None);
-        };
-        Ok(Some(Page { site, title, description, picture: self.picture_at(&url, picture).await }))
+            let Some(title) = title else { return Ok(None) };
+            let picture = self.first_picture(visit.with_new_budget(), &base, &pictures).await;
+            return Ok(Some(Page { site: site_of(&url), title, description, picture }));
+        }
     }
 }
