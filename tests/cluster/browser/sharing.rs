@@ -124,6 +124,38 @@ fn a_forward_is_a_copy_and_one_from_a_private_conversation_asks_first() {
 
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
+fn files_go_along_with_a_forward_and_one_is_removed_from_its_message() {
+    let mut team = Team::start();
+    read_and_leave(&mut team, "launch");
+    let files = ["a.json", "b.json"].map(|name| {
+        team.ask("POST", &format!("/v1/channels/elsewhere/files?name={name}"), &json!([1]))["file"]["id"].clone()
+    });
+    let id = team.post("elsewhere", &json!({ "text": "a.json, b.json", "files": files }));
+
+    act(&mut team, &id, "Forward");
+    team.ada.click(named("label.option", "launch"));
+    team.pictures("forward-files");
+    team.ada.click(button("Forward to #launch"));
+    team.ada.wait_for_no("[data-testid=forward]");
+
+    act(&mut team, &id, "Remove a file");
+    team.ada.wait_for(button("Remove b.json"));
+    team.pictures("remove-file");
+    team.ada.click(button("Remove b.json"));
+    team.ada.click(named("[data-testid=confirm] button", "Remove"));
+    team.wait_until_stored("elsewhere", "a.json");
+    team.until("one file", r#"return all("file").length === 1 && texts().join() === "hello""#);
+
+    team.go("/c/launch");
+    team.until(
+        "both copies",
+        r#"return all("file").length === 2 && !/not forwarded/.test(one("forwarded").innerText)"#,
+    );
+    team.pictures("forwarded-files");
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
 fn a_message_is_saved_in_private_and_shows_its_reminder() {
     let mut team = Team::start();
     let id = team.say("general", "sign this");

@@ -25,6 +25,7 @@ use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
 use lockstep_protocol::packed::Packed;
 use serde::Serialize;
+use std::ops::Range;
 use utoipa::ToSchema;
 use utoipa::openapi::Required;
 use utoipa::openapi::request_body::{RequestBody, RequestBodyBuilder};
@@ -51,10 +52,7 @@ impl Body for IncomingFile {
     async fn read(context: &Context<'_>, source: Source<'_>) -> Result<Self, ApiError> {
         let Source::Http(request, payload) = source else { return Err(http_only()) };
         let bytes = u32::try_from(announced_bytes(request)).unwrap_or(u32::MAX);
-        let bytes_max = context.api.file_limits.get().max_file_bytes;
-        if bytes > bytes_max {
-            return Err(ApiError::FileTooLarge { bytes_max });
-        }
+        check_size(context, bytes)?;
         let mut rest = Parts::new(payload, PART_BYTES_MAX as usize, &context.api.limits);
         let missing = "is missing: send the file as the body, with its length in Content-Length";
         let first = rest.next().await?.filter(|_| bytes > 0).ok_or_else(|| Invalid::new("body", missing))?;
@@ -83,7 +81,7 @@ parameters! {
 
 #[derive(Serialize, ToSchema)]
 pub(super) struct UploadedFile<'a> {
-    file: FileJson<'a>,
+    pub(super) file: FileJson<'a>,
 }
 
 impl Endpoint for Upload {
@@ -103,17 +101,52 @@ impl Endpoint for Upload {
         let IncomingFile { first, rest, bytes, kind, pixels } = file;
         let kind = or_by_name(kind, self.name.as_str());
         let info = FileInfo { name: self.name, kind, bytes, pixels };
-        let uploader = Uploader { context, me: context.me()? };
-        let begun = BeginFile {
-            channel: self.channel,
-            info: info.clone().into(),
-            bytes_max: context.api.file_limits.get().max_bytes,
-        };
-        let key = names::scoped_key(context.me()?, context.key)?.key;
-        let (id, known) = uploader.begin_or_resume(&begun, key.as_str()).await?;
-        uploader.add(id, known, first, rest).await.map_err(|error| with_upload_key(error, key))?;
-        Reply::of(&UploadedFile { file: FileJson::from(&File { id, info }) })
+        let file = store(context, self.channel, info, first, Rest::Body(rest)).await?;
+        Reply::of(&UploadedFile { file: FileJson::from(&file) })
     }
+}
+
+/// The source of a file's further parts.
+pub(super) enum Rest {
+    Body(Parts),
+    /// Another file, and its bytes that are not read yet.
+    Stored(Box<StoredFile>, Range<u32>),
+}
+
+impl Rest {
+    pub(super) async fn next(&mut self) -> Result<Option<Bytes>, ApiError> {
+        match self {
+            Self::Body(parts) => parts.next().await,
+            Self::Stored(_, unread) if unread.start >= unread.end => Ok(None),
+            Self::Stored(file, unread) => {
+                let part = file.read_at(unread.start).await?;
+                unread.start = unread.start.saturating_add(u32::try_from(part.len()).unwrap_or(u32::MAX));
+                Ok((!part.is_empty()).then_some(part))
+            }
+        }
+    }
+}
+
+pub(super) fn check_size(context: &Context<'_>, bytes: u32) -> Result<(), ApiError> {
+    let bytes_max = context.api.file_limits.get().max_file_bytes;
+    if bytes > bytes_max { Err(ApiError::FileTooLarge { bytes_max }) } else { Ok(()) }
+}
+
+/// Stores a new file of the caller, under the request's idempotency key.
+pub(super) async fn store(
+    context: &Context<'_>,
+    channel: ChannelName,
+    info: FileInfo,
+    first: Bytes,
+    rest: Rest,
+) -> Result<File, ApiError> {
+    let uploader = Uploader { context, me: context.me()? };
+    let begun = BeginFile { channel, info: info.clone().into(), bytes_max: context.api.file_limits.get().max_bytes };
+    let key = names::scoped_key(context.me()?, context.key)?.key;
+
+    let (id, known) = uploader.begin_or_resume(&begun, key.as_str()).await?;
+    uploader.add(id, known, first, rest).await.map_err(|error| with_upload_key(error, key))?;
+    Ok(File { id, info })
 }
 
 struct Uploader<'a> {
@@ -177,7 +210,7 @@ impl Uploader<'_> {
         self.context.api.service.file(proof.map(|proof| Caller { user: self.me.clone(), proof }), id)
     }
 
-    async fn add(&self, id: Timestamp, known: u32, first: Bytes, mut parts: Parts) -> Result<(), ApiError> {
+    async fn add(&self, id: Timestamp, known: u32, first: Bytes, mut parts: Rest) -> Result<(), ApiError> {
         let Some(mut upload) = self.file(id).upload().await? else {
             return self.add_parts(id, known, first, parts).await;
         };
@@ -192,7 +225,7 @@ impl Uploader<'_> {
     }
 
     /// Stores the parts after the first `known` bytes. Parts that are stored already are compared instead.
-    async fn add_parts(&self, id: Timestamp, known: u32, first: Bytes, mut parts: Parts) -> Result<(), ApiError> {
+    async fn add_parts(&self, id: Timestamp, known: u32, first: Bytes, mut parts: Rest) -> Result<(), ApiError> {
         let mut next = Some(first);
         let mut end = 0;
         while let Some(part) = next {

@@ -305,3 +305,44 @@ fn r36_a_file_moves_only_to_the_present_bucket_and_returns_only_with_its_generat
     cluster.expire_at(cluster.at);
     assert_eq!(stored::any_manifest(&cluster.disk, id), Ok(None));
 }
+
+/// Posts two files of bob.
+fn share_two(cluster: &mut Cluster, words: &str) -> (Timestamp, [Timestamp; 2]) {
+    let files = [100, 200].map(|bytes| {
+        let id = cluster.done("bob", Proof::Gateway, begin(bytes));
+        cluster.done("bob", Proof::Gateway, part(id, 0, bytes as usize));
+        id
+    });
+    cluster.by("bob", post(words, vec![PostPart::Files(files.to_vec())])).expect("posted");
+    (Timestamp(cluster.at), files)
+}
+
+#[test]
+fn only_the_author_or_an_admin_removes_a_file_and_only_from_its_own_message() {
+    let mut cluster = Cluster::team(12);
+    let (id, [file, second]) = share_two(&mut cluster, "see these");
+    let (other, _) = share_two(&mut cluster, "and these");
+    assert_eq!(cluster.by("eve", RemoveFile { id, file }), refused(Refusal::NotAuthor(id)));
+    assert_eq!(cluster.by("bob", RemoveFile { id: other, file }), refused(Refusal::FileNotFound(file)));
+
+    cluster.by("bob", RemoveFile { id, file }).expect("removed");
+    assert!(cluster.changes().contains(&Change::MessageEdited { channel: channel("general"), id }));
+    assert_eq!([file, second].map(|id| cluster.read("bob", ReadFile { id }).is_ok()), [false, true]);
+
+    cluster.by("ada", RemoveFile { id, file: second }).expect("removed");
+    assert_eq!(cluster.shown(id), ("see these".to_owned(), vec![Note::EditedAt(Timestamp(cluster.at))]));
+    let audit = cluster.read("ada", ReadAudit { limit: 2, before: None }).expect("a page").entries;
+    assert_eq!(audit[0].change, AccountChange::FileRemoved { user: user("bob"), id });
+    assert_ne!(audit[1].change, audit[0].change, "an author's removal is not listed");
+    cluster.by("eve", begin(700)).expect("the space is free");
+}
+
+#[test]
+fn a_text_that_only_names_its_files_loses_the_name_of_a_removed_one() {
+    let mut cluster = Cluster::team(12);
+    let (id, files) = share_two(&mut cluster, "a.txt, a.txt");
+    for file in files {
+        cluster.by("bob", RemoveFile { id, file }).expect("removed");
+        assert_eq!(cluster.shown(id).0, "a.txt");
+    }
+}

@@ -90,4 +90,10 @@ fn a_later_archive_adds_a_missing_file_but_none_that_is_deleted() {
     let day = [shares(1, "plan", &["a", "bb", "ccc"].map(file))];
     team.import(&team.plans_with(("second", "channels.json"), &day, &["a", "bb", "ccc"]), &[], 0);
     assert_eq!(team.file_names(), ["ccc", "a"]);
+
+    let message = team.messages("ann", "plans").remove(0);
+    let path = format!("/v1/messages/{}/files/{}", text(&message, "id"), text(&message["files"][1], "id"));
+    assert_eq!(team.send("ann", Request::new("DELETE", &path)).status, 200);
+    team.import(&team.plans_with(("third", "channels.json"), &day, &["a", "bb", "ccc"]), &[], 0);
+    assert_eq!(team.file_names(), ["ccc"], "a file that was removed here stays away");
 }

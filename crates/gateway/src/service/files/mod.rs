@@ -19,7 +19,7 @@ use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 use std::time::{Duration, Instant};
-use tokio::sync::OnceCell;
+use tokio::sync::{OnceCell, OwnedSemaphorePermit};
 use tokio::time::sleep;
 
 /// How long a transfer is retried while no data node takes part. A failover or a restart needs less.
@@ -95,6 +95,11 @@ impl ClientService {
 impl StoredFile {
     fn is_operator(&self) -> bool {
         self.caller.as_ref().is_some_and(|caller| caller.proof == Proof::Operator)
+    }
+
+    /// Waits for the caller's earlier copies. Keep the result until this one is done.
+    pub async fn turn_to_copy(&self) -> Option<OwnedSemaphorePermit> {
+        self.service.turns.of_copy(self.caller.as_ref()).await
     }
 
     async fn place(&self, number: u32) -> Result<Option<PiecePlace>, Failure> {

@@ -52,8 +52,11 @@ export function copyCard(message, files, source) {
   );
 }
 
-/** @param {NonNullable<Message["forwarded"]>} copy */
-function forwardCard(copy) {
+/**
+ * The files stand below the card, because the sender could have attached any others.
+ * @param {NonNullable<Message["forwarded"]>} copy @param {number} attached the number of the message's own files
+ */
+function forwardCard(copy, attached) {
   const { id, channel: key } = copy;
   const source = key
     ? h(
@@ -63,7 +66,7 @@ function forwardCard(copy) {
       t("Forwarded from {conversation}", { conversation: labelOf(key) }),
     )
     : h("span", { class: "end" }, icon("share"), t("Forwarded"));
-  return copyCard(copy, copy.file_count, source);
+  return copyCard(copy, copy.file_count - attached, source);
 }
 
 /** The picture is the server's copy. @param {{ message: Message, preview: NonNullable<Message["preview"]> }} props */
@@ -142,7 +145,7 @@ export function withoutQuoted(message) {
 
 /** @param {Message} message */
 export const allEmbeds = (message) => [
-  message.forwarded && forwardCard(message.forwarded),
+  message.forwarded && forwardCard(message.forwarded, message.files?.length ?? 0),
   message.preview && h(Preview, { message, preview: message.preview }),
   [...linksOf(message).keys()].map((id) => h(Quote, { key: id, id })),
 ];

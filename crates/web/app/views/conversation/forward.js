@@ -1,6 +1,8 @@
 // The dialog that forwards a message to a channel or a person.
+//
+// The gateway first copies the files. Nothing is posted if a copy fails, or if the dialog closes meanwhile.
 
-import { ask, channelApi, newKey } from "../../api/client.js";
+import { ApiError, ask, channelApi, newKey, reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useMemo, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -16,18 +18,26 @@ import { escape } from "../../text/escape.js";
 import { copyCard } from "../cards/embeds.js";
 import { whyClosed } from "../channels/rights.js";
 import { signOf } from "../channels/sign.js";
+import { copyFiles } from "../files/copies.js";
 import { NO_COMMENT } from "../text/stock.js";
 import { Avatar } from "../ui/avatar.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
-import { Filter, Form } from "../ui/form.js";
+import { Check, Filter, Form } from "../ui/form.js";
 import { usePages } from "../ui/pages.js";
 import { NO_MATCH, rank } from "../ui/rank.js";
 import { toast } from "../ui/toast.js";
+import { useTyped } from "../ui/typed.js";
 import { GuestLine } from "./guests.js";
 import { isReceiver, OWN_BOT } from "./receivers.js";
 /** @import { Message } from "../../store/messages.js" */
+/** @import { Copies } from "../files/copies.js" */
 
 /** A person has no `key` until there is a conversation. @typedef {{ id: string, title: string, key?: string, handle?: string }} Target */
+
+/**
+ * The state of one dialog's tries. `keys` are by request, so that a second press after a lost answer doubles nothing.
+ * @typedef {{ keys: Map<string, string>, copies: Copies, signal: AbortSignal, onFile: (number: number) => void }} Tries
+ */
 
 const TARGETS_MAX = 20;
 
@@ -69,7 +79,7 @@ function targetsFor(typed, found, source) {
 const nameOfTarget = ({ key, title }) => key ? labelOf(key) : title;
 
 /** @param {Message} message @param {Target} target */
-function mayForward({ channel }, target) {
+function mayForward({ channel, files }, target) {
   if (!isPrivate(channel) || channel === target.key) return true;
   const source = isDirect(channel)
     ? t("This message is from your conversation with {names}.", { names: titleOf(channel) })
@@ -80,33 +90,38 @@ function mayForward({ channel }, target) {
       names: target.title,
     })
     : t("Everybody who can read {channel} will see its text and its author.", { channel: nameOfTarget(target) });
+  const attached = files?.length ? t("Its files go along.") : "";
   return confirmed({
     title: t("Forward from a private conversation?"),
-    text: `${source} ${readers}`,
+    text: `${source} ${readers} ${attached}`.trim(),
     action: t("Forward"),
     isCautious: true,
   });
 }
 
 /**
- * The outbox would mark the target as read, so this posts by itself. It gives the answer.
- * @param {Message} message @param {Target} target @param {string} comment
- * @param {Map<string, string>} keys by request, so that a second press after a lost answer doubles nothing
+ * The outbox would mark the target as read, so this posts by itself. It throws after a failure.
+ * @param {Message} message @param {Target} target @param {string} comment @param {Tries} tries
  */
-async function post({ id }, target, comment, keys) {
+async function post({ id, files: sources }, target, comment, tries) {
+  const { keys, copies, onFile } = tries;
   const { text, unknown } = await resolveNamesNow(escape(comment.trim()));
   const channel = target.key ?? await openConversation([target.handle ?? ""]);
-  const request = `${channel} ${text}`;
+  const files = sources?.length ? await copyFiles(sources, channel, tries).finally(() => onFile(0)) : undefined;
+
+  const request = `${channel} ${files} ${text}`;
   const key = keys.get(request) ?? newKey();
   keys.set(request, key);
-  const body = { text: text || NO_COMMENT, forward: id };
+  const body = { text: text || NO_COMMENT, forward: id, files };
   const answer = await ask("POST", `${channelApi(channel)}/messages`, { key, body }).catch(() => null);
   if (answer?.body.code === "aborted") keys.delete(request);
-  if (!answer?.body.message) return answer;
+  // Copies without a message expire.
+  if (answer?.body.code === "file_not_found") copies.clear();
+  if (!answer?.body.message) throw new ApiError(answer);
+
   addMessage(answer.body.message, { copies: answer.copies, storedAt: Date.now() });
   tellOfUnknown(unknown);
   join(channel).catch(() => {});
-  return answer;
 }
 
 /** @param {Target} target @param {boolean} isChosen @param {(target: Target) => void} choose */
@@ -149,19 +164,8 @@ function Targets({ source, chosen, choose, onEnter }) {
   ];
 }
 
-/** @param {{ message: Message, close: () => void }} props */
-function Forward({ message, close }) {
-  const [chosen, choose] = useState(/** @type {Target | null} */ (null));
-  const field = useRef(/** @type {HTMLElement | null} */ (null));
-  const keys = useMemo(() => new Map(), []);
-  const send = async (/** @type {Record<string, string>} */ { comment }) => {
-    if (!chosen || !await mayForward(message, chosen)) return;
-    const answer = await post(message, chosen, comment, keys);
-    if (!answer?.body.message) return answer;
-    close();
-    toast(t("Forwarded to {conversation}", { conversation: nameOfTarget(chosen) }));
-  };
-  const label = t("Add a comment");
+/** The cards that the readers will see. @param {Message} message @param {number} attached the number of its files that go along */
+function cardsOf(message, attached) {
   const copy = message.text === NO_COMMENT && message.forwarded || message;
   // The bot repeats any text as a reminder, so the server names the sender instead.
   const user = copy.user === OWN_BOT ? me() : copy.user;
@@ -174,26 +178,81 @@ function Forward({ message, close }) {
       ? t("with {names}", { names: labelOf(message.channel) })
       : t("in {conversation}", { conversation: labelOf(message.channel) }),
   );
+  const count = "file_count" in copy ? copy.file_count : message.files?.length ?? 0;
+  return [
+    h("div", { class: "copy", inert: true }, copyCard({ ...copy, user }, count - attached, source)),
+    inner && h("div", { class: "copy", inert: true }, copyCard(inner, 0, null)),
+  ];
+}
+
+/** @param {string} value @param {(text: string) => void} set @param {{ current: HTMLElement | null }} ref */
+function commentField(value, set, ref) {
+  const label = t("Add a comment");
+  const onInput = (/** @type {any} */ event) => set(event.target.value);
+  const input = { ref, name: "comment", value, onInput, autocomplete: "off", "data-kept": true };
+  return h("label", { class: "input" }, h("input", { ...input, "aria-label": label, placeholder: label }));
+}
+
+/** `signal` aborts when the dialog closes. @param {{ message: Message, close: () => void, signal: AbortSignal }} props */
+function Forward({ message, close, signal }) {
+  const [chosen, choose] = useState(/** @type {Target | null} */ (null));
+  const [comment, setComment, forget] = useTyped(`forward:${message.id}`);
+  const [hasFiles, setHasFiles] = useState(true);
+  const [number, onFile] = useState(0);
+  const field = useRef(/** @type {HTMLElement | null} */ (null));
+  const tries = useMemo(() => ({ keys: new Map(), copies: new Map(), signal, onFile }), []);
+  const total = message.files?.length ?? 0;
+
+  const send = async (/** @type {Record<string, string>} */ fields, /** @type {HTMLFormElement} */ form) => {
+    const sent = fields.files ? message : { ...message, files: [] };
+    if (!chosen || !await mayForward(sent, chosen)) return;
+
+    // An inert field would lose the focus.
+    if (fields.files) /** @type {HTMLElement} */ (form.querySelector("[type=submit]")).focus();
+    try {
+      await post(sent, chosen, fields.comment, tries);
+    } catch (error) {
+      if (!signal.aborted) throw error;
+      toast(error === signal.reason ? t("The forward was cancelled.") : reasonOf(error), { bad: true });
+      return;
+    }
+
+    close();
+    forget();
+    toast(t("Forwarded to {conversation}", { conversation: nameOfTarget(chosen) }));
+  };
+
+  // A change during the copy would not count, so the fields are inert.
+  const choices = h(
+    "div",
+    { class: "fields", inert: number > 0 || undefined },
+    h(Targets, { source: message.channel, chosen, choose, onEnter: () => field.current?.focus() }),
+    cardsOf(message, hasFiles ? total : 0),
+    total > 0 && h(Check, {
+      name: "files",
+      label: plural(total, "Include {count} file", "Include {count} files"),
+      checked: hasFiles,
+      onChange: () => setHasFiles(!hasFiles),
+    }),
+    commentField(comment, setComment, field),
+    chosen?.key && h(GuestLine, { channel: chosen.key }),
+  );
+  const action = chosen ? t("Forward to {conversation}", { conversation: nameOfTarget(chosen) }) : t("Forward");
   return h(
     Form,
-    {
-      action: chosen ? t("Forward to {conversation}", { conversation: nameOfTarget(chosen) }) : t("Forward"),
-      send,
-      large: true,
-      disabled: !chosen,
-    },
-    h(Targets, { source: message.channel, chosen, choose, onEnter: () => field.current?.focus() }),
-    h("div", { class: "copy", inert: true }, copyCard({ ...copy, user }, message.files?.length ?? 0, source)),
-    inner && h("div", { class: "copy", inert: true }, copyCard(inner, inner.file_count, null)),
-    h(
-      "label",
-      { class: "input" },
-      h("input", { ref: field, name: "comment", "aria-label": label, placeholder: label, autocomplete: "off" }),
-    ),
-    chosen?.key && h(GuestLine, { channel: chosen.key }),
+    { action, send, large: true, disabled: !chosen },
+    choices,
+    number > 0 && h("p", { class: "meta", role: "status" }, t("Copying file {number} of {total}…", { number, total })),
   );
 }
 
 /** @param {Message} message */
-export const openForward = (message) =>
-  openDialog({ title: t("Forward"), testid: "forward", class: "forward" }, (close) => h(Forward, { message, close }));
+export function openForward(message) {
+  const control = new AbortController();
+  const layer = openDialog(
+    { title: t("Forward"), testid: "forward", class: "forward" },
+    (close) => h(Forward, { message, close, signal: control.signal }),
+  );
+  layer.closed.then(() => control.abort());
+  return layer;
+}
