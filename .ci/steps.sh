@@ -34,7 +34,7 @@ step() {
 results() {
   local log="$scratch/output.$BASHPID"
   tee "$log"
-  grep -E '^(!!!|the image adds|a first visit| +Running|test result:|   Doc-tests)' "$log" >>"$scratch/results" || true
+  grep -E '^(!!!|the image adds|a first visit|the page, | +Running|test result:|   Doc-tests)' "$log" >>"$scratch/results" || true
   # A runner may keep only the end of the output.
   grep -E --after-context 3 "^thread '.*' .*panicked at" "$log" | cut -c -300 >>"$scratch/results" || true
 }

@@ -31,7 +31,14 @@ pub fn serve(listener: TcpListener, sources: Sources) -> std::io::Result<Server>
 }
 
 fn serve_within(limits: PortLimits, listener: TcpListener, sources: Sources) -> std::io::Result<Server> {
-    let port = Port { listener, limits, connections: Connections::default(), tls: None, is_closed: Arc::default() };
+    let port = Port {
+        listener,
+        limits,
+        connections: Connections::default(),
+        tls: None,
+        web_port: None,
+        is_closed: Arc::default(),
+    };
     let app = |config: &mut web::ServiceConfig| {
         config.app_data(web::Data::new(sources)).default_service(web::to(metrics));
     };

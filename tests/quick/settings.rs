@@ -1,5 +1,6 @@
 //! Settings: three layers over each other, and the error for each mistake in them.
 
+mod calls;
 mod files;
 mod forms;
 mod paths;

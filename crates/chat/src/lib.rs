@@ -16,8 +16,8 @@
 //!
 //! 1. The base: [`types`], [`table`], [`request`].
 //! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`], [`jobs`], [`vault`], [`push`], [`mail`], [`sign_in`],
-//!    [`apps`], [`timers`], [`guests`], [`groups`], [`leavers`], [`provisioning`], [`emoji`], [`assistants`], [`on_call`].
-//! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`].
+//!    [`apps`], [`timers`], [`guests`], [`groups`], [`leavers`], [`provisioning`], [`emoji`], [`assistants`], [`on_call`], [`bookmarks`].
+//! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`], [`polls`].
 //! 4. Features that find something: [`inbox`], [`notifications`], [`unread`], [`search`], [`directory`], [`drafts`], [`sidebar`].
 //! 5. Whole messages: [`previews`], [`calls`], [`alerts`], [`messages`], [`later`], [`imports`], [`retention`], [`erasure`].
 //!    [`changes`] reads the lists of several features at once.
@@ -38,6 +38,7 @@ pub mod accounts;
 pub mod alerts;
 pub mod apps;
 pub mod assistants;
+pub mod bookmarks;
 pub mod calls;
 pub mod changes;
 pub mod channels;
@@ -61,6 +62,7 @@ pub mod messages;
 pub mod notifications;
 pub mod on_call;
 pub mod ops;
+pub mod polls;
 mod prelude;
 pub mod previews;
 pub mod provisioning;

@@ -28,6 +28,7 @@
 //! | [`service`] | typed reads and writes |
 //! | [`auth`] | passwords, secrets, origins and proxies |
 //! | [`limits`] | all limits of clients |
+//! | [`repeats`] | the turns of a repeating reminder |
 //! | [`on_call`] | the shifts of on-call teams, and their gaps |
 //! | [`json`] | the JSON that answers and events share |
 //! | [`parse`] | texts and bytes as values |
@@ -50,6 +51,7 @@ pub mod on_call;
 pub mod outgoing;
 pub mod parse;
 pub mod provisioning;
+pub mod repeats;
 pub mod server;
 pub mod service;
 pub mod signals;

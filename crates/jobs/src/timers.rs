@@ -5,10 +5,12 @@
 
 use futures_util::{StreamExt, stream};
 use lockstep_chat::{FireTimer, ReadTimers, Refusal, TIMERS_MAX, Task, Timer, UserName};
+use lockstep_gateway::actions::scheduled::send_if_due;
 use lockstep_gateway::error::Failure;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::setbacks::{Item, bug_apart};
+use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::machines::team_clock;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
@@ -34,6 +36,7 @@ enum Queue {
     Messages(UserName),
     Reminders(UserName),
     Streams,
+    Polls,
 }
 
 /// The due timers that one round fires.
@@ -51,6 +54,7 @@ impl Round {
             Task::Send(user, _) => Queue::Messages(user.clone()),
             Task::Remind(user, _) => Queue::Reminders(user.clone()),
             Task::CheckStream(_) => Queue::Streams,
+            Task::ClosePoll(_) => Queue::Polls,
         };
 
         let queue = self.queues.entry(queue).or_default();
@@ -104,11 +108,11 @@ impl Round {
 }
 
 /// The end of a right is never set aside: each round tries it again.
-async fn fire(service: &ClientService, timer: Timer, now: Timestamp) -> Result<(), Failure> {
+async fn fire(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), Failure> {
     const PANICKED: Result<(), Failure> = Err(Failure::Operation(OperationError::Panicked));
     let once = async || {
         walls::plant("timer", &timer);
-        fire_once(service, timer.clone(), now).await
+        fire_once(api, timer.clone(), now).await
     };
 
     let user = match &timer.task {
@@ -117,23 +121,23 @@ async fn fire(service: &ClientService, timer: Timer, now: Timestamp) -> Result<(
             return Wall::Job.around(ending).await.unwrap_or(PANICKED);
         }
         Task::Send(user, _) | Task::Remind(user, _) => Some(user.clone()),
-        Task::CheckStream(_) => None,
+        Task::ClosePoll(_) | Task::CheckStream(_) => None,
     };
 
     let item = Item::Timer { user, timer: timer.clone() };
-    match service.setbacks.attempt(&item, async || bug_apart(once().await)).await {
+    match api.service.setbacks.attempt(&item, async || bug_apart(once().await)).await {
         Some(fired) => fired,
-        None if service.setbacks.has(&item) => Ok(()),
+        None if api.service.setbacks.has(&item) => Ok(()),
         None => PANICKED, // Its user's share of the list is full, so that user's queue waits.
     }
 }
 
 /// Also succeeds if another gateway was faster.
-async fn fire_once(service: &ClientService, timer: Timer, now: Timestamp) -> Result<(), Failure> {
+async fn fire_once(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), Failure> {
     if let Task::Send(user, id) = &timer.task {
-        return service.send_if_due(user, *id, now).await;
+        return send_if_due(api, user, *id, now).await;
     }
-    match service.write_as_operator(FireTimer { timer: timer.into() }).await {
+    match api.service.write_as_operator(FireTimer { timer: timer.into() }).await {
         Ok(_) | Err(Failure::Operation(OperationError::Aborted | OperationError::Refused(Refusal::LeaseLost))) => {
             Ok(())
         }
@@ -142,7 +146,8 @@ async fn fire_once(service: &ClientService, timer: Timer, now: Timestamp) -> Res
 }
 
 /// Returns whether due timers remain.
-async fn fire_due(service: &ClientService, reading: &mut Option<(Timestamp, Instant)>) -> Result<bool, Failure> {
+async fn fire_due(api: &ClientApi, reading: &mut Option<(Timestamp, Instant)>) -> Result<bool, Failure> {
+    let service = &api.service;
     let page = service.read_as_operator(ReadTimers { after: None }).await?;
     let Some(first) = page.first() else { return Ok(false) };
     if let Some((clock, at)) = *reading
@@ -156,7 +161,7 @@ async fn fire_due(service: &ClientService, reading: &mut Option<(Timestamp, Inst
     let Some((now, _)) = *reading else { return Ok(false) };
 
     let round = Round::read(service, page, now).await?;
-    Ok(round.serve(ROUND_MAX, async |timer| fire(service, timer, now).await).await)
+    Ok(round.serve(ROUND_MAX, async |timer| fire(api, timer, now).await).await)
 }
 
 #[derive(Default)]
@@ -171,7 +176,7 @@ impl Job for TimersJob {
     const SCHEDULE: Schedule = Schedule::AfterPause(POLL);
 
     async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
-        while fire_due(&turn.api.service, &mut self.reading).await? {}
+        while fire_due(turn.api, &mut self.reading).await? {}
         Ok(())
     }
 }

@@ -15,6 +15,7 @@ pub mod own_program;
 pub mod preview;
 pub mod push;
 mod secret;
+pub mod turn;
 
 pub use addresses::is_loopback;
 pub use fault::{Fault, Next, Step};

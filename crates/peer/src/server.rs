@@ -546,6 +546,7 @@ fn serve_within(
         limits,
         connections: api.connections.clone(),
         tls: api.key.server(),
+        web_port: None,
         is_closed: Arc::default(),
     };
     let app = |config: &mut web::ServiceConfig| configure(config.app_data(web::Data::new(api)));

@@ -29,6 +29,7 @@ mod incidents;
 mod messages;
 mod on_call;
 mod people;
+mod polls;
 mod services;
 #[cfg(test)]
 mod tests;
@@ -102,6 +103,9 @@ draws! { d;
     RemoveChannel { channel: d.channel() },
     RichPost = d.rich_post()?,
     CloseCluster {},
+    Vote { id: d.poll()?, chosen: d.poll_vote() },
+    ClosePoll { id: d.poll()? },
+    ChangeBookmarks = d.change_bookmarks(),
     AddUser { user: d.newcomer(), is_admin: d.bool(), link: d.hash().into() },
     CreatePasswordLink { user: d.user(), link: d.hash().into() },
     DisableUser { user: d.user() },
@@ -262,6 +266,10 @@ draws! { d;
     NoteKeywords { id: d.earlier(Kind::AddMember).and_then(|_| d.message())?, users: d.users() },
     AddPreview { id: d.message()?, fetched: d.preview()?.into() },
     RemovePreview { id: d.message()? },
+    RemoveFile = {
+        let (id, file) = d.posted_file()?;
+        chat::RemoveFile { id, file }
+    },
     MarkThreadUnread = chat::MarkThreadUnread(chat::MarkThreadRead { thread: d.message()?, id: d.message()? }),
     SteerCall { place: d.call()?.into(), steering: d.steering().into() },
     SetRing { channel: d.call()?.channel, user: d.user().into(), is_on: d.bool() },

@@ -512,14 +512,14 @@ impl Oracle {
                 PostPart::Everyone => calls_everyone.push((index, true)),
                 PostPart::ForActive | PostPart::Scheduled(_) | PostPart::LastSeen(_) | PostPart::Answers(_) => {}
                 // No simulated client sends these.
-                PostPart::Forward(_) | PostPart::Call(_) => return None,
+                PostPart::Next(_) => return None,
+                PostPart::Forward(_) | PostPart::Call(_) | PostPart::Poll(_) => return None,
                 PostPart::Stream(_) | PostPart::Via(_) | PostPart::Once(_) => return None,
                 PostPart::Extras(added) => extras = Some(added.clone()),
-                PostPart::Files(ids) => {
-                    let taken = self.uploads.take(index, (channel, &logged.operation.owner.user), ids);
-                    let Some(taken) = taken else { return Some(Outcome::Aborted) };
-                    files = taken;
-                }
+                PostPart::Files(ids) => match self.uploads.take(index, (channel, &logged.operation.owner.user), ids) {
+                    Some(taken) => files = taken,
+                    None => return Some(Outcome::Aborted),
+                },
                 PostPart::Reply { to, is_shown } => {
                     let to = self.messages.get(to)?;
                     let first = to.thread.map_or(to.message.id, |(first, _)| first);

@@ -66,7 +66,9 @@ pub(crate) fn covers(action: &Action) -> bool {
     match action {
         Action::CloseCluster(_) => true,
         Action::ChangeTeam(team) => *team.change == TeamChange::Assistants(AssistantPolicy::All),
-        Action::RichPost(rich) => matches!(rich.with[..], [PostPart::Scheduled(_)]),
+        Action::RichPost(rich) => {
+            matches!(rich.with[..], [PostPart::Scheduled(_)] | [PostPart::Scheduled(_), PostPart::Next(_)])
+        }
         Action::ScheduleMessage(new) => new.destination.parts().is_empty(),
         Action::ChangeUser(user) => matches!(*user.change, UserChange::Admin(_)),
         Action::CreateToken(new) => {
@@ -165,7 +167,7 @@ impl Team {
             Action::Post(post) => self.post(by, at, post)?,
             Action::RichPost(rich) => {
                 if let Some(ticket) = rich.ticket() {
-                    self.redeem(ticket)?;
+                    self.send_scheduled(at, ticket, rich.next_turn())?;
                 }
                 self.post(by, at, &rich.post)?;
             }

@@ -16,6 +16,7 @@ const LAYERS = {
   parts: [
     "views/channels",
     "views/cards",
+    "views/polls",
     "views/apps",
     "views/call",
     "views/alerts",

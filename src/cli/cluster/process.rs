@@ -1,5 +1,6 @@
 //! `lockstep node` and `lockstep gateway`: settings, the logger, the pid file, and then the process itself.
 
+use crate::cli::common::interruption::on_interruption;
 use crate::cli::common::peer_key::peer_key_at;
 use crate::cli::common::{Failure, block_on};
 use crate::gateway::{self, GatewayPlan};
@@ -60,6 +61,9 @@ pub fn gateway(arguments: &Arguments) -> Result<ExitCode, Failure> {
 
 /// Runs the media process of a gateway, until that gateway ends.
 pub fn media(listen: std::net::SocketAddr) -> Result<ExitCode, Failure> {
+    // A terminal and systemd signal this process with its gateway, which needs it until the calls have moved.
+    on_interruption(|| {})?;
+
     lockstep_media::process::run(listen).map_err(|error| Failure::new(format!("the media process ends: {error}")))?;
     Ok(ExitCode::SUCCESS)
 }

@@ -250,5 +250,5 @@ fn an_admin_tests_the_port_over_udp_and_tcp() {
     assert_eq!(ada.wait_for("[data-testid=port-test] .verdict"), "Calls work");
     ada.run(r#"document.querySelector("[data-testid=port-test]").scrollIntoView()"#);
     look(&mut ada, "call-port-test");
-    assert_eq!(ada.wait_for("[data-testid=port-test] .checks").matches("Reached in").count(), 2);
+    assert_eq!(ada.wait_for("[data-testid=port-test] .checks").matches("Reached in").count(), 3);
 }

@@ -128,14 +128,14 @@ fn select(browser: &mut Browser, selector: &str, value: &str) {
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn many_emoji_are_added_with_a_report_then_used_and_removed() {
     let mut office = Office::start();
-    office.person("member").posts("general", &json!({ "text": "done :party_parrot: :pp:" }));
+    office.person("member").posts("general", &json!({ "text": "done :party_parrot: :pp: 新:開発:です" }));
     let ada = office.open("/emoji");
     ada.click(button("Add emoji"));
     ada.click(button("Choose a folder"));
     let files = r#"gif("Party Parrot.gif"), png("logo.png", 2000, 1000), gif("tada.gif"), gif("long.gif", 200000),
-        gif("開発.gif"), new File(["text"], "notes.txt"), new File([""], ".DS_Store")"#;
+        gif("開発.gif"), gif("!.gif"), new File(["text"], "notes.txt"), new File([""], ".DS_Store")"#;
     choose(ada, "emoji-files", files);
-    let report = ada.wait_for(css("[data-testid=emoji-report]").showing("2 of 6 files added"));
+    let report = ada.wait_for(css("[data-testid=emoji-report]").showing("3 of 7 files added"));
     for reason in ["tada.gif", "long.gif\nAn animation may have 128 KiB", "notes.txt\nIt is no picture", "A name needs"]
     {
         assert!(report.contains(reason), "{reason}: {report}");
@@ -150,6 +150,7 @@ fn many_emoji_are_added_with_a_report_then_used_and_removed() {
 
     let ada = office.open("/c/general");
     ada.wait_for("[data-testid=text] img[alt=':pp:']");
+    ada.until("its picture", r#"return document.querySelector("img[alt=':開発:']")?.naturalWidth > 0"#);
     ada.run(&format!("{}.focus()", last("[data-testid=message]")));
     ada.type_keys("r");
     ada.wait_for("[data-testid=picker] [aria-label='Your team'] img");
@@ -338,8 +339,9 @@ fn keywords_quiet_days_and_link_previews_are_set() {
     for (day, kind) in [("sun", "usual"), ("mon", "never"), ("fri", "hours")] {
         select(ada, &format!("[name={day}]"), kind);
     }
+    ada.wait_for("[data-setting=fri][data-state=saved]");
     ada.run(r#"document.querySelector("[name=fri-from]").scrollIntoView({ block: "center" })"#);
-    office.look_at("quiet-days", "[name=fri-from]").click(button("Save days"));
+    office.look_at("quiet-days", "[name=fri-from]");
     let hours = |from: &str, to: &str| json!({ "from": from, "to": to });
     let days =
         json!({ "mon": hours("00:00", "00:00"), "fri": hours("22:00", "08:00"), "sat": hours("00:00", "24:00") });
@@ -349,6 +351,9 @@ fn keywords_quiet_days_and_link_previews_are_set() {
         |office: &Office| office.person("admin").does("GET", "/v1/team", &Value::Null)["link_previews"].take();
     let before = previews(&office);
     office.open("/admin/team").click("[name=link_previews]");
+    if before == false {
+        office.audit.browser.click(button("Turn on"));
+    }
     eventually("the switch", || (previews(&office) != before).then_some(()));
     office.audit.finish();
 }

@@ -103,8 +103,9 @@ fn the_page_takes_the_language_of_the_browser_and_then_that_of_the_account() {
     first.wait_for(css("main h1").showing("Einstellungen"));
     first.until("the browser's language in the session", HAS_GERMAN_SESSION);
 
-    first.until("the choice", r#"return document.querySelector("[data-testid=language] select").value = "ja""#);
-    first.click("[data-testid=language] [type=submit]");
+    first.until("the choice", r#"return document.querySelector("[name=language]")?.checkVisibility()"#);
+    first.run(r#"Object.assign(document.querySelector("[name=language]"), { value: "ja" }).dispatchEvent(new Event("change"))"#);
+    first.click("[data-testid=confirm] .primary");
     first.wait_for(css("main h1").showing("設定"));
     drop(first);
 

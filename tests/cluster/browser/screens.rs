@@ -2,7 +2,7 @@
 
 use crate::support::accounts::{Person, closed, operator};
 use crate::support::browser::{Browser, LAPTOP};
-use crate::support::harness::SMALL_WITH_EDITS;
+use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::on_call::add_team;
 use crate::support::page::{LIVE, accept, url};
 use serde_json::{Value, json};
@@ -58,6 +58,8 @@ pub const DIALOGS: &[(&[&str], &str)] = &[
     (&["press('New message')"], "[data-testid=new-message]"),
     (&["press('Your menu')"], "dialog [role=menuitem]"),
     (&["press('Your menu')", "press('Keyboard shortcuts')"], "[data-testid=keys]"),
+    (&["press('New poll')"], "[data-testid=new-poll]"),
+    (&["press('Channel actions')", "press('Add a bookmark')"], "[data-testid=bookmark]"),
 ];
 
 /// Gives ada a thread, a star, a reaction, and a mention that no walk reads. The test of languages knows these texts.
@@ -83,7 +85,12 @@ pub fn add_leads(ada: &Person<'_>) {
 
 /// Gives an admin, signed in at /c/general of a closed cluster, with the data that each `ready` needs.
 pub fn with_team(test: impl FnOnce(&mut Browser)) {
-    let (cluster, tokens) = closed(SMALL_WITH_EDITS);
+    with_cluster(|browser, _| test(browser));
+}
+
+/// Like `with_team`, for a test that stops a process.
+pub fn with_cluster(test: impl FnOnce(&mut Browser, &mut Cluster)) {
+    let (mut cluster, tokens) = closed(SMALL_WITH_EDITS);
     let ada = Person(&cluster, &tokens["admin"]);
     talk(&ada, &Person(&cluster, &tokens["member"]));
     add_leads(&ada);
@@ -94,7 +101,7 @@ pub fn with_team(test: impl FnOnce(&mut Browser)) {
     browser.open(&format!("{}/c/general", url(cluster.client_ports[0])));
     browser.until("live events", LIVE);
     browser.wait_for("[data-testid=message]");
-    test(&mut browser);
+    test(&mut browser, &mut cluster);
 }
 
 /// Goes there inside the page, without a reload, and does not wait.

@@ -33,6 +33,18 @@ fn a_dangerous_choice_asks_first(ada: &mut Browser) {
     assert_eq!(stored(ada, "assistants"), "off");
 }
 
+fn another_service_for_calls_needs_its_address(ada: &mut Browser) {
+    ada.click("[name=calls][value=link]");
+    ada.click(button("Cancel"));
+    ada.click("[name=calls][value=link]:not(:checked)");
+    ada.fill(field("call-service", "pattern"), "off");
+    ada.wait_for(css("[data-testid=call-service]").showing("must begin with https://"));
+
+    ada.fill(field("call-service", "pattern"), "https://meet.example/{room}");
+    ada.wait_for("[data-setting=calls][data-state=saved]");
+    assert_eq!(stored(ada, "calls"), "https://meet.example/{room}");
+}
+
 fn leaving_saves_typed_text(ada: &mut Browser) {
     ada.run(&format!("const one = {}; one.focus(); one.select()", field("team-name", "name")));
     ada.type_keys("Northwind");
@@ -54,6 +66,7 @@ fn every_setting_saves_itself() {
 
         go(ada, SCREENS.iter().find(|screen| screen.path == "/admin/team").expect("the tab is listed"));
         a_dangerous_choice_asks_first(ada);
+        another_service_for_calls_needs_its_address(ada);
         leaving_saves_typed_text(ada);
     });
 }

@@ -172,7 +172,7 @@ fn a_message_is_saved_in_private_and_shows_its_reminder() {
     team.ada.click_with_mouse(css(&format!("{} .to-more", row(&id))));
     team.ada.wait_for("[data-testid=actions]");
     team.pictures("message-menu");
-    team.ada.click(button("Star for the channel"));
+    team.ada.click(button("Star (pin) for the channel"));
     team.ada.click(css(&format!("{} .to-later", row(&id))));
     team.until("a star, and no mark", r#"return !one("saved") && message("sign this").dataset.starred === "true""#);
 }
@@ -188,7 +188,7 @@ fn a_mention_in_a_thread_has_a_way_to_it_and_a_reply_can_be_unread_again() {
     team.ada.wait_for(css("[data-testid=replies]").showing("3 new"));
     team.ada.wait_for(css("[data-testid=in-threads]").showing("1 mention in a thread"));
     team.pictures("mention-in-thread");
-    team.ada.click(button("Open the thread"));
+    team.ada.click("[data-testid=in-threads] a");
     eventually("the thread is read", || team.inbox().is_empty().then_some(()));
     act(&mut team, &replies[1], "Mark as unread");
     team.until("the line", r#"return one("unread-line", one("thread")).nextElementSibling === message("two")"#);

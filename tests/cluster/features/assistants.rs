@@ -108,7 +108,9 @@ fn the_tools_read_in_pages_and_an_error_names_the_next_step() {
     for (tool, arguments, advice) in [
         ("read_channel", json!({ "channel": "absent" }), "Call list_conversations"),
         ("read_channel", json!({ "name": "general" }), "`channel`"),
-        ("read_inbox", json!({ "limit": "1" }), "limit: invalid type"),
+        ("read_inbox", json!({ "limit": "many" }), "limit: must be a whole number"),
+        ("read_channel", json!({ "channel": "absent", "limit": "5" }), "Call list_conversations"),
+        ("send_message", json!({ "channel": "general", "text": " " }), "is blank"),
         ("send_message", json!({ "channel": "general", "text": "hi" }), "Settings, Assistants"),
     ] {
         let error = assistant.tries(tool, arguments).expect_err("refused");
@@ -173,6 +175,7 @@ fn a_write_is_marked_takes_effect_once_and_shows_in_the_activity() {
     let react =
         || assistant.uses("add_reaction", json!({ "message_id": newer, "emoji": ":tada:" }))["repeated"].is_string();
     assert_eq!([react(), react()], [false, true]);
+    assert_eq!(assistant.uses("add_reaction", json!({ "message_id": newer, "emoji": "🎉" }))["reacted"], "tada");
     assert_eq!(bob.inbox(""), ["reply never mind"], "the mention is done");
     assistant.uses("mark_read", json!({ "message_id": newer }));
 

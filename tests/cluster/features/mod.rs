@@ -30,6 +30,7 @@ mod peer_certificates;
 pub mod people;
 mod person;
 mod personal;
+mod polls;
 mod previews;
 mod push;
 mod reach;

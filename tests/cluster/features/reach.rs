@@ -71,11 +71,14 @@ fn fill(owner: &Person<'_>, site: &WebSite, channel: &str, mark: &str) -> (Strin
     let file = text(&owner.0.insist(&upload).json["file"]["id"]);
     let words =
         format!("word {mark} @gus @bob @channel @{PEOPLE}-group {}", site.link(&format!("/page?/picture.gif?{mark}")));
-    let id = owner.posts(channel, &json!({ "text": words, "files": [file] }));
+    let id = owner.posts(channel, &json!({ "text": words, "files": [file], "poll": { "options": [mark, "no"] } }));
     owner.posts(channel, &json!({ "text": format!("word {mark} @gus"), "thread": id }));
     owner.does("PUT", &format!("/v1/messages/{id}/star"), &Value::Null);
     owner.does("PUT", &format!("/v1/messages/{id}/reactions?name={mark}"), &Value::Null);
     owner.does("PATCH", &format!("/v1/channels/{channel}"), &json!({ "topic": mark }));
+    owner.does("PUT", &format!("/v1/messages/{id}/vote"), &json!({ "options": [0] }));
+    let bookmark = json!({ "title": mark, "url": "https://example.org" });
+    owner.does("POST", &format!("/v1/channels/{channel}/bookmarks"), &bookmark);
     owner.posts(channel, &json!({ "text": "word", "forward": id }));
     owner.does("PUT", &format!("/v1/messages/{id}/reminder"), &json!({ "at": in_seconds(3_600) }));
     owner.does("POST", &format!("/v1/channels/{channel}/scheduled"), &json!({ "text": mark, "at": in_seconds(3_600) }));
@@ -239,7 +242,8 @@ impl Things {
     fn value(&self, route: &Route, name: &str) -> Option<&str> {
         Some(match name {
             "channel" => &self.channel,
-            "id" if route.spec.path.contains("/files/") => &self.file,
+            "file" => &self.file,
+            "id" if route.spec.path.contains("/files/{id}") => &self.file,
             "id" if route.spec.path.contains("/pictures/") => &self.picture,
             "id" if route.spec.path.starts_with("/v1/scheduled/") => &self.scheduled,
             "id" if route.spec.path.contains("/sources/") => &self.on_call.source,
@@ -315,6 +319,8 @@ fn reach_no_call_or_method_shows_anything_outside() {
             world.walk(&mut wrong, |things| things.request(route, &chosen));
         }
     }
+    let to_shared = json!({ "channel": "shared" }).to_string();
+    world.walk(&mut wrong, |things| ("POST".into(), format!("/v1/files/{}/copies", things.file), to_shared.clone()));
     let forward = |things: &Things| json!({ "text": "x", "forward": things.message }).to_string();
     world.walk(&mut wrong, |things| ("POST".into(), "/v1/channels/shared/messages".into(), forward(things)));
     world.walk(&mut wrong, |_| ("GET".into(), "/v1/inbox?list=mentions".into(), String::new()));
@@ -428,6 +434,10 @@ fn no_tool_shows_anything_outside_the_reach() {
         |bearer, channels| Flow::register(Person(&world.cluster, bearer)).connect(&terms(true, channels)).bearer;
     let of_owner = connect(&world.owner, json!(["shared"]));
     let of_guest = connect(&world.callers[0].1, Value::Null);
+    let mut public_only = terms(true, Value::Null);
+    public_only["public_only"] = json!(true);
+    let in_public = Flow::register(Person(&world.cluster, &world.owner)).connect(&public_only).bearer;
+    world.callers.push(("assistant in public", in_public, &[PRIVATE]));
     world.callers.push(("assistant", of_owner.clone(), &[PRIVATE, PUBLIC]));
     world.callers.push(("assistant of a guest", of_guest, &[PRIVATE, PUBLIC, PEOPLE]));
 

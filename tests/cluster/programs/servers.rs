@@ -4,6 +4,7 @@
 
 mod calls;
 mod certificates;
+mod firewalls;
 mod first_year;
 mod floating_address;
 mod growth;

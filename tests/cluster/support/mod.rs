@@ -9,6 +9,7 @@ pub mod basic_endpoints;
 pub mod bots;
 pub mod browser;
 pub mod bucket;
+pub mod call_meters;
 pub mod call_page;
 pub mod callers;
 #[cfg(debug_assertions)]

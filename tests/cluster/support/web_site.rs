@@ -1,6 +1,8 @@
 //! A web site on loopback, with ordinary and unruly pages for link previews.
 
 use super::gate;
+use flate2::Compression;
+use flate2::write::GzEncoder;
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
@@ -20,6 +22,22 @@ fn damaged_webp(side: u16) -> Vec<u8> {
 
     let header = chunk(b"VP8X", &[0x12, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
     chunk(b"RIFF", &[b"WEBP".to_vec(), header, chunk(b"ANIM", &[0; 6]), chunk(b"ANMF", &with_alpha)].concat())
+}
+
+fn gzip(bytes: &[u8]) -> Vec<u8> {
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
+    encoder.write_all(bytes).expect("written");
+    encoder.finish().expect("compressed")
+}
+
+fn refreshing(target: &str) -> Vec<u8> {
+    format!(r#"<title>Redirecting</title><meta http-equiv=refresh content="0; url={target}">"#).into_bytes()
+}
+
+/// A page with a dead picture, and a second one that exists below `/media/`.
+fn with_base(base: &str) -> Vec<u8> {
+    let pictures = r#"<meta property=og:image content=dead.gif><meta name=twitter:image content="März 1.gif">"#;
+    format!(r#"<title>Based</title><base href="{base}">{pictures}"#).into_bytes()
 }
 
 pub struct WebSite {
@@ -71,6 +89,7 @@ fn serve(mut stream: TcpStream, requests: &Mutex<Vec<String>>) -> Option<()> {
     let client = format!(
         r#"{{"client_id": "http://{host}/client.json", "client_name": "Forge", "redirect_uris": ["http://127.0.0.1/back"]}}"#
     );
+    let has = |header: &str| head.iter().any(|line| line.to_lowercase().starts_with(header));
     let (status, body): (&str, &[u8]) = match name {
         "/page" => (html, with_picture.as_bytes()),
         "/picture.gif" => ("200 OK\r\nContent-Type: image/gif", PICTURE),
@@ -80,6 +99,14 @@ fn serve(mut stream: TcpStream, requests: &Mutex<Vec<String>>) -> Option<()> {
         "/japanese" => ("200 OK\r\nContent-Type: text/html; charset=Shift_JIS", b"<title>\x93\xfa\x96\x7b</title>"),
         "/markup" => (html, b"<title>&lt;img src=x&gt; *@bob* \x1b\xe2\x80\xae!</title>"),
         "/client.json" | "/copy.json" => ("200 OK\r\nContent-Type: application/json", client.as_bytes()),
+        "/gzip" => ("200 OK\r\nContent-Encoding: gzip", &gzip(b"<title>Packed</title>")),
+        "/picky" if !has("accept: text/html") => ("406 Not Acceptable", b""),
+        "/picky" if !has("cookie: seen=1") => ("302 Found\r\nSet-Cookie: seen=1; Path=/\r\nLocation: /picky", b""),
+        "/picky" => (html, b"<title>Welcome</title>"),
+        "/refresh" => (html, &refreshing(query)),
+        "/onward" => (html, &refreshing(&format!("/onward?{query}x"))),
+        "/based" => (html, &with_base(query)),
+        "/media/M%C3%A4rz%201.gif" => ("200 OK\r\nContent-Type: image/gif", PICTURE),
         "/bare" => (html, b"<p>no tags"),
         "/endless" => (html, b"<title>Endless</title>"),
         "/to" => (&redirect, b""),

@@ -79,6 +79,7 @@ fn only_calls_with_bytes_a_stream_or_cookies_need_http() {
             "begin_sso",
             "finish_sso",
             "preview_picture",
+            "copy_file",
             "pdf",
             "emoji_picture",
             "add_emoji",

@@ -77,7 +77,9 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
                 }
             }
             AccountChange::TokenRevoked { id, .. } => json.token = Some(Id(*id)),
-            AccountChange::MessageDeleted { id, .. } => json.message = Some(Id(*id)),
+            AccountChange::MessageDeleted { id, .. } | AccountChange::FileRemoved { id, .. } => {
+                json.message = Some(Id(*id))
+            }
             AccountChange::Admitted { channel, .. } => json.channel = Some(channel.as_str()),
             AccountChange::RetentionSet { channel, retention_us } => {
                 json.channel = Some(channel.as_str());

@@ -58,6 +58,9 @@ pub(super) struct ConversationJson<'a> {
     /// Only admins and apps post.
     #[serde(skip_serializing_if = "Not::not")]
     read_only: bool,
+    /// Present while the conversation has bookmarks. It changes with them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    bookmarked_at: Option<Instant>,
     retention_days: Option<u64>,
     /// The members of a direct conversation.
     members: Vec<&'a str>,
@@ -81,6 +84,7 @@ impl<'a> ConversationJson<'a> {
             purpose: listed.attributes.purpose.as_ref().map(Purpose::as_str),
             archived: details.is_archived,
             read_only: listed.attributes.read_only.is_some(),
+            bookmarked_at: listed.attributes.bookmarked_at.map(Instant),
             retention_days: retention_days(details),
             members: members.iter().map(UserName::as_str).collect(),
             newest: newest.map(Id),

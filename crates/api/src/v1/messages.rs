@@ -126,6 +126,7 @@ impl Endpoint for PostMessage {
             Code::FileTaken,
             Code::ThreadMoved,
             Code::ItemDone,
+            Code::ClusterOpen,
         ])
         .answer_bytes(0)
         .lenient()
@@ -181,6 +182,7 @@ impl Endpoint for Edit {
             Code::EditsOff,
             Code::EditedMeanwhile,
             Code::StillStreaming,
+            Code::PollHasVotes,
             Code::MessageDeleted,
             Code::ChannelArchived,
             Code::ChannelReadOnly,

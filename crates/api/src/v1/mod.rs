@@ -1,6 +1,7 @@
 //! The endpoints of the API, version 1: one file for each feature, and the list of all endpoints.
 
 pub mod audit;
+mod bookmarks;
 mod calls;
 mod changes;
 mod channels;
@@ -28,11 +29,13 @@ mod limits;
 mod machine_names;
 pub mod machines;
 mod members;
+mod message_files;
 pub mod messages;
 mod openapi;
 mod paging;
 pub mod passwords;
 pub mod pictures;
+mod polls;
 mod preferences;
 mod previews;
 mod reactions;
@@ -65,6 +68,7 @@ use lockstep_gateway::endpoint::Route;
 pub fn routes() -> Vec<Route> {
     let mut all = frequent_routes();
     all.extend(account_routes());
+    all.extend(polls::routes().into_iter().chain(bookmarks::routes()));
     all.extend(streams::routes().into_iter().chain(operation_routes()));
     all.extend(inbox::routes().into_iter().chain(sign_in::routes()));
     all.extend(everyday_routes().into_iter().chain(later::routes()).chain(emoji::routes()));
@@ -165,6 +169,8 @@ fn everyday_routes() -> Vec<Route> {
     vec![
         Route::of::<previews::GetPicture>(),
         Route::of::<previews::Remove>(),
+        Route::of::<message_files::CopyFile>(),
+        Route::of::<message_files::Remove>(),
         Route::of::<calls::List>(),
         Route::of::<calls::Join>(),
         Route::of::<calls::PostLink>(),

@@ -213,7 +213,7 @@ fn copy(store: &Overlay<'_>, key: MessageKey<'_>, posted_at: Timestamp) -> Resul
             Note::PostedAt(_) | Note::Replies { .. } | Note::Files(_) | Note::Reactions(_) | Note::Extras(_) => {}
             // No import brings these.
             Note::HasForward | Note::Forward(_) | Note::Preview(_) | Note::NoPreview | Note::Call(_) => {}
-            Note::Via(_) | Note::Growing(_) | Note::Streamed(..) | Note::Alert(_) => {}
+            Note::Via(_) | Note::Growing(_) | Note::Streamed(..) | Note::Alert(_) | Note::Poll(_) => {}
         }
     }
     if records::is_changed_here(store, key, &all)? {

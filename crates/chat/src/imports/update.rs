@@ -73,6 +73,16 @@ pub(super) fn remaining_files(message: &ImportedMessage, has_lost_one: bool) -> 
     remaining.or_else(|| message.with.iter().find_map(moved))
 }
 
+/// Runs when a user has removed a file of a message. No list replaces an empty one, so no import brings the file back.
+pub(crate) fn add_no_more_files(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
+    let Some(block) = blocks::find_block(store, id)? else { return Ok(()) };
+    let posted_at = notes::posted_at(id, &notes::of(store, &block.channel, id)?);
+    if imports::id_of(store, &block.channel, posted_at)? == Some(id) {
+        store.put(records::remaining_files(&block.channel, id), encode(&Vec::<ListedFile>::new()));
+    }
+    Ok(())
+}
+
 /// How the files of a stored message follow the source.
 struct FileChange {
     deleted: Vec<File>,

@@ -2,7 +2,7 @@
 
 use super::keys;
 use crate::table::keys::under;
-use crate::table::kv::Result;
+use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::{Overlay, encode};
 use crate::types::names::UserName;
 use crate::types::time::Timestamp;
@@ -59,6 +59,15 @@ pub(super) fn set_done(store: &mut Overlay<'_>, user: &UserName, id: Timestamp, 
 
 pub(super) fn set_saved(store: &mut Overlay<'_>, user: &UserName, id: Timestamp, is_saved: bool) -> Result<()> {
     set(store, id, keys::saved(user).key(id), is_saved.then(Vec::new))
+}
+
+pub(crate) fn has_saved(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<bool> {
+    store.has(&keys::saved(user).key(id))
+}
+
+/// Each key ends with the inverted id of a message.
+pub(crate) fn all_saved(user: &UserName) -> KeyRange {
+    keys::saved(user).all()
 }
 
 /// Removes the marks of all users.

@@ -29,7 +29,9 @@ pub(crate) fn check_post(
             | PostPart::ForActive
             | PostPart::Forward(..)
             | PostPart::Scheduled(..)
+            | PostPart::Next(..)
             | PostPart::Call(..)
+            | PostPart::Poll(..)
             | PostPart::Stream(..) => return Err(Refusal::TokenTooWeak.into()),
         }
     }

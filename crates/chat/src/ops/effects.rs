@@ -5,6 +5,7 @@
 use crate::accounts::UserChange;
 use crate::accounts::attributes::AccountAttribute;
 use crate::groups::roles;
+use crate::imports::update;
 use crate::inbox::{arrivals, keywords};
 use crate::mail::addresses;
 use crate::ops::{Action, AppChange, PostPart};
@@ -34,19 +35,7 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
         {
             roles::forget_admin(context.store, &changed.user);
         }
-        Action::ChangeApp(app)
-            if context.has(Feature::People) && matches!(*app.change, AppChange::Renew(_) | AppChange::Remove) =>
-        {
-            leavers::revoke_other_bot_access(context, &app.name)?;
-            later::remove_all(context.store, &app.name)?;
-        }
-        // A removed app of this name may have been limited.
-        Action::ChangeApp(app)
-            if matches!(*app.change, AppChange::Add { .. })
-                && reach::of(context.store, &app.name)? == Reach::Invited =>
-        {
-            guests::set_reach(context, &app.name, (Reach::Team, None))?;
-        }
+        Action::ChangeApp(app) => follow_app(context, &app.name, &app.change)?,
         Action::Post(post) if context.has(Feature::Inbox) && post.channel.is_direct() => {
             arrivals::posted(context, &post.channel, None)?;
         }
@@ -55,7 +44,7 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
             let call = rich.with.contains(&PostPart::Everyone).then_some(is_for_active);
             arrivals::posted(context, &rich.post.channel, call)?;
             if let Some(ticket) = rich.ticket() {
-                later::sent(context, ticket)?;
+                later::sent(context, ticket, rich.next_turn())?;
             }
             if let Some(item) = rich.item() {
                 arrivals::set_handled(context, context.user, item, true)?;
@@ -64,6 +53,7 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
         Action::SetAccountAttribute(set) if matches!(*set.attribute, AccountAttribute::Keywords(_)) => {
             keywords::index(context, &set.user)?;
         }
+        Action::RemoveFile(removed) => update::add_no_more_files(context.store, removed.id)?,
         Action::EraseProfile(erased) => erase(context, &erased.user)?,
         Action::RevokeToken(revoked) => on_call::hooks::sign_out(context, &revoked.user, revoked.id)?,
         Action::ChangeFactor(changed) if *changed.change == FactorChange::Reset => {
@@ -78,16 +68,28 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
             UpdateImported MarkImportRead UndoImport ReleaseImport SetAccountAttribute SetChannelAttribute SetPicture
             SetClosed ChangeTeam AddThumbnail RichEdit MarkThreadRead FollowThread SetLevel MarkItems TakeLease
             SaveProgress AddDevice RemoveDevice ProposePushKey ChangeEmail MailInvitation RequestReset FinishLinkMail
-            SetJoinLink WriteVault ChangeSignIn ChangeFactor SignOn PlaceFile ChangeApp SaveAppProgress BindName
+            SetJoinLink WriteVault ChangeSignIn ChangeFactor SignOn PlaceFile SaveAppProgress BindName
             SaveLateEvents SealFile PrepareOwnBot EraseTraces MoveFile Timed AddGuest LimitApp FireTimer AddGroup
             ChangeGroup FollowClaim ChangePeople UnblockUser ImportGuests ScheduleMessage ChangeScheduled
             ReturnScheduled SetReminder SaveDraft SaveSidebar ChangeEmoji NoteKeywords AddPreview RemovePreview
             MarkThreadUnread SteerCall SetRing AddPiece FinishMessage StopMessage CreateGrant ChangeGrant RecordActivity
             StorePositions AddOnCallTeam ChangePager ChangeOnCallSettings NoteOnCall ReportAlert
             PageTeam ActOnAlert FireAlertTimer SendTestAlert SettleRings SilenceAlerts
+            Vote ClosePoll ChangeBookmarks
         } => {}
     }
     Ok(follow_removals(context)?)
+}
+
+fn follow_app(context: &mut Context<'_, '_, '_>, bot: &UserName, change: &AppChange) -> Result<(), Failure> {
+    if context.has(Feature::People) && matches!(change, AppChange::Renew(_) | AppChange::Remove) {
+        leavers::revoke_other_bot_access(context, bot)?;
+        later::remove_all(context.store, bot)?;
+    } else if matches!(change, AppChange::Add { .. }) && reach::of(context.store, bot)? == Reach::Invited {
+        // A removed app of this name may have been limited.
+        guests::set_reach(context, bot, (Reach::Team, None))?;
+    }
+    Ok(())
 }
 
 fn erase(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {

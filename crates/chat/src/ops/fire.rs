@@ -1,7 +1,8 @@
 //! Fires a timer of any feature.
 
-use crate::inbox::reminders;
+use crate::later;
 use crate::messages::streams;
+use crate::polls;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
@@ -48,8 +49,9 @@ impl Operation for FireTimer {
         self.timer.cancel(context.store);
         match &self.timer.task {
             Task::EndAccess(user) => leavers::end_guest(context, user, self.timer.due_at)?,
-            Task::Remind(user, id) => reminders::fire(context, user, *id)?,
+            Task::Remind(user, id) => later::remind(context, user, *id, self.timer.due_at)?,
             Task::CheckStream(id) => streams::check(context, *id)?,
+            Task::ClosePoll(id) => polls::fire(context, *id)?,
             Task::EndGrant(user, id) => assistants::end(context, user, *id, self.timer.due_at)?,
             Task::Send(..) => {}
         }

@@ -26,6 +26,7 @@ pub use crate::alerts::ops::*;
 pub use crate::apps::late::SaveLateEvents;
 pub use crate::apps::ops::*;
 pub use crate::assistants::ops::*;
+pub use crate::bookmarks::{BookmarkChange, ChangeBookmarks};
 pub use crate::calls::ops::*;
 pub use crate::channels::bindings::BindName;
 pub use crate::channels::closing::SetClosed;
@@ -50,6 +51,7 @@ pub use crate::mail::links::{FinishLinkMail, MailInvitation, RequestReset};
 pub use crate::messages::ops::*;
 pub use crate::messages::streams::{AddPiece, FinalText, FinishMessage, StopMessage, TextPiece};
 pub use crate::on_call::ops::*;
+pub use crate::polls::ops::*;
 pub use crate::previews::{AddPreview, FetchedPreview, RemovePreview};
 pub use crate::provisioning::ops::*;
 pub use crate::push::{AddDevice, ProposePushKey, RemoveDevice};
@@ -352,6 +354,10 @@ operations! {
     SendTestAlert since 12,
     SettleRings since 12,
     SilenceAlerts since 12,
+    RemoveFile since 12,
+    Vote since 12,
+    ClosePoll since 12,
+    ChangeBookmarks since 12,
 }
 
 impl Action {

@@ -30,7 +30,7 @@ impl Authorizer<'_> {
         }
 
         let Some(terms) = self.terms(proof)? else { return Ok(()) };
-        action.check_grant(self.store, Reader::Assistant(user, terms.channels.as_deref()))
+        action.check_grant(self.store, Reader::Assistant(user, &terms.channels))
     }
 }
 
@@ -39,10 +39,8 @@ pub(super) fn check(action: &Action, store: &Overlay<'_>, user: &UserName, versi
         return action.check_rules_of_version_10(store, user);
     }
 
-    if let Action::RichPost(rich) = action
-        && let Some(ticket) = rich.ticket()
-    {
-        later::require_current(store, ticket)?;
+    if let Action::RichPost(rich) = action {
+        later::check_post(store, rich)?;
     }
     action.check_reach(store, user)?;
     check_account(action, store, user)
@@ -114,6 +112,8 @@ fn check_account(action: &Action, store: &Overlay<'_>, user: &UserName) -> Resul
             AddPreview RemovePreview MarkThreadUnread SteerCall SetRing AddPiece FinishMessage StopMessage CreateGrant
             ChangeGrant RecordActivity StorePositions AddOnCallTeam ChangeOnCallTeam ChangePager ChangeOnCallSettings
             NoteOnCall ReportAlert PageTeam ActOnAlert FireAlertTimer SendTestAlert SettleRings SilenceAlerts
+            RemoveFile
+            Vote ClosePoll ChangeBookmarks
         } => Ok(()),
     }
 }

@@ -14,6 +14,7 @@ pub use crate::alerts::reads::*;
 pub use crate::apps::ReadApps;
 pub use crate::apps::late::ReadLateEvents;
 pub use crate::assistants::reads::*;
+pub use crate::bookmarks::ReadBookmarks;
 pub use crate::calls::reads::*;
 pub use crate::changes::{
     Extent, OwnChanges, OwnConversation, OwnPage, ReadChanges, ReadOwnPage, Since, SmallLists, Unread,
@@ -46,6 +47,7 @@ pub use crate::messages::reads::*;
 pub use crate::notifications::audience::{Audience, GROUPS_MAX, ReadAudience, RecipientGroup};
 pub use crate::notifications::news::{Excerpt, Missed, News, ReadNews};
 pub use crate::on_call::reads::*;
+pub use crate::polls::reads::*;
 pub use crate::previews::{PostWork, ReadPostWork, ReadPreviewPicture};
 pub use crate::provisioning::reads::*;
 pub use crate::push::{ReadDevices, ReadPushKey};
@@ -314,6 +316,9 @@ reads! {
     Rings(ReadRings) since 12 unsimulated,
     Owed(ReadOwed) since 12 unsimulated,
     TestRound(ReadTestRound) since 12 unsimulated,
+    Vote(ReadVote) since 12 unsimulated,
+    Voters(ReadVoters) since 12 unsimulated,
+    Bookmarks(ReadBookmarks) since 12 unsimulated,
 }
 
 impl Query {
@@ -325,6 +330,7 @@ impl Query {
             | Self::WithoutHiddenReplies(ReadWithoutHiddenReplies { channel, .. })
             | Self::Stars(ReadStars { channel, .. })
             | Self::Channel(ReadChannel { channel })
+            | Self::Bookmarks(ReadBookmarks { channel })
             | Self::Members(ReadMembers { channel, .. })
             | Self::CallToJoin(ReadCallToJoin { channel })
             | Self::FindUsers(FindUsers { channel: Some(channel), .. }) => vec![channel],
@@ -440,7 +446,7 @@ pub fn query(kv: &dyn ReadKv, query: &Query) -> Result<Found, Failure> {
         && let Some(terms) = authorizer.terms(*proof)?
     {
         require(query.is_for_assistants(), Refusal::TokenTooWeak)?;
-        return answer(Reader::Assistant(user, terms.channels.as_deref()));
+        return answer(Reader::Assistant(user, &terms.channels));
     }
     let proven = caller.filter(|caller| caller.proof != Proof::Claimed);
     answer(Reader::User(proven.map(|caller| &caller.user)))

@@ -248,6 +248,7 @@ fn usable_index<'s>(store: &Overlay<'s>) -> Result<Option<Lagging<'s>>> {
 /// `None` if the reader may see too many to list them.
 fn private_of(store: &Overlay<'_>, reader: Reader<'_>) -> Result<Option<Vec<ChannelName>>> {
     Ok(match reader {
+        Reader::Assistant(..) if reader.is_public_only() => Some(Vec::new()),
         Reader::User(Some(user)) | Reader::Assistant(user, _) => {
             Some(memberships::private_of(store.kv(), user)?).filter(|all| all.len() < JOINED_MAX)
         }

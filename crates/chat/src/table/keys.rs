@@ -93,6 +93,8 @@
 //! | `G` `preview`, id | the picture of the message's link preview; under `G` `previews`: the team has them on |
 //! | `G` `emoji`, name | a custom emoji; its picture is under `G` `emoji-picture`, name (`emoji`) |
 //! | `G` `calls` | the team's service for calls |
+//! | `G` `vote`, channel, id as text, user | the options that the user has chosen in this poll (`polls`) |
+//! | `G` `bookmarks`, channel | the conversation's bookmarks; absent if it has none (`bookmarks`) |
 //! | `G` `grant`, user, id | the grant of this token; its last uses are under `G` `activity` (`accounts/grants.rs`) |
 //! | `G` `assistants` | the assistants that the team allows |
 //! | `S` `once`, user, bucket | the user's recent writes without a key (`messages/conditions.rs`) |
@@ -169,6 +171,10 @@ pub(crate) fn channel(name: &ChannelName) -> Vec<u8> {
 
 pub(crate) fn details(name: &ChannelName) -> Vec<u8> {
     compose(b'd', &[if name.is_private() { "-" } else { "+" }, name.as_str()], None)
+}
+
+pub(crate) fn bookmarks(name: &ChannelName) -> Vec<u8> {
+    compose(b'G', &["bookmarks", name.as_str()], None)
 }
 
 pub(crate) fn channel_attributes(name: &ChannelName) -> Vec<u8> {
@@ -462,6 +468,11 @@ pub(crate) fn reactions(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
 
 pub(crate) fn starred(channel: &ChannelName, page: &Page) -> KeyRange {
     ids(compose(b's', &[channel.as_str()], None), page)
+}
+
+/// The stars of one channel's messages, or of all messages.
+pub(crate) fn all_starred(channel: Option<&ChannelName>) -> KeyRange {
+    under(&compose(b's', channel.map(ChannelName::as_str).as_slice(), None), None)
 }
 
 /// The stars of messages from the first to the last, both included.

@@ -88,6 +88,11 @@ pub enum AccountChange {
         user: UserName,
         act: PeopleAct,
     },
+    /// An admin removed a file from the message `id`, which `user` wrote.
+    FileRemoved {
+        user: UserName,
+        id: Timestamp,
+    },
 }
 
 /// An act outside of the log, which a command or a gateway reports. Stored on disk: add new variants at the end.
@@ -167,6 +172,7 @@ impl AccountChange {
             Self::TokenCreated { .. } => "token_created",
             Self::TokenRevoked { .. } => "token_revoked",
             Self::MessageDeleted { .. } => "message_deleted",
+            Self::FileRemoved { .. } => "file_removed",
             Self::RoleChanged { is_admin: true, .. } => "admin_made",
             Self::RoleChanged { is_admin: false, .. } => "admin_ended",
             Self::JoinLinkSet { is_on: true } => "join_link_created",
@@ -218,6 +224,7 @@ impl AccountChange {
             | Self::TokenRevoked { user, .. }
             | Self::RoleChanged { user, .. }
             | Self::Admitted { user, .. }
+            | Self::FileRemoved { user, .. }
             | Self::Reported(Act::SignIn { user, .. } | Act::PersonExport { user } | Act::PersonErase { user })
             | Self::MessageDeleted { user, .. } => Some(user),
         }

@@ -78,6 +78,16 @@ pub enum Feature {
     AbortMarks,
     /// People who share an id of the company's directory have an index.
     SharedIds,
+    /// A grant can cover all public channels.
+    PublicGrants,
+    /// The name of an emoji can have characters beyond ASCII.
+    WideEmoji,
+    /// A post can carry a poll.
+    Polls,
+    /// A search takes loose words, and filters for links, stars, threads, saved marks and addressees.
+    SearchFilters,
+    /// Reminders repeat and go to conversations. A due one stays in the inbox, and one of a deleted message says so.
+    DueReminders,
 }
 
 impl Feature {
@@ -102,6 +112,11 @@ impl Feature {
             Self::Agents | Self::TrueTimes | Self::Delays | Self::FullDisks => 11,
             Self::RestoreWithoutGuests | Self::ForwardedReminders | Self::EmojiShares | Self::Shares => 12,
             Self::ReadRevisions => 12,
+            Self::PublicGrants => 12,
+            Self::WideEmoji => 12,
+            Self::Polls => 12,
+            Self::SearchFilters => 12,
+            Self::DueReminders => 12,
             Self::SharedIds | Self::Walls | Self::AllOrNothing | Self::AbortMarks => 12,
         }
     }

@@ -18,6 +18,7 @@ pub mod on_call;
 pub mod packed;
 pub mod page;
 pub mod people;
+pub mod polls;
 pub mod refusal;
 pub mod sign_in;
 pub mod slack;

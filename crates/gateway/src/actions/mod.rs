@@ -1,8 +1,10 @@
-//! The steps of handlers that several client protocols share.
+//! The steps that several client protocols and jobs share.
 
+pub mod bot_words;
 pub mod conversations;
 pub mod logins;
 pub mod messages;
 pub mod passwords;
+pub mod scheduled;
 pub mod search;
 pub mod tokens;

@@ -49,6 +49,11 @@ impl MailKeys {
         self.signature("call room", format!("{user} {key}").as_bytes()).to_hex()[..24].to_owned()
     }
 
+    /// A person's pseudonym at a TURN server.
+    pub fn turn_name(&self, user: &UserName) -> String {
+        self.signature("turn name", user.as_str().as_bytes()).to_hex()[..16].to_owned()
+    }
+
     /// Signs the content, which stays readable.
     pub fn seal(&self, purpose: &str, content: impl Serialize) -> String {
         let content = postcard::to_stdvec(&content).unwrap_or_default();

@@ -137,11 +137,11 @@ impl Value for Position {
 impl Value for Emoji {
     fn parse(_: &str, text: &str) -> Result<Self, ApiError> {
         // In a query, a plus sign is a blank, unless the client encodes it.
-        Ok(Self::new(&text.trim_matches(':').replace(' ', "+").to_ascii_lowercase())?)
+        Ok(names::emoji(&text.replace(' ', "+"))?)
     }
 
     fn schema() -> ObjectBuilder {
-        text("tada").pattern(Some("^:?[A-Za-z0-9_+-]{1,80}:?$"))
+        text("tada")
     }
 }
 

@@ -8,6 +8,7 @@ pub mod emoji;
 pub mod inbox;
 pub mod messages;
 pub mod plain_json;
+pub mod polls;
 pub mod qr;
 pub mod quiet;
 mod times;

@@ -20,6 +20,7 @@ pub(crate) struct Turns {
     requests: KeyedSemaphore<UserName, REQUESTS_OF_USER>,
     pieces: KeyedSemaphore<UserName, PIECES_OF_USER>,
     fetches: KeyedSemaphore<UserName, FETCHES_OF_USER>,
+    copies: KeyedSemaphore<UserName, 1>,
 }
 
 impl Turns {
@@ -59,6 +60,11 @@ impl Turns {
         }
     }
 
+    /// For the copy of a file. It holds several pieces in memory, and its caller sends only a few bytes.
+    pub(crate) async fn of_copy(&self, caller: Option<&Caller>) -> Option<OwnedSemaphorePermit> {
+        self.copies.take(caller.map_or_else(UserName::anonymous, |caller| caller.user.clone()), 1).await
+    }
+
     /// For events that the gateway's buffer no longer has.
     pub(crate) async fn of_fetch(&self, consumer: &Consumer) -> Option<OwnedSemaphorePermit> {
         match consumer {
@@ -86,6 +92,12 @@ mod tests {
 
         held.clear();
         assert!(try_once("eve", places).is_some());
+    }
+
+    #[test]
+    fn a_user_copies_one_file_at_a_time() {
+        let turns = Turns::default();
+        only_the_busy_user_waits(1, async |caller| turns.of_copy(Some(&caller)).await);
     }
 
     #[test]

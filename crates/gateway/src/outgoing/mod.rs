@@ -12,6 +12,7 @@ use lockstep_outgoing::http::{Client, Policy};
 use lockstep_outgoing::mail::{Mailer, Server};
 use lockstep_outgoing::options::{MailTiming, OutgoingOptions};
 use lockstep_outgoing::push::{Pusher, SigningKey};
+use lockstep_outgoing::turn::TurnServer;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use tokio::sync::{OnceCell, watch};
@@ -34,6 +35,7 @@ pub struct Outgoing {
     has_own_mailer: bool,
     pub mail_timing: MailTiming,
     pub previews_any_host: bool,
+    pub turn: Option<TurnServer>,
     pub mail_keys: MailKeys,
     /// They come with the page.
     pub languages: Languages,
@@ -44,7 +46,7 @@ pub struct Outgoing {
 
 impl Outgoing {
     pub(crate) fn new(
-        OutgoingOptions { policy, mailer, mail_timing, previews_any_host }: OutgoingOptions,
+        OutgoingOptions { policy, mailer, mail_timing, previews_any_host, turn }: OutgoingOptions,
         secret: &str,
     ) -> Self {
         Self {
@@ -53,6 +55,7 @@ impl Outgoing {
             policy,
             mail_timing,
             previews_any_host,
+            turn,
             mail_keys: MailKeys::new(secret),
             languages: Languages::default(),
             counts: Arc::default(),

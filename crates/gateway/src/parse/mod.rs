@@ -10,6 +10,7 @@ pub mod media_type;
 pub mod names;
 pub mod people_list;
 pub mod plain_bytes;
+pub mod polls;
 pub mod post_options;
 pub mod posted;
 pub mod search_terms;

@@ -3,6 +3,7 @@
 //! Not here: how bodies are read (`posted.rs`).
 
 use crate::error::ApiError;
+use crate::parse::polls::{self, POLL};
 use crate::parse::{instants, json_guard, names};
 use lockstep_chat::{Extras, ExtrasEdit, FILES_MAX, Invalid, KnownEdit, PostPart};
 use lockstep_protocol::ids::Timestamp;
@@ -31,7 +32,8 @@ pub(crate) const EXTRAS: &str = "extras";
 
 const ONLY_FOR_REPLIES: &str = "is for replies; name the message that you answer in `thread`";
 
-pub const OF_POST: &[&str] = &[THREAD, BROADCAST, FILES, EXTRAS, FORWARD, LAST_SEEN, ANSWERS, STREAM, STATUS, MARKDOWN];
+pub const OF_POST: &[&str] =
+    &[THREAD, BROADCAST, FILES, EXTRAS, FORWARD, LAST_SEEN, ANSWERS, STREAM, STATUS, MARKDOWN, POLL];
 pub const OF_EDIT: &[&str] = &[EDITED_AT, EXTRAS];
 
 /// The fields that some endpoint reads, and their values. In forms, all values are strings.
@@ -71,7 +73,11 @@ impl PostOptions {
         }
         let forward = self.id(FORWARD)?.map(PostPart::Forward);
         let answers = self.id(ANSWERS)?.map(PostPart::Answers);
-        Ok([reply, self.files()?, extras, forward, last_seen, answers, self.stream()?].into_iter().flatten().collect())
+        let poll = self.0.get(POLL).filter(|poll| !poll.is_null()).map(polls::part).transpose()?;
+        Ok([reply, self.files()?, extras, forward, last_seen, answers, self.stream()?, poll]
+            .into_iter()
+            .flatten()
+            .collect())
     }
 
     /// Whether the text must be converted now. That of a streamed message is converted at its end.

@@ -29,7 +29,14 @@ const LIMITS: PortLimits = PortLimits {
 
 /// Needs an actix system.
 pub fn serve(listener: TcpListener, tls: Option<Arc<Tls>>) -> std::io::Result<Server> {
-    let port = Port { listener, limits: LIMITS, connections: Connections::default(), tls, is_closed: Arc::default() };
+    let port = Port {
+        listener,
+        limits: LIMITS,
+        connections: Connections::default(),
+        tls,
+        web_port: None,
+        is_closed: Arc::default(),
+    };
     let app = |config: &mut web::ServiceConfig| {
         config.default_service(web::to(answer));
     };

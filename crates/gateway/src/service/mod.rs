@@ -16,7 +16,6 @@ pub mod pages;
 pub mod positions;
 mod recent;
 mod renames;
-mod scheduled;
 pub mod setbacks;
 pub mod tokens;
 pub mod vault;

@@ -2,8 +2,8 @@
 
 use super::ClientId;
 use super::call_figures::Figures;
-use super::web_port::WebPort;
 use lockstep_chat::{CallPlace, CallRefusal, Caller, Label, UserName};
+use lockstep_net::acceptor::WebPort;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::walls::lock;
 use serde::{Deserialize, Serialize};
@@ -81,7 +81,7 @@ pub struct Media {
     /// The host has a receiver until it has handed its calls over.
     is_stopping: watch::Sender<bool>,
     pub figures: Arc<Figures>,
-    pub(crate) web_port: Arc<WebPort>,
+    pub web_port: Arc<WebPort>,
 }
 
 impl Default for Media {

@@ -4,6 +4,7 @@
 //! Not here: the rights of a receiver (`events/subscription.rs`), and the relay (`lockstep_peer::signals`).
 
 mod apps;
+pub mod call_figures;
 pub mod calls;
 mod clients;
 mod notices;

@@ -24,8 +24,14 @@ const LIMITS: PortLimits = PortLimits {
 
 /// Needs an actix system.
 pub fn serve(listener: TcpListener, api: web::Data<ClientApi>) -> std::io::Result<Server> {
-    let port =
-        Port { listener, limits: LIMITS, connections: Connections::default(), tls: None, is_closed: Arc::default() };
+    let port = Port {
+        listener,
+        limits: LIMITS,
+        connections: Connections::default(),
+        tls: None,
+        web_port: None,
+        is_closed: Arc::default(),
+    };
     let app = |config: &mut web::ServiceConfig| {
         config.app_data(api).default_service(web::to(answer));
     };

@@ -15,6 +15,7 @@ use lockstep_gateway::endpoint::parameters::Value as _;
 use lockstep_gateway::error::Failure;
 use lockstep_gateway::json::Id;
 use lockstep_gateway::parse::names;
+use lockstep_gateway::parse::search_terms::Matching;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use utoipa::ToSchema;
@@ -63,7 +64,7 @@ impl Tool for SearchMessages {
     async fn run(self, session: &Session<'_>) -> Result<Outcome, Refused> {
         let context = &session.context;
         let zone = self.time_zone.as_deref().map_or(Ok(TimeZone::UTC), |name| TimeZone::parse("time_zone", name))?;
-        let (terms, period) = terms_of(context, &self.query, &zone).await?;
+        let (terms, period) = terms_of(context, &self.query, &zone, Matching::Prefix).await?;
         let decode = |text: &str| postcard::from_bytes(&BASE64.decode(text.as_bytes()).ok()?).ok();
         let cursor = self.cursor.as_deref().filter(|text| !text.is_empty());
         let resume = cursor.map(|text| decode(text).ok_or_else(wrong_cursor)).transpose()?.unwrap_or_default();

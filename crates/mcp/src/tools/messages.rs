@@ -2,6 +2,7 @@
 
 use lockstep_chat::{ChannelName, MessagePage, Note, StreamEnd, thread_of};
 use lockstep_gateway::json::alerts::state_name;
+use lockstep_gateway::json::polls::PollJson;
 use lockstep_gateway::json::{Id, instant};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
@@ -54,6 +55,8 @@ struct More<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     alert: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    poll: Option<PollJson<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     via_assistant: Option<&'a str>,
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     reactions: BTreeMap<&'a str, u32>,
@@ -75,6 +78,7 @@ impl<'a> More<'a> {
                 Note::Growing(_) => more.state = Some("still_being_written"),
                 Note::Streamed(StreamEnd::StoppedBy(_) | StreamEnd::Abandoned, _) => more.state = Some("cut_off"),
                 Note::Alert(alert) => more.alert = Some(state_name(alert.state())),
+                Note::Poll(poll) => more.poll = Some(PollJson::from(&**poll)),
                 Note::Via(name) => more.via_assistant = Some(name.as_str()),
                 Note::Reactions(all) => more.reactions = all.iter().map(|one| (one.name.as_str(), one.count)).collect(),
                 Note::Files(all) => {

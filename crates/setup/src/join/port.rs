@@ -52,6 +52,7 @@ pub fn serve(
         limits: LIMITS,
         connections: Connections::default(),
         tls: Some(tls),
+        web_port: None,
         is_closed: Arc::default(),
     };
     let source = web::Data::new(Source { folder, secret: settings.secret()?.as_str().to_owned(), service, cluster });

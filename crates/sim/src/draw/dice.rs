@@ -279,7 +279,7 @@ impl<'a> Dice<'a> {
     }
 
     pub(super) fn emoji(&self) -> Emoji {
-        valid(Emoji::new(self.str(&["tada", "party"], &["+", "tada::skin-tone-3", &"x".repeat(80)])))
+        valid(Emoji::new(self.str(&["tada", "party"], &["+", "tada::skin-tone-3", "了解", &"x".repeat(80)])))
     }
 
     pub(super) fn address(&self) -> EmailAddress {

@@ -5,8 +5,8 @@ use crate::access::private_channels;
 use lockstep_chat::{
     Action, CallPlace, CallService, Called, ChannelAttribute, ChannelChange, Destination, EditMessage, EmojiChange,
     ExtrasEdit, FetchedPreview, FileInfo, FileName, KnownEdit, MimeType, Once, OpenConversation, Opening,
-    OperationKind as Kind, Picture, Post, PostPart, Preview, Purpose, ReadTimers, RichPost, ScheduledChange, Steering,
-    Task, TeamChange, TextPiece, Ticket, Timer, Timestamp, Topic,
+    OperationKind as Kind, Picture, Post, PostPart, Preview, Purpose, ReadTimers, ReminderPlan, Repeat, RepeatUnit,
+    RichPost, ScheduledChange, Steering, Task, TeamChange, TextPiece, Ticket, Timer, Timestamp, Topic,
 };
 
 impl Dice<'_> {
@@ -62,12 +62,13 @@ impl Dice<'_> {
             PostPart::Answers(self.message()?),
             PostPart::Stream(self.title()),
             PostPart::Via(self.label()),
+            self.new_poll(),
             PostPart::Once(Once { digest: [self.bool().into(); 16], sent_at: self.time() }),
         ))
     }
 
     /// A recent post with a part of this kind. Streams and calls end, so some draws begin another one.
-    fn posted_with(&self, part: PostPart) -> Drawn<Timestamp> {
+    pub(super) fn posted_with(&self, part: PostPart) -> Drawn<Timestamp> {
         let is_like = |other: &PostPart| std::mem::discriminant(other) == std::mem::discriminant(&part);
         match self.recent(&|action| matches!(action, Action::RichPost(rich) if rich.with.iter().any(is_like))) {
             Some(effect) if self.mostly() => Ok(self.or_odd_time(effect.at)),
@@ -129,6 +130,21 @@ impl Dice<'_> {
         Ok(self.or_odd_time(id))
     }
 
+    /// A recent message, and one of its files. Files get removed, so some draws post another one.
+    pub(super) fn posted_file(&self) -> Drawn<(Timestamp, Timestamp)> {
+        let file_of = |action: &Action| {
+            let Action::RichPost(rich) = action else { return None };
+            rich.with.iter().find_map(|part| if let PostPart::Files(all) = part { all.first().copied() } else { None })
+        };
+        if let Some(effect) = self.recent(&|action| file_of(action).is_some())
+            && let Some(file) = file_of(&effect.action)
+            && self.mostly()
+        {
+            return Ok((self.or_odd_time(effect.at), self.or_odd_time(file)));
+        }
+        Err(Box::new(self.post_with(PostPart::Files(vec![self.whole_file()?])).into()))
+    }
+
     pub(super) fn preview(&self) -> Drawn<FetchedPreview> {
         self.after_setting(TeamChange::LinkPreviews(true))?;
         let description = self.bool().then(|| self.word());
@@ -150,11 +166,33 @@ impl Dice<'_> {
         )
     }
 
+    fn reminder_plan(&self) -> ReminderPlan {
+        let first = self.time();
+        let repeat = Repeat { unit: RepeatUnit::Day, interval: 1, weekdays: 0, first, minute: 0, zone: self.label() };
+        ReminderPlan { channel: self.bool().then(|| self.busy_channel()), repeat: self.mostly().then_some(repeat) }
+    }
+
+    /// The post of a scheduled message. That of a repeating reminder mostly names a next turn.
+    fn scheduled_post(&self) -> Drawn<RichPost> {
+        let ticket = self.ticket()?;
+        let repeats = self.reference.effects.iter().any(|effect| {
+            effect.at == ticket.id
+                && matches!(&effect.action, Action::ScheduleMessage(new) if new.destination.repeat().is_some())
+        });
+
+        let mut post = self.post_with(PostPart::Scheduled(ticket));
+        if self.or_odd(repeats, &[!repeats]) {
+            post.with.push(PostPart::Next(self.time()));
+        }
+        Ok(post)
+    }
+
     pub(super) fn destination(&self) -> Destination {
         one_of!(self;
             Destination::Conversation(self.busy_channel(), Vec::new()),
             Destination::Conversation(self.busy_channel(), self.part().into_iter().collect()),
-            self.or_odd(Destination::Reminder, &[Destination::Notice]),
+            self.or_odd(Destination::Reminder, &[Destination::Notice, Destination::LostReminder(self.busy_channel())]),
+            Destination::Planned(self.reminder_plan().into()),
         )
     }
 
@@ -181,7 +219,7 @@ impl Dice<'_> {
 
         let Timer { due_at, task } = self.pick(&waiting);
         if matches!(task, Task::Send(..)) && self.mostly() {
-            return Err(Box::new(self.post_with(PostPart::Scheduled(self.ticket()?)).into()));
+            return Err(Box::new(self.scheduled_post()?.into()));
         }
         Ok(Timer { due_at: self.or_odd_time(due_at), task })
     }

@@ -21,7 +21,15 @@ fn has_all(message: &Message, terms: &[Term]) -> bool {
         Term::Words(words) => text.contains(&format!(" {words}")),
         Term::From(user) => message.user == *user,
         Term::In(channel) => message.channel == *channel,
-        Term::Without(_) | Term::HasFile => unreachable!("the simulator does not draw these terms"),
+        Term::Without(_)
+        | Term::HasFile
+        | Term::HasLink
+        | Term::HasStar
+        | Term::InThread
+        | Term::Saved
+        | Term::ToMe
+        | Term::Loose(_)
+        | Term::Among(_) => unreachable!("the simulator does not draw these terms"),
     };
     text.len() > 1 && terms.iter().all(has)
 }

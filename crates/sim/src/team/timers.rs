@@ -11,7 +11,8 @@ pub(super) struct Scheduled {
     pub(super) user: UserName,
     revision: Timestamp,
     due_at: Timestamp,
-    is_post: bool,
+    gets_notice: bool,
+    repeats: bool,
     is_returned: bool,
 }
 
@@ -53,7 +54,7 @@ impl Team {
     pub(super) fn set_terms(&mut self, by: &UserName, id: Timestamp, terms: &GrantTerms) -> Option<()> {
         self.token(by, id)?;
         self.set_timer(Task::EndGrant(by.clone(), id), Some(terms.ends_at));
-        need(terms.channels.iter().flatten().all(|channel| self.sees(by, channel)))
+        need(terms.channels.named().iter().all(|channel| self.sees(by, channel)))
     }
 
     /// A user who no longer sees the message can still cancel its reminder.
@@ -65,12 +66,14 @@ impl Team {
     }
 
     pub(super) fn schedule(&mut self, by: &UserName, at: Timestamp, new: &ScheduleMessage) -> Option<()> {
-        let channel = if let Destination::Conversation(channel, _) = &*new.destination { Some(channel) } else { None };
+        let channel = new.destination.channel();
         need(channel.map_or(self.is_closed, |channel| self.sees(by, channel)))?;
         need(self.people.get(by).is_none_or(|person| !person.is_disabled))?;
 
-        let is_post = channel.is_some();
-        let scheduled = Scheduled { user: by.clone(), revision: at, due_at: new.due_at, is_post, is_returned: false };
+        let gets_notice = matches!(*new.destination, Destination::Conversation(..) | Destination::Planned(_));
+        let repeats = new.destination.repeat().is_some();
+        let scheduled =
+            Scheduled { user: by.clone(), revision: at, due_at: new.due_at, gets_notice, repeats, is_returned: false };
         self.scheduled.insert(at, scheduled);
         Some(())
     }
@@ -85,15 +88,28 @@ impl Team {
         Some(())
     }
 
-    pub(super) fn redeem(&mut self, ticket: &Ticket) -> Option<Scheduled> {
+    /// A repeating reminder waits for its next turn.
+    pub(super) fn send_scheduled(&mut self, at: Timestamp, ticket: &Ticket, next: Option<Timestamp>) -> Option<()> {
+        let old = self.redeem(ticket)?;
+        need(old.repeats == next.is_some())?;
+
+        if let Some(due_at) = next {
+            need(due_at > old.due_at)?;
+            self.scheduled.insert(ticket.id, Scheduled { revision: at, due_at, ..old });
+        }
+        Some(())
+    }
+
+    fn redeem(&mut self, ticket: &Ticket) -> Option<Scheduled> {
         self.scheduled.remove(&ticket.id).filter(|old| old.user == ticket.user && old.revision == ticket.revision)
     }
 
     /// The message stays without a timer. A notice to its author gets one.
     pub(super) fn return_scheduled(&mut self, at: Timestamp, ticket: &Ticket) -> Option<()> {
         let old = Scheduled { revision: at, ..self.redeem(ticket)? };
-        if old.is_post && self.is_closed {
-            self.scheduled.insert(at, Scheduled { is_post: false, is_returned: false, ..old.clone() });
+        if old.gets_notice && self.is_closed {
+            self.scheduled
+                .insert(at, Scheduled { gets_notice: false, repeats: false, is_returned: false, ..old.clone() });
         }
         self.scheduled.insert(ticket.id, Scheduled { is_returned: true, ..old });
         Some(())

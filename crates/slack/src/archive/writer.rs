@@ -13,9 +13,10 @@ use crate::methods::view::{View, referred};
 use lockstep_actors::files::FileFolder;
 use lockstep_chat::export::{self, ExportedConversation};
 use lockstep_chat::{
-    ChannelName, File as Attached, Note, PAGE_MAX, Page, Query, ReadHistory, ReadReferences, ReadReplies, Referred,
-    TypedRead, UserName, is_deleted, slack,
+    ChannelName, File as Attached, Note, PAGE_MAX, Page, Query, ReadBookmarks, ReadHistory, ReadReferences,
+    ReadReplies, Referred, TypedRead, UserName, is_deleted, slack,
 };
+use lockstep_gateway::json::polls::PollJson;
 use lockstep_gateway::parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
@@ -165,6 +166,12 @@ impl<'k, K: ReadKv> Writer<'k, K> {
                 .unwrap_or_else(|| channel.name.to_string());
             json["name"] = json!(folder);
             json[OURS] = json!({ "created_at": channel.created_at.to_string(), "title": details.title, "exported_at": exported_at });
+            let bookmarks =
+                export::read(self.kv, &ReadBookmarks { channel: channel.name.clone() })?.unwrap_or_default();
+            if !bookmarks.is_empty() {
+                json[OURS]["bookmarks"] =
+                    bookmarks.iter().map(|one| json!({ "title": one.title, "url": one.url })).collect();
+            }
             json.as_object_mut().map(|fields| fields.remove("user")); // It depends on the caller.
             self.channel(&channel.name, &folder)?;
             lists.entry(list).or_default().push(json);
@@ -261,6 +268,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
                     json[OURS]["extras"] = json!(kept.map(|kept| Value::Object(kept).to_string()));
                 }
                 Note::Extras(extras) => json[OURS]["extras"] = json!(extras),
+                Note::Poll(poll) => json[OURS]["poll"] = json!(PollJson::from(&**poll)),
                 Note::Files(files) => self.contents(files, &json["files"])?,
                 Note::PostedAt(_) | Note::EditedAt(_) | Note::HasExtras | Note::HasReactions => {}
                 Note::HasForward | Note::Forward(_) | Note::Preview(_) | Note::NoPreview => {} // They are attachments.

@@ -61,6 +61,7 @@ impl Renderer<'_> {
                 | Note::Growing(_)
                 | Note::Streamed(..)
                 | Note::Alert(_)
+                | Note::Poll(_)
                 | Note::Call(_) => {}
             }
         }

@@ -7,7 +7,10 @@ import { signal as state } from "../lib/signal.js";
  * @template [T=any]
  * @typedef {{ status: number, body: T, copies?: number, retryAfter?: number }} Answer
  */
-/** @typedef {{ key?: string, body?: unknown, signal?: AbortSignal }} Options */
+/**
+ * `patienceMs` replaces `ANSWER_MS` for a slow request, which then goes over HTTP.
+ * @typedef {{ key?: string, body?: unknown, signal?: AbortSignal, patienceMs?: number }} Options
+ */
 /** @typedef {(method: string, path: string, options: Options) => Promise<Answer> | undefined} Carrier */
 
 export const ANSWER_MS = 20_000;
@@ -124,12 +127,12 @@ export const userHeaders =
  * @param {string} method @param {string} path @param {Options} options
  * @returns {Promise<Answer>}
  */
-export async function askOverHttp(method, path, { key, body, signal } = {}) {
+export async function askOverHttp(method, path, { key, body, signal, patienceMs = ANSWER_MS } = {}) {
   const headers = userHeaders();
   if (key) headers["Idempotency-Key"] = key;
   const isJson = body !== undefined && !(body instanceof Blob);
   if (isJson) headers["Content-Type"] = "application/json";
-  const late = AbortSignal.timeout(ANSWER_MS);
+  const late = AbortSignal.timeout(patienceMs);
   const answer = await fetchHere(path, {
     method,
     headers,
@@ -159,7 +162,7 @@ export function repeatRequests() {
 
 /** @param {string} method @param {string} path @param {Options} options @returns {Promise<Answer>} */
 function dispatch(method, path, options) {
-  const carried = link.carrier?.(method, path, options);
+  const carried = !options.patienceMs && link.carrier?.(method, path, options);
   if (carried) return carried;
   if ((method !== "GET" && !options.key) || options.body instanceof Blob) return askOverHttp(method, path, options);
   const { signal: again } = repeat;

@@ -1,7 +1,7 @@
 // Opens the emoji picker, which loads on demand.
 
 import { t } from "../lib/language.js";
-import { loadSheet } from "../lib/lazy.js";
+import { loadNow, loadSheet } from "../lib/lazy.js";
 import { notify } from "../store/notice.js";
 import { loadEmoji } from "./emoji.js";
 
@@ -13,7 +13,7 @@ import { loadEmoji } from "./emoji.js";
  */
 export async function pickEmoji(anchor, { anyName = false } = {}) {
   loadEmoji();
-  const [picker] = await Promise.all([import("./picker.js").catch(() => undefined), loadSheet("emoji/picker.css")]);
-  if (!picker) notify(t("The emoji did not load. Check your connection, and reload the page."));
+  const [picker] = await loadNow(() => Promise.all([import("./picker.js"), loadSheet("emoji/picker.css")])) ?? [];
+  if (!picker) notify(t("This did not load. Check your connection, and try again."));
   return picker?.openPicker(anchor, anyName);
 }

@@ -8,6 +8,7 @@ import { loadSheet } from "../lib/lazy.js";
 import { nameOf } from "../store/people.js";
 import { isAdmin, isGuest, me } from "../store/session.js";
 import { Filter } from "../views/ui/form.js";
+import { Loading } from "../views/ui/loading.js";
 import { openMenu } from "../views/ui/menu.js";
 import { moreButton } from "../views/ui/pages.js";
 import { Empty, Screen } from "../views/ui/screen.js";
@@ -103,5 +104,5 @@ export function EmojiScreen() {
   const all = customs.value;
   const add = { type: "button", class: "button primary", "aria-haspopup": "menu", onClick: openAdding };
   const tools = all && !isGuest() && h("button", add, icon("plus"), t("Add emoji"));
-  return h(Screen, { name: "emoji", title: t("Custom emoji"), tools, wide: true }, isReady && content(all));
+  return h(Screen, { name: "emoji", title: t("Custom emoji"), tools, wide: true }, isReady ? content(all) : h(Loading, {}));
 }

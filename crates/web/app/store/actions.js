@@ -45,7 +45,7 @@ const report = (error) => notify(reasonOf(error));
 /** @param {Message} message */
 export const canEdit = (message) =>
   Boolean(session.value?.edits) && message.user === me() && !message.deleted_at && !isGrowing(message) &&
-  !message.alert;
+  !message.poll?.voters && !message.alert;
 
 /** @param {Message} message */
 export const canDelete = (message) =>
@@ -126,3 +126,6 @@ export async function deleteMessage({ id }) {
   const gone = { text: "", files: [], extras: null, deleted_at: new Date().toISOString() };
   await change(id, (message) => ({ ...message, ...gone }), "DELETE", "").catch(report);
 }
+
+/** The file shows until the server has removed it. @param {Message} message @param {string} file */
+export const removeFile = ({ id }, file) => change(id, (message) => message, "DELETE", `/files/${file}`).catch(report);

@@ -22,6 +22,7 @@ const UNSET = {
   purpose: null,
   archived: false,
   read_only: false,
+  bookmarked_at: null,
   retention_days: null,
   current_name: null,
 };

@@ -41,6 +41,9 @@ export function message(id) {
   return shown.get(id);
 }
 
+/** Like `message`, but it asks the server for nothing. @param {string} id */
+export const heldMessage = (id) => shown.get(id);
+
 /** As the server has told it. It asks for nothing, and the caller does not depend on it. @param {string} id */
 export const peekMessage = (id) => fromServer.get(id);
 

@@ -38,7 +38,7 @@ function current(how) {
 
 export const route = signal(current());
 
-/** The functions that close the open overlays, the topmost last. @type {(() => void)[]} */
+/** The open overlays, the topmost last. @type {{ close: () => void, dismiss?: () => void }[]} */
 const overlays = [];
 /** A guard has the `id` of the step that it guards. @type {{ id: number, isGuard?: boolean, isChanged?: boolean }} */
 let step = history.state ?? { id: Math.random() };
@@ -52,7 +52,7 @@ export const channelPath = (key, id, thread) =>
 export const openChannel = () => (route.value.screen === "c" ? route.value.parts[0] : undefined);
 
 function closeOverlays() {
-  for (const close of overlays.splice(0).reverse()) close();
+  for (const { close } of overlays.splice(0).reverse()) close();
 }
 
 /** Opens a screen, and closes all overlays. @param {string} address */
@@ -84,9 +84,10 @@ function guard() {
 /**
  * Call this when an overlay opens. Back and `go` then call `close`. Call the result when it closes in any way.
  * @param {() => void} close
+ * @param {() => void} [dismiss] Back calls it instead, and the overlay may stay open.
  */
-export function overlay(close) {
-  const own = () => close();
+export function overlay(close, dismiss) {
+  const own = { close, dismiss };
   overlays.push(own);
   guard();
   return () => {
@@ -103,8 +104,9 @@ addEventListener("popstate", () => {
     return;
   }
   history.replaceState(step, "", route.peek().address);
-  const close = overlays.pop();
-  if (!close) return history.back();
-  close();
+  const top = overlays.at(-1);
+  if (!top) return history.back();
+  if (top.dismiss) top.dismiss();
+  else overlays.pop()?.close();
   if (overlays.length) guard();
 });

@@ -7,7 +7,7 @@ import { typedNames, withUsernames } from "../text/typed-names.js";
 import { groups } from "./groups.js";
 import { notify } from "./notice.js";
 import { isFollowed, people, searchPeople } from "./people.js";
-import { isShared } from "./session.js";
+import { isGuest, isShared } from "./session.js";
 
 const FOUND_MAX = 100;
 const NAMED_MAX = 5;
@@ -75,6 +75,14 @@ export async function resolveNamesNow(typed) {
 export function tellOfUnknown(unknown) {
   const names = [...new Set(unknown)];
   if (!names.length || !isShared()) return;
+  // A guest must not learn whether the name exists.
+  if (isGuest()) {
+    return notify(
+      t("Not notified: {names}. Guests cannot mention groups, or people outside their conversations.", {
+        names: signed(names),
+      }),
+    );
+  }
   notify(
     plural(
       names.length,

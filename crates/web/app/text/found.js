@@ -1,4 +1,4 @@
-// Finds the words of a search in a text, by the server's rules. Mirrors `crates/text/src/fold.rs`.
+// Finds the words of a search in a text, by the server's rules. Mirrors `crates/text/src/fold.rs` and `crates/text/src/loose.rs`.
 
 import { isLetter, isUnspaced, letterAt, letterBefore } from "./letters.js";
 
@@ -10,7 +10,10 @@ const IGNORED = new RegExp(
 );
 /** Letters that no normal form takes apart, and the apostrophes of phones. @type {Record<string, string>} */
 const PLAIN = { ς: "σ", ł: "l", ø: "o", đ: "d", ð: "d", ħ: "h", ŧ: "t", æ: "ae", œ: "oe", þ: "th" };
-export const QUOTES = '"\u201c-\u201f\u00ab\u00bb';
+export const QUOTES = '"\u201c-\u201f\u00ab\u00bb\u2039\u203a\u3008-\u300f\u301d-\u301f\uff02\uff62\uff63';
+/** Stands before a loose word, which is not folded. No folded word has this character. */
+const LOOSE = "\t";
+const FITS_INSIDE = /^[\p{L}\p{M}]{5,}$/u;
 const TERM = new RegExp(`[${QUOTES}]([^${QUOTES}]*)[${QUOTES}]?|(\\S+)`, "g");
 
 /**
@@ -36,10 +39,11 @@ function withoutPunctuation(word) {
  * The folded words and phrases of a search. The caller removes its filters first.
  * @param {string} query
  */
-export function wordsOf(query) {
+export function wordsOf(query, isLoose = false) {
   const words = [...query.matchAll(TERM)].map(([, phrase, word]) => {
     if (phrase !== undefined) return fold(phrase).trim();
-    return withoutPunctuation(fold(word));
+    const folded = withoutPunctuation(fold(word));
+    return isLoose && folded ? LOOSE + word : folded;
   });
   return words.filter(Boolean);
 }
@@ -47,8 +51,9 @@ export function wordsOf(query) {
 /**
  * The folded text, and for each of its code units the index in the original.
  * @param {string} text
+ * @param {(text: string) => string} form
  */
-function foldedWithPlaces(text) {
+function foldedWithPlaces(text, form) {
   /** @type {Map<string, string>} */
   const known = new Map();
   const places = [];
@@ -56,7 +61,7 @@ function foldedWithPlaces(text) {
   let last = "";
   let place = 0;
   for (const letter of text) {
-    const plain = known.get(letter) ?? fold(letter);
+    const plain = known.get(letter) ?? form(letter);
     known.set(letter, plain);
     if (plain && (plain !== " " || last !== " ")) {
       folded += last = plain;
@@ -71,20 +76,50 @@ function foldedWithPlaces(text) {
 /** @param {string} letter */
 const separates = (letter) => !isLetter(letter) || isUnspaced(letter);
 
+/** Like `fold`, with ae, oe and ue for the umlauts. @param {string} text */
+const spelled = (text) => fold(text.normalize("NFC").replace(/[äöü]/gi, "$&e"));
+
 /**
  * The start and end of each hit, in order and without overlaps. A word is found where a word of the text begins with it.
  * @param {string} text
  * @param {string[]} words
  */
 export function hits(text, words) {
+  const loose = words.filter((word) => word.startsWith(LOOSE));
+  const all = [...hitsInForm(text, words, fold), ...hitsInForm(text, loose, spelled)];
+
+  /** @type {[number, number][]} */
+  const merged = [];
+  for (const hit of all.sort((one, other) => one[0] - other[0])) {
+    const last = merged.at(-1);
+    if (last && hit[0] < last[1]) last[1] = Math.max(last[1], hit[1]);
+    else merged.push(hit);
+  }
+  return merged;
+}
+
+/** A long loose word is also found inside another. @param {string} word @param {(text: string) => string} form */
+function sought(word, form) {
+  if (!word.startsWith(LOOSE)) return { word, mayBeInside: false };
+  const typed = word.slice(LOOSE.length);
+  return { word: withoutPunctuation(form(typed)), mayBeInside: FITS_INSIDE.test(withoutPunctuation(fold(typed))) };
+}
+
+/** @param {string} text @param {string[]} words @param {(text: string) => string} form */
+function hitsInForm(text, words, form) {
   if (!words.length) return [];
-  const { folded, places } = foldedWithPlaces(text);
+  const wanted = words.map((word) => sought(word, form));
+  const { folded, places } = foldedWithPlaces(text, form);
+  const begins = (/** @type {number} */ at) => separates(letterAt(folded, at)) || separates(letterBefore(folded, at));
+
   /** @type {[number, number][]} */
   const found = [];
   for (let at = 0; at < folded.length; at++) {
     let length = 0;
-    for (const word of words) if (word.length > length && folded.startsWith(word, at)) length = word.length;
-    if (!length || !(separates(letterAt(folded, at)) || separates(letterBefore(folded, at)))) continue;
+    for (const { word, mayBeInside } of wanted) {
+      if (word.length > length && folded.startsWith(word, at) && (mayBeInside || begins(at))) length = word.length;
+    }
+    if (!length) continue;
     let end = at + length;
     while (places[end] === places[end - 1]) end++;
     found.push([places[at], places[end]]);

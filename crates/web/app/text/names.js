@@ -1,13 +1,15 @@
 // Reads typed names: `@ada`, `#general` and `:tada:`. Mirrors `crates/text/src/names.rs`.
 
 /** @import { Span } from "./parts.js" */
+import { EMOJI_LETTER } from "./emoji-names.js";
 import { isOfWord, letterAt, letterBefore, matchAt } from "./letters.js";
 import { span } from "./parts.js";
 
 const NAME_MAX = 80;
 const HANDLE = /[\w.-]+/y;
 const CHANNEL = /[a-z0-9][\w-]*/iy;
-const EMOJI = /:[a-z0-9_+-]{1,80}:/y;
+/** In scripts without spaces, an address follows a word at once. Its scheme ends no name. */
+const EMOJI = new RegExp(`:[a-z0-9_+-]{1,80}:|:${EMOJI_LETTER}{1,80}:(?![/][/])`, "uy");
 const SKIN_TONE = /:skin-tone-[2-6](?:-[2-6])?:/y;
 /** A name that goes on like this is a package or an address: `@ada/tools`, `@ada@social.example`. */
 const PATH = /[/@][a-z0-9]/iy;
@@ -52,6 +54,7 @@ export function emojiAt(line, at) {
   const end = at + whole.length;
   const goesOn = line[end] === ":" ? !matchAt(EMOJI, line, end) && isOfWord(letterAt(line, end + 1)) : false;
   const touched = Number(isOfWord(letterBefore(line, at))) + Number(goesOn || isOfWord(letterAt(line, end)));
-  const isLong = name === ":+1:" || (name.length >= 5 && (/[g-z]/.test(name) || letterBefore(line, at) === " "));
+  const isLong = name === ":+1:" || /[^ -~]/.test(name) ||
+    (name.length >= 5 && (/[g-z]/.test(name) || letterBefore(line, at) === " "));
   return touched > Number(isLong) ? null : span("emoji", whole, whole.slice(1, -1));
 }

@@ -65,8 +65,9 @@ fn a_draft_keeps_its_files(team: &mut Team) {
     team.ada.devtools("Network.enable", &json!({}));
     team.ada.devtools("Network.setBlockedURLs", &json!({ "urls": ["*lost.pdf"] }));
     attach(&mut team.ada, &text_file("lost.pdf"));
+    team.ada.wait_for("[data-testid=attachment][data-safe=true] progress");
     team.ada.reload();
-    assert!(listed(team, 3).contains("Attach the file again"));
+    team.ada.wait_for("[aria-label='Upload of lost.pdf']");
     team.pictures("draft");
     team.ada.click("[aria-label='Remove lost.pdf']");
     say(&mut team.ada, "see attached");

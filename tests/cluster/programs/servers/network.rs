@@ -29,7 +29,7 @@ pub fn isolated_with(turn: fn() -> Turn, test: fn()) {
     println!("{}", Ended::of(&mut command).is(0, &["1 passed"]));
 }
 
-fn shell(line: &str) -> Command {
+pub fn shell(line: &str) -> Command {
     let mut command = Command::new("bash");
     command.args(["-c", line]);
     command
@@ -82,9 +82,14 @@ pub struct Server {
 
 impl Server {
     pub fn start(machine: u8, arguments: &str) -> Self {
+        Self::start_with(machine, arguments, &[])
+    }
+
+    pub fn start_with(machine: u8, arguments: &str, variables: &[(&str, &str)]) -> Self {
         static NEXT: AtomicU32 = AtomicU32::new(0);
         let log = format!("/var/log/{}-on-{machine}", NEXT.fetch_add(1, Ordering::Relaxed));
-        Self { process: shell(&format!("exec on {machine} lockstep {arguments} &>{log}")).spawn().expect("bash"), log }
+        let mut command = shell(&format!("exec on {machine} lockstep {arguments} &>{log}"));
+        Self { process: command.envs(variables.iter().copied()).spawn().expect("bash"), log }
     }
 
     pub fn ready(machine: u8, arguments: &str) -> Self {

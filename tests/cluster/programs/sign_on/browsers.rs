@@ -141,6 +141,7 @@ fn oathtool_gives_the_codes_that_an_admin_requires() {
     browser.wait_for(css("body").showing("Set up"));
 
     browser.open(&format!("{first}/admin/sign-in"));
+    browser.click("[name=second_factor_required]");
     browser.click(button("Require it"));
     browser.fill(field("own-password", "password"), PASSWORD);
     browser.look_like(Look { is_dark: true, ..PHONE });
@@ -149,7 +150,7 @@ fn oathtool_gives_the_codes_that_an_admin_requires() {
     picture(browser, "factor-required");
     enter_code(browser, &oathtool(&secret, 0));
     take_recovery_code(browser);
-    browser.wait_for(css("body").showing("Make it optional"));
+    browser.wait_for("[name=second_factor_required]:checked");
 
     browser.look_like(LAPTOP);
     browser.open(&link(&cluster, "ada").replace(&first, &second));

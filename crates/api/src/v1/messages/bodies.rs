@@ -10,6 +10,7 @@ use lockstep_gateway::endpoint::ignored::shortened;
 use lockstep_gateway::endpoint::{Body, Context};
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::parse::markdown;
+use lockstep_gateway::parse::polls::NewPollJson;
 use lockstep_gateway::parse::post_options::{OF_EDIT, OF_POST};
 use lockstep_gateway::parse::posted::{self, Posted};
 use utoipa::ToSchema;
@@ -49,6 +50,8 @@ struct NewMessageJson {
     streaming_status: Option<String>,
     /// Whether to convert the text from Markdown. For a streamed message, say so when you finish it.
     from_markdown: Option<bool>,
+    /// Makes the text the question of a poll. It needs the scope `all`.
+    poll: Option<NewPollJson>,
     /// For programs: any JSON object of up to 32 KiB.
     #[schema(value_type = Option<Object>)]
     extras: (),

@@ -19,9 +19,10 @@ use crate::threads::{self, Visibility};
 use crate::types::feature::Feature;
 use crate::types::names::{Extras, Label, TEXT_CHARS_MAX, UserName};
 use crate::types::notes::{File, Forward, Note};
+use crate::types::polls::NewPoll;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
-use crate::{calls, files, messages};
+use crate::{calls, files, messages, polls};
 use serde::{Deserialize, Serialize};
 
 /// Posts a message with additional parts. A plain message uses [`Post`], which keeps the encoding of the first release.
@@ -68,6 +69,10 @@ pub enum PostPart {
     /// This assistant writes for the author.
     Via(Label),
     Once(Once),
+    /// The text is the question of this poll. From cluster version 12 on.
+    Poll(Box<NewPoll>),
+    /// Beside the ticket of a repeating reminder: its next turn. From cluster version 12 on.
+    Next(Timestamp),
 }
 
 /// One version of a scheduled message.
@@ -84,6 +89,8 @@ impl PostPart {
         match self {
             Self::Reply { .. }
             | Self::Extras(_)
+            | Self::Poll(_)
+            | Self::Next(_)
             | Self::Files(_)
             | Self::Forward(_)
             | Self::Scheduled(_)
@@ -121,11 +128,13 @@ impl RichPost {
                 PostPart::Call(_) => calls::check_beginning(store, &self.post.channel)?,
                 PostPart::Answers(item) => conditions::require_open(store, user, *item)?,
                 PostPart::Stream(_) => streams::require_share(store, user)?,
+                PostPart::Poll(poll) => polls::check_new(store, poll, self.is_combined())?,
                 PostPart::PostedAt(_)
                 | PostPart::LastSeen(_)
                 | PostPart::Via(_)
                 | PostPart::Once(_)
                 | PostPart::Scheduled(_)
+                | PostPart::Next(_)
                 | PostPart::Mentions(_)
                 | PostPart::Extras(_)
                 | PostPart::Everyone
@@ -164,15 +173,26 @@ impl RichPost {
             PostPart::Call(server) => calls::begin(context, channel, server).map(Some),
             PostPart::Stream(status) => streams::begin(context, self, status.clone()).map(Some),
             PostPart::Via(name) => Ok(Some(Note::Via(name.clone()))),
+            PostPart::Poll(poll) => Ok(Some(polls::begin(context, poll))),
             PostPart::Reply { .. } | PostPart::Extras(_) | PostPart::Files(_) | PostPart::Forward(_) => Ok(None),
             // `ops/effects.rs` acts on these.
             PostPart::Everyone | PostPart::ForActive | PostPart::Scheduled(_) | PostPart::Answers(_) => Ok(None),
-            PostPart::PostedAt(_) | PostPart::LastSeen(_) => Ok(None),
+            PostPart::PostedAt(_) | PostPart::LastSeen(_) | PostPart::Next(_) => Ok(None),
         }
     }
 
     fn extras(&self) -> Option<&Extras> {
         self.with.iter().find_map(|part| if let PostPart::Extras(extras) = part { Some(extras) } else { None })
+    }
+
+    fn poll(&self) -> Option<&NewPoll> {
+        self.with.iter().find_map(|part| if let PostPart::Poll(poll) = part { Some(&**poll) } else { None })
+    }
+
+    /// For a post with a poll: whether another part makes it a second kind of message.
+    fn is_combined(&self) -> bool {
+        let cards = self.with.iter().filter(|part| matches!(part, PostPart::Poll(_) | PostPart::Call(_)));
+        cards.count() > 1 || self.is_forward() || self.is_streamed() || self.ticket().is_some()
     }
 
     fn is_forward(&self) -> bool {
@@ -181,6 +201,10 @@ impl RichPost {
 
     pub fn ticket(&self) -> Option<&Ticket> {
         self.with.iter().find_map(|part| if let PostPart::Scheduled(ticket) = part { Some(ticket) } else { None })
+    }
+
+    pub fn next_turn(&self) -> Option<Timestamp> {
+        self.with.iter().find_map(|part| if let PostPart::Next(at) = part { Some(*at) } else { None })
     }
 
     /// The time of posting, if it differs from the id.
@@ -206,6 +230,8 @@ impl Operation for RichPost {
         let since = |part: &PostPart| match part {
             PostPart::Forward(_) | PostPart::Scheduled(_) => Feature::Later.since(),
             PostPart::Call(_) => Feature::Calls.since(),
+            PostPart::Poll(_) => Feature::Polls.since(),
+            PostPart::Next(_) => Feature::DueReminders.since(),
             PostPart::LastSeen(_)
             | PostPart::Answers(_)
             | PostPart::Stream(_)
@@ -224,7 +250,10 @@ impl Operation for RichPost {
     fn text_bytes(&self) -> usize {
         // The copy comes from the store, and may be a long text.
         let copied = if self.is_forward() { TEXT_CHARS_MAX } else { 0 };
-        self.post.text_bytes() + self.extras().map_or(0, |extras| extras.as_str().len()) + copied
+        self.post.text_bytes()
+            + self.extras().map_or(0, |extras| extras.as_str().len())
+            + copied
+            + self.poll().map_or(0, NewPoll::bytes)
     }
 
     /// Without parts from the client, this is the identity of the `Post`.
@@ -240,8 +269,12 @@ impl Operation for RichPost {
     /// A token that may only post must not read. A forward shows its source, and a refusal shows the new replies.
     fn right(&self) -> Right<'_> {
         let is_for_readers = self.is_forward() || self.last_seen().is_some() || self.item().is_some();
-        // Nor could such a token finish a streamed message.
-        if is_for_readers || self.is_streamed() { Right::Write } else { Right::Post(&self.post.channel) }
+        // Nor could such a token finish a streamed message, or close a poll.
+        if is_for_readers || self.is_streamed() || self.poll().is_some() {
+            Right::Write
+        } else {
+            Right::Post(&self.post.channel)
+        }
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {

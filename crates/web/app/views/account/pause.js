@@ -40,7 +40,7 @@ async function pauseUntil(time) {
 export const resume = async () =>
   await setPreference({ paused_until: null }) && toast(t("Notifications are on again."));
 
-/** @param {Element} anchor */
+/** @param {Element | null} anchor */
 export const openPauseMenu = (anchor) =>
   openMenu(anchor, {
     label: t("Pause notifications"),

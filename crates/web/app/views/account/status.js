@@ -10,7 +10,7 @@ import { me } from "../../store/session.js";
 import { showUntil } from "../people/status.js";
 import { openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
-import { attempt } from "../ui/toast.js";
+import { attempt, toast } from "../ui/toast.js";
 import { ENDS } from "./status-end.js";
 
 /** Each has the end that suits it. */
@@ -78,6 +78,13 @@ function Status({ value, saved, close }) {
     ),
     end === "chosen" && h(Field, { label: t("Day and time"), name: "at", type: "datetime-local", required: true }),
   );
+}
+
+/** For `/status`. As in Slack, the word "clear" removes the status. @param {string} typed */
+export async function setStatusNow(typed) {
+  await save(typed.toLowerCase() === "clear" ? "" : typed, null);
+  const { status } = person(me());
+  toast(status ? t("Your status: {status}", { status }) : t("Your status is cleared."));
 }
 
 export function openStatus() {

@@ -3,10 +3,8 @@
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { setting } from "../account/parts.js";
-import { openDialog } from "../ui/dialog.js";
-import { Field, Form } from "../ui/form.js";
-import { CANCELLED } from "../ui/saving.js";
 import { Setting } from "../ui/setting.js";
+import { askForText } from "./parts.js";
 /** @import { Question } from "../ui/saving.js" */
 
 /** @typedef {(policy: string) => Promise<unknown>} Save */
@@ -43,22 +41,8 @@ const HOSTS = {
 // deno-lint-ignore texts/untranslated
 const INPUT = { placeholder: "claude.ai, localhost", autocapitalize: "none", required: true };
 
-/** The choice cannot be stored without its hosts, so it must not stand on the screen without them. @param {Save} save */
-async function askForHosts(save) {
-  /** @type {Promise<unknown>} */
-  let saving = Promise.resolve(CANCELLED);
-  const { title, text, action } = NEW_HOSTS;
-  await openDialog({ title, class: "narrow" }, (close) => {
-    const send = (/** @type {Record<string, string>} */ { assistants }) => saving = save(assistants).then(close);
-    return h(
-      Form,
-      { testid: "assistant-hosts", action, cancel: close, send },
-      h("p", { class: "muted" }, text),
-      h(Field, { ...HOSTS, ...INPUT }),
-    );
-  }).closed;
-  return saving;
-}
+/** @param {Save} save */
+const askForHosts = (save) => askForText({ ...NEW_HOSTS, testid: "assistant-hosts" }, { ...HOSTS, ...INPUT }, save);
 
 /** @param {{ saved: string, save: Save }} props */
 export function Assistants({ saved, save }) {

@@ -33,7 +33,7 @@ const KINDS = [
     t("Exports and backups"),
     "export_started,private_export_started,user_export_started,backup_started,backup_restored",
   ],
-  [t("Deletions"), "message_deleted,retention_set,erase_started,user_erase_started"],
+  [t("Deletions"), "message_deleted,file_removed,retention_set,erase_started,user_erase_started"],
   [t("Settings and machines"), "setting_changed,sso_set,sso_removed,join_code_created,join_code_used,join_codes_ended"],
 ];
 

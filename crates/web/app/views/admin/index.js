@@ -3,9 +3,8 @@
 import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { showNumber, t } from "../../lib/language.js";
-import { lazy } from "../../lib/lazy.js";
 import { isAdmin, session } from "../../store/session.js";
-import { Loading } from "../ui/loading.js";
+import { onDemand } from "../ui/on-demand.js";
 import { Empty, Screen } from "../ui/screen.js";
 import { Apps } from "./apps.js";
 import { Audit } from "./audit.js";
@@ -20,12 +19,10 @@ import { loadTotals, totalOf } from "./totals.js";
 import { Webhooks } from "./webhooks.js";
 /** @import { Route } from "../../store/router.js" */
 
-const onCall = lazy(() => import("../on-call/settings.js"), "views/on-call/on-call.css");
-
-function OnCall() {
-  const code = onCall();
-  return code ? h(code.OnCallSettings, null) : h(Loading, {});
-}
+const OnCall = onDemand(
+  () => import("../on-call/settings.js").then(({ OnCallSettings }) => OnCallSettings),
+  ["views/on-call/on-call.css"],
+);
 
 /** The first tabs list what the team has. A rule separates them from the settings. */
 const LISTS = 3;

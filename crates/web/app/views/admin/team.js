@@ -86,6 +86,6 @@ export function Team() {
     setting(t("Team"), null, basics(team, save)),
     setting(t("Privacy"), t("The data that may leave your server."), privacy(team, save)),
     "assistants" in team && h(Assistants, { saved: team.assistants, save: (assistants) => save({ assistants }) }),
-    "calls" in team && h(Calls, { saved: team.calls }),
+    "calls" in team && h(Calls, { saved: team.calls, save: (calls) => save({ calls }) }),
   ];
 }

@@ -10,7 +10,7 @@ import { Block, plain } from "../cards/blocks.js";
 import { Surface } from "../cards/controls/surface.js";
 import { listOf } from "../cards/extras.js";
 import { Avatar } from "../ui/avatar.js";
-import { confirmed, DialogHead } from "../ui/dialog.js";
+import { DialogHead, mayDiscard } from "../ui/dialog.js";
 import { openLayer } from "../ui/layer.js";
 import { afterSubmission, withView } from "./stack.js";
 /** @import { Layer } from "../ui/layer.js" */
@@ -38,7 +38,7 @@ function show(next) {
   const label = plain(next[next.length - 1].view.title);
   if (layer?.element.isConnected) return layer.element.setAttribute("aria-label", label);
   const own = layer = openLayer({ label, testid: "modal", class: "dialog app-modal", dismiss }, Top);
-  // The browser's Back closes the layer itself.
+  // A change of the screen closes the layer itself.
   own.closed.then(() => layer === own && leave(true));
 }
 
@@ -57,8 +57,7 @@ function leave(all) {
 
 async function dismiss() {
   const isChanged = [...surfaces.values()].some(({ values }) => values.isChanged);
-  const question = { title: t("Discard your entries?"), action: t("Discard"), cancel: t("Keep editing"), danger: true };
-  if (!isChanged || await confirmed(question)) leave(true);
+  if (!isChanged || await mayDiscard()) leave(true);
 }
 
 /** The errors that need no request, with their `block_id`. @param {HTMLFormElement} form @param {Surface} surface */

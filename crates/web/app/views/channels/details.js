@@ -7,7 +7,7 @@ import { t } from "../../lib/language.js";
 import { channel, iconOf, isDirect, isPrivate, labelOf, titleOf } from "../../store/channels.js";
 import { isJoined } from "../../store/joined.js";
 import { isShared } from "../../store/session.js";
-import { DialogHead, openDialog } from "../ui/dialog.js";
+import { DialogHead, leaveOrAsk, openDialog } from "../ui/dialog.js";
 import { About } from "./about.js";
 import * as members from "./members.js";
 
@@ -23,11 +23,16 @@ function Details({ name: key, first, close }) {
   const [tab, setTab] = useState(hasTabs ? first : isDirect(key) ? "members" : "about");
   const isShutOut = isPrivate(key) && !isJoined(key);
   useEffect(() => void (isShutOut && close()), [isShutOut]);
-  const onKeyDown = (/** @type {KeyboardEvent} */ event) => {
-    if (event.key !== "ArrowLeft" && event.key !== "ArrowRight") return;
+  const changeTab = () => {
     const other = tab === "about" ? "members" : "about";
-    setTab(other);
-    document.getElementById(`${id}-${other}`)?.focus();
+    const button = document.getElementById(`${id}-${other}`);
+    leaveOrAsk(button, () => {
+      setTab(other);
+      button?.focus();
+    });
+  };
+  const onKeyDown = (/** @type {KeyboardEvent} */ event) => {
+    if (event.key === "ArrowLeft" || event.key === "ArrowRight") changeTab();
   };
   const tabButton = (/** @type {Tab} */ own, /** @type {string} */ label, /** @type {number | undefined} */ count) =>
     h(
@@ -38,7 +43,7 @@ function Details({ name: key, first, close }) {
         role: "tab",
         "aria-selected": own === tab,
         tabindex: own === tab ? 0 : -1,
-        onClick: () => setTab(own),
+        onClick: own === tab ? undefined : changeTab,
       },
       label,
       count !== undefined && h("span", { class: "meta" }, count),

@@ -3,8 +3,12 @@
 
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
+import { mayBookmark, newBookmark } from "../channels/bookmark-entrance.js";
+import { whyClosed } from "../channels/rights.js";
+import { newPoll } from "./poll.js";
 import { lazy } from "../../lib/lazy.js";
 import { hasOnCall, isShared } from "../../store/session.js";
+import { checkDevices, mayCheckDevices } from "../call/entrance.js";
 import { starLast } from "./last.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
@@ -30,6 +34,33 @@ const reminding = lazy(() => import("./remind-command.js"));
 
 /** @type {Action[]} */
 export const ACTIONS = [
+  {
+    id: "check-devices",
+    label: t("Check devices"),
+    icon: "microphone",
+    words: [t("Microphone"), t("Camera"), t("Speaker|device")].join(" "),
+    needsPlace: true,
+    when: ({ channel }) => mayCheckDevices(channel),
+    run: ({ channel }) => checkDevices(channel),
+  },
+  {
+    id: "poll",
+    label: t("New poll"),
+    icon: "poll",
+    command: "/poll",
+    usage: t("[question]"),
+    needsPlace: true,
+    when: ({ channel }) => !whyClosed(channel),
+    run: newPoll,
+  },
+  {
+    id: "bookmark",
+    label: t("Add a bookmark"),
+    icon: "link",
+    needsPlace: true,
+    when: ({ channel }) => mayBookmark(channel),
+    run: ({ channel }) => newBookmark(channel),
+  },
   {
     id: "remind",
     label: t("Set a reminder"),

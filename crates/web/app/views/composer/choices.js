@@ -128,6 +128,6 @@ function emojiChoices(typed) {
 
 /** @param {Token} token @param {string} channel */
 export function choicesFor({ sign, typed }, channel) {
-  if (sign === "/") return commandChoices(typed);
+  if (sign === "/") return commandChoices(typed, channel);
   return sign === "@" ? personChoices(typed, channel) : sign === "#" ? channelChoices(typed) : emojiChoices(typed);
 }

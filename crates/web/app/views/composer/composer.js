@@ -5,9 +5,9 @@ import { h } from "../../lib/dom.js";
 import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
+import { newPoll } from "./poll.js";
 import { lazy, loadSheet } from "../../lib/lazy.js";
 import { statusesIn } from "../../store/agents.js";
-import { callHere } from "../../store/calls.js";
 import { channel as channelOf, isDirect, labelOf } from "../../store/channels.js";
 import { draft, setDraft } from "../../store/drafts.js";
 import { kept } from "../../store/keep.js";
@@ -32,15 +32,16 @@ import { appendLines } from "./format.js";
 import { Formats, tool } from "./formats.js";
 import { messageOf, questionBefore } from "./outgoing.js";
 import { emojiButton, insert } from "./tools.js";
+import { prepareRecording } from "./voice/entrance.js";
 
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Place } from "../../store/drafts.js" */
 /** @import { FieldRef } from "./formats.js" */
 /**
  * `onDone`: the server has stored a message, or has run a command. `onUp`: Up in the empty field.
- * `onShow` scrolls to a message.
+ * `onShow` scrolls to a message. `notes` stand in the line above the box.
  * @typedef {Place & { onSent?: () => void, onDone?: (text: string) => void, onUp?: () => void,
- *   onShow?: (id: string) => void }} Props
+ *   notes?: import("../../lib/dom.js").Child, onShow?: (id: string) => void }} Props
  */
 
 const showsFormats = kept("formats", false);
@@ -104,15 +105,16 @@ function leave(event, field, onUp) {
 /** @param {HTMLElement} button @param {FieldRef} field */
 const showCommands = async (button, field) => (await import("./launcher.js")).openLauncher(button, field);
 
-/** Browsers offer the microphone only with https:// and on this machine. A call has it already. */
-const canRecord = () => Boolean(navigator.mediaDevices && window.MediaRecorder) && !callHere.value;
+/** Browsers offer the microphone only with https:// and on this machine. */
+const canRecord = () => Boolean(navigator.mediaDevices && window.MediaRecorder);
 
 /** @param {Place} place @param {FieldRef} field @param {(anchor: Element) => unknown} [sendLater] */
 function buttons(place, field, sendLater) {
   const wide = { class: "tool wide-only" };
+  const askPoll = () => newPoll(place);
   const toggleFormats = () => showsFormats.value = !showsFormats.value;
   const more = async (/** @type {any} */ { currentTarget }) => {
-    const actions = { showsFormats: showsFormats.value, toggleFormats, showCommands, sendLater };
+    const actions = { showsFormats: showsFormats.value, toggleFormats, showCommands, askPoll, sendLater };
     (await import("./more.js")).openMore(currentTarget, field, actions);
   };
   return [
@@ -121,6 +123,7 @@ function buttons(place, field, sendLater) {
     tool(t("Format"), "format", toggleFormats, { ...wide, "aria-expanded": showsFormats.value }),
     emojiButton(field),
     tool(t("Mention somebody"), "at", () => insert(field, "@"), wide),
+    !place.thread && tool(t("New poll"), "poll", askPoll, wide),
     !place.thread && !isGuest() &&
     tool(t("Commands and shortcuts"), "slash", (event) => showCommands(event.currentTarget, field), wide),
   ];
@@ -133,7 +136,7 @@ function alsoBox(channel, checked, set) {
   const box = h("input", { type: "checkbox", name: "broadcast", checked, onchange });
   return [
     h("span", { class: "divider wide-only" }),
-    h("label", { class: "also" }, box, h("span", { class: "cut" }, words)),
+    h("label", { class: "also" }, box, h("span", null, words)),
   ];
 }
 
@@ -214,7 +217,10 @@ const fieldLabel = ({ channel, thread }) =>
 /** `Recorder` is set during a recording. @param {FieldRef} field */
 function useVoice(field) {
   const [code, setCode] = useState(/** @type {typeof import("./voice/recorder.js") | null} */ (null));
-  const load = () => Promise.all([import("./voice/recorder.js"), loadSheet("views/composer/voice/recorder.css")]);
+  const load = async () => {
+    prepareRecording();
+    return await Promise.all([import("./voice/recorder.js"), loadSheet("views/composer/voice/recorder.css")]);
+  };
   const onClose = () => {
     setCode(null);
     if (!isTouch()) queueMicrotask(() => field.current?.focus());
@@ -296,6 +302,7 @@ function Box(props) {
     "div",
     { class: "write" },
     agent && !isClosed && h(agent.AboveComposer, { place, onPrompt: (prompt) => takePrompt(place, prompt) }),
+    props.notes,
     scheduledLine(place),
     isPaging(text) && onCallViews()?.pageLine(channel, text),
     h(

@@ -6,6 +6,7 @@ import { react, star } from "../../store/actions.js";
 import { peekMessage } from "../../store/messages.js";
 import { pendingIn } from "../../store/outbox.js";
 import { timelineOf } from "../../store/timelines.js";
+import { normalName } from "../../text/emoji-names.js";
 /** @import { Place } from "../../store/drafts.js" */
 
 /** The emoji's name, if the whole text is like `+:tada:`. @param {string} text */
@@ -28,7 +29,7 @@ function lastIn({ channel, thread }) {
 /** `thumbsup` and `+1` are one reaction, so it takes the emoji's first name. @param {Place} place @param {string} typed */
 export async function reactToLast(place, typed) {
   const message = lastIn(place);
-  const [name, ...tone] = typed.toLowerCase().normalize().split("::");
+  const [name, ...tone] = normalName(typed).normalize().split("::");
   if (!COMMON.has(name) && !emojiTable.peek()) await loadEmoji();
 
   // A reaction waits for the connection by itself.

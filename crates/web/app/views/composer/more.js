@@ -9,9 +9,9 @@ import { insert, keepSelection } from "./tools.js";
 /**
  * @param {HTMLElement} button @param {FieldRef} field
  * @param {{ showsFormats: boolean, toggleFormats: () => unknown, showCommands: (button: HTMLElement, field: FieldRef) => unknown,
- *   sendLater?: (anchor: Element) => unknown }} actions
+ *   sendLater?: (anchor: Element) => unknown, askPoll: () => unknown }} actions
  */
-export function openMore(button, field, { showsFormats, toggleFormats, showCommands, sendLater }) {
+export function openMore(button, field, { showsFormats, toggleFormats, showCommands, askPoll, sendLater }) {
   const restore = keepSelection(field);
   const atCaret = (/** @type {() => unknown} */ run) => () => {
     restore();
@@ -22,6 +22,7 @@ export function openMore(button, field, { showsFormats, toggleFormats, showComma
     label: t("Attach or format"),
     items: [
       { label: t("Attach files"), icon: "attach", run: () => files?.click() },
+      { label: t("New poll"), icon: "poll", run: askPoll },
       { label: t("Mention somebody"), icon: "at", run: atCaret(() => insert(field, "@")) },
       {
         label: showsFormats ? t("Hide formatting") : t("Show formatting"),

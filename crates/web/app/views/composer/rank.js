@@ -1,5 +1,6 @@
 // Decides when suggestions appear, and in which order.
 
+import { EMOJI_LETTER } from "../../text/emoji-names.js";
 import { isInCodeBlock } from "../../text/escape.js";
 import { fold } from "../../text/found.js";
 
@@ -17,7 +18,8 @@ const NAME =
 // A first name and the beginning of a surname.
 const FULL_NAME = /(?:^|\s)(@)([\p{L}\p{M}-]+ [\p{L}\p{M}-]+)$/u;
 // Two characters in lower case, so that `:D`, `:p` and `:DD` stay.
-const EMOJI = /(?:^\+?|[\s([{])(:)([a-z0-9+-][a-z0-9_+-]+)$/;
+// One Chinese character is a word. A Japanese keyboard types the wide colon.
+const EMOJI = new RegExp("(?:^[+]?|[\\s([{、。])([:：])(?!_)(" + EMOJI_LETTER + "{2,}|\\p{sc=Han})$", "u");
 const TOKEN_LENGTH_MAX = 80;
 
 /** The name that is being typed at the caret. @param {string} before @returns {Token | undefined} */

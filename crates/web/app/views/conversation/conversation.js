@@ -1,6 +1,5 @@
 // The screen of a conversation: its pane, and the pane of an open thread beside it.
 
-import { isTouch } from "../../lib/device.js";
 import { Fragment, h } from "../../lib/dom.js";
 import { useEffect, useMemo, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -17,14 +16,17 @@ import { isInChannel, message as messageOf, peekMessage } from "../../store/mess
 import { channelPath, replace } from "../../store/router.js";
 import { alertViews } from "../alerts/entrance.js";
 import { callViews } from "../call/entrance.js";
+import { Bookmarks } from "../channels/bookmark-entrance.js";
 import { whyClosed } from "../channels/rights.js";
-import { Composer, focusComposer } from "../composer/composer.js";
+import { Composer } from "../composer/composer.js";
 import { dropZone } from "../files/drafts.js";
+import { Loading } from "../ui/loading.js";
 import { Missing } from "../ui/missing.js";
 import { edit, openThread } from "./actions.js";
+import { useEscape } from "./escape.js";
 import { GuestLine } from "./guests.js";
 import { Header } from "./header.js";
-import { List } from "./list.js";
+import { InThreads, List } from "./list.js";
 import { AddOffer, JoinOffer } from "./offers.js";
 import { Reader } from "./reader.js";
 import { redirectTyping } from "./typing.js";
@@ -47,12 +49,12 @@ function editLast(reader) {
 function parts(reader, isReady) {
   const { place } = reader;
   return [
-    isReady ? h(List, { key: reader.target ?? "", reader }) : h("div", { class: "scroll" }),
+    isReady ? h(List, { key: reader.target ?? "", reader }) : h("div", { class: "scroll" }, h(Loading, null)),
     h(AddOffer, { place }),
     !place.thread && h(JoinOffer, { place }),
-    h(GuestLine, { channel: place.channel }),
     h(Composer, {
       ...place,
+      notes: [h(InThreads, { reader }), h(GuestLine, { channel: place.channel })],
       onSent: () => reader.toEnd(),
       onUp: () => editLast(reader),
       onShow: (id) => reader.toMessage(id),
@@ -128,26 +130,6 @@ function rightAddress(key, target) {
   return wanted.channel === key ? null : channelPath(wanted.channel, target) + location.search;
 }
 
-/** @param {Reader} reader @param {string | null} thread */
-function useEscape(reader, thread) {
-  useEffect(() => {
-    const onKey = (/** @type {KeyboardEvent} */ event) => {
-      if (event.key !== "Escape" || event.defaultPrevented || event.isComposing) return;
-      if (document.querySelector("dialog[open]")) return;
-      if (event.shiftKey) reader.marker.markAllRead();
-      else if (thread) openThread(null);
-      else focusComposer(reader.place);
-    };
-    document.addEventListener("keydown", onKey);
-    return () => document.removeEventListener("keydown", onKey);
-  }, [reader, thread]);
-  // The focus was in the thread's pane, which has gone.
-  useEffect(() => () => {
-    const isLost = () => document.activeElement === document.body && !isTouch();
-    if (thread) queueMicrotask(() => isLost() && focusComposer(reader.place));
-  }, [thread]);
-}
-
 /** Key it by the channel. The two lists open at the messages `target` and `reply`. @param {{ route: Route }} props */
 export function Conversation({ route: { parts: [key, wanted], query } }) {
   const [thread, reply] = ["thread", "reply"].map((name) => query.get(name)?.match(ID)?.[0] ?? null);
@@ -168,6 +150,7 @@ export function Conversation({ route: { parts: [key, wanted], query } }) {
       "main",
       { class: "pane conversation", "aria-label": labelOf(key), "data-testid": "conversation", ...dropsOf(reader) },
       h(Header, { reader }),
+      h(Bookmarks, { channel: key }),
       parts(reader, isJoinedKnown.value && address === null),
     ),
     thread && h(Thread, { key: thread, channel: key, thread, reply }),

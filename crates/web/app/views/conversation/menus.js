@@ -1,9 +1,11 @@
 // The menus of a message and of a conversation. On a phone they are sheets.
 
+import { quickNames } from "../../emoji/recent.js";
 import { isPhone, isTouch } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
+import { checkDevices, mayCheckDevices } from "../call/entrance.js";
 import { canDelete, canEdit, removePreview } from "../../store/actions.js";
 import { runShortcut, shortcutsOf } from "../../store/apps.js";
 import { channel, isDirect, partnersOf } from "../../store/channels.js";
@@ -17,7 +19,8 @@ import { typed } from "../../text/escape.js";
 import { gistOf } from "../cards/content.js";
 import { leaveChannel } from "../channels/actions.js";
 import { sectionItems } from "../channels/arranging.js";
-import { mayAddPeople, mayChange } from "../channels/rights.js";
+import { mayBookmark, newBookmark } from "../channels/bookmark-entrance.js";
+import { mayAddPeople, mayChange, mayWiden } from "../channels/rights.js";
 import { quote } from "../composer/composer.js";
 import { MessageAvatar, MessageHead } from "../people/author.js";
 import { showProfile } from "../people/entrance.js";
@@ -38,7 +41,8 @@ import {
   toggleSaved,
 } from "./commands.js";
 import { storedOn } from "./message.js";
-import { quickNames, quickReaction } from "./toolbar.js";
+import { quickReaction } from "./toolbar.js";
+import { removeFileItem } from "./remove-file.js";
 import { addPeople, showDates, showDetails, starsPath } from "./ways.js";
 /** @import { Level } from "../../api/types.js" */
 /** @import { IconName } from "../../lib/icons.js" */
@@ -91,8 +95,8 @@ async function askForReminder(button, { id }) {
 /** A star is public, unlike Slack's, so its item says so. @param {Message} message @returns {Item} */
 function starItem(message) {
   const run = () => toggleStar(message);
-  if (message.starred_by.includes(me())) return { label: t("Remove your star"), icon: "star", run };
-  const label = isDirect(message.channel) ? t("Star for the conversation") : t("Star for the channel");
+  if (message.starred_by.includes(me())) return { label: t("Remove your star (unpin)"), icon: "star", run };
+  const label = isDirect(message.channel) ? t("Star (pin) for the conversation") : t("Star (pin) for the channel");
   return {
     label,
     icon: "star",
@@ -137,6 +141,7 @@ export function openMessageMenu(button, message, reader) {
       "-",
       ...shortcuts(message),
       "-",
+      removeFileItem(message),
       message.preview && canDelete(message) &&
       { label: t("Remove the preview"), icon: "close", run: () => removePreview(message) },
       canDelete(message) &&
@@ -183,7 +188,7 @@ export function openConversationMenu(button, reader) {
     items: [
       isChannel && { label: t("Details"), icon: mayChange(key) ? "settings" : "eye", run: () => showDetails(key) },
       isChannel && isShared() && { label: t("Members"), icon: "people", run: () => showDetails(key, "members") },
-      mayAddPeople(key) && { label: t("Add people"), icon: "plus", run: () => addPeople(key) },
+      (mayAddPeople(key) || mayWiden(key)) && { label: t("Add people"), icon: "plus", run: () => addPeople(key) },
       partners.length === 1 &&
       { label: t("View profile"), icon: "person", run: () => showProfile(button, partners[0]) },
       "-",
@@ -191,9 +196,11 @@ export function openConversationMenu(button, reader) {
       "-",
       ...sectionItems(button, key),
       "-",
+      mayBookmark(key) && { label: t("Add a bookmark"), icon: "link", run: () => attempt(newBookmark(key)) },
+      mayCheckDevices(key) && { label: t("Check devices"), icon: "microphone", run: () => checkDevices(key) },
       { label: t("Jump to date"), icon: "date", run: () => showDates(button, reader) },
       { label: t("Files"), icon: "folder", href: `/files/${encodeURIComponent(key)}` },
-      { label: t("Starred messages"), icon: "star", href: starsPath(key) },
+      { label: t("Starred (pinned) messages"), icon: "star", href: starsPath(key) },
       marker.isKept && hasUnread(key) && { label: t("Mark as read"), icon: "check", run: () => marker.markAllRead() },
       { label: t("Copy link"), icon: "link", run: () => copyText(new URL(channelPath(key), location.href).href) },
       "-",

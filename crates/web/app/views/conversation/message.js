@@ -23,7 +23,9 @@ import { focusComposer } from "../composer/composer.js";
 import { Editor } from "../composer/editor.js";
 import { Attachments } from "../files/attachments.js";
 import { authorOf, Clock, MessageAvatar, MessageHead, viaOf } from "../people/author.js";
+import { pollViews } from "../polls/entrance.js";
 import { Line, spokenText, Text } from "../text/text.js";
+import { starMark } from "./stars.js";
 import { Under } from "./under.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Message } from "../../store/messages.js" */
@@ -125,12 +127,14 @@ function content(message, editor, isLastOwn, isInThread) {
       after: h("span", { class: "growing" }),
       isGrowing: true,
     })
-    : text && h(Text, { text, after });
+    : text && h(Text, { text, after, author: message.user });
   const words = editor || (hasCards(message) ? h(Cards, { message, after }) : plain);
+  const polls = message.poll && !editor && pollViews();
   return [
-    words,
+    polls && message.poll ? h(polls.Card, { message, poll: message.poll, question: words }) : words,
+    message.forwarded && h(Embeds, { message }),
     message.files?.length ? h(Attachments, { files: message.files }) : null,
-    h(Embeds, { message }),
+    !message.forwarded && h(Embeds, { message }),
     !words && after && h("div", { class: "notes" }, after),
     agent && h(agent.StreamLine, { message }),
   ];
@@ -164,7 +168,7 @@ function unsavedNote({ id }, reader) {
 /** @param {Message} message @param {Props} props */
 function body(message, { reader, isContinued, isLastOwn, isEdited }) {
   const isInThread = Boolean(reader.place.thread);
-  const saved = isSaved(message.id) && !message.deleted_at && savedMark(message.id);
+  const marks = [starMark(message), isSaved(message.id) && !message.deleted_at && savedMark(message.id)];
   const paged = message.alert && alertViews()?.paged(message.alert);
   const onClose = () => {
     reader.editing.value = null;
@@ -173,8 +177,8 @@ function body(message, { reader, isContinued, isLastOwn, isEdited }) {
   return h(
     "div",
     { class: "body" },
-    !isContinued && h(MessageHead, { message }, h(Clock, { at: message.posted_at }), paged, saved),
-    isContinued && saved,
+    !isContinued && h(MessageHead, { message }, h(Clock, { at: message.posted_at }), paged, marks),
+    isContinued && marks,
     message.thread && !isInThread && h(Origin, { message }),
     content(message, isEdited && h(Editor, { message, onClose }), isLastOwn, isInThread),
     !isEdited && !message.deleted_at && hasUnsavedEdit(message.id) && unsavedNote(message, reader),

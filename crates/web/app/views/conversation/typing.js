@@ -13,12 +13,39 @@ function fieldFor(clicked) {
   return /** @type {HTMLElement | null | undefined} */ (field);
 }
 
+/**
+ * Enter belongs to the box of the last typed character or click, even if its field has lost the focus since.
+ * @param {AddEventListenerOptions} options
+ */
+function passEnter(options) {
+  /** @type {Element | null} */
+  let box = null;
+  const boxOf = (/** @type {Event} */ { target }) => target instanceof Element ? target.closest(".composer") : null;
+  for (const type of ["mousedown", "input"]) document.addEventListener(type, (event) => box = boxOf(event), options);
+  document.addEventListener("keydown", (event) => {
+    if (event.key === "Tab") box = null;
+    if (event.key !== "Enter" || event.repeat || !box?.getClientRects().length) return;
+
+    const target = /** @type {Element} */ (event.target);
+    const isAstray = target === document.body ||
+      (box.contains(target) && focus.isClicked && !usesKey(target, event.key));
+    const field = /** @type {HTMLElement | null} */ (box.querySelector(FIELDS));
+    if (!isAstray || !field || document.querySelector("dialog[open]")) return;
+
+    event.preventDefault();
+    event.stopImmediatePropagation();
+    field.focus({ preventScroll: true });
+    field.dispatchEvent(new KeyboardEvent("keydown", event));
+  }, options);
+}
+
 /** Returns the function that ends it. */
 export function redirectTyping() {
   /** A click on a blank area gives the focus to no element, but it chooses a pane. @type {Element | null} */
   let pressed = null;
   const ended = new AbortController();
   const options = { capture: true, signal: ended.signal };
+  passEnter(options);
   document.addEventListener("mousedown", ({ target }) => pressed = /** @type {Element} */ (target), options);
   document.addEventListener("keydown", (event) => {
     const target = /** @type {Element} */ (event.target);

@@ -50,11 +50,14 @@ export function Cards({ hints, children }) {
   );
 }
 
+/** A phone has no room for all tabs. @param {Element | null} tab */
+const reveal = (tab) => tab?.scrollIntoView({ block: "nearest", inline: "center" });
+
 /** @param {string} href @param {string} label @param {boolean} isCurrent @param {number} count */
 export const tabLink = (href, label, isCurrent, count) =>
   h(
     "a",
-    { href, "aria-current": isCurrent ? "page" : null },
+    { href, "aria-current": isCurrent ? "page" : null, ref: isCurrent ? reveal : null },
     label,
     count > 0 && h("span", { class: "meta" }, showCapped(count)),
   );

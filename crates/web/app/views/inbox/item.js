@@ -8,6 +8,7 @@ import { isDirect, labelOf } from "../../store/channels.js";
 import { message } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { Card } from "./card.js";
+import { shownOf } from "./groups.js";
 import { OneLine, wholeMessages } from "./shown.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
@@ -44,7 +45,7 @@ const REASONS = {
 };
 
 /** @param {{ group: Group, actions: Action[], isDated?: boolean }} props */
-function Item({ group: { key, ids, channel, reason, thread }, actions, isDated }) {
+function Item({ group: { key, ids, asking, channel, reason, thread }, actions, isDated }) {
   const href = channelPath(channel, ids[0]);
   const [sign, ofChannel, ofPeople] = REASONS[reason] ?? REASONS.done;
   const words = isDirect(channel) ? ofPeople : ofChannel;
@@ -53,11 +54,12 @@ function Item({ group: { key, ids, channel, reason, thread }, actions, isDated }
   const where = [icon(sign), h("span", { class: "cut" }, words(h("b", null, h("bdi", null, labelOf(channel)))), size)];
   // An answer goes to the thread, except in a direct conversation.
   const place = { channel, thread: thread ?? (isDirect(channel) ? undefined : ids.at(-1)) };
-  const earlier = ids.length - SHOWN_MAX;
+  const shown = shownOf({ ids, asking }, SHOWN_MAX);
+  const earlier = ids.length - shown.length;
   return h(
     Card,
     { name: key, label: words(labelOf(channel)).join(""), href, where, actions, place },
-    thread && h(OneLine, { id: thread }),
+    thread && !shown.includes(thread) && h(OneLine, { id: thread }),
     earlier > 0 &&
       h(
         "p",
@@ -68,7 +70,7 @@ function Item({ group: { key, ids, channel, reason, thread }, actions, isDated }
           plural(earlier, "Open {count} earlier message", "Open {count} earlier messages"),
         ),
       ),
-    wholeMessages(ids.slice(-SHOWN_MAX), isDated),
+    wholeMessages(shown, isDated),
   );
 }
 

@@ -11,6 +11,7 @@ import { authorOf, MessageAvatar, MessageHead, viaMark } from "../people/author.
 import { content } from "../search/hits.js";
 import { Line } from "../text/text.js";
 import { Avatar } from "../ui/avatar.js";
+import { Loading } from "../ui/loading.js";
 
 const CONTINUED_MS = 300_000;
 
@@ -39,6 +40,7 @@ export function OneLine({ id }) {
 function Shown({ id, previous, isDated }) {
   const found = message(id);
   const before = previous ? message(previous) : null;
+  if (found === undefined && before !== undefined) return h(Loading, { rows: 1 });
   if (!found) return null;
   const { user, posted_at: at } = found;
   const isContinued = before?.user === user && authorOf(before) === authorOf(found) && !before.via && !found.via &&

@@ -5,9 +5,12 @@ import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { isSameDay, lastMoment, showClock, showWeekday } from "../../lib/time.js";
 import { person } from "../../store/people.js";
+import { EMOJI_NAME } from "../../text/emoji-names.js";
 
-const FIRST_EMOJI =
-  /^(?::([\w+'-]+):|\p{Regional_Indicator}{2}|\p{Extended_Pictographic}(?:\u200d\p{Extended_Pictographic}|\p{Emoji_Modifier}|\ufe0f)*)/u;
+const NAMED = new RegExp(`:(${EMOJI_NAME}):`, "u");
+const PICTURE =
+  /(?:\p{Regional_Indicator}{2}|\p{Extended_Pictographic}(?:\u200d\p{Extended_Pictographic}|\p{Emoji_Modifier}|\ufe0f)*)/u;
+const FIRST_EMOJI = new RegExp(`^(?:${NAMED.source}|${PICTURE.source})`, "u");
 
 /** "until 3:00 PM". An end at midnight names the day before. @param {string} end */
 export function showUntil(end) {
@@ -20,7 +23,7 @@ export function showUntil(end) {
 
 /** The text, with pictures for the names of emoji. @param {string} status */
 export const statusText = (status) =>
-  status.split(/:([\w+'-]+):/).map((part, index) => index % 2 ? h(Emoji, { name: part }) : part);
+  status.split(NAMED).map((part, index) => index % 2 ? h(Emoji, { name: part }) : part);
 
 /** The emoji with which the status begins, or a speech bubble. Nothing without a status. @param {{ handle: string }} props */
 export function StatusMark({ handle }) {

@@ -5,7 +5,6 @@ import { browserZone } from "../../lib/days.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { rich, t } from "../../lib/language.js";
-import { lazy } from "../../lib/lazy.js";
 import { learnPerson, person } from "../../store/people.js";
 import { enterKey, plainField, theme } from "../../store/preferences.js";
 import { hasOnCall, me, session } from "../../store/session.js";
@@ -15,7 +14,7 @@ import { Portrait } from "../account/portrait.js";
 import { askToSignOut } from "../account/sign-out.js";
 import { saveBrowserZone } from "../account/zone.js";
 import { Avatar } from "../ui/avatar.js";
-import { Loading } from "../ui/loading.js";
+import { onDemand } from "../ui/on-demand.js";
 import { Screen } from "../ui/screen.js";
 import { ofBrowser, Setting } from "../ui/setting.js";
 import { attempt } from "../ui/toast.js";
@@ -129,19 +128,15 @@ function Account() {
   ];
 }
 
-const assistants = lazy(() => import("../assistants/settings.js"), "views/assistants/assistants.css");
+const Assistants = onDemand(
+  () => import("../assistants/settings.js").then(({ AssistantSettings }) => AssistantSettings),
+  ["views/assistants/assistants.css"],
+);
 
-function Assistants() {
-  const code = assistants();
-  return code ? h(code.AssistantSettings, null) : h(Loading, {});
-}
-
-const reach = lazy(() => import("../on-call/reach.js"), "views/on-call/on-call.css");
-
-function Rings() {
-  const code = reach();
-  return code ? h(code.Reach, null) : h(Loading, {});
-}
+const Rings = onDemand(
+  () => import("../on-call/reach.js").then(({ Reach }) => Reach),
+  ["views/on-call/on-call.css"],
+);
 
 const TABS = [
   { href: "/settings", label: t("Account"), View: Account },

@@ -44,7 +44,7 @@ async function findPart(channel, thread) {
 function isForUser(message, event) {
   const { id, channel, thread } = message;
   if (summary.value) {
-    return mayBeForMe(message, event) && loadInbox().then(() => newItems.value.some((one) => one.id === id));
+    return mayBeForMe(message, event) && loadInbox().then(() => inboxItems.value.some((one) => one.id === id));
   }
   if (isDirect(channel) || mentionsMe(message)) return true;
   if (thread && !threads.has(thread)) threads.set(thread, findPart(channel, thread));

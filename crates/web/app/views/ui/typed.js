@@ -2,7 +2,8 @@
 //
 // Kept texts stay in this tab's memory. Never keep a secret. Searches, passwords and codes go without a question.
 
-import { Table } from "../../lib/signal.js";
+import { holdReload } from "../../lib/reload.js";
+import { effect, Table } from "../../lib/signal.js";
 
 // deno-lint-ignore texts/untranslated
 const FIELDS = "textarea, [role=textbox], form input";
@@ -14,6 +15,13 @@ const EXEMPT = [
 
 /** @type {Table<string>} */
 const texts = new Table();
+
+/** A reload would lose the kept texts. @type {(() => void) | null} */
+let releaseReload = null;
+effect(() => {
+  releaseReload?.();
+  releaseReload = texts.keys().length ? holdReload() : null;
+});
 
 /**
  * A text that is still there when its dialog opens again. Give its field `data-kept`, and call `forget` after success.
