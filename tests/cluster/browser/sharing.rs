@@ -135,8 +135,21 @@ fn files_go_along_with_a_forward_and_one_is_removed_from_its_message() {
     act(&mut team, &id, "Forward");
     team.ada.click(named("label.option", "launch"));
     team.pictures("forward-files");
+    team.ada.run(
+        r#"const send = fetch;
+        window.isHeld = () => !dispatchEvent(new Event("beforeunload", { cancelable: true }));
+        window.fetch = (url, options) => {
+          if (`${url}`.includes("/copies")) window.wasHeld = isHeld();
+          return send(url, options);
+        }"#,
+    );
     team.ada.click(button("Forward to #launch"));
     team.ada.wait_for_no("[data-testid=forward]");
+    assert_eq!(
+        team.ada.run("return [wasHeld, isHeld()]"),
+        json!([true, false]),
+        "only a running forward holds the tab"
+    );
 
     act(&mut team, &id, "Remove a file");
     team.ada.wait_for(button("Remove b.json"));

@@ -1,6 +1,7 @@
 // The dialog that forwards a message to a channel or a person.
 //
 // The gateway first copies the files. Nothing is posted if a copy fails, or if the dialog closes meanwhile.
+// A forward is not in the outbox, so it holds the page until its answer.
 
 import { ApiError, ask, channelApi, newKey, reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
@@ -25,6 +26,7 @@ import { confirmed, openDialog } from "../ui/dialog.js";
 import { Check, Filter, Form } from "../ui/form.js";
 import { usePages } from "../ui/pages.js";
 import { NO_MATCH, rank } from "../ui/rank.js";
+import { holdPage } from "../ui/saving.js";
 import { toast } from "../ui/toast.js";
 import { useTyped } from "../ui/typed.js";
 import { GuestLine } from "./guests.js";
@@ -210,7 +212,7 @@ function Forward({ message, close, signal }) {
     // An inert field would lose the focus.
     if (fields.files) /** @type {HTMLElement} */ (form.querySelector("[type=submit]")).focus();
     try {
-      await post(sent, chosen, fields.comment, tries);
+      await post(sent, chosen, fields.comment, tries).finally(holdPage());
     } catch (error) {
       if (!signal.aborted) throw error;
       toast(error === signal.reason ? t("The forward was cancelled.") : reasonOf(error), { bad: true });
