@@ -1,5 +1,5 @@
 #!/bin/sh
-# Rebuilds app/vendor/prosemirror from the packages of Debian 12. It installs nothing.
+# Rebuilds app/vendor/prosemirror, with its types, from the packages of Debian unstable. It installs nothing.
 set -eu
 
 target=$(cd "$(dirname "$0")/../app/vendor" && pwd)/prosemirror
@@ -7,20 +7,40 @@ work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
 cd "$work"
 
-apt-get download esbuild node-prosemirror-model node-prosemirror-state node-prosemirror-transform node-prosemirror-view
+unstable() {
+  apt-get -o Dir::Etc::sourcelist="$work/sources.list" -o Dir::Etc::sourceparts=- \
+    -o Dir::State::lists="$work/lists" -o Dir::Cache="$work" "$@"
+}
+mkdir -p lists/partial
+echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian sid main" > sources.list
+unstable update
+unstable download esbuild node-rope-sequence node-prosemirror-history node-prosemirror-model node-prosemirror-state \
+  node-prosemirror-transform node-prosemirror-view
 for package in *.deb; do dpkg --extract "$package" root; done
 versions=$(for package in node-*.deb; do dpkg-deb --show --showformat "\${Package} \${Version}, " "$package"; done)
+modules=root/usr/share/nodejs
 
 cat > entry.js <<'END'
+export { closeHistory, history, redo, undo } from "prosemirror-history";
 export { Fragment, Schema } from "prosemirror-model";
 export { EditorState, TextSelection } from "prosemirror-state";
 export { EditorView } from "prosemirror-view";
 END
 
 mkdir -p "$target"
-NODE_PATH=root/usr/share/nodejs root/usr/bin/esbuild entry.js \
-  --bundle --minify --format=esm --main-fields=module,main --outfile="$target/prosemirror.js" \
+NODE_PATH=$modules root/usr/bin/esbuild entry.js \
+  --bundle --minify --format=esm --target=es2022 --outfile="$target/prosemirror.js" \
   --banner:js="// @ts-nocheck
 // @ts-self-types=\"./prosemirror.d.ts\"
 // Built by crates/web/tools/prosemirror.sh from ${versions%, }."
-for folder in root/usr/share/doc/node-prosemirror-*; do cat "$folder/copyright" && echo; done > "$target/LICENSE"
+for folder in root/usr/share/doc/node-*; do cat "$folder/copyright" && echo; done > "$target/LICENSE"
+
+# The types import each other as files.
+with_paths() { sed -E "s/ from ['\"](prosemirror-[a-z]+|orderedmap)['\"];/ from \".\/\1.d.ts\";/" "$@"; }
+for folder in "$modules"/prosemirror-* "$modules/prosemirror-model/node_modules/orderedmap"; do
+  with_paths "$folder/dist/index.d.ts" > "$target/$(basename "$folder").d.ts"
+done
+with_paths entry.js - > "$target/prosemirror.d.ts" <<'END'
+export type { DOMOutputSpec, Mark, MarkSpec, MarkType, Node } from "prosemirror-model";
+export type { EditorState as State, Transaction } from "prosemirror-state";
+END
