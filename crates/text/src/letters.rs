@@ -51,7 +51,7 @@ pub fn behind_any<'t>(text: &'t str, beginnings: &[&str]) -> Option<&'t str> {
     })
 }
 
-/// The entities for signs that could be markup. Slack has none, so only converted Markdown has them.
+/// The entities for signs that could be markup. Slack has none, but converted Markdown and pasted text do.
 pub const SIGNS: [(&str, &str); 6] =
     [("&#42;", "*"), ("&#95;", "_"), ("&#126;", "~"), ("&#96;", "`"), ("&#124;", "|"), ("&#64;", "@")];
 

@@ -63,6 +63,16 @@ pub(crate) fn runs_by_link(spans: &[Span]) -> impl Iterator<Item = &[Span]> {
 }
 
 impl Span {
+    /// The span's link, or else its first `www.` address, which only the page turns into a link.
+    pub fn address(&self) -> Option<String> {
+        if self.link.is_some() || self.kind != SpanKind::Text {
+            return self.link.as_deref().map(str::to_owned);
+        }
+
+        let bare = self.text.split_whitespace().find(|word| word.starts_with("www."))?;
+        Some(format!("https://{}", bare.trim_end_matches(['.', ',', ';', ':', '!', '?', ')'])))
+    }
+
     pub(crate) fn new(kind: SpanKind, text: impl Into<String>, target: impl Into<String>) -> Self {
         Self { kind, text: text.into(), target: target.into(), link: None, style: Style::default() }
     }

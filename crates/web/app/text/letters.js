@@ -55,7 +55,7 @@ export function matchAt(pattern, text, at) {
   return pattern.test(text) ? text.slice(at, pattern.lastIndex) : "";
 }
 
-/** The entities for signs that could be markup. Only converted Markdown has them. */
+/** The entities for signs that could be markup. Converted Markdown and pasted text have them. */
 export const SIGN_ENTITY = /&#(42|95|126|96|124|64);/g;
 
 /**

@@ -37,6 +37,16 @@ function addressEnd(line, start) {
 export function bareLinkEnd(line, at, open) {
   const start = at + matchAt(WEB, line, at).length;
   if (start === at || isOfWord(letterBefore(line, at))) return 0;
+  return trimmedEnd(line, start, open);
+}
+
+/**
+ * The end of the address whose host begins at `start`, without the signs of its sentence, or 0.
+ * @param {string} line
+ * @param {number} start
+ * @param {string} open
+ */
+export function trimmedEnd(line, start, open) {
   const trailing = `.,;:!?'([{${open}`;
   let end = addressEnd(line, start);
   while (end > start && trailing.includes(line[end - 1]) && !line.endsWith("&amp;", end)) end--;

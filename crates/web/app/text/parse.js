@@ -6,9 +6,10 @@
 import { literal } from "./angles.js";
 import { spansOf } from "./inline.js";
 import { span } from "./parts.js";
+import { asShown } from "./shown.js";
 
 /** Slack begins code directly behind the backticks. So only a known word counts as a language. */
-const LANGUAGES = new Set(
+export const LANGUAGES = new Set(
   ("bash c c# c++ clojure console cpp cs csharp css csv dart diff docker dockerfile elixir erlang go golang graphql " +
     "groovy haskell hcl html http ini java javascript js json jsonc jsx julia kotlin kt latex log lua makefile " +
     "markdown md nginx nix objc ocaml patch perl php plain plaintext powershell promql proto protobuf ps1 py python " +
@@ -116,7 +117,7 @@ const cache = new Map();
 let cachedLength = 0;
 
 /**
- * Like `parse`, but remembers recent texts, because a row, its label and the counts all ask. Do not change the result.
+ * Like `parse` with `asShown`. It remembers recent texts, because a row, its label and the counts all ask. Do not change the result.
  * A text that cannot be parsed becomes one plain line.
  * @param {string} text
  * @returns {Block[]}
@@ -126,6 +127,7 @@ export function partsOf(text) {
   if (blocks) return blocks;
   try {
     blocks = parse(text);
+    for (const block of blocks) block.spans = asShown(block.spans);
   } catch (error) {
     console.error(error);
     blocks = [{ kind: "line", quoted: false, indent: 0, label: "", spans: [span("text", text)] }];

@@ -3,6 +3,7 @@
 /** @import { Block, Table } from "./parts.js" */
 import { spansOf, tokensOf } from "./inline.js";
 import { isDelimiter, span } from "./parts.js";
+import { asShown } from "./shown.js";
 
 export const COLUMNS_MAX = 30;
 export const ROW_LENGTH_MAX = 2_000;
@@ -29,7 +30,7 @@ function tableAt(header, delimiter) {
     return;
   }
   return {
-    head: names.map((name) => spansOf(name)),
+    head: names.map((name) => asShown(spansOf(name))),
     aligns: dashes.map((one) => !one.endsWith(":") ? "start" : one.startsWith(":") ? "center" : "end"),
   };
 }
@@ -37,7 +38,7 @@ function tableAt(header, delimiter) {
 /** Surplus cells join the last one, so that no text is hidden. @param {Block} block @param {Table} table */
 function fitted({ source = "" }, { head }) {
   const cells = cellsOf(source);
-  return head.map((_, at) => spansOf(at === head.length - 1 ? cells.slice(at).join(" | ") : cells[at] ?? ""));
+  return head.map((_, at) => asShown(spansOf(at === head.length - 1 ? cells.slice(at).join(" | ") : cells[at] ?? "")));
 }
 
 /**
