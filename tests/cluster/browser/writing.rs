@@ -103,6 +103,7 @@ fn the_composer_shows_formats_and_names_and_stores_markup() {
     dead_keys_open_a_code_block(ada, &team);
     tab_nests_an_item(ada, &team);
     the_clipboard_has_markup(ada, &team);
+    code_holds_backticks_and_undo_takes_a_word(ada, &team);
     a_link_has_a_dialog(&mut audit, &team);
     assert_eq!(audit.browser.console(), Vec::<String>::new());
     audit.finish();
@@ -208,6 +209,60 @@ fn the_clipboard_has_markup(ada: &mut Browser, team: &Team) {
     shows(ada, ".mention", "@Bob Builder");
     send(ada, "");
     team.sent("*hi* @bob <b>");
+}
+
+fn code_holds_backticks_and_undo_takes_a_word(ada: &mut Browser, team: &Team) {
+    for keys in ["echo `date`", " now x"] {
+        ada.key_with(CONTROL | SHIFT, "C", 67);
+        ada.type_keys(keys);
+    }
+    ada.key_with(CONTROL, "z", 90);
+    holds(ada, "``echo `date` `` now ");
+    send(ada, "too");
+    team.sent("``echo `date` `` now too");
+}
+
+/// Pastes a clipboard with these types. Returns once the page has taken it, which needs a module that loads late.
+fn paste(browser: &mut Browser, types: &Value) {
+    let event = r#"const clipboardData = new DataTransfer();
+        for (const [type, data] of Object.entries(types)) {
+          if (type === "file") clipboardData.items.add(new File(["text"], data));
+          else clipboardData.setData(type, data);
+        }
+        return !field.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }))"#;
+    browser.until("the paste", &format!("{FIELD} const types = {types}; {event}"));
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_paste_keeps_its_meaning_in_both_fields() {
+    let ada = &mut Browser::start(LAPTOP);
+    let team = Team::start(ada);
+    let html = "<ol start=3><li><s>3pm</s> <b>4pm</b></ol><table><tr><td>a<td>b<tr><td>c<td>d@a.example</table>";
+    let office = json!({ "text/plain": "3pm 4pm", "text/html": html, "file": "image.png" });
+    let markup = "3. ~3pm~ *4pm*\n| a | b |\n| --- | --- |\n| c | d@a.example |\n";
+
+    paste(ada, &office);
+    shows(ada, "[data-marker='3.'] s", "3pm");
+    ada.key_with(CONTROL, "z", 90);
+    holds(ada, "");
+
+    paste(ada, &json!({ "text/plain": "- retries = *3*\n+ retries = 5" }));
+    send(ada, "");
+    team.sent("\u{34f}- retries = &#42;3&#42;\n+ retries = 5");
+    ada.wait_for(last("[data-testid=text]").showing("- retries = *3*"));
+
+    ada.run(r#"localStorage.setItem("lockstep:plain-field", "true")"#);
+    team.open(ada, "textarea[data-testid=composer]");
+    paste(ada, &office);
+    holds(ada, markup);
+    ada.click(button("Send"));
+    ada.wait_for("[data-testid=text] td a[href='mailto:d@a.example']");
+
+    paste(ada, &json!({ "text/plain": "notes.txt", "file": "notes.txt" }));
+    ada.wait_for(css("[data-testid=attachment]").showing("notes"));
+    holds(ada, "");
+    assert_eq!(ada.console(), Vec::<String>::new());
 }
 
 fn a_link_has_a_dialog(audit: &mut Audit, team: &Team) {
@@ -454,7 +509,7 @@ fn the_composer_sends_later_and_reminds() {
     ada.wait_for(css(".error-line").showing("needs a text and a time"));
     picture_in_each_look(ada, "scheduled-line");
     send(ada, &format!("{}in 20 minutes", BACKSPACE.to_string().repeat(4)));
-    ada.wait_for(css("[data-testid=toasts]").showing("You will be reminded"));
+    ada.wait_for(css("[data-testid=toasts]").showing("Reminder set: "));
     holds(ada, "");
     assert_eq!(team.get("/v1/scheduled")["scheduled"][1]["text"], "water the tulips");
     audit.check(&[], "[data-testid=scheduled-line]");
@@ -475,7 +530,7 @@ fn a_reminder_with_an_unclear_time_stays_in_the_composer() {
 
     ada.type_keys(&BACKSPACE.to_string().repeat(unclear.len() - "/remind me ".len()));
     send(ada, r#"tomorrow "plan the Monday call" at 3 p.m."#);
-    ada.wait_for(css("[data-testid=toasts]").showing("You will be reminded tomorrow at 3:00"));
+    ada.wait_for(css("[data-testid=toasts]").showing("Reminder set: Tomorrow, 3:00"));
     holds(ada, "");
     assert_eq!(team.get("/v1/scheduled")["scheduled"][0]["text"], "plan the Monday call");
 }

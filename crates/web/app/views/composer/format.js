@@ -1,6 +1,7 @@
 // The edits behind the format buttons and keys. Each takes the text with its selection, and returns one replacement.
 
 import { t } from "../../lib/language.js";
+import { fenceFor, LITERAL, withoutGuards } from "../../text/guards.js";
 
 /** @typedef {{ value: string, selectionStart: number, selectionEnd: number }} Field */
 /**
@@ -39,6 +40,12 @@ export function wrap({ value, selectionStart, selectionEnd }, sign) {
   return { from, to, text: lines.join("\n") };
 }
 
+/** @param {string} line @param {RegExp} marker */
+function withoutGuardedMarker(line, marker) {
+  const unguarded = line.replace(LITERAL, "");
+  return marker.test(unguarded) ? unguarded.replace(marker, "") : line;
+}
+
 /**
  * Makes the selected lines a list or a quote, or plain again.
  * @param {Field} field
@@ -53,15 +60,18 @@ export function markLines({ value, selectionStart, selectionEnd }, kind) {
   const own = { bullets: /^ *[-*•] /, numbers: /^ *\d+[.)] /, quote: QUOTED }[kind];
   const isMarked = lines.every((line) => own.test(line));
   const marker = (/** @type {number} */ index) => ({ bullets: "- ", numbers: `${index + 1}. `, quote: "> " })[kind];
-  const text = lines.map((line, index) => (isMarked ? "" : marker(index)) + line.replace(old, "")).join("\n");
+  // A pasted list has guarded markers, which give way, too.
+  const bare = lines.map((line) => old.test(line) ? line.replace(old, "") : withoutGuardedMarker(line, old));
+  const text = bare.map((line, index) => (isMarked ? "" : marker(index)) + line).join("\n");
   return { from, to, text, select: selectionEnd > selectionStart ? [from, from + text.length] : undefined };
 }
 
 /** @param {Field} field @returns {Edit} */
 export function codeBlock({ value, selectionStart: from, selectionEnd: to }) {
-  const open = `${from === lineStart(value, from) ? "" : "\n"}\`\`\`\n`;
-  const close = `\n\`\`\`${to === lineEnd(value, to) ? "" : "\n"}`;
-  return { from, to, text: open + value.slice(from, to) + close, select: [from + open.length, to + open.length] };
+  const code = withoutGuards(value.slice(from, to));
+  const open = `${from === lineStart(value, from) ? "" : "\n"}${fenceFor(code)}\n`;
+  const close = `\n${fenceFor(code)}${to === lineEnd(value, to) ? "" : "\n"}`;
+  return { from, to, text: open + code + close, select: [from + open.length, from + open.length + code.length] };
 }
 
 /** Selects the part that is still missing: the label or the address. @param {Field} field @returns {Edit} */

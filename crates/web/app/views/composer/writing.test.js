@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { codeBlock, continueList, link, markLines, wrap } from "./format.js";
-import { pasted } from "./paste.js";
 import { MATCH, ranked, tokenAtEnd } from "./rank.js";
 
 /** « and » mark the selection. */
@@ -42,22 +41,15 @@ test("a surname narrows the suggestions, and other words end them", () => {
   assert.deepEqual([found("hi @Bob Mu"), found("hi @bob see"), tokenAtEnd("hi @bob ")], [["bm"], [], undefined]);
 });
 
-test("pasted rich text keeps its links, and nothing else changes", () => {
-  const html = '<style>a{}</style><p>here or <a class=x href="https://a.example/?a=1&amp;b=(2)"><b>here</b></a></p>';
-  assert.equal(pasted("here or here", html, ""), "here or [here](https://a.example/?a=1&b=%282%29)");
-  assert.equal(pasted("a", '<a href="javascript:x">a</a>', ""), undefined);
-  assert.equal(pasted("see https://a.example", '<a href="https://a.example/">https://a.example</a>', ""), undefined);
-  assert.equal(pasted("bold", "<b>bold</b>", ""), undefined);
-  assert.equal(pasted("https://a.example", "", "docs"), "[docs](https://a.example)");
-  assert.equal(pasted("https://a.example", "", "https://"), undefined);
-});
-
 test("smileys, addresses, times and code bring no suggestions", () => {
   for (const text of ["fun :D", "so :p", "ha :DD", ":-)", "at 10:30", "ada@exa", "C#", "`@a", "```\n@a", "a/#b"]) {
     assert.equal(tokenAtEnd(text), undefined, text);
   }
   assert.deepEqual(tokenAtEnd("詳細は＃開発"), { sign: "#", typed: "開発", from: 3 });
   assert.deepEqual(tokenAtEnd("请＠om"), { sign: "@", typed: "om", from: 1 });
+  assert.deepEqual(tokenAtEnd("はい、：了"), { sign: ":", typed: "了", from: 3 });
+  assert.deepEqual(tokenAtEnd("ja :grö"), { sign: ":", typed: "grö", from: 3 });
+  assert.equal(tokenAtEnd("状況:確認中"), undefined);
   assert.deepEqual(tokenAtEnd("hi @"), { sign: "@", typed: "", from: 3 });
   assert.deepEqual(tokenAtEnd("ok :+1"), { sign: ":", typed: "+1", from: 3 });
 });

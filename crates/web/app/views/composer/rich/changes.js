@@ -1,9 +1,10 @@
 // The changes that keys and buttons make in the formatted field. Each adds to a transaction, and tells whether it applies.
 
 import { isInCodeBlock } from "../../../text/escape.js";
+import { LITERAL, markupIn } from "../../../text/guards.js";
 import { TextSelection } from "../../../vendor/prosemirror/prosemirror.js";
-import { markupIn, prefixOf } from "./read.js";
-import { LITERAL, PREFIX, schema } from "./schema.js";
+import { prefixOf } from "./read.js";
+import { PREFIX, schema } from "./schema.js";
 import { exceptAt, marksAtCaret, select, selectedIn, show } from "./settle.js";
 import { isEmphasis, isWhole, textOf } from "./write.js";
 /** @import { Edit } from "../format.js" */

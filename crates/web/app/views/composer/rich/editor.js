@@ -1,10 +1,12 @@
 // A ProseMirror view of a text of markup. Its element offers what the composer uses of a `textarea`, in offsets of the markup.
 //
-// The clipboard and drops are handled here, as plain text: the content security policy forbids ProseMirror's parsing of HTML.
+// The clipboard and drops are handled here: the content security policy forbids ProseMirror's parsing of HTML.
 
 import { signal, track } from "../../../lib/signal.js";
-import { EditorState, EditorView } from "../../../vendor/prosemirror/prosemirror.js";
+import { forClipboard } from "../../../text/guards.js";
+import { EditorView } from "../../../vendor/prosemirror/prosemirror.js";
 import { attempt } from "../../ui/toast.js";
+import { pasted, withoutReturns } from "../paste.js";
 import {
   breakLine,
   deleteSelected,
@@ -17,28 +19,24 @@ import {
   unfence,
   unformat,
 } from "./changes.js";
-import { History } from "./history.js";
+import { stateOf, Steps } from "./history.js";
 import { nameOf } from "./names.js";
-import { keptInBlock } from "./pasting.js";
 import { read } from "./read.js";
 import { schema } from "./schema.js";
 import { select, selectedIn, settle } from "./settle.js";
 import { offsetOf, textOf } from "./write.js";
 /** @import { Edit } from "../format.js" */
-/** @import { Format } from "../formats.js" */
+/** @import { Field, Format } from "../formats.js" */
 /** @import { Listeners } from "../field.js" */
 /** @import { Namer } from "./read.js" */
-/** @import { State, Transaction, View } from "../../../vendor/prosemirror/prosemirror.js" */
+/** @import { State, Transaction } from "../../../vendor/prosemirror/prosemirror.js" */
 
 const MARKS = ["bold", "italic", "struck", "code"];
-
-/** @param {string} text */
-const withoutReturns = (text) => text.replace(/\r\n?/g, "\n");
 
 export class Editor {
   /** The last text that was given or told. It stays as it is until the user changes the document. */
   #text = "";
-  #history = new History();
+  #steps = new Steps();
   /** Whether the last key has turned signs into a format. */
   #hasFormatted = false;
   /** Whether an input method has added text that has not settled yet. A dead key types a backtick in this way. */
@@ -48,7 +46,7 @@ export class Editor {
   #active = signal("");
   /** Names arrive later than the text that has them. @type {import("../../../lib/signal.js").Reader} */
   #reader = { sources: new Set(), notify: () => queueMicrotask(() => this.#settleLate()) };
-  /** @type {View} */
+  /** @type {EditorView} */
   #view;
   #listeners;
 
@@ -56,15 +54,15 @@ export class Editor {
   constructor(element, listeners) {
     this.#listeners = listeners;
     this.#view = new EditorView({ mount: element }, {
-      state: EditorState.create({ schema }),
+      state: stateOf(schema.node("doc", null, schema.node("line"))),
       editable: () => !this.#isReadOnly,
-      attributes: (/** @type {State} */ { doc }) => ({ class: textOf(doc) ? "rich" : "rich blank" }),
-      dispatchTransaction: (/** @type {Transaction} */ tr) => this.#hear(tr),
-      handleKeyDown: (/** @type {View} */ _, /** @type {KeyboardEvent} */ event) => this.#press(event),
+      attributes: ({ doc }) => ({ class: textOf(doc) ? "rich" : "rich blank" }),
+      dispatchTransaction: (tr) => this.#hear(tr),
+      handleKeyDown: (_, event) => this.#press(event),
       handleDOMEvents: Object.fromEntries(
         Object.entries(this.#events()).map((
           [type, hear],
-        ) => [type, (/** @type {View} */ _, /** @type {any} */ event) => hear(event)]),
+        ) => [type, (/** @type {EditorView} */ _, /** @type {Event} */ event) => Boolean(hear(event))]),
       ),
     });
     Object.defineProperties(element, Object.getOwnPropertyDescriptors(this.#asField()));
@@ -94,8 +92,7 @@ export class Editor {
     const isLonger = tr.doc.content.size > state.doc.content.size;
     const isTyped = isLonger || this.#hasComposed;
     if (tr.docChanged) this.#hasComposed = composing && isTyped;
-    if (tr.docChanged) this.#history.note(state, true);
-    else this.#history.interrupt();
+    this.#steps.typed(state, tr, composing || Boolean(tr.getMeta("composition")));
     this.#hasFormatted = tr.docChanged && !composing &&
       this.#withNames((namer) => (isTyped && typeFence(tr, namer)) || settle(tr, namer)) && isLonger;
     // A field that looks empty has no format left over.
@@ -104,9 +101,9 @@ export class Editor {
   }
 
   #settleLate() {
-    const { state, composing, docView } = this.#view;
+    const { state, composing, isDestroyed } = this.#view;
     const { tr } = state;
-    if (!docView || composing) return;
+    if (isDestroyed || composing || !this.#steps.late(tr)) return;
     const isTyped = this.#hasComposed;
     this.#hasComposed = false;
     if (this.#withNames((namer) => (isTyped && typeFence(tr, namer)) || settle(tr, namer))) {
@@ -121,7 +118,7 @@ export class Editor {
     if (!change(tr, nameOf)) return false;
     if (tr.docChanged) {
       this.#withNames((namer) => settle(tr, namer));
-      this.#history.note(state, false);
+      this.#steps.alone(tr);
     }
     this.#hasFormatted = false;
     this.#enter(state.apply(tr.scrollIntoView()));
@@ -130,9 +127,8 @@ export class Editor {
 
   /** @param {boolean} isBack */
   #travel(isBack) {
-    const state = this.#history.travel(this.#view.state, isBack);
     this.#hasFormatted = false;
-    if (state) this.#enter(state);
+    this.#enter(this.#steps.travel(this.#view.state, isBack));
     return true;
   }
 
@@ -160,16 +156,24 @@ export class Editor {
     const part = $from.depth && $from.sameParent($to) && to - from < doc.content.size - 2
       ? schema.node("doc", null, schema.node("line", null, doc.slice(from, to).content))
       : doc.cut(from, to);
-    event.clipboardData?.setData("text/plain", textOf(part));
+    event.clipboardData?.setData("text/plain", forClipboard(textOf(part)));
     if (event.type === "cut" && !this.#isReadOnly) this.#run(deleteSelected);
     return true;
   }
 
-  /** @param {Event} event @param {string | undefined} text @param {number[]} range */
-  #insert(event, text, [from, to]) {
-    if (event.defaultPrevented || !text || this.#isReadOnly) return;
-    event.preventDefault();
-    this.#edit(keptInBlock(textOf(this.#view.state.doc), { from, to, text: withoutReturns(text) }));
+  /** @param {DataTransfer | null} data @param {number[]} range */
+  #insert(data, [selectionStart, selectionEnd]) {
+    const edit = pasted({ value: textOf(this.#view.state.doc), selectionStart, selectionEnd }, data);
+    if (edit && !this.#isReadOnly) this.#edit(edit);
+  }
+
+  /** Inline code takes a line as if it were typed: it may have no signs yet, or need longer ones. @param {DataTransfer | null} data */
+  #paste(data) {
+    const { state } = this.#view;
+    const line = data?.getData("text/plain").match(/^(.+)[\r\n]*$/)?.[1];
+    const isInCode = state.selection.empty && hasMark(state, "code") && !this.#isReadOnly;
+    if (line && isInCode) this.#run((tr) => tr.insertText(line).docChanged);
+    else this.#insert(data, selectedIn(state));
   }
 
   /** @param {Edit} edit */
@@ -192,7 +196,7 @@ export class Editor {
       cut: (event) => this.#copy(event),
       paste: (event) => {
         this.#listeners.current.onpaste(event);
-        this.#insert(event, event.clipboardData?.getData("text/plain"), selectedIn(this.#view.state));
+        if (!event.defaultPrevented) this.#paste(event.clipboardData);
         event.preventDefault();
       },
       dragstart: (event) => event.preventDefault(),
@@ -202,7 +206,7 @@ export class Editor {
           doc,
           this.#view.posAtCoords({ left: event.clientX, top: event.clientY })?.pos ?? selection.to,
         );
-        if (!event.dataTransfer.files.length) this.#insert(event, event.dataTransfer.getData("text/plain"), [at, at]);
+        if (!event.dataTransfer.files.length) this.#insert(event.dataTransfer, [at, at]);
         event.preventDefault();
       },
       beforeinput: (event) => {
@@ -234,9 +238,9 @@ export class Editor {
     const [caret] = selectedIn(this.#view.state);
     const shown = withoutReturns(text);
     const at = caret && shown.startsWith(this.#text.slice(0, caret)) ? caret : shown.length;
-    const state = EditorState.create({ doc: this.#withNames((namer) => read(shown, namer)) });
+    const state = stateOf(this.#withNames((namer) => read(shown, namer)));
     this.#text = text;
-    this.#history = new History();
+    this.#steps = new Steps();
     this.#view.updateState(state.apply(select(state.tr, [at, at])));
     this.#active.value = "";
   }
@@ -244,7 +248,8 @@ export class Editor {
   /** @param {Format} format @returns {boolean} False if the format is an edit of the markup. */
   #format({ mark, icon }) {
     this.#focus();
-    if (icon === "link") attempt(import("./link.js").then(({ editLink }) => editLink(this.#view.dom)));
+    const field = /** @type {Field} */ (this.#view.dom);
+    if (icon === "link") attempt(import("./link.js").then(({ editLink }) => editLink(field)));
     return icon === "link" || this.#run((tr) => mark ? toggleMark(tr, mark) : icon === "block" && unfence(tr));
   }
 

@@ -1,36 +1,66 @@
-// Undo and redo. Documents never change and share their blocks, so a step is simply the state before it.
+// Divides changes into the steps of ProseMirror's history.
+//
+// Typing begins a step with each word, after a pause, after a move of the caret, and when it turns into deleting.
+// Any other change, such as a paste, is a step of its own. A name or a format that appears later joins the step before it.
 
-/** @import { State } from "../../../vendor/prosemirror/prosemirror.js" */
+import { closeHistory, EditorState, history, redo, undo } from "../../../vendor/prosemirror/prosemirror.js";
+/** @import { Node, State, Transaction } from "../../../vendor/prosemirror/prosemirror.js" */
 
-const STEPS_MAX = 200;
-/** Keys that follow each other more quickly are one step. */
-const PAUSE_MS = 700;
+const plugins = [history({ depth: 500, newGroupDelay: 700 })];
+/** Scripts without blanks end a step at their punctuation. */
+const WORD_END = /[\s、。，！？]$/;
 
-export class History {
-  /** @type {State[]} */
-  #past = [];
-  /** @type {State[]} */
-  #future = [];
-  #typedAt = -Infinity;
+/** A state with an empty history. @param {Node} doc */
+export const stateOf = (doc) => EditorState.create({ doc, plugins });
 
-  /** @param {State} before @param {boolean} isTyped */
-  note(before, isTyped) {
-    if (!isTyped || performance.now() - this.#typedAt > PAUSE_MS) this.#past.push(before);
-    if (this.#past.length > STEPS_MAX) this.#past.shift();
-    this.#future = [];
-    this.#typedAt = isTyped ? performance.now() : -Infinity;
+/** @param {State | Transaction} state */
+const isBehindWord = ({ selection }) => WORD_END.test(selection.$from.nodeBefore?.text ?? "");
+
+export class Steps {
+  /** The keys that would go on with the last step. @type {"typing" | "deleting" | undefined} */
+  #keys;
+  /** @type {Transaction | undefined} */
+  #last;
+  #hasTravelled = false;
+
+  /** A change by the browser, before it settles. @param {State} state @param {Transaction} tr @param {boolean} isComposing */
+  typed(state, tr, isComposing) {
+    if (!tr.docChanged) {
+      if (!isComposing) this.#keys = undefined;
+      return;
+    }
+
+    const { from, to, empty } = state.selection;
+    const growth = tr.doc.content.size - state.doc.content.size + (to - from);
+    const keys = isComposing || growth >= 0 ? "typing" : "deleting";
+    const beginsWord = keys === "typing" && isBehindWord(state) && !isBehindWord(tr);
+    if (keys !== this.#keys || beginsWord || (!empty && !isComposing)) closeHistory(tr);
+    this.#note(tr, keys);
   }
 
-  /** The next key begins a new step. */
-  interrupt() {
-    this.#typedAt = -Infinity;
+  /** @param {Transaction} tr */
+  alone(tr) {
+    this.#note(closeHistory(tr), undefined);
   }
 
-  /** The state to go to, if there is one. @param {State} current @param {boolean} isBack */
-  travel(current, isBack) {
-    const [source, target] = isBack ? [this.#past, this.#future] : [this.#future, this.#past];
-    if (source.length) target.push(current);
-    this.interrupt();
-    return source.pop();
+  /** @param {Transaction} tr @param {"typing" | "deleting" | undefined} keys */
+  #note(tr, keys) {
+    this.#keys = keys;
+    this.#last = tr;
+    this.#hasTravelled = false;
+  }
+
+  /** A change that the user did not make. Returns false after an undo, because it would end the redo. @param {Transaction} tr */
+  late(tr) {
+    if (this.#last) tr.setMeta("appendedTransaction", this.#last);
+    else tr.setMeta("addToHistory", false);
+    return !this.#hasTravelled;
+  }
+
+  /** The state after an undo or a redo. @param {State} state @param {boolean} isBack */
+  travel(state, isBack) {
+    let next = state;
+    if ((isBack ? undo : redo)(state, (tr) => next = state.apply(tr))) this.#hasTravelled = true;
+    return next;
   }
 }

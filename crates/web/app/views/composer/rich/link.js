@@ -2,12 +2,12 @@
 
 import { h } from "../../../lib/dom.js";
 import { t } from "../../../lib/language.js";
+import { markupIn } from "../../../text/guards.js";
 import { labelledLinkAt } from "../../../text/links.js";
 import { openDialog } from "../../ui/dialog.js";
 import { Field, Form } from "../../ui/form.js";
 import { apply } from "../apply.js";
-import { labelled } from "../paste.js";
-import { markupIn } from "./read.js";
+import { labelled } from "../paste/markup.js";
 /** @import { Field as TextField } from "../formats.js" */
 
 /** The link around the selection, or else the selection. @param {TextField} field */

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { eachSeed, randomOf } from "../../../../tools/seeds.js";
-import { escape } from "../../../text/escape.js";
+import { escape, isInCodeBlock } from "../../../text/escape.js";
 import { parse } from "../../../text/parse.js";
 import { BOLD, ITALIC, STRUCK } from "../../../text/parts.js";
-import { EditorState, TextSelection } from "../../../vendor/prosemirror/prosemirror.js";
+import { TextSelection } from "../../../vendor/prosemirror/prosemirror.js";
 import { breakLine, join, replace, toggleMark, typeFence, unformat } from "./changes.js";
+import { stateOf, Steps } from "./history.js";
 import { read } from "./read.js";
 import { select, selectedIn, settle } from "./settle.js";
 import { textOf } from "./write.js";
@@ -13,7 +14,23 @@ const namer = ({ text, target }) => ["ada", "general", "tada"].includes(target) 
 
 const WORDS = ["a", "word", "Zoë", "日本", "😀", "@ada", "@bob", "#general", ":tada:", "https://a.example/x_y", "1"];
 const SIGNS = ["*", "**", "***", "_", "~", "~~", "`", "``", "[", "](https://b.example)", "<", ">", "&amp;", "<@ada>"];
-const RARE = ["\n", "\n\n", "\n> ", "\n- ", "\n  2. ", "\n>", "\t", "\u200b", "\u034f", "\u00a0", "\\", ".", ")", "-"];
+const RARE = [
+  "\n",
+  "\n\n",
+  "\n> ",
+  "\n- ",
+  "\n  2. ",
+  "\n>",
+  "\t",
+  "\u200b",
+  "\u034f",
+  "\ufe00",
+  "\u00a0",
+  "\\",
+  ".",
+  ")",
+  "-",
+];
 const FENCES = ["```", "\n```\n", "\n```js\n", "````"];
 
 function randomText(random, rare = [...RARE, ...FENCES]) {
@@ -30,13 +47,16 @@ function randomText(random, rare = [...RARE, ...FENCES]) {
 /** Makes changes as the editor does, without a view. */
 class Writer {
   constructor(text = "") {
-    this.state = EditorState.create({ doc: read(text, namer) });
+    this.state = stateOf(read(text, namer));
+    this.steps = new Steps();
     this.run((tr) => select(tr, [text.length, text.length]));
   }
 
-  run(change) {
-    const { tr } = this.state;
+  run(change, isTyped = false) {
+    const tr = this.state.tr.setTime(1);
     change(tr, namer);
+    if (isTyped) this.steps.typed(this.state, tr, false);
+    else if (tr.docChanged) this.steps.alone(tr);
     if (tr.docChanged) settle(tr, namer);
     this.state = this.state.apply(tr);
     this.state.doc.check();
@@ -44,8 +64,13 @@ class Writer {
   }
 
   type(text) {
-    for (const key of text) this.run((tr) => key === "\n" ? breakLine(tr) : typeFence(tr.insertText(key), namer));
+    for (const key of text) this.run((tr) => key === "\n" ? breakLine(tr) : typeFence(tr.insertText(key), namer), true);
     return this;
+  }
+
+  travel(isBack) {
+    this.state = this.steps.travel(this.state, isBack);
+    return this.text;
   }
 
   toggle(mark) {
@@ -137,4 +162,30 @@ Deno.test("a paste over half of a format leaves no sign behind", () => {
   const writer = new Writer("*one two* three").run((tr) => select(tr, [5, 15]));
   const [from, to] = selectedIn(writer.state);
   assert.equal(writer.run((tr) => replace(tr, { from, to, text: "x" }, namer)).text, "*one* x");
+});
+
+Deno.test("inline code holds backticks", () => {
+  for (const code of ["echo `date`", "`a` b", "`", "a ``` b"]) {
+    const { text, state } = new Writer().toggle("code").type(code).toggle("code").type(" now");
+    const spans = parse(text)[0].spans.filter(({ kind }) => kind === "code");
+    assert.equal(state.doc.textContent.replaceAll("\u200b", ""), `${code} now`);
+    assert.equal(spans.map((one) => one.text.trim()).join(""), code);
+    assert.ok(!isInCodeBlock(text), text);
+  }
+});
+
+Deno.test("undo takes back one word or one paste", () => {
+  const writer = new Writer().type("Ask @ada *now*. Go");
+  writer.run((tr) => replace(tr, { from: 18, to: 18, text: " a\n- b" }, namer)).type("c");
+  const steps = ["Ask @ada *now*. Go a\n- b", "Ask @ada *now*. Go", "Ask @ada *now*. ", "Ask @ada ", "Ask ", ""];
+  assert.deepEqual(steps.map(() => writer.travel(true)), steps);
+  assert.deepEqual([writer.travel(false), writer.travel(false)], ["Ask ", "Ask @ada "]);
+});
+
+Deno.test("a name that arrives late is no step of undo", () => {
+  const writer = new Writer().type("@bob hi");
+  const { tr } = writer.state;
+  assert.ok(writer.steps.late(tr) && settle(tr, () => ({ label: "@Bob" })));
+  writer.state = writer.state.apply(tr);
+  assert.deepEqual([writer.travel(true), writer.travel(true)], ["@bob ", ""]);
 });

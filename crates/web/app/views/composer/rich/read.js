@@ -1,12 +1,12 @@
 // Reads markup into a document. The parser of messages decides what is a format, so the field shows what readers will see.
 
-import { tokensOf } from "../../../text/inline.js";
+import { GUARDED, markupIn, WORD_END } from "../../../text/guards.js";
 import { labelledLinkAt } from "../../../text/links.js";
 import { nextFence, parse } from "../../../text/parse.js";
-import { LITERAL, PREFIX, schema, WORD_END } from "./schema.js";
+import { PREFIX, schema } from "./schema.js";
 import { sourceOf } from "./write.js";
 /** @import { Span } from "../../../text/parts.js" */
-/** @import { Mark, Node } from "../../../vendor/prosemirror/prosemirror.js" */
+/** @import { Mark, MarkType, Node } from "../../../vendor/prosemirror/prosemirror.js" */
 
 /**
  * How to show a person, a channel or an emoji that ends at an offset. Without an answer, it stays text.
@@ -14,21 +14,24 @@ import { sourceOf } from "./write.js";
  */
 
 const { marks, nodes } = schema;
-/** @type {Record<string, unknown>} */
+/** @type {Record<string, MarkType>} */
 const EMPHASES = { "*": marks.bold, "_": marks.italic, "~": marks.struck };
-const GUARDED_SIGN = new RegExp(`${LITERAL}([-*_~>•◦▪\\d])`);
 
-/** The markup of a typed line. Angle brackets are escaped when it is sent, so they are none. @param {string} line */
-export const markupIn = (line, isLabel = false) =>
-  tokensOf(line.replaceAll("<", '"'), isLabel).filter(({ spans, run }) => spans || run >= 0);
-
-/** @param {string} text @param {Mark[]} active @returns {Node[]} */
+/** @param {string} text @param {readonly Mark[]} active @returns {Node[]} */
 const plain = (text, active) =>
-  text.split(GUARDED_SIGN).flatMap((part, at) =>
-    part ? schema.text(part, at % 2 ? marks.literal.create().addToSet(active) : active) : []
-  );
+  text.split(GUARDED).flatMap((part, at) => {
+    if (at % 2) return schema.text(part[1], marks.literal.create({ open: part[0] }).addToSet(active));
+    return part ? schema.text(part, active) : [];
+  });
 
-/** @param {string} line @param {number} offset @param {Namer} namer @param {Mark[]} active @returns {Node[]} */
+/** The blanks of `ticksAround` are no part of the code. @param {string} source with its signs @param {readonly Mark[]} active */
+function readCode(source, active) {
+  const ticks = source[1] === "`" ? "``" : "`";
+  const code = source.slice(ticks.length, -ticks.length).replace(/^ ( *`)/, "$1").replace(/(` *) $/, "$1");
+  return schema.text(code, marks.code.create({ open: ticks, close: ticks }).addToSet(active));
+}
+
+/** @param {string} line @param {number} offset @param {Namer} namer @param {readonly Mark[]} active @returns {Node[]} */
 function readSpans(line, offset, namer, active = []) {
   const tokens = markupIn(line, Boolean(marks.link.isInSet(active)));
   /** @type {Node[]} */
@@ -44,23 +47,22 @@ function readSpans(line, offset, namer, active = []) {
     const source = line.slice(start, end);
     const link = source[0] === "[" && labelledLinkAt(source, 0);
     const name = spans && spans[0].kind !== "text" && /^[@#:]/.test(source) && namer(spans[0], offset + end);
-    if (open.has(run)) {
+    const opened = open.get(run);
+    if (opened) {
       take(start, end + Number(line[end] === WORD_END));
-      active = open.get(run).removeFromSet(active);
+      active = opened.removeFromSet(active);
       open.delete(run);
     } else if (run >= 0) {
       const closing = tokens.find((other, at) => at > index && other.run === run);
       const isBehindGuard = start > done && line[start - 1] === WORD_END;
       const isGuarded = isBehindGuard || line[closing?.end ?? 0] === WORD_END;
       take(start - Number(isBehindGuard), end);
-      const type = /** @type {any} */ (EMPHASES[source[0]]);
-      open.set(run, type.create({ open: source, close: source, rank: active.length, isGuarded }));
-      active = open.get(run).addToSet(active);
+      const mark = EMPHASES[source[0]].create({ open: source, close: source, rank: active.length, isGuarded });
+      open.set(run, mark);
+      active = mark.addToSet(active);
     } else if (source[0] === "`") {
-      const ticks = source[1] === "`" ? "``" : "`";
       take(start, end);
-      const code = marks.code.create({ open: ticks, close: ticks });
-      content.push(schema.text(source.slice(ticks.length, -ticks.length), code.addToSet(active)));
+      content.push(readCode(source, active));
     } else if (link) {
       take(start, end);
       const mark = marks.link.create({ close: source.slice(link.label.length + 1), rank: active.length });
@@ -136,7 +138,7 @@ export function read(text, namer) {
     lines.forEach((line, at) => {
       const isGlued = done > 0 && at === 0;
       const isLeftOut = at === lines.length - 1 ? isFenceAlone : isGlued && !line;
-      const glued = isGlued && !line && blocks.at(-1).attrs.close[0] === "\n" ? "empty" : isGlued;
+      const glued = isGlued && !line && blocks.at(-1)?.attrs.close[0] === "\n" ? "empty" : isGlued;
       if (!isLeftOut) blocks.push(readKnown(line, offset, namer, glued));
       offset += line.length + 1;
     });

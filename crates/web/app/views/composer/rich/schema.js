@@ -2,25 +2,21 @@
 //
 // Nodes and marks keep the signs that they were read from. So a text that is read and written again keeps each byte.
 
+import { LITERAL } from "../../../text/guards.js";
 import { Schema } from "../../../vendor/prosemirror/prosemirror.js";
-/** @import { Mark, Node } from "../../../vendor/prosemirror/prosemirror.js" */
-
-/** The markup has no escapes. This invisible mark counts as a letter, so a sign behind it stays a sign. */
-export const LITERAL = "\u034f";
-/** A format cannot begin or end inside a word. This blank has no width, and ends the word. */
-export const WORD_END = "\u200b";
+/** @import { DOMOutputSpec, MarkSpec, Node } from "../../../vendor/prosemirror/prosemirror.js" */
 
 /** The signs that make a line a quote or an item: the quote, the indent, and the marker. */
 export const PREFIX = /^(>(?![>=.$\d]|_[<>&]|$) ?)?(?:([ \t]*)([-*•◦▪]\ufe0e?|[1-9]\d{0,2}\.) )?/;
 
 /**
  * `rank` orders the marks that cover the same text. With `isGuarded`, `WORD_END` may be written beside the signs.
- * @param {string} sign @param {number} rank @param {string[]} tags
+ * @param {string} sign @param {number} rank @param {string[]} tags @returns {MarkSpec}
  */
 const emphasis = (sign, rank, tags) => ({
   attrs: { open: { default: sign }, close: { default: sign }, rank: { default: rank }, isGuarded: { default: true } },
   parseDOM: tags.map((tag) => ({ tag })),
-  toDOM: (/** @type {Mark} */ { attrs }) => [tags[0], attrs.open === "***" ? { class: "slanted" } : {}],
+  toDOM: ({ attrs }) => [tags[0], attrs.open === "***" ? { class: "slanted" } : {}],
 });
 
 /**
@@ -29,7 +25,7 @@ const emphasis = (sign, rank, tags) => ({
  */
 const getAttrs = ({ dataset }) => JSON.parse(dataset.block ?? "{}");
 
-/** @param {Node} line */
+/** @param {Node} line @returns {DOMOutputSpec} */
 function drawLine({ attrs }) {
   const [, quote, indent = "", marker] = PREFIX.exec(`${attrs.prefix}x`) ?? [];
   return ["p", {
@@ -41,7 +37,7 @@ function drawLine({ attrs }) {
   }, 0];
 }
 
-/** @param {Node} name */
+/** @param {Node} name @returns {DOMOutputSpec} */
 function drawName({ attrs: { source, label, picture } }) {
   const props = { class: source[0] === ":" ? "emoji" : "mention", title: source };
   return picture ? ["span", props, ["img", { src: picture, alt: source }]] : ["span", props, label];
@@ -67,7 +63,7 @@ export const schema = new Schema({
       code: true,
       attrs: { open: { default: "```\n" }, close: { default: "\n```" }, glued: { default: false } },
       parseDOM: [{ tag: "pre", preserveWhitespace: "full", getAttrs }],
-      toDOM: (/** @type {Node} */ { attrs }) => [
+      toDOM: ({ attrs }) => [
         "pre",
         { spellcheck: "false", "data-block": JSON.stringify(attrs), "data-language": attrs.open.match(/[\w#+]+/)?.[0] },
         0,
@@ -90,7 +86,7 @@ export const schema = new Schema({
         tag: "[data-address]",
         getAttrs: (/** @type {HTMLElement} */ { dataset }) => ({ close: `](${dataset.address})` }),
       }],
-      toDOM: (/** @type {Mark} */ { attrs }) => {
+      toDOM: ({ attrs }) => {
         const address = attrs.close.slice(2, -1);
         return ["span", { class: "link", title: address, "data-address": address }];
       },
@@ -100,6 +96,8 @@ export const schema = new Schema({
     struck: emphasis("~", 3, ["s"]),
     code: {
       attrs: { open: { default: "`" }, close: { default: "`" } },
+      // deno-lint-ignore texts/untranslated
+      excludes: "code literal",
       parseDOM: [{ tag: "code" }],
       toDOM: () => ["code", { spellcheck: "false" }],
     },

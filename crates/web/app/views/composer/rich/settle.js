@@ -7,7 +7,7 @@ import { isEmphasis, offsetOf, placeOf, rangeOf, sourceOf, textOf } from "./writ
 /** @import { Namer } from "./read.js" */
 /** @import { Mark, Node, State, Transaction } from "../../../vendor/prosemirror/prosemirror.js" */
 
-/** The marks that the next typed letter gets. @param {State | Transaction} state @returns {Mark[]} */
+/** The marks that the next typed letter gets. @param {State | Transaction} state @returns {readonly Mark[]} */
 export const marksAtCaret = ({ storedMarks, selection }) => storedMarks ?? selection.$from.marks();
 
 /** The selection as offsets in the text. @param {State | Transaction} state */
@@ -39,12 +39,12 @@ const isSame = (a, b) => a === b || (sourceOf(a) === sourceOf(b) && shown(a) ===
  * @param {Transaction} tr @param {string} text @param {Namer} namer
  */
 export function show(tr, text, namer) {
-  const old = tr.doc.content.content;
-  const next = read(text, namer).content.content;
+  const old = tr.doc.children;
+  const next = read(text, namer).children;
   const shorter = Math.min(old.length, next.length);
   let [head, tail] = [0, 0];
   while (head < shorter && isSame(old[head], next[head])) head += 1;
-  while (head + tail < shorter && isSame(old.at(-1 - tail), next.at(-1 - tail))) tail += 1;
+  while (head + tail < shorter && isSame(old[old.length - 1 - tail], next[next.length - 1 - tail])) tail += 1;
   if (head === old.length && head === next.length) return false;
   const sizeOf = (/** @type {number} */ count) => Fragment.fromArray(old.slice(0, count)).size;
   tr.replaceWith(sizeOf(head), sizeOf(old.length - tail), next.slice(head, next.length - tail));

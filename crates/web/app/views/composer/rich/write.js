@@ -1,16 +1,19 @@
 // Writes a document as markup, and converts between places in the two. A `pos` is in the document, an `offset` in the text.
 
+import { BETWEEN_TICKS, GUARDED, ticksAround, WORD_END } from "../../../text/guards.js";
 import { isOfWord, letterAt, letterBefore } from "../../../text/letters.js";
-import { WORD_END } from "./schema.js";
+import { schema } from "./schema.js";
 /** @import { Mark, Node } from "../../../vendor/prosemirror/prosemirror.js" */
 
 /**
  * Text or a name with one set of marks. It stands from `start` to `end`, and with its signs from `before` to `after`.
  * `closed` has the offset behind each closing sign.
- * @typedef {{ node: Node, pos: number, size: number, source: string, marks: Mark[], before: number, start: number,
+ * @typedef {{ node: Node, pos: number, size: number, source: string, marks: readonly Mark[], before: number, start: number,
  *   end: number, after: number, closed: Map<unknown, number> }} Piece
  */
 /** The content stands from `start` to `end`. @typedef {{ text: string, start: number, end: number, pieces: Piece[] }} Written */
+
+const { code, literal } = schema.marks;
 
 export const isEmphasis = (/** @type {Mark} */ { attrs }) => "isGuarded" in attrs;
 
@@ -18,16 +21,30 @@ export const isEmphasis = (/** @type {Mark} */ { attrs }) => "isGuarded" in attr
 const continues = (piece, mark) =>
   "rank" in mark.attrs && Boolean(piece?.marks.some((one) => isEmphasis(mark) ? one.type === mark.type : one.eq(mark)));
 
+/** The parts of a node that get signs of their own. @param {Node} node @returns {string[]} */
+function sourcesOf({ text, attrs, marks }) {
+  if (text === undefined) return [attrs.source];
+  if (literal.isInSet(marks)) return [...text];
+  if (code.isInSet(marks)) return text.split(BETWEEN_TICKS);
+  if (!marks.length || !marks.every(isEmphasis)) return [text];
+
+  const lead = text.length - text.trimStart().length;
+  const core = text.trim();
+  return [text.slice(0, lead), core, text.slice(lead + core.length)];
+}
+
+/** A letter that is typed between two guarded signs needs no guard. @param {Mark} mark @param {string} source */
+function signsOf({ type, attrs }, source) {
+  if (type === code) return ticksAround(source, attrs.open);
+  return type === literal && !GUARDED.test(attrs.open + source) ? { open: "", close: "" } : attrs;
+}
+
 /** A sign works only beside a word, so blanks at the ends of an emphasis lose it. @param {Node} block */
 function piecesOf(block) {
   /** @type {Piece[]} */
   const pieces = [];
   block.forEach((/** @type {Node} */ node, /** @type {number} */ pos) => {
-    const whole = node.text ?? node.attrs.source;
-    const isSplit = node.marks.length && node.marks.every(isEmphasis);
-    const lead = whole.length - whole.trimStart().length;
-    const core = whole.trim();
-    for (const source of isSplit ? [whole.slice(0, lead), core, whole.slice(lead + core.length)] : [whole]) {
+    for (const source of sourcesOf(node)) {
       if (!source) continue;
       const size = node.isText ? source.length : 1;
       pieces.push({
@@ -75,7 +92,8 @@ function writeBlock(block) {
     for (const one of openedAt(pieces, at)) {
       const letter = letterBefore(text, text.length);
       if (one.mark.attrs.isGuarded && (isOfWord(letter) || "/\\.=^$".includes(letter))) text += WORD_END;
-      text += one.mark.attrs.open;
+      if (one.mark.type === code && letter === "`" && pieces[at - 1]?.node === piece.node) text += WORD_END;
+      text += signsOf(one.mark, piece.source).open;
       opened.unshift(one);
     }
     piece.start = text.length;
@@ -84,7 +102,7 @@ function writeBlock(block) {
     const closing = opened.filter(({ last }) => last === at);
     for (const one of closing) {
       opened.splice(opened.indexOf(one), 1);
-      text += one.mark.attrs.close;
+      text += signsOf(one.mark, piece.source).close;
       const isInWord = one === closing.at(-1) && isOfWord(letterAt(pieces[at + 1]?.source ?? "", 0));
       if (isInWord && one.mark.attrs.isGuarded && !openedAt(pieces, at + 1).length) text += WORD_END;
       piece.closed.set(one.mark.type, text.length);
@@ -122,7 +140,7 @@ function writeDocument(doc) {
 /** @param {Node} doc */
 export const textOf = (doc) => cached(doc, writeDocument).text;
 
-/** The offset of a caret. It stands before the closing signs of the marks that typing would go on with. @param {Node} doc @param {number} pos @param {Mark[]} marks */
+/** The offset of a caret. It stands before the closing signs of the marks that typing would go on with. @param {Node} doc @param {number} pos @param {readonly Mark[]} marks */
 export function offsetOf(doc, pos, marks = []) {
   const { blocks } = cached(doc, writeDocument);
   const block = blocks.findLast((one) => one.pos <= pos) ?? blocks[0];
@@ -141,7 +159,7 @@ export const isWhole = (doc, from, to) => doc.childCount > 1 && from <= 1 && to 
 export const rangeOf = (doc, from, to) =>
   isWhole(doc, from, to) ? [0, textOf(doc).length] : [offsetOf(doc, from), offsetOf(doc, to)];
 
-/** The place of an offset, and the marks that are open there. @param {Node} doc @param {number} offset @returns {{ pos: number, marks: Mark[] }} */
+/** The place of an offset, and the marks that are open there. @param {Node} doc @param {number} offset @returns {{ pos: number, marks: readonly Mark[] }} */
 export function placeOf(doc, offset) {
   const { blocks } = cached(doc, writeDocument);
   const block = blocks.find((one) => offset <= one.offset + one.end) ?? blocks[blocks.length - 1];
