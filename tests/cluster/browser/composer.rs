@@ -129,7 +129,7 @@ fn pasted_links_and_the_limit(ada: &mut Writer) {
         clipboardData.setData("text/html", '<b> read</b> the <a href="https://a.example/">plan</a>');
         field.dispatchEvent(new ClipboardEvent("paste", { clipboardData, cancelable: true })); return true"#;
     ada.until("the paste", paste);
-    ada.holds("x read the [plan](https://a.example/)");
+    ada.holds("x *read* the [plan](https://a.example/)");
 
     ada.until("a long text", r#"field.value = "a".repeat(40001); return field.dispatchEvent(new Event("input"))"#);
     ada.browser.type_keys(&ENTER.to_string());

@@ -21,7 +21,7 @@ const LISTED_MAX: usize = 5_000;
 
 fn has_link(text: &str) -> bool {
     let is_web = |link: &str| link.get(..4).is_some_and(|scheme| scheme.eq_ignore_ascii_case("http"));
-    parse(text).spans().any(|span| span.link.as_deref().is_some_and(is_web))
+    parse(text).spans().any(|span| span.address().as_deref().is_some_and(is_web))
 }
 
 fn is_to(user: &UserName, message: &Message) -> bool {

@@ -11,7 +11,7 @@ use lockstep_outgoing::preview::{DecoderEnded, Fetcher, Page};
 use lockstep_protocol::feed::{Change, FeedEvent, Subject};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::walls::{Panicked, Wall};
-use lockstep_text::{Span, SpanKind, harmless};
+use lockstep_text::{Span, harmless};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use url::Url;
@@ -39,14 +39,6 @@ pub(super) struct Previews<'a> {
     of_all: KeyedSemaphore<(), FETCHES_MAX>,
 }
 
-/// The page also links a bare `www.` address.
-fn address_in(span: &Span) -> Option<String> {
-    let bare =
-        || span.text.split_whitespace().find(|word| word.starts_with("www.")).filter(|_| span.kind == SpanKind::Text);
-    let completed = || Some(format!("https://{}", bare()?.trim_end_matches(['.', ',', ';', ':', '!', '?', ')'])));
-    span.link.as_deref().map(str::to_owned).or_else(completed)
-}
-
 /// The first link to another site. `own` is the address of this team, whose machines have subdomains of it.
 fn first_link(text: &str, own: &str) -> Option<String> {
     if !["://", "www."].iter().any(|sign| text.contains(sign)) {
@@ -61,7 +53,7 @@ fn first_link(text: &str, own: &str) -> Option<String> {
     let is_foreign = |url: Url| matches!(url.scheme(), "http" | "https") && !is_own(&url);
     lockstep_text::parse(text)
         .spans()
-        .filter_map(address_in)
+        .filter_map(Span::address)
         .find(|link| link.len() <= URL_BYTES_MAX && Url::parse(link).is_ok_and(is_foreign))
 }
 

@@ -104,5 +104,9 @@ export function EmojiScreen() {
   const all = customs.value;
   const add = { type: "button", class: "button primary", "aria-haspopup": "menu", onClick: openAdding };
   const tools = all && !isGuest() && h("button", add, icon("plus"), t("Add emoji"));
-  return h(Screen, { name: "emoji", title: t("Custom emoji"), tools, wide: true }, isReady ? content(all) : h(Loading, {}));
+  return h(
+    Screen,
+    { name: "emoji", title: t("Custom emoji"), tools, wide: true },
+    isReady ? content(all) : h(Loading, {}),
+  );
 }

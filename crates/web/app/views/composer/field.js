@@ -8,6 +8,7 @@ import { lazy } from "../../lib/lazy.js";
 import { signal } from "../../lib/signal.js";
 import { enterKey, plainField } from "../../store/preferences.js";
 import { escape, isInCodeBlock } from "../../text/escape.js";
+import { forClipboard } from "../../text/guards.js";
 import { apply } from "./apply.js";
 import { continueList } from "./format.js";
 import { applyFormat, formatOf } from "./formats.js";
@@ -62,15 +63,16 @@ function indent({ key, shiftKey, ctrlKey }, field) {
   return Boolean(edit);
 }
 
-/** @param {ClipboardEvent} event @param {Field} field */
+/** The formatted field pastes by itself. @param {ClipboardEvent} event @param {Field} field */
 function paste(event, field) {
-  const { value, selectionStart: from, selectionEnd: to } = field;
-  const [plain, html] = ["plain", "html"].map((kind) => event.clipboardData?.getData(`text/${kind}`) ?? "");
-  const text = isInCode(field) ? undefined : pasteModule()?.pasted(plain, html, value.slice(from, to));
-  if (!text) return;
+  const edit = !field.rich && pasteModule()?.pasted(field, event.clipboardData);
+  if (!edit || edit.text === event.clipboardData?.getData("text/plain")) return;
   event.preventDefault();
-  apply(field, { from, to, text });
+  apply(field, edit);
 }
+
+/** @param {{ target: Field }} event */
+const noteCopy = ({ target }) => void forClipboard(target.value.slice(target.selectionStart, target.selectionEnd));
 
 /** For browsers without `field-sizing`. @param {Field | null} field */
 function fit(field) {
@@ -176,6 +178,8 @@ export function TextField({ field, channel, label, value, attributes, hasCommand
     rows: 1,
     dir: "auto",
     oninput: (/** @type {any} */ event) => listeners.oninput(event.target.value),
+    oncopy: noteCopy,
+    oncut: noteCopy,
     oncompositionstart: () => shown.isComposing = true,
     oncompositionend: () => shown.isComposing = false,
   });

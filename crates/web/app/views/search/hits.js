@@ -75,7 +75,9 @@ export function content(found, words, isWhole = false) {
   if (views && found.call) return h(views.Card, { message: found, call: found.call });
   if (!words.length && hasCards(found)) return h(Cards, { message: found });
   const text = shownText(found);
-  const shown = isWhole || !isLong(text) ? text && h(Text, { text, words, author: found.user }) : shortened(text, words);
+  const shown = isWhole || !isLong(text)
+    ? text && h(Text, { text, words, author: found.user })
+    : shortened(text, words);
   return [shown, h(Embeds, { message: found })];
 }
 

@@ -7,6 +7,7 @@ import { useId, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { Table } from "../../lib/signal.js";
+import { forClipboard } from "../../text/guards.js";
 import { toast } from "./toast.js";
 /** @import { Child, Props } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
@@ -153,8 +154,9 @@ export const Filter = ({ label, value, onInput, class: classes = "", ...input })
 
 /** Browsers have `navigator.clipboard` only with https:// and on this machine. @param {string} text */
 export async function copy(text) {
-  const fallback = () => copyByCommand(text);
-  const isCopied = await (navigator.clipboard?.writeText(text).then(() => true, fallback) ?? fallback());
+  const plain = forClipboard(text);
+  const fallback = () => copyByCommand(plain);
+  const isCopied = await (navigator.clipboard?.writeText(plain).then(() => true, fallback) ?? fallback());
   toast(isCopied ? t("Copied") : t("Your browser does not allow copying. Select the text, and copy it."), {
     bad: !isCopied,
   });
