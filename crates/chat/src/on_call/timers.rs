@@ -3,6 +3,7 @@
 use crate::on_call::{id_key, key};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
+use crate::timers::{Queued, Timer};
 use crate::types::names::UserName;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -48,31 +49,17 @@ impl AlertTask {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct AlertTimer {
-    pub due_at: Timestamp,
-    pub task: AlertTask,
+impl Queued for AlertTask {
+    fn key_at(&self, due_at: Timestamp) -> Vec<u8> {
+        [id_key("timer", due_at), encode(self)].concat()
+    }
 }
+
+pub type AlertTimer = Timer<AlertTask>;
 
 impl AlertTimer {
     pub(crate) fn at_once(task: AlertTask) -> Self {
         Self { due_at: Timestamp(0), task }
-    }
-
-    pub(super) fn key(&self) -> Vec<u8> {
-        [id_key("timer", self.due_at), encode(&self.task)].concat()
-    }
-
-    pub(crate) fn is_waiting(&self, store: &Overlay<'_>) -> Result<bool> {
-        store.has(&self.key())
-    }
-
-    pub(crate) fn start(&self, store: &mut Overlay<'_>) {
-        store.put(self.key(), encode(self));
-    }
-
-    pub(crate) fn cancel(&self, store: &mut Overlay<'_>) {
-        store.delete(self.key());
     }
 }
 

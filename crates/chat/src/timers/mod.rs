@@ -33,19 +33,31 @@ pub enum Task {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Timer {
+pub struct Timer<T = Task> {
     pub due_at: Timestamp,
-    pub task: Task,
+    pub task: T,
 }
 
-impl Timer {
+/// A kind of task with its own queue of timers.
+pub trait Queued: Serialize {
+    /// The keys of a queue sort by `due_at`.
+    fn key_at(&self, due_at: Timestamp) -> Vec<u8>;
+}
+
+impl Queued for Task {
     /// Messages with the same time go out in the order of their writing.
-    fn key(&self) -> Vec<u8> {
-        let order = match self.task {
-            Task::Send(_, id) => id.0,
-            Task::EndAccess(_) | Task::Remind(..) | Task::CheckStream(_) | Task::EndGrant(..) => 0,
+    fn key_at(&self, due_at: Timestamp) -> Vec<u8> {
+        let order = match self {
+            Self::Send(_, id) => id.0,
+            Self::EndAccess(_) | Self::Remind(..) | Self::CheckStream(_) | Self::EndGrant(..) => 0,
         };
-        [&compose(b'S', &["timer"], Some(self.due_at.0))[..], &order.to_be_bytes(), &encode(&self.task)].concat()
+        [&compose(b'S', &["timer"], Some(due_at.0))[..], &order.to_be_bytes(), &encode(self)].concat()
+    }
+}
+
+impl<T: Queued> Timer<T> {
+    pub(crate) fn key(&self) -> Vec<u8> {
+        self.task.key_at(self.due_at)
     }
 
     pub(crate) fn is_waiting(&self, store: &Overlay<'_>) -> Result<bool> {
