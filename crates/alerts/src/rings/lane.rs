@@ -172,9 +172,9 @@ fn report(ways: &Ways<'_>, way: RingWay, tried: &Move, fault: Option<&Fault>, is
 
     let setbacks = &lease.api.service.setbacks;
     let Some(fault) = fault.filter(|fault| fault.next != Next::Forget) else { return setbacks.clear(service) };
-    setbacks.fails(service, fault.to_string());
-    // Only a second failure is a problem, and this ring gets no second try.
     if is_last {
-        setbacks.fails(service, format!("a ring is lost: {fault}"));
+        setbacks.fails_finally(service, format!("a ring is lost: {fault}"));
+    } else {
+        setbacks.fails(service, fault.to_string());
     }
 }

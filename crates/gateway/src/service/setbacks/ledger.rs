@@ -32,7 +32,7 @@ struct State {
 struct Failing {
     cause: String,
     at: Instant,
-    is_repeat: bool,
+    is_lasting: bool,
 }
 
 impl State {
@@ -96,8 +96,13 @@ impl Ledger {
     /// `subject` is the name of a job or of an outside service. Note no failure that a single user can cause.
     pub fn fails(&self, subject: &'static str, cause: String) {
         let mut state = lock_cache(&self.0);
-        let is_repeat = state.failing.contains_key(subject);
-        state.failing.insert(subject, Failing { cause, at: Instant::now(), is_repeat });
+        let is_lasting = state.failing.contains_key(subject);
+        state.failing.insert(subject, Failing { cause, at: Instant::now(), is_lasting });
+    }
+
+    /// Like `fails`, for work that gets no further try. It counts at once.
+    pub fn fails_finally(&self, subject: &'static str, cause: String) {
+        lock_cache(&self.0).failing.insert(subject, Failing { cause, at: Instant::now(), is_lasting: true });
     }
 
     pub fn clear(&self, subject: &'static str) {
@@ -108,8 +113,8 @@ impl Ledger {
         let mut state = lock_cache(&self.0);
         state.failing.retain(|_, failing| now.duration_since(failing.at) < FAILURE_KEPT);
 
-        let repeated = state.failing.iter().filter(|(_, failing)| failing.is_repeat);
-        repeated.map(|(subject, failing)| ((*subject).to_owned(), failing.cause.clone())).collect()
+        let lasting = state.failing.iter().filter(|(_, failing)| failing.is_lasting);
+        lasting.map(|(subject, failing)| ((*subject).to_owned(), failing.cause.clone())).collect()
     }
 
     /// Takes over the record of the vault, which includes the first `saved` edits.
@@ -198,6 +203,13 @@ mod tests {
             ledger.set_aside(item);
         }
         assert!(ledger.has(&mail("ada", 0)));
+    }
+
+    #[test]
+    fn a_final_failure_counts_at_once() {
+        let ledger = Ledger::default();
+        ledger.fails_finally("ring", "lost".to_owned());
+        assert_eq!(ledger.lasting(Instant::now()), BTreeMap::from([("ring".to_owned(), "lost".to_owned())]));
     }
 
     #[test]
