@@ -11,7 +11,7 @@ use lockstep_protocol::ids::Timestamp;
 use lockstep_text::{SIGNS, harmless};
 
 /// For a write that `is_stale`.
-pub(crate) const TRIES_MAX: usize = 5;
+const TRIES_MAX: usize = 5;
 
 /// The median of the machines' clocks, or this machine's clock before the first reading. It never waits.
 pub(crate) fn team_now(api: &ClientApi) -> Timestamp {
@@ -22,6 +22,24 @@ pub(crate) fn team_now(api: &ClientApi) -> Timestamp {
 /// Whether the write had no effect, and may succeed after a new read of its team.
 pub(crate) fn is_stale(error: &ApiError) -> bool {
     error.code() == Code::Aborted || error.refusal() == Some(&Refusal::OnCall(OnCallRefusal::Stale))
+}
+
+/// Writes on the basis of `known`, and of a new reading while the write `is_stale`.
+pub(crate) async fn write_past_changes<K, T>(
+    known: &K,
+    read: impl AsyncFn() -> Result<K, ApiError>,
+    write: impl AsyncFn(&K) -> Result<T, ApiError>,
+) -> Result<T, ApiError> {
+    let mut written = write(known).await;
+    for _ in 1..TRIES_MAX {
+        if !written.as_ref().is_err_and(is_stale) {
+            break;
+        }
+
+        let fresh = read().await?;
+        written = write(&fresh).await;
+    }
+    written
 }
 
 /// A plain text for a message: it mentions nobody, and hides no address. A character takes at most 6 bytes.

@@ -1,7 +1,7 @@
 //! Finds the source of a request, and stores its notice or its error.
 
 use super::notice::{self, Notice};
-use crate::proposals::{TRIES_MAX, is_stale, team_now};
+use crate::proposals::{is_stale, team_now, write_past_changes};
 use actix_web::{HttpRequest, web};
 use lockstep_chat::{
     ALERT_KEY_BYTES_MAX, AlertSource, NoteOnCall, OnCallNote, OnCallRefusal, OnCallTeam, Packed, ReadAlertSource,
@@ -93,14 +93,8 @@ impl<'a> Intake<'a> {
 
     /// Returns the alert's id, or 0 if the notice concerns none. It retries, because Grafana does not.
     pub(crate) async fn report(&self, notice: Notice) -> Result<Timestamp, ApiError> {
-        let mut written = self.write(&notice).await;
-        for _ in 1..TRIES_MAX {
-            if !written.as_ref().is_err_and(is_stale) {
-                break;
-            }
-            written = Self::read(self.api, SourceBy::Id(self.source.id)).await?.write(&notice).await;
-        }
-        written
+        let read = async || Self::read(self.api, SourceBy::Id(self.source.id)).await;
+        write_past_changes(self, read, async |intake: &Self| intake.write(&notice).await).await
     }
 
     async fn write(&self, notice: &Notice) -> Result<Timestamp, ApiError> {

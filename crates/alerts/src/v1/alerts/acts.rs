@@ -2,7 +2,7 @@
 //!
 //! The log decides a race, and the later act has no effect. So each answer is the alert as it is after the write.
 
-use crate::proposals::{TRIES_MAX, is_stale, team_now, text_of, tidy};
+use crate::proposals::{team_now, text_of, tidy, write_past_changes};
 use crate::v1::on_call::team_to_change;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
@@ -67,13 +67,9 @@ async fn write_with_duty<W: TypedWrite + Clone>(
     team: Timestamp,
     write: impl Fn(Duty) -> W,
 ) -> Result<W::Answer, ApiError> {
-    let mut tries = 1;
-    loop {
-        match context.write_past_aborts(write(duty_of(context, team).await?)).await {
-            Err(error) if is_stale(&error) && tries < TRIES_MAX => tries += 1,
-            written => return written,
-        }
-    }
+    let known = duty_of(context, team).await?;
+    let read = async || duty_of(context, team).await;
+    write_past_changes(&known, read, async |duty: &Duty| context.write_past_aborts(write(duty.clone())).await).await
 }
 
 #[derive(Deserialize, ToSchema)]
