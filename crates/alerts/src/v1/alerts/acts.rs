@@ -65,9 +65,9 @@ async fn duty_of(context: &Context<'_>, team: Timestamp) -> Result<Duty, ApiErro
 async fn write_with_duty<W: TypedWrite + Clone>(
     context: &Context<'_>,
     team: Timestamp,
+    known: Duty,
     write: impl Fn(Duty) -> W,
 ) -> Result<W::Answer, ApiError> {
-    let known = duty_of(context, team).await?;
     let read = async || duty_of(context, team).await;
     write_past_changes(&known, read, async |duty: &Duty| context.write_past_aborts(write(duty.clone())).await).await
 }
@@ -109,10 +109,11 @@ impl Endpoint for Open {
     async fn handle(self, context: &Context<'_>, body: NewAlert) -> Answered<Self> {
         let card = body.card()?;
         let text = text_of(&card)?;
-        let team = team_to_change(context, &names::handle(&body.team)?).await?.team.id;
+        let view = team_to_change(context, &names::handle(&body.team)?).await?;
+        let team = view.team.id;
 
         let page = |duty| PageTeam { page: Box::new(NewPage { team, text: text.clone(), card: card.clone(), duty }) };
-        let id = write_with_duty(context, team, page).await?.at;
+        let id = write_with_duty(context, team, on_call::duty(&view.team, team_now(context.api)), page).await?.at;
         Reply::of(&read(context, id).await?)
     }
 }
@@ -175,7 +176,7 @@ impl Endpoint for Escalate {
         let turn = body.and_then(|body| body.turn).unwrap_or(alert.turn);
 
         let escalate = |duty| ActOnAlert { alert: alert.id, act: Box::new(AlertAct::Escalate { turn, duty }) };
-        write_with_duty(context, alert.team, escalate).await?;
+        write_with_duty(context, alert.team, duty_of(context, alert.team).await?, escalate).await?;
         Reply::of(&read(context, alert.id).await?)
     }
 }
