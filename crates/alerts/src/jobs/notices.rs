@@ -5,7 +5,7 @@ use lockstep_chat::{Alert, AlertOrigin, AlertTask, ReadAlert, TeamView, UserName
 use lockstep_gateway::state::ClientApi;
 use lockstep_text::harmless;
 
-/// For a timer whose own text cannot be made. It fires all the same.
+/// For a timer that posts nothing, or whose own text cannot be made. It fires all the same.
 pub(super) const FIXED: &str = "The on-call team needs attention. Open Alerts to see why.";
 
 /// `None` if the task posts nothing, or its subject cannot be read.
@@ -13,7 +13,7 @@ pub(super) async fn of(api: &ClientApi, task: &AlertTask, view: Option<&TeamView
     match task {
         AlertTask::Step { alert, .. } => {
             let alert = api.service.read_as_operator(ReadAlert { id: *alert }).await.ok()?.alert;
-            Some(unanswered(&alert, &api.url))
+            alert.next_target().is_none().then(|| unanswered(&alert, &api.url))
         }
         AlertTask::Heartbeat { source, .. } => {
             let source = view?.sources.iter().find(|known| known.id == *source)?;
