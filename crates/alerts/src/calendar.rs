@@ -19,6 +19,9 @@ const LINE_BYTES_MAX: usize = 75;
 
 const HEAD: &str = "BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:-//Lockstep//On call//EN\r\nX-WR-CALNAME:On call\r\n\
     REFRESH-INTERVAL;VALUE=DURATION:PT1H\r\nX-PUBLISHED-TTL:PT1H\r\n";
+/// A calendar needs at least one component, and this one shows nothing.
+const NO_EVENTS: &str = "BEGIN:VTIMEZONE\r\nTZID:UTC\r\nBEGIN:STANDARD\r\nDTSTART:19700101T000000\r\n\
+    TZOFFSETFROM:+0000\r\nTZOFFSETTO:+0000\r\nEND:STANDARD\r\nEND:VTIMEZONE\r\n";
 
 pub(crate) fn routes() -> Vec<Route> {
     let spec = Spec::new("shift_calendar", Method::GET, "/v1/shifts/{code}", Rights::Everybody).for_any_host();
@@ -44,12 +47,17 @@ async fn feed(api: &ClientApi, request: &HttpRequest, code: Packed) -> Result<St
     let views = api.service.read(By { caller, read: ReadOnCallTeams { team: None } }).await?;
     let now = team_now(api);
 
-    let mut text = HEAD.to_owned();
+    let mut text = String::new();
     for view in &views {
         let title = view.title.as_ref().map_or(view.handle.as_str(), Label::as_str);
         text += &events(&user, view.team.id, title, &shifts_around(&view.team, now, DAYS_AHEAD), now);
     }
-    Ok(text + "END:VCALENDAR\r\n")
+    Ok(calendar(&text))
+}
+
+fn calendar(events: &str) -> String {
+    let components = if events.is_empty() { NO_EVENTS } else { events };
+    format!("{HEAD}{components}END:VCALENDAR\r\n")
 }
 
 /// The user's own shifts. An event keeps its UID while its start stays.
@@ -115,6 +123,12 @@ mod tests {
              DTSTART:20231114T221320Z\r\nDTEND:20231114T231320Z\r\nSUMMARY:On call: a\\,b\\;c\\\\ URL:x\r\n\
              TRANSP:TRANSPARENT\r\nEND:VEVENT\r\n"
         );
+    }
+
+    #[test]
+    fn a_feed_without_shifts_has_a_component() {
+        assert!(calendar("").ends_with("END:VTIMEZONE\r\nEND:VCALENDAR\r\n"));
+        assert!(!calendar("BEGIN:VEVENT\r\nEND:VEVENT\r\n").contains("VTIMEZONE"));
     }
 
     #[test]
