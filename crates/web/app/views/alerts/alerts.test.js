@@ -6,6 +6,7 @@ import { link } from "../../api/client.js";
 import { h, render } from "../../lib/dom.js";
 import { ownRings, paced } from "../../store/alerts.js";
 import { dutyAt, learnTeam, loadOnCall, onCallTeams, teamTitle } from "../../store/on-call.js";
+import { learnPerson } from "../../store/people.js";
 import { readPaging } from "./command.js";
 import { isSilent, shownRing, toggleSilence } from "./ringing.js";
 
@@ -19,7 +20,7 @@ const { MainButton, RingButton } = await import("./parts.js");
 const { addMoments, details } = await import("./timeline.js");
 
 const timers = new Set();
-globalThis.setTimeout = (run, ms) => ms && timers.add(run) && run;
+globalThis.setTimeout = (run) => timers.add(run) && run;
 globalThis.clearTimeout = (run) => timers.delete(run);
 Date.now = () => 5 * 60_000;
 
@@ -112,7 +113,7 @@ test("a card names who is on call at the next step, and folds when it is resolve
 
 test("Resolve ignores a click that was meant for Acknowledge", async () => {
   const paths = [];
-  link.carrier = (_, path) => new Promise(() => paths.push(path));
+  link.carrier = (method, path) => new Promise(() => method === "POST" && paths.push(path));
   const root = newRoot();
   render(h(MainButton, { alert: ALERT }), root);
   render(h(MainButton, { alert: { ...ALERT, state: "acknowledged" } }), root);
@@ -192,4 +193,10 @@ test("a team warns of people in its rotation whom a step for everybody misses", 
   const team = { ...PAY, gaps: [], rotation: { people: ["bob", "eve"] } };
   assert.match(textOf(Notices, { team }), /not in @cash: bob ·/);
   assert.equal(textOf(Notices, { team: { ...team, members: ["bob", "eve"] } }), "");
+});
+
+test("a card does not claim to ring a removed person", () => {
+  learnPerson({ handle: "gus", disabled: true });
+  assert.match(textOf(AlertCard, { alert: { ...ALERT, ringing: ["gus", "bob"] } }), /Ringing bob\./);
+  assert.match(textOf(AlertCard, { alert: { ...ALERT, ringing: ["gus"] } }), /Nobody can be rung/);
 });

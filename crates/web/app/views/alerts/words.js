@@ -4,6 +4,7 @@ import { listed, plural, t } from "../../lib/language.js";
 import { signal } from "../../lib/signal.js";
 import { showWeekday } from "../../lib/time.js";
 import { findTeam, peopleOf, teamTitle } from "../../store/on-call.js";
+import { person } from "../../store/people.js";
 import { me } from "../../store/session.js";
 import { firstName, showLength } from "../call/words.js";
 import { showWhen } from "../times/when.js";
@@ -84,7 +85,9 @@ export const factsOf = (alert) => dotted([teamTitle(alert.team), alert.source, f
 export function ringingWords({ ringing, unanswered }) {
   if (ringing.includes(me())) return t("Ringing you");
   if (unanswered) return t("Nobody has answered");
-  return ringing.length ? t("Ringing {names}", { names: someNames(ringing) }) : t("Nobody can be rung");
+
+  const rung = ringing.filter((user) => !person(user).disabled);
+  return rung.length ? t("Ringing {names}", { names: someNames(rung) }) : t("Nobody can be rung");
 }
 
 /** The one person whom the next step would ring at a time. @param {Alert} alert @param {number} ms */
