@@ -14,6 +14,7 @@ import { isSilent, shownRing, toggleSilence } from "./ringing.js";
 globalThis.location = new URL("https://chat.example/");
 globalThis.history = { replaceState() {} };
 const { Notices } = await import("../on-call/notices.js");
+const { TestResult } = await import("../on-call/test-result.js");
 const { AlertCard } = await import("./card.js");
 const { PageLine } = await import("./page.js");
 const { MainButton, RingButton } = await import("./parts.js");
@@ -199,4 +200,17 @@ test("a card does not claim to ring a removed person", () => {
   learnPerson({ handle: "gus", disabled: true });
   assert.match(textOf(AlertCard, { alert: { ...ALERT, ringing: ["gus", "bob"] } }), /Ringing bob\./);
   assert.match(textOf(AlertCard, { alert: { ...ALERT, ringing: ["gus"] } }), /Nobody can be rung/);
+});
+
+test("a test that still rings does not count as unanswered", async () => {
+  const rung = (user, at) => ({ user, has_device: true, ways: [], rang_at: minute(at) });
+  const body = { at: minute(-60), people: [rung("bob", -60), rung("eve", 4)] };
+  link.carrier = () => Promise.resolve({ status: 200, body });
+  const root = newRoot();
+  render(h(TestResult), root);
+  await settle();
+  await passTime();
+
+  assert.match(root.text, /No answer1No device0/);
+  render(null, root);
 });

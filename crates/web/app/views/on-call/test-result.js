@@ -117,7 +117,7 @@ function figures(people) {
     { class: "box on-call-figures" },
     figure(t("Acknowledged"), times.length),
     figure(t("Median time"), times.length ? showExactly(median) : "–"),
-    figure(t("No answer"), people.filter((test) => test.has_device && !test.answered_at).length, true),
+    figure(t("No answer"), people.filter((test) => test.has_device && needsAttention(test)).length, true),
     figure(t("No device"), people.filter((test) => !test.has_device).length, true),
   );
 }
