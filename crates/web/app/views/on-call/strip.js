@@ -2,7 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { locale, t } from "../../lib/language.js";
+import { language, locale, t } from "../../lib/language.js";
 import { isSameDay } from "../../lib/time.js";
 import { nameOf } from "../../store/people.js";
 import { me } from "../../store/session.js";
@@ -16,6 +16,9 @@ import { isOver, swapsFor, widthOf } from "./shifts.js";
 import { openOverride, openSwap } from "./swap.js";
 /** @import { OnCallTeam, Shift, ShiftOverride } from "../../api/types.js" */
 /** @import { Item } from "../ui/menu.js" */
+
+/** "Mon 4". For American English, browsers write "4 Mon". */
+const DAY = new Intl.DateTimeFormat(language === "en" ? "en-GB" : locale, { weekday: "short", day: "numeric" });
 
 /** @param {OnCallTeam} team @param {ShiftOverride} override @returns {Item} */
 const removal = (team, override) => ({
@@ -92,7 +95,7 @@ function block(team, shift) {
 function dayLabel({ gaps, days }, day, place) {
   const isToday = isSameDay(day, Date.now());
   const hasGap = gaps.some((gap) => widthOf(gap, days.slice(place, place + 2)) > 0);
-  const text = isToday ? t("Today") : new Date(day).toLocaleDateString(locale, { weekday: "short", day: "numeric" });
+  const text = isToday ? t("Today") : DAY.format(new Date(day));
   return h("time", { class: "cut", "data-tone": isToday ? "good" : hasGap ? "warn" : null }, text);
 }
 
