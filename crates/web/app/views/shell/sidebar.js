@@ -70,8 +70,7 @@ const isTroubled = () => /warn|bad/.test(clusterState()?.level ?? "");
 function Me() {
   const name = nameOf(me());
   const state = clusterState();
-  // Trouble in the cluster matters more than the shift.
-  const duty = !isTroubled() && onCallViews()?.duty();
+  const duty = onCallViews()?.duty();
   const handle = h("bdi", { "data-testid": "me", class: name === me() ? null : "unseen" }, me());
   return h(
     "button",
@@ -81,10 +80,11 @@ function Me() {
       "span",
       { class: "grow" },
       h("b", { class: "cut" }, name !== me() && [h("bdi", null, name), " "], handle),
-      h(
+      duty && h("span", { class: "meta cut" }, duty),
+      (!duty || isTroubled()) && h(
         "span",
         { class: "meta cut" },
-        duty || (state ? [state.dot, state.words] : statusText(person(me()).status ?? t("Set a status"))),
+        state ? [state.dot, state.words] : statusText(person(me()).status ?? t("Set a status")),
       ),
     ),
     isPaused(session.value)
