@@ -283,7 +283,7 @@ function Box(props) {
     { class: "write" },
     agent && !isClosed && h(agent.AboveComposer, { place, onPrompt: (prompt) => takePrompt(place, prompt) }),
     scheduledLine(place),
-    isPaging(text) && onCallViews()?.pageLine(channel, text),
+    isPaging(text) && !commandFailure(place) && onCallViews()?.pageLine(channel, text),
     h(
       "div",
       { key: "box", class: isClosed ? "composer archived" : "composer", hidden: Boolean(Recorder) },
