@@ -2,7 +2,7 @@
 //!
 //! The log decides a race, and the later act has no effect. So each answer is the alert as it is after the write.
 
-use crate::proposals::{TRIES_MAX, is_stale, team_now, text_of, tidy};
+use crate::proposals::{team_now, text_of, tidy, write_past_changes};
 use crate::v1::on_call::team_to_change;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
@@ -65,15 +65,11 @@ async fn duty_of(context: &Context<'_>, team: Timestamp) -> Result<Duty, ApiErro
 async fn write_with_duty<W: TypedWrite + Clone>(
     context: &Context<'_>,
     team: Timestamp,
+    known: Duty,
     write: impl Fn(Duty) -> W,
 ) -> Result<W::Answer, ApiError> {
-    let mut tries = 1;
-    loop {
-        match context.write_past_aborts(write(duty_of(context, team).await?)).await {
-            Err(error) if is_stale(&error) && tries < TRIES_MAX => tries += 1,
-            written => return written,
-        }
-    }
+    let read = async || duty_of(context, team).await;
+    write_past_changes(&known, read, async |duty: &Duty| context.write_past_aborts(write(duty.clone())).await).await
 }
 
 #[derive(Deserialize, ToSchema)]
@@ -113,10 +109,11 @@ impl Endpoint for Open {
     async fn handle(self, context: &Context<'_>, body: NewAlert) -> Answered<Self> {
         let card = body.card()?;
         let text = text_of(&card)?;
-        let team = team_to_change(context, &names::handle(&body.team)?).await?.team.id;
+        let view = team_to_change(context, &names::handle(&body.team)?).await?;
+        let team = view.team.id;
 
         let page = |duty| PageTeam { page: Box::new(NewPage { team, text: text.clone(), card: card.clone(), duty }) };
-        let id = write_with_duty(context, team, page).await?.at;
+        let id = write_with_duty(context, team, on_call::duty(&view.team, team_now(context.api)), page).await?.at;
         Reply::of(&read(context, id).await?)
     }
 }
@@ -179,7 +176,7 @@ impl Endpoint for Escalate {
         let turn = body.and_then(|body| body.turn).unwrap_or(alert.turn);
 
         let escalate = |duty| ActOnAlert { alert: alert.id, act: Box::new(AlertAct::Escalate { turn, duty }) };
-        write_with_duty(context, alert.team, escalate).await?;
+        write_with_duty(context, alert.team, duty_of(context, alert.team).await?, escalate).await?;
         Reply::of(&read(context, alert.id).await?)
     }
 }

@@ -6,6 +6,7 @@ import { link } from "../../api/client.js";
 import { h, render } from "../../lib/dom.js";
 import { ownRings, paced } from "../../store/alerts.js";
 import { dutyAt, learnTeam, loadOnCall, onCallTeams, teamTitle } from "../../store/on-call.js";
+import { learnPerson } from "../../store/people.js";
 import { readPaging } from "./command.js";
 import { isSilent, shownRing, toggleSilence } from "./ringing.js";
 
@@ -13,13 +14,14 @@ import { isSilent, shownRing, toggleSilence } from "./ringing.js";
 globalThis.location = new URL("https://chat.example/");
 globalThis.history = { replaceState() {} };
 const { Notices } = await import("../on-call/notices.js");
+const { TestResult } = await import("../on-call/test-result.js");
 const { AlertCard } = await import("./card.js");
 const { PageLine } = await import("./page.js");
 const { MainButton, RingButton } = await import("./parts.js");
 const { addMoments, details } = await import("./timeline.js");
 
 const timers = new Set();
-globalThis.setTimeout = (run, ms) => ms && timers.add(run) && run;
+globalThis.setTimeout = (run) => timers.add(run) && run;
 globalThis.clearTimeout = (run) => timers.delete(run);
 Date.now = () => 5 * 60_000;
 
@@ -112,7 +114,7 @@ test("a card names who is on call at the next step, and folds when it is resolve
 
 test("Resolve ignores a click that was meant for Acknowledge", async () => {
   const paths = [];
-  link.carrier = (_, path) => new Promise(() => paths.push(path));
+  link.carrier = (method, path) => new Promise(() => method === "POST" && paths.push(path));
   const root = newRoot();
   render(h(MainButton, { alert: ALERT }), root);
   render(h(MainButton, { alert: { ...ALERT, state: "acknowledged" } }), root);
@@ -192,4 +194,23 @@ test("a team warns of people in its rotation whom a step for everybody misses", 
   const team = { ...PAY, gaps: [], rotation: { people: ["bob", "eve"] } };
   assert.match(textOf(Notices, { team }), /not in @cash: bob ·/);
   assert.equal(textOf(Notices, { team: { ...team, members: ["bob", "eve"] } }), "");
+});
+
+test("a card does not claim to ring a removed person", () => {
+  learnPerson({ handle: "gus", disabled: true });
+  assert.match(textOf(AlertCard, { alert: { ...ALERT, ringing: ["gus", "bob"] } }), /Ringing bob\./);
+  assert.match(textOf(AlertCard, { alert: { ...ALERT, ringing: ["gus"] } }), /Nobody can be rung/);
+});
+
+test("a test that still rings does not count as unanswered", async () => {
+  const rung = (user, at) => ({ user, has_device: true, ways: [], rang_at: minute(at) });
+  const body = { at: minute(-60), people: [rung("bob", -60), rung("eve", 4)] };
+  link.carrier = () => Promise.resolve({ status: 200, body });
+  const root = newRoot();
+  render(h(TestResult), root);
+  await settle();
+  await passTime();
+
+  assert.match(root.text, /No answer1No device0/);
+  render(null, root);
 });

@@ -304,7 +304,7 @@ function Box(props) {
     agent && !isClosed && h(agent.AboveComposer, { place, onPrompt: (prompt) => takePrompt(place, prompt) }),
     props.notes,
     scheduledLine(place),
-    isPaging(text) && onCallViews()?.pageLine(channel, text),
+    isPaging(text) && !commandFailure(place) && onCallViews()?.pageLine(channel, text),
     h(
       "div",
       { key: "box", class: isClosed ? "composer archived" : "composer", hidden: Boolean(Recorder) },
