@@ -5,7 +5,7 @@
 use crate::proposals::{text_of, tidy};
 use lockstep_chat::{AlertCard, AlertSignal, Invalid};
 use lockstep_gateway::error::ApiError;
-use lockstep_gateway::parse::{json_guard, names};
+use lockstep_gateway::parse::{json_guard, names, surrogates};
 use serde_json::Value;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,7 +41,7 @@ impl Notice {
 
 /// No error quotes the body, which may hold a secret.
 pub fn parse(body: &[u8]) -> Result<Value, ApiError> {
-    let body = String::from_utf8_lossy(body);
+    let body = surrogates::mended(&String::from_utf8_lossy(body));
     json_guard::check(&body).map_err(|reason| Invalid::new("body", reason))?;
 
     let parsed = serde_json::from_str(body.trim_start_matches('\u{feff}'));

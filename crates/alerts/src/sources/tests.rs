@@ -157,3 +157,9 @@ fn a_sender_gets_503_for_each_error_that_may_pass() {
     assert_eq!(statuses(Refusal::OnCall(OnCallRefusal::SourceNotFound).into()), [404, 400, 401]);
     assert_eq!(statuses(Invalid::new("message", "is missing").into()), [400, 400, 422]);
 }
+
+#[test]
+fn a_lone_surrogate_becomes_a_replacement_character() {
+    let body = br#"{"\ude00": ["half\ud83d", "\ud83d\ud83d\ude00", "\\ud83d"]}"#;
+    assert_eq!(parse(body), Ok(json!({ "\u{fffd}": ["half\u{fffd}", "\u{fffd}\u{1f600}", "\\ud83d"] })));
+}

@@ -123,8 +123,7 @@ fn people_of(store: &Overlay<'_>, alert: &Alert, target: &StepTarget, duty: &Dut
         StepTarget::OnCall => Vec::from_iter(duty.on_call.clone()),
         StepTarget::Person(user) => vec![user.clone()],
         StepTarget::Everybody => match on_call::team(store, alert.team)? {
-            // The team may have moved to another channel since the opening.
-            Some(team) => on_call::members(store, &OnCallTeam { channel: alert.channel.clone(), ..team })?,
+            Some(team) => on_call::members(store, &team)?,
             None => Vec::new(),
         },
     };
@@ -138,14 +137,20 @@ fn people_of(store: &Overlay<'_>, alert: &Alert, target: &StepTarget, duty: &Dut
     Ok(people)
 }
 
-/// Returns whether one of the step's people has a device that counts.
+/// Returns whether one of the step's people has a device that counts. Everybody replaces a named person who cannot be rung.
 fn fire_step(
     context: &mut Context<'_, '_, '_>,
     alert: &mut Alert,
-    target: StepTarget,
+    mut target: StepTarget,
     duty: &Duty,
     cause: Cause,
 ) -> Result<bool> {
+    if let StepTarget::Person(user) = &target
+        && !on_call::can_ring(context.store, &alert.channel, user)?
+    {
+        target = StepTarget::Everybody;
+    }
+
     let mut rung = Vec::new();
     let mut has_device = false;
     for user in people_of(context.store, alert, &target, duty)? {

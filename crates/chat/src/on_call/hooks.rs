@@ -2,7 +2,7 @@
 //!
 //! They write only where a record of on-call exists, so entries of earlier cluster versions apply as they did.
 
-use crate::on_call::{self, AlertTask, AlertTimer, DeviceAddress, OnCallTeam, ROTATION_PEOPLE_MAX, pagers};
+use crate::on_call::{self, AlertTask, AlertTimer, DeviceAddress, OnCallTeam, ROTATION_PEOPLE_MAX, Rotation, pagers};
 use crate::request::context::Context;
 use crate::table::keys;
 use crate::table::kv::Result;
@@ -37,7 +37,7 @@ pub(crate) fn drop_leaver(context: &mut Context<'_, '_, '_>, user: &UserName) ->
             continue;
         }
 
-        team.rotation.people.retain(|other| other != user);
+        leave_rotation(&mut team.rotation, user, context.wall);
         team.overrides.retain(|shift| shift.user != *user);
         for step in &mut team.policy.steps {
             if matches!(&step.target, StepTarget::Person(named) if named == user) {
@@ -51,6 +51,29 @@ pub(crate) fn drop_leaver(context: &mut Context<'_, '_, '_>, user: &UserName) ->
         save(context, team);
     }
     Ok(())
+}
+
+/// Moves the rotation's start, so that the running shift stays with its holder.
+///
+/// The store knows no time zones. But from UTC-10 to UTC+14, the running turn is one of two neighbours.
+/// If both holders stay, they remain neighbours, so keeping one turn keeps both.
+fn leave_rotation(rotation: &mut Rotation, user: &UserName, now: Timestamp) {
+    if !rotation.people.contains(user) {
+        return;
+    }
+
+    let days = i64::from(rotation.days.max(1));
+    let first_day = i64::from(rotation.first_day);
+    let minutes = (now.0 / 60_000_000).cast_signed() - i64::from(rotation.minute);
+    let turn_in = |offset_h: i64| ((minutes + offset_h * 60).div_euclid(24 * 60) - first_day).div_euclid(days);
+    let place_of = |turn: i64| turn.rem_euclid(rotation.people.len() as i64) as usize;
+
+    let earlier = turn_in(-10);
+    let kept = if rotation.people.get(place_of(earlier)) == Some(user) { turn_in(14) } else { earlier };
+    let new_place = rotation.people.iter().take(place_of(kept)).filter(|other| *other != user).count();
+
+    rotation.first_day = i32::try_from(first_day + (kept - new_place as i64) * days).unwrap_or(rotation.first_day);
+    rotation.people.retain(|other| other != user);
 }
 
 /// Only a leaver can be erased, so no schedule or policy has the name any more.

@@ -94,6 +94,10 @@ fn check_account(action: &Action, store: &Overlay<'_>, user: &UserName) -> Resul
         {
             in_use(remove.validate(store, user))
         }
+        Action::ChangeOnCallTeam(moved) if moved.is_move(store)? && alerts::has_open(store, moved.team)? => {
+            moved.validate(store, user)?;
+            Err(OnCallRefusal::invalid("a team with open alerts cannot change its channel; resolve them first").into())
+        }
         Action::EditMessage(edit) if alerts::is_open(store, edit.id)? => in_use(edit.validate(store, user)),
         Action::RichEdit(rich) if alerts::is_open(store, rich.edit.id)? => in_use(rich.validate(store, user)),
         Action::DeleteMessage(delete) if alerts::is_open(store, delete.id)? => in_use(delete.validate(store, user)),

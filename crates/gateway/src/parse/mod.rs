@@ -14,5 +14,6 @@ pub mod polls;
 pub mod post_options;
 pub mod posted;
 pub mod search_terms;
+pub mod surrogates;
 
 pub use lockstep_net::json_guard;

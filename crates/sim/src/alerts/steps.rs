@@ -107,8 +107,8 @@ impl Alerts {
         let SetUp { group, channel, policy, .. } = &incident.set_up;
         let mut rung = match &policy.steps[incident.next_step()].target {
             StepTarget::OnCall => BTreeSet::from_iter(duty.on_call.clone()),
-            StepTarget::Person(user) => BTreeSet::from([user.clone()]),
-            StepTarget::Everybody => self.accounts.members_of(group),
+            StepTarget::Person(user) if self.accounts.can_ring(user, channel) => BTreeSet::from([user.clone()]),
+            StepTarget::Person(_) | StepTarget::Everybody => self.accounts.members_of(group),
         };
         rung.retain(|user| self.accounts.can_ring(user, channel));
 

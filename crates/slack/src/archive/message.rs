@@ -12,7 +12,7 @@ use lockstep_chat::{
     UserName, slack,
 };
 use lockstep_gateway::parse::json_guard::has_reserved_key;
-use lockstep_gateway::parse::{names, post_options};
+use lockstep_gateway::parse::{names, post_options, surrogates};
 use lockstep_protocol::ids::Timestamp;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
@@ -93,7 +93,9 @@ pub(super) fn parse(record: &RawValue) -> Value {
     if has_reserved_key(record.get()) {
         return Value::Null;
     }
-    serde_json::from_str(record.get()).or_else(|_| serde_json::from_str(&mended(record.get()))).unwrap_or_default()
+    serde_json::from_str(record.get())
+        .or_else(|_| serde_json::from_str(&surrogates::mended(record.get())))
+        .unwrap_or_default()
 }
 
 /// Parses a time such as `ts`, which may be a JSON string or a number.
@@ -101,29 +103,6 @@ pub(super) fn instant(value: &Value) -> Option<Timestamp> {
     let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     let (seconds, decimals) = text.trim().split_once('.').unwrap_or((text.trim(), ""));
     Timestamp::parse(&format!("{seconds}.{decimals:0<6}")).ok()
-}
-
-/// Replaces each lone surrogate with U+FFFD. Some exports have them, and `serde_json` refuses them.
-fn mended(json: &str) -> String {
-    let mut mended = String::with_capacity(json.len());
-    let mut rest = json;
-    let unit = |text: &str| u16::from_str_radix(text.strip_prefix("\\u")?.get(..4)?, 16).ok();
-    while let Some(at) = rest.find('\\') {
-        mended.push_str(&rest[..at]);
-        rest = &rest[at..];
-        let first = unit(rest);
-        let second = first.and_then(|_| unit(&rest[6..]));
-        let is_high = first.is_some_and(|unit| unit >> 10 == 0x36);
-        let is_low = first.is_some_and(|unit| unit >> 10 == 0x37);
-        let length = match (is_high && second.is_some_and(|unit| unit >> 10 == 0x37), first) {
-            (true, _) => 12,
-            (false, Some(_)) => 6,
-            (false, None) => 1 + rest[1..].chars().next().map_or(0, char::len_utf8),
-        };
-        mended.push_str(if length == 6 && (is_high || is_low) { "\\ufffd" } else { &rest[..length] });
-        rest = &rest[length..];
-    }
-    mended + rest
 }
 
 /// The exact text and extras of a message from our own export.

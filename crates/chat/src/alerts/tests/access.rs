@@ -1,6 +1,6 @@
 //! The readers of alerts, retention, and erasure.
 
-use super::{Night, acknowledge};
+use super::{Night, acknowledge, act};
 use crate::erasure::traces_in;
 use crate::events::{Subject, Subjects};
 use crate::testing::prelude::*;
@@ -13,8 +13,18 @@ fn ids(page: &AlertPage) -> Vec<Timestamp> {
 fn a_list_spans_channels_and_a_former_member_sees_and_hears_nothing() {
     let mut night = Night::new();
     let [first, hidden] = ["a", "b"].map(|key| night.fire(key));
-    let moved = ChangeOnCallTeam { team: night.team, change: OnCallChange::Channel(channel("general")).into() };
-    night.by("ada", moved);
+
+    let old = night.cluster.read("ada", ReadOnCallTeams { team: None }).expect("reads").remove(0).team;
+    let team = NewOnCallTeam {
+        group: user("data"),
+        channel: channel("general"),
+        rotation: old.rotation,
+        policy: old.policy,
+        ring_key: Packed(vec![7; 32]),
+    };
+    night.cluster.by("ada", add_group("data")).expect("added");
+    night.team = night.by("ada", AddOnCallTeam { team: team.into() });
+    night.use_source(SourceFormat::Grafana, None);
     let public = night.fire("c");
 
     let newest = night.list("bob", AlertList::Open, None);
@@ -98,4 +108,38 @@ fn an_erasure_removes_the_name_and_stops_the_persons_own_alert() {
     assert!(night.rings("eve").ringing.is_empty());
     assert!(!night.timers().iter().any(|timer| matches!(timer.task, AlertTask::Step { .. })));
     assert_eq!(night.list("ada", AlertList::Open, None).open, 2);
+}
+
+#[test]
+fn a_step_rings_everybody_if_its_person_cannot_be_rung() {
+    let removal = RemoveMember { channel: numbered_channel(1).channel, member: user("eve") };
+    for (by, loss) in [("ada", Action::from(DisableUser { user: user("eve") })), ("eve", removal.into())] {
+        let mut night = Night::new();
+        let id = night.fire("disk");
+        let turn = night.story(id).alert.turn;
+        night.cluster.by(by, loss).expect("gone");
+
+        let duty = night.duty(Timestamp(0));
+        night.by("bob", act(id, AlertAct::Escalate { turn, duty }));
+        let last = night.story(id).timeline.pop().expect("an entry").what;
+        let Happening::Step { step, target, rung, .. } = last else { panic!("no step has fired") };
+        assert_eq!((step, target), (1, StepTarget::Everybody));
+        assert_eq!(Vec::from_iter(rung.iter().map(|(name, _)| name.as_str())), ["bob"]);
+    }
+}
+
+#[test]
+fn a_team_moves_only_without_open_alerts() {
+    let mut night = Night::new();
+    let [stay, moved] = [night.channel.clone(), channel("general")]
+        .map(|to| ChangeOnCallTeam { team: night.team, change: OnCallChange::Channel(to).into() });
+    night.fire("disk");
+    night.by("ada", stay);
+
+    let refusal = night.cluster.by("ada", moved.clone()).expect_err("an alert is open");
+    assert!(refusal.to_string().contains("open alerts"), "{refusal}");
+    assert_eq!(night.cluster.by("bob", moved.clone()), refused(Refusal::AdminNeeded));
+
+    night.send("disk", AlertSignal::Resolve, &[]);
+    night.by("ada", moved);
 }

@@ -1,4 +1,4 @@
-//! Changes or removes an on-call team. Open alerts keep the channel and the policy with which they began.
+//! Changes or removes an on-call team. Open alerts keep the policy with which they began.
 
 use crate::accounts;
 use crate::channels::conversations;
@@ -26,7 +26,7 @@ const OVERRIDE_KEPT_US: u64 = 7 * 86_400 * 1_000_000;
 /// The gateway adds each `now` and each `secret`. Stored: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum OnCallChange {
-    /// Only for admins.
+    /// Only for admins. `ops/rules.rs` refuses a move while an alert is open.
     Channel(ChannelName),
     Rotation(Rotation),
     Policy(EscalationPolicy),
@@ -66,6 +66,11 @@ pub struct ChangeOnCallTeam {
 impl ChangeOnCallTeam {
     fn named_channel(&mut self) -> Option<&mut ChannelName> {
         if let OnCallChange::Channel(channel) = &mut *self.change { Some(channel) } else { None }
+    }
+
+    pub(crate) fn is_move(&self, store: &Overlay<'_>) -> Result<bool> {
+        let OnCallChange::Channel(channel) = &*self.change else { return Ok(false) };
+        Ok(on_call::team(store, self.team)?.is_some_and(|team| team.channel != *channel))
     }
 
     fn editable_team(&self, store: &Overlay<'_>, user: &UserName) -> Result<OnCallTeam, Failure> {
@@ -118,7 +123,7 @@ impl ChangeOnCallTeam {
                 add.iter().try_for_each(limits::check_override)?;
                 require_ringable(store, &team.channel, add.iter().map(|shift| &shift.user))?;
             }
-            OnCallChange::AddSource { format, secret, period_s, .. } => {
+            OnCallChange::AddSource { name, format, secret, period_s } => {
                 let others = sources::sources_of(store, team.id)?;
                 if *format == SourceFormat::Problems {
                     require_admin(store, user)?;
@@ -131,10 +136,14 @@ impl ChangeOnCallTeam {
                 )?;
                 limits::check_period(*format, *period_s)?;
                 require_unused(store, secret)?;
+                require_free_name(&others, *format, name)?;
             }
-            OnCallChange::EditSource { id, secret, period_s, .. } => {
+            OnCallChange::EditSource { id, name, secret, period_s, .. } => {
                 let source = self.editable_source(store, *id, user)?;
                 limits::check_period(source.format, period_s.or(source.period_s))?;
+                if let Some(name) = name.as_ref().filter(|name| **name != source.name) {
+                    require_free_name(&sources::sources_of(store, team.id)?, source.format, name)?;
+                }
                 if let Some(secret) = secret {
                     require_unused(store, secret)?;
                 }
@@ -250,6 +259,13 @@ fn require_unused(store: &Overlay<'_>, secret: &Packed) -> Result<(), Failure> {
         sources::source_by_secret(store, secret)?.is_none(),
         "a source has this secret already; try again",
     )
+}
+
+/// Opsgenie's ping finds a heartbeat by its name.
+fn require_free_name(others: &[AlertSource], format: SourceFormat, name: &Label) -> Result<(), Failure> {
+    let is_taken =
+        format == SourceFormat::Heartbeat && others.iter().any(|other| other.format == format && other.name == *name);
+    limits::require_valid(!is_taken, "this team has a heartbeat with this name already; choose another name")
 }
 
 /// An override that is added again moves to the end, where it wins.

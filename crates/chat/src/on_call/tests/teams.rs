@@ -199,3 +199,43 @@ fn a_team_outlives_its_group_and_no_later_group_inherits_it() {
     assert_eq!(Vec::from_iter(members), ["ada", "bob"]);
     assert!(!view.has_group && !view.may_edit);
 }
+
+#[test]
+fn the_running_shift_stays_with_its_holder_when_another_person_leaves() {
+    for (days, hour) in (0..120).flat_map(|step| [(1, 1_000 + step), (7, 1_000 + step * 7)]) {
+        let holder = |of: &Rotation, offset_h: i32| {
+            let turn = ((hour + offset_h - 9) / 24 - of.first_day).div_euclid(of.days.into());
+            of.people[turn.rem_euclid(of.people.len() as i32) as usize].clone()
+        };
+        let before = Rotation { days, ..rotation(&["ada", "bob", "eve", "ada", "bob"]) };
+        let (mut cluster, team) = with_team();
+        cluster.operate(change(team, OnCallChange::Rotation(before.clone())));
+
+        cluster.at = hour as u64 * 60 * MINUTE_US + MINUTE_US;
+        cluster.operate(DisableUser { user: user("bob") });
+        let after = views(&cluster, "ada").remove(0).team.rotation;
+
+        assert_eq!((after.first_day - before.first_day) % i32::from(days), 0);
+        for offset_h in (-10..=14).filter(|offset_h| holder(&before, *offset_h) != user("bob")) {
+            assert_eq!(holder(&after, offset_h), holder(&before, offset_h), "hour {hour}, UTC{offset_h:+}");
+        }
+    }
+}
+
+#[test]
+fn the_heartbeats_of_a_team_have_different_names() {
+    let (mut cluster, team) = with_team();
+    cluster.operate(add_source(team, SourceFormat::Grafana, 1));
+    let id = cluster.operate(add_source(team, SourceFormat::Heartbeat, 2));
+    let second = add_source(team, SourceFormat::Heartbeat, 3);
+    assert_invalid(cluster.by("bob", second.clone()), "this name");
+
+    let rename = |name: &str| {
+        let name = Some(label(name));
+        change(team, OnCallChange::EditSource { id, name, secret: None, period_s: None, now: Timestamp(0) })
+    };
+    cluster.by("bob", rename("monitor")).expect("its own name");
+    cluster.by("bob", rename("backup")).expect("a free name");
+    cluster.operate(second);
+    assert_invalid(cluster.by("bob", rename("monitor")), "this name");
+}
