@@ -302,6 +302,7 @@
  *   host: string,
  *   id: Id,
  *   name: string,
+ *   public_only?: boolean,
  *   write: boolean,
  * }} Assistant
  */
@@ -337,6 +338,7 @@
  * @typedef {{
  *   channels: Array<string> | null,
  *   ends_at: string,
+ *   public_only?: boolean,
  *   write: boolean,
  * }} AssistantTerms
  */
@@ -420,6 +422,27 @@
 
 /**
  * @typedef {{
+ *   id: Id,
+ *   title: string,
+ *   url: string,
+ * }} Bookmark
+ */
+
+/**
+ * @typedef {{
+ *   bookmarks: Array<Bookmark>,
+ * }} BookmarkList
+ */
+
+/**
+ * @typedef {{
+ *   title?: string | null,
+ *   url?: string | null,
+ * }} BookmarkPatch
+ */
+
+/**
+ * @typedef {{
  *   one_time_code?: string | null,
  *   password?: string | null,
  * }} BothFactors
@@ -434,6 +457,7 @@
 /**
  * @typedef {{
  *   answer: string,
+ *   ice_servers?: Array<IceServer>,
  *   id: Id,
  *   number: number,
  * }} CallAnswer
@@ -518,6 +542,12 @@
 
 /**
  * @typedef {{
+ *   id: Id,
+ * }} ChangedBookmark
+ */
+
+/**
+ * @typedef {{
  *   channel: string,
  * }} ChangedChannel
  */
@@ -556,6 +586,7 @@
 /**
  * @typedef {{
  *   archived?: boolean,
+ *   bookmarked_at?: Instant | null,
  *   created_at: Instant,
  *   created_by: string,
  *   current_name?: string | null,
@@ -675,6 +706,7 @@
 /**
  * @typedef {ConversationHead & {
  *   archived: boolean,
+ *   bookmarked_at?: Instant | null,
  *   closed?: boolean,
  *   current_name?: string | null,
  *   members: Array<string>,
@@ -1058,6 +1090,14 @@
  */
 
 /**
+ * @typedef {{
+ *   credential: string,
+ *   urls: Array<string>,
+ *   username: string,
+ * }} IceServer
+ */
+
+/**
  * @typedef {string} Id
  */
 
@@ -1327,6 +1367,7 @@
  *   forwarded?: Forwarded | null,
  *   id: Id,
  *   last_reply_at?: Instant | null,
+ *   poll?: Poll | null,
  *   posted_at: Instant,
  *   preview?: Preview | null,
  *   reactions?: Array<Reaction>,
@@ -1411,10 +1452,18 @@
 
 /**
  * @typedef {{
+ *   title: string,
+ *   url: string,
+ * }} NewBookmark
+ */
+
+/**
+ * @typedef {{
  *   request: string,
  *   terms: {
  *   channels: Array<string> | null,
  *   ends_at: string,
+ *   public_only?: boolean,
  *   write: boolean,
  * },
  * }} NewConsent
@@ -1456,6 +1505,12 @@
  *   one_time_code: string,
  *   password: string,
  * }} NewFactor
+ */
+
+/**
+ * @typedef {{
+ *   channel: string,
+ * }} NewFileCopy
  */
 
 /**
@@ -1502,6 +1557,7 @@
  *   forward?: string | null,
  *   from_markdown?: boolean | null,
  *   last_seen_id?: string | null,
+ *   poll?: NewPoll | null,
  *   streaming?: boolean | null,
  *   streaming_status?: string | null,
  *   text: string,
@@ -1539,6 +1595,15 @@
 
 /**
  * @typedef {{
+ *   anonymous?: boolean | null,
+ *   closes_at?: string | null,
+ *   multiple?: boolean | null,
+ *   options: Array<string>,
+ * }} NewPoll
+ */
+
+/**
+ * @typedef {{
  *   channel: string,
  *   read: string,
  * }} NewPosition
@@ -1553,6 +1618,8 @@
 /**
  * @typedef {{
  *   at: string,
+ *   channel?: string | null,
+ *   repeat?: Repeat | null,
  *   text: string,
  * }} NewReminder
  */
@@ -1758,6 +1825,12 @@
 
 /**
  * @typedef {{
+ *   options: Array<number>,
+ * }} OwnVote
+ */
+
+/**
+ * @typedef {{
  *   dry_run?: boolean,
  *   list: string,
  *   password?: string | null,
@@ -1773,6 +1846,40 @@
  *   suspect_ms?: number | null,
  *   trial_ms?: number | null,
  * }} Phases
+ */
+
+/**
+ * @typedef {{
+ *   anonymous: boolean,
+ *   closed_at?: Instant | null,
+ *   closes_at?: Instant | null,
+ *   multiple: boolean,
+ *   options: Array<PollOption>,
+ *   voters: number,
+ * }} Poll
+ */
+
+/**
+ * @typedef {{
+ *   count: number,
+ *   text: string,
+ *   users: Array<string>,
+ * }} PollOption
+ */
+
+/**
+ * @typedef {{
+ *   options: Array<number>,
+ *   user: string,
+ * }} PollVoter
+ */
+
+/**
+ * @typedef {{
+ *   has_more: boolean,
+ *   next?: string | null,
+ *   voters: Array<PollVoter>,
+ * }} PollVoterList
  */
 
 /**
@@ -1992,6 +2099,19 @@
 
 /**
  * @typedef {{
+ *   every: RepeatUnit,
+ *   interval?: number | null,
+ *   time_zone: string,
+ *   weekdays?: Array<number> | null,
+ * }} Repeat
+ */
+
+/**
+ * @typedef {"day" | "week" | "month" | "year"} RepeatUnit
+ */
+
+/**
+ * @typedef {{
  *   channel: string,
  *   read: Id,
  *   read_revision?: Id | null,
@@ -2138,6 +2258,8 @@
  *   failure?: SendFailure | null,
  *   files: Array<Id>,
  *   id: Id,
+ *   reminder?: boolean,
+ *   repeat?: Repeat | null,
  *   text: string,
  *   thread?: Id | null,
  * }} Scheduled
@@ -2391,7 +2513,9 @@
  * @typedef {{
  *   addresses: Array<string>,
  *   answer: string,
+ *   ice_servers?: Array<IceServer>,
  *   in_container: boolean,
+ *   web_addresses?: Array<string>,
  * }} TestAnswer
  */
 
