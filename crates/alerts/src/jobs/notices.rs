@@ -1,7 +1,8 @@
 //! The texts that timers post in the channel of an on-call team.
 
-use crate::proposals::literal;
-use lockstep_chat::{Alert, AlertOrigin, AlertTask, ReadAlert, TeamView, UserName};
+use crate::proposals::{literal, team_now};
+use lockstep_chat::{Alert, AlertList, AlertOrigin, AlertTask, ReadAlert, ReadAlerts, TeamView, UserName};
+use lockstep_gateway::on_call::shift_at;
 use lockstep_gateway::state::ClientApi;
 use lockstep_text::harmless;
 
@@ -21,7 +22,12 @@ pub(super) async fn of(api: &ClientApi, task: &AlertTask, view: Option<&TeamView
             let name = harmless(source.name.as_str()).replace(['<', '@', '＠', '[', ']', '*', '~', '`'], " ");
             Some(format!("{} missed its heartbeat", name.trim()))
         }
-        AlertTask::TellLeft { .. } => Some(left(&view?.team.left, &api.url)),
+        AlertTask::TellLeft { .. } => {
+            let team = &view?.team;
+            let counts = ReadAlerts { list: AlertList::Open, team: Some(team.id), before: None, limit: 0 };
+            let open = api.service.read_as_operator(counts).await.map_or(0, |page| page.open);
+            Some(left(&team.left, shift_at(team, team_now(api)).user.as_ref(), open, &api.url))
+        }
         AlertTask::Rearm { .. } | AlertTask::EndTest { .. } | AlertTask::MonthlyTest => None,
     }
 }
@@ -39,7 +45,8 @@ fn unanswered(alert: &Alert, url: &str) -> String {
 }
 
 /// It mentions the leavers, so that it shows them as any other message does, also after an erasure.
-fn left(leavers: &[UserName], url: &str) -> String {
+/// The mention of the person on call notifies a successor.
+fn left(leavers: &[UserName], on_call: Option<&UserName>, open: u32, url: &str) -> String {
     /// More names could exceed the size of the text.
     const NAMES_MAX: usize = 10;
 
@@ -47,7 +54,18 @@ fn left(leavers: &[UserName], url: &str) -> String {
     if leavers.len() > NAMES_MAX {
         names.push("and others".to_owned());
     }
-    format!("No longer on call: {}. The shifts have moved, so check the schedule: {url}/alerts/teams", names.join(", "))
+
+    let names = names.join(", ");
+    let holder = on_call.map_or_else(|| "Nobody".to_owned(), |user| format!("<@{user}>"));
+    let alerts = match open {
+        0 => String::new(),
+        1 => ", and 1 alert is open".to_owned(),
+        _ => format!(", and {open} alerts are open"),
+    };
+    format!(
+        "No longer on call: {names}. {holder} is on call now{alerts}. \
+         The shifts have moved, so check the schedule: {url}/alerts/teams"
+    )
 }
 
 #[cfg(test)]
@@ -57,7 +75,16 @@ mod tests {
     #[test]
     fn the_notice_names_leavers_as_mentions() {
         let handles = ["bob", "eve_2"];
-        let notice = left(&handles.map(|handle| UserName::new(handle).expect("a handle")), "https://chat.example");
+        let notice =
+            left(&handles.map(|handle| UserName::new(handle).expect("a handle")), None, 0, "https://chat.example");
         assert_eq!(lockstep_text::parse(&notice).mentions(), handles);
+        assert!(notice.contains("Nobody is on call now. "), "{notice}");
+    }
+
+    #[test]
+    fn the_notice_mentions_the_successor_and_counts_open_alerts() {
+        let ada = UserName::new("ada").expect("a handle");
+        let notice = left(&[UserName::new("bob").expect("a handle")], Some(&ada), 2, "https://chat.example");
+        assert!(notice.contains("<@ada> is on call now, and 2 alerts are open. "), "{notice}");
     }
 }

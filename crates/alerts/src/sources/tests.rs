@@ -163,3 +163,10 @@ fn a_lone_surrogate_becomes_a_replacement_character() {
     let body = br#"{"\ude00": ["half\ud83d", "\ud83d\ud83d\ude00", "\\ud83d"]}"#;
     assert_eq!(parse(body), Ok(json!({ "\u{fffd}": ["half\u{fffd}", "\u{fffd}\u{1f600}", "\\ud83d"] })));
 }
+
+#[test]
+fn a_runbook_of_the_whole_group_is_linked() {
+    let mut body = sample(ALERTMANAGER, 0);
+    body["commonAnnotations"]["runbook_url"] = json!("https://wiki.example/disk");
+    assert_eq!(names(&fired(&hook(&body)).0.links), ["Runbook", "Graph", "Alertmanager"]);
+}

@@ -117,8 +117,9 @@ fn card(body: &Value, firing: &[&Value], truncated: u64) -> AlertCard {
     labels.retain(|(name, value)| value != title && !name.starts_with("__"));
     labels.sort_by_key(|(name, _)| name != "severity");
 
+    let runbooks = [&own["runbook_url"], &own["runbook"], &common["runbook_url"], &common["runbook"]];
     let links = [
-        pair("Runbook", &own["runbook_url"]).or_else(|| pair("Runbook", &own["runbook"])),
+        runbooks.into_iter().find_map(|url| pair("Runbook", url)),
         pair("Graph", &first["generatorURL"]),
         pair("Dashboard", &first["panelURL"]).or_else(|| pair("Dashboard", &first["dashboardURL"])),
         pair("Silence", &first["silenceURL"]).or_else(|| pair("Alertmanager", &body["externalURL"])),

@@ -46,7 +46,7 @@ fn a_person_is_told_once_when_somebody_else_changes_their_shifts() {
         assert_eq!(send(&team.cluster, ("POST", "/v1/on-call/teams"), &web, &headers).status, 201);
     }
 
-    let added = "ops. You are now in the rotation. The first shift that you gain is the present one.";
+    let added = "ops. You are now in the rotation. You are on call now.";
     let lost = format!("ops. The first shift that you lose begins at {} UTC.", from[..16].replace('T', " "));
     was_told(&team.bob(), "bob", &[added, lost.as_str(), "You are no longer in the rotation.", "web. You are now in"]);
 }
@@ -76,7 +76,7 @@ fn an_override_decides_who_is_rung_and_is_in_the_calendar() {
 
     team.bob().does("POST", &overrides, &json!({ "remove": changed["overrides"] }));
     assert_eq!(team.alert(&team.page("Two"))["ringing"], json!(["bob"]));
-    was_told(&eve, "eve", &["you gain is the present one", "you lose is the present one"]);
+    was_told(&eve, "eve", &["You are on call now.", "You are no longer on call."]);
 
     team.ada().does("POST", "/v1/groups", &json!({ "handle": "web", "add": ["eve"] }));
     let added = team.ada().does("POST", "/v1/on-call/teams", &json!({ "group": "web", "channel": "incidents" }));

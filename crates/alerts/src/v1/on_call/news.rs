@@ -68,12 +68,8 @@ fn sentence(language: &Language, news: News) -> String {
     match news {
         News::Rotation { is_in: true } => language.text("You are now in the rotation.", &[]),
         News::Rotation { is_in: false } => language.text("You are no longer in the rotation.", &[]),
-        News::Shift { is_gained: true, start: None } => {
-            language.text("The first shift that you gain is the present one.", &[])
-        }
-        News::Shift { is_gained: false, start: None } => {
-            language.text("The first shift that you lose is the present one.", &[])
-        }
+        News::Shift { is_gained: true, start: None } => language.text("You are on call now.", &[]),
+        News::Shift { is_gained: false, start: None } => language.text("You are no longer on call.", &[]),
         News::Shift { is_gained, start: Some(at) } => {
             let time = format!("{:.16} UTC", Instant(at).to_string().replace('T', " "));
             let values = [("time", time.as_str())];

@@ -4,6 +4,7 @@ import { get, request } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { enumerated, plural, t } from "../../lib/language.js";
+import { allTeams, shiftAt } from "../../store/on-call.js";
 import { nameOf } from "../../store/people.js";
 import { openDialog } from "../ui/dialog.js";
 import { Form } from "../ui/form.js";
@@ -73,6 +74,16 @@ const endings = ({ admin, sessions, tokens, webhooks, devices, mail, invitations
     ),
   ].filter(Boolean);
 
+/** @param {string} handle */
+const runningShifts = (handle) =>
+  allTeams().filter((team) => shiftAt(team, Date.now())?.user === handle).map(({ title }) =>
+    ending(
+      "ring",
+      t("The shift in {team}", { team: title }),
+      t("{name} is on call now. Check the schedule and the open alerts afterwards.", { name: nameOf(handle) }),
+    )
+  );
+
 /** @param {FoundUser} user */
 export async function remove(user) {
   const name = nameOf(user.handle);
@@ -83,7 +94,7 @@ export async function remove(user) {
     if (error.code !== "upgrade_unfinished") throw error;
     return null;
   });
-  const rows = removal ? endings(removal, name) : [];
+  const rows = removal ? [...runningShifts(user.handle), ...endings(removal, name)] : [];
   const secrets = distinct(removal?.secrets ?? []);
   const title = isBlock ? t("Block {name}?", { name }) : t("Remove {name}?|person", { name });
   const action = isBlock ? t("Block person") : t("Remove person");

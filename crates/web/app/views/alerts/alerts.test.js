@@ -19,6 +19,7 @@ const { AlertCard } = await import("./card.js");
 const { PageLine } = await import("./page.js");
 const { MainButton, RingButton } = await import("./parts.js");
 const { addMoments, details } = await import("./timeline.js");
+const { escalateWords } = await import("./words.js");
 
 const timers = new Set();
 globalThis.setTimeout = (run) => timers.add(run) && run;
@@ -68,6 +69,13 @@ function textOf(component, props) {
 test("a duty lasts until somebody else takes over", () => {
   assert.deepEqual(dutyAt(PAY, 0), { user: "bob", relief: shifts[2] });
   assert.deepEqual(dutyAt(PAY, Date.parse(minute(20))), { user: "eve", relief: undefined });
+});
+
+test("Escalate names whom it rings", () => {
+  onCallTeams.value = [PAY];
+  const words = policy.steps.map((step) => escalateWords({ ...ALERT, next_step: step }));
+  assert.deepEqual(words, ["bob", "tom", "everybody"].map((name) => `Escalate to ${name} now`));
+  assert.equal(escalateWords(ALERT), "Escalate");
 });
 
 test("a late list of teams does not undo the user's change", async () => {

@@ -58,7 +58,7 @@ function standing(alert, isHead) {
 }
 
 /** Gives the `ref` of the element that `inSight` follows. @param {Alert} alert */
-function useSight({ id, ringing }) {
+export function useSight({ id, ringing }) {
   const element = useRef(/** @type {HTMLElement | null} */ (null));
   const card = useId();
   const ringsMe = ringing.includes(me());

@@ -9,14 +9,13 @@ import { answerTest, followAlerts, ownRings } from "../../store/alerts.js";
 import { labelOf } from "../../store/channels.js";
 import { ringsAloud } from "../../store/on-call.js";
 import { channelPath } from "../../store/router.js";
-import { me, teamName } from "../../store/session.js";
-import { firstName } from "../call/words.js";
+import { teamName } from "../../store/session.js";
 import { openLayer } from "../ui/layer.js";
 import { alertPath, inSight } from "./card.js";
 import { act, RingButton } from "./parts.js";
 import { isSilent, shownRing, toggleSilence } from "./ringing.js";
 import { playRing, unlockSound } from "./sound.js";
-import { ageOf, factsOf, nextPerson, nextWords, now } from "./words.js";
+import { ageOf, escalateWords, factsOf, turnWords } from "./words.js";
 /** @import { Alert, AlertRing } from "../../api/types.js" */
 
 const REPEAT_MS = 3_000;
@@ -72,13 +71,12 @@ export function RingDock() {
 
 /** @param {Alert} alert */
 function otherChoices(alert) {
-  const next = nextPerson(alert, now());
   return [
     h(
       RingButton,
       { ring: alert.id, class: "button l", run: () => act(alert, "escalate") },
       icon("escalate"),
-      next && next !== me() ? t("Escalate to {name} now", { name: firstName(next) }) : t("Escalate"),
+      escalateWords(alert),
     ),
     h(
       "a",
@@ -100,7 +98,7 @@ function wholeScreen() {
     h(
       "div",
       { class: "alert-cause" },
-      h("span", { class: "alert-bell" }, icon("ring")),
+      h("span", { class: "alert-bell" }, icon(isSilent() ? "mute" : "ring")),
       h("span", { class: "alert-state" }, alert ? t("Firing for {time}", { time: ageOf(alert) }) : kindOf(ring)),
       // The focus is on no button, because the user may be typing.
       h("h2", { dir: "auto", tabindex: -1, autofocus: true }, titleOf(ring)),
@@ -110,7 +108,7 @@ function wholeScreen() {
     h(
       "div",
       { class: "alert-choices" },
-      alert && h("p", null, nextWords(alert)),
+      alert && h("p", null, turnWords(alert)),
       h(
         RingButton,
         { ring: ring.id, class: "button l primary", run: () => answer(ring) },

@@ -3,7 +3,7 @@
 import { listed, plural, t } from "../../lib/language.js";
 import { signal } from "../../lib/signal.js";
 import { showWeekday } from "../../lib/time.js";
-import { findTeam, peopleOf, teamTitle } from "../../store/on-call.js";
+import { findTeam, peopleOf, shiftAt, teamTitle } from "../../store/on-call.js";
 import { person } from "../../store/people.js";
 import { me } from "../../store/session.js";
 import { firstName, showLength } from "../call/words.js";
@@ -91,7 +91,7 @@ export function ringingWords({ ringing, unanswered }) {
 }
 
 /** The one person whom the next step would ring at a time. @param {Alert} alert @param {number} ms */
-export function nextPerson({ team: key, next_step: step }, ms) {
+function nextPerson({ team: key, next_step: step }, ms) {
   const team = findTeam(key);
   return team && step?.target === "on_call" ? peopleOf(team, step, ms)[0] : step?.user;
 }
@@ -107,6 +107,20 @@ export function nextWords(alert) {
   if (user && alert.ringing.includes(user)) return t("Next step in {time}", { time });
   if (user === me()) return t("You are next, in {time}", { time });
   return user ? t("{name} is next, in {time}", { name: firstName(user), time }) : t("Next step in {time}", { time });
+}
+
+/** "You are on call · Priya is next, in 3 min". @param {Alert} alert */
+export function turnWords(alert) {
+  const team = findTeam(alert.team);
+  return dotted([team && shiftAt(team, now())?.user === me() && t("You are on call"), nextWords(alert)]);
+}
+
+/** @param {Alert} alert */
+export function escalateWords(alert) {
+  if (alert.next_step?.target === "everybody") return t("Escalate to everybody now");
+
+  const next = nextPerson(alert, now());
+  return next && next !== me() ? t("Escalate to {name} now", { name: firstName(next) }) : t("Escalate");
 }
 
 /** How a resolved alert has ended. @param {Alert} alert */

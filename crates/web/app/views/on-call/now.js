@@ -1,22 +1,24 @@
 // The first tab of Alerts: the open alerts and the last resolved ones, beside the people on call.
 
 import { withQuery } from "../../api/client.js";
+import { isPhone } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { rich, showNumber, t } from "../../lib/language.js";
 import { showSince } from "../../lib/time.js";
-import { alertPath } from "../alerts/card.js";
+import { alertPath, useSight } from "../alerts/card.js";
 import { b, MainButton, stateSign } from "../alerts/parts.js";
 import { ageOf, factsOf, nextWords, ringingWords, stateName } from "../alerts/words.js";
 import { More } from "../ui/pages.js";
 import { ownerOf, pastTable, rowProps, useAlerts } from "./history.js";
-import { OnCallNow, OwnShifts } from "./on-duty.js";
+import { OnCallNow, OwnShifts, PresentShifts } from "./on-duty.js";
 /** @import { Alert } from "../../api/types.js" */
 
 const RECENT_MAX = 12;
 
-/** @param {Alert} alert */
-function openRow(alert) {
+/** On a phone, the ring above the screen gives way to this row. @param {{ alert: Alert }} props */
+function OpenRow({ alert }) {
+  const sight = useSight(alert);
   const { acknowledged } = alert;
   const id = `alert-${alert.id}`;
   const state = acknowledged ? b([stateName(alert)]) : rich("<b>Firing</b> for {time}", { b, time: ageOf(alert) });
@@ -32,7 +34,7 @@ function openRow(alert) {
     ),
     h(
       "div",
-      { class: "alert-who" },
+      { class: "alert-who", ref: isPhone() ? sight : undefined },
       h("p", { class: "alert-said" }, acknowledged ? ownerOf(alert) : [icon("ring"), ringingWords(alert)]),
       h(
         "p",
@@ -52,7 +54,7 @@ function Open({ team }) {
     { class: "alert-open", tabindex: -1 },
     h("h2", null, t("Open|alerts"), " ", list.total ? h("span", { class: "meta" }, showNumber(list.total)) : null),
     list.isEmpty && h("p", { class: "box alert-said alert-calm" }, icon("ok"), t("No alert is open.")),
-    list.items.length > 0 && h("ul", { class: "box" }, list.items.map(openRow)),
+    list.items.length > 0 && h("ul", { class: "box" }, list.items.map((alert) => h(OpenRow, { key: alert.id, alert }))),
     h(More, { list }),
   );
 }
@@ -74,6 +76,6 @@ export const Now = ({ team }) =>
   h(
     "div",
     { class: "alert-overview" },
-    h("div", null, h(Open, { team }), h(Recent, { team })),
+    h("div", null, h(PresentShifts), h(Open, { team }), h(Recent, { team })),
     h("div", null, h(OwnShifts), h(OnCallNow, { team })),
   );

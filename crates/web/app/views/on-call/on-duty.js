@@ -1,6 +1,7 @@
 // Beside the open alerts: the user's shifts, and the person on call in each team.
 
 import { get } from "../../api/client.js";
+import { isPhone } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { locale, plural, t } from "../../lib/language.js";
@@ -24,6 +25,12 @@ function presentShift(team) {
     h("b", null, t("You are on call in {team}", { team: team.title })),
     relief && h("p", null, untilWords(relief.from)),
   );
+}
+
+/** A phone shows these above the open alerts. */
+export function PresentShifts() {
+  const rows = allTeams().map(presentShift).filter(Boolean);
+  return isPhone() && rows.length > 0 && h("ul", { class: "box" }, rows);
 }
 
 function nextShift() {
@@ -62,7 +69,7 @@ function Devices() {
 }
 
 export function OwnShifts() {
-  const rows = [...allTeams().map(presentShift), nextShift()].filter(Boolean);
+  const rows = [...(isPhone() ? [] : allTeams().map(presentShift)), nextShift()].filter(Boolean);
   const isNeeded = allTeams().some(({ members, unreachable }) => [...members, ...unreachable].includes(me()));
   return (rows.length > 0 || isNeeded) &&
     h(

@@ -46,11 +46,12 @@ function shiftActions(team, shift) {
 }
 
 /** @param {Shift} shift */
-function noteOf(shift) {
+const isRunning = (shift) => Date.parse(shift.from) <= Date.now() && !isOver(shift, Date.now());
+
+/** @param {Shift} shift @param {number} width in days */
+function noteOf(shift, width) {
   if (!shift.user) return "";
-  if (Date.parse(shift.from) <= Date.now() && !isOver(shift, Date.now())) {
-    return t("On call now");
-  }
+  if (isRunning(shift)) return width < 3 ? t("Now") : t("On call now");
   if (!shift.override) return t("Rotation");
   return shift.instead_of ? t("Override for {name}", { name: nameOf(shift.instead_of) }) : t("Override");
 }
@@ -71,7 +72,7 @@ function block(team, shift) {
       h("bdi", { class: "cut" }, user && width < 2 ? firstName(user) : name),
       isGap && h("span", { role: "img", "aria-label": t("Cannot be rung") }, icon("mute")),
     ),
-    h("span", { class: "cut" }, noteOf(shift)),
+    h("span", { class: "cut" }, noteOf(shift, width)),
     h("span", { class: "rota-times" }, label),
   ];
   const props = {
@@ -86,7 +87,7 @@ function block(team, shift) {
     openMenu(anchor, { label, head, items: shiftActions(team, shift) });
   return h(
     "li",
-    { key: from, style: { "--days": width } },
+    { key: from, "aria-current": isRunning(shift) ? "time" : null, style: { "--days": width } },
     team.may_edit && !isPast ? button(content, open, { ...props, "aria-haspopup": "menu" }) : h("div", props, content),
   );
 }
