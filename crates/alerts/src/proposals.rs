@@ -2,10 +2,11 @@
 
 use data_encoding::HEXLOWER;
 use lockstep_actors::wall_clock;
-use lockstep_chat::{AlertCard, OnCallRefusal, Packed, Refusal, Text};
+use lockstep_chat::{AlertCard, OnCallRefusal, Packed, Post, Proof, Refusal, Text, UserName};
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::parse::markdown::escaped;
+use lockstep_gateway::parse::names;
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_text::{SIGNS, harmless};
@@ -81,6 +82,15 @@ pub(crate) fn new_secret() -> Result<Packed, ApiError> {
 
 pub(crate) fn secret_text(secret: &Packed) -> String {
     String::from_utf8_lossy(&secret.0).into_owned()
+}
+
+/// A direct message from the bot. A repeat with the same `occasion` posts nothing new.
+pub(crate) async fn tell_once(api: &ClientApi, user: &UserName, occasion: &str, text: Text) -> Result<(), ApiError> {
+    let channel = api.service.open_with_own_bot(user).await?;
+    let key = format!("{occasion}-{channel}");
+    let owner = names::scoped_key(UserName::own_bot(), Some(key.as_str()))?;
+    api.service.write_past_aborts(owner, Proof::Operator, Post { channel, text, create_channel: false }).await?;
+    Ok(())
 }
 
 #[cfg(test)]

@@ -1,7 +1,8 @@
 //! The texts that timers post in the channel of an on-call team.
 
-use crate::proposals::{literal, team_now};
-use lockstep_chat::{Alert, AlertList, AlertOrigin, AlertTask, ReadAlert, ReadAlerts, TeamView, UserName};
+use crate::proposals::{literal, team_now, tell_once};
+use lockstep_chat::{Alert, AlertList, AlertOrigin, AlertTask, ReadAlert, ReadAlerts, TeamView, Text, UserName};
+use lockstep_gateway::error::ApiError;
 use lockstep_gateway::on_call::shift_at;
 use lockstep_gateway::state::ClientApi;
 use lockstep_text::harmless;
@@ -32,6 +33,18 @@ pub(super) async fn of(api: &ClientApi, task: &AlertTask, view: Option<&TeamView
     }
 }
 
+/// A timer's post notifies nobody, so the person on call gets a copy of the notice about leavers.
+pub(super) async fn tell_holder(api: &ClientApi, view: &TeamView, notice: &str) -> Result<(), ApiError> {
+    let team = &view.team;
+    let holder = shift_at(team, team_now(api)).user;
+    let Some(person) = view.people.iter().find(|one| one.can_ring && holder.as_ref() == Some(&one.user)) else {
+        return Ok(());
+    };
+
+    let text = Text::new(&format!("The on-call team {} has changed. {notice}", literal(view.handle.as_str())))?;
+    tell_once(api, &person.user, &format!("left-{}-{}", team.id, team.revision), text).await
+}
+
 fn unanswered(alert: &Alert, url: &str) -> String {
     let subject = match alert.origin {
         AlertOrigin::Source { .. } => format!("“{}”", literal(&alert.card.title)),
@@ -45,7 +58,6 @@ fn unanswered(alert: &Alert, url: &str) -> String {
 }
 
 /// It mentions the leavers, so that it shows them as any other message does, also after an erasure.
-/// The mention of the person on call notifies a successor.
 fn left(leavers: &[UserName], on_call: Option<&UserName>, open: u32, url: &str) -> String {
     /// More names could exceed the size of the text.
     const NAMES_MAX: usize = 10;

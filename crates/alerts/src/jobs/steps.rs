@@ -89,13 +89,20 @@ async fn fire(api: &ClientApi, timer: AlertTimer, view: Option<&TeamView>) -> Re
 
     let now = team_now(api);
     let duty = view.map_or(Duty { now, ..Duty::default() }, |view| duty(&view.team, now));
+    let with_leavers =
+        view.filter(|view| matches!(timer.task, AlertTask::TellLeft { .. }) && !view.team.left.is_empty());
     let due = DueTimer { timer, duty, text }.into();
 
     match api.service.write_by(&own_bot::caller(), FireAlertTimer { due }).await.map_err(ApiError::from) {
         // Another gateway was faster, or the team has changed. The next round sees which.
-        Err(error) if is_stale(&error) => Ok(()),
-        written => written.map(drop),
+        Err(error) if is_stale(&error) => return Ok(()),
+        written => written.map(drop)?,
     }
+
+    if let Some((view, notice)) = with_leavers.zip(words) {
+        Box::pin(notices::tell_holder(api, view, &notice)).await?;
+    }
+    Ok(())
 }
 
 /// The nodes have read their clocks at some moment of the wait: early if one was frozen, late if this gateway was.

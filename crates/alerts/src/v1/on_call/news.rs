@@ -2,8 +2,8 @@
 //!
 //! Each gets a direct message, because the bot is no member of a team's private channel.
 
-use crate::proposals::{literal, team_now};
-use lockstep_chat::{OnCallTeam, Post, Proof, TeamView, Text, UserName};
+use crate::proposals::{literal, team_now, tell_once};
+use lockstep_chat::{OnCallTeam, TeamView, Text, UserName};
 use lockstep_gateway::actions::bot_words::language_of;
 use lockstep_gateway::endpoint::Context;
 use lockstep_gateway::error::ApiError;
@@ -11,7 +11,6 @@ use lockstep_gateway::json::Instant;
 use lockstep_gateway::languages::Language;
 use lockstep_gateway::on_call::{shift_at, shifts};
 use lockstep_gateway::parse::instants::DAY_US;
-use lockstep_gateway::parse::names;
 use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -105,16 +104,9 @@ async fn post(
         return Ok(());
     }
 
-    let service = &context.api.service;
     let language = language_of(context.api, user).await;
     let text = Text::new(&words(language, &author, team, news, &context.api.url))?;
-    let channel = service.open_with_own_bot(user).await?;
-
-    // A repeated request has the same `changed_at`, so it posts nothing new.
-    let key = format!("shifts-{changed_at}-{channel}");
-    let owner = names::scoped_key(UserName::own_bot(), Some(key.as_str()))?;
-    service.write_past_aborts(owner, Proof::Operator, Post { channel, text, create_channel: false }).await?;
-    Ok(())
+    tell_once(context.api, user, &format!("shifts-{changed_at}"), text).await
 }
 
 /// The change is stored already, so a failure is only logged. A person without access to the team learns nothing.
