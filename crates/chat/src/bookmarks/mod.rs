@@ -14,27 +14,13 @@ use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
-use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::names::{BOOKMARK_BYTES_MAX, BookmarkUrl, ChannelName, Label, UserName};
 use crate::types::refusal::{Kept, Refusal};
 use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 const BOOKMARKS_MAX: usize = 30;
-const URL_BYTES_MAX: usize = 2_000;
-
-crate::checked_text! {
-    /// An address that is safe as the target of a link.
-    BookmarkUrl,
-    valid: is_web_address,
-    error: ("url", "an address begins with https:// or http://, and has at most 2,000 bytes and no spaces"),
-}
-
-fn is_web_address(text: &str) -> bool {
-    let rest = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
-    let has_host = rest.is_some_and(|rest| !rest.is_empty() && !rest.starts_with(['/', '?', '#']));
-    has_host && text.len() <= URL_BYTES_MAX && !text.chars().any(|letter| letter == ' ' || letter.is_control())
-}
 
 tagged! {
     #[derive(Clone, Debug, PartialEq, Eq)]
@@ -117,7 +103,7 @@ impl Operation for ChangeBookmarks {
 
     /// Each change writes the whole list.
     fn text_bytes(&self) -> usize {
-        BOOKMARKS_MAX * URL_BYTES_MAX
+        BOOKMARKS_MAX * BOOKMARK_BYTES_MAX
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {

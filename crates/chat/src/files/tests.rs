@@ -308,7 +308,7 @@ fn r36_a_file_moves_only_to_the_present_bucket_and_returns_only_with_its_generat
 
 /// Posts two files of bob.
 fn share_two(cluster: &mut Cluster, words: &str) -> (Timestamp, [Timestamp; 2]) {
-    let files = [100, 200].map(|bytes| {
+    let files = [100, 150].map(|bytes| {
         let id = cluster.done("bob", Proof::Gateway, begin(bytes));
         cluster.done("bob", Proof::Gateway, part(id, 0, bytes as usize));
         id
@@ -334,7 +334,7 @@ fn only_the_author_or_an_admin_removes_a_file_and_only_from_its_own_message() {
     let audit = cluster.read("ada", ReadAudit { limit: 2, before: None }).expect("a page").entries;
     assert_eq!(audit[0].change, AccountChange::FileRemoved { user: user("bob"), id });
     assert_ne!(audit[1].change, audit[0].change, "an author's removal is not listed");
-    cluster.by("eve", begin(700)).expect("the space is free");
+    cluster.by("eve", begin(750)).expect("the space is free");
 }
 
 #[test]

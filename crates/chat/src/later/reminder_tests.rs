@@ -96,6 +96,6 @@ fn the_reminder_of_a_deleted_message_becomes_a_notice() {
         let page = cluster.read("bob", ReadScheduledPage { user: user("bob"), limit: 9, after: None }).expect("a page");
         assert_eq!(Vec::from_iter(page.all.into_iter().map(|one| one.destination)), expected);
         let saved = cluster.read("bob", ReadLaterMarks { user: user("bob") }).expect("marks").saved;
-        assert_eq!(saved.is_empty(), version == 12);
+        assert_eq!(saved.len() + expected.len(), 1, "the notice replaces the mark");
     }
 }

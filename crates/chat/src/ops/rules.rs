@@ -7,7 +7,7 @@ use crate::accounts::UserChange;
 use crate::accounts::attributes::{self, AccountAttribute};
 use crate::channels::conversations::ChannelChange;
 use crate::mail::addresses::EmailChange;
-use crate::ops::{Action, AppChange, OnCallChange};
+use crate::ops::{Action, AppChange, ChangeOnCallTeam, OnCallChange};
 use crate::request::operation::{Operation, Validated};
 use crate::request::reach::{self, Reader};
 use crate::table::failure::{Failure, require};
@@ -89,14 +89,8 @@ fn check_account(action: &Action, store: &Overlay<'_>, user: &UserName) -> Resul
         {
             in_use(archive.validate(store, user))
         }
-        Action::ChangeOnCallTeam(remove)
-            if *remove.change == OnCallChange::Remove && alerts::has_open(store, remove.team)? =>
-        {
-            in_use(remove.validate(store, user))
-        }
-        Action::ChangeOnCallTeam(moved) if moved.is_move(store)? && alerts::has_open(store, moved.team)? => {
-            moved.validate(store, user)?;
-            Err(OnCallRefusal::invalid("a team with open alerts cannot change its channel; resolve them first").into())
+        Action::ChangeOnCallTeam(changed) if alerts::has_open(store, changed.team)? => {
+            check_team_with_alerts(changed, store, user)
         }
         Action::EditMessage(edit) if alerts::is_open(store, edit.id)? => in_use(edit.validate(store, user)),
         Action::RichEdit(rich) if alerts::is_open(store, rich.edit.id)? => in_use(rich.validate(store, user)),
@@ -116,10 +110,23 @@ fn check_account(action: &Action, store: &Overlay<'_>, user: &UserName) -> Resul
             AddPreview RemovePreview MarkThreadUnread SteerCall SetRing AddPiece FinishMessage StopMessage CreateGrant
             ChangeGrant RecordActivity StorePositions AddOnCallTeam ChangeOnCallTeam ChangePager ChangeOnCallSettings
             NoteOnCall ReportAlert PageTeam ActOnAlert FireAlertTimer SendTestAlert SettleRings SilenceAlerts
-            RemoveFile
-            Vote ClosePoll ChangeBookmarks
+            RemoveFile Vote ClosePoll ChangeBookmarks
         } => Ok(()),
     }
+}
+
+fn check_team_with_alerts(changed: &ChangeOnCallTeam, store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
+    if *changed.change == OnCallChange::Remove {
+        return in_use(changed.validate(store, user));
+    }
+
+    if changed.is_move(store)? {
+        changed.validate(store, user)?;
+        return Err(
+            OnCallRefusal::invalid("a team with open alerts cannot change its channel; resolve them first").into()
+        );
+    }
+    Ok(())
 }
 
 /// The operation's own refusal wins, so that only a caller with the right learns of the team or the alert.

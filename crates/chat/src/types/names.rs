@@ -384,6 +384,21 @@ impl Text {
     }
 }
 
+pub(crate) const BOOKMARK_BYTES_MAX: usize = 2_000;
+
+checked_text! {
+    /// An address that is safe as the target of a link.
+    BookmarkUrl,
+    valid: is_web_address,
+    error: ("url", "an address begins with https:// or http://, and has at most 2,000 bytes and no spaces"),
+}
+
+fn is_web_address(text: &str) -> bool {
+    let rest = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
+    let has_host = rest.is_some_and(|rest| !rest.is_empty() && !rest.starts_with(['/', '?', '#']));
+    has_host && text.len() <= BOOKMARK_BYTES_MAX && !text.chars().any(|letter| letter == ' ' || letter.is_control())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -56,6 +56,11 @@ impl ClientService {
         self.knows_changes.load(Relaxed)
     }
 
+    /// Version 11 cannot limit a grant to the public channels.
+    pub async fn require_public_grants(&self) -> Result<(), Failure> {
+        self.require_version(Feature::PublicGrants.since()).await
+    }
+
     /// Version 11 has no index of shared ids, so a lookup would miss such a person.
     pub async fn can_share_ids(&self) -> Result<bool, Failure> {
         Ok(if_supported(self.require_version(Feature::SharedIds.since()).await)?.is_some())

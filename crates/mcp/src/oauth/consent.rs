@@ -9,8 +9,8 @@ use actix_web::http::Method;
 use data_encoding::BASE64URL_NOPAD as BASE64;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    AgentRefusal, Caller, Consent, Feature, GrantTerms, Granted, Invalid, Label, ReadAssistantPolicy, ReadChannel,
-    Refusal, UserName,
+    AgentRefusal, Caller, Consent, GrantTerms, Granted, Invalid, Label, ReadAssistantPolicy, ReadChannel, Refusal,
+    UserName,
 };
 use lockstep_gateway::auth::seals::Sealed;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
@@ -215,7 +215,7 @@ pub(super) struct GivenConsent {
 /// The person can still correct the choice here, and the assistant cannot.
 async fn check_terms(context: &Context<'_>, terms: &GrantTerms) -> Result<(), ApiError> {
     if terms.channels == Granted::Public {
-        context.api.service.require_version(Feature::PublicGrants.since()).await?;
+        context.api.service.require_public_grants().await?;
     }
     for channel in terms.channels.named() {
         context.read(ReadChannel { channel: channel.clone() }).await?;
