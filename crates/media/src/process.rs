@@ -50,8 +50,9 @@ pub fn run(listen: SocketAddr) -> io::Result<()> {
     let Ok((mut port, mut server)) = opened else { return Ok(()) };
     let mut events = Events::with_capacity(256);
     let mut ready = BTreeSet::<Token>::new();
-    let mut ordered_at = Instant::now();
-    let mut beats_at = ordered_at;
+    // Not the clock: after a stall of this process, the gateway's instructions may still be unread.
+    let mut silent_beats = 0_u32;
+    let mut beats_at = Instant::now();
     loop {
         loop {
             match instructions.try_recv() {
@@ -59,7 +60,7 @@ pub fn run(listen: SocketAddr) -> io::Result<()> {
                 Err(TryRecvError::Empty) => break,
                 Err(TryRecvError::Disconnected) => return Ok(()),
             }
-            ordered_at = Instant::now();
+            silent_beats = 0;
         }
         ready.retain(|token| port.serve(*token, poll.registry(), &mut server));
         let now = Instant::now();
@@ -67,7 +68,8 @@ pub fn run(listen: SocketAddr) -> io::Result<()> {
         port.send(&server.outbox.packets);
         server.outbox.packets.clear();
         if now >= beats_at {
-            if now - ordered_at > SILENCE_MAX {
+            silent_beats += 1;
+            if BEAT * silent_beats > SILENCE_MAX {
                 return Err(io::Error::other(
                     "the gateway is silent, so nobody checks the rights of the people in calls",
                 ));

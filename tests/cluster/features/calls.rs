@@ -10,6 +10,7 @@ use nix::sys::signal::{Signal, kill};
 use serde_json::{Value, json};
 use std::io::Write;
 use std::net::{TcpStream, UdpSocket};
+use std::time::{Duration, Instant};
 
 /// A team with calls and the channel `general`. Also returns the tokens of the admin ada and of bob.
 fn team(plan: Plan) -> (Cluster, [String; 2]) {
@@ -28,6 +29,22 @@ fn dials<'a>(cluster: &Cluster, tokens: &'a [String; 2], channel: &'a str) -> [D
 fn hear_each_other([ada, bob]: &[Caller; 2]) {
     ada.hears(&[1]);
     bob.hears(&[0]);
+}
+
+/// A gateway that stops forwards for 5 s. A slow machine may miss that time, but none may see an earlier end.
+fn hears_during_stop(caller: &Caller, mark: u8, gateway: u32, stopped_at: Instant) {
+    caller.client().received.sounds.clear();
+
+    let has_heard = eventually("sound, or the end of the old connection", || {
+        let is_gone = media_process(gateway).is_none();
+        let client = caller.client();
+        if is_gone || client.received.notices.contains(&Notice::End { reason: Ending::Moved }) {
+            return Some(false);
+        }
+
+        client.received.sounds.contains_key(&mark).then_some(true)
+    });
+    assert!(has_heard || stopped_at.elapsed() >= Duration::from_secs(5), "the old connection has ended early");
 }
 
 /// Waits until the call's message has such a `call`, and returns that.
@@ -178,12 +195,14 @@ fn a_person_has_one_seat_at_two_gateways_and_a_stop_moves_the_call_first() {
 
     // A terminal and systemd signal the media process, too.
     let process = media_process(cluster.gateways[0].id()).expect("a media process");
+    let stopped_at = Instant::now();
     for signal in [Signal::SIGINT, Signal::SIGTERM] {
         kill(process, signal).expect("signalled");
     }
     cluster.gateways[0].signal(Signal::SIGTERM);
     let moved = wait_for_call(&ada, &old[0], |call| call["number"] != old[0].call["number"]);
-    hear_each_other(&old);
+    hears_during_stop(&old[0], 1, cluster.gateways[0].id(), stopped_at);
+    hears_during_stop(&old[1], 0, cluster.gateways[0].id(), stopped_at);
 
     let new = [0, 1].map(|at| Dial { gateway: 1, ..all[at] }.resume(&cluster, &old[at]));
     hear_each_other(&new);

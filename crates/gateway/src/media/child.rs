@@ -1,24 +1,31 @@
 //! The media process of a gateway. It ends when it is dropped.
+//!
+//! A silent process gets more time while it works, or waits for a core or the disk. On a busy machine, its successor
+//! would be slower still: the first answer of a process includes a test of all ciphers.
 
 use super::addresses::CallPort;
 use super::web_port::with_addresses;
 use crate::signals::call_figures::Figures;
 use crate::signals::calls::Media;
-use lockstep_media::control::{Instruction, Report, SILENCE_MAX};
+use lockstep_media::control::{Instruction, Report};
 use lockstep_net::acceptor::WebPort;
 use lockstep_outgoing::own_program;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::time::Duration;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, Lines};
 use tokio::process::{ChildStdin, ChildStdout};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout};
 
+/// Ends an endless loop, too.
+const BUSY_MAX: Duration = Duration::from_secs(10);
+
 pub(super) struct Child {
-    _process: tokio::process::Child,
+    process: tokio::process::Child,
     instructions: mpsc::UnboundedSender<Instruction>,
     reports: Lines<BufReader<ChildStdout>>,
-    pub(super) heard_at: Instant,
+    heard_at: Instant,
     pub(super) addresses: Vec<SocketAddr>,
     web_addresses: Vec<SocketAddr>,
     web_port: Arc<WebPort>,
@@ -35,6 +42,11 @@ async fn write_instructions(
     Ok(())
 }
 
+/// `stat` is the text of `/proc/PID/stat`, or empty on a system without it.
+fn is_busy(stat: &str, silence: Duration) -> bool {
+    silence <= BUSY_MAX && stat.rsplit_once(") ").is_some_and(|(_, state)| state.starts_with(['R', 'D']))
+}
+
 impl Child {
     /// Returns when the port is open.
     pub(super) async fn start(port: &CallPort, media: &Media) -> Result<Self, String> {
@@ -47,7 +59,7 @@ impl Child {
         actix_rt::spawn(write_instructions(input, unsent));
         let reports = BufReader::new(output).lines();
         let mut child = Self {
-            _process: process,
+            process,
             instructions,
             reports,
             heard_at: Instant::now(),
@@ -57,7 +69,7 @@ impl Child {
             figures: media.figures.clone(),
         };
 
-        let Ok(Some(Report::Listening(bound))) = timeout(SILENCE_MAX, child.next()).await else {
+        let Ok(Some(Report::Listening(bound))) = timeout(BUSY_MAX, child.next()).await else {
             return Err("the media process has failed at its start".to_owned());
         };
         let bound = bound?;
@@ -70,6 +82,17 @@ impl Child {
         child.heard_at = Instant::now();
         child.order(Instruction::Beat);
         Ok(child)
+    }
+
+    /// Whether it has been silent for longer than `patience`, without being busy.
+    pub(super) fn hangs(&self, patience: Duration) -> bool {
+        let silence = self.heard_at.elapsed();
+        if silence <= patience {
+            return false;
+        }
+
+        let stat = self.process.id().and_then(|id| std::fs::read_to_string(format!("/proc/{id}/stat")).ok());
+        !is_busy(&stat.unwrap_or_default(), silence)
     }
 
     pub(super) fn with_web_port(&self, answer: String) -> String {
@@ -96,5 +119,22 @@ impl Child {
 impl Drop for Child {
     fn drop(&mut self) {
         self.web_port.close();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_process_that_can_run_gets_more_time_and_not_for_ever() {
+        for stat in ["7 (exe) R 1", "7 (exe) D 1"] {
+            assert!(is_busy(stat, BUSY_MAX), "{stat}");
+            assert!(!is_busy(stat, 2 * BUSY_MAX), "{stat}");
+        }
+
+        for stat in ["7 (exe) S 1", "7 (exe) T 1", "7 (a) R) Z 1", ""] {
+            assert!(!is_busy(stat, BUSY_MAX), "{stat}");
+        }
     }
 }

@@ -29,7 +29,7 @@ const SWEEP_INTERVAL: Duration = Duration::from_secs(15);
 /// A call ends if its server has missed this many sweeps.
 const MISSED_MAX: u32 = 3;
 const IDLE_MAX: Duration = Duration::from_secs(600);
-/// A page that asks for its call waits for no process that has been silent for this long.
+/// A page that asks for its call waits for no process that has been silent for this long, unless it is busy.
 const SUSPECTED_AFTER: Duration = Duration::from_millis(1_500);
 /// After this many failures within a minute, the gateway leaves the calls to others for a while.
 const FAILURES_MAX: usize = 3;
@@ -205,7 +205,7 @@ impl Host<'_> {
     }
 
     fn end_if_silent_for(&mut self, silence: Duration) {
-        if self.child.as_ref().is_some_and(|child| child.heard_at.elapsed() > silence) {
+        if self.child.as_ref().is_some_and(|child| child.hangs(silence)) {
             self.fail("the media process is silent, and is ended".to_owned());
         }
     }
