@@ -82,7 +82,7 @@ export function Advice({ problem, list, changes }) {
   const report = () => copy(JSON.stringify(list, null, 2));
   return h(
     "section",
-    { class: "box advice", "data-testid": "problem", "data-kind": problem.kind, "aria-label": title },
+    { class: "box advice", "data-testid": "problem", "data-kind": problem.kind },
     h("h3", null, title),
     part(t("Why"), h("p", null, withCode(`${sentence(problem.cause)}.`))),
     (since || flushes) &&
