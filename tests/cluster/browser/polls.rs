@@ -1,7 +1,6 @@
 //! Polls and bookmarks.
 
 use crate::support::element::{button, css, field, last};
-use crate::support::page::channel_action;
 use crate::support::team::Team;
 use serde_json::{Value, json};
 
@@ -65,7 +64,8 @@ fn the_bar_shows_while_a_conversation_has_bookmarks() {
     team.say("general", "hello");
     team.join("general");
 
-    channel_action(&mut team.ada, "Add a bookmark");
+    team.ada.click(button("Channel actions"));
+    team.ada.click(button("Add a bookmark"));
     team.ada.fill(field("bookmark", "url"), "example.org/plan");
     team.ada.wait_for(css(&format!("{BAR} a[href='https://example.org/plan']")).showing("example.org"));
 
