@@ -195,8 +195,8 @@ fn every_screen_fits_its_window_and_asks_nobody_else() {
                 browser.picture(&name(&file.replace('/', "-")));
                 let is_wide = browser.run("return document.documentElement.scrollWidth > innerWidth");
                 assert_eq!(is_wide, json!(false), "{screen} at {look:?} scrolls sideways");
-                let boxes =
-                    "return [...document.querySelectorAll('[type=checkbox]')].every((one) => one.offsetWidth < 30)";
+                let boxes = "return [...document.querySelectorAll('[type=checkbox]')]
+                    .every((one) => one.offsetWidth < (one.role === 'switch' ? 40 : 30))";
                 assert_eq!(browser.run(boxes), true, "{screen} stretches a checkbox");
                 let others = "return performance.getEntriesByType('resource').map((one) => one.name).filter((name) => !name.startsWith(location.origin))";
                 assert_eq!(browser.run(others), json!([]), "{screen} asks other servers");
