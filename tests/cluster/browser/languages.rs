@@ -120,6 +120,8 @@ fn the_page_takes_the_language_of_the_browser_and_then_that_of_the_account() {
     second.wait_for(css("main h1").showing("設定"));
 
     // The server refuses in English, so the Japanese words must come from the page.
+    second.click(button("パスワードを変更"));
+    second.wait_for("[name=old]");
     second.run(r#"document.querySelector("[name=old]").value = "not the password""#);
     second.fill("form:has([name=old]) [autocomplete=new-password]", "another horse battery");
     second.wait_for(css("form:has([name=old])").showing("ユーザー名またはパスワードが正しくありません。"));
