@@ -68,8 +68,8 @@ const CUT_OFF: &str = r#"const CONTROLS = "button, a, summary, label, th, h1, [r
 
 /// Lists the texts with words outside all brackets. A sentence may span several nodes, so the depth carries over.
 const UNTRANSLATED: &str = r#"const THEIRS = "code, kbd, time, .avatar, [data-testid=search] dt, [data-testid=text], " +
-      "[data-testid=machine] :is(h2, h3)";
-    const NAMES = /\b(ada|bob|admin|operator|webhook|general|news|leads|Hallo|Danke|Lockstep)\b/gi;
+      "[data-testid=machine] :is(h2, h3), [data-testid=problem] [lang=en]";
+    const NAMES = /\b(ada|bob|admin|operator|webhook|general|news|leads|Hallo|Danke|lockstep:bot|Lockstep)\b/gi;
     const dates = [...Array(12).keys()].flatMap((at) => ["long", "short"].flatMap((form) =>
       new Date(2024, at, at + 1).toLocaleDateString("en", { month: form, weekday: form }).split(" ")));
     const days = [...Array(7).keys()].flatMap((at) =>

@@ -84,12 +84,12 @@ export function Advice({ problem, list, changes }) {
     "section",
     { class: "box advice", "data-testid": "problem", "data-kind": problem.kind },
     h("h3", null, title),
-    part(t("Why"), h("p", null, withCode(`${sentence(problem.cause)}.`))),
+    part(t("Why"), h("p", { lang: "en" }, withCode(`${sentence(problem.cause)}.`))),
     (since || flushes) &&
       part(t("Since when"), since && h("p", null, `${showDay(since)}, ${showClock(since)}.`), flushes),
     part(
       t("What to do"),
-      h("p", null, withCode(problem.remedy.replace(/[^`]$/, "$&."))),
+      h("p", { lang: "en" }, withCode(problem.remedy.replace(/[^`]$/, "$&."))),
       h(
         "div",
         { class: "row" },

@@ -83,7 +83,7 @@ function Me() {
       duty && h("span", { class: "meta cut" }, duty),
       (!duty || isTroubled()) && h(
         "span",
-        { class: "meta cut" },
+        { class: state ? "meta" : "meta cut" },
         state ? [state.dot, state.words] : statusText(person(me()).status ?? t("Set a status")),
       ),
     ),
