@@ -49,7 +49,8 @@ const openList = (message, files) =>
 
 /** A message that is only one file has "Delete" instead. @param {Message} message @returns {Item} */
 export function removeFileItem(message) {
-  const files = message.files ?? [];
+  // The menu must also open for a broken message, so that it can be deleted.
+  const files = message.files?.filter(Boolean) ?? [];
   if (!files.length || !canDelete(message) || isGrowing(message)) return false;
   if (files.length > 1) return { label: t("Remove a file"), icon: "attach", run: () => openList(message, files) };
 
