@@ -9,6 +9,7 @@ import { connection, gateways, gatewaysAt } from "./connection.js";
 import { summary } from "./inbox.js";
 import { isJoined, isJoinedKnown, joined, needsMembership } from "./joined.js";
 import { read, SNAPSHOT, write } from "./keep.js";
+import { later } from "./later.js";
 import { learnPosted, peekMessage } from "./messages.js";
 import { keptPeople, learnPerson, people } from "./people.js";
 import { me, session, setSession } from "./session.js";
@@ -75,6 +76,7 @@ function take() {
     unread: keys.map((key) => ({ key, state: unread.peek(key) })),
     people: [...handles].flatMap((handle) => people.peek(handle) ?? []),
     inbox: summary.value && { ...summary.value, items },
+    hasLater: Boolean(later.value),
     lists,
     mirror: wholeMirror(),
     keptPeople: keptPeople.take(),
@@ -122,6 +124,8 @@ export function restoreSnapshot() {
   mirror.value = kept.mirror ?? null;
   if (kept.keptPeople) keptPeople.replace(kept.keptPeople);
   summary.value = kept.inbox ?? null;
+  // Menus and commands ask only whether the server has these lists. `isLaterKnown` stays false until they load.
+  if (kept.hasLater) later.value ??= { saved: [], reminders: [] };
   stored.value = kept.sections ?? null;
   joined.value = new Set(kept.joined);
   isJoinedKnown.value = true;

@@ -9,6 +9,7 @@ import { timelines } from "./timelines.js";
 Object.defineProperty(globalThis, "location", { value: new URL("http://localhost/") });
 globalThis.history = { replaceState() {} };
 const { followAccess, restoreSnapshot, saveSnapshot } = await import("./snapshot.js");
+const { later } = await import("./later.js");
 
 const PRIVATE = "G".padEnd(21, "A");
 const KEYS = ["general", "news", PRIVATE];
@@ -54,4 +55,16 @@ test("a visit without a network does not make the snapshot younger", () => {
   connection.value = { state: "live" };
   saveSnapshot();
   assert.ok(JSON.parse(kept()).at > YESTERDAY);
+});
+
+test("a reload remembers whether the server has reminders, and keeps none of them", () => {
+  for (const lists of [{ saved: ["1700000000.000000"], reminders: [] }, null]) {
+    restore("team");
+    later.value = lists;
+    saveSnapshot();
+    later.value = null;
+    restoreSnapshot();
+
+    assert.deepEqual(later.value, lists && { saved: [], reminders: [] });
+  }
 });

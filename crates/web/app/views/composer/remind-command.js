@@ -2,7 +2,7 @@
 
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
-import { later } from "../../store/later.js";
+import { isLaterKnown, later } from "../../store/later.js";
 import { go } from "../../store/router.js";
 import { showTurns } from "../times/when.js";
 import { EXAMPLE, readReminder } from "./remind.js";
@@ -15,7 +15,9 @@ const SHOWN_CHARS_MAX = 80;
 
 /** Gives false, or throws, if the draft must stay. @param {Place} place @param {string} words @returns {Promise<boolean | void>} */
 export async function runRemind(place, words) {
-  if (!later.peek()) throw new Error(t("Reminders need an account, and a server whose upgrade is finished."));
+  if (!later.peek() && isLaterKnown()) {
+    throw new Error(t("Reminders need an account, and a server whose upgrade is finished."));
+  }
   if (LIST.test(words)) return void go("/later/reminders");
   if (!words.trim()) return void askForReminder(place.channel);
 
