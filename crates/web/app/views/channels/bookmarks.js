@@ -108,7 +108,7 @@ const tool = (label, sign, onClick) =>
 export function Bar({ channel: key, changedAt, mayChange }) {
   useEffect(() => void load(key, changedAt), [key, changedAt]);
   const { all, error } = lists.get(key) ?? {};
-  const waiting = isOffline() ? t("This needs a connection. It loads as soon as you are back.") : t("Loading…");
+  const waiting = isOffline() ? t("Bookmarks need a connection.") : t("Loading…");
   const label = t("Edit a bookmark");
   const items = all?.map((one) => ({ label: one.title, run: () => openForm(key, one) }));
 
