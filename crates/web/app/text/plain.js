@@ -17,12 +17,15 @@ export const markerOf = (block) => block.kind !== "item" ? "" : block.label ? `$
  * @param {string} text
  * @param {(handle: string) => string | null | undefined} [nameOf] The display name of a mentioned person.
  */
-export function plainText(text, nameOf) {
+export const plainText = (text, nameOf) => plainBlocks(partsOf(text), nameOf);
+
+/** @param {Block[]} blocks @param {Parameters<typeof plainText>[1]} [nameOf] @returns {string} */
+export function plainBlocks(blocks, nameOf) {
   const show = (/** @type {Span} */ span) => {
     const name = span.kind === "mention" && nameOf?.(span.target);
     return name ? `@${name}` : span.text;
   };
-  return partsOf(text).map((block) => markerOf(block) + block.spans.map(show).join("")).join("\n");
+  return blocks.map((block) => markerOf(block) + block.spans.map(show).join("")).join("\n");
 }
 
 /**

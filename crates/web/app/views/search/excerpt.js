@@ -1,7 +1,9 @@
 // The part of a long text that a search result shows.
 
 import { hits } from "../../text/found.js";
-import { nextFence } from "../../text/parse.js";
+import { nextFence, partsOf } from "../../text/parse.js";
+import { plainBlocks } from "../../text/plain.js";
+import { withTables } from "../../text/tables.js";
 
 const LENGTH_MAX = 280;
 const LINES_MAX = 4;
@@ -9,6 +11,9 @@ const BEFORE = 80;
 
 /** @param {string} text */
 export const isLong = (text) => text.length > LENGTH_MAX || text.split("\n", LINES_MAX + 1).length > LINES_MAX;
+
+/** A text without its markup, and of a table only the cells. @param {string} text @param {Parameters<typeof plainBlocks>[1]} [nameOf] */
+export const readable = (text, nameOf) => plainBlocks(withTables(partsOf(text)), nameOf);
 
 /** About three lines around the first hit, cut between words where that is possible. @param {string} text @param {string[]} words */
 export function excerpt(text, words) {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { codeExcerpt, excerpt, partsAround } from "./excerpt.js";
+import { codeExcerpt, excerpt, partsAround, readable } from "./excerpt.js";
 
 test("an excerpt shows a hit that lies deep in a text", () => {
   const shown = excerpt(`${"before\n".repeat(500)}Needle ${"after ".repeat(500)}`, ["needle"]);
@@ -21,4 +21,9 @@ test("code keeps its lines, and stands with its prose", () => {
     { prose: "three", code: "" },
     { prose: "one", code: "```a```" },
   ]);
+});
+
+test("an excerpt shows the cells of a table, and keeps other bars", () => {
+  const text = "x | y\n\n| Item | Cost |\n| --- | --- |\n| a\\|b | 5 |";
+  assert.equal(excerpt(readable(text), ["cost"]), "x | y Item Cost a|b 5");
 });

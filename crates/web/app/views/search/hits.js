@@ -11,7 +11,6 @@ import { nameOf } from "../../store/people.js";
 import { channelPath } from "../../store/router.js";
 import { hits, pieces } from "../../text/found.js";
 import { partsOf } from "../../text/parse.js";
-import { plainText } from "../../text/plain.js";
 import { callViews } from "../call/entrance.js";
 import { Cards, Embeds, gistOf, hasCards, shownText } from "../cards/content.js";
 import { Attachments } from "../files/attachments.js";
@@ -19,7 +18,7 @@ import { MessageAvatar, MessageHead } from "../people/author.js";
 import { CodeBlock } from "../text/code.js";
 import { Text } from "../text/text.js";
 import { usePages } from "../ui/pages.js";
-import { codeExcerpt, excerpt, isLong, partsAround } from "./excerpt.js";
+import { codeExcerpt, excerpt, isLong, partsAround, readable } from "./excerpt.js";
 /** @import { Message } from "../../store/messages.js" */
 
 const PAGE = 20;
@@ -54,8 +53,8 @@ export const useMessages = (path, query, refusal) =>
 
 /** @param {string} text @param {string[]} words */
 function shortened(text, words) {
-  const { prose, code } = partsAround(text, (stored) => hits(plainText(stored, nameOf), words).length > 0);
-  const marked = pieces(excerpt(plainText(prose, nameOf), words), words).map((piece, at) =>
+  const { prose, code } = partsAround(text, (stored) => hits(readable(stored, nameOf), words).length > 0);
+  const marked = pieces(excerpt(readable(prose, nameOf), words), words).map((piece, at) =>
     at % 2 ? h("mark", null, piece) : piece
   );
   const block = code && partsOf(code).find(({ kind }) => kind === "code");
@@ -84,7 +83,7 @@ export function content(found, words, isWhole = false) {
 /** @param {string} id of the thread's first message */
 function threadWords(id) {
   const first = message(id);
-  const start = plainText(first ? gistOf(first).slice(0, 200) : "", nameOf).trim().split("\n")[0];
+  const start = readable(first ? gistOf(first).slice(0, 200) : "", nameOf).trim().split("\n")[0];
   const signs = [...start];
   const title = signs.slice(0, TITLE_MAX).join("") + (signs.length > TITLE_MAX ? "…" : "");
   return start ? t("in the thread “{title}”", { title }) : t("in a thread");
