@@ -175,7 +175,7 @@ function lineOf(place) {
 
   const run = runs.get(keyOf(place));
   const app = known.app.title || known.app.name;
-  if (run && !run.failure) return t("Waiting for {app}…", { app });
+  if (run && !run.failure && known.app !== PAGE) return t("Waiting for {app}…", { app });
   return known.action?.line?.(place, wordsOf(text)) ||
     [h("b", null, known.command), ` ${known.usage_hint ?? ""} · ${known.app === PAGE ? known.description : app}`];
 }

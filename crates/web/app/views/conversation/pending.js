@@ -80,6 +80,12 @@ function content({ text, hasNames, state }, isSending) {
   return h(Text, { text: preview?.text ?? text, after });
 }
 
+/** The options of a poll. Nobody can vote until it is posted. @param {Entry} entry */
+function pollOptions({ fields }) {
+  const poll = /** @type {{ options: string[] } | undefined} */ (fields?.poll);
+  return poll?.options.map((option) => h("div", { class: "text plain", dir: "auto" }, `○ ${option}`));
+}
+
 /** `isAway`: the row stands outside of its conversation. @typedef {{ entry: Entry, isContinued: boolean, isAway?: boolean }} Props */
 
 export const PendingRow = memo((/** @type {Props} */ { entry, isContinued, isAway }) => {
@@ -104,6 +110,7 @@ export const PendingRow = memo((/** @type {Props} */ { entry, isContinued, isAwa
       { class: "body" },
       hasHead && h(MessageHead, { message }),
       hasOwnText(entry) && content(entry, state === "sending"),
+      pollOptions(entry),
       attached.length > 0 && h(PendingFiles, { files: attached }),
       (state === "waiting" || state === "uploading") && waiting(entry),
       state === "failed" && failed(entry, !isAway && !entry.fields && !channelOf(entry.channel).archived),
