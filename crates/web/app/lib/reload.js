@@ -13,6 +13,20 @@ export function holdReload() {
   return () => void holds.delete(hold);
 }
 
+/**
+ * Also makes the browser ask before it closes the page. Returns the function that ends this.
+ * @param {() => boolean} [wouldLose] whether there is something to lose at that moment
+ */
+export function holdPage(wouldLose = () => true) {
+  const held = new AbortController();
+  const release = () => held.abort();
+  held.signal.addEventListener("abort", holdReload());
+  addEventListener("beforeunload", (event) => wouldLose() && event.preventDefault(), { signal: held.signal });
+  // The page sends this event itself when the access has ended. Then it must not stay. A persisted page may come back.
+  addEventListener("pagehide", (event) => event.persisted || release(), { signal: held.signal });
+  return release;
+}
+
 export const mayReload = () => !holds.size && !document.querySelector("dialog[open]");
 
 export function reloadOnce() {

@@ -6,7 +6,7 @@
 
 import { pause, reasonOf } from "../../api/client.js";
 import { t } from "../../lib/language.js";
-import { holdReload } from "../../lib/reload.js";
+import { holdPage } from "../../lib/reload.js";
 import { effect, Table, untracked } from "../../lib/signal.js";
 import { changeDraftFile, draftFiles } from "../../store/drafts.js";
 import { isSealed, read, write } from "../../store/keep.js";
@@ -158,23 +158,16 @@ function follow(all) {
   known = keys;
 }
 
-/** @param {Event} event */
-function askBeforeLeaving(event) {
-  if (!isSealed()) event.preventDefault();
-}
-
 /** @type {(() => void) | null} */
-let releaseReload = null;
+let releasePage = null;
 
 /** Guards the tab while it alone has a message or a file. @param {boolean} isNeeded */
 function guardTab(isNeeded) {
   if (isNeeded) {
-    releaseReload ??= holdReload();
-    addEventListener("beforeunload", askBeforeLeaving);
-  } else if (releaseReload) {
-    releaseReload();
-    releaseReload = null;
-    removeEventListener("beforeunload", askBeforeLeaving);
+    releasePage ??= holdPage(() => !isSealed());
+  } else if (releasePage) {
+    releasePage();
+    releasePage = null;
   }
 }
 

@@ -5,11 +5,11 @@
 
 import { getOrNull, reasonOf, request } from "../../api/client.js";
 import { t } from "../../lib/language.js";
+import { holdPage } from "../../lib/reload.js";
 import { Table } from "../../lib/signal.js";
 import { reread } from "../../store/messages.js";
 import { notify } from "../../store/notice.js";
 import { me } from "../../store/session.js";
-import { holdPage } from "../ui/saving.js";
 /** @import { Poll } from "../../api/types.js" */
 
 /** As the server has told them. @type {Table<number[]>} */

@@ -4,7 +4,7 @@
 
 import { ApiError, reasonOf } from "../../api/client.js";
 import { t } from "../../lib/language.js";
-import { holdReload } from "../../lib/reload.js";
+import { holdPage } from "../../lib/reload.js";
 import { signal } from "../../lib/signal.js";
 /** @import { confirmed } from "./dialog.js" */
 /** @import { toast } from "./toast.js" */
@@ -22,17 +22,6 @@ import { signal } from "../../lib/signal.js";
 
 /** A `save` returns this if the person has left its dialog. The dialog for the password gives the same code. */
 export const CANCELLED = { status: 400, body: { code: "cancelled" } };
-
-/** Makes the browser ask before it closes the page. Returns the function that ends this. */
-export function holdPage() {
-  const held = new AbortController();
-  const release = () => held.abort();
-  held.signal.addEventListener("abort", holdReload());
-  addEventListener("beforeunload", (event) => event.preventDefault(), { signal: held.signal });
-  // The page sends this event itself when the access has ended. Then it must not stay.
-  addEventListener("pagehide", release, { signal: held.signal });
-  return release;
-}
 
 /** @type {Promise<unknown>} */
 let queue = Promise.resolve();

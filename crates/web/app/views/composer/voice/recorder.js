@@ -4,7 +4,7 @@ import { h } from "../../../lib/dom.js";
 import { useLayoutEffect, useRef, useState } from "../../../lib/hooks.js";
 import { icon } from "../../../lib/icons.js";
 import { t } from "../../../lib/language.js";
-import { holdReload } from "../../../lib/reload.js";
+import { holdPage } from "../../../lib/reload.js";
 import { attach, sendFiles } from "../../files/drafts.js";
 import { attempt, toast } from "../../ui/toast.js";
 import { tool } from "../formats.js";
@@ -33,14 +33,11 @@ function useRecording({ place, broadcast, onSent, onDone, onClose }) {
   const [recording] = useState(() => new Recording());
   /** Whether the user has sent or discarded it. */
   const isDecided = useRef(false);
-  useLayoutEffect(holdReload, []);
+  useLayoutEffect(() => holdPage(() => recording.length > 0), []);
   useLayoutEffect(() => {
     // A discarded recording gets its answer late, and must not close the next one.
     attempt(recording.start()).then(() => recording.state.peek() === "asking" && !isDecided.current && onClose());
-    const ask = (/** @type {Event} */ event) => recording.length && event.preventDefault();
-    addEventListener("beforeunload", ask);
     return async () => {
-      removeEventListener("beforeunload", ask);
       const file = await recording.close();
       if (!file?.size || isDecided.current) return;
       attach(place, [file]);
