@@ -125,7 +125,7 @@ export function restoreSnapshot() {
   if (kept.keptPeople) keptPeople.replace(kept.keptPeople);
   summary.value = kept.inbox ?? null;
   // Menus and commands ask only whether the server has these lists. `isLaterKnown` stays false until they load.
-  if (kept.hasLater) later.value ??= { saved: [], reminders: [] };
+  if (kept.hasLater) later.value ??= { saved: [], reminders: [], has_more: false };
   stored.value = kept.sections ?? null;
   joined.value = new Set(kept.joined);
   isJoinedKnown.value = true;

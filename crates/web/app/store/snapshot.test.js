@@ -65,6 +65,6 @@ test("a reload remembers whether the server has reminders, and keeps none of the
     later.value = null;
     restoreSnapshot();
 
-    assert.deepEqual(later.value, lists && { saved: [], reminders: [] });
+    assert.deepEqual(later.value, lists && { saved: [], reminders: [], has_more: false });
   }
 });
