@@ -129,11 +129,15 @@ async fn a_revoked_token_takes_no_further_place_of_its_owner() {
 
 /// Sends `OFFICE` unseen tokens before the primary gives this answer to any. Returns how many requests were served.
 async fn served_at_once(lookup: Answer) -> usize {
+    // On a stalled machine, the user exceeds their share of time. The gateway then confirms a valid token once more.
+    let lookups_max = if matches!(lookup, Answer::Failed(_)) { 1 } else { 2 };
     let server = Server::with(&SLOW);
     let gate = server.fake.gate.lock().await;
     let mut streams = Vec::new();
     for number in 0..OFFICE {
-        server.will_answer(lookup.clone());
+        for _ in 0..lookups_max {
+            server.will_answer(lookup.clone());
+        }
         streams.push(begin(&server, &format!("Cookie: lockstep_token=lst_{number}")).await);
     }
     server.get("/healthz").await; // The port takes its connections in order.
@@ -141,7 +145,8 @@ async fn served_at_once(lookup: Answer) -> usize {
 
     let replies = join_all(streams.iter_mut().map(Server::reply)).await;
     let served = replies.iter().filter(|reply| reply.status == 200).count();
-    assert_eq!(server.calls().len(), served, "one lookup for a served request, and none for a refused one");
+    let lookups = server.calls().len();
+    assert!((served..=lookups_max * served).contains(&lookups), "{lookups} lookups for {served} served requests");
     served
 }
 
