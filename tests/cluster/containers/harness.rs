@@ -153,7 +153,10 @@ impl Cluster {
         let run = ["run", "--detach", "--read-only", "--network", &island, "--label", &label, "--volume", &mount];
         let gateway = ["--volume", &secret, image, "gateway", "--config", "/config/observer.toml"];
         let observer = docker(&[&run[..], &gateway[..]].concat());
-        Client::new(SocketAddr::new(address_in(&island, &observer), CLIENT_PORT))
+
+        let mut client = Client::new(SocketAddr::new(address_in(&island, &observer), CLIENT_PORT));
+        eventually("the port of the island's gateway", || client.get("/healthz").ok());
+        client
     }
 
     /// Undoes `exile`.

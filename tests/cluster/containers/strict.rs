@@ -9,10 +9,10 @@
 //! key, so that the final check knows its outcome.
 
 use crate::support::http::{Client, Request};
-use crate::support::load::Told;
+use crate::support::load::{Told, is_stopped};
 use std::net::SocketAddr;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Weak};
 use std::thread::{JoinHandle, sleep, spawn};
 use std::time::{Duration, Instant};
 
@@ -42,7 +42,8 @@ impl StrictLoad {
     pub fn start(gateways: &[SocketAddr], channel: &str, clients: usize) -> Self {
         let stop = Arc::new(AtomicBool::new(false));
         let begin = |number: usize| {
-            let (mut gateways, stop) = (gateways.to_vec(), stop.clone());
+            let mut gateways = gateways.to_vec();
+            let stop = Arc::downgrade(&stop);
             let first = number % gateways.len();
             gateways.rotate_left(first);
             let (channel, name) = (channel.to_owned(), format!("{channel}-w{number}"));
@@ -68,17 +69,17 @@ impl StrictLoad {
     }
 }
 
-fn run(gateways: &[SocketAddr], channel: &str, name: &str, stop: &AtomicBool) -> Met {
+fn run(gateways: &[SocketAddr], channel: &str, name: &str, stop: &Weak<AtomicBool>) -> Met {
     let mut met = Met::default();
     let mut clients: Vec<_> = gateways.iter().map(|address| Client::new(*address)).collect();
     let path = format!("/v1/channels/{channel}/messages");
     let mut number = 0;
-    while !stop.load(Ordering::Relaxed) {
+    while !is_stopped(stop) {
         number += 1;
         let text = format!("{name}-{number:06}");
         let request = Request::post(&path, &text).with("Idempotency-Key", &text);
         let begin = Instant::now();
-        let id = insist(&mut clients, &request, &text, &mut met);
+        let Some(id) = insist(&mut clients, &request, &text, stop, &mut met) else { break };
         met.told.waits.push((begin, begin.elapsed()));
         met.told.acked.push((text, id));
         sleep(PAUSE);
@@ -86,8 +87,15 @@ fn run(gateways: &[SocketAddr], channel: &str, name: &str, stop: &AtomicBool) ->
     met
 }
 
-fn insist(clients: &mut [Client], request: &Request<'_>, text: &str, met: &mut Met) -> String {
-    loop {
+/// `None` if the load was dropped.
+fn insist(
+    clients: &mut [Client],
+    request: &Request<'_>,
+    text: &str,
+    stop: &Weak<AtomicBool>,
+    met: &mut Met,
+) -> Option<String> {
+    while stop.strong_count() > 0 {
         if clients[0].reach(CONNECT_TIMEOUT).is_err() {
             met.turned_away += 1;
             clients.rotate_left(1);
@@ -95,11 +103,12 @@ fn insist(clients: &mut [Client], request: &Request<'_>, text: &str, met: &mut M
         }
         match clients[0].send(request) {
             Ok(reply) if reply.status == 201 => {
-                return reply.json["message"]["id"].as_str().expect("an id").to_owned();
+                return Some(reply.json["message"]["id"].as_str().expect("an id").to_owned());
             }
             Ok(reply) => met.failed.push(format!("{text}: {} {}", reply.status, reply.json)),
             Err(error) => met.failed.push(format!("{text}: {error}")),
         }
         clients.rotate_left(1);
     }
+    None
 }

@@ -6,8 +6,8 @@
 use super::gate::WIDE;
 use super::http::{Client, Reply, Request};
 use std::net::SocketAddr;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Weak};
 use std::thread::{JoinHandle, sleep, spawn};
 use std::time::{Duration, Instant};
 
@@ -74,7 +74,8 @@ impl Load {
             let name = format!("{channel}-w{number}");
             let path = format!("/v1/channels/{channel}/messages");
             let writer = Writer { name, path, gateways, interval };
-            let (stop, done) = (stop.clone(), done.clone());
+            let stop = Arc::downgrade(&stop);
+            let done = done.clone();
             spawn(move || writer.run(&stop, &done))
         };
         let writers = (0..writers).map(begin).collect();
@@ -107,6 +108,11 @@ impl Load {
     }
 }
 
+/// A dropped load has stopped, too. Otherwise the writers of a failed test would post to the next cluster at that address.
+pub fn is_stopped(stop: &Weak<AtomicBool>) -> bool {
+    stop.upgrade().is_none_or(|stop| stop.load(Ordering::Relaxed))
+}
+
 /// The outcome of one try.
 enum Verdict {
     Acked(String),
@@ -115,11 +121,11 @@ enum Verdict {
 }
 
 impl Writer {
-    fn run(&self, stop: &AtomicBool, done: &AtomicU64) -> Told {
+    fn run(&self, stop: &Weak<AtomicBool>, done: &AtomicU64) -> Told {
         let mut told = Told::default();
         let mut clients: Vec<_> = self.gateways.iter().map(|address| Client::new(*address)).collect();
         let (mut number, begun) = (0, Instant::now());
-        while !stop.load(Ordering::Relaxed) {
+        while !is_stopped(stop) {
             number += 1;
             let text = format!("{}-{number:06}", self.name);
             let begin = Instant::now();
@@ -138,7 +144,7 @@ impl Writer {
     }
 
     /// Retries one post until its outcome is known. Gives up `WIDE` after `stop` is set.
-    fn insist(&self, clients: &mut [Client], text: &str, stop: &AtomicBool, retries: &mut u64) -> Verdict {
+    fn insist(&self, clients: &mut [Client], text: &str, stop: &Weak<AtomicBool>, retries: &mut u64) -> Verdict {
         let request = Request::post(&self.path, text).with("Idempotency-Key", text);
         let mut stopped_at = None;
         loop {
@@ -149,7 +155,8 @@ impl Writer {
             }
             *retries += 1;
             clients.rotate_left(1);
-            if stop.load(Ordering::Relaxed) && stopped_at.get_or_insert_with(Instant::now).elapsed() > WIDE {
+            let is_late = is_stopped(stop) && stopped_at.get_or_insert_with(Instant::now).elapsed() > WIDE;
+            if is_late || stop.strong_count() == 0 {
                 return Verdict::Again;
             }
             sleep(Duration::from_millis(20));
