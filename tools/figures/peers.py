@@ -6,7 +6,7 @@ from typing import Any
 
 from .page import number, spread, table
 from .processes import BUILD_SECONDS, install, output
-from .run import ROOT, Run, say
+from .run import ROOT, Failure, Run, say
 
 PEERS = ROOT / "tools/benches/peers"
 SYSTEMS = {
@@ -28,6 +28,8 @@ def rates(run: Run) -> str:
     rounds, window_ms, messages = (1, 500, 1_000) if run.is_quick else (3, 4_000, 100_000)
     install("postgresql")
     figures = _compare(run, "rates", rounds, window_ms, messages)
+    if idle := [one["target"] for one in figures if not one["ops_per_s"]]:
+        raise Failure(f"{idle[0]} has answered no request in {window_ms} ms. Repeat the part while nothing else runs")
 
     rows = []
     for work, title in WORKS.items():
