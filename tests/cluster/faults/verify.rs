@@ -5,6 +5,7 @@ use crate::support::check;
 use crate::support::gate::{WIDE, eventually};
 use crate::support::harness::{Cluster, SOME, busy_cluster, gateway_name};
 use crate::support::load::Load;
+use crate::support::peer_port::start_without_candidacy;
 use crate::support::process::{BINARY, Process};
 use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_protocol::ids::{Hash, Incarnation, Index, NodeId, Timestamp, Voter, WriteId};
@@ -129,20 +130,27 @@ fn r11_a_member_of_the_view_with_another_history_leaves_it_and_joins_from_scratc
     let told = load.finish();
     cluster.wait_for_all();
     cluster.kill_all();
-    // All nodes stopped at once, so the view still lists node 1. With the lowest id, it does not become primary.
+    // All nodes stopped at once, so the view still lists node 1.
     forge_an_entry(&cluster, 1);
+
+    // As primary, node 1 would impose its history (section 1).
     let said_before = cluster.node(1).lines().len();
-    cluster.nodes.values_mut().chain(&mut cluster.gateways).for_each(Process::start);
-    let (_, primary) = cluster.primary_among(&BTreeSet::from([2, 3]));
+    start_without_candidacy(&mut cluster, 1);
+    // Without the witnesses, a quorum needs all three nodes. So the next view lists node 1, too.
+    cluster.node(3).start();
+    cluster.node(2).start();
     let said = eventually("node 1 joins again", || {
         let said = cluster.node(1).lines().split_off(said_before);
         said.contains("joined in view").then_some(said)
     });
+
     // A refused vote or a heartbeat reveals the divergence. Either way, the forged log is discarded.
     assert!(said.contains("not listed in view") && said.contains("the snapshot at entry"), "{said}");
+    cluster.gateways.iter_mut().for_each(Process::start);
+    cluster.wait_for_witnesses(2);
     cluster.wait_for_all();
     let (code, answer) = verify(&cluster);
-    assert_eq!((code, state(&answer, 1)), (Some(0), "equal"), "node {primary} leads: {answer:#}");
+    assert_eq!((code, state(&answer, 1)), (Some(0), "equal"), "{answer:#}");
     check::all_is_there_once_on_every_replica(cluster, "busy", &told);
 }
 
