@@ -1,9 +1,7 @@
 //! The texts that timers post in the channel of an on-call team.
 
-use crate::proposals::{literal, team_now, tell_once};
-use lockstep_chat::{Alert, AlertList, AlertOrigin, AlertTask, ReadAlert, ReadAlerts, TeamView, Text, UserName};
-use lockstep_gateway::error::ApiError;
-use lockstep_gateway::on_call::shift_at;
+use crate::proposals::literal;
+use lockstep_chat::{Alert, AlertList, AlertOrigin, AlertTask, Duty, ReadAlert, ReadAlerts, TeamView, UserName};
 use lockstep_gateway::state::ClientApi;
 use lockstep_text::harmless;
 
@@ -11,7 +9,7 @@ use lockstep_text::harmless;
 pub(super) const FIXED: &str = "The on-call team needs attention. Open Alerts to see why.";
 
 /// `None` if the task posts nothing, or its subject cannot be read.
-pub(super) async fn of(api: &ClientApi, task: &AlertTask, view: Option<&TeamView>) -> Option<String> {
+pub(super) async fn of(api: &ClientApi, task: &AlertTask, view: Option<&TeamView>, duty: &Duty) -> Option<String> {
     match task {
         AlertTask::Step { alert, .. } => {
             let alert = api.service.read_as_operator(ReadAlert { id: *alert }).await.ok()?.alert;
@@ -27,22 +25,10 @@ pub(super) async fn of(api: &ClientApi, task: &AlertTask, view: Option<&TeamView
             let team = &view?.team;
             let counts = ReadAlerts { list: AlertList::Open, team: Some(team.id), before: None, limit: 0 };
             let open = api.service.read_as_operator(counts).await.map_or(0, |page| page.open);
-            Some(left(&team.left, shift_at(team, team_now(api)).user.as_ref(), open, &api.url))
+            Some(left(&team.left, duty.on_call.as_ref(), open, &api.url))
         }
         AlertTask::Rearm { .. } | AlertTask::EndTest { .. } | AlertTask::MonthlyTest => None,
     }
-}
-
-/// A timer's post notifies nobody, so the person on call gets a copy of the notice about leavers.
-pub(super) async fn tell_holder(api: &ClientApi, view: &TeamView, notice: &str) -> Result<(), ApiError> {
-    let team = &view.team;
-    let holder = shift_at(team, team_now(api)).user;
-    let Some(person) = view.people.iter().find(|one| one.can_ring && holder.as_ref() == Some(&one.user)) else {
-        return Ok(());
-    };
-
-    let text = Text::new(&format!("The on-call team {} has changed. {notice}", literal(view.handle.as_str())))?;
-    tell_once(api, &person.user, &format!("left-{}-{}", team.id, team.revision), text).await
 }
 
 fn unanswered(alert: &Alert, url: &str) -> String {

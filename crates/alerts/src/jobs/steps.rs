@@ -10,7 +10,8 @@ use futures_util::{StreamExt, stream};
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::wall_clock;
 use lockstep_chat::{
-    AlertTask, AlertTimer, DueTimer, Duty, FireAlertTimer, ReadAlertTimers, ReadOnCallTeams, TIMERS_MAX, TeamView, Text,
+    AlertTask, AlertTimer, DueTimer, Duty, FireAlertTimer, ReadAlertTimers, ReadOnCallTeams, TIMERS_MAX, TeamView,
+    Text, mentioned,
 };
 use lockstep_gateway::error::{ApiError, Failure};
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
@@ -84,25 +85,19 @@ async fn serve_team(api: &ClientApi, team: Option<Timestamp>, timers: Vec<AlertT
 
 async fn fire(api: &ClientApi, timer: AlertTimer, view: Option<&TeamView>) -> Result<(), ApiError> {
     walls::plant("alert_timer", &timer);
-    let words = Wall::Job.around(pin!(notices::of(api, &timer.task, view))).await.ok().flatten();
-    let text = Text::new(words.as_deref().unwrap_or(notices::FIXED))?;
-
     let now = team_now(api);
     let duty = view.map_or(Duty { now, ..Duty::default() }, |view| duty(&view.team, now));
-    let with_leavers =
-        view.filter(|view| matches!(timer.task, AlertTask::TellLeft { .. }) && !view.team.left.is_empty());
-    let due = DueTimer { timer, duty, text }.into();
+
+    let words = Wall::Job.around(pin!(notices::of(api, &timer.task, view, &duty))).await.ok().flatten();
+    let text = Text::new(words.as_deref().unwrap_or(notices::FIXED))?;
+    let mentions = Wall::Job.catch(|| mentioned(text.as_str())).unwrap_or_default();
+    let due = DueTimer { timer, duty, text, mentions }.into();
 
     match api.service.write_by(&own_bot::caller(), FireAlertTimer { due }).await.map_err(ApiError::from) {
         // Another gateway was faster, or the team has changed. The next round sees which.
-        Err(error) if is_stale(&error) => return Ok(()),
-        written => written.map(drop)?,
+        Err(error) if is_stale(&error) => Ok(()),
+        written => written.map(drop),
     }
-
-    if let Some((view, notice)) = with_leavers.zip(words) {
-        Box::pin(notices::tell_holder(api, view, &notice)).await?;
-    }
-    Ok(())
 }
 
 /// The nodes have read their clocks at some moment of the wait: early if one was frozen, late if this gateway was.

@@ -4,6 +4,7 @@ use super::records::Duty;
 use super::report::{self, HEARTBEAT_KEY};
 use super::steps::{self, Cause, Firing};
 use super::{check_text, find, index, post, rings, save, trial};
+use crate::inbox::mentions;
 use crate::on_call::{self, AlertTask, AlertTimer};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
@@ -30,14 +31,21 @@ pub struct DueTimer {
     pub duty: Duty,
     /// The message that the timer may post: about the end of a policy, a missed heartbeat, or leavers.
     pub text: Text,
+    /// The users whom a notice mentions. They are logged, so that replicas with another parser agree.
+    pub mentions: Vec<UserName>,
 }
 
 impl DueTimer {
+    fn post_notice<'e>(&'e self, context: &mut Context<'_, '_, 'e>, channel: &ChannelName) -> Result<()> {
+        post(context, channel, &self.text);
+        mentions::put(context, channel, &self.mentions)
+    }
+
     fn step<'e>(&'e self, context: &mut Context<'_, '_, 'e>, id: Timestamp) -> Result<()> {
         let Some(mut alert) = find(context.store, id)? else { return Ok(()) };
         steps::advance(context, &mut alert, &self.duty, Cause::Timer(self.timer.due_at))?;
         if alert.is_unanswered {
-            post(context, &alert.channel, &self.text);
+            self.post_notice(context, &alert.channel)?;
         }
         save(context, alert)
     }
@@ -72,7 +80,7 @@ impl DueTimer {
         } else if !team.left.is_empty() {
             team.left.clear();
             on_call::put_team(context.store, &team);
-            post(context, &team.channel, &self.text);
+            self.post_notice(context, &team.channel)?;
         }
         Ok(())
     }
@@ -99,7 +107,7 @@ impl Operation for FireAlertTimer {
     }
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
-        let DueTimer { timer, duty, text } = &*self.due;
+        let DueTimer { timer, duty, text, .. } = &*self.due;
         require(duty.now >= timer.due_at && timer.is_waiting(store)?, OnCallRefusal::Stale.into())?;
         check_text(text.as_str())?;
 

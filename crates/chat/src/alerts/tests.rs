@@ -119,7 +119,8 @@ impl Night {
     }
 
     fn next_timer(&self, now_s: u64) -> FireAlertTimer {
-        let due = DueTimer { timer: self.timers().remove(0), duty: self.duty(second(now_s)), text: text("Notice") };
+        let timer = self.timers().remove(0);
+        let due = DueTimer { timer, duty: self.duty(second(now_s)), text: text("Notice"), mentions: Vec::new() };
         FireAlertTimer { due: due.into() }
     }
 

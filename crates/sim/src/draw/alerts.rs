@@ -5,7 +5,7 @@ use crate::plan::SECOND;
 use lockstep_chat::{
     ActOnAlert, Alert, AlertAct, AlertCard, AlertList, AlertSignal, AlertTimer, DueTimer, Duty, INSTANCES_MAX, JobName,
     NewPage, OnCallTeam, OperationKind as Kind, ReadAlertTimers, ReadAlerts, ReadRings, RingWay, Settled, SourceFormat,
-    SourceReport, Tested,
+    SourceReport, Tested, mentioned,
 };
 
 impl Dice<'_> {
@@ -111,7 +111,9 @@ impl Dice<'_> {
     }
 
     pub(super) fn proposal(&self, timer: AlertTimer) -> Drawn<DueTimer> {
-        Ok(DueTimer { timer, duty: self.duty(&self.on_call_team()?.team), text: self.text() })
+        let duty = self.duty(&self.on_call_team()?.team);
+        let text = self.text();
+        Ok(DueTimer { timer, duty, mentions: mentioned(text.as_str()), text })
     }
 
     pub(super) fn tested(&self) -> Drawn<Tested> {

@@ -3,7 +3,6 @@
 use crate::support::accounts::{Person, add_user, operate};
 use crate::support::client_port::{PASSWORD, admin, cookie, get, send};
 use crate::support::files::{MARK_BYTES, found, noise};
-use crate::support::gate::eventually;
 use crate::support::harness::{Plan, SMALL};
 use crate::support::on_call::{OnCall, TEAM, act, column, has, path_of, text};
 use crate::support::phone::{Phone, button};
@@ -102,11 +101,8 @@ fn a_leaver_is_no_longer_rung_and_an_erasure_leaves_no_trace() {
     assert_eq!([team.send(button(&ring), NONE).status, get(&team.cluster, path_of(&calendar), &[]).status], [404, 404]);
     assert_eq!(team.get("/v1/on-call")["teams"][0]["on_call"], "ada");
     team.wait_for_message("No longer on call");
-    let direct = direct_name(&[UserName::new("ada").expect("a handle"), UserName::own_bot()]);
-    eventually("the successor's copy", || {
-        let told = team.ada().asks("GET", &format!("/v1/channels/{direct}/messages"), NONE).text().expect("a text");
-        told.contains("is on call now, and 2 alerts are open").then_some(())
-    });
+    let inbox = team.get("/v1/inbox?reason=mention").to_string();
+    assert!(inbox.contains("is on call now, and 2 alerts are open"), "{inbox}");
 
     act(&team.ada(), "escalate", text(&own));
     assert_eq!(team.get("/v1/me/rings")["count"], 1);

@@ -22,6 +22,21 @@ fn the_channel_hears_of_leavers_once_and_an_outdated_notice_is_tried_again() {
 }
 
 #[test]
+fn a_notice_reaches_the_inbox_of_those_whom_it_mentions() {
+    let mut night = Night::new();
+    night.cluster.operate(DisableUser { user: user("bob") });
+    let mut notice = night.next_timer(0);
+    notice.due.mentions = vec![user("bob"), user("eve")];
+    let id = night.cluster.operate(notice);
+
+    let reason = |name: &str| {
+        let read = ReadInbox { user: user(name), reasons: Vec::new(), limit: 10, before: None };
+        night.cluster.read(name, read).expect("a page").by_id.get(&id).copied()
+    };
+    assert_eq!([reason("eve"), reason("ada")], [Some(Reason::Mention), None]);
+}
+
+#[test]
 fn a_late_monthly_test_rings_everybody_once_and_plans_the_next_one() {
     let mut night = Night::new();
     let plan = |due_at| ChangeOnCallSettings { change: OnCallSetting::MonthlyTest(due_at).into() };
