@@ -1,6 +1,6 @@
 //! An alert as the note of its message holds it, and the entries of its timeline.
 
-use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::names::{ChannelName, Label, UserName, strip_web_scheme};
 use crate::types::notes::NAME_OVERHEAD_BYTES;
 use crate::types::on_call::{EscalationPolicy, RingWay, SourceFormat, StepTarget};
 use crate::types::tagged::tagged;
@@ -33,10 +33,6 @@ fn shorten(text: &mut String, chars_max: usize) {
     }
 }
 
-fn is_web_address(url: &str) -> bool {
-    url.len() <= URL_BYTES_MAX && (url.starts_with("https://") || url.starts_with("http://"))
-}
-
 impl AlertCard {
     /// Fits the card into its limits. The store refuses a card that this would change.
     #[must_use]
@@ -50,7 +46,7 @@ impl AlertCard {
             shorten(value, VALUE_CHARS_MAX);
         }
 
-        self.links.retain(|(_, url)| is_web_address(url));
+        self.links.retain(|(_, url)| url.len() <= URL_BYTES_MAX && strip_web_scheme(url).is_some());
         self.links.truncate(LINKS_MAX);
         for (text, _) in &mut self.links {
             shorten(text, NAME_CHARS_MAX);

@@ -389,13 +389,17 @@ pub(crate) const BOOKMARK_BYTES_MAX: usize = 2_000;
 checked_text! {
     /// An address that is safe as the target of a link.
     BookmarkUrl,
-    valid: is_web_address,
+    valid: is_bookmark_url,
     error: ("url", "an address begins with https:// or http://, and has at most 2,000 bytes and no spaces"),
 }
 
-fn is_web_address(text: &str) -> bool {
-    let rest = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
-    let has_host = rest.is_some_and(|rest| !rest.is_empty() && !rest.starts_with(['/', '?', '#']));
+/// `None` for any other scheme, such as `javascript:`.
+pub(super) fn strip_web_scheme(url: &str) -> Option<&str> {
+    url.strip_prefix("https://").or_else(|| url.strip_prefix("http://"))
+}
+
+fn is_bookmark_url(text: &str) -> bool {
+    let has_host = strip_web_scheme(text).is_some_and(|rest| !rest.is_empty() && !rest.starts_with(['/', '?', '#']));
     has_host && text.len() <= BOOKMARK_BYTES_MAX && !text.chars().any(|letter| letter == ' ' || letter.is_control())
 }
 
