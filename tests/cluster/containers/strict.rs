@@ -9,11 +9,10 @@
 //! key, so that the final check knows its outcome.
 
 use crate::support::http::{Client, Request};
-use crate::support::load::{Told, is_stopped};
+use crate::support::load::Told;
+use crate::support::writers::{Writer, Writers};
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Weak};
-use std::thread::{JoinHandle, sleep, spawn};
+use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 /// The connect timeout. A stopped container does not refuse connections; it stays silent.
@@ -32,35 +31,19 @@ pub struct Met {
     pub turned_away: u64,
 }
 
-pub struct StrictLoad {
-    stop: Arc<AtomicBool>,
-    clients: Vec<JoinHandle<Met>>,
-}
+pub struct StrictLoad(Writers<Met>);
 
 impl StrictLoad {
     /// Starts the clients on one channel, spread over the gateways.
     pub fn start(gateways: &[SocketAddr], channel: &str, clients: usize) -> Self {
-        let stop = Arc::new(AtomicBool::new(false));
-        let begin = |number: usize| {
-            let mut gateways = gateways.to_vec();
-            let stop = Arc::downgrade(&stop);
-            let first = number % gateways.len();
-            gateways.rotate_left(first);
-            let (channel, name) = (channel.to_owned(), format!("{channel}-w{number}"));
-            spawn(move || run(&gateways, &channel, &name, &stop))
-        };
-        let clients = (0..clients).map(begin).collect();
-        Self { stop, clients }
+        Self(Writers::start(gateways, channel, clients, run))
     }
 
     /// Lets each client finish its request, and returns the combined results.
     pub fn finish(self) -> Met {
-        self.stop.store(true, Ordering::Relaxed);
         let mut all = Met::default();
-        for client in self.clients {
-            let met = client.join().expect("a client meets nothing that it does not know");
-            all.told.acked.extend(met.told.acked);
-            all.told.waits.extend(met.told.waits);
+        for met in self.0.finish() {
+            all.told.add(met.told);
             all.failed.extend(met.failed);
             all.turned_away += met.turned_away;
         }
@@ -69,17 +52,16 @@ impl StrictLoad {
     }
 }
 
-fn run(gateways: &[SocketAddr], channel: &str, name: &str, stop: &Weak<AtomicBool>) -> Met {
+fn run(writer: &Writer) -> Met {
     let mut met = Met::default();
-    let mut clients: Vec<_> = gateways.iter().map(|address| Client::new(*address)).collect();
-    let path = format!("/v1/channels/{channel}/messages");
+    let mut clients = writer.clients();
     let mut number = 0;
-    while !is_stopped(stop) {
+    while !writer.is_stopped() {
         number += 1;
-        let text = format!("{name}-{number:06}");
-        let request = Request::post(&path, &text).with("Idempotency-Key", &text);
+        let text = writer.text(number);
+        let request = Request::post(&writer.path, &text).with("Idempotency-Key", &text);
         let begin = Instant::now();
-        let Some(id) = insist(&mut clients, &request, &text, stop, &mut met) else { break };
+        let Some(id) = insist(writer, &mut clients, &request, &text, &mut met) else { break };
         met.told.waits.push((begin, begin.elapsed()));
         met.told.acked.push((text, id));
         sleep(PAUSE);
@@ -88,14 +70,8 @@ fn run(gateways: &[SocketAddr], channel: &str, name: &str, stop: &Weak<AtomicBoo
 }
 
 /// `None` if the load was dropped.
-fn insist(
-    clients: &mut [Client],
-    request: &Request<'_>,
-    text: &str,
-    stop: &Weak<AtomicBool>,
-    met: &mut Met,
-) -> Option<String> {
-    while stop.strong_count() > 0 {
+fn insist(writer: &Writer, clients: &mut [Client], request: &Request<'_>, text: &str, met: &mut Met) -> Option<String> {
+    while !writer.is_dropped() {
         if clients[0].reach(CONNECT_TIMEOUT).is_err() {
             met.turned_away += 1;
             clients.rotate_left(1);

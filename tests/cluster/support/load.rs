@@ -5,10 +5,11 @@
 
 use super::gate::WIDE;
 use super::http::{Client, Reply, Request};
+use super::writers::{Writer, Writers};
 use std::net::SocketAddr;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::{Arc, Weak};
-use std::thread::{JoinHandle, sleep, spawn};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 /// The shortest pause of a writer between two posts.
@@ -35,7 +36,7 @@ impl Told {
         self.waits.iter().map(|(_, took)| *took).max().unwrap_or_default()
     }
 
-    fn add(&mut self, other: Self) {
+    pub fn add(&mut self, other: Self) {
         self.acked.extend(other.acked);
         self.aborted.extend(other.aborted);
         self.unknown.extend(other.unknown);
@@ -45,17 +46,8 @@ impl Told {
 }
 
 pub struct Load {
-    stop: Arc<AtomicBool>,
     done: Arc<AtomicU64>,
-    writers: Vec<JoinHandle<Told>>,
-}
-
-#[derive(Clone)]
-struct Writer {
-    name: String,
-    path: String,
-    gateways: Vec<SocketAddr>,
-    interval: Duration,
+    writers: Writers<Told>,
 }
 
 impl Load {
@@ -66,20 +58,10 @@ impl Load {
 
     /// Like `start`, but each writer posts once per `interval`. A writer that has fallen behind catches up.
     pub fn with_interval(gateways: &[SocketAddr], channel: &str, writers: usize, interval: Duration) -> Self {
-        let (stop, done) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicU64::new(0)));
-        let begin = |number: usize| {
-            let mut gateways = gateways.to_vec();
-            let first = number % gateways.len();
-            gateways.rotate_left(first);
-            let name = format!("{channel}-w{number}");
-            let path = format!("/v1/channels/{channel}/messages");
-            let writer = Writer { name, path, gateways, interval };
-            let stop = Arc::downgrade(&stop);
-            let done = done.clone();
-            spawn(move || writer.run(&stop, &done))
-        };
-        let writers = (0..writers).map(begin).collect();
-        Self { stop, done, writers }
+        let done = Arc::new(AtomicU64::new(0));
+        let counter = done.clone();
+        let writers = Writers::start(gateways, channel, writers, move |writer| run(writer, interval, &counter));
+        Self { done, writers }
     }
 
     /// How many posts were acknowledged so far.
@@ -98,19 +80,13 @@ impl Load {
 
     /// Lets each writer finish its current post, and returns all outcomes.
     pub fn finish(self) -> Told {
-        self.stop.store(true, Ordering::Relaxed);
         let mut told = Told::default();
-        for writer in self.writers {
-            told.add(writer.join().expect("a writer meets no answer that it does not know"));
+        for own in self.writers.finish() {
+            told.add(own);
         }
         assert!(!told.acked.is_empty(), "nothing was acknowledged, so nothing was tested");
         told
     }
-}
-
-/// A dropped load has stopped, too. Otherwise the writers of a failed test would post to the next cluster at that address.
-pub fn is_stopped(stop: &Weak<AtomicBool>) -> bool {
-    stop.upgrade().is_none_or(|stop| stop.load(Ordering::Relaxed))
 }
 
 /// The outcome of one try.
@@ -120,47 +96,45 @@ enum Verdict {
     Again,
 }
 
-impl Writer {
-    fn run(&self, stop: &Weak<AtomicBool>, done: &AtomicU64) -> Told {
-        let mut told = Told::default();
-        let mut clients: Vec<_> = self.gateways.iter().map(|address| Client::new(*address)).collect();
-        let (mut number, begun) = (0, Instant::now());
-        while !is_stopped(stop) {
-            number += 1;
-            let text = format!("{}-{number:06}", self.name);
-            let begin = Instant::now();
-            match self.insist(&mut clients, &text, stop, &mut told.retries) {
-                Verdict::Acked(id) => {
-                    told.acked.push((text, id));
-                    told.waits.push((begin, begin.elapsed()));
-                    done.fetch_add(1, Ordering::Relaxed);
-                }
-                Verdict::Aborted => told.aborted.push(text),
-                Verdict::Again => told.unknown.push(text),
+fn run(writer: &Writer, interval: Duration, done: &AtomicU64) -> Told {
+    let mut told = Told::default();
+    let mut clients = writer.clients();
+    let (mut number, begun) = (0, Instant::now());
+    while !writer.is_stopped() {
+        number += 1;
+        let text = writer.text(number);
+        let begin = Instant::now();
+        match insist(writer, &mut clients, &text, &mut told.retries) {
+            Verdict::Acked(id) => {
+                told.acked.push((text, id));
+                told.waits.push((begin, begin.elapsed()));
+                done.fetch_add(1, Ordering::Relaxed);
             }
-            sleep((self.interval * number).saturating_sub(begun.elapsed()).max(PAUSE_MIN));
+            Verdict::Aborted => told.aborted.push(text),
+            Verdict::Again => told.unknown.push(text),
         }
-        told
+        sleep((interval * number).saturating_sub(begun.elapsed()).max(PAUSE_MIN));
     }
+    told
+}
 
-    /// Retries one post until its outcome is known. Gives up `WIDE` after `stop` is set.
-    fn insist(&self, clients: &mut [Client], text: &str, stop: &Weak<AtomicBool>, retries: &mut u64) -> Verdict {
-        let request = Request::post(&self.path, text).with("Idempotency-Key", text);
-        let mut stopped_at = None;
-        loop {
-            let reply = clients[0].send(&request);
-            let verdict = reply.map_or(Verdict::Again, |reply| judge(&reply));
-            if !matches!(verdict, Verdict::Again) {
-                return verdict;
-            }
-            *retries += 1;
-            clients.rotate_left(1);
-            let is_late = is_stopped(stop) && stopped_at.get_or_insert_with(Instant::now).elapsed() > WIDE;
-            if is_late || stop.strong_count() == 0 {
-                return Verdict::Again;
-            }
-            sleep(Duration::from_millis(20));
+/// Retries one post until its outcome is known. Gives up `WIDE` after the writer was stopped.
+fn insist(writer: &Writer, clients: &mut [Client], text: &str, retries: &mut u64) -> Verdict {
+    let request = Request::post(&writer.path, text).with("Idempotency-Key", text);
+    let mut stopped_at = None;
+    loop {
+        let reply = clients[0].send(&request);
+        let verdict = reply.map_or(Verdict::Again, |reply| judge(&reply));
+        if !matches!(verdict, Verdict::Again) {
+            return verdict;
         }
+        *retries += 1;
+        clients.rotate_left(1);
+        let is_late = writer.is_stopped() && stopped_at.get_or_insert_with(Instant::now).elapsed() > WIDE;
+        if is_late || writer.is_dropped() {
+            return Verdict::Again;
+        }
+        sleep(Duration::from_millis(20));
     }
 }
 

@@ -45,3 +45,4 @@ pub mod times;
 pub mod view;
 pub mod web_site;
 pub mod web_socket;
+pub mod writers;
