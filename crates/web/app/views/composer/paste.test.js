@@ -165,3 +165,22 @@ test("readers see each letter with the formats of its source", () =>
     );
     return Promise.resolve(assert.deepEqual(shown, runs.flatMap((run) => letters(...run)), JSON.stringify(markup)));
   }));
+
+test("end tags count towards the limit", () => {
+  assert.equal(html(`<b>a${"</i>".repeat(60_000)}`), "plain");
+});
+
+test("text for screen readers does not double what a reader sees", () => {
+  for (
+    const unseen of ['class="katex-mathml"', 'style="clip: rect(1px, 1px, 1px, 1px)"', 'style="clip-path: inset(50%)"']
+  ) {
+    assert.equal(html(`<b>Let</b> <span ${unseen}><math><mi>x</mi></math></span><span>x</span>`), "*Let* x");
+  }
+  assert.equal(html('<b style="clip: rect(0px, 10px, 10px, 0px)">a</b>'), "*a*");
+});
+
+test("cells need no tag for their row or their table", () => {
+  for (const text of ["<table><tr><td>a<td>b</tr><td>c<td>d</table>", "<tr><td>a<td>b<tr><td>c<td>d"]) {
+    assert.equal(html(text), "| a | b |\n| --- | --- |\n| c | d |\n");
+  }
+});

@@ -18,6 +18,8 @@ const EMPTY = /^(?:area|base|br|col|embed|hr|img|input|link|meta|source|track|wb
 const ENDS = new Map(
   Object.entries({ p: /^p$/, li: /^(p|li)$/, td: /^(p|t[dh])$/, th: /^(p|t[dh])$/, tr: /^(p|t[dhr])$/ }),
 );
+/** A copied part of a table may lack the tags around it. */
+const PARENTS = new Map(Object.entries({ td: "tr", th: "tr", tr: "table" }));
 
 const ENTITY = /&(?:#(\d{1,6})|#x([\da-f]{1,5})|([a-z]\w{1,30}));/gi;
 /** Browsers and office programs write all other characters as they are. */
@@ -53,7 +55,9 @@ function tagOf(name, source, rules) {
   const declarations = `${rules.get(attributes.get("class")) ?? ""};${attributes.get("style") ?? ""}`;
   for (const declaration of declarations.toLowerCase().split(";")) {
     const [key, value] = declaration.split(":", 2);
-    if (value && /font|text-[ad]|white|list|margin|display|vertical/.test(key)) style.set(key.trim(), value.trim());
+    if (value && /font|text-[ad]|white|list|margin|display|vertical|clip/.test(key)) {
+      style.set(key.trim(), value.trim());
+    }
   }
   return { name, attributes, style, children: [] };
 }
@@ -67,21 +71,31 @@ export function treeOf(html) {
   /** The innermost comes first. */
   const open = [root];
   let count = 0;
+  let ends = 0;
+
+  /** @param {string} name @param {string} attributes */
+  function begin(name, attributes) {
+    while (ENDS.get(name)?.test(open[0].name)) open.shift();
+    const parent = PARENTS.get(name);
+    if (parent && !open.some((tag) => tag.name === parent)) begin(parent, "");
+
+    const tag = tagOf(name, attributes, rules);
+    open[0].children.push(tag);
+    if (!EMPTY.test(name) && !/(?:^|["'\s])\/$/.test(attributes)) open.unshift(tag);
+  }
 
   for (const [, unseen, content, slash, written, attributes, text] of html.matchAll(TOKEN)) {
     const name = written?.toLowerCase();
     if (unseen?.toLowerCase() === "style") addRules(content, rules);
     else if (text) open[0].children.push(decoded(text));
     else if (slash) open.splice(0, open.findIndex((tag) => tag.name === name) + 1);
-    else if (name) {
-      while (ENDS.get(name)?.test(open[0].name)) open.shift();
-      const tag = tagOf(name, attributes, rules);
-      open[0].children.push(tag);
-      if (!EMPTY.test(name) && !/(?:^|["'\s])\/$/.test(attributes)) open.unshift(tag);
-    }
+    else if (name) begin(name, attributes);
 
-    if (!slash) count += 1;
-    if (count > TAGS_MAX || open.length > DEPTH_MAX || (text && hasUnknownEntity(text))) return undefined;
+    if (slash) ends += 1;
+    else count += 1;
+    if (Math.max(count, ends) > TAGS_MAX || open.length > DEPTH_MAX || (text && hasUnknownEntity(text))) {
+      return undefined;
+    }
   }
   return root;
 }

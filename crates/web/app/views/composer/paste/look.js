@@ -12,6 +12,8 @@ export const ADDRESS = /^(?:https?:\/\/|mailto:|tel:)\S{1,4000}$/i;
 const BLOCK =
   /^(?:address|article|aside|blockquote|caption|d[dlt]|details|div|fig\w+|footer|h[1-6r]|header|li|main|nav|[ou]l|p|pre|section|summary|table|t[dhr])$/;
 const UNSEEN = /^(?:annotation|audio|canvas|head|iframe|noscript|object|r[pt]|select|svg|template|video)$/;
+/** Pages cut text for screen readers down to nothing. It often repeats the visible text, as in a formula. */
+const CUT_AWAY = /^(?:rect\((?:[01](?:px)?[ ,)]+){4}$|inset\(50%\))/;
 const MONOSPACE = /^[^,]*(?:mono\b|courier|consolas|menlo|monaco)|monospace$/;
 
 /** @param {Tag} tag */
@@ -20,7 +22,9 @@ export const isBlock = ({ name, style }) =>
 
 /** @param {Tag} tag */
 export const isHidden = ({ name, attributes, style }) =>
-  UNSEEN.test(name) || attributes.has("hidden") || style.get("display") === "none";
+  UNSEEN.test(name) || attributes.has("hidden") || style.get("display") === "none" ||
+  attributes.get("class") === "katex-mathml" ||
+  ["clip", "clip-path"].some((key) => CUT_AWAY.test(style.get(key) ?? ""));
 
 /** A web page has space below a paragraph. Word processors have an empty paragraph there. @param {Tag} tag */
 export function hasGapBelow({ name, attributes, style }) {
