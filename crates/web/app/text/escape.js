@@ -64,7 +64,7 @@ function typedSpan({ kind, text, target, link }) {
 }
 
 /**
- * A stored text as one would type it, for the clipboard.
+ * A stored text as one would type it.
  * @param {string} stored
  * @param {string} [mark] stands before each sign that was an entity
  */

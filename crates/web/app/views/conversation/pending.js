@@ -10,7 +10,7 @@ import { draft, setDraft } from "../../store/drafts.js";
 import { discard, isHeldUp, isSafe, stopTrying, tryAgain } from "../../store/outbox.js";
 import { nameOf, people } from "../../store/people.js";
 import { namesOf } from "../../store/unsent-file.js";
-import { typed } from "../../text/escape.js";
+import { editable, typed } from "../../text/escape.js";
 import { withUsernames } from "../../text/typed-names.js";
 import { focusComposer, insertText } from "../composer/composer.js";
 import { PendingFiles } from "../files/tray.js";
@@ -27,7 +27,7 @@ function edit(entry) {
   const { channel, thread, text, attached = [] } = entry;
   const place = { channel, thread: thread ?? undefined };
   setDraft(place, { files: [...draft(place).files, ...attached] });
-  if (hasOwnText(entry)) insertText(place, typed(text));
+  if (hasOwnText(entry)) insertText(place, editable(text));
   else focusComposer(place);
   discard(entry);
 }
@@ -62,7 +62,7 @@ const failed = (entry, canEdit) => [
   h("div", { class: "row" }, [
     h("button", { type: "button", class: "button s", onClick: () => tryAgain(entry) }, icon("retry"), t("Try again")),
     canEdit && h("button", { type: "button", class: "button s", onClick: () => edit(entry) }, t("Edit")),
-    h("button", { type: "button", class: "button s", onClick: () => copyText(typed(entry.text)) }, t("Copy text")),
+    h("button", { type: "button", class: "button s", onClick: () => copyText(editable(entry.text)) }, t("Copy text")),
     h("button", { type: "button", class: "button s", onClick: () => discard(entry) }, t("Discard")),
   ]),
 ];

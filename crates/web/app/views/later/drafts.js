@@ -10,7 +10,7 @@ import { allDrafts, setDraft } from "../../store/drafts.js";
 import { keepEdit, unsavedEdits } from "../../store/edits.js";
 import { scheduled } from "../../store/later.js";
 import { channelPath } from "../../store/router.js";
-import { escape, typed } from "../../text/escape.js";
+import { editable, escape } from "../../text/escape.js";
 import { voiceSeconds } from "../files/describe.js";
 import { actionButton } from "../inbox/card.js";
 import { showWhen } from "../times/when.js";
@@ -40,7 +40,7 @@ function failedRow({ id, at, text, channel, thread, failure }) {
     Entry,
     { key: id, picture: channel ? pictureOf({ channel, thread }) : tile("clock"), about, text, note },
     actionButton({ label: t("Try again later"), icon: "clock", key: "", run: retry }),
-    textButton(t("Copy text"), () => copy(typed(text))),
+    textButton(t("Copy text"), () => copy(editable(text))),
     textButton(t("Delete"), () => askToDelete(id)),
   );
 }

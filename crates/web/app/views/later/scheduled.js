@@ -5,7 +5,7 @@ import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
 import { isWaitingMessage, scheduled } from "../../store/later.js";
 import { channelPath } from "../../store/router.js";
-import { typed } from "../../text/escape.js";
+import { editable } from "../../text/escape.js";
 import { actionButton } from "../inbox/card.js";
 import { newMessage } from "../people/entrance.js";
 import { showWhen } from "../times/when.js";
@@ -28,7 +28,7 @@ function row(one) {
       align: "end",
       items: [
         { label: t("Change the time"), icon: "clock", run: () => reschedule(button, id, "send") },
-        { label: t("Copy text"), icon: "copy", run: () => copy(typed(text)) },
+        { label: t("Copy text"), icon: "copy", run: () => copy(editable(text)) },
         "-",
         { label: t("Delete"), icon: "delete", danger: true, run: () => askToDelete(id) },
       ],
