@@ -69,10 +69,16 @@ async function install() {
   await scope.skipWaiting();
 }
 
-/** The version before this one stays, because an open tab may still load its modules. */
+/** The page must still load if the browser's storage is damaged. @param {RequestInfo} request @param {string} [cacheName] */
+const findKept = (request, cacheName) => caches.match(request, { cacheName, ignoreVary: true }).catch(() => undefined);
+
+/** The version before this one stays, because an open tab may still load its modules. A broken installation has no page. */
 async function activate() {
   const others = (await caches.keys()).filter((name) => name.startsWith("page-") && name !== CACHE);
-  await Promise.all(others.slice(0, -1).map((name) => caches.delete(name)));
+  const pages = await Promise.all(others.map((name) => findKept("/", name)));
+  const previous = others.findLast((_, at) => pages[at]);
+
+  await Promise.all(others.filter((name) => name !== previous).map((name) => caches.delete(name)));
   await scope.clients.claim();
 }
 
@@ -92,12 +98,12 @@ async function screen(event) {
   const answer = await Promise.race([asked.catch(() => null), late]);
   if (answer) event.waitUntil(keepPage(answer.clone()));
   if (answer && answer.status < 500) return answer;
-  return await caches.match("/", { cacheName: CACHE, ignoreVary: true }) ?? asked;
+  return await findKept("/", CACHE) ?? asked;
 }
 
 /** @param {RequestEvent} event */
 async function file(event) {
-  const kept = await caches.match(event.request, { ignoreVary: true });
+  const kept = await findKept(event.request);
   if (kept) return kept;
   const answer = await fetch(event.request);
   if (isOfThisVersion(answer)) {

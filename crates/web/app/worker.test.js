@@ -14,7 +14,7 @@ async function send(type, event, { showNotification, fetch, caches }) {
     globalThis: {
       registration: { getNotifications: () => Promise.resolve([]), showNotification },
       skipWaiting: () => seen.isInstalled = true,
-      clients: { matchAll: () => [], openWindow: (path) => seen.opened = path },
+      clients: { claim() {}, matchAll: () => [], openWindow: (path) => seen.opened = path },
     },
     addEventListener: (type, listener) => listeners[type] = listener,
     location: { origin: "https://chat.example" },
@@ -24,7 +24,11 @@ async function send(type, event, { showNotification, fetch, caches }) {
     AbortSignal: { timeout() {} },
   };
   new Function(...Object.keys(globals), SOURCE)(...Object.values(globals));
-  await new Promise((done) => listeners[type]({ ...event, waitUntil: (work) => work.then(done, done) }));
+  await new Promise((done) => {
+    const waitUntil = (work) => work.then(done, done);
+    const respondWith = (work) => waitUntil(work.then((answer) => seen.answer = answer));
+    listeners[type]({ ...event, waitUntil, respondWith });
+  });
   return seen;
 }
 
@@ -88,4 +92,22 @@ test("a broken installation goes on with the missing files, and keeps the langua
   assert.ok((await send("install", {}, { caches, fetch: fetchAllBut() })).isInstalled);
   await send("message", { data: { language: "ja" } }, { caches, fetch: fetchAllBut() });
   assert.deepEqual(asked, ["b.js", "a.js", "a.js", "languages/de.json", "/", "languages/ja.json"]);
+});
+
+test("a broken installation does not displace the version of the open tabs", async () => {
+  const names = new Set(["page-older", "page-open", "page-broken", "page-{version}"]);
+  const caches = {
+    keys: () => [...names],
+    delete: (name) => names.delete(name),
+    match: (_, { cacheName }) => Promise.resolve(cacheName !== "page-broken"),
+  };
+  await send("activate", {}, { caches });
+  assert.deepEqual([...names], ["page-open", "page-{version}"]);
+});
+
+test("a damaged cache leaves the files to the network", async () => {
+  const request = new Request("https://chat.example/page/1/a.js");
+  const caches = { match: () => Promise.reject(new Error("damaged")) };
+  const { answer } = await send("fetch", { request }, { caches, fetch: () => new Response("code") });
+  assert.equal(await answer?.text(), "code");
 });
