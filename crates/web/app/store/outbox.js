@@ -44,6 +44,9 @@ import { isExpired, isOnlyInMemory, needsUpload, renewed, withChange } from "./u
  */
 
 const NAME = "outbox";
+/** The ids of the last discarded entries. A tab that has slept cannot tell them from entries that a race of writes has lost. */
+const DISCARDED = "discarded";
+const DISCARDED_MAX = 100;
 /** The cluster keeps keys for 24 hours. */
 const AGE_MAX_MS = 20 * 3_600_000;
 const WAITING_AFTER_MS = 1_000;
@@ -168,9 +171,13 @@ export function tryAgain(entry) {
 /** @param {Entry} entry */
 export const stopTrying = ({ id }) => change(id, { state: "failed", reason: t("It may have been stored.") });
 
+/** @returns {string[]} */
+const discarded = () => read(DISCARDED, []);
+
 /** @param {Entry} entry */
 export function discard({ id, channel }) {
   store(id, null);
+  write(DISCARDED, [...discarded(), id].slice(-DISCARDED_MAX));
   run(channel);
 }
 
@@ -237,6 +244,7 @@ function uploadAgain({ id, key, attached = [] }) {
 async function deliver(id) {
   for (let failures = 1, entry; (entry = entryOf(id)) && isPosting(entry); failures += 1) {
     const { channel, key, text, thread, broadcast, files, fields } = entry;
+    if (discarded().includes(id)) return store(id, null);
     if (isTooOld(entry)) {
       return change(id, {
         state: "failed",

@@ -119,6 +119,16 @@ test("a stopped message keeps its key for the next try", async () => {
   assert.deepEqual(stored(gateway), ["stopped"]);
 });
 
+test("a tab that has slept does not send what another tab has discarded", async () => {
+  const gateway = await sending("regretted");
+  await gateway.requests[0].lose();
+  const otherTab = await import("./outbox.js?other");
+  otherTab.discard(outbox.peek()[0]);
+
+  await retry();
+  assert.deepEqual([gateway.requests.length, states(), read("outbox", [])], [0, [], []]);
+});
+
 const PRIYAS = [{ handle: "priya", display_name: "Priya Raman" }, { handle: "pshah", display_name: "Priya Shah" }];
 const directory = { status: 200, body: { users: PRIYAS, has_more: false } };
 

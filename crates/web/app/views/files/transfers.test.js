@@ -136,7 +136,7 @@ test("a message that has waited for a day uploads its expired file again, and go
   const stored = connect((body) => body?.files[0] === "1" ? { status: 404, body: { code: "file_not_found" } } : null);
   const at = Date.now() - DAY_MS;
   const file = newFile({ id: "1", at });
-  const entry = { ...PLACE, id: "a", key: newKey(), user: "ada", text: "look", state: "waiting", at, triedAt: null };
+  const entry = { ...PLACE, id: "b", key: newKey(), user: "ada", text: "look", state: "waiting", at, triedAt: null };
   write("outbox", [{ ...entry, files: ["1"], attached: [file] }]);
   resumeOutbox();
   await turn();
