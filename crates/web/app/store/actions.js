@@ -2,17 +2,15 @@
 
 import { reasonOf, request, withQuery } from "../api/client.js";
 import { t } from "../lib/language.js";
-import { read, write } from "./keep.js";
 import { reread, withOptimisticUpdate } from "./messages.js";
 import { notify } from "./notice.js";
 import { confirmed, isAdmin, me, session } from "./session.js";
 import { isGrowing } from "./streams.js";
+import { keptReactions } from "./unanswered.js";
 /** @import { Guess, Message } from "./messages.js" */
 
 /** With their pauses, these attempts outlast the election of a primary. */
 const ATTEMPTS = 6;
-/** An older reaction could undo what the user has done on another device since. */
-const WAITING_MAX_MS = 20 * 3_600_000;
 
 /** The last change of each message. The next one waits for it, so that the order stays. @type {Map<string, Promise<unknown>>} */
 const last = new Map();
@@ -65,21 +63,15 @@ export async function star({ id }, isOn) {
 /** @param {Message} message @param {string} name */
 const reactionOf = ({ reactions }, name) => reactions?.find((reaction) => reaction.name === name);
 
-/** The reactions that the server has not answered yet. @returns {{ id: string, name: string, isOn: boolean, at: number }[]} */
-const waiting = () => read(`reactions:${me()}`, []);
-
-/** @param {ReturnType<typeof waiting>} all */
-const keepWaiting = (all) => write(`reactions:${me()}`, all.filter(({ at }) => Date.now() - at < WAITING_MAX_MS));
-
 confirmed.then(() => {
-  keepWaiting(waiting());
-  for (const one of waiting()) react(one, one.name, one.isOn, one.at);
+  keptReactions.expire();
+  for (const one of keptReactions.all()) react(one, one.name, one.isOn, one.at);
 });
 
 /** It waits for the server, also across a reload. @param {{ id: string }} message @param {string} name @param {boolean} isOn */
 export function react({ id }, name, isOn, at = Date.now()) {
-  const isOther = (/** @type {{ id: string, name: string }} */ one) => one.id !== id || one.name !== name;
-  keepWaiting([...waiting().filter(isOther), { id, name, isOn, at }]);
+  const reaction = { id, name, isOn, at };
+  keptReactions.add(reaction);
   /** @type {Guess} */
   const guess = (message) => {
     const old = reactionOf(message, name) ?? { name, count: 0, users: [] };
@@ -98,7 +90,7 @@ export function react({ id }, name, isOn, at = Date.now()) {
           : t("Your reaction :{name}: was not removed. {reason}", values),
       );
     })
-    .finally(() => keepWaiting(waiting().filter((one) => isOther(one) || one.at !== at)));
+    .finally(() => keptReactions.remove(reaction));
 }
 
 /** A reaction of many people does not name all. If adding it changes nothing, the user had given it. @param {Message} message @param {string} name */

@@ -1,0 +1,51 @@
+// Reactions and votes that the server has not answered yet. The browser keeps them for the user's next visit.
+
+import { read, write } from "./keep.js";
+import { me } from "./session.js";
+
+/** An older change could undo what the user has done on another device since. */
+const AGE_MAX_MS = 20 * 3_600_000;
+
+/** The last change of each message, and of each `name` in it. @template {{ id: string, name?: string, at: number }} T */
+class Unanswered {
+  #kind;
+
+  /** @param {string} kind */
+  constructor(kind) {
+    this.#kind = kind;
+  }
+
+  /** @returns {T[]} */
+  all() {
+    return read(`${this.#kind}:${me()}`, []);
+  }
+
+  /** @param {T[]} all */
+  #write(all) {
+    return write(`${this.#kind}:${me()}`, all.length ? all : undefined);
+  }
+
+  /** Tells whether the browser has taken it. @param {T} change */
+  add(change) {
+    return this.#write([...this.all().filter(({ id, name }) => id !== change.id || name !== change.name), change]);
+  }
+
+  /** A later change stays. @param {T} change */
+  remove(change) {
+    this.#write(this.all().filter((other) => JSON.stringify(other) !== JSON.stringify(change)));
+  }
+
+  /** Removes the changes that are too old to be sent, and tells whether there were any. */
+  expire() {
+    const old = this.all().filter(({ at }) => Date.now() - at >= AGE_MAX_MS);
+    for (const change of old) this.remove(change);
+    return old.length > 0;
+  }
+}
+
+/** @typedef {{ id: string, options: number[], at: number }} Vote */
+
+/** @type {Unanswered<{ id: string, name: string, isOn: boolean, at: number }>} */
+export const keptReactions = new Unanswered("reactions");
+/** @type {Unanswered<Vote>} */
+export const keptVotes = new Unanswered("votes");
