@@ -3,8 +3,8 @@
 
 import { signal, Table } from "../lib/signal.js";
 import { keepEdit, unsavedEdits } from "./edits.js";
-import { moveToTab, names, onOtherTab, read, takeFromTab, write } from "./keep.js";
-import { me, session } from "./session.js";
+import { names, onOtherTab, read, write } from "./keep.js";
+import { me, parkWithoutSession } from "./session.js";
 import { withChange } from "./unsent-file.js";
 /** @import { UnsentFile } from "./unsent-file.js" */
 
@@ -154,10 +154,4 @@ function loadIfDraft(stored) {
 
 names().forEach(loadIfDraft);
 onOtherTab(loadIfDraft);
-
-// The server does not say whether a session has expired or its account was removed. So drafts wait in this tab for the
-// next sign-in, and end with the tab.
-session.subscribe(() => {
-  if (me()) takeFromTab(nameOf({ channel: "" })).forEach(loadIfDraft);
-  else if (session.peek()?.cluster === "closed") moveToTab("draft:");
-});
+parkWithoutSession("draft", loadIfDraft);

@@ -1,7 +1,7 @@
 // The messages whose edit was begun, and neither saved nor cancelled. The browser keeps the typed texts.
 
 import { kept, read, write } from "./keep.js";
-import { me } from "./session.js";
+import { me, parkWithoutSession } from "./session.js";
 
 /** `known` is the last edit that the text has seen. The server refuses to replace a later one. Old edits name no channel. */
 /** @typedef {{ text: string, known: string | null, channel?: string, savedAt?: number }} Edit */
@@ -10,9 +10,10 @@ import { me } from "./session.js";
 const nameOf = (id) => `edit:${me()}:${id}`;
 
 const begun = kept("edits", /** @type {string[]} */ ([]));
+parkWithoutSession("edit");
 
-/** @param {string} id */
-export const hasUnsavedEdit = (id) => begun.value.includes(nameOf(id));
+/** The text may have ended with another tab. @param {string} id */
+export const hasUnsavedEdit = (id) => begun.value.includes(nameOf(id)) && Boolean(unsavedEdit(id));
 
 /** @param {string} id */
 export const unsavedEdit = (id) => read(nameOf(id), /** @type {Edit | null} */ (null));
@@ -21,7 +22,7 @@ export const unsavedEdit = (id) => read(nameOf(id), /** @type {Edit | null} */ (
 export function keepEdit(id, edit) {
   const name = nameOf(id);
   write(name, edit);
-  if (hasUnsavedEdit(id) === Boolean(edit)) return;
+  if (begun.value.includes(name) === Boolean(edit)) return;
   begun.value = edit ? [...begun.value, name] : begun.value.filter((other) => other !== name);
 }
 

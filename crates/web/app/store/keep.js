@@ -62,6 +62,15 @@ export const moveToTab = (start) => move(() => [localStorage, sessionStorage], s
 /** Undoes `moveToTab`, and returns the names. @param {string} start */
 export const takeFromTab = (start) => move(() => [sessionStorage, localStorage], start);
 
+/** Removes the values that end with this tab. */
+export function forgetTab() {
+  try {
+    for (const key of Object.keys(sessionStorage)) if (key.startsWith(PREFIX)) sessionStorage.removeItem(key);
+  } catch {
+    // The storage is disabled.
+  }
+}
+
 /** Ends all writing, so that a tab which is about to close brings nothing back. */
 export function seal() {
   mayWrite = false;
@@ -73,6 +82,7 @@ export const isSealed = () => !mayWrite;
 export function forgetAll() {
   seal();
   for (const name of names()) localStorage.removeItem(PREFIX + name);
+  forgetTab();
   return eraseBytes();
 }
 

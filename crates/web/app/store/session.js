@@ -4,13 +4,26 @@ import { askOverHttp, fetchHere, getOrNull, link, machine, pause, pauseAfter, un
 import { t } from "../lib/language.js";
 import { isCut } from "../lib/network.js";
 import { signal } from "../lib/signal.js";
-import { forgetAll, onOtherTab, read, seal, SNAPSHOT, write } from "./keep.js";
+import {
+  forgetAll,
+  forgetTab,
+  isSealed,
+  moveToTab,
+  onOtherTab,
+  read,
+  seal,
+  SNAPSHOT,
+  takeFromTab,
+  write,
+} from "./keep.js";
 /** @import { Session as Plain } from "../api/types.js" */
 
 /** @typedef {Plain & { team?: string | null, picture?: string | null, changes?: boolean }} Session */
 
 /** Exists while somebody is signed in. Its removal tells other tabs of a sign-out. */
 const SIGNED_IN = "signed-in";
+/** In a browser without storage, the missing value means nothing. */
+let wasSignedIn = read(SIGNED_IN, false);
 
 /** Null until the server or the snapshot has told it. */
 export const session = signal(/** @type {Session | null} */ (null));
@@ -99,7 +112,7 @@ export async function loadSession() {
       if (old?.user && isOther) return restart();
       setSession(next);
       if (!next.user) return;
-      write(SIGNED_IN, true);
+      if (write(SIGNED_IN, true)) wasSignedIn = true;
       return confirm();
     }
     await pause(Math.min(pauseAfter(failures), 2_000));
@@ -111,15 +124,35 @@ export async function loadTeam() {
   if (team && session.value) session.value = { ...session.value, team: team.name, on_call: team.on_call };
 }
 
-/** Signs out, and removes all that the browser holds. It throws if the cluster does not answer. */
-export async function signOut() {
+/**
+ * The server does not say whether a session has expired or its account was removed. So the user's texts wait in this tab
+ * for the next sign-in, and end with the tab.
+ * @param {string} kind the start of their names @param {(name: string) => void} onReturn
+ */
+export function parkWithoutSession(kind, onReturn = () => {}) {
+  session.subscribe(() => {
+    if (me()) takeFromTab(`${kind}:${me()}:`).forEach(onReturn);
+    else if (session.peek()?.cluster === "closed") moveToTab(`${kind}:`);
+  });
+}
+
+/**
+ * Signs out, and removes all that the browser holds. It throws if the cluster does not answer.
+ * @param {() => unknown} endPushes needs the session. It does not run offline, where alerts must go on ringing.
+ */
+export async function signOut(endPushes) {
+  const failure = new Error(t("You are still signed in: the cluster does not answer. Try again."));
+  const probe = await askOverHttp("GET", "/v1/session").catch(() => null);
+  if (!probe || probe.status >= 500) throw failure;
+  await endPushes();
+
   const { onUnauthorized } = link;
   // The socket may hear of the sign-out before the answer comes.
   link.onUnauthorized = () => {};
   const answer = await askOverHttp("DELETE", "/v1/session").catch(() => null);
   if (!answer || (answer.status >= 400 && answer.status !== 401)) {
     link.onUnauthorized = onUnauthorized;
-    throw new Error(t("You are still signed in: the cluster does not answer. Try again."));
+    throw failure;
   }
   await forgetAll();
   // The request of an assistant waits for the next user.
@@ -127,9 +160,18 @@ export async function signOut() {
   else location.assign("/");
 }
 
-link.onUnauthorized = restart;
-onOtherTab(async (name) => {
-  if (name !== SIGNED_IN || !me() || read(SIGNED_IN, false)) return;
+async function followSignOut() {
+  if (read(SIGNED_IN, false)) return;
+  if (!me()) return forgetTab();
   await forgetAll();
   location.reload();
+}
+
+link.onUnauthorized = restart;
+onOtherTab((name) => name === SIGNED_IN && followSignOut());
+// Back can bring a page out of the browser's memory, where it has heard no event.
+addEventListener("pageshow", ({ persisted }) => {
+  if (!persisted) return;
+  if (isSealed()) location.reload();
+  else if (wasSignedIn) followSignOut();
 });

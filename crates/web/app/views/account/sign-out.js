@@ -8,6 +8,7 @@ import { attempt } from "../ui/toast.js";
 export async function askToSignOut() {
   const text = t("Your drafts and unsent messages in this browser are deleted.");
   if (!await confirmed({ title: t("Sign out?"), text, action: t("Sign out") })) return;
-  await import("../../install/push.js").then(({ unsubscribe }) => unsubscribe(), () => {});
-  await attempt(signOut());
+
+  const endPushes = () => import("../../install/push.js").then(({ unsubscribe }) => unsubscribe(), () => {});
+  await attempt(signOut(endPushes));
 }
