@@ -64,6 +64,11 @@ pub fn emoji_of(name: &str) -> Option<String> {
     Some(model.chars().map(tint).collect())
 }
 
+/// The name that reactions use for a standard emoji: `+1` for `thumbsup`.
+pub fn first_emoji_name(name: &str) -> Option<&'static str> {
+    BY_NAME.get(name).map(|pictures| pictures.first_name)
+}
+
 /// The name of the standard emoji with this picture, with its skin tones.
 pub fn name_of_emoji(picture: &str) -> Option<String> {
     if picture.is_ascii() || picture.len() > TYPED_BYTES_MAX {

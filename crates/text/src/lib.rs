@@ -25,7 +25,7 @@ mod tokens;
 
 pub use angles::{escaped, people_in_angles};
 pub use blocks::parse;
-pub use emoji::{emoji_of, name_of_emoji, normal_emoji_name};
+pub use emoji::{emoji_of, first_emoji_name, name_of_emoji, normal_emoji_name};
 pub use fold::{contains_at_word_start, fold, is_word_edge, without_accents};
 pub use harmless::{harmless, is_unsafe};
 pub use inline::is_emphasis;
@@ -33,5 +33,5 @@ pub use letters::SIGNS;
 pub use loose::{Fit, LooseWord, fold_but_umlauts};
 pub use parts::{Block, BlockKind, Span, SpanKind, Style};
 pub use plain::{MENTIONED_MAX, Parts, has_markup};
-pub use strict::strict;
+pub use strict::{rewritten, strict};
 pub use tokens::{Token, may_hide_words, tokens};

@@ -5,9 +5,21 @@ use crate::blocks::next_fence;
 use crate::inline::markup_of;
 use crate::letters::with_signs;
 use crate::parts::{Span, SpanKind};
+use std::borrow::Cow;
 
 /// `id_of` gives the id of a mentioned person or channel. Unknown names, code and emphasis stay as they were typed.
 pub fn strict(text: &str, mut id_of: impl FnMut(&Span) -> Option<String>) -> String {
+    let markup = |source: &str, spans: &[Span]| Some(format!("<{}>", in_angles(source, spans, &mut id_of)?));
+    escaped(&rewritten(text, with_signs, markup))
+}
+
+/// Rewrites a text outside its code blocks. `markup` may replace the source of each name, link, emoji and inline code.
+/// `plain` gets the stretches between them, with their signs of emphasis.
+pub fn rewritten<'t>(
+    text: &'t str,
+    mut plain: impl FnMut(&'t str) -> Cow<'t, str>,
+    mut markup: impl FnMut(&str, &[Span]) -> Option<String>,
+) -> String {
     let mut all = String::with_capacity(text.len());
     let mut rest = text;
     while !rest.is_empty() {
@@ -15,19 +27,19 @@ pub fn strict(text: &str, mut id_of: impl FnMut(&Span) -> Option<String>) -> Str
         for line in before.split_inclusive('\n') {
             let mut done = 0;
             for (range, spans) in markup_of(line) {
-                all += &with_signs(&line[done..range.start]);
+                all += &plain(&line[done..range.start]);
                 done = range.end;
-                match in_angles(&line[range.clone()], &spans, &mut id_of) {
-                    Some(inner) => all.extend(["<", &inner, ">"]),
+                match markup(&line[range.clone()], &spans) {
+                    Some(other) => all += &other,
                     None => all += &line[range],
                 }
             }
-            all += &with_signs(&line[done..]);
+            all += &plain(&line[done..]);
         }
         all += &rest[before.len()..rest.len() - behind.len()];
         rest = behind;
     }
-    escaped(&all)
+    all
 }
 
 fn in_angles(source: &str, spans: &[Span], id_of: &mut impl FnMut(&Span) -> Option<String>) -> Option<String> {

@@ -3,6 +3,10 @@
 //! It edits only the places that Markdown gives a meaning. Lists, quotes and tables are the same in both, and so is the
 //! markup in angle brackets that Mattermost also reads.
 
+mod typed;
+
+pub use typed::of_person;
+
 use lockstep_chat::{Invalid, Text};
 use lockstep_text::{SIGNS, is_emphasis};
 use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, LinkType, Options, Parser, Tag, TagEnd};
@@ -21,6 +25,8 @@ pub enum Sender {
     OfSlack,
     /// A bot has named the text as Markdown. So its code has no markup, and no entities.
     Bot,
+    /// Like `Bot`, with the rarer forms of Markdown. [`of_person`] prepares such a text.
+    Person,
 }
 
 pub fn escaped(text: &str) -> String {
@@ -46,7 +52,8 @@ struct Edits<'t> {
     /// `*a*` is italic in Markdown, but bold for Slack. It changes only if other markup shows the text to be Markdown.
     italics: Vec<(Range<usize>, String)>,
     link: Option<Link>,
-    is_of_bot: bool,
+    /// The text is known to be Markdown.
+    is_declared: bool,
     is_in_heading: bool,
     is_in_table: bool,
     quotes: usize,
@@ -106,7 +113,7 @@ impl Edits<'_> {
     fn inline_code(&mut self, range: &Range<usize>) {
         let source = self.text.get(range.clone()).filter(|_| self.is_in_table).unwrap_or_default();
         source.match_indices("\\|").for_each(|(at, _)| self.replace(range.start + at..range.start + at + 1, ""));
-        if self.is_of_bot {
+        if self.is_declared {
             self.escape_code(range);
         }
     }
@@ -159,7 +166,7 @@ impl Edits<'_> {
             }
             Tag::Table(_) => self.is_in_table = true,
             Tag::BlockQuote(_) => self.quotes += 1,
-            Tag::CodeBlock(kind) if self.is_of_bot => {
+            Tag::CodeBlock(kind) if self.is_declared => {
                 let info = if let CodeBlockKind::Fenced(info) = &kind { info } else { "" };
                 self.code = Some((escaped(info.split_whitespace().next().unwrap_or_default()), String::new()));
             }
@@ -206,7 +213,7 @@ impl Edits<'_> {
                 self.has_loose_stars = false;
             }
             Event::Text(_) => {
-                self.has_loose_stars |= self.is_of_bot && self.text.as_bytes()[range.start..].starts_with(b"**");
+                self.has_loose_stars |= self.is_declared && self.text.as_bytes()[range.start..].starts_with(b"**");
                 if range.start > self.text_end && self.text.as_bytes()[range.start - 1] == b'\\' {
                     self.unescape(range.start - 1);
                 }
@@ -246,12 +253,17 @@ pub fn converted(text: &str, sender: Sender) -> Option<String> {
     if text.len() > BYTES_MAX || (sender == Sender::OfSlack && !text.contains("## ")) || is_nested_deeply(text) {
         return None;
     }
-    let mut edits = Edits { text, is_of_bot: sender == Sender::Bot, ..Edits::default() };
+    let is_declared = matches!(sender, Sender::Bot | Sender::Person);
+    let mut edits = Edits { text, is_declared, ..Edits::default() };
     let mut options = Options::ENABLE_TASKLISTS;
     options.set(Options::ENABLE_TABLES, has_few_cells(text));
-    Parser::new_ext(text, options).into_offset_iter().for_each(|(event, range)| edits.read(event, range));
+    for (event, range) in Parser::new_ext(text, options).into_offset_iter() {
+        let event = if sender == Sender::Person { edits.read_typed(event, &range) } else { event };
+        edits.read(event, range);
+    }
+
     let Edits { mut all, italics, has_deep_heading, .. } = edits;
-    if (all.is_empty() && sender != Sender::Bot) || (sender == Sender::OfSlack && !has_deep_heading) {
+    if (all.is_empty() && !is_declared) || (sender == Sender::OfSlack && !has_deep_heading) {
         return None;
     }
     all.extend(italics);
