@@ -30,6 +30,10 @@ export function followDrag(sheet, close) {
     if (y > 0 && event.cancelable) event.preventDefault();
     move(Math.max(0, y - SLOP_PX));
   }, { passive: false });
-  sheet.addEventListener("touchend", () => distance > Math.min(CLOSE_PX, sheet.offsetHeight / 2) ? close() : move(0));
+  sheet.addEventListener("touchend", () => {
+    if (distance > Math.min(CLOSE_PX, sheet.offsetHeight / 2)) close();
+    // A sheet with typed text may stay open.
+    move(0);
+  });
   sheet.addEventListener("touchcancel", () => move(0));
 }

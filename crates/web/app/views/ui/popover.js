@@ -1,8 +1,10 @@
 // A popover opens at its button, and dims nothing. On a phone it is a sheet at the lower edge.
 
 import { isPhone } from "../../lib/device.js";
+import { leaveOrAsk } from "./dialog.js";
 import { openLayer } from "./layer.js";
 import { place } from "./place.js";
+import { watchTyping } from "./typed.js";
 /** @import { Body } from "./layer.js" */
 
 /** @typedef {{ label: string, testid?: string, class?: string, align?: "start" | "end" }} Options */
@@ -17,8 +19,12 @@ export function openPopover(anchor, { label, testid, class: classes = "", align 
   const kind = isPhone() ? "sheet" : at ? "anchored" : "";
   // A link or a whole message cannot be expanded.
   const button = anchor?.matches("button") ? anchor : null;
-  const layer = openLayer({ label, testid, class: `popover ${kind} ${classes}`, anchor: button }, body);
-  if (kind === "sheet") import("./drag.js").then(({ followDrag }) => followDrag(layer.element, layer.close), () => {});
+  /** @returns {Promise<void>} */
+  const dismiss = () => leaveOrAsk(layer.element, layer.close);
+  const layer = openLayer({ label, testid, class: `popover ${kind} ${classes}`, anchor: button, dismiss }, body);
+  watchTyping(layer.element);
+
+  if (kind === "sheet") import("./drag.js").then(({ followDrag }) => followDrag(layer.element, dismiss), () => {});
   if (kind !== "anchored") return layer;
   const { element } = layer;
   const move = () => {
