@@ -20,6 +20,12 @@ export const captures = signal(/** @type {Capture[]} */ ([]));
 /** One for each capture, also while the browser still asks the user. @type {Set<(isLost: boolean) => void>} */
 const ends = new Set();
 
+/** For a change inside a track. */
+const announce = () => void (captures.value = [...captures.peek()]);
+
+/** Whether a switch, the system or a phone call has muted a microphone. The page cannot undo that. @param {MediaStreamTrack | null} track */
+export const isSilenced = (track) => captures.value.some((one) => one.track === track && one.track.muted);
+
 /** @param {Source} source @param {MediaTrackConstraints} constraints */
 function askBrowser(source, constraints) {
   const { mediaDevices } = navigator;
@@ -64,6 +70,7 @@ export async function capture(source, owner, constraints) {
     return null;
   }
   track.onended = () => end(true);
+  if (source === "microphone") track.onmute = track.onunmute = announce;
   captures.value = [...captures.peek(), { source, purpose: owner.purpose, track }];
   return track;
 }
@@ -71,7 +78,7 @@ export async function capture(source, owner, constraints) {
 /** A muted track gives silence. Its device stays open, and so it stays in the list. @param {MediaStreamTrack} track @param {boolean} isMuted */
 export function setMuted(track, isMuted) {
   track.enabled = !isMuted;
-  captures.value = [...captures.peek()];
+  announce();
 }
 
 export function endCaptures() {

@@ -2,6 +2,7 @@
 //
 // A direct call ends with its unanswered ring. When the others leave it, the devices close at once.
 // The page leaves 30 s later, because the cause may be a reload. If one of them returns, so does the microphone.
+// The camera returns only within 10 s, because a person soon stops expecting it. A screen needs a new click.
 // In any call, devices that have been open for 60 s without another person close until the next click.
 
 import { during } from "../../lib/during.js";
@@ -17,11 +18,13 @@ import { chime, keepRinging } from "./sounds.js";
 /** @import { Stay } from "./stay.js" */
 
 const ALONE_MS = 60_000;
+const CAMERA_RETURN_MS = 10_000;
 
 /** Whether the call has rung, and nobody has come since. */
 export const hasRung = signal(false);
-/** Why the page has closed the devices. With "paused", the microphone returns with the others. */
-export const closure = signal(/** @type {"alone" | "paused" | null} */ (null));
+/** With "paused", the microphone returns with the others. With "held", the camera returns. @typedef {"alone" | "paused" | "held"} Cause */
+/** Why the page has closed the devices. */
+export const closure = signal(/** @type {Cause | null} */ (null));
 
 const isAlone = () => people.value.length > 0 && !others.value.length;
 export const hasPicture = () => callDevices.isOn("camera") || callDevices.isOn("screen");
@@ -33,7 +36,7 @@ const after = (ms, work) => () => {
   return () => clearTimeout(timer);
 };
 
-/** @param {"alone" | "paused"} cause */
+/** @param {Cause} cause */
 function closeDevices(cause) {
   if (callDevices.isAnyOpen()) closure.value = cause;
   callDevices.closeAll();
@@ -41,15 +44,27 @@ function closeDevices(cause) {
 
 /** Returns the function for the moment when somebody comes. @param {string[]} departed */
 function pause(departed) {
+  const hadMicrophone = callDevices.isOn("microphone");
+  const hadScreen = callDevices.isOn("screen");
   const hadPicture = hasPicture();
-  closeDevices(callDevices.isOn("microphone") ? "paused" : "alone");
+  const withoutCamera = hadMicrophone ? "paused" : "alone";
+  closeDevices(callDevices.isOn("camera") ? "held" : withoutCamera);
+
+  const timer = setTimeout(() => {
+    if (closure.peek() === "held") closure.value = withoutCamera;
+  }, CAMERA_RETURN_MS);
 
   return () => {
-    if (closure.peek() !== "paused") return;
+    clearTimeout(timer);
+    const cause = closure.peek();
+    if (cause !== "paused" && cause !== "held") return;
     closure.value = "alone";
     if (!others.value.some((user) => departed.includes(user))) return;
-    callDevices.turnOn("microphone");
-    if (hadPicture) tellOfPictures();
+
+    if (hadMicrophone) callDevices.turnOn("microphone");
+    if (cause === "held") callDevices.turnOn("camera");
+    if (cause === "held" && hadScreen) notify(t("Your screen is not shared"));
+    if (cause === "paused" && hadPicture) tellOfPictures();
   };
 }
 

@@ -39,13 +39,21 @@ Deno.test("the devices close when the other leaves a direct call, and the page l
   assert.deepEqual([openDevices(), callHere.value], [[], ""]);
 });
 
-Deno.test("only a microphone that was on returns, and only with the same person", async () => {
-  const cases = [["bob", false, ["microphone"]], ["bob", true, []], ["cy", false, []]];
-  for (const [user, isMuted, expected] of cases) {
+Deno.test("only devices that were on return, only with the same person, and a camera only within 10 s", async () => {
+  const cases = [
+    ["bob", false, 9_000, ["microphone", "camera"]],
+    ["bob", false, 10_000, ["microphone"]],
+    ["bob", true, 0, ["camera"]],
+    ["bob", true, 10_000, []],
+    ["cy", false, 0, []],
+  ];
+  for (const [user, isMuted, awayMs, expected] of cases) {
     const peer = await callWith(DIRECT, BOTH);
     await callDevices.turnOn("camera");
     if (isMuted) callDevices.turnOff("microphone");
     await peer.has(["ada"]);
+    assert.deepEqual(openDevices(), []);
+    await pass(awayMs);
     await peer.has(["ada", user]);
     assert.deepEqual(openDevices(), expected);
   }
@@ -94,4 +102,16 @@ Deno.test("a ring, an arrival, a departure and a lost connection each have their
 
   peer.say({ type: "end", reason: "moved" });
   assert.deepEqual(await notesOf(pass()), [392, 330, 262]);
+});
+
+Deno.test("the others see a microphone as muted while the system mutes it", async () => {
+  const peer = await callWith("general", BOTH);
+  const [track] = world.tracks;
+  for (const isMuted of [true, false]) {
+    track.muted = isMuted;
+    track[isMuted ? "onmute" : "onunmute"]();
+    await pass();
+    assert.equal(callDevices.isSilenced(), isMuted);
+    assert.equal(peer.told.findLast((one) => "microphone" in one).microphone, !isMuted);
+  }
 });

@@ -26,10 +26,14 @@ export const iconTool = (label, picture, onClick, isPressed) =>
   );
 
 /** @param {{ devices?: Devices }} props */
-export const MuteButton = ({ devices = callDevices }) =>
-  devices.isOn("microphone")
-    ? control(t("Mute|microphone"), icon("microphone"), "", () => devices.toggle("microphone"))
-    : control(t("Unmute|microphone"), sign("muted"), "off", () => devices.toggle("microphone"));
+export function MuteButton({ devices = callDevices }) {
+  const isOn = devices.isOn("microphone");
+  const word = isOn ? t("Mute|microphone") : t("Unmute|microphone");
+  const toggle = () => devices.toggle("microphone");
+  return isOn && !devices.isSilenced()
+    ? control(word, icon("microphone"), "", toggle)
+    : control(word, sign("muted"), "off", toggle);
+}
 
 /** @param {{ devices?: Devices }} props */
 export function CameraButton({ devices = callDevices }) {

@@ -1,7 +1,7 @@
 // The microphone, the camera and the screen of a call, or of the check before it. They outlast a connection.
 
 import { signal, Table } from "../../lib/signal.js";
-import { capture, setMuted } from "../../store/captures.js";
+import { capture, isSilenced, setMuted } from "../../store/captures.js";
 import { chosen, openChosen } from "./chosen.js";
 /** @import { Owner, Purpose, Source } from "../../store/captures.js" */
 
@@ -33,6 +33,16 @@ export class Devices {
   isOn(source) {
     const device = this.#open.get(source);
     return Boolean(this.tracks.value[source] || (device && !device.track));
+  }
+
+  /** Whether the microphone is on, but the system has muted it. */
+  isSilenced() {
+    return isSilenced(this.tracks.value.microphone);
+  }
+
+  /** The tracks for the others, to whom a silenced microphone is a muted one. */
+  sent() {
+    return this.isSilenced() ? { ...this.tracks.value, microphone: null } : this.tracks.value;
   }
 
   /** A muted microphone counts, too. */

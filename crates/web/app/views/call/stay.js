@@ -181,7 +181,7 @@ export class Stay {
 
   /** Keeps a connection in step with the devices, until it ends. @param {Connection} link */
   async #sendOn(link) {
-    const stop = effect(() => link.update(callDevices.tracks.value, this.link.value === link ? this.#view() : "none"));
+    const stop = effect(() => link.update(callDevices.sent(), this.link.value === link ? this.#view() : "none"));
     this.#links.add(link);
     const reason = await link.ended;
     stop();

@@ -69,7 +69,7 @@ const notice = (title, text, choices) =>
     ),
   );
 
-export const Troubles = () => [h(Silence), h(DeviceFailure), h(Closure), h(Dropped)];
+export const Troubles = () => [h(Silence), h(DeviceFailure), h(SystemMute), h(Closure), h(Dropped)];
 
 const Silence = () =>
   isSoundBlocked.value &&
@@ -88,10 +88,20 @@ function DeviceFailure() {
   ]);
 }
 
+const SystemMute = () =>
+  callDevices.isSilenced() &&
+  notice(TITLES.microphone, t("Your system has muted the microphone. Check its switch and your sound settings."), [
+    [t("Only listen"), () => callDevices.turnOff("microphone")],
+  ]);
+
 function Closure() {
   if (!closure.value) return null;
   const title = t("Nobody sees or hears you");
   const dismiss = () => closure.value = null;
+  if (closure.value === "held") {
+    const text = t("If the last person returns within 10 seconds, your camera and microphone go on as before.");
+    return notice(title, text, [[t("Leave|a call"), leave], [t("Keep them off"), dismiss]]);
+  }
   if (closure.value === "paused") {
     const text = t("You are alone, so the call ends soon. If the last person returns, your microphone turns on again.");
     return notice(title, text, [[t("Leave|a call"), leave], [t("Stay muted"), dismiss]]);
@@ -130,9 +140,9 @@ export function Announcements() {
       connected: t("You are in the call."),
       reconnecting: t("Reconnecting."),
     }[phase.value],
-    callDevices.tracks.value.microphone
+    callDevices.sent().microphone
       ? t("Your microphone is on.")
-      : callDevices.isOn("microphone")
+      : callDevices.isOn("microphone") && !callDevices.isSilenced()
       ? t("Your microphone starts.")
       : t("You are muted."),
     sharing.value && t("{name} shares a screen.", { name: nameOf(sharing.value) }),

@@ -15,6 +15,7 @@ const PURPOSES = { call: t("Call|noun"), check: t("Device check"), recording: t(
 function describe({ source, track }) {
   if (source === "camera") return { picture: sign("video"), words: t("Camera on") };
   if (source === "screen") return { picture: sign("screen"), words: t("Screen shared") };
+  if (track.muted) return { picture: sign("muted"), words: t("Microphone muted by the system") };
   if (track.enabled) return { picture: icon("microphone"), words: t("Microphone on") };
   return { picture: sign("muted"), words: t("Microphone muted") };
 }
