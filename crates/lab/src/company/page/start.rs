@@ -81,7 +81,7 @@ impl Page {
             }
         };
         let screen = async {
-            let (mut wanted, authors, (), ()) = tokio::join!(
+            let (mut wanted, (authors, has_more), (), ()) = tokio::join!(
                 self.read_changes(),
                 self.read_messages(),
                 self.read_channel("&details=true"),
@@ -91,6 +91,9 @@ impl Page {
             wanted.extend(self.add_people(shown));
             self.look_up(wanted).await;
             self.enter();
+            if has_more {
+                self.read(&format!("/v1/channels/{}/stars?order=desc&limit=50", self.person.channel)).await;
+            }
         };
         tokio::join!(screen, cluster);
     }
@@ -124,11 +127,12 @@ impl Page {
         scan::list(&answer, "stale_people").into_iter().map(str::to_owned).collect()
     }
 
-    /// Returns the authors on the screen.
-    pub(super) async fn read_messages(&self) -> Vec<String> {
+    /// Returns the authors on the screen, and whether older messages exist.
+    pub(super) async fn read_messages(&self) -> (Vec<String>, bool) {
         let key = &self.person.channel;
         let answer = self.read(&format!("/v1/channels/{key}/messages?order=desc&limit=100&replies=false")).await;
-        scan::strings(&answer, "user").take(AUTHORS).map(str::to_owned).collect()
+        let authors = scan::strings(&answer, "user").take(AUTHORS).map(str::to_owned).collect();
+        (authors, scan::is_true(&answer, "has_more"))
     }
 
     pub(super) async fn read_channel(&self, parameters: &str) {

@@ -1,10 +1,13 @@
 // Stars, which other programs call pins: the mark on a message, and the link in the header.
-// Opening a conversation asks nothing about stars. So the link counts the loaded messages, and "+" says that more may exist.
+// The link asks the server only if some messages are not loaded. A "+" says that more stars may exist.
 
 import { h } from "../../lib/dom.js";
+import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { showNumber, t } from "../../lib/language.js";
+import { resets } from "../../store/connection.js";
 import { heldMessage } from "../../store/messages.js";
+import { needStars, stars } from "../../store/stars.js";
 import { namesOf } from "./under.js";
 import { starsPath } from "./ways.js";
 /** @import { Message } from "../../store/messages.js" */
@@ -30,17 +33,24 @@ export function starMark(message) {
   );
 }
 
-/** A thread may have starred replies. @param {Message[]} messages @param {boolean} areAll */
-function starCount(messages, areAll) {
-  const { length } = messages.filter(isStarred);
-  if (!length) return "";
-  return showNumber(length) + (areAll && !messages.some(({ reply_count }) => reply_count) ? "" : "+");
+/** @param {Reader["timeline"]} timeline */
+function useCount({ channel: key, window }) {
+  const { ids, isAtStart, isAtEnd } = window.value;
+  const loaded = ids.flatMap((id) => heldMessage(id) ?? []);
+  // A thread may have starred replies.
+  const isWhole = isAtStart && isAtEnd && !loaded.some(({ reply_count }) => reply_count);
+  const asks = loaded.length > 0 && !isWhole;
+  useEffect(() => asks && needStars(key), [key, asks, resets.value]);
+
+  // The loaded messages show the user's own change at once.
+  const known = asks ? stars.get(key) : undefined;
+  const count = loaded.filter(isStarred).length + (known?.ids.filter((id) => !ids.includes(id)).length ?? 0);
+  return count ? showNumber(count) + (isWhole || known?.areAll ? "" : "+") : "";
 }
 
 /** @param {{ reader: Reader }} props */
 export function StarsLink({ reader: { timeline } }) {
-  const { ids, isAtStart, isAtEnd } = timeline.window.value;
-  const count = starCount(ids.flatMap((id) => heldMessage(id) ?? []), isAtStart && isAtEnd);
+  const count = useCount(timeline);
   const title = t("Starred (pinned) messages");
   const props = {
     href: starsPath(timeline.channel),

@@ -30,7 +30,7 @@ impl Page {
             self.look_up(self.add_people(self.person.partners.iter().chain([&self.person.handle]))).await;
         };
         let messages = async {
-            let authors = self.read_messages().await;
+            let (authors, _) = self.read_messages().await;
             self.look_up(self.add_people(&authors)).await;
         };
         let header = async {
