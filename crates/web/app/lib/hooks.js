@@ -85,3 +85,15 @@ export function useErrorBoundary() {
   next()[1].onError = (thrown) => setError((/** @type {unknown} */ old) => old ?? thrown);
   return [error, () => setError(undefined)];
 }
+
+/**
+ * The props of the nearest `outer` component around this one. A change of them draws no `memo` again.
+ * @template {import("./dom.js").Props} P
+ * @param {import("./dom.js").Component<P>} outer
+ * @returns {P | undefined}
+ */
+export function useOuter(outer) {
+  let { parent } = next()[1];
+  while (parent && parent.vnode.type !== outer) parent = parent.parent;
+  return /** @type {P | undefined} */ (parent?.vnode.props);
+}

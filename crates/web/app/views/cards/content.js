@@ -7,12 +7,14 @@ import { h } from "../../lib/dom.js";
 import { lazy } from "../../lib/lazy.js";
 import { typed } from "../../text/escape.js";
 import { localText, NO_COMMENT } from "../text/stock.js";
-import { Text } from "../text/text.js";
+import { Line, Text, WrittenBy } from "../text/text.js";
 import { holdsText, isPreview, isSmall, partsOf } from "./extras.js";
 
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Message } from "../../store/messages.js" */
 /** @import { Carrier } from "./extras.js" */
+
+const EXCERPT_MAX = 300;
 
 /** @type {WeakMap<Carrier, boolean>} */
 const known = new WeakMap();
@@ -42,7 +44,8 @@ export function ownText(message) {
  */
 export function Cards({ message, after }) {
   const code = cards();
-  return code ? h(code.AllCards, { message, after }) : h(Text, { text: ownText(message), after });
+  const content = code ? h(code.AllCards, { message, after }) : h(Text, { text: ownText(message), after });
+  return h(WrittenBy, { author: message.user }, content);
 }
 
 /** @param {Message} message */
@@ -63,3 +66,10 @@ export function shownText(message) {
 /** The words that stand for a message in a quote or a label. @param {Message} message */
 export const gistOf = (message) =>
   message.text === NO_COMMENT && message.forwarded?.text || localText({ ...message, text: ownText(message) });
+
+/** The beginning of a text on one line, without links. @param {string} text @param {string} [author] */
+export const firstWords = (text, author) => h(Line, { text: text.slice(0, EXCERPT_MAX), inert: true, author });
+
+/** @param {Message} message */
+export const gistLine = (message) =>
+  firstWords(gistOf(message), (message.text === NO_COMMENT && message.forwarded || message).user);

@@ -17,14 +17,13 @@ import { partsOf } from "../../text/parse.js";
 import { authorOf, viaMark } from "../people/author.js";
 import { pathOf } from "../text/known.js";
 import { localText } from "../text/stock.js";
-import { Line, Text } from "../text/text.js";
+import { Text } from "../text/text.js";
 import { Avatar } from "../ui/avatar.js";
-import { gistOf } from "./content.js";
+import { gistLine } from "./content.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Message } from "../../store/messages.js" */
 
 const QUOTES_MAX = 3;
-const EXCERPT_MAX = 300;
 
 /** @param {{ user: string, posted_at: string }} message */
 const byline = (message) => [
@@ -41,7 +40,7 @@ export function copyCard(message, files, source) {
     "div",
     { class: "forwarded", "data-testid": "forwarded" },
     h("div", { class: "byline" }, byline(message), h("time", { datetime: at, title: showWhole(at) }, time), source),
-    h(Text, { text: message.text, testid: null }),
+    h(Text, { text: message.text, testid: null, author: message.user }),
     files > 0 &&
       h(
         "p",
@@ -131,7 +130,7 @@ function Quote({ id }) {
     "a",
     { class: "quote", href: channelPath(found.channel, id), "data-testid": "quote" },
     byline(found),
-    h("span", { class: "cut" }, h(Line, { text: gistOf(found).slice(0, EXCERPT_MAX), inert: true })),
+    h("span", { class: "cut" }, gistLine(found)),
     h("span", { class: "meta cut" }, `${labelOf(found.channel)} · ${showDay(found.posted_at)}`),
   );
 }

@@ -16,7 +16,7 @@ import { channelPath, go } from "../../store/router.js";
 import { isShared, me } from "../../store/session.js";
 import { hasUnread } from "../../store/unread.js";
 import { typed } from "../../text/escape.js";
-import { gistOf } from "../cards/content.js";
+import { gistLine, gistOf } from "../cards/content.js";
 import { leaveChannel } from "../channels/actions.js";
 import { sectionItems } from "../channels/arranging.js";
 import { mayBookmark, newBookmark } from "../channels/bookmark-entrance.js";
@@ -24,7 +24,6 @@ import { mayAddPeople, mayChange, mayWiden } from "../channels/rights.js";
 import { quote } from "../composer/composer.js";
 import { MessageAvatar, MessageHead } from "../people/author.js";
 import { showProfile } from "../people/entrance.js";
-import { Line } from "../text/text.js";
 import { chooseTime } from "../times/times.js";
 import { chosenMark, openMenu } from "../ui/menu.js";
 import { attempt } from "../ui/toast.js";
@@ -66,7 +65,7 @@ function head(message, close) {
       h(MessageAvatar, { message }),
       h("div", { class: "body" }, [
         h(MessageHead, { message }, receipt),
-        h("div", { class: "text cut" }, h(Line, { text: gistOf(message).slice(0, 300), inert: true })),
+        h("div", { class: "text cut" }, gistLine(message)),
       ]),
     ]),
     h("div", { class: "quick" }, [

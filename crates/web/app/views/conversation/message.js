@@ -18,13 +18,13 @@ import { isGrowing } from "../../store/streams.js";
 import { agentViews } from "../agents/entrance.js";
 import { alertViews } from "../alerts/entrance.js";
 import { callViews } from "../call/entrance.js";
-import { Cards, Embeds, gistOf, hasCards, shownText } from "../cards/content.js";
+import { Cards, Embeds, gistLine, gistOf, hasCards, shownText } from "../cards/content.js";
 import { focusComposer } from "../composer/composer.js";
 import { Editor } from "../composer/editor.js";
 import { Attachments } from "../files/attachments.js";
 import { authorOf, Clock, MessageAvatar, MessageHead, viaOf } from "../people/author.js";
 import { pollViews } from "../polls/entrance.js";
-import { Line, spokenText, Text } from "../text/text.js";
+import { spokenText, Text } from "../text/text.js";
 import { starMark } from "./stars.js";
 import { Under } from "./under.js";
 /** @import { Child } from "../../lib/dom.js" */
@@ -75,7 +75,7 @@ function Receipt(/** @type {{ copies: number, storedAt: number, isLast: boolean 
 function Origin({ message }) {
   const first = messageOf(message.thread ?? "");
   if (first === null) return h("p", { class: "origin cut" }, t("Replied to a thread that no longer exists"));
-  const excerpt = !first?.deleted_at && h(Line, { text: first ? gistOf(first).slice(0, 300) : "", inert: true });
+  const excerpt = first ? gistLine(first) : "";
   const b = (/** @type {import("../../lib/dom.js").Child[]} */ text) => h("b", null, text);
   return h(
     "a",
@@ -126,6 +126,7 @@ function content(message, editor, isLastOwn, isInThread) {
       text: text === "…" ? "\u200b" : text.trimEnd(),
       after: h("span", { class: "growing" }),
       isGrowing: true,
+      author: message.user,
     })
     : text && h(Text, { text, after, author: message.user });
   const words = editor || (hasCards(message) ? h(Cards, { message, after }) : plain);

@@ -9,6 +9,7 @@ import { go } from "../../store/router.js";
 import { me } from "../../store/session.js";
 import { timelineOf } from "../../store/timelines.js";
 import { Composer } from "../composer/composer.js";
+import { firstWords } from "../cards/content.js";
 import { GuestLine } from "../conversation/guests.js";
 import { PendingRow } from "../conversation/pending.js";
 import { focus, isTyping, usesKey } from "../ui/pointer.js";
@@ -28,7 +29,7 @@ function Answer({ place: first, echoes }) {
   const [stored, setStored] = useState(/** @type {string[]} */ ([]));
   const pending = pendingIn(timelineOf(place.channel, place.thread ?? null));
   return [
-    echoes && stored.map((text) => oneLine(me(), t("You"), text)),
+    echoes && stored.map((text) => oneLine(me(), t("You"), firstWords(text))),
     pending.map((entry) => h(PendingRow, { key: entry.id, entry, isContinued: false })),
     h(GuestLine, { channel: place.channel }),
     h(Composer, { ...place, onDone: (text) => setStored((earlier) => [...earlier, text]) }),

@@ -5,35 +5,32 @@ import { t } from "../../lib/language.js";
 import { isSameDay, showDay } from "../../lib/time.js";
 import { message } from "../../store/messages.js";
 import { me } from "../../store/session.js";
-import { gistOf } from "../cards/content.js";
+import { gistLine } from "../cards/content.js";
 import { Attachments } from "../files/attachments.js";
 import { authorOf, MessageAvatar, MessageHead, viaMark } from "../people/author.js";
 import { content } from "../search/hits.js";
-import { Line } from "../text/text.js";
 import { Avatar } from "../ui/avatar.js";
 import { Loading } from "../ui/loading.js";
+/** @import { Child } from "../../lib/dom.js" */
 
 const CONTINUED_MS = 300_000;
 
-/** @param {string} text */
-export const firstWords = (text) => h(Line, { text: text.slice(0, 300), inert: true });
-
-/** @param {string} handle @param {string} name @param {string} text @param {import("../../lib/dom.js").Child} [mark] */
-export const oneLine = (handle, name, text, mark) =>
+/** @param {string} handle @param {string} name @param {Child} words @param {Child} [mark] */
+export const oneLine = (handle, name, words, mark) =>
   h(
     "p",
     { class: "context" },
     h(Avatar, { handle, size: "xs" }),
     h("b", null, h("bdi", null, name)),
     mark,
-    h("span", { class: "cut" }, firstWords(text)),
+    h("span", { class: "cut" }, words),
   );
 
 /** @param {{ id: string }} props */
 export function OneLine({ id }) {
   const found = message(id);
   return found && !found.deleted_at &&
-    oneLine(found.user, found.user === me() ? t("You") : authorOf(found), gistOf(found), viaMark(found));
+    oneLine(found.user, found.user === me() ? t("You") : authorOf(found), gistLine(found), viaMark(found));
 }
 
 /** `isDated` is for a screen without headings for its days. @param {{ id: string, previous?: string, isDated?: boolean }} props */

@@ -5,7 +5,7 @@ import { useLayoutEffect, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { rich, t } from "../../lib/language.js";
 import { iconOf, isDirect, labelOf, partnersOf } from "../../store/channels.js";
-import { firstWords } from "../inbox/shown.js";
+import { firstWords } from "../cards/content.js";
 import { Avatar } from "../ui/avatar.js";
 import { moreButton } from "../ui/pages.js";
 /** @import { Child } from "../../lib/dom.js" */

@@ -5,7 +5,7 @@
 /** @import { Options } from "./spans.js" */
 import { isEmoji } from "../../emoji/view.js";
 import { h, memo } from "../../lib/dom.js";
-import { useErrorBoundary, useMemo, useState } from "../../lib/hooks.js";
+import { useErrorBoundary, useMemo, useOuter, useState } from "../../lib/hooks.js";
 import { plural, t } from "../../lib/language.js";
 import { meansMe } from "../../store/groups.js";
 import { partsOf } from "../../text/parse.js";
@@ -58,12 +58,17 @@ function layout(parts, code) {
 const mentionsMe = (blocks, author) =>
   blocks.some(({ spans }) => spans.some(({ kind, target }) => kind === "mention" && meansMe(target, author)));
 
+/** Names the author of all texts inside it. @param {{ author?: string, children?: Child }} props */
+export const WrittenBy = ({ children }) => children;
+
 /**
  * A message's text. A long one is folded. `after` stands at the end of the last line, and is no part of the text.
  * A text that has grown before the user's eyes stays unfolded, and keeps its elements from piece to piece.
  * @param {{ text: string, after?: Child, testid?: string | null, isGrowing?: boolean } & Options} props
  */
 export function Text({ text, after, testid = "text", isGrowing = false, words, inert, author }) {
+  const outer = useOuter(WrittenBy);
+  author ??= outer?.author;
   const parts = useMemo(() => partsOf(text), [text]);
   const code = parts.some(isDelimiter) && tables();
   const { blocks, first, isLong, lines } = useMemo(() => layout(parts, code), [parts, code]);
@@ -112,6 +117,7 @@ const Spans = ({ spans, ...options }) => drawSpans(spans, options);
  * @param {{ text: string } & Options} props
  */
 export function Line({ text, ...options }) {
+  const author = useOuter(WrittenBy)?.author;
   const [blocks] = useMemo(() => beginningOf(text), [text]);
   const spans = blocks.flatMap((block, place) => [
     span("text", (place ? " " : "") + markerOf(block)),
@@ -120,7 +126,7 @@ export function Line({ text, ...options }) {
   return h(
     "span",
     { class: "text-line", dir: "auto" },
-    h(OrPlain, { key: text, text }, h(Spans, { spans, ...options })),
+    h(OrPlain, { key: text, text }, h(Spans, { spans, author, ...options })),
   );
 }
 
