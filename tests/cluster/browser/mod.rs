@@ -27,6 +27,7 @@ mod later;
 mod messages;
 mod offline;
 mod on_call;
+mod passkeys;
 mod people;
 mod polls;
 mod presence;

@@ -27,7 +27,7 @@ const BROWSERS = [[/Edg/, "Edge"], [/OPR/, "Opera"], [/Firefox|FxiOS/, "Firefox"
 ]];
 const SYSTEMS = /Android|iPhone|iPad|Windows|Mac|CrOS/;
 
-function deviceName() {
+export function deviceName() {
   const agent = navigator.userAgent;
   const browser = BROWSERS.find(([sign]) => sign.test(agent))?.[1];
   const system = agent.match(SYSTEMS)?.[0].replace("CrOS", "ChromeOS") ?? "Linux";

@@ -94,10 +94,13 @@ fn connect_and_switch_passwords_off(browser: &mut Browser, url: &str) {
     picture(browser, "sso-settings");
     browser.open(&format!("{url}/admin/sign-in"));
     assert_eq!(browser.until("the rule", "return document.querySelector('[name=passwords]:checked')?.value"), "on");
-    browser.click("[name=passwords][value=off]");
-    browser.click(button("Save"));
+    browser.click("[name=sso_passkeys]:not(:checked)");
+    browser.click(button("Allow"));
     browser.fill(field("own-password", "password"), PASSWORD);
-    browser.wait_for(css("body").showing("The rule is saved."));
+    browser.wait_for("[data-setting=sso_passkeys][data-state=saved] :checked");
+    browser.click("[name=passwords][value=off]");
+    browser.click(button("Change"));
+    browser.wait_for("[data-setting=passwords][data-state=saved]");
     picture(browser, "sso-admin");
 }
 

@@ -1,16 +1,21 @@
 // The sign-in. In an open cluster, a username is enough.
 
-import { ApiError, request } from "../../api/client.js";
+import { ApiError, askOverHttp, request } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
+import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { loadSession, session, teamName } from "../../store/session.js";
 import { useFocus } from "../ui/focus.js";
 import { Field, Form } from "../ui/form.js";
+import { canUsePasskeys, signChallenge } from "./authenticator.js";
 import { askWithCode } from "./codes.js";
 import { passwordField } from "./password.js";
 import { ProviderFirst } from "./single-sign-on.js";
 import { Welcome } from "./welcome.js";
+
+/** The gateway may first wait for a silent provider of single sign-on. */
+const PASSKEY_PATIENCE_MS = 60_000;
 
 /** The server's sentence says "handle", which the page calls a username. @param {Record<string, string>} fields */
 async function send(fields) {
@@ -25,6 +30,22 @@ async function send(fields) {
   }
   if (answer?.status !== 200) throw new ApiError(answer);
   await loadSession();
+}
+
+async function sendPasskey() {
+  const challenge = await askOverHttp("POST", "/v1/session/passkey/challenge").catch(() => null);
+  if (challenge?.status !== 200) throw new ApiError(challenge);
+
+  const proof = { body: await signChallenge(challenge.body), patienceMs: PASSKEY_PATIENCE_MS };
+  const answer = await askOverHttp("POST", "/v1/session/passkey", proof).catch(() => null);
+  if (answer?.status !== 200) throw new ApiError(answer);
+  await loadSession();
+}
+
+function passkeyButton() {
+  const action = [icon("passkey"), t("Sign in with a passkey")];
+  return canUsePasskeys() &&
+    h(Form, { testid: "passkey-sign-in", action, quiet: true, large: true, send: sendPasskey });
 }
 
 /** @param {{ back: () => void }} props */
@@ -60,7 +81,7 @@ export function SignIn() {
   const screen = hasForgotten
     ? h(Forgotten, { back: () => setForgotten(false) })
     : h(Credentials, { forget: () => setForgotten(true) });
-  return h(ProviderFirst, { title: t("Sign in to {team}", { team: teamName() }) }, screen);
+  return h(ProviderFirst, { title: t("Sign in to {team}", { team: teamName() }), above: passkeyButton() }, screen);
 }
 
 /** @param {{ forget: () => void }} props */
@@ -75,6 +96,8 @@ function Credentials({ forget }) {
   return h(
     Welcome,
     { title: t("Sign in to {team}", { team: teamName() }), text: location.host, note },
+    passkeyButton(),
+    canUsePasskeys() && h("p", { class: "or meta" }, t("or")),
     h(
       Form,
       { testid: "signin", action: t("Sign in"), large: true, send },

@@ -53,17 +53,17 @@ function ProviderButton({ secret }) {
 }
 
 /**
- * Offers the provider first, if the team has one. `children` is the screen for a password.
- * @param {{ title: string, secret?: string, children?: Child }} props
+ * Offers the provider first, if the team has one. `children` is the screen for a password. `above` is another way in.
+ * @param {{ title: string, secret?: string, above?: Child, children?: Child }} props
  */
-export function ProviderFirst({ title, secret, children }) {
+export function ProviderFirst({ title, secret, above, children }) {
   const [wantsPassword, setWanted] = useState(false);
   const { provider, passwords } = rules();
   if (!provider || wantsPassword) return children;
   const label = passwords === "on" ? t("Use a password instead") : t("Admins: use a password");
   const note = passwords !== "off" &&
     h("button", { type: "button", class: "link", onClick: () => setWanted(true) }, label);
-  return h(Welcome, { title, text: location.host, note }, h(ProviderButton, { secret }));
+  return h(Welcome, { title, text: location.host, note }, above, h(ProviderButton, { secret }));
 }
 
 export const offerNewSignIn = () =>

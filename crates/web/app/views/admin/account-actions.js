@@ -85,6 +85,18 @@ async function resetFactor({ handle }) {
 }
 
 /** @param {FoundUser} user */
+async function resetPasskeys({ handle }) {
+  const name = nameOf(handle);
+  const title = t("Remove all passkeys of {name}?", { name });
+  const text = t("This also signs the person out, and removes their ring devices.");
+  if (!await confirmed({ title, text, action: t("Remove"), danger: true })) return;
+
+  const answer = await askAsAdmin("POST", `${userPath(handle)}/passkeys/reset`).catch(() => null);
+  if (answer?.body.code === "passkey_not_found") toast(t("{name} had no passkey, and stays signed in.", { name }));
+  else if (isDone(answer)) toast(t("{name} has no passkey now.", { name }));
+}
+
+/** @param {FoundUser} user */
 async function signOut({ handle }) {
   const text = [
     t("All browsers of this person are signed out. The person can sign in again, and tokens keep working."),
@@ -139,6 +151,8 @@ export function openAccountMenu(anchor, user, onChange) {
       { label: t("Mail a link"), icon: "send", run: run(mailLink) },
       !user.disabled && (user.has_password || user.seen_at) &&
       { label: t("Reset second factor"), icon: "key", run: run(resetFactor) },
+      session.value?.passkey_host && isActivePerson &&
+      { label: t("Remove passkeys"), icon: "passkey", run: run(resetPasskeys) },
       user.picture && { label: t("Remove photo"), icon: "image", run: run(removePicture) },
       isActivePerson && { label: t("Sign out everywhere"), icon: "leave", run: run(signOut) },
       "-",

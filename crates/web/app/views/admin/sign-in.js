@@ -4,7 +4,7 @@ import { ApiError } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { rich, t } from "../../lib/language.js";
-import { loadSession } from "../../store/session.js";
+import { loadSession, session } from "../../store/session.js";
 import { setting } from "../account/parts.js";
 import { askAsAdmin } from "../account/password.js";
 import { rules } from "../account/single-sign-on.js";
@@ -69,6 +69,34 @@ const SecondFactor = () =>
     save: (second_factor_required) => save({ second_factor_required }),
   });
 
+const ALLOW_PASSKEYS = {
+  title: t("Allow passkeys while the provider is down?"),
+  text: t(
+    "A person who is disabled only at the provider can then get in during an outage. Remove such people here, too.",
+  ),
+  action: t("Allow"),
+  danger: true,
+};
+const FORBID_PASSKEYS = {
+  title: t("Turn off these passkeys?"),
+  text: t("People without a password then cannot sign in while the provider is down."),
+  action: t("Turn off"),
+  danger: true,
+};
+
+const Passkeys = () =>
+  h(Setting, {
+    name: "sso_passkeys",
+    kind: "switch",
+    label: t("Allow passkeys while the provider is down"),
+    hint: session.value?.passkey_host
+      ? t("They work within 30 days of the last sign-in there. Such a session lasts 12 hours.")
+      : t("Passkeys work only if the team's address has a name and https://."),
+    value: Boolean(rules().sso_passkeys),
+    ask: (isOn) => isOn ? ALLOW_PASSKEYS : FORBID_PASSKEYS,
+    save: (sso_passkeys) => save({ sso_passkeys }),
+  });
+
 export function SignInRules() {
   useEffect(() => void loadSession(), []);
   const { provider } = rules();
@@ -84,6 +112,7 @@ export function SignInRules() {
       h(FactRow, { icon: "key", title: provider || t("No provider"), text: status }),
     ),
     provider && setting(t("Passwords"), t("The people who may sign in with one."), h(Passwords, null)),
+    provider && setting(t("Passkeys"), t("For people who use single sign-on."), h(Passkeys, null)),
     setting(t("Company directory"), t("It adds and removes people and groups."), h(CompanyDirectory, null)),
     setting(t("Second factor"), t("A one-time code for each sign-in with a password."), h(SecondFactor, null)),
   ];

@@ -19,6 +19,7 @@ import { Screen } from "../ui/screen.js";
 import { ofBrowser, Setting } from "../ui/setting.js";
 import { attempt } from "../ui/toast.js";
 import { LanguageSetting } from "./language.js";
+import { Passkeys } from "./passkeys.js";
 import { Tokens } from "./tokens.js";
 import { WaysIn } from "./ways-in.js";
 /** @import { Route } from "../../store/router.js" */
@@ -123,6 +124,7 @@ function Account() {
     ),
     setting(t("Appearance"), null, h(LanguageSetting, null), h(Theme, null)),
     setting(t("Composer"), t("For this browser."), h(Writing, null)),
+    hasAccount && session.value?.passkey_host && h(Passkeys, null),
     hasAccount && h(WaysIn, null),
     hasAccount && setting(t("Browsers and programs"), t("Each has a token, and acts in your name."), h(Tokens, null)),
   ];

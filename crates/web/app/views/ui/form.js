@@ -33,7 +33,7 @@ function inputAtFault(form, error, blame) {
 /**
  * `send` fails by throwing, or by returning a refused answer or null. `blame` maps error codes to names of fields.
  * @param {object} props
- * @param {string} props.action
+ * @param {Child} props.action
  * @param {(fields: Record<string, string>, form: HTMLFormElement) => Promise<any>} props.send
  * @param {string} [props.testid]
  * @param {string} [props.class]

@@ -169,7 +169,7 @@ export const SettingGroup = ({ title, text, testid, children }) =>
     h("div", null, children),
   );
 
-/** A state that no control changes. The children are its buttons. @param {{ icon: IconName, title: string, text?: Child, testid?: string, children?: Child }} props */
+/** A state that no control changes. The children are its buttons. @param {{ icon: IconName, title: Child, text?: Child, testid?: string, children?: Child }} props */
 export const FactRow = ({ icon: sign, title, text, testid, children }) =>
   h(
     "div",
