@@ -19,6 +19,7 @@ use lockstep_jobs::mail::MailJob;
 use lockstep_jobs::ping::PingJob;
 use lockstep_jobs::posts::PostsJob;
 use lockstep_jobs::problems::ProblemsJob;
+use lockstep_jobs::proxy::ProxyJob;
 use lockstep_jobs::push::PushJob;
 use lockstep_jobs::retention::RetentionJob;
 use lockstep_jobs::settings::SettingsJob;
@@ -43,6 +44,7 @@ fn all() -> Vec<Listed> {
         listed(|_| Some(PingJob::default())),
         listed(|_| Some(PostsJob)),
         listed(problems),
+        listed(|host| host.api.outgoing.policy.proxy().map(ProxyJob::new)),
         listed(|_| Some(PushJob)),
         listed(|_| Some(RetentionJob::default())),
         listed(|_| Some(RingsJob)),

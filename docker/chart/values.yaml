@@ -40,6 +40,11 @@ settings:
     forwarding_proxies: []
     # A stopping gateway serves until the Service and the Ingress have dropped it.
     stop_delay_ms: 5000
+  # For a network whose way out is a proxy. The password is a key of secrets.files.
+  # outgoing:
+  #   proxy: http://chat@proxy.example.com:3128
+  #   proxy_password_file: /etc/lockstep/files/proxy-password
+  #   proxy_exceptions: [svc, cluster.local]
 
 # Names of your own Secrets. The chart makes the first two if they are empty, and keeps them.
 # Tools that use `helm template`, such as Argo CD, need both: they would make new ones at each run.

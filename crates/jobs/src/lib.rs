@@ -13,6 +13,7 @@ mod pace;
 pub mod ping;
 pub mod posts;
 pub mod problems;
+pub mod proxy;
 pub mod push;
 mod quiet;
 pub mod retention;

@@ -2,21 +2,27 @@
 //!
 //! It needs HTTPS, follows no redirect, and connects only to public IP addresses. It checks them after it has resolved
 //! the name, and connects to those that it has checked. The operator's exceptions may be private, and may use HTTP.
+//! A proxy changes none of these rules.
 
 mod connect;
 mod download;
+mod proxy;
+mod socket;
 mod transfer;
 
+pub(crate) use connect::Connector;
 pub use download::Download;
 pub use http::Method;
+pub use proxy::{Proxy, ProxySettings};
 
 use crate::addresses::is_public;
 use crate::fault::{Fault, Next, Step};
 use bytes::Bytes;
-use connect::Connector;
 use futures_util::stream::BoxStream;
 use futures_util::{StreamExt, TryStreamExt};
-use http::header::{CONTENT_LENGTH, HeaderMap, RETRY_AFTER, TRANSFER_ENCODING, USER_AGENT};
+use http::header::{
+    CACHE_CONTROL, CONTENT_LENGTH, HeaderMap, PROXY_AUTHORIZATION, RETRY_AFTER, TRANSFER_ENCODING, USER_AGENT,
+};
 use http_body_util::{BodyExt, Full};
 use hyper_util::client::legacy;
 use hyper_util::rt::{TokioExecutor, TokioTimer};
@@ -57,6 +63,11 @@ pub struct Policy {
     is_rehearsal: bool,
     /// Nobody waits for these transfers, so they must leave the link's queue to the chat.
     is_background: bool,
+    /// For a server of the operator's choice that names further ones.
+    trusts_all: bool,
+    proxy: Option<Arc<Proxy>>,
+    /// Why the settings allow no request.
+    defect: Option<String>,
     /// Trusted in addition to the machine's own authorities.
     pub(crate) authorities: Vec<CertificateDer<'static>>,
     tls: OnceLock<Result<Arc<ClientConfig>, String>>,
@@ -70,6 +81,29 @@ impl Policy {
     #[must_use]
     pub fn in_rehearsal(self, is_rehearsal: bool) -> Self {
         Self { is_rehearsal, ..self }
+    }
+
+    /// Each request fails with this cause.
+    pub fn defective(cause: String) -> Self {
+        Self { defect: Some(cause), ..Self::default() }
+    }
+
+    #[must_use]
+    pub fn through(self, proxy: Option<Proxy>) -> Self {
+        Self { proxy: proxy.map(Arc::new), ..self }
+    }
+
+    pub fn proxy(&self) -> Option<Arc<Proxy>> {
+        self.proxy.clone()
+    }
+
+    fn proxy_for(&self, host: &str, port: u16) -> Option<&Proxy> {
+        self.proxy.as_deref().filter(|proxy| proxy.serves(host, port))
+    }
+
+    /// The proxy, if it reads the requests to this address.
+    fn forwarder(&self, url: &Url) -> Option<&Proxy> {
+        self.proxy_for(url.host_str()?, url.port_or_known_default()?).filter(|_| url.scheme() == "http")
     }
 
     /// The same rules for slower transfers, so that the chat keeps its share of the link.
@@ -101,13 +135,18 @@ impl Policy {
         Self { allowed_hosts, tls: self.tls().into(), ..self.clone() }
     }
 
+    pub(crate) fn trusting_all(&self) -> Self {
+        Self { trusts_all: true, tls: self.tls().into(), ..self.clone() }
+    }
+
     /// Whether the operator has allowed the host and the port of this address.
     pub(crate) fn exempts(&self, url: &Url) -> bool {
         self.is_exception(url.host_str().unwrap_or_default(), url.port_or_known_default().unwrap_or_default())
     }
 
     fn is_exception(&self, host: &str, port: u16) -> bool {
-        self.exceptions().iter().any(|allowed| allowed.eq_ignore_ascii_case(&format!("{host}:{port}")))
+        self.trusts_all
+            || self.exceptions().iter().any(|allowed| allowed.eq_ignore_ascii_case(&format!("{host}:{port}")))
     }
 
     pub(crate) fn refuse_rehearsal(&self, host: &str) -> Result<(), Fault> {
@@ -145,7 +184,11 @@ impl Policy {
         let url = self.parse(address)?;
         let host = url.host_str().unwrap_or_default();
         let port = url.port_or_known_default().unwrap_or_default();
-        match timeout(CONNECT_TIMEOUT, self.resolve(host, port)).await {
+        self.refuse_private(host, port, CONNECT_TIMEOUT).await
+    }
+
+    async fn refuse_private(&self, host: &str, port: u16, patience: Duration) -> Result<(), Fault> {
+        match timeout(patience, self.resolve(host, port)).await {
             Ok(Err(fault)) if fault.next == Next::GiveUp => Err(fault),
             _ => Ok(()),
         }
@@ -194,8 +237,12 @@ impl Client {
         Self { policy, pools: RefCell::default(), permits: Semaphore::new(CONNECTIONS_MAX) }
     }
 
-    fn new_pool(&self) -> Pool {
+    fn new_pool(&self, url: &Url) -> Pool {
         let mut builder = legacy::Client::builder(TokioExecutor::new());
+        if self.policy.forwarder(url).is_some() {
+            // Tinyproxy closes the connection after each answer, and does not announce that.
+            builder.pool_max_idle_per_host(0);
+        }
         builder.pool_timer(TokioTimer::new()).pool_idle_timeout(IDLE_TIMEOUT).build(Connector(self.policy.clone()))
     }
 
@@ -203,7 +250,7 @@ impl Client {
         let mut pools = self.pools.borrow_mut();
         let origin = url.origin();
         let known = pools.iter().position(|(other, _)| *other == origin).and_then(|place| pools.remove(place));
-        let pool = known.map_or_else(|| self.new_pool(), |(_, pool)| pool);
+        let pool = known.map_or_else(|| self.new_pool(url), |(_, pool)| pool);
         if pools.len() == POOLS_MAX {
             pools.pop_front();
         }
@@ -232,9 +279,25 @@ impl Client {
         for &(name, value) in headers {
             request = request.header(name, value);
         }
+
+        let forwarder = self.policy.forwarder(url);
+        if let Some(authorization) = forwarder.and_then(|proxy| proxy.authorization.as_ref()) {
+            request = request.header(PROXY_AUTHORIZATION, authorization.0.as_str());
+        }
+        if forwarder.is_some() && method.is_safe() {
+            // A ping must arrive, and a bucket must be read as it is now.
+            request = request.header(CACHE_CONTROL, "no-cache, no-store");
+        }
+
         let request = request.method(method).body(Full::from(body));
         let request = request.map_err(|error| Fault::new(&host, Step::Address, format!("no request fits: {error}")))?;
         let response = self.begin(url, request).await.map_err(|error| fault_of(&host, &error))?;
+        if let Some(proxy) = forwarder
+            && response.status().as_u16() == 407
+        {
+            return Err(Fault::new(&host, Step::Connection, proxy.wants_credentials()));
+        }
+
         let broken =
             move |error| Fault::new(&host, Step::Answer, format!("its answer broke off: {}", root_cause(&error)));
         Ok(response.map(|body| body.into_data_stream().map_err(broken).boxed()))

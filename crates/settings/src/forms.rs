@@ -39,6 +39,7 @@ const FORMS: &[(&str, Form)] = &[
     ("*.secret_file", Form::Path),
     ("mail.password_file", Form::Path),
     ("outgoing.allowed_hosts", Form::Addresses),
+    ("outgoing.proxy_password_file", Form::Path),
     ("*.listen", Form::Listen),
     ("*.address", Form::Address),
     ("calls.addresses", Form::Addresses),

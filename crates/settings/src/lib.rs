@@ -31,6 +31,7 @@ pub use bounds::{BOUNDS, Bound};
 pub use changes::Changes;
 pub use error::SettingsError;
 pub use forms::is_address;
+pub use lockstep_outgoing::http::{Proxy, ProxySettings};
 pub use outgoing::read_secret;
 pub use secret::{SECRET_BYTES_MAX, SECRET_BYTES_MIN, Secret};
 pub use serving::{AcmeSettings, BackupSettings, SUBDOMAIN_RULE, certifiable_host, is_acme_directory, is_subdomain};
@@ -94,6 +95,7 @@ impl Settings {
         for (file, content) in [
             (&settings.cluster.secret_file, "the cluster's secret"),
             (&settings.mail.password_file, "the mail server's password"),
+            (&settings.outgoing.proxy_password_file, "the proxy's password"),
             (&settings.calls.turn_secret_file, "the TURN server's secret"),
         ] {
             settings.warnings.extend(secret::permission_warning(file, content));

@@ -2,7 +2,7 @@
 
 use super::{MailSettings, Settings, SettingsError, text};
 use lockstep_outgoing::Secret;
-use lockstep_outgoing::http::Policy;
+use lockstep_outgoing::http::{Policy, Proxy, ProxySettings};
 use lockstep_outgoing::mail::{Mailer, Security, Server, SignIn};
 use lockstep_outgoing::options::{MailTiming, OutgoingOptions};
 use lockstep_outgoing::turn::TurnServer;
@@ -46,11 +46,33 @@ impl Settings {
         Ok(Some(TurnServer { urls: self.calls.turn_urls.clone(), secret: Secret(text.trim().to_owned()) }))
     }
 
+    pub fn has_outgoing_proxy(&self) -> bool {
+        !self.outgoing.proxy.0.is_empty()
+    }
+
+    fn proxy(&self) -> Result<Option<Proxy>, SettingsError> {
+        if !self.has_outgoing_proxy() {
+            return Ok(None);
+        }
+
+        let invalid = |reason: String| unusable(Path::new("`outgoing.proxy`"), reason);
+        let mut proxy = ProxySettings::read(&self.outgoing.proxy.0).map_err(invalid)?;
+        proxy.exceptions.extend_from_slice(&self.outgoing.proxy_exceptions);
+        proxy.resolves = self.outgoing.proxy_resolves;
+
+        let file = &self.outgoing.proxy_password_file;
+        if !file.as_os_str().is_empty() {
+            proxy.password = Some(read_secret(file, "`outgoing.proxy_password_file`")?);
+        }
+        Proxy::new(&proxy).map(Some).map_err(invalid)
+    }
+
     pub fn outgoing_policy(&self) -> Result<Policy, SettingsError> {
         let file = Some(&self.outgoing.tls_authority).filter(|file| !file.as_os_str().is_empty());
         let authorities = file.map(|file| lockstep_net::tls::certificates(file)).transpose();
         let authorities = authorities.map_err(|reason| unusable(Path::new("`outgoing.tls_authority`"), reason))?;
         Ok(Policy::new(self.outgoing.allowed_hosts.clone(), authorities.unwrap_or_default())
+            .through(self.proxy()?)
             .in_rehearsal(self.outgoing.rehearsal))
     }
 

@@ -271,6 +271,11 @@ pub struct OutgoingSettings {
     pub tls_authority: PathBuf,
     pub rehearsal: bool,
     pub preview_any_host: bool,
+    /// The URL may have a password.
+    pub proxy: lockstep_outgoing::Secret,
+    pub proxy_password_file: PathBuf,
+    pub proxy_exceptions: Vec<String>,
+    pub proxy_resolves: bool,
 }
 
 /// The `[calls]` table: a gateway's port for calls.

@@ -2,6 +2,7 @@
 
 use crate::folder::Folder;
 use crate::network::is_own;
+use crate::proxy::ProxyFlags;
 use clap::builder::TypedValueParser;
 use clap::{Args, ValueEnum};
 use lockstep_chat::{Invalid, UserName};
@@ -85,6 +86,8 @@ pub struct Machine {
     /// The first of three ports for the other machines [default: 7101]
     #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1_024..=65_000))]
     pub(crate) peer_port: Option<u16>,
+    #[command(flatten)]
+    pub outgoing: Box<ProxyFlags>,
 }
 
 impl Machine {

@@ -13,6 +13,7 @@ mod network;
 pub mod nightly;
 pub mod plan;
 pub mod portable;
+pub mod proxy;
 pub mod service;
 
 /// A sentence for the operator, with the next step.

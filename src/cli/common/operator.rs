@@ -61,6 +61,10 @@ impl Operator {
             requests_max: 1_024,
             machine: None,
         };
+        // Most commands contact no other server, so an unreadable file must not stop them. None may avoid the proxy.
+        let policy = settings.outgoing_policy().unwrap_or_else(|error| {
+            if settings.has_outgoing_proxy() { Policy::defective(error.to_string()) } else { Policy::default() }
+        });
         let seed = u64::from_le_bytes(lockstep_setup::random()?);
         let gateway = Gateway::default();
         let shown = key.clone();
@@ -74,8 +78,7 @@ impl Operator {
             mail_keys: MailKeys::new(settings.secret()?.as_str()),
             patience,
             team_name: crate::gateway::team_name(&settings),
-            // Most commands contact no other server, so an unreadable authority must not stop them.
-            policy: settings.outgoing_policy().unwrap_or_default().into(),
+            policy: policy.in_rehearsal(settings.outgoing.rehearsal).into(),
             has_told_of_wait: Cell::new(false),
         })
     }

@@ -22,6 +22,7 @@ use lockstep_chat::Act;
 use lockstep_console::typed_path;
 use lockstep_gateway::json::instant;
 use lockstep_protocol::backup::{CopyFrom, Head, Record};
+use lockstep_setup::proxy::ProxyFlags;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -80,6 +81,8 @@ enum BackupCommand {
         files: Vec<PathBuf>,
         #[command(flatten)]
         opening: Opening,
+        #[command(flatten)]
+        outgoing: Box<ProxyFlags>,
     },
 }
 
@@ -92,9 +95,9 @@ impl From<BackupError> for Failure {
 /// Makes a backup, or checks one.
 pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
     let Backup { what, file, now, check_all, since, level, config, last_resort, patience, json } = arguments;
-    if let Some(BackupCommand::Check { files, opening }) = what {
+    if let Some(BackupCommand::Check { files, opening, outgoing }) = what {
         let (summary, subject) = match &files[..] {
-            [address] if repository::is_address(address) => match repository::check(address, opening)? {
+            [address] if repository::is_address(address) => match repository::check(address, opening, outgoing)? {
                 (summary, 0) => (summary, "the backup is whole".to_owned()),
                 (summary, lost) => (summary, format!("the backup has all messages, but lacks {lost} of its files")),
             },

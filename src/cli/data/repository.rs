@@ -15,6 +15,7 @@ use lockstep_protocol::backup::Record;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_repository::{BackupName, Made, PART_BYTES_MAX, Place, Reader, RecoveryKey, Repository};
 use lockstep_setup::portable::Portable;
+use lockstep_setup::proxy::ProxyFlags;
 use std::fs::File;
 use std::io::{Seek, Write};
 use std::path::{Path, PathBuf};
@@ -121,10 +122,10 @@ pub struct Opened {
 }
 
 impl Opening {
-    pub async fn open(&self, address: &Path) -> Result<Opened, Failure> {
+    pub async fn open(&self, address: &Path, outgoing: &ProxyFlags) -> Result<Opened, Failure> {
         let authorities =
             self.trust.as_deref().map(lockstep_net::tls::certificates).transpose().map_err(Failure::new)?;
-        let policy = Policy::new(Vec::new(), authorities.unwrap_or_default());
+        let policy = Policy::new(Vec::new(), authorities.unwrap_or_default()).through(outgoing.proxy()?);
         let place = self.access.place(address, &policy).await?;
         let repository = Repository::new(&place, &policy)?;
         let all = repository.backups().await?;
@@ -260,6 +261,6 @@ impl Opened {
 }
 
 /// Decrypts all of one backup.
-pub fn check(address: &Path, opening: &Opening) -> Result<(Summary, u64), Failure> {
-    block_on(async { opening.open(address).await?.check().await })
+pub fn check(address: &Path, opening: &Opening, outgoing: &ProxyFlags) -> Result<(Summary, u64), Failure> {
+    block_on(async { opening.open(address, outgoing).await?.check().await })
 }

@@ -93,7 +93,9 @@ pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
 impl Restore {
     async fn restore(&self) -> Result<ExitCode, Failure> {
         let opened = match &self.files[..] {
-            [address] if repository::is_address(address) => Some(self.opening.open(address).await?),
+            [address] if repository::is_address(address) => {
+                Some(self.opening.open(address, &self.machine.outgoing).await?)
+            }
             _ => None,
         };
         let portable = opened.as_ref().map(|opened| opened.settings()).transpose()?;

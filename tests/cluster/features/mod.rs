@@ -26,6 +26,7 @@ mod joined;
 mod later;
 mod metrics;
 mod on_call;
+mod outgoing_proxy;
 mod peer_certificates;
 pub mod people;
 mod person;

@@ -11,5 +11,6 @@ mod growth;
 mod machine_names;
 mod mistakes;
 mod network;
+mod outgoing_proxy;
 mod shutdown;
 mod single;

@@ -5,7 +5,7 @@
 mod browsers;
 mod codes;
 mod glewlwyd;
-mod provider;
+pub mod provider;
 mod tokens;
 
 use crate::support::accounts::operator;

@@ -44,8 +44,8 @@ pub async fn order(
     keep: impl AsyncFn(Keep),
 ) -> Result<(String, String), Fault> {
     policy.refuse_rehearsal(&wanted.host)?;
-    let tls = policy.tls().map_err(|cause| Fault::new(&wanted.host, Step::Tls, cause))?;
-    let transport = Transport::new(&tls, wanted);
+    policy.tls().map_err(|cause| Fault::new(&wanted.host, Step::Tls, cause))?;
+    let transport = Transport::new(policy, wanted);
     let ordered = async {
         let account = sign_in(wanted, transport.clone(), account, &keep).await?;
         let mut order = begin(&account, wanted, former_chain).await.map_err(blame_account)?;

@@ -29,7 +29,7 @@ pub async fn advice(
     chain: &str,
 ) -> Result<Option<Advice>, Box<dyn Error>> {
     policy.refuse_rehearsal(&wanted.host)?;
-    let builder = Account::builder_with_http(Box::new(Transport::new(&*policy.tls()?, wanted)));
+    let builder = Account::builder_with_http(Box::new(Transport::new(policy, wanted)));
     let account = builder.from_credentials(serde_json::from_str(account)?).await?;
     let (info, pause) = match account.renewal_info(&identifier(chain)?).await {
         Err(instant_acme::Error::Unsupported(_)) => return Ok(None),

@@ -3,22 +3,19 @@
 //! The operator has named the authority, so its address need not be public.
 
 use super::Wanted;
-use crate::http::seconds_to_wait;
+use crate::http::{Connector, Policy, seconds_to_wait};
 use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use http::header::RETRY_AFTER;
 use http::{Request, Uri};
 use http_body_util::{BodyExt, Limited};
-use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
 use hyper_util::client::legacy::Client;
-use hyper_util::client::legacy::connect::HttpConnector;
 use hyper_util::rt::TokioExecutor;
 use instant_acme::{BodyWrapper, BytesResponse, Error, HttpClient};
 use lockstep_net::json_guard;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
-use tokio_rustls::rustls::ClientConfig;
 
 const ANSWER_BYTES_MAX: usize = 256 << 10;
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -27,14 +24,14 @@ pub const RETRY_AFTER_MAX_S: u64 = 7 * 86_400;
 
 #[derive(Clone)]
 pub(super) struct Transport {
-    client: Client<HttpsConnector<HttpConnector>, BodyWrapper<Bytes>>,
+    client: Client<Connector, BodyWrapper<Bytes>>,
     directory: Option<Uri>,
     retry_after_s: Arc<AtomicU64>,
 }
 
 impl Transport {
-    pub(super) fn new(tls: &ClientConfig, wanted: &Wanted) -> Self {
-        let connector = HttpsConnectorBuilder::new().with_tls_config(tls.clone()).https_only().enable_http1().build();
+    pub(super) fn new(policy: &Policy, wanted: &Wanted) -> Self {
+        let connector = Connector(Arc::new(policy.trusting_all()));
         let client = Client::builder(TokioExecutor::new()).build(connector);
         Self { client, directory: wanted.directory.parse().ok(), retry_after_s: Arc::default() }
     }
@@ -45,6 +42,10 @@ impl Transport {
     }
 
     async fn exchange(self, request: Request<BodyWrapper<Bytes>>) -> Result<BytesResponse, Error> {
+        if request.uri().scheme_str() != Some("https") {
+            return Err(Error::Other("it names an address without https://".into()));
+        }
+
         let is_directory = Some(request.uri()) == self.directory.as_ref();
         let response = self.client.request(request).await.map_err(|error| Error::Other(error.into()))?;
         let (mut parts, body) = response.into_parts();

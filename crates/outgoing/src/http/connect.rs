@@ -2,8 +2,9 @@
 //!
 //! The library's own connector would pass a literal IP address without asking the policy.
 
+use super::socket::Socket;
 use super::{CONNECT_TIMEOUT, Policy, TIMEOUT};
-use crate::fault::{Fault, Step};
+use crate::fault::{Fault, Next, Step};
 use futures_util::future::BoxFuture;
 use futures_util::stream::FuturesUnordered;
 use futures_util::{FutureExt, StreamExt};
@@ -29,11 +30,13 @@ const BACKGROUND_WINDOW_BYTES: f64 = 24_000.0;
 const BACKGROUND_BYTES_PER_S: f64 = 625_000.0;
 /// A slower handshake has lost a packet.
 const ROUND_TRIP_MAX: Duration = Duration::from_millis(200);
+/// For a name that the proxy looks up, too. In such a network, the own resolver may never answer.
+const LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
 
-type Stream = MaybeHttpsStream<TokioIo<TcpStream>>;
+type Stream = MaybeHttpsStream<TokioIo<Socket>>;
 
 #[derive(Clone)]
-pub(super) struct Connector(pub(super) Arc<Policy>);
+pub(crate) struct Connector(pub(crate) Arc<Policy>);
 
 impl tower_service::Service<Uri> for Connector {
     type Response = Stream;
@@ -54,9 +57,7 @@ async fn connect(policy: Arc<Policy>, uri: Uri, handshake_max: Duration) -> Resu
     let has_tls = uri.scheme_str() != Some("http");
     let host = uri.host().unwrap_or_default();
     let port = uri.port_u16().unwrap_or(if has_tls { 443 } else { 80 });
-    let connected = race(policy.resolve(host, port).await?, |address| connect_to(address, policy.is_background)).await;
-    let unreached = |error| Fault::new(host, Step::Connection, format!("cannot connect to port {port}: {error}"));
-    let stream = TokioIo::new(connected.map_err(unreached)?);
+    let stream = TokioIo::new(open(&policy, host, port, has_tls).await?);
     if !has_tls {
         return Ok(MaybeHttpsStream::Http(stream));
     }
@@ -67,7 +68,43 @@ async fn connect(policy: Arc<Policy>, uri: Uri, handshake_max: Duration) -> Resu
     Ok(MaybeHttpsStream::Https(TokioIo::new(secured.map_err(|error| failed(error.to_string()))?)))
 }
 
-async fn connect_to(address: SocketAddr, is_background: bool) -> io::Result<TcpStream> {
+async fn open(policy: &Policy, host: &str, port: u16, has_tls: bool) -> Result<Socket, Fault> {
+    policy.refuse_rehearsal(host)?;
+    if let Some(cause) = &policy.defect {
+        return Err(Fault::new(host, Step::Connection, cause));
+    }
+
+    let is_background = policy.is_background;
+    let proxy = policy.proxy_for(host, port);
+    let named = format!("{host}:{port}");
+    let opened = match proxy {
+        None => race(policy.resolve(host, port).await?, |address| connect_to(address, is_background)).await,
+        // `Policy::parse` allows plain HTTP only for the operator's hosts.
+        Some(proxy) if !has_tls => proxy.connect(is_background).await,
+        Some(proxy) if policy.is_exception(host, port) => proxy.tunnel(named, is_background).await,
+        Some(proxy) if proxy.resolves => {
+            policy.refuse_private(host, port, LOOKUP_TIMEOUT).await?;
+            proxy.tunnel(named, is_background).await
+        }
+        // With the name, the proxy might find another address than the checked ones.
+        Some(proxy) => {
+            let checked = policy.resolve(host, port).await.map_err(with_lookup_remedy)?;
+            race(checked, |address| proxy.tunnel(address.to_string(), is_background)).await
+        }
+    };
+
+    let unreached = |error| Fault::new(host, Step::Connection, format!("cannot connect to port {port}: {error}"));
+    Ok(Socket { stream: opened.map_err(unreached)?, is_forwarded: proxy.is_some() && !has_tls })
+}
+
+fn with_lookup_remedy(mut fault: Fault) -> Fault {
+    if fault.next != Next::GiveUp {
+        fault.cause.push_str("; if only the proxy can, use `lockstep set allowed-hosts`, or outgoing.proxy_resolves");
+    }
+    fault
+}
+
+pub(super) async fn connect_to(address: SocketAddr, is_background: bool) -> io::Result<TcpStream> {
     let begin = Instant::now();
     let stream = timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await??;
     stream.set_nodelay(true)?;
@@ -101,7 +138,7 @@ fn alternate(addresses: Vec<SocketAddr>) -> Vec<SocketAddr> {
 }
 
 /// Returns the first connection, or the last error.
-async fn race<T, F>(addresses: Vec<SocketAddr>, connect: impl Fn(SocketAddr) -> F) -> io::Result<T>
+pub(super) async fn race<T, F>(addresses: Vec<SocketAddr>, connect: impl Fn(SocketAddr) -> F) -> io::Result<T>
 where
     F: Future<Output = io::Result<T>>,
 {

@@ -6,6 +6,7 @@ use actix_web::{App, HttpRequest, HttpServer, web};
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD as BASE64, Engine as _};
 use rcgen::{KeyPair, PKCS_ED25519, SigningKey as _};
 use serde_json::{Value, json};
+use std::net::SocketAddr;
 use std::thread::JoinHandle;
 
 pub struct Provider {
@@ -46,8 +47,12 @@ fn answer((issuer, key): &(String, String), path: &str, form: &str) -> Value {
 
 impl Provider {
     pub fn start() -> Self {
-        let (address, key) = (gate::free_address(), new_key());
-        let issuer = format!("http://{address}");
+        let address = gate::free_address();
+        Self::named(format!("http://{address}"), address)
+    }
+
+    pub fn named(issuer: String, address: SocketAddr) -> Self {
+        let key = new_key();
         let public = (issuer.clone(), BASE64.encode(key.public_key_raw()));
         let serve = move |request: HttpRequest, form: String| {
             std::future::ready(answer(&public, request.path(), &form).to_string())

@@ -1,0 +1,100 @@
+//! Asks the proxy for tunnels, and tells its own failures from those of the servers behind it.
+//!
+//! The tunnel of `hyper-util` does not give the status of a refusal, which decides the remedy.
+
+use super::Proxy;
+use crate::Secret;
+use crate::http::connect::{connect_to, race};
+use std::io;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::net::{TcpStream, lookup_host};
+use tokio::time::timeout;
+
+/// Below the timeout of a request, so that the fault names the proxy.
+const PATIENCE: Duration = Duration::from_secs(8);
+const HEAD_BYTES_MAX: u64 = 16 << 10;
+/// This name cannot exist (RFC 6761), so a check reaches no server.
+const NOWHERE: &str = "lockstep-check.invalid:443";
+/// Fewer refusals may be those of a blocked link.
+const REFUSALS_MIN: u64 = 5;
+
+impl Proxy {
+    pub(crate) async fn connect(&self, is_background: bool) -> io::Result<TcpStream> {
+        let unreached = |error: io::Error| {
+            io::Error::other(format!("{self} cannot be reached ({error}); check that it runs, and outgoing.proxy"))
+        };
+
+        let addresses = Vec::from_iter(lookup_host(self.address.clone()).await.map_err(unreached)?);
+        race(addresses, |address| connect_to(address, is_background)).await.map_err(unreached)
+    }
+
+    async fn ask(&self, target: &str, is_background: bool) -> io::Result<(TcpStream, u16)> {
+        let mut head = format!("CONNECT {target} HTTP/1.1\r\nhost: {target}\r\nuser-agent: Lockstep\r\n");
+        if let Some(Secret(authorization)) = &self.authorization {
+            head.push_str(&format!("proxy-authorization: {authorization}\r\n"));
+        }
+        head.push_str("\r\n");
+
+        let mut stream = self.connect(is_background).await?;
+        let answer = timeout(PATIENCE, exchange(&mut stream, &head)).await;
+        let silent = || format!("{self} gives no HTTP answer for {target}; check its log, and outgoing.proxy");
+        Ok((stream, answer.ok().flatten().ok_or_else(|| io::Error::other(silent()))?))
+    }
+
+    /// `target` is `host:port`.
+    pub(crate) async fn tunnel(&self, target: String, is_background: bool) -> io::Result<TcpStream> {
+        let (stream, status) = self.ask(&target, is_background).await?;
+        if (200..300).contains(&status) {
+            self.has_tunnelled.store(true, Ordering::Relaxed);
+            return Ok(stream);
+        }
+
+        self.refusals.fetch_add(1, Ordering::Relaxed);
+        Err(io::Error::other(match status {
+            401 | 407 => self.wants_credentials(),
+            500.. => format!("{self} cannot reach {target} (status {status})"),
+            _ => format!("{self} refuses {target} (status {status}); allow that address and port there"),
+        }))
+    }
+
+    pub(crate) fn wants_credentials(&self) -> String {
+        let cause = if self.authorization.is_some() { "refuses the user or the password" } else { "wants a password" };
+        format!("{self} {cause}; check outgoing.proxy and outgoing.proxy_password_file")
+    }
+
+    /// Fails only if the proxy is of no use for any server.
+    pub async fn check(&self) -> Result<(), String> {
+        let (_, status) = self.ask(NOWHERE, false).await.map_err(|error| error.to_string())?;
+        // Tinyproxy answers a wrong password with 401.
+        if matches!(status, 401 | 407) {
+            return Err(self.wants_credentials());
+        }
+
+        if !self.has_tunnelled.load(Ordering::Relaxed) && self.refusals.load(Ordering::Relaxed) >= REFUSALS_MIN {
+            return Err(format!("{self} has refused every tunnel so far; check its rules, and its way out"));
+        }
+        Ok(())
+    }
+}
+
+/// Returns the final status. The client speaks first in TLS, so the buffer takes no byte of the tunnel.
+async fn exchange(stream: &mut TcpStream, head: &str) -> Option<u16> {
+    stream.write_all(head.as_bytes()).await.ok()?;
+
+    let mut lines = BufReader::new(stream.take(HEAD_BYTES_MAX)).split(b'\n');
+    loop {
+        let first = lines.next_segment().await.ok()??;
+        let status = status_of(&String::from_utf8_lossy(&first))?;
+        while !lines.next_segment().await.ok()??.trim_ascii().is_empty() {}
+
+        if status >= 200 {
+            return Some(status);
+        }
+    }
+}
+
+fn status_of(line: &str) -> Option<u16> {
+    line.strip_prefix("HTTP/1.")?.split_whitespace().nth(1)?.parse().ok()
+}

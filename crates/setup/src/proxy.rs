@@ -1,0 +1,96 @@
+//! The flags that name a proxy for outgoing requests.
+//!
+//! A service has other variables than the shell that installs it. So `environment` stores their present values.
+
+use crate::Failure;
+use clap::Args;
+use lockstep_settings::{Changes, Proxy, ProxySettings};
+
+// A doc comment would become the command's help.
+#[derive(Debug, Args)]
+pub struct ProxyFlags {
+    /// Send outgoing HTTP and HTTPS through this proxy. `environment` takes HTTPS_PROXY and NO_PROXY, and `none` ends it
+    #[arg(long, value_name = "URL", value_parser = choice)]
+    outgoing_proxy: Option<Choice>,
+    /// Reach these domains and networks without --outgoing-proxy
+    #[arg(long, value_name = "HOST", value_delimiter = ',', value_parser = exception, requires = "outgoing_proxy")]
+    no_proxy_for: Vec<String>,
+    /// Let --outgoing-proxy look up the names that users choose. It must refuse private addresses itself
+    #[arg(long, requires = "outgoing_proxy")]
+    proxy_resolves: bool,
+}
+
+#[derive(Clone, Debug)]
+struct Choice(Option<ProxySettings>);
+
+fn choice(typed: &str) -> Result<Choice, String> {
+    if ["none", "off", ""].contains(&typed.trim().to_lowercase().as_str()) {
+        return Ok(Choice(None));
+    }
+
+    let settings = ProxySettings::read(typed)?;
+    Proxy::new(&settings)?;
+    Ok(Choice(Some(settings)))
+}
+
+fn exception(typed: &str) -> Result<String, String> {
+    Proxy::check_exceptions(typed).map(|()| typed.trim().to_owned())
+}
+
+impl ProxyFlags {
+    fn settings(&self) -> Option<ProxySettings> {
+        let mut settings = self.outgoing_proxy.clone()?.0?;
+        settings.exceptions.extend(self.no_proxy_for.iter().filter(|entry| !entry.is_empty()).cloned());
+        settings.resolves = self.proxy_resolves;
+        Some(settings)
+    }
+
+    /// For a command that runs without a settings file.
+    pub fn proxy(&self) -> Result<Option<Proxy>, Failure> {
+        self.settings().as_ref().map(Proxy::new).transpose().map_err(Failure)
+    }
+
+    /// Replaces all settings of an earlier proxy, so that its password reaches no other one.
+    pub(crate) fn store(&self, changes: &mut Changes) {
+        if self.outgoing_proxy.is_none() {
+            return;
+        }
+
+        let (url, exceptions) = self.settings().map(|proxy| (proxy.url.0, proxy.exceptions)).unwrap_or_default();
+        changes.set("outgoing.proxy", url);
+        changes.set("outgoing.proxy_password_file", "");
+        changes.set("outgoing.proxy_exceptions", exceptions);
+        changes.set("outgoing.proxy_resolves", self.proxy_resolves);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use clap::Parser;
+
+    #[derive(Parser)]
+    struct Line {
+        #[command(flatten)]
+        flags: ProxyFlags,
+    }
+
+    #[test]
+    fn the_flags_become_settings_that_stay_until_they_are_replaced() {
+        let mut changes = Changes::default();
+        let mut after = |line: &str| {
+            Line::try_parse_from(line.split(' ')).expect("flags").flags.store(&mut changes);
+            changes.preview(None).expect("settings")
+        };
+
+        let settings = after("serve --outgoing-proxy a:sesame@p.test:3128 --no-proxy-for a.test,10.0.0.0/8");
+        let proxy = settings.outgoing_policy().expect("a policy").proxy().expect("a proxy");
+        assert_eq!(proxy.to_string(), "the proxy p.test:3128");
+        assert_eq!(settings.outgoing.proxy_exceptions, ["a.test", "10.0.0.0/8"]);
+        assert!(!format!("{settings:?}").contains("sesame"));
+
+        assert!(after("serve").has_outgoing_proxy());
+        assert!(!after("serve --outgoing-proxy none").has_outgoing_proxy());
+        assert!(Line::try_parse_from(["serve", "--outgoing-proxy", "socks5://p.test"]).is_err());
+    }
+}
