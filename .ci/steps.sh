@@ -93,9 +93,9 @@ linters() {
 }
 
 counterparts() {
-  [[ -x "$counterparts/bin/ntfy" ]] ||
+  [[ -x "$counterparts/bin/gitea" ]] ||
     micromamba create --quiet --yes --prefix "$counterparts" --channel conda-forge firefox geckodriver mailpit \
-      garage=2 ntfy=2 seaweedfs=4
+      garage=2 gitea=1 ntfy=2 seaweedfs=4
 }
 
 # without_network COMMAND...: runs it with only loopback, and with the programs of `counterparts`. That needs root.

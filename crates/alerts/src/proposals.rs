@@ -5,11 +5,11 @@ use lockstep_actors::wall_clock;
 use lockstep_chat::{AlertCard, OnCallRefusal, Packed, Post, Proof, Refusal, Text, UserName};
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::parse::markdown::escaped;
+use lockstep_gateway::parse::literal::literal;
 use lockstep_gateway::parse::names;
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_text::{SIGNS, harmless};
+use lockstep_text::harmless;
 
 /// For a write that `is_stale`.
 const TRIES_MAX: usize = 5;
@@ -41,19 +41,6 @@ pub(crate) async fn write_past_changes<K, T>(
         written = write(&fresh).await;
     }
     written
-}
-
-/// A plain text for a message: it mentions nobody, and hides no address. A character takes at most 6 bytes.
-pub(crate) fn literal(plain: &str) -> String {
-    let mut text = String::new();
-    for character in escaped(&harmless(plain)).replace("](", "] (").replace('＠', "@").chars() {
-        let is_in_word = character == '_' && text.ends_with(|last: char| last.is_ascii_alphanumeric());
-        match SIGNS.iter().find(|(_, sign)| sign.starts_with(character) && !is_in_word) {
-            Some((entity, _)) => text.push_str(entity),
-            None => text.push(character),
-        }
-    }
-    text
 }
 
 /// The text of an alert's message, for search, exports and old clients. The card must be cut.
@@ -96,16 +83,6 @@ pub(crate) async fn tell_once(api: &ClientApi, user: &UserName, occasion: &str, 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn the_text_of_a_sender_stays_plain() {
-        let sent = "@ada <!channel> *a* _b_ `c` disk_used > 1 &amp; &#64;bob";
-        let parts = lockstep_text::parse(&literal(sent));
-
-        assert_eq!(parts.plain(), sent);
-        assert!(parts.mentions().is_empty() && !parts.calls_everyone());
-        assert_eq!(literal("[a](b) c_d ＠ada"), "[a] (b) c_d &#64;ada");
-    }
 
     #[test]
     fn the_largest_card_has_a_text_that_the_store_takes() {

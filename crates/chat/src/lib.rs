@@ -19,7 +19,7 @@
 //!    [`apps`], [`timers`], [`guests`], [`groups`], [`leavers`], [`provisioning`], [`emoji`], [`assistants`], [`on_call`], [`bookmarks`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`], [`polls`].
 //! 4. Features that find something: [`inbox`], [`notifications`], [`unread`], [`search`], [`directory`], [`drafts`], [`sidebar`].
-//! 5. Whole messages: [`previews`], [`calls`], [`alerts`], [`messages`], [`later`], [`imports`], [`retention`], [`erasure`].
+//! 5. Whole messages: [`previews`], [`calls`], [`alerts`], [`messages`], [`code_hosts`], [`later`], [`imports`], [`retention`], [`erasure`].
 //!    [`changes`] reads the lists of several features at once.
 //! 6. The numbered lists, and their users: [`ops`], [`reads`], [`mod@recall`], [`export`], [`events`].
 //! 7. The rules of old releases: `compat`.
@@ -42,6 +42,7 @@ pub mod bookmarks;
 pub mod calls;
 pub mod changes;
 pub mod channels;
+pub mod code_hosts;
 mod compat;
 pub mod directory;
 pub mod drafts;

@@ -14,6 +14,8 @@ pub use crate::bookmarks::Bookmark;
 pub use crate::calls::RunningCall;
 pub use crate::channels::attributes::*;
 pub use crate::channels::conversations::{ChannelChange, Conversation, DIRECT_MEMBERS_MAX, Details};
+pub use crate::code_hosts::secrets::WebhookSecret;
+pub use crate::code_hosts::{CardRevision, HostCard, HostDelivery};
 pub use crate::drafts::{Draft, DraftPlace};
 pub use crate::emoji::CustomEmoji;
 pub use crate::files::{FILE_BYTES_DEFAULT, FILES_MAX, PART_BYTES_MAX, SMALL_FILE_BYTES_MAX, THUMBNAIL_BYTES_MAX};

@@ -24,6 +24,7 @@ macro_rules! one_of {
 }
 
 mod alerts;
+mod code_hosts;
 mod dice;
 mod incidents;
 mod messages;
@@ -106,6 +107,8 @@ draws! { d;
     Vote { id: d.poll()?, chosen: d.poll_vote() },
     ClosePoll { id: d.poll()? },
     ChangeBookmarks = d.change_bookmarks(),
+    PostFromHost = d.post_from_host()?,
+    SetWebhookSecret = d.set_webhook_secret()?,
     AddUser { user: d.newcomer(), is_admin: d.bool(), link: d.hash().into() },
     CreatePasswordLink { user: d.user(), link: d.hash().into() },
     DisableUser { user: d.user() },

@@ -9,13 +9,16 @@ use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::print;
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
+use data_encoding::HEXLOWER;
 use lockstep_chat::{
-    ChannelName, CreateChannel, CreateToken, FindUsers, ReadJoined, TokenKind, UserFilter, UserName, Window,
+    ChannelName, Concealed, CreateChannel, CreateToken, FindUsers, ReadJoined, SetWebhookSecret, Timestamp, TokenKind,
+    UserFilter, UserName, WebhookSecret, Window,
 };
 use lockstep_console::output::complain;
 use lockstep_gateway::auth::secrets::{self, TOKEN_PREFIX};
 use lockstep_gateway::service::operator as as_operator;
 use serde_json::json;
+use std::io::{BufRead as _, Read as _};
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
@@ -36,10 +39,54 @@ enum WebhookCommand {
         #[arg(long, value_name = "HANDLE", default_value_t = UserName::webhook().to_string())]
         user: String,
     },
+    /// Give a webhook a new secret for GitHub, GitLab or Gitea, and print it once. Requests without it are then refused
+    Secret(SecretChange),
 }
 
-pub fn run(arguments: &Webhook) -> Result<ExitCode, Failure> {
-    let Webhook { what: WebhookCommand::Create { channel, user }, target } = arguments;
+#[derive(Debug, Args)]
+struct SecretChange {
+    /// The webhook's id, from `lockstep token list webhook`
+    id: String,
+    /// The user of the webhook
+    #[arg(long, value_name = "HANDLE", default_value_t = UserName::webhook().to_string())]
+    user: String,
+    /// Read the secret from standard input
+    #[arg(long)]
+    stdin: bool,
+    /// Remove the secret
+    #[arg(long, conflicts_with = "stdin")]
+    remove: bool,
+}
+
+pub fn run(Webhook { what, target }: &Webhook) -> Result<ExitCode, Failure> {
+    match what {
+        WebhookCommand::Create { channel, user } => create(target, channel, user),
+        WebhookCommand::Secret(change) => change_secret(target, change),
+    }
+}
+
+fn change_secret(target: &Target, change: &SecretChange) -> Result<ExitCode, Failure> {
+    let id = Timestamp::parse(&change.id).map_err(|reason| Failure::new(format!("{}: {reason}", change.id)))?;
+    let drawn = if change.stdin || change.remove { None } else { Some(HEXLOWER.encode(&secrets::random::<32>()?)) };
+    let text = if change.stdin { Some(read_secret()?) } else { drawn.clone() };
+    let secret = text.map(|text| WebhookSecret::new(text.trim())).transpose()?.map(Concealed);
+    target.write(SetWebhookSecret { user: target.user(&change.user)?.into(), id, secret })?;
+
+    let answer = json!({ "id": id.to_string(), "has_secret": !change.remove, "secret": drawn });
+    let done = if change.remove { "The secret is removed." } else { "The secret is set." };
+    print(target.json, &answer, [drawn.unwrap_or_else(|| done.to_owned())]);
+    Ok(ExitCode::SUCCESS)
+}
+
+fn read_secret() -> Result<String, Failure> {
+    const LINE_BYTES_MAX: u64 = 4 << 10;
+    let mut line = String::new();
+    let read = std::io::stdin().lock().take(LINE_BYTES_MAX).read_line(&mut line);
+    read.map_err(|error| Failure::new(format!("cannot read the secret from standard input: {error}")))?;
+    Ok(line)
+}
+
+fn create(target: &Target, channel: &str, user: &str) -> Result<ExitCode, Failure> {
     let token = secrets::generate_token()?;
     let (id, url, channel, user) = block_on(async {
         let operator = target.operator()?;

@@ -78,6 +78,13 @@ fn an_admin_manages_the_team_its_people_and_its_webhooks() {
     assert_eq!(post(), 200);
     ada.wait_for(css("[data-testid=webhook]").showing("alerts"));
     picture_in_each_look(&mut ada, "admin-webhooks");
+    ada.click(button("Set up"));
+    ada.click(button("Save"));
+    ada.wait_for(css("[data-testid=webhook]").showing("Change"));
+    assert_eq!(post(), 403);
+    ada.click(button("Change"));
+    ada.click(button("Remove the secret"));
+    ada.wait_for(css("[data-testid=webhook]").showing("Set up"));
     ada.click(button("Revoke"));
     ada.wait_for(css("[data-testid=confirm]").showing("#alerts"));
     ada.click(button("Revoke"));

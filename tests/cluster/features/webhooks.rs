@@ -1,6 +1,7 @@
 //! Incoming webhooks: their channels, their texts, their refusals and their secrets.
 
 mod account;
+mod code_hosts;
 
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::http::{Reply, Request};

@@ -8,6 +8,7 @@ mod clients;
 mod directories;
 mod firefox_push;
 mod frameworks;
+mod gitea;
 mod installed;
 mod mail;
 mod nginx;

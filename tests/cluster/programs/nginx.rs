@@ -17,7 +17,7 @@ use tempfile::TempDir;
 const PAGE: &str = include_str!("../../../docs/run/proxy.md");
 const NAME: &str = "chat.example.com";
 /// The user and the group `nobody`.
-const NOBODY: u32 = 65_534;
+pub(super) const NOBODY: u32 = 65_534;
 
 /// The parts that a distribution's `nginx.conf` supplies. The paths are relative to the test's folder.
 const MAIN: &str = "daemon off; pid nginx.pid; events {}

@@ -76,7 +76,9 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
                     TokenKind::Link | TokenKind::Browser => {}
                 }
             }
-            AccountChange::TokenRevoked { id, .. } => json.token = Some(Id(*id)),
+            AccountChange::TokenRevoked { id, .. } | AccountChange::WebhookSecretSet { id, .. } => {
+                json.token = Some(Id(*id))
+            }
             AccountChange::MessageDeleted { id, .. } | AccountChange::FileRemoved { id, .. } => {
                 json.message = Some(Id(*id))
             }

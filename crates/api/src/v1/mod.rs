@@ -151,6 +151,8 @@ fn account_routes() -> Vec<Route> {
         Route::of::<webhooks::ListWebhooks>(),
         Route::of::<webhooks::Create>(),
         Route::of::<webhooks::Revoke>(),
+        Route::of::<webhooks::SetSecret>(),
+        Route::of::<webhooks::RemoveSecret>(),
     ]
 }
 

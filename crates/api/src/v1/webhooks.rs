@@ -4,7 +4,8 @@
 
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    AddMember, Caller, CreateToken, ReadChannel, ReadTokenMakers, ReadWebhooks, RevokeToken, Token, TokenKind, UserName,
+    AddMember, Caller, Concealed, CreateToken, ReadChannel, ReadTokenMakers, ReadWebhookSecrets, ReadWebhooks,
+    RevokeToken, SetWebhookSecret, Token, TokenKind, UserName, WebhookSecret,
 };
 use lockstep_gateway::actions::passwords::confirm;
 use lockstep_gateway::actions::tokens::is_stored;
@@ -30,10 +31,12 @@ struct WebhookJson<'a> {
     created_by: Option<&'a str>,
     /// The last use, to about an hour.
     used_at: Option<Instant>,
+    /// Whether each request needs a signature.
+    has_secret: bool,
 }
 
 impl<'a> WebhookJson<'a> {
-    fn of((Token { user, id, kind, used_at }, maker): (&'a Token, Option<&'a UserName>)) -> Option<Self> {
+    fn of(Token { user, id, kind, used_at }: &'a Token, maker: Option<&'a UserName>, has_secret: bool) -> Option<Self> {
         let TokenKind::Webhook { channel } = kind else { return None };
         let user = user.as_str();
         let channel = channel.as_str();
@@ -44,6 +47,7 @@ impl<'a> WebhookJson<'a> {
             created_at: Instant(*id),
             created_by: maker.map(UserName::as_str),
             used_at: used_at.map(Instant),
+            has_secret,
         })
     }
 }
@@ -68,6 +72,22 @@ parameters! {
     /// Creates a webhook that posts as the account `webhook`. This account joins a private channel of the caller.
     pub(super) struct Create {}
 
+    /// Sets the secret with which a code host signs. The webhook then refuses all other requests.
+    pub(super) struct SetSecret {
+        /// The webhook's id.
+        id: Timestamp,
+        /// The `user` of the webhook.
+        user: UserName,
+    }
+
+    /// Removes the secret of a webhook. Its address is then enough to post.
+    pub(super) struct RemoveSecret {
+        /// The webhook's id.
+        id: Timestamp,
+        /// The `user` of the webhook.
+        user: UserName,
+    }
+
     /// Revokes a webhook.
     pub(super) struct Revoke {
         /// The webhook's id.
@@ -90,8 +110,14 @@ impl Endpoint for ListWebhooks {
         let next = tokens.last().filter(|_| has_more).map(|last| Id(last.id));
         let ids = tokens.iter().map(|token| (token.user.clone(), token.id)).collect();
         let makers = context.read_or_empty(ReadTokenMakers { tokens: ids }).await?;
-        let all = tokens.iter().enumerate().map(|(at, token)| (token, makers.get(at).and_then(Option::as_ref)));
-        Reply::of(&WebhookList { webhooks: all.filter_map(WebhookJson::of).collect(), next, has_more })
+        let read = ReadWebhookSecrets { ids: tokens.iter().map(|token| token.id).collect() };
+        let secrets = context.api.service.read_as_operator_or_empty(read).await?;
+
+        let all = tokens.iter().enumerate().filter_map(|(at, token)| {
+            let has_secret = secrets.get(at).is_some_and(Option::is_some);
+            WebhookJson::of(token, makers.get(at).and_then(Option::as_ref), has_secret)
+        });
+        Reply::of(&WebhookList { webhooks: all.collect(), next, has_more })
     }
 }
 
@@ -152,6 +178,49 @@ impl Endpoint for Create {
         let done = context.write(CreateToken { user: user.clone(), token: hash.into(), kind: kind.into() }).await?;
         let url = is_stored(context, hash).await.then(|| secrets::webhook_url(&context.api.url, &user, &secret));
         Reply::of(&CreatedWebhook { id: Id(done.at), user: user.as_str(), channel: channel.as_str(), url })
+    }
+}
+
+#[derive(Deserialize, ToSchema)]
+pub(super) struct NewWebhookSecret {
+    /// One line of 1 to 256 bytes. No answer shows it again.
+    secret: String,
+}
+
+impl JsonBody for NewWebhookSecret {
+    const EXAMPLE: &str = r#"{"secret": "a long random text"}"#;
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct WebhookSigning {
+    id: Id,
+    has_secret: bool,
+}
+
+impl Endpoint for SetSecret {
+    const SPEC: Spec = Spec::new("set_webhook_secret", Method::PUT, "/v1/webhooks/{id}/secret", Rights::Admin)
+        .errors(&[Code::TokenNotFound])
+        .answer_bytes(0);
+    type Body = NewWebhookSecret;
+    type Answer<'a> = WebhookSigning;
+
+    async fn handle(self, context: &Context<'_>, new: NewWebhookSecret) -> Answered<Self> {
+        let secret = Some(Concealed(WebhookSecret::new(new.secret.trim())?));
+        context.write(SetWebhookSecret { user: self.user.into(), id: self.id, secret }).await?;
+        Reply::of(&WebhookSigning { id: Id(self.id), has_secret: true })
+    }
+}
+
+impl Endpoint for RemoveSecret {
+    const SPEC: Spec = Spec::new("remove_webhook_secret", Method::DELETE, "/v1/webhooks/{id}/secret", Rights::Admin)
+        .errors(&[Code::TokenNotFound])
+        .answer_bytes(0);
+    type Body = ();
+    type Answer<'a> = WebhookSigning;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        context.write(SetWebhookSecret { user: self.user.into(), id: self.id, secret: None }).await?;
+        Reply::of(&WebhookSigning { id: Id(self.id), has_secret: false })
     }
 }
 

@@ -201,6 +201,12 @@ pub(crate) fn put_new_token(context: &mut Context<'_, '_, '_>, user: &UserName, 
 pub(crate) fn revoke(store: &mut Overlay<'_>, user: &UserName, id: Timestamp) -> Result<bool> {
     let key = keys::token_of(user, id);
     let Some(hash) = store.read::<TokenHash>(&key)? else { return Ok(false) };
+    if token(store, &hash)?.is_some_and(|token| matches!(token.kind, TokenKind::Webhook { .. })) {
+        for key in store.pairs(&keys::of_webhook(id))?.into_keys() {
+            store.delete(key);
+        }
+    }
+
     store.delete(keys::token(&hash));
     store.delete(key);
     let of_grant = [grants::key(user, id), grants::activity_key(user, id)];

@@ -136,6 +136,10 @@ pub(crate) fn remove_records(store: &mut Overlay<'_>, (channel, id): MessageKey<
             _ => {} // The records of other notes, if any, are removed below.
         }
     }
+    if let Some(card) = store.get(&keys::host_card_of(id))? {
+        store.delete(card);
+        store.delete(keys::host_card_of(id));
+    }
     arrivals::removed(store, (channel, id), thread)?;
     reactions::clear(store, (channel, id))?;
     stars::clear(store, (channel, id))?;

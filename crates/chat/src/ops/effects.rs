@@ -75,7 +75,7 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
             MarkThreadUnread SteerCall SetRing AddPiece FinishMessage StopMessage CreateGrant ChangeGrant RecordActivity
             StorePositions AddOnCallTeam ChangePager ChangeOnCallSettings NoteOnCall ReportAlert
             PageTeam ActOnAlert FireAlertTimer SendTestAlert SettleRings SilenceAlerts
-            Vote ClosePoll ChangeBookmarks
+            Vote ClosePoll ChangeBookmarks PostFromHost SetWebhookSecret
         } => {}
     }
     Ok(follow_removals(context)?)

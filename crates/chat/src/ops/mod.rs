@@ -31,6 +31,8 @@ pub use crate::calls::ops::*;
 pub use crate::channels::bindings::BindName;
 pub use crate::channels::closing::SetClosed;
 pub use crate::channels::ops::*;
+pub use crate::code_hosts::PostFromHost;
+pub use crate::code_hosts::secrets::SetWebhookSecret;
 pub use crate::drafts::SaveDraft;
 pub use crate::emoji::{ChangeEmoji, EmojiChange};
 pub use crate::erasure::{EraseProfile, EraseTraces, TRACES_MAX, Traces};
@@ -358,6 +360,8 @@ operations! {
     Vote since 12,
     ClosePoll since 12,
     ChangeBookmarks since 12,
+    PostFromHost since 12,
+    SetWebhookSecret since 12,
 }
 
 impl Action {
@@ -367,6 +371,7 @@ impl Action {
             self,
             Self::Post(_)
                 | Self::RichPost(_)
+                | Self::PostFromHost(_)
                 | Self::CreateChannel(_)
                 | Self::BeginImport(_)
                 | Self::ImportConversation(_)

@@ -22,6 +22,7 @@ use crate::channels::closing::Closings;
 use crate::channels::conversations::{Conversation, Details};
 use crate::channels::reads::{ChannelPage, DescribedChannel, ListedConversation, MemberPage};
 use crate::channels::renames::ChannelKey;
+use crate::code_hosts::secrets::WebhookSecret;
 use crate::directory::{ChannelFacts, FoundChannel, FoundUser, Matches, PersonFacts, References};
 use crate::drafts::DraftPage;
 use crate::emoji::CustomEmoji;
@@ -52,7 +53,7 @@ use crate::push::{Device, PushKey};
 use crate::request::read::{Annotated, Reader, Selection};
 use crate::search::ranked::{Hits, Ranked, Resume};
 use crate::sidebar::Sidebar;
-use crate::sign_in::SignInState;
+use crate::sign_in::{Concealed, SignInState};
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::team::Team;
@@ -208,6 +209,7 @@ pub enum Found {
     Vote(PollVote),
     Voters(VoterPage),
     Bookmarks(Vec<Bookmark>),
+    WebhookSecrets(Vec<Option<Concealed<WebhookSecret>>>),
 }
 
 impl Found {
@@ -444,6 +446,7 @@ plain_answers! {
     Vote(PollVote),
     Voters(VoterPage),
     Bookmarks(Vec<Bookmark>),
+    WebhookSecrets(Vec<Option<Concealed<WebhookSecret>>>),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

@@ -23,6 +23,7 @@ pub use crate::channels::bindings::{ReadBinding, TypedName};
 pub use crate::channels::closing::{Closings, ReadClosings};
 pub use crate::channels::reads::*;
 pub use crate::channels::renames::{ChannelKey, ReadChannelKey};
+pub use crate::code_hosts::secrets::ReadWebhookSecrets;
 pub use crate::directory::*;
 pub use crate::drafts::{DraftPage, ReadDrafts};
 pub use crate::emoji::{ReadEmoji, ReadEmojiPicture};
@@ -319,6 +320,7 @@ reads! {
     Vote(ReadVote) since 12 unsimulated,
     Voters(ReadVoters) since 12 unsimulated,
     Bookmarks(ReadBookmarks) since 12 unsimulated,
+    WebhookSecrets(ReadWebhookSecrets) since 12 unsimulated,
 }
 
 impl Query {

@@ -108,6 +108,8 @@
 //! | `S` `keywords`, user | nothing: the user has keywords; the time of the last change is under `S` `keywords-at` |
 //! | `S` `on-call` | on-call teams, their sources and timers, and the devices that ring: `on_call/mod.rs` |
 //! | `S` `alert` | the lists, timelines and rings of alerts: `alerts/mod.rs` |
+//! | `S` `webhook`, id as text | the webhook's secret; with a bucket: the digests of its last deliveries (`code_hosts`) |
+//! | `S` `host-card`, channel, webhook, subject | the card of a pull request or an issue; `S` `host-card-of`, id holds this key |
 //! | `J` id | a profile picture |
 //! | `y` | nothing: the cluster is closed |
 //! | `z` hash | the token that has this hash |
@@ -593,6 +595,27 @@ pub(crate) fn session_start(user: &UserName, id: Timestamp) -> Vec<u8> {
 
 pub(crate) fn token_maker(user: &UserName, id: Timestamp) -> Vec<u8> {
     compose(b'G', &["k", user.as_str()], Some(id.0))
+}
+
+pub(crate) fn webhook_secret(webhook: Timestamp) -> Vec<u8> {
+    compose(b'S', &["webhook", &webhook.0.to_string()], None)
+}
+
+pub(crate) fn webhook_digests(webhook: Timestamp, bucket: u64) -> Vec<u8> {
+    compose(b'S', &["webhook", &webhook.0.to_string()], Some(bucket))
+}
+
+/// The secret and all digests.
+pub(crate) fn of_webhook(webhook: Timestamp) -> KeyRange {
+    under(&webhook_secret(webhook), None)
+}
+
+pub(crate) fn host_card(channel: &ChannelName, webhook: Timestamp, subject: u64) -> Vec<u8> {
+    compose(b'S', &["host-card", channel.as_str(), &webhook.0.to_string()], Some(subject))
+}
+
+pub(crate) fn host_card_of(id: Timestamp) -> Vec<u8> {
+    compose(b'S', &["host-card-of"], Some(id.0))
 }
 
 pub(crate) fn reach(user: &UserName) -> Vec<u8> {

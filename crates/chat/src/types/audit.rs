@@ -93,6 +93,11 @@ pub enum AccountChange {
         user: UserName,
         id: Timestamp,
     },
+    WebhookSecretSet {
+        user: UserName,
+        id: Timestamp,
+        is_on: bool,
+    },
 }
 
 /// An act outside of the log, which a command or a gateway reports. Stored on disk: add new variants at the end.
@@ -173,6 +178,8 @@ impl AccountChange {
             Self::TokenRevoked { .. } => "token_revoked",
             Self::MessageDeleted { .. } => "message_deleted",
             Self::FileRemoved { .. } => "file_removed",
+            Self::WebhookSecretSet { is_on: true, .. } => "webhook_secret_set",
+            Self::WebhookSecretSet { is_on: false, .. } => "webhook_secret_removed",
             Self::RoleChanged { is_admin: true, .. } => "admin_made",
             Self::RoleChanged { is_admin: false, .. } => "admin_ended",
             Self::JoinLinkSet { is_on: true } => "join_link_created",
@@ -225,6 +232,7 @@ impl AccountChange {
             | Self::RoleChanged { user, .. }
             | Self::Admitted { user, .. }
             | Self::FileRemoved { user, .. }
+            | Self::WebhookSecretSet { user, .. }
             | Self::Reported(Act::SignIn { user, .. } | Act::PersonExport { user } | Act::PersonErase { user })
             | Self::MessageDeleted { user, .. } => Some(user),
         }

@@ -5,6 +5,7 @@ pub mod days;
 pub mod file_type;
 pub mod images;
 pub mod instants;
+pub mod literal;
 pub mod markdown;
 pub mod media_type;
 pub mod names;

@@ -45,8 +45,12 @@ pub struct Parameters(pub Map<String, Value>);
 
 impl Parameters {
     pub async fn of(api: &ClientApi, request: &HttpRequest, payload: web::Payload) -> Result<Self, SlackError> {
+        Self::of_bytes(api, request, body::read_plain(api, request, payload).await?).await
+    }
+
+    /// Like `of`, for a body that has been read.
+    pub(super) async fn of_bytes(api: &ClientApi, request: &HttpRequest, body: Bytes) -> Result<Self, SlackError> {
         let kind = body::media_type(request);
-        let body = body::read_plain(api, request, payload).await?;
         let mut all = Self::of_form(request.query_string().as_bytes());
         all.0.extend(Self::of_body(body, kind).await?.0);
         // The parameters stay in memory while the cluster works, and may be far larger than their JSON.
@@ -60,10 +64,13 @@ impl Parameters {
         request: &HttpRequest,
         payload: web::Payload,
     ) -> Result<Self, SlackError> {
-        let sent = Self::of(api, request, payload).await?;
-        match sent.text("payload") {
+        Self::of(api, request, payload).await?.with_payload_unpacked()
+    }
+
+    pub(super) fn with_payload_unpacked(self) -> Result<Self, SlackError> {
+        match self.text("payload") {
             Some(json) => Self::of_json(json),
-            None => Ok(sent),
+            None => Ok(self),
         }
     }
 

@@ -7,6 +7,7 @@
 //! Source: Slack's change log of 2016-05-17, "Changes to errors for incoming webhooks".
 
 use super::chat::posted;
+use super::code_hosts::{self, Host, signatures};
 use super::content::Content;
 use super::discord;
 use super::markdown;
@@ -20,7 +21,7 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_chat::{ChannelName, Opening, Proof, TokenKind, UserName};
 use lockstep_gateway::actions::conversations::open_operation;
 use lockstep_gateway::auth::secrets::{self, TOKEN_PREFIX};
-use lockstep_gateway::http::caller;
+use lockstep_gateway::http::{body, caller};
 use lockstep_gateway::limits::key::ClientKey;
 use lockstep_gateway::parse::markdown::Sender;
 use lockstep_gateway::parse::names::{KEY_HEADER, single};
@@ -47,7 +48,16 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     let token = api.service.resolve_token(hash).await?;
     let TokenKind::Webhook { channel: own } = &token.kind else { return Err(SlackError::new("invalid_auth")) };
     caller::admit(api, request, Some(ClientKey::Webhook(hash)))?;
-    let sent = Parameters::of_webhook(api, request, payload).await?;
+
+    let body = body::read_plain(api, request, payload).await?;
+    signatures::check(api, token.id, request.headers(), &body).await?;
+    let sent = Parameters::of_bytes(api, request, body.clone()).await?.with_payload_unpacked()?;
+    if let Some(host) = Host::of(request.headers(), &sent) {
+        let Some(event) = host.read(sent)? else { return Ok(()) };
+        let digest = host.digest(request.headers(), &body);
+        return code_hosts::Delivery { api, token: &token, hash, channel: own, digest }.post(&event).await;
+    }
+
     let is_of_discord = ["content", "embeds"].iter().any(|name| sent.0.contains_key(*name));
     let is_markdown = is_of_discord || request.path().starts_with("/hooks/");
     let mut sent = Parameters(discord::read(sent.0));
@@ -91,6 +101,7 @@ pub fn refusal(refused: &SlackError) -> HttpResponse {
         "invalid_json" | "json_not_object" | "invalid_form_data" | "invalid_post_type" | "request_timeout" => {
             (StatusCode::BAD_REQUEST, "invalid_payload")
         }
+        "invalid_signature" => (StatusCode::FORBIDDEN, "invalid_signature"),
         "invalid_auth" => (StatusCode::NOT_FOUND, "no_service"),
         "channel_not_found" => (StatusCode::NOT_FOUND, "channel_not_found"),
         "missing_scope" | "restricted_action" => (StatusCode::FORBIDDEN, "action_prohibited"),

@@ -2,7 +2,7 @@
 //!
 //! Each gets a direct message, because the bot is no member of a team's private channel.
 
-use crate::proposals::{literal, team_now, tell_once};
+use crate::proposals::{team_now, tell_once};
 use lockstep_chat::{OnCallTeam, TeamView, Text, UserName};
 use lockstep_gateway::actions::bot_words::language_of;
 use lockstep_gateway::endpoint::Context;
@@ -11,6 +11,7 @@ use lockstep_gateway::json::Instant;
 use lockstep_gateway::languages::Language;
 use lockstep_gateway::on_call::{shift_at, shifts};
 use lockstep_gateway::parse::instants::DAY_US;
+use lockstep_gateway::parse::literal::literal;
 use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeMap;
 use std::time::Duration;

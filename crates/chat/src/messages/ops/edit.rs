@@ -135,6 +135,27 @@ impl EditMessage {
         )?;
         Ok(message)
     }
+
+    /// Like `apply`, for an edit that another operation has built.
+    pub(crate) fn rewrite(&self, context: &mut Context<'_, '_, '_>) -> Result<ChangedMessage, Failure> {
+        let MessageToChange { block, mut notes, .. } = self.check(context.store, context.user)?;
+        let channel = &block.channel;
+        let id = self.id;
+        blocks::set_text(context.store, &block, id, Some(&self.text))?;
+        notes.retain(|note| !matches!(note, Note::EditedAt(_)));
+        notes.push(Note::EditedAt(context.at));
+        previews::follow_text(context.store, id, &mut notes, &self.text);
+        let extras = match &*self.extras {
+            ExtrasEdit::Keep if notes.contains(&Note::HasExtras) && context.has(Feature::EditsReplaceBlocks) => {
+                &Some(without_content(context.store.text(&keys::extras(channel, id), Extras::new)?)).into()
+            }
+            extras => extras,
+        };
+        extras.apply(context.store, (channel, id), &mut notes);
+        notes::put(context.store, channel, id, notes);
+        context.emit(Change::MessageEdited { channel: channel.clone(), id });
+        Ok(ChangedMessage { block, id, starred_by: None })
+    }
 }
 
 impl Operation for EditMessage {
@@ -163,23 +184,7 @@ impl Operation for EditMessage {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
-        let MessageToChange { block, mut notes, .. } = self.check(context.store, context.user)?;
-        let channel = &block.channel;
-        let id = self.id;
-        blocks::set_text(context.store, &block, id, Some(&self.text))?;
-        notes.retain(|note| !matches!(note, Note::EditedAt(_)));
-        notes.push(Note::EditedAt(context.at));
-        previews::follow_text(context.store, id, &mut notes, &self.text);
-        let extras = match &*self.extras {
-            ExtrasEdit::Keep if notes.contains(&Note::HasExtras) && context.has(Feature::EditsReplaceBlocks) => {
-                &Some(without_content(context.store.text(&keys::extras(channel, id), Extras::new)?)).into()
-            }
-            extras => extras,
-        };
-        extras.apply(context.store, (channel, id), &mut notes);
-        notes::put(context.store, channel, id, notes);
-        context.emit(Change::MessageEdited { channel: channel.clone(), id });
-        Ok(ChangedMessage { block, id, starred_by: None })
+        self.rewrite(context)
     }
 }
 

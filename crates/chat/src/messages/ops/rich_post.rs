@@ -181,7 +181,7 @@ impl RichPost {
         }
     }
 
-    fn extras(&self) -> Option<&Extras> {
+    pub(crate) fn extras(&self) -> Option<&Extras> {
         self.with.iter().find_map(|part| if let PostPart::Extras(extras) = part { Some(extras) } else { None })
     }
 

@@ -17,6 +17,7 @@ import { More, usePages } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
 import { attempt, toast } from "../ui/toast.js";
 import { actionsColumn, AdminTable, column, Lead, showSecret, wideColumn } from "./parts.js";
+import { editSecret } from "./webhook-secret.js";
 /** @import { Webhook, WebhookList } from "../../api/types.js" */
 
 /** @param {{ close: () => void, onCreated: () => void }} props */
@@ -48,11 +49,18 @@ function NewWebhook({ close, onCreated }) {
       channel && h("span", { class: "pick admin-pick" }, channelLine(channel)),
     ),
     h("p", { class: "meta" }, note),
+    h(
+      "p",
+      { class: "meta" },
+      t("For GitHub, GitLab or Gitea, add the address under “Webhooks” in the repository's settings."),
+    ),
   );
 }
 
 /** @param {{ webhook: Webhook, onChange: () => void }} props */
-function Row({ webhook: { id, user, channel, created_at, created_by, used_at }, onChange }) {
+function Row({ webhook, onChange }) {
+  const { id, user, channel, created_at, created_by, used_at, has_secret } = webhook;
+  const signing = { type: "button", class: "button s", onClick: () => editSecret(webhook, onChange) };
   const revoke = async () => {
     const title = t("Revoke the webhook for {channel}?", { channel: labelOf(channel) });
     const text = t("Programs that use its address can no longer post. Their messages stay.");
@@ -69,7 +77,8 @@ function Row({ webhook: { id, user, channel, created_at, created_by, used_at }, 
     h("td", { class: "wide-only cut" }, h("bdi", null, nameOf(user))),
     h("td", { class: "wide-only cut" }, created_by ? h("bdi", null, nameOf(created_by)) : "–"),
     h("td", { class: "wide-only" }, showDay(created_at)),
-    h("td", null, used_at ? showDay(used_at) : t("Never")),
+    h("td", { class: "wide-only" }, used_at ? showDay(used_at) : t("Never")),
+    h("td", null, h("button", signing, has_secret ? t("Change") : t("Set up"))),
     h("td", { class: "actions" }, h("button", { type: "button", class: "button s", onClick: revoke }, t("Revoke"))),
   );
 }
@@ -87,7 +96,8 @@ export function Webhooks() {
     wideColumn(t("Posts as"), "short"),
     wideColumn(t("Created by"), "short"),
     wideColumn(t("Created"), "short"),
-    column(t("Last used"), "short"),
+    wideColumn(t("Last used"), "short"),
+    column(t("Signature"), "short"),
     actionsColumn(),
   ];
   const rows = list.items.map((webhook) => h(Row, { key: webhook.id, webhook, onChange: list.reload }));

@@ -1,0 +1,105 @@
+//! Reads the events of GitHub, and those of Gitea and Forgejo, which differ mainly in their reviews.
+//!
+//! Source: GitHub's example payloads, and the requests of Gitea 1.25.
+
+use super::event::{Act, Event, Link, News, Push, State, Subject, first_text, text, time};
+use serde_json::Value;
+
+pub fn read(kind: &str, body: &Value) -> Option<Event> {
+    let news = match (kind, body["action"].as_str().unwrap_or_default()) {
+        ("push", _) => News::Push(Push::of(body, first_text(&[&body["compare"], &body["compare_url"]]))),
+        ("release", "published") => release(&body["release"])?,
+        ("workflow_run", "completed") => failed_run(&body["workflow_run"])?,
+        ("pull_request" | "issues", action) => about(body, change(action)?),
+        ("issue_comment" | "pull_request_review_comment", "created") => {
+            about(body, remark("commented", &body["comment"]))
+        }
+        ("pull_request_review", "submitted") => about(body, review(&body["review"])?),
+        ("pull_request_approved", _) => about(body, remark("approved", &body["review"])),
+        ("pull_request_rejected", _) => about(body, remark("requested changes", &body["review"])),
+        ("pull_request_comment", "reviewed") => about(body, remark("reviewed", &body["review"])),
+        _ => return None,
+    };
+
+    let repository = Link::of(&body["repository"]["full_name"], &body["repository"]["html_url"]);
+    Some(Event { repository, actor: first_text(&[&body["sender"]["login"], &body["pusher"]["name"]]), news })
+}
+
+fn change(action: &str) -> Option<Act> {
+    Some(match action {
+        "opened" => Act::Opened,
+        "edited" => Act::Edited,
+        "synchronize" | "synchronized" => Act::Pushed,
+        "ready_for_review" => Act::Ready,
+        "converted_to_draft" => Act::Drafted,
+        "closed" => Act::Closed,
+        "reopened" => Act::Reopened,
+        _ => return None,
+    })
+}
+
+fn remark(verb: &'static str, sent: &Value) -> Act {
+    Act::Remark { verb, url: text(&sent["html_url"]), text: first_text(&[&sent["body"], &sent["content"]]) }
+}
+
+fn review(sent: &Value) -> Option<Act> {
+    let verb = match text(&sent["state"]).to_ascii_lowercase().as_str() {
+        "approved" => "approved",
+        "changes_requested" => "requested changes",
+        // Each comment on a line comes with an empty review.
+        _ if text(&sent["body"]).is_empty() => return None,
+        _ => "reviewed",
+    };
+    Some(remark(verb, sent))
+}
+
+fn about(body: &Value, act: Act) -> News {
+    // A comment describes its pull request as an issue.
+    let item = if body["pull_request"].is_object() { &body["pull_request"] } else { &body["issue"] };
+    let pull = if body["pull_request"].is_object() { item } else { &item["pull_request"] };
+    let state = if pull["merged"] == true || pull["merged_at"].is_string() {
+        State::Merged
+    } else if item["state"] == "closed" {
+        State::Closed
+    } else if item["draft"] == true {
+        State::Draft
+    } else {
+        State::Open
+    };
+
+    let subject = Subject {
+        id: format!("{} {}", body["repository"]["id"], item["number"]),
+        noun: if item.is_object() && !pull.is_object() { "issue" } else { "pull request" },
+        sign: '#',
+        number: text(&item["number"]),
+        title: Link::of(&item["title"], &item["html_url"]),
+        description: text(&item["body"]),
+        author: text(&item["user"]["login"]),
+        source_branch: text(&item["head"]["ref"]),
+        target_branch: text(&item["base"]["ref"]),
+        state,
+        updated_at: time(&item["updated_at"]),
+    };
+    News::Subject(subject.into(), act)
+}
+
+fn release(sent: &Value) -> Option<News> {
+    if sent["draft"] == true {
+        return None;
+    }
+
+    let name = Link { label: first_text(&[&sent["name"], &sent["tag_name"]]), url: text(&sent["html_url"]) };
+    Some(News::Release { name, notes: text(&sent["body"]) })
+}
+
+fn failed_run(run: &Value) -> Option<News> {
+    if !matches!(run["conclusion"].as_str(), Some("failure" | "timed_out" | "startup_failure")) {
+        return None;
+    }
+
+    Some(News::FailedRun {
+        name: Link { label: first_text(&[&run["name"], &run["path"], &run["id"]]), url: text(&run["html_url"]) },
+        branch: text(&run["head_branch"]),
+        commit: first_text(&[&run["display_title"], &run["head_commit"]["message"]]),
+    })
+}

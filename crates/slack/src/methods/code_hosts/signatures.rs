@@ -1,0 +1,52 @@
+//! Checks that the sender knows the webhook's secret. This holds for every format, or a forger would choose Slack's.
+
+use super::header;
+use crate::methods::refused::SlackError;
+use actix_web::http::header::HeaderMap;
+use data_encoding::{BASE64, HEXLOWER_PERMISSIVE};
+use lockstep_chat::{ReadWebhookSecrets, Timestamp};
+use lockstep_gateway::state::ClientApi;
+use ring::hmac;
+
+const REFUSED: &str = "this webhook has a secret, and the request's signature is missing or wrong; \
+    enter the same secret at the code host";
+
+/// The secret is not cached, so that a change holds at once at every gateway.
+pub async fn check(api: &ClientApi, webhook: Timestamp, headers: &HeaderMap, body: &[u8]) -> Result<(), SlackError> {
+    let secrets = api.service.read_as_operator_or_empty(ReadWebhookSecrets { ids: vec![webhook] }).await?;
+    if let Some(Some(secret)) = secrets.first()
+        && !is_proven(secret.0.as_str(), headers, body)
+    {
+        return Err(SlackError::because("invalid_signature", REFUSED));
+    }
+    Ok(())
+}
+
+pub(super) fn is_proven(secret: &str, headers: &HeaderMap, body: &[u8]) -> bool {
+    headers.get("x-gitlab-token").is_some_and(|token| is_same(token.as_bytes(), secret.as_bytes()))
+        || has_hex_signature(secret, headers, body) == Some(true)
+        || has_standard_signature(secret, headers, body) == Some(true)
+}
+
+/// Hashes of BLAKE3 compare in constant time.
+fn is_same(sent: &[u8], expected: &[u8]) -> bool {
+    blake3::hash(sent) == blake3::hash(expected)
+}
+
+fn has_hex_signature(secret: &str, headers: &HeaderMap, body: &[u8]) -> Option<bool> {
+    let names = ["x-hub-signature-256", "x-gitea-signature", "x-forgejo-signature"];
+    let sent = names.into_iter().find_map(|name| header(headers, name))?;
+    let sent = HEXLOWER_PERMISSIVE.decode(sent.trim_start_matches("sha256=").as_bytes()).ok()?;
+    Some(hmac::verify(&hmac::Key::new(hmac::HMAC_SHA256, secret.as_bytes()), body, &sent).is_ok())
+}
+
+/// GitLab's signing token. The time may be old: the signature covers the id, so a replay counts as a redelivery.
+fn has_standard_signature(secret: &str, headers: &HeaderMap, body: &[u8]) -> Option<bool> {
+    let key = BASE64.decode(secret.strip_prefix("whsec_")?.as_bytes()).ok()?;
+    let mut signing = hmac::Context::with_key(&hmac::Key::new(hmac::HMAC_SHA256, &key));
+    signing.update(format!("{}.{}.", header(headers, "webhook-id")?, header(headers, "webhook-timestamp")?).as_bytes());
+    signing.update(body);
+
+    let expected = format!("v1,{}", BASE64.encode(signing.sign().as_ref()));
+    Some(header(headers, "webhook-signature")?.split(' ').any(|sent| is_same(sent.as_bytes(), expected.as_bytes())))
+}
