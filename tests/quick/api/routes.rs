@@ -78,6 +78,7 @@ fn only_calls_with_bytes_a_stream_or_cookies_need_http() {
             "metrics",
             "begin_sso",
             "finish_sso",
+            "passkey_sign_in",
             "preview_picture",
             "copy_file",
             "pdf",

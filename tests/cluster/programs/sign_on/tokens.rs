@@ -8,7 +8,12 @@ use rcgen::KeyPair;
 use serde_json::{Value, json};
 
 /// Begins at the first gateway. Returns the cookie, and the provider's answer for Bob with `changes` to his claims.
-fn begin(cluster: &Cluster, (issuer, key): (&str, Option<&KeyPair>), wish: &Value, changes: &Value) -> (String, Value) {
+pub(super) fn begin(
+    cluster: &Cluster,
+    (issuer, key): (&str, Option<&KeyPair>),
+    wish: &Value,
+    changes: &Value,
+) -> (String, Value) {
     let begun = post(cluster, (0, ""), "/v1/sso", wish);
     let cookie = cookie(&begun);
     let url = url::Url::parse(begun.json["url"].as_str().expect("a text")).expect("an address");
@@ -22,12 +27,12 @@ fn begin(cluster: &Cluster, (issuer, key): (&str, Option<&KeyPair>), wish: &Valu
     (cookie, json!({ "state": asked("state"), "code": token(&claims, key) }))
 }
 
-fn finish(cluster: &Cluster, (cookie, answer): (String, Value)) -> Reply {
+pub(super) fn finish(cluster: &Cluster, (cookie, answer): (String, Value)) -> Reply {
     post(cluster, (1, &cookie), "/v1/sso/finish", &answer)
 }
 
 #[track_caller]
-fn is_refused(reply: &Reply, code: &str, reason: &str) {
+pub(super) fn is_refused(reply: &Reply, code: &str, reason: &str) {
     let is_named = reply.json["detail"].as_str().is_some_and(|detail| detail.contains(reason));
     assert!(reply.code() == code && is_named && reply.header("set-cookie").is_none(), "{reason}: {}", reply.json);
 }
