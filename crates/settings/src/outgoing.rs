@@ -47,7 +47,7 @@ impl Settings {
     }
 
     pub fn has_outgoing_proxy(&self) -> bool {
-        !self.outgoing.proxy.0.is_empty()
+        !ProxySettings::means_none(&self.outgoing.proxy.0)
     }
 
     fn proxy(&self) -> Result<Option<Proxy>, SettingsError> {

@@ -182,7 +182,7 @@ impl Plan {
             certificate::check_names(&self.settings()?)?;
         }
         flags.backups.iter().for_each(|dir| self.changes.set("backup.dir", dir.display().to_string()));
-        flags.outgoing.store(&mut self.changes);
+        flags.outgoing.store(&mut self.changes, &old);
         let files = old.cluster_tls().map(|files| TlsFiles { host: Some(host.to_owned()), ..files });
         if files.is_none_or(|files| files.check().is_err() || files.server().is_err()) {
             let (certificate, key) = self.signer.issue(host)?;

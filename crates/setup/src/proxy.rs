@@ -4,7 +4,7 @@
 
 use crate::Failure;
 use clap::Args;
-use lockstep_settings::{Changes, Proxy, ProxySettings};
+use lockstep_settings::{Changes, Proxy, ProxySettings, Settings};
 
 // A doc comment would become the command's help.
 #[derive(Debug, Args)]
@@ -24,7 +24,7 @@ pub struct ProxyFlags {
 struct Choice(Option<ProxySettings>);
 
 fn choice(typed: &str) -> Result<Choice, String> {
-    if ["none", "off", ""].contains(&typed.trim().to_lowercase().as_str()) {
+    if ProxySettings::means_none(typed) {
         return Ok(Choice(None));
     }
 
@@ -50,15 +50,17 @@ impl ProxyFlags {
         self.settings().as_ref().map(Proxy::new).transpose().map_err(Failure)
     }
 
-    /// Replaces all settings of an earlier proxy, so that its password reaches no other one.
-    pub(crate) fn store(&self, changes: &mut Changes) {
+    /// The password file has no flag. It stays with its proxy, and must reach no other one.
+    pub(crate) fn store(&self, changes: &mut Changes, old: &Settings) {
         if self.outgoing_proxy.is_none() {
             return;
         }
 
         let (url, exceptions) = self.settings().map(|proxy| (proxy.url.0, proxy.exceptions)).unwrap_or_default();
+        if url != old.outgoing.proxy.0 {
+            changes.set("outgoing.proxy_password_file", "");
+        }
         changes.set("outgoing.proxy", url);
-        changes.set("outgoing.proxy_password_file", "");
         changes.set("outgoing.proxy_exceptions", exceptions);
         changes.set("outgoing.proxy_resolves", self.proxy_resolves);
     }
@@ -75,13 +77,30 @@ mod tests {
         flags: ProxyFlags,
     }
 
+    fn apply(changes: &mut Changes, line: &str) -> Settings {
+        let old = changes.preview(None).expect("settings");
+        Line::try_parse_from(line.split(' ')).expect("flags").flags.store(changes, &old);
+        changes.preview(None).expect("settings")
+    }
+
+    #[test]
+    fn the_password_file_stays_only_with_its_proxy() {
+        let mut changes = Changes::default();
+        changes.set("outgoing.proxy", "a@p.test");
+        changes.set("outgoing.proxy_password_file", "/srv/password");
+
+        for (url, stays) in [("a@p.test", true), ("a@q.test", false)] {
+            let settings = apply(&mut changes, &format!("serve --outgoing-proxy {url}"));
+            assert_eq!(settings.outgoing.proxy_password_file.ends_with("password"), stays, "{url}");
+        }
+    }
+
     #[test]
     fn the_flags_become_settings_that_stay_until_they_are_replaced() {
         let mut changes = Changes::default();
-        let mut after = |line: &str| {
-            Line::try_parse_from(line.split(' ')).expect("flags").flags.store(&mut changes);
-            changes.preview(None).expect("settings")
-        };
+        changes.set("outgoing.proxy", "None");
+        let mut after = |line: &str| apply(&mut changes, line);
+        assert!(!after("serve").has_outgoing_proxy());
 
         let settings = after("serve --outgoing-proxy a:sesame@p.test:3128 --no-proxy-for a.test,10.0.0.0/8");
         let proxy = settings.outgoing_policy().expect("a policy").proxy().expect("a proxy");

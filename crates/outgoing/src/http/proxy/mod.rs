@@ -3,6 +3,7 @@
 //! HTTPS passes through a tunnel. Most proxies open tunnels only to port 443, so they forward plain HTTP instead.
 
 mod exceptions;
+mod health;
 #[cfg(test)]
 mod tests;
 mod tunnel;
@@ -10,9 +11,10 @@ mod tunnel;
 use crate::Secret;
 use data_encoding::BASE64;
 use exceptions::Exception;
+use health::History;
 use percent_encoding::percent_decode_str;
 use std::fmt;
-use std::sync::atomic::{AtomicBool, AtomicU64};
+use std::sync::Mutex;
 use url::Url;
 
 /// It does not repeat the wrong address, which may have a password.
@@ -32,6 +34,10 @@ pub struct ProxySettings {
 }
 
 impl ProxySettings {
+    pub fn means_none(text: &str) -> bool {
+        ["none", "off", ""].contains(&text.trim().to_lowercase().as_str())
+    }
+
     /// Takes a URL, or the word `environment`.
     pub fn read(text: &str) -> Result<Self, String> {
         if text.trim().eq_ignore_ascii_case("environment") {
@@ -65,8 +71,7 @@ pub struct Proxy {
     pub(super) authorization: Option<Secret>,
     exceptions: Vec<Exception>,
     pub(super) resolves: bool,
-    has_tunnelled: AtomicBool,
-    refusals: AtomicU64,
+    history: Mutex<History>,
 }
 
 impl Proxy {
@@ -91,8 +96,7 @@ impl Proxy {
             authorization: authorization(&url, settings.password.as_ref()),
             exceptions: all,
             resolves: settings.resolves,
-            has_tunnelled: AtomicBool::default(),
-            refusals: AtomicU64::default(),
+            history: Mutex::default(),
         })
     }
 

@@ -118,12 +118,47 @@ async fn a_check_blames_the_proxy_only_for_its_own_failures() {
             None => assert_eq!(found, Ok(())),
         }
     }
+}
 
-    let (proxy, _) = mock(&[vec![FORBIDDEN; 6], vec![OK, FORBIDDEN]].concat()).await;
-    for _ in 0..5 {
-        assert!(proxy.tunnel("a.test:443".into(), false).await.is_err());
+/// Asks for a tunnel to each of these hosts in `.test`.
+async fn ask_for(proxy: &Proxy, hosts: &str) {
+    for host in hosts.split(' ') {
+        let _ = proxy.tunnel(format!("{host}.test:443"), false).await;
     }
-    assert!(proxy.check().await.is_err_and(|cause| cause.contains("every tunnel")));
-    assert!(proxy.tunnel("a.test:443".into(), false).await.is_ok());
-    assert_eq!(proxy.check().await, Ok(()));
+}
+
+#[actix_rt::test]
+async fn a_proxy_that_opens_no_tunnel_fails_until_it_is_mended() {
+    for refusal in [FORBIDDEN, "HTTP/1.1 503 No\r\n\r\n", ""] {
+        for (hosts, opened, failed, repeated) in
+            [("a b c d x", 4, 1, 4), ("a a a a a a", 1, 5, 1), ("x x x x x", 0, 5, 1)]
+        {
+            let answers = [
+                vec![OK; opened],
+                vec![refusal; failed],
+                vec![FORBIDDEN],
+                vec![refusal; repeated],
+                vec![FORBIDDEN, OK],
+            ];
+            let (proxy, _) = mock(&answers.concat()).await;
+            ask_for(&proxy, hosts).await;
+
+            let cause = proxy.check().await.expect_err(hosts);
+            assert!(cause.contains("every tunnel") && !cause.contains(".test"), "{cause}");
+            assert_eq!(proxy.check().await, Ok(()), "{hosts}");
+        }
+    }
+}
+
+#[actix_rt::test]
+async fn blocked_links_and_a_lost_server_are_no_failure_of_the_proxy() {
+    let (proxy, heads) = mock(&[vec![OK; 2], vec![FORBIDDEN; 7], vec![OK, FORBIDDEN]].concat()).await;
+    ask_for(&proxy, "a b x x x x x").await;
+
+    for _ in 0..2 {
+        assert_eq!(proxy.check().await, Ok(()));
+    }
+    let asked = Vec::from_iter(heads.try_iter().skip(7));
+    let hosts = Vec::from_iter(asked.iter().filter_map(|head| head.split([' ', '.']).nth(1)));
+    assert_eq!(hosts, ["lockstep-check", "b", "a", "lockstep-check"]);
 }

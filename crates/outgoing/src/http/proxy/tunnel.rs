@@ -1,4 +1,4 @@
-//! Asks the proxy for tunnels, and tells its own failures from those of the servers behind it.
+//! Asks the proxy for tunnels.
 //!
 //! The tunnel of `hyper-util` does not give the status of a refusal, which decides the remedy.
 
@@ -6,7 +6,6 @@ use super::Proxy;
 use crate::Secret;
 use crate::http::connect::{connect_to, race};
 use std::io;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpStream, lookup_host};
@@ -15,10 +14,6 @@ use tokio::time::timeout;
 /// Below the timeout of a request, so that the fault names the proxy.
 const PATIENCE: Duration = Duration::from_secs(8);
 const HEAD_BYTES_MAX: u64 = 16 << 10;
-/// This name cannot exist (RFC 6761), so a check reaches no server.
-const NOWHERE: &str = "lockstep-check.invalid:443";
-/// Fewer refusals may be those of a blocked link.
-const REFUSALS_MIN: u64 = 5;
 
 impl Proxy {
     pub(crate) async fn connect(&self, is_background: bool) -> io::Result<TcpStream> {
@@ -30,7 +25,7 @@ impl Proxy {
         race(addresses, |address| connect_to(address, is_background)).await.map_err(unreached)
     }
 
-    async fn ask(&self, target: &str, is_background: bool) -> io::Result<(TcpStream, u16)> {
+    pub(super) async fn ask(&self, target: &str, is_background: bool) -> io::Result<(TcpStream, u16)> {
         let mut head = format!("CONNECT {target} HTTP/1.1\r\nhost: {target}\r\nuser-agent: Lockstep\r\n");
         if let Some(Secret(authorization)) = &self.authorization {
             head.push_str(&format!("proxy-authorization: {authorization}\r\n"));
@@ -40,20 +35,26 @@ impl Proxy {
         let mut stream = self.connect(is_background).await?;
         let answer = timeout(PATIENCE, exchange(&mut stream, &head)).await;
         let silent = || format!("{self} gives no HTTP answer for {target}; check its log, and outgoing.proxy");
-        Ok((stream, answer.ok().flatten().ok_or_else(|| io::Error::other(silent()))?))
+        let status = answer.ok().flatten().ok_or_else(|| io::Error::other(silent()))?;
+
+        // Tinyproxy answers a wrong password with 401.
+        if matches!(status, 401 | 407) {
+            return Err(io::Error::other(self.wants_credentials()));
+        }
+        Ok((stream, status))
     }
 
     /// `target` is `host:port`.
     pub(crate) async fn tunnel(&self, target: String, is_background: bool) -> io::Result<TcpStream> {
-        let (stream, status) = self.ask(&target, is_background).await?;
-        if (200..300).contains(&status) {
-            self.has_tunnelled.store(true, Ordering::Relaxed);
+        let answer = self.ask(&target, is_background).await;
+        let is_open = matches!(answer, Ok((_, 200..=299)));
+        self.history().add(target.clone(), is_open);
+
+        let (stream, status) = answer?;
+        if is_open {
             return Ok(stream);
         }
-
-        self.refusals.fetch_add(1, Ordering::Relaxed);
         Err(io::Error::other(match status {
-            401 | 407 => self.wants_credentials(),
             500.. => format!("{self} cannot reach {target} (status {status})"),
             _ => format!("{self} refuses {target} (status {status}); allow that address and port there"),
         }))
@@ -62,20 +63,6 @@ impl Proxy {
     pub(crate) fn wants_credentials(&self) -> String {
         let cause = if self.authorization.is_some() { "refuses the user or the password" } else { "wants a password" };
         format!("{self} {cause}; check outgoing.proxy and outgoing.proxy_password_file")
-    }
-
-    /// Fails only if the proxy is of no use for any server.
-    pub async fn check(&self) -> Result<(), String> {
-        let (_, status) = self.ask(NOWHERE, false).await.map_err(|error| error.to_string())?;
-        // Tinyproxy answers a wrong password with 401.
-        if matches!(status, 401 | 407) {
-            return Err(self.wants_credentials());
-        }
-
-        if !self.has_tunnelled.load(Ordering::Relaxed) && self.refusals.load(Ordering::Relaxed) >= REFUSALS_MIN {
-            return Err(format!("{self} has refused every tunnel so far; check its rules, and its way out"));
-        }
-        Ok(())
     }
 }
 
