@@ -42,7 +42,7 @@ enum Queue {
 /// The due timers that one round fires.
 #[derive(Default)]
 struct Round {
-    /// Of guests' access, and of grants.
+    /// Of guests' access, of grants, and of sessions.
     ends: Vec<Timer>,
     queues: BTreeMap<Queue, VecDeque<Timer>>,
 }
@@ -50,7 +50,7 @@ struct Round {
 impl Round {
     fn add(&mut self, timer: Timer) {
         let queue = match &timer.task {
-            Task::EndAccess(_) | Task::EndGrant(..) => return self.ends.push(timer),
+            Task::EndAccess(_) | Task::EndGrant(..) | Task::EndSession(..) => return self.ends.push(timer),
             Task::Send(user, _) => Queue::Messages(user.clone()),
             Task::Remind(user, _) => Queue::Reminders(user.clone()),
             Task::CheckStream(_) => Queue::Streams,
@@ -116,7 +116,7 @@ async fn fire(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), Failu
     };
 
     let user = match &timer.task {
-        Task::EndAccess(_) | Task::EndGrant(..) => {
+        Task::EndAccess(_) | Task::EndGrant(..) | Task::EndSession(..) => {
             let ending = pin!(once());
             return Wall::Job.around(ending).await.unwrap_or(PANICKED);
         }

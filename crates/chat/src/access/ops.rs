@@ -31,6 +31,26 @@ pub struct CreateToken {
     pub kind: Box<TokenKind>,
 }
 
+impl CreateToken {
+    /// Checks nothing.
+    pub(crate) fn put(&self, context: &mut Context<'_, '_, '_>) -> Result<Done, Failure> {
+        let Self { user, token, kind } = self;
+        if **kind == TokenKind::Browser {
+            let mut browsers = accounts::tokens(context.store, user)?;
+            browsers.retain(|token| token.kind == TokenKind::Browser);
+            for old in browsers.iter().skip(BROWSERS_MAX - 1) {
+                accounts::revoke(context.store, user, old.id)?;
+            }
+            if context.wall != context.at {
+                context.store.put(keys::session_start(user, context.at), encode(&context.wall));
+            }
+        }
+        accounts::put_new_token(context, user, **token, (**kind).clone());
+        let change = AccountChange::TokenCreated { user: user.clone(), id: context.at, kind: (**kind).clone() };
+        audit::add_and_emit(context, change)
+    }
+}
+
 impl Operation for CreateToken {
     type Output = Done;
 
@@ -63,20 +83,7 @@ impl Operation for CreateToken {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
-        let Self { user, token, kind } = self;
-        if **kind == TokenKind::Browser {
-            let mut browsers = accounts::tokens(context.store, user)?;
-            browsers.retain(|token| token.kind == TokenKind::Browser);
-            for old in browsers.iter().skip(BROWSERS_MAX - 1) {
-                accounts::revoke(context.store, user, old.id)?;
-            }
-            if context.wall != context.at {
-                context.store.put(keys::session_start(user, context.at), encode(&context.wall));
-            }
-        }
-        accounts::put_new_token(context, user, **token, (**kind).clone());
-        let change = AccountChange::TokenCreated { user: user.clone(), id: context.at, kind: (**kind).clone() };
-        audit::add_and_emit(context, change)
+        self.put(context)
     }
 }
 

@@ -12,7 +12,7 @@ use crate::table::overlay::Overlay;
 use crate::timers::{Task, Timer};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
-use crate::{assistants, leavers};
+use crate::{assistants, leavers, passkeys};
 use serde::{Deserialize, Serialize};
 
 /// Carries out a timer's task, once. The gateway decides that the timer is due.
@@ -53,6 +53,7 @@ impl Operation for FireTimer {
             Task::CheckStream(id) => streams::check(context, *id)?,
             Task::ClosePoll(id) => polls::fire(context, *id)?,
             Task::EndGrant(user, id) => assistants::end(context, user, *id, self.timer.due_at)?,
+            Task::EndSession(user, id) => passkeys::session::end(context, user, *id)?,
             Task::Send(..) => {}
         }
         Ok(context.done())

@@ -4,7 +4,7 @@
 //! its owner.
 
 use super::rules::{self, SignInRules};
-use super::{address, ensure, factor, key, record};
+use super::{address, ensure, factor, key, record, remove_passkeys};
 use crate::accounts::attributes::AccountAttribute;
 use crate::accounts::{self, Record, attributes, audit};
 use crate::mail::{addresses, links};
@@ -192,6 +192,7 @@ impl Visitor {
             let mut account = accounts::require_known(store, user)?;
             account.password = None;
             store.delete(key("f", user.as_str())); // A factor guards only the password.
+            remove_passkeys(store, user)?;
             accounts::put(store, user, &account);
             accounts::revoke_all(store, user, TokenKind::is_of_session)?;
         }
@@ -229,6 +230,7 @@ impl Visitor {
         }
         if let Some(replaced) = find(store, user)? {
             store.delete(subject_key(&replaced.subject));
+            remove_passkeys(store, user)?;
             accounts::revoke_all(store, user, TokenKind::is_of_session)?;
         }
         let issuer = self.issuer.clone();

@@ -5,6 +5,7 @@
 //! | key, after `G` `sign-in` | value |
 //! | --- | --- |
 //! | `r` | the team's rules |
+//! | `k` | nothing: the people of the provider may have passkeys |
 //! | `f`, user | the user's second factor |
 //! | `u`, user | the user's identity at the provider |
 //! | `a`, user | the address that the provider gave at the user's last sign-in |
@@ -22,11 +23,12 @@ use crate::request::operation::Done;
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
-use crate::table::keys::compose;
+use crate::table::keys::{self, compose};
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::audit::AccountChange;
 use crate::types::names::UserName;
+use crate::types::passkeys::PasskeyOwner;
 use crate::types::refusal::Refusal;
 use crate::types::sign_in::{SignInAct, SignInRefusal};
 use factor::Factor;
@@ -54,18 +56,28 @@ fn ensure(is_fine: bool, refusal: SignInRefusal) -> Result<(), Failure> {
 }
 
 /// The event makes the streams of `user` check their sessions. Without a user, all streams do.
-fn record(context: &mut Context<'_, '_, '_>, user: Option<&UserName>, act: SignInAct) -> Result<Done, Failure> {
+pub(crate) fn record(
+    context: &mut Context<'_, '_, '_>,
+    user: Option<&UserName>,
+    act: SignInAct,
+) -> Result<Done, Failure> {
     audit::add_and_emit(context, AccountChange::SignIn { user: user.cloned(), act })
 }
 
 /// Runs for a disabled account, before it loses its address. A thief may have set the factor or the identity.
 pub(crate) fn disable(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
     store.delete(key("f", user.as_str()));
+    remove_passkeys(store, user)?;
     let known = attributes::of(store, user)?;
     if let Some(address) = known.email.or(known.new_email) {
         store.put(addresses::removed_key(&address), Vec::new());
     }
     identity::set_suspended(store, user, true)
+}
+
+/// Runs whenever an account is closed or recovered, because a thief may have added a passkey.
+pub(crate) fn remove_passkeys(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
+    store.delete_if_present(keys::passkeys(PasskeyOwner::of(user))).map(drop)
 }
 
 /// Removes the address that the provider gave.
@@ -130,4 +142,4 @@ impl Read for ReadSignIn {
 }
 
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;

@@ -46,6 +46,20 @@ pub(super) fn stored(store: &Overlay<'_>) -> Result<SignInRules> {
     Ok(store.read(&key("r", ""))?.unwrap_or_default())
 }
 
+/// Whether the people of the provider may have passkeys.
+pub(crate) fn allows_sso_passkeys(store: &Overlay<'_>) -> Result<bool> {
+    store.has(&key("k", ""))
+}
+
+fn set_sso_passkeys(context: &mut Context<'_, '_, '_>, is_on: bool) -> Result<Done, Failure> {
+    if allows_sso_passkeys(context.store)? == is_on {
+        return Ok(context.done());
+    }
+
+    context.store.set(key("k", ""), is_on.then(Vec::new));
+    record(context, None, SignInAct::SsoPasskeys(is_on))
+}
+
 /// Idempotent. Stored in the log: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum ChangeSignIn {
@@ -54,6 +68,8 @@ pub enum ChangeSignIn {
     Passwords(PasswordUse),
     /// True also ends the sessions of all users who have a password and no second factor.
     RequiresFactor(bool),
+    /// Whether the people of the provider may have passkeys for its outages. It ends with single sign-on.
+    SsoPasskeys(bool),
 }
 
 fn sign_out_unprotected(store: &mut Overlay<'_>) -> Result<()> {
@@ -81,10 +97,14 @@ impl Operation for ChangeSignIn {
         whole_request(b"ChangeSignIn", self)
     }
 
+    fn content_since(&self) -> u16 {
+        if matches!(self, Self::SsoPasskeys(_)) { 12 } else { 0 }
+    }
+
     fn right(&self) -> Right<'_> {
         match self {
             Self::Provider(_) => Right::Operator,
-            Self::Passwords(_) | Self::RequiresFactor(_) => Right::Admin,
+            Self::Passwords(_) | Self::RequiresFactor(_) | Self::SsoPasskeys(_) => Right::Admin,
         }
     }
 
@@ -94,6 +114,9 @@ impl Operation for ChangeSignIn {
             ensure(rules.provider.is_some(), SignInRefusal::NoProvider)?;
             let keeps_access = passwords.allows(true) || *user == UserName::operator();
             ensure(keeps_access || identity::is_connected(store, &rules, user)?, SignInRefusal::NotConnected)?;
+        }
+        if *self == Self::SsoPasskeys(true) {
+            ensure(stored(store)?.provider.is_some(), SignInRefusal::NoProvider)?;
         }
         Ok(ChannelName::accounts())
     }
@@ -106,12 +129,14 @@ impl Operation for ChangeSignIn {
                 (SignInRules { provider: Some((**provider).clone()), ..old }, SignInAct::ProviderSet)
             }
             Self::Provider(None) => {
+                context.store.delete_if_present(key("k", ""))?;
                 (SignInRules { provider: None, passwords: PasswordUse::On, ..old }, SignInAct::ProviderRemoved)
             }
             Self::Passwords(passwords) => (SignInRules { passwords, ..old.clone() }, SignInAct::Passwords(passwords)),
             Self::RequiresFactor(requires_factor) => {
                 (SignInRules { requires_factor, ..old.clone() }, SignInAct::RequiresFactor(requires_factor))
             }
+            Self::SsoPasskeys(is_on) => return set_sso_passkeys(context, is_on),
         };
         if new == old {
             return Ok(context.done());

@@ -3,7 +3,7 @@
 use crate::testing::prelude::*;
 use SignInRefusal as No;
 
-fn provider(issuer: &str) -> ChangeSignIn {
+pub(crate) fn provider(issuer: &str) -> ChangeSignIn {
     provider_for(issuer, vec!["example.org".to_owned()])
 }
 
@@ -32,7 +32,7 @@ fn team() -> Cluster {
     cluster
 }
 
-fn visitor(subject: u8, name: &str) -> Visitor {
+pub(crate) fn visitor(subject: u8, name: &str) -> Visitor {
     Visitor {
         issuer: "first".to_owned(),
         subject: SubjectHash([subject; 32]),

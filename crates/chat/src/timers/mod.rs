@@ -32,6 +32,8 @@ pub enum Task {
     EndGrant(UserName, Timestamp),
     /// Closes the poll of this message.
     ClosePoll(Timestamp),
+    /// Ends this session of the user, which a passkey began during an outage of the provider.
+    EndSession(UserName, Timestamp),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -51,7 +53,12 @@ impl Queued for Task {
     fn key_at(&self, due_at: Timestamp) -> Vec<u8> {
         let order = match self {
             Self::Send(_, id) => id.0,
-            Self::EndAccess(_) | Self::Remind(..) | Self::CheckStream(_) | Self::EndGrant(..) | Self::ClosePoll(_) => 0,
+            Self::EndAccess(_)
+            | Self::Remind(..)
+            | Self::CheckStream(_)
+            | Self::EndGrant(..)
+            | Self::ClosePoll(_)
+            | Self::EndSession(..) => 0,
         };
         [&compose(b'S', &["timer"], Some(due_at.0))[..], &order.to_be_bytes(), &encode(self)].concat()
     }

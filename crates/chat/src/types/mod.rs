@@ -17,6 +17,7 @@ pub mod notes;
 pub mod on_call;
 pub mod packed;
 pub mod page;
+pub mod passkeys;
 pub mod people;
 pub mod polls;
 pub mod refusal;

@@ -1,6 +1,7 @@
 //! The refusals and the audit entries of single sign-on and of the second factor.
 
 use crate::types::names::UserName;
+use crate::types::passkeys::PasskeyRefusal;
 use serde::{Deserialize, Serialize};
 
 /// The users who may sign in with a password. Stored: add new variants at the end.
@@ -84,6 +85,8 @@ pub enum SignInRefusal {
         "you are in no domain or group that this team allows; ask an admin to add you to one, or to invite you as a guest"
     )]
     NoGuest,
+    #[error("{0}")]
+    Passkey(PasskeyRefusal),
 }
 
 impl SignInRefusal {
@@ -107,6 +110,7 @@ impl SignInRefusal {
             Self::WrongCode | Self::WrongRecovery | Self::CodeUsed => "wrong_code",
             Self::Paused { .. } => "too_many_tries",
             Self::NoFactor | Self::HasFactor => "second_factor_state",
+            Self::Passkey(refusal) => refusal.code(),
         }
     }
 }
@@ -124,6 +128,12 @@ pub enum SignInAct {
     CodesPaused,
     RecoveryUsed,
     RecoveryRenewed,
+    PasskeyAdded,
+    PasskeyRemoved,
+    PasskeysReset,
+    PasskeyUsed,
+    PasskeyUsedInOutage,
+    SsoPasskeys(bool),
 }
 
 impl SignInAct {
@@ -143,6 +153,13 @@ impl SignInAct {
             Self::CodesPaused => "second_factor_paused",
             Self::RecoveryUsed => "recovery_code_used",
             Self::RecoveryRenewed => "recovery_codes_renewed",
+            Self::PasskeyAdded => "passkey_added",
+            Self::PasskeyRemoved => "passkey_removed",
+            Self::PasskeysReset => "passkeys_reset",
+            Self::PasskeyUsed => "passkey_used",
+            Self::PasskeyUsedInOutage => "passkey_used_in_outage",
+            Self::SsoPasskeys(true) => "sso_passkeys_on",
+            Self::SsoPasskeys(false) => "sso_passkeys_off",
         }
     }
 }

@@ -85,6 +85,7 @@ impl Dice<'_> {
             ChangeSignIn::Provider(self.mostly().then(|| self.provider().into())),
             ChangeSignIn::Passwords(self.pick(&[PasswordUse::On, PasswordUse::Admins, PasswordUse::Off])),
             ChangeSignIn::RequiresFactor(self.bool()),
+            ChangeSignIn::SsoPasskeys(self.mostly()),
         )
     }
 

@@ -1,0 +1,98 @@
+//! The public parts of a passkey, and the refusals of passkeys.
+
+use crate::types::names::UserName;
+use crate::types::packed::Packed;
+use crate::types::refusal::Refusal;
+use crate::types::sign_in::SignInRefusal;
+use crate::types::tagged::tagged;
+use serde::{Deserialize, Serialize};
+
+/// WebAuthn's user handle. An authenticator stores it with a passkey, and names the account by it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct PasskeyOwner(pub [u8; 32]);
+
+impl PasskeyOwner {
+    pub fn of(user: &UserName) -> Self {
+        Self(blake3::derive_key("lockstep 2027-01 passkey owner", user.as_str().as_bytes()))
+    }
+}
+
+/// A public key. Stored: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum CredentialKey {
+    /// An uncompressed point of P-256.
+    Es256(Packed),
+    Ed25519(Packed),
+    /// Big-endian, without leading zeros.
+    Rs256 {
+        modulus: Packed,
+        exponent: Packed,
+    },
+}
+
+tagged! {
+    /// The facts that an authenticator gives about a passkey.
+    #[derive(Clone, Debug, PartialEq, Eq, Hash)]
+    pub struct PasskeyCredential;
+    Id(id: Packed),
+    Key(key: CredentialKey),
+    /// Stays 0 if the authenticator does not count its signatures.
+    Counter(counter: u32) = 0,
+    IsSynced(is_synced: bool) = false,
+}
+
+/// Sent between processes: add new variants at the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
+pub enum PasskeyRefusal {
+    #[error("passkeys need HTTPS and a host name; an operator sets both in `gateway.url`")]
+    NoHost,
+    #[error("only a browser's session can add a passkey; sign in on the web page")]
+    NoSession,
+    #[error("this team allows your account no passkey; sign in as usual, or ask an admin")]
+    Off,
+    #[error("this passkey belongs to no account here, or was removed; sign in another way")]
+    Unknown,
+    #[error("the answer of this passkey is invalid; try again, or use another passkey")]
+    Invalid,
+    #[error("passkeys work only at the names of this team and its machines; open the team's address")]
+    OtherSite,
+    #[error("this passkey has not verified you; give the device a PIN, a fingerprint or a screen lock")]
+    Unverified,
+    #[error("the counter of this passkey went back, so it may be a copy; sign in another way, and remove it")]
+    Copied,
+    #[error("you have added this passkey already; use it to sign in")]
+    Duplicate,
+    #[error("this request for a passkey is used, or older than 5 minutes; begin again")]
+    ChallengeEnded,
+    #[error("your passkey works only while the provider is down, and it answers now; use single sign-on")]
+    ProviderUp,
+    #[error("your passkey needs a sign-in at the provider within the last 30 days; sign in there, or ask an admin")]
+    SignOnTooOld,
+    #[error("an account has at most 20 passkeys; remove one first")]
+    TooMany,
+    #[error("this account has no such passkey; it may be removed already")]
+    NotFound,
+}
+
+impl PasskeyRefusal {
+    /// A stable name for programs.
+    pub fn code(self) -> &'static str {
+        match self {
+            Self::NoHost | Self::NoSession | Self::Off => "passkeys_off",
+            Self::Unknown | Self::Invalid | Self::OtherSite | Self::Unverified | Self::Copied | Self::Duplicate => {
+                "wrong_passkey"
+            }
+            Self::ChallengeEnded => "challenge_ended",
+            Self::ProviderUp => "provider_up",
+            Self::SignOnTooOld => "sign_on_too_old",
+            Self::TooMany => "too_many_passkeys",
+            Self::NotFound => "passkey_not_found",
+        }
+    }
+}
+
+impl From<PasskeyRefusal> for Refusal {
+    fn from(refusal: PasskeyRefusal) -> Self {
+        Self::SignIn(SignInRefusal::Passkey(refusal))
+    }
+}
