@@ -7,7 +7,7 @@ use crate::cli::common::terminal::safe;
 use clap::{Args, Subcommand};
 use lockstep_api::v1::sign_in::sign_in_rules::RulesJson;
 use lockstep_api::v1::sign_in::single_sign_on::{CALLBACK, discover};
-use lockstep_chat::{ChangeSignIn, Concealed, Label, PasswordUse, Provider, ReadSignIn, SignInRules};
+use lockstep_chat::{ChangeSignIn, Concealed, Label, PasswordUse, Provider, ReadPasskeys, ReadSignIn, SignInRules};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_gateway::parse::names;
@@ -27,6 +27,12 @@ pub enum Command {
     Sso(Box<Sso>),
     /// End single sign-on, and switch passwords on
     SsoOff,
+    /// Choose whether the people of single sign-on may have passkeys
+    SsoPasskeys {
+        /// With `on`, their passkeys work while the provider is down
+        #[arg(value_parser = ["on", "off"])]
+        rule: String,
+    },
     /// Choose the users who may sign in with a password
     Passwords {
         /// Everybody, only admins, or nobody
@@ -120,8 +126,8 @@ async fn provider(sso: &Sso, target: &Target) -> Result<Provider, Failure> {
     Ok(provider)
 }
 
-fn shown(rules: &SignInRules, redirect: &str) -> Output {
-    let mut answer = json!(RulesJson::from(rules));
+fn shown(rules: &SignInRules, sso_passkeys: bool, redirect: &str) -> Output {
+    let mut answer = json!(RulesJson::new(rules, sso_passkeys));
     let mut sso = vec!["single sign-on:   off".to_owned()];
     answer["redirect_uri"] = json!(redirect);
     if let Some(Provider { name, issuer, client_id, domains, groups, allows_anyone, .. }) = &rules.provider {
@@ -133,6 +139,7 @@ fn shown(rules: &SignInRules, redirect: &str) -> Output {
         allowed.extend(groups.iter().map(|group| format!("group {group}")));
         sso[0] = format!("single sign-on:   {name}, at {issuer}, as the client {client_id}");
         sso.push(format!("allowed:          {}", allowed.join(", ")));
+        sso.push(format!("their passkeys:   {}", if sso_passkeys { "on, while the provider is down" } else { "off" }));
     }
     let rest = [
         format!("redirect address: {redirect}"),
@@ -151,7 +158,7 @@ impl Command {
                 ignores_verification: sso.ignore_verification,
             }),
             Self::SsoOff => Some(SignOnOptions::default()),
-            Self::Show | Self::Passwords { .. } | Self::SecondFactor { .. } => None,
+            Self::Show | Self::Passwords { .. } | Self::SecondFactor { .. } | Self::SsoPasskeys { .. } => None,
         }
     }
 }
@@ -177,6 +184,7 @@ pub async fn run(command: &Command, target: &Target) -> Result<Output, Failure> 
         Command::Show => None,
         Command::Sso(sso) => Some(ChangeSignIn::Provider(Some(provider(sso, target).await?.into()))),
         Command::SsoOff => Some(ChangeSignIn::Provider(None)),
+        Command::SsoPasskeys { rule } => Some(ChangeSignIn::SsoPasskeys(rule == "on")),
         Command::Passwords { rule } => PasswordUse::named(rule).map(ChangeSignIn::Passwords),
         Command::SecondFactor { rule } => Some(ChangeSignIn::RequiresFactor(rule == "required")),
     };
@@ -200,5 +208,6 @@ pub async fn run(command: &Command, target: &Target) -> Result<Output, Failure> 
             safe(&before)
         ));
     }
-    Ok(shown(&rules, &redirect))
+    let sso_passkeys = operator.try_read(ReadPasskeys::Rule).await?.is_some_and(|state| state.allows_sso);
+    Ok(shown(&rules, sso_passkeys, &redirect))
 }

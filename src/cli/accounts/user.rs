@@ -14,8 +14,9 @@ use crate::cli::data::person;
 use clap::{Args, Subcommand};
 use lockstep_api::v1::users::UserList;
 use lockstep_chat::{
-    AccountPage, Action, AddMemberAsOperator, ChangeFactor, ChangeUser, CreatePasswordLink, EraseProfile, FactorChange,
-    Label, ReachChange, ReadHasOnCall, SetReach, UnblockUser, UserChange, UserName,
+    AccountPage, Action, AddMemberAsOperator, ChangeFactor, ChangePasskeys, ChangeUser, CreatePasswordLink,
+    EraseProfile, FactorChange, Label, PasskeyChange, ReachChange, ReadHasOnCall, SetReach, UnblockUser, UserChange,
+    UserName,
 };
 use lockstep_console::typed_path;
 use lockstep_gateway::parse::names;
@@ -99,6 +100,11 @@ enum Manage {
     },
     /// Remove a user's second factor, and end the user's sessions and the devices that alerts ring
     ResetSecondFactor {
+        /// The handle
+        handle: String,
+    },
+    /// Remove a user's passkeys, and end the user's sessions and the devices that alerts ring
+    ResetPasskeys {
         /// The handle
         handle: String,
     },
@@ -223,6 +229,7 @@ fn manage(what: &Manage, target: &Target) -> Result<Output, Failure> {
                 Ok(Link::create(operator, &user, create).await?.finish(operator, *mail).await)
             }
             Manage::Disable { handle } => disable_user(operator, account(operator, handle).await?.user).await,
+            Manage::ResetPasskeys { handle } => reset_passkeys(operator, active(operator, handle).await?).await,
             Manage::ResetSecondFactor { handle } => reset_factor(operator, active(operator, handle).await?).await,
             Manage::Change { handle, admin, email, .. } => {
                 // A disabled user can lose the admin role, because the account may be enabled again.
@@ -271,7 +278,16 @@ fn label(name: Option<&str>) -> Result<Option<Label>, Failure> {
 
 async fn reset_factor(operator: &Operator, user: UserName) -> Result<Output, Failure> {
     operator.write(ChangeFactor { user: user.clone(), change: FactorChange::Reset.into() }).await?;
-    let mut lines = vec![format!("{user} has no second factor now, and is signed out")];
+    report_reset(operator, &user, "second factor").await
+}
+
+async fn reset_passkeys(operator: &Operator, user: UserName) -> Result<Output, Failure> {
+    operator.write(ChangePasskeys { user: user.clone(), change: PasskeyChange::Reset.into() }).await?;
+    report_reset(operator, &user, "passkey").await
+}
+
+async fn report_reset(operator: &Operator, user: &UserName, removed: &str) -> Result<Output, Failure> {
+    let mut lines = vec![format!("{user} has no {removed} now, and is signed out")];
 
     if operator.try_read(ReadHasOnCall).await? == Some(true) {
         lines.push(format!("Alerts ring no device of {user} until they add one again"));

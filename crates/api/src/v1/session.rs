@@ -40,7 +40,10 @@ async fn access(context: &Context<'_>, caller: &Caller<'_>) -> Result<Option<Acc
 
 async fn rules(context: &Context<'_>) -> Option<RulesJson> {
     let rules = context.api.service.while_fit(sign_in::state(context, ReadSignIn::Rules)).await?.ok()?.rules;
-    (rules != SignInRules::default()).then(|| RulesJson::from(&rules))
+    if rules == SignInRules::default() {
+        return None;
+    }
+    context.api.service.while_fit(RulesJson::complete(context, &rules)).await?.ok()
 }
 
 async fn has_on_call(context: &Context<'_>) -> bool {
@@ -88,6 +91,9 @@ pub(super) struct Session<'a> {
     /// Left out if the team has only passwords, and requires no second factor.
     #[serde(skip_serializing_if = "Option::is_none")]
     sign_in: Option<RulesJson>,
+    /// The name that the team's passkeys belong to. Left out where they cannot work.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    passkey_host: Option<String>,
     #[serde(flatten)]
     attributes: AttributesJson,
 }
@@ -113,6 +119,7 @@ impl<'a> Session<'a> {
             cluster: if is_closed { "closed" } else { "open" },
             team: None,
             sign_in: None,
+            passkey_host: sign_in::passkeys::host(&context.api.url).filter(|_| is_closed),
             changes: false,
             on_call: false,
             machine_names: context.api.machine_url.is_some(),
@@ -156,7 +163,7 @@ pub(super) struct SignedIn<'a> {
     recovery_codes: Option<Vec<String>>,
 }
 
-fn signed_in<E>(context: &Context<'_>, user: Option<&UserName>, identity: Identity<'_>) -> Answered<E>
+pub(super) fn signed_in<E>(context: &Context<'_>, user: Option<&UserName>, identity: Identity<'_>) -> Answered<E>
 where
     E: for<'a> Endpoint<Answer<'a> = SignedIn<'a>>,
 {
@@ -245,12 +252,17 @@ pub(super) async fn create(
     request: &HttpRequest,
     user: &UserName,
 ) -> Result<(String, Timestamp), ApiError> {
-    keep_ringing(context, request, user).await?;
-    revoke_session(context, request).await?;
+    end_former(context, request, user).await?;
     let token = secrets::generate_token()?;
     let create =
         CreateToken { user: user.clone(), token: secrets::hash(&token).into(), kind: TokenKind::Browser.into() };
     Ok((token, context.write_as((user.clone(), Proof::Gateway), None, create).await?.at))
+}
+
+/// Ends the session that the browser had before `user` signed in.
+pub(super) async fn end_former(context: &Context<'_>, request: &HttpRequest, user: &UserName) -> Result<(), ApiError> {
+    keep_ringing(context, request, user).await?;
+    revoke_session(context, request).await
 }
 
 /// The revocation of the old session would end this browser's rings. So its device leaves that session first, and the

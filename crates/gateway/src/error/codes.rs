@@ -49,6 +49,10 @@ codes! {
     Restricted: FORBIDDEN, "restricted", "A guest, or an app that sees only its own conversations, may not do this.";
     ChannelReadOnly: FORBIDDEN, "channel_read_only", "Only admins and apps post to this channel.";
     AssistantForbidden: FORBIDDEN, "assistant_forbidden", "The team does not allow this assistant. An admin can change that.";
+    PasskeysOff: FORBIDDEN, "passkeys_off", "This address, account or caller cannot have passkeys. `detail` has the reason.";
+    WrongPasskey: FORBIDDEN, "wrong_passkey", "The passkey is unknown, or its answer is refused. `detail` has the reason.";
+    ProviderUp: FORBIDDEN, "provider_up", "This passkey works only while the provider is down. Use single sign-on.";
+    SignOnTooOld: FORBIDDEN, "sign_on_too_old", "This passkey needs a sign-in at the provider within the last 30 days.";
     SsoRefused: FORBIDDEN, "sso_refused", "This sign-in at the provider opens no account. `detail` has the reason.";
     NotInOnCallTeam: FORBIDDEN, "not_in_on_call_team", "Only admins and the members of the on-call team may do this.";
     NotFound: NOT_FOUND, "not_found", "No call has this path.";
@@ -64,6 +68,7 @@ codes! {
     ScheduledNotFound: NOT_FOUND, "scheduled_not_found", "The caller has no such scheduled message. It may have been sent.";
     EmojiNotFound: NOT_FOUND, "emoji_not_found", "There is no custom emoji with this name.";
     PollNotFound: NOT_FOUND, "poll_not_found", "The message has no poll.";
+    PasskeyNotFound: NOT_FOUND, "passkey_not_found", "The account has no such passkey. It may be removed already.";
     BookmarkNotFound: NOT_FOUND, "bookmark_not_found", "The conversation has no such bookmark. It may be removed already.";
     OnCallTeamNotFound: NOT_FOUND, "on_call_team_not_found", "The on-call team does not exist, or the caller cannot see its channel.";
     AlertSourceNotFound: NOT_FOUND, "alert_source_not_found", "The on-call team has no such source.";
@@ -81,6 +86,8 @@ codes! {
     NameTaken: CONFLICT, "name_taken", "Another channel has or had this name. Choose another one.";
     EmojiTaken: CONFLICT, "emoji_taken", "A standard or a custom emoji has this name.";
     ChangedMeanwhile: CONFLICT, "changed_meanwhile", "Another device has changed it. Read it again, and repeat the change.";
+    ChallengeEnded: CONFLICT, "challenge_ended", "The challenge for a passkey is used, or older than 5 minutes. Get a new one.";
+    TooManyPasskeys: CONFLICT, "too_many_passkeys", "An account has at most 20 passkeys. Remove one first.";
     EmailTaken: CONFLICT, "email_taken", "Another account has this e-mail address.";
     AccountState: CONFLICT, "account_state", "This does not fit a guest, a bot or a person. `detail` has the next step.";
     ManagedByDirectory: CONFLICT, "managed_by_directory", "The company's directory decides this. Change it there.";

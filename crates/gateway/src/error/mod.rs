@@ -11,7 +11,8 @@ use actix_web::http::StatusCode;
 use actix_web::http::header::{ALLOW, CONTENT_RANGE, RETRY_AFTER, WWW_AUTHENTICATE};
 use actix_web::{HttpResponse, ResponseError};
 use lockstep_chat::{
-    AgentRefusal, CallRefusal, Invalid, OnCallRefusal, PeopleRefusal, PollRefusal, Refusal, SignInRefusal,
+    AgentRefusal, CallRefusal, Invalid, OnCallRefusal, PasskeyRefusal, PeopleRefusal, PollRefusal, Refusal,
+    SignInRefusal,
 };
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
 use lockstep_protocol::walls::Panicked;
@@ -505,6 +506,20 @@ fn sign_in_code(refusal: &SignInRefusal) -> Code {
         No::WrongCode | No::WrongRecovery | No::CodeUsed => Code::WrongCode,
         No::Paused { .. } => Code::TooManyTries,
         No::NoFactor | No::HasFactor => Code::SecondFactorState,
+        No::Passkey(refusal) => passkey_code(*refusal),
+    }
+}
+
+fn passkey_code(refusal: PasskeyRefusal) -> Code {
+    use PasskeyRefusal as No;
+    match refusal {
+        No::NoHost | No::NoSession | No::Off => Code::PasskeysOff,
+        No::Unknown | No::Invalid | No::OtherSite | No::Unverified | No::Copied | No::Duplicate => Code::WrongPasskey,
+        No::ChallengeEnded => Code::ChallengeEnded,
+        No::ProviderUp => Code::ProviderUp,
+        No::SignOnTooOld => Code::SignOnTooOld,
+        No::TooMany => Code::TooManyPasskeys,
+        No::NotFound => Code::PasskeyNotFound,
     }
 }
 
@@ -575,6 +590,12 @@ impl From<OnCallRefusal> for ApiError {
 impl From<PeopleRefusal> for ApiError {
     fn from(refusal: PeopleRefusal) -> Self {
         Refusal::People(refusal).into()
+    }
+}
+
+impl From<PasskeyRefusal> for ApiError {
+    fn from(refusal: PasskeyRefusal) -> Self {
+        Refusal::from(refusal).into()
     }
 }
 

@@ -9,10 +9,11 @@ use lockstep_actors::engine::Frozen;
 use lockstep_actors::files::FileFolder;
 use lockstep_api::v1::audit::AuditList;
 use lockstep_api::v1::later::{DraftJson, ScheduledJson};
+use lockstep_api::v1::sign_in::passkeys::own_passkeys::PasskeyJson;
 use lockstep_chat::export::{ExportedConversation, list, own_profile, read};
 use lockstep_chat::{
-    Act, File as Attached, Note, PAGE_MAX, Profile, Query, ReadDrafts, ReadHistory, ReadScheduledPage, ReadVote,
-    UserName,
+    Act, File as Attached, Note, PAGE_MAX, Profile, Query, ReadDrafts, ReadHistory, ReadPasskeys, ReadScheduledPage,
+    ReadVote, UserName,
 };
 use lockstep_gateway::json::{instant, messages};
 use lockstep_gateway::service::audit::Filter;
@@ -86,6 +87,7 @@ impl Archive<'_> {
             ("drafts.json", self.drafts()?),
             ("scheduled.json", self.scheduled()?),
             ("on-call.json", on_call::of(&self.kv, self.user)?),
+            ("passkeys.json", self.passkeys()?),
             ("audit.json", self.audit()?),
         ];
         for (name, json) in lists {
@@ -161,6 +163,11 @@ impl Archive<'_> {
             "status": attributes.status,
             "quiet_hours": attributes.quiet_hours,
         }))
+    }
+
+    fn passkeys(&self) -> Result<Value, TableError> {
+        let state = read(&self.kv, &ReadPasskeys::User(self.user.clone()))?.unwrap_or_default();
+        Ok(state.passkeys.iter().map(|passkey| json!(PasskeyJson::from(passkey))).collect())
     }
 
     fn drafts(&self) -> Result<Value, TableError> {

@@ -1,9 +1,10 @@
-//! Single sign-on, the second factor, and the team's rules for both.
+//! Single sign-on, the second factor, passkeys, and the team's rules for them.
 //!
 //! Not here: passwords (`passwords.rs`), and sessions (`session.rs`).
 
 mod codes;
 pub(super) mod gate;
+pub mod passkeys;
 mod second_factor;
 pub mod sign_in_rules;
 pub mod single_sign_on;
@@ -33,6 +34,14 @@ pub(super) fn routes() -> Vec<Route> {
         Route::of::<second_factor::Remove>(),
         Route::of::<second_factor::Renew>(),
         Route::of::<second_factor::Reset>(),
+        Route::of::<passkeys::own_passkeys::List>(),
+        Route::of::<passkeys::own_passkeys::Rename>(),
+        Route::of::<passkeys::own_passkeys::Remove>(),
+        Route::of::<passkeys::own_passkeys::Reset>(),
+        Route::of::<passkeys::new_passkey::Begin>(),
+        Route::of::<passkeys::new_passkey::Finish>(),
+        Route::of::<passkeys::passkey_sign_in::Begin>(),
+        Route::of::<passkeys::passkey_sign_in::Finish>(),
         Route::of::<sign_in_rules::GetOwn>(),
         Route::of::<sign_in_rules::Change>(),
     ]

@@ -127,9 +127,9 @@ impl Endpoint for Add {
 #[derive(Deserialize, ToSchema)]
 pub(super) struct BothFactors {
     /// The caller's own password. Without it, the answer is `password_needed`.
-    password: Option<String>,
+    pub(super) password: Option<String>,
     /// A one-time code or a recovery code.
-    one_time_code: Option<String>,
+    pub(super) one_time_code: Option<String>,
 }
 
 impl JsonBody for BothFactors {
@@ -146,7 +146,7 @@ async fn change(context: &Context<'_>, both: BothFactors, change: FactorChange) 
 
 #[derive(Serialize, ToSchema)]
 pub(super) struct RemovedFactor {
-    removed: bool,
+    pub(super) removed: bool,
 }
 
 impl Endpoint for Remove {
@@ -177,7 +177,7 @@ impl Endpoint for Renew {
 #[derive(Deserialize, ToSchema)]
 pub(super) struct FactorReset {
     /// The caller's own password. Only a browser's session needs it.
-    password: Option<String>,
+    pub(super) password: Option<String>,
 }
 
 impl JsonBody for FactorReset {

@@ -2,12 +2,12 @@
 
 use super::{own_state, state};
 use actix_web::http::Method;
-use lockstep_chat::{ChangeSignIn, Invalid, PasswordUse, ReadSignIn, SignInRules};
+use lockstep_chat::{ChangeSignIn, Invalid, PasswordUse, ReadPasskeys, ReadSignIn, SignInRules};
 use lockstep_gateway::actions::logins;
 use lockstep_gateway::actions::passwords::confirm_admin;
 use lockstep_gateway::endpoint::bodies::malformed;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
-use lockstep_gateway::error::Code;
+use lockstep_gateway::error::{ApiError, Code};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -20,12 +20,28 @@ pub struct RulesJson {
     passwords: &'static str,
     /// Whether a sign-in with a password needs a second factor.
     second_factor_required: bool,
+    /// Whether the people of the provider may have passkeys for its outages.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    sso_passkeys: bool,
 }
 
-impl From<&SignInRules> for RulesJson {
-    fn from(rules: &SignInRules) -> Self {
+impl RulesJson {
+    pub fn new(rules: &SignInRules, sso_passkeys: bool) -> Self {
         let provider = rules.provider.as_ref().map(|provider| provider.name.to_string());
-        Self { provider, passwords: rules.passwords.name(), second_factor_required: rules.requires_factor }
+        Self {
+            provider,
+            passwords: rules.passwords.name(),
+            second_factor_required: rules.requires_factor,
+            sso_passkeys,
+        }
+    }
+
+    /// Reads the rule for passkeys, if the team has a provider.
+    pub(crate) async fn complete(context: &Context<'_>, rules: &SignInRules) -> Result<Self, ApiError> {
+        let service = &context.api.service;
+        let sso_passkeys =
+            rules.provider.is_some() && service.read_as_operator_or_empty(ReadPasskeys::Rule).await?.allows_sso;
+        Ok(Self::new(rules, sso_passkeys))
     }
 }
 
@@ -77,6 +93,8 @@ pub(super) struct SignInPatch {
     passwords: Option<String>,
     /// True ends the sessions of all users who have a password and no second factor.
     second_factor_required: Option<bool>,
+    /// True lets the people of the provider add passkeys, which work while it is down.
+    sso_passkeys: Option<bool>,
     /// The caller's own password. Only a browser's session needs it.
     password: Option<String>,
 }
@@ -95,13 +113,14 @@ impl Endpoint for Change {
 
     async fn handle(self, context: &Context<'_>, patch: SignInPatch) -> Answered<Self> {
         let unknown = || Invalid::new("passwords", "is one of on, admins and off");
-        let change = match (patch.passwords, patch.second_factor_required) {
-            (Some(name), None) => ChangeSignIn::Passwords(PasswordUse::named(&name).ok_or_else(unknown)?),
-            (None, Some(is_required)) => ChangeSignIn::RequiresFactor(is_required),
+        let change = match (patch.passwords, patch.second_factor_required, patch.sso_passkeys) {
+            (Some(name), None, None) => ChangeSignIn::Passwords(PasswordUse::named(&name).ok_or_else(unknown)?),
+            (None, Some(is_required), None) => ChangeSignIn::RequiresFactor(is_required),
+            (None, None, Some(is_on)) => ChangeSignIn::SsoPasskeys(is_on),
             _ => return Err(malformed::<SignInPatch>("one field at a time")),
         };
         confirm_admin(context, patch.password).await?;
         context.write(change).await?;
-        Reply::of(&RulesJson::from(&state(context, ReadSignIn::Rules).await?.rules))
+        Reply::of(&RulesJson::complete(context, &state(context, ReadSignIn::Rules).await?.rules).await?)
     }
 }

@@ -88,7 +88,7 @@ fn failed(context: &Context<'_>, fault: Fault) -> ApiError {
     ApiError::ProviderFailed(fault.to_string())
 }
 
-async fn provider_client(context: &Context<'_>) -> Result<(Provider, OpenId), ApiError> {
+pub(super) async fn provider_client(context: &Context<'_>) -> Result<(Provider, OpenId), ApiError> {
     let provider = state(context, ReadSignIn::Rules).await?.rules.provider.ok_or(SignInRefusal::NoProvider)?;
     context.api.sign_on_quotas.admit(context.address.map(subscriber))?;
     let client = discover(&context.api.outgoing.policy, &provider).await.map_err(|fault| failed(context, fault))?;
