@@ -4,10 +4,10 @@ use super::authenticator::Authenticator;
 use super::provider::Provider;
 use super::tokens::{begin, finish, is_refused};
 use super::{PASSWORD, audited, cookie, link_secret, post, run, set_provider, team, user_of};
+use crate::support::accounts::operate;
 use crate::support::gate::eventually;
 use crate::support::harness::Cluster;
 use crate::support::http::{Reply, Request};
-use crate::support::::operate;
 use ring::hmac;
 use serde_json::{Value, json};
 
