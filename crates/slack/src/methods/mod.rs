@@ -29,7 +29,7 @@ mod history;
 pub mod json;
 mod later;
 pub(crate) mod links;
-mod markdown;
+pub mod markdown;
 mod marks;
 mod members;
 pub mod parameters;
