@@ -1,9 +1,10 @@
-//! A second import of a Slack export, and its undo.
+//! A second import of a Slack export, and its undo. The tests of Mattermost's export share the fixture.
 
 mod corrections;
 mod deleted_files;
 mod fetched_files;
 mod files;
+mod mattermost;
 mod memory;
 mod people;
 

@@ -6,6 +6,7 @@ mod calls;
 mod company;
 #[cfg(debug_assertions)]
 mod decoder;
+mod import;
 mod on_call;
 mod page;
 mod push;

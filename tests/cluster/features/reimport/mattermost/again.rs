@@ -1,0 +1,79 @@
+//! A repeat, a newer export, an undo and an interruption. The export has no ids that could help.
+
+use super::export::{MESSAGES, and, counts, harbour, jsonl, lists, ms, on_deck, said};
+use super::{Team, text};
+use crate::support::gate::eventually;
+use crate::support::process::BINARY;
+use serde_json::{Value, json};
+use std::process::{Command, Stdio};
+
+/// Three more messages share one millisecond.
+fn with_a_tie(first: Value) -> Vec<Value> {
+    let mut lines = harbour();
+    lines.extend([first, on_deck("ann", 20, "tie second"), on_deck("ben", 20, "tie third")]);
+    lines
+}
+
+#[test]
+fn a_repeat_brings_only_new_posts_and_edits_and_an_undo_removes_the_posts() {
+    let mut team = Team::new();
+    let older = team.unpacked("older", &jsonl(&with_a_tie(on_deck("ann", 20, "tie first"))));
+    assert_eq!(counts(&team.move_in(&older, &[], 0)), [MESSAGES + 3, 0]);
+
+    let before = team.messages("ann", "deck");
+    assert_eq!(counts(&team.move_in(&older, &[], 0)), [0, MESSAGES + 3]);
+    assert_eq!(team.messages("ann", "deck"), before);
+
+    let changes = json!({ "edit_at": ms(30), "replies": [said("ben", 31, "fresh reply")] });
+    let mut lines = with_a_tie(and(on_deck("ann", 20, "tie was edited"), &changes));
+    lines.insert(lists().len(), on_deck("ben", 32, "fresh post"));
+    let newer = team.unpacked("newer", &jsonl(&lines));
+    let report = team.move_in(&newer, &[], 0);
+    assert_eq!(counts(&report), [2, MESSAGES + 3]);
+    assert_eq!(report["edits"], 1);
+    assert_eq!(team.finds("ann", "tie"), ["tie second", "tie third", "tie was edited"]);
+    assert_eq!(text(&team.hit("reply"), "thread"), text(&team.hit("edited"), "id"));
+
+    team.post("ben", "deck", &json!({ "text": "cargo of today" }));
+    team.undo("2");
+    assert_eq!(["fresh", "tie"].map(|word| team.finds("ann", word).len()), [0, 3]);
+    team.undo("1");
+    assert_eq!(team.finds("ann", "cargo"), ["cargo of today"]);
+    assert_eq!(counts(&team.move_in(&newer, &[], 0)), [MESSAGES + 5, 0]);
+}
+
+fn all_texts(team: &mut Team) -> Vec<String> {
+    let mut all = Vec::new();
+    let mut cursor = String::new();
+    loop {
+        let page = team.get("bob", &format!("/v1/channels/deck/messages?order=asc&limit=1000{cursor}"));
+        all.extend(page["messages"].as_array().expect("messages").iter().map(|message| text(message, "text")));
+        if page["has_more"] != true {
+            return all;
+        }
+        cursor = format!("&cursor={}", text(&page, "next"));
+    }
+}
+
+/// The result must be the same wherever the kill falls.
+#[test]
+#[ignore = "imports 20,000 posts"]
+fn a_killed_import_continues_and_doubles_nothing() {
+    let mut team = Team::new();
+    let seconds = 0..20_000_u64;
+    let mut lines = lists();
+    lines.extend(seconds.clone().rev().map(|second| on_deck("ann", second, &format!("crate {second}"))));
+    let path = team.unpacked("export", &jsonl(&lines));
+
+    let mut command = Command::new(BINARY);
+    command.args(["import", "mattermost", &path, "--config"]).arg(team.cluster.path("node-1.toml"));
+    let mut import = command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("it runs");
+    eventually("the first message arrives", || team.messages("bob", "deck").pop());
+    import.kill().expect("it is not reaped");
+    import.wait().expect("it ends");
+
+    let [new, known] = counts(&team.move_in(&path, &[], 0));
+    println!("{known} messages came before the kill, and {new} after it");
+    assert!(known > 0);
+    assert!(all_texts(&mut team).into_iter().eq(seconds.map(|second| format!("crate {second}"))));
+}

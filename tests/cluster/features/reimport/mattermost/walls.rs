@@ -1,0 +1,43 @@
+//! Mattermost's teams are walls.
+
+use super::Team;
+use super::export::{channel, guest, jsonl, post, said, team, user};
+
+/// Both teams have `town-square`. `plans` is open in the north, and private in the south.
+fn two_teams() -> String {
+    jsonl(&[
+        team("north"),
+        team("south"),
+        channel("north", "town-square", "O"),
+        channel("south", "town-square", "O"),
+        channel("north", "plans", "O"),
+        channel("south", "plans", "P"),
+        user("nora", "north", &["town-square"]),
+        guest("gus", "north", &["plans"]),
+        user("sam", "south", &["town-square", "plans"]),
+        user("sue", "south", &["town-square"]),
+        post("north", "town-square", said("nora", 1, "secret north")),
+        post("south", "town-square", said("sam", 1, "secret south")),
+        // These authors have left the teams.
+        post("north", "plans", said("sue", 2, "secret north plans")),
+        post("south", "plans", said("nora", 2, "secret south plans")),
+    ])
+}
+
+#[test]
+fn nobody_reads_what_mattermost_would_not_have_shown_them() {
+    let mut team = Team::new();
+    let path = team.unpacked("export", &two_teams());
+    team.move_in(&path, &[], 0);
+
+    assert_eq!(team.finds("nora", "secret"), ["secret north", "secret north plans"]);
+    assert_eq!(team.finds("gus", "secret"), ["secret north plans"]);
+    assert_eq!(team.finds("sam", "secret"), ["secret south", "secret south plans"]);
+    assert_eq!(team.finds("sue", "secret"), ["secret south"]);
+    assert_eq!(team.finds("ada", "secret"), [""; 0]);
+
+    team.move_in(&path, &["--open-team", "south"], 0);
+    assert_eq!(team.texts("ada", "town-square"), ["secret south"]);
+    assert_eq!(team.finds("sue", "secret"), ["secret south"]);
+    assert_eq!(team.finds("gus", "secret"), ["secret north plans"]);
+}
