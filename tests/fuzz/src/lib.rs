@@ -8,10 +8,12 @@
 //! - [`lone`]: one node, whose peers the fuzzer plays
 //! - [`mock`]: an HTTP server whose answers the fuzzer chooses
 //! - [`child`]: the wall around the code of a child process
+//! - [`import`]: the checks of an imported export
 //! - [`seeds`]: writes seeds in the present formats
 
 pub mod child;
 pub mod client;
+pub mod import;
 pub mod lone;
 pub mod messages;
 pub mod mock;
