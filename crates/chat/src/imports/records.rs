@@ -96,6 +96,11 @@ pub(crate) fn remaining_files(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(b'I', &["d", channel.as_str()], Some(id.0))
 }
 
+/// Marks a message that an import has saved for this user. From cluster version 12 on.
+pub(crate) fn saved(user: &UserName, id: Timestamp) -> Vec<u8> {
+    compose(b'I', &["v", user.as_str()], Some(id.0))
+}
+
 /// Holds a time at the source. Retention has removed all imported messages from before it.
 pub(crate) fn expired_before(channel: &ChannelName) -> Vec<u8> {
     compose(b'I', &["x", channel.as_str()], None)

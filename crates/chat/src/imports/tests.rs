@@ -310,3 +310,31 @@ fn retention_removes_old_imported_messages_beside_and_behind_young_ones() {
     assert_eq!(cluster.general().len(), 2);
     assert_eq!(expire_all(&mut cluster), [young]);
 }
+
+#[test]
+fn an_imported_mark_arrives_once_and_only_for_a_reader() {
+    let mut cluster = Cluster::team(ImportMarks::SINCE);
+    let private = ChannelName::of_private([1; PRIVATE_ID_DIGITS]);
+    cluster.try_it("operator", Proof::Operator, begin(&private, "T1/C1", &["bob"])).expect("begun");
+    let records = cluster.count(b'I');
+    cluster.imported(private.as_str(), vec![message(5, Vec::new())]);
+    let id = Timestamp(cluster.at);
+    let mark = |cluster: &mut Cluster, kind: ImportedMark, name: &str| {
+        let marks = vec![(Timestamp(5), user(name)), (Timestamp(6), user(name))].into();
+        cluster.try_it("operator", Proof::Operator, ImportMarks { channel: private.clone(), kind, marks })
+    };
+    let unchanged = refused(Refusal::NothingToChange(Timestamp(0)));
+
+    assert_eq!(mark(&mut cluster, ImportedMark::Saved, "eve"), unchanged);
+    assert_eq!(mark(&mut cluster, ImportedMark::Saved, "bob"), Ok(Outcome::Imported(1)));
+    assert_eq!(mark(&mut cluster, ImportedMark::Star, "bob"), Ok(Outcome::Imported(1)));
+    assert_eq!(mark(&mut cluster, ImportedMark::Star, "bob"), unchanged);
+
+    let with_mark = cluster.count(b'N');
+    cluster.by("bob", MarkItems { ids: vec![id], mark: Mark::Saved, is_on: false }).expect("removed");
+    assert!(cluster.count(b'N') < with_mark, "the message was saved");
+    assert_eq!(mark(&mut cluster, ImportedMark::Saved, "bob"), unchanged);
+
+    cluster.try_it("operator", Proof::Operator, UndoImport { channel: private.clone(), ..undo(&[5]) }).expect("undone");
+    assert_eq!(cluster.count(b'I'), records);
+}

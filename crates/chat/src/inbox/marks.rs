@@ -20,7 +20,7 @@ pub(super) enum Pending {
 }
 
 /// Writes a record that goes with the message `id`.
-pub(super) fn set(store: &mut Overlay<'_>, id: Timestamp, key: Vec<u8>, value: Option<Vec<u8>>) -> Result<()> {
+pub(crate) fn set(store: &mut Overlay<'_>, id: Timestamp, key: Vec<u8>, value: Option<Vec<u8>>) -> Result<()> {
     if value.is_some() || store.has(&key)? {
         store.set([keys::links(id), key.clone()].concat(), value.is_some().then(Vec::new));
         store.set(key, value);
@@ -57,7 +57,7 @@ pub(super) fn set_done(store: &mut Overlay<'_>, user: &UserName, id: Timestamp, 
     }
 }
 
-pub(super) fn set_saved(store: &mut Overlay<'_>, user: &UserName, id: Timestamp, is_saved: bool) -> Result<()> {
+pub(crate) fn set_saved(store: &mut Overlay<'_>, user: &UserName, id: Timestamp, is_saved: bool) -> Result<()> {
     set(store, id, keys::saved(user).key(id), is_saved.then(Vec::new))
 }
 
