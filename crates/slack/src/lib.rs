@@ -1,5 +1,5 @@
-//! All that knows Slack's formats. [`methods`] has its Web API, its sockets and its webhooks. [`archive`] reads and
-//! writes its exports. [`apps`] has commands, interactions and the delivery of events.
+//! Slack's formats. [`methods`] has its Web API, its sockets and its webhooks. [`archive`] writes
+//! its exports. [`apps`] has commands, interactions and the delivery of events.
 //!
 //! `apps` builds on `methods`, and `socket` and `routes` build on both.
 

@@ -4,8 +4,8 @@ use crate::cli::common::Failure;
 use crate::cli::data::import::cluster::Cluster;
 use lockstep_chat::{Feature, Import, ImportQuery, ReadImports};
 use lockstep_gateway::compat::Unsupported;
+use lockstep_import::report::Report;
 use lockstep_protocol::operation::OperationError;
-use lockstep_slack::archive::report::Report;
 
 const WIDE: u16 = Feature::WideEmoji.since();
 const LOST: &str = "reaction with a name beyond a-z: finish the upgrade with `lockstep upgrade`, and import again";

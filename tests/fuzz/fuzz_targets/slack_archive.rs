@@ -6,11 +6,11 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use lockstep_slack::archive::channels;
-use lockstep_slack::archive::files::Files;
-use lockstep_slack::archive::people::Directory;
-use lockstep_slack::archive::report::{Mode, Report};
-use lockstep_slack::archive::walk::{Step, Walk};
+use lockstep_import::export::Export;
+use lockstep_import::report::{Mode, Report};
+use lockstep_import::slack::walk::Walk;
+use lockstep_import::state::people::Directory;
+use lockstep_import::steps::Step;
 use lockstep_chat::{ChannelName, IMPORT_ITEMS_MAX, Import, ImportedDetail};
 use std::collections::{BTreeMap, HashSet};
 use std::io::{Cursor, Write};
@@ -32,16 +32,17 @@ fn packed(text: &str, folder: &str) -> Option<Vec<u8>> {
 fn walk(zip: &[u8]) -> Option<(Report, Vec<Step>)> {
     let mut file = tempfile::NamedTempFile::new().expect("a file");
     file.write_all(zip).expect("written");
-    let mut walk = Walk::new(Files::open(file.path()).ok()?).ok()?;
-    walk.read_users(Directory::default());
+    let mut walk = Walk::open(file.path()).ok()?;
+    let people = walk.people();
+    walk.state.find_accounts(&people, Directory::default());
     let mut channels = Vec::new();
-    for (number, source) in channels::read(&mut walk).into_iter().enumerate() {
+    for (number, source) in walk.conversations().into_iter().enumerate() {
         let channel = ChannelName::new(&format!("channel-{number}")).expect("a name");
-        walk.ids.channels.insert(source.id, channel.clone());
-        channels.push((source.folder, Some(channel)));
+        walk.state.ids.channels.insert(source.id, channel.clone());
+        channels.push((source.name, Some(channel)));
     }
-    let mut steps = vec![Step::People(std::mem::take(&mut walk.people.new))];
-    let report = walk.run(&channels, &mut |step| {
+    let mut steps = vec![Step::People(std::mem::take(&mut walk.state.people.new))];
+    let report = Box::new(walk).run(&channels, &mut |step| {
         steps.push(step);
         Some(())
     });
@@ -72,6 +73,7 @@ fn import(zip: &[u8]) -> Option<Vec<Import>> {
             }
             Step::Bare(channel, all) => assert!(all.len() <= IMPORT_ITEMS_MAX, "{channel}"),
             Step::File(channel, upload, _) => assert!(messages.contains(&(channel, upload.posted_at)), "{upload:?}"),
+            Step::Marks(_) | Step::Attribute(_) | Step::Picture(..) | Step::Emoji(..) => panic!("Slack exports none"),
         }
     }
     assert!(report.adds_up(), "{report:?}");

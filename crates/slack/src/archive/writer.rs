@@ -4,9 +4,8 @@
 //! Data without a place in Slack's form stands under the key `lockstep`, for our own import. The archive omits
 //! some data, such as deleted messages without replies, and the retention of channels.
 
-use super::channels::LISTS;
 use super::content::Content;
-use super::{OURS, UPLOADS};
+use super::{LISTS, OURS, UPLOADS};
 use crate::methods::content::current;
 use crate::methods::json::{Renderer, user};
 use crate::methods::view::{View, referred};
@@ -146,7 +145,7 @@ impl<'k, K: ReadKv> Writer<'k, K> {
     /// Writes these channels with their messages, and then the lists. Returns the number of messages.
     pub fn write(mut self, channels: &[ExportedConversation]) -> Result<u64, ExportError> {
         let exported_at = lockstep_actors::wall_clock::now().to_string();
-        let mut lists = BTreeMap::from(LISTS.map(|(name, _)| (name, Vec::new())));
+        let mut lists = BTreeMap::from(LISTS.map(|name| (name, Vec::new())));
         lists.insert("integration_logs.json", Vec::new());
         let mut taken = channels.iter().map(|one| one.channel.name.as_str().to_lowercase()).collect();
         for ExportedConversation { channel, details, attributes, members } in channels {

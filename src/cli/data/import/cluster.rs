@@ -100,6 +100,13 @@ impl Cluster {
         }
     }
 
+    pub async fn require_version(&self, version: u16) -> Result<(), Failure> {
+        if let Some(operator) = &self.operator {
+            operator.require_version(version).await?;
+        }
+        Ok(())
+    }
+
     pub fn service(&self) -> Option<ClientService> {
         self.operator.as_ref().map(Operator::service)
     }

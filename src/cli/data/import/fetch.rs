@@ -2,15 +2,14 @@
 //!
 //! A file gets its name only when it is whole, so a second run fetches only the missing ones. No message shows a token.
 
-use super::Slack;
 use super::cluster::at_once;
 use super::progress::Phase;
 use crate::cli::common::Failure;
 use crate::settings::Settings;
+use lockstep_import::slack::remote::RemoteFile;
+use lockstep_import::slack::walk::Walk;
 use lockstep_outgoing::Step;
 use lockstep_outgoing::http::{Client, Download};
-use lockstep_slack::archive::remote::RemoteFile;
-use lockstep_slack::archive::walk::Walk;
 use std::fs::{self, DirBuilder, File};
 use std::io::{self, Write};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt};
@@ -129,13 +128,13 @@ fn private_folder(archive: &Path) -> io::Result<PathBuf> {
 pub fn preview(walk: &mut Walk) {
     let files = walk.remote_files();
     let mib = files.iter().map(|file| file.bytes).sum::<u64>().div_ceil(1 << 20);
-    walk.report.notes.push(format!(
+    walk.state.report.notes.push(format!(
         "The import will fetch {} files with {mib} MiB. This preview counts them as links.",
         files.len()
     ));
 }
 
-pub async fn all(walk: &mut Walk, Slack { archive, file_host, .. }: &Slack, config: &Path) -> Result<(), Failure> {
+pub async fn all(walk: &mut Walk, archive: &Path, file_host: &str, config: &Path) -> Result<(), Failure> {
     let files = walk.remote_files();
     if files.is_empty() {
         return Ok(());
@@ -144,7 +143,7 @@ pub async fn all(walk: &mut Walk, Slack { archive, file_host, .. }: &Slack, conf
         client: Client::new(Settings::load_any(config)?.0.outgoing_policy()?.into()),
         host: file_host,
         folder: private_folder(archive).map_err(|error| stopped(&unwritable(archive, &error)))?,
-        bytes_max: walk.content_bytes_max(),
+        bytes_max: walk.state.content_bytes_max(),
     };
     let phase = Phase::of("fetching files", files.len());
     let fetched =
@@ -156,13 +155,18 @@ pub async fn all(walk: &mut Walk, Slack { archive, file_host, .. }: &Slack, conf
                 if let Some(bytes) =
                     path.metadata().ok().map(|found| found.len()).filter(|bytes| file.bytes > 0 && *bytes != file.bytes)
                 {
-                    walk.report.lose(OTHER_SIZE, &format!("{}: {bytes} bytes instead of {}", file.place, file.bytes));
+                    walk.state
+                        .report
+                        .lose(OTHER_SIZE, &format!("{}: {bytes} bytes instead of {}", file.place, file.bytes));
                 }
                 walk.add_download(&file.id, path);
             }
-            Err(reason) => walk.report.lose(reason, &file.place),
+            Err(reason) => walk.state.report.lose(reason, &file.place),
         }
     }
-    walk.report.notes.push(format!("{} has the fetched files. Delete it with the archive.", fetcher.folder.display()));
+    walk.state
+        .report
+        .notes
+        .push(format!("{} has the fetched files. Delete it with the archive.", fetcher.folder.display()));
     Ok(())
 }

@@ -10,11 +10,10 @@ use crate::cli::common::Failure;
 use lockstep_chat::{ChannelName, ImportLink, Label, Origin, Refusal, UserName};
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::parse::names::direct_name;
+use lockstep_import::export::{Kind, Source, split};
+use lockstep_import::names::{Names, label};
+use lockstep_import::report::Report;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_slack::archive::channels::{Kind, Source};
-use lockstep_slack::archive::names::Names;
-use lockstep_slack::archive::people::label;
-use lockstep_slack::archive::report::Report;
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -38,6 +37,8 @@ pub struct Target {
     pub is_taken_over: bool,
     /// The retention period that it takes over from `former`.
     pub retention_us: Option<u64>,
+    /// As in `Source`.
+    pub read_until: BTreeMap<UserName, Timestamp>,
 }
 
 impl Target {
@@ -52,6 +53,7 @@ impl Target {
             to_archive: Vec::new(),
             is_taken_over: false,
             retention_us: None,
+            read_until: BTreeMap::new(),
         }
     }
 }
@@ -60,7 +62,7 @@ pub struct Planner<'a> {
     cluster: &'a Cluster,
     report: &'a mut Report,
     links: BTreeMap<&'a Label, Vec<&'a ImportLink>>,
-    /// The channels that the operator has chosen, by id at Slack.
+    /// The channels that the operator has chosen, by id at the source.
     chosen: &'a BTreeMap<String, ChannelName>,
     /// The conversations that have a source, or get one in this import.
     used: BTreeSet<ChannelName>,
@@ -71,11 +73,6 @@ pub struct Planner<'a> {
     as_of: Timestamp,
     /// Stands in for the time of an archive that was imported before cluster version 10.
     earlier_as_of: Timestamp,
-}
-
-/// The workspace and the id in a source.
-pub fn split(source: &Label) -> (&str, &str) {
-    source.as_str().split_once('/').unwrap_or_default()
 }
 
 /// A random name for a private channel.
@@ -135,15 +132,16 @@ impl<'a> Planner<'a> {
         let links = self.links.get(&source.origin.source).cloned().unwrap_or_default();
         let current = links.iter().copied().find(|link| link.is_current);
         if source.kind != Kind::Public && !self.is_closed {
-            self.report.lose(&format!("conversation that is left out: {}", Refusal::ClusterOpen), &source.folder);
+            self.report.lose(&format!("conversation that is left out: {}", Refusal::ClusterOpen), &source.name);
             if let Some(ImportLink { channel, .. }) = current {
-                let note = format!("#{channel} is private at Slack now, but its earlier messages stay public here");
+                let program = self.report.program;
+                let note = format!("#{channel} is private at {program} now, but its earlier messages stay public here");
                 self.report.notes.push(format!("{note}. Run `lockstep auth on`, and import again"));
             }
             return Ok(None);
         }
         if source.kind != Kind::Public && !source.lists_members {
-            self.report.lose(MEMBERS_MISSING, &source.folder);
+            self.report.lose(MEMBERS_MISSING, &source.name);
             return Ok(None);
         }
         let chosen = self.chosen.get(&source.id);
@@ -200,7 +198,8 @@ impl<'a> Planner<'a> {
         let channel = &link.channel;
         let age = self.age(link);
         let members = self.cluster.members(channel, false).await?;
-        let (must_move, may_move) = if chosen.is_some_and(|chosen| chosen != channel) {
+        let becomes_public = source.is_opened && channel.is_private();
+        let (must_move, may_move) = if becomes_public || chosen.is_some_and(|chosen| chosen != channel) {
             (true, !channel.is_private() || age.is_ge())
         } else if channel.is_direct() {
             let gains = !without(&source.origin.members, &members).is_empty();
@@ -210,16 +209,18 @@ impl<'a> Planner<'a> {
         };
         if must_move && !may_move {
             let reason = format!("conversation that is left out, because its readers differ: {ORDER_UNKNOWN}");
-            self.report.lose(&reason, &source.folder);
+            self.report.lose(&reason, &source.name);
             return Ok(None);
         }
         if must_move {
             return Ok(Some(self.new_target(source, chosen).await?));
         }
         if source.kind == Kind::Public && channel.is_private() && age.is_ge() {
-            let name = &source.folder;
-            let note =
-                format!("#{name} is public at Slack, and stays private here; --channel {name}=NAME makes it public");
+            let name = &source.name;
+            let program = self.report.program;
+            let note = format!(
+                "#{name} is public at {program}, and stays private here; --channel {name}=NAME makes it public"
+            );
             self.report.notes.push(note);
         }
         Ok(Some(self.follow_members(source, link, &members).await?))
@@ -314,13 +315,13 @@ impl<'a> Planner<'a> {
     }
 
     async fn free_name(&mut self, source: &Source) -> Result<ChannelName, Failure> {
-        let wish = self.names.channel(&source.folder, &source.id)?;
+        let wish = self.names.channel(&source.name, &source.id)?;
         let mut name = wish.clone();
         while !self.take(&name).await? {
-            name = self.names.channel(&source.folder, &source.id)?;
+            name = self.names.channel(&source.name, &source.id)?;
         }
         if name != wish {
-            self.report.taken_channels.insert(source.folder.clone(), name.to_string());
+            self.report.taken_channels.insert(source.name.clone(), name.to_string());
         }
         Ok(name)
     }
@@ -332,10 +333,10 @@ impl<'a> Planner<'a> {
             true => format!("the private channel \"{}\"", source.title),
             false => format!("#{channel}"),
         };
-        if source.kind == Kind::Public && channel.as_str() != source.folder {
-            self.report.renamed.insert(format!("#{}", source.folder), name.clone());
+        if source.kind == Kind::Public && channel.as_str() != source.name {
+            self.report.renamed.insert(format!("#{}", source.name), name.clone());
         } else if source.kind == Kind::Direct && !channel.is_direct() {
-            self.report.renamed.insert(source.folder.clone(), name.clone());
+            self.report.renamed.insert(source.name.clone(), name.clone());
         }
         for old in former {
             self.report.changes.push(match old.is_private() && channel.is_private() {
@@ -350,10 +351,10 @@ impl<'a> Planner<'a> {
     }
 }
 
-/// The title shows the name at Slack, if the channel has another one here.
+/// The title shows the name at the source, if the channel has another one here.
 fn titled(source: &Source, channel: &ChannelName) -> Origin {
     let mut origin = source.origin.clone();
-    if !channel.is_direct() && channel.as_str() != source.folder && origin.details.title.is_none() {
+    if !channel.is_direct() && channel.as_str() != source.name && origin.details.title.is_none() {
         origin.details.title = label(&source.title);
     }
     origin

@@ -1,16 +1,18 @@
 //! Compares an archive and the operator's choices with the cluster. Writes nothing, so a preview is the same.
 
+use super::arguments::Common;
 use super::cluster::Cluster;
-use super::plan::{Planner, Target, split};
+use super::plan::{Planner, Target};
 use super::progress::Phase;
-use super::{Slack, reassign};
+use super::reassign;
 use crate::cli::common::Failure;
 use lockstep_chat::{ChannelName, FoundGroup, ImportLink, ImportedArchive, Reach, UserName};
+use lockstep_import::export::{Export, Kind, Source, split};
+use lockstep_import::names::label;
+use lockstep_import::report::Program;
+use lockstep_import::state::State;
+use lockstep_import::state::people::{Directory, Person};
 use lockstep_protocol::ids::Timestamp;
-use lockstep_slack::archive::channels::{self, Kind, Source};
-use lockstep_slack::archive::files::Files;
-use lockstep_slack::archive::people::{Directory, label};
-use lockstep_slack::archive::walk::Walk;
 use lockstep_slack::methods::TEAM;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,62 +20,64 @@ pub struct Prepared {
     /// None if this run continues or repeats the latest import of its workspace.
     pub record: Option<ImportedArchive>,
     pub targets: Vec<Target>,
-    /// The folder of each conversation, with its channel unless it is left out.
-    pub folders: Vec<(String, Option<ChannelName>)>,
+    /// The name of each conversation, with its channel unless it is left out.
+    pub channels: Vec<(String, Option<ChannelName>)>,
 }
 
-pub fn open(Slack { archive, .. }: &Slack) -> Result<Walk, Failure> {
-    let _phase = Phase::open("reading the archive", "");
-    Files::open(archive).and_then(Walk::new).map_err(|error| Failure::new(format!("{} {error}", archive.display())))
-}
-
-pub async fn prepare(cluster: &Cluster, walk: &mut Walk, arguments: &Slack) -> Result<Prepared, Failure> {
+pub async fn prepare(cluster: &Cluster, export: &mut dyn Export, arguments: &Common) -> Result<Prepared, Failure> {
     let links = cluster.links().await?;
     let archives = cluster.archives().await?;
-    recognize_workspace(walk, &links);
-    let workspace = walk.report.workspace.clone();
+    let imported = cluster.people().await?;
+    export.recognize(&links, &imported).map_err(Failure::new)?;
+
+    let people = export.people();
+    let state = export.state();
+    let workspace = state.report.workspace.clone();
     let own: Vec<_> = links.iter().filter(|link| split(&link.source).0 == workspace).collect();
     let earlier = archives.iter().map(|(_, archive)| archive).filter(|archive| archive.workspace.as_str() == workspace);
     let times = own.iter().filter_map(|link| link.progress.map(|progress| progress.as_of).or(link.newest));
     let newest = earlier.clone().map(|archive| archive.as_of).chain(times).max().unwrap_or_default();
-    let this = archive_record(walk, arguments);
+    let this = archive_record(state, arguments);
     let record = this.clone().filter(|record| earlier.clone().next_back() != Some(record));
     if workspace != TEAM {
         // Of equally old archives, this takes the one that was imported last.
         let latest = earlier.filter(|archive| Some(*archive) != this.as_ref()).max_by_key(|archive| archive.as_of);
-        walk.report.notes.extend(order_note(walk.as_of, (newest, latest), arguments.newest));
+        state.report.notes.extend(order_note(state.as_of, (newest, latest), arguments.newest));
     }
     if arguments.newest {
-        walk.as_of = walk.as_of.max(Timestamp(newest.0.saturating_add(1)));
+        state.as_of = state.as_of.max(Timestamp(newest.0.saturating_add(1)));
     }
-    let is_outdated = walk.as_of < newest;
-    walk.is_outdated = is_outdated;
-    walk.file_bytes_max = cluster.file_limits().await?.max_file_bytes;
+    let is_outdated = state.as_of < newest;
+    state.is_outdated = is_outdated;
+    state.file_bytes_max = cluster.file_limits().await?.max_file_bytes;
     let has_import_without_ids = own.iter().any(|link| link.progress.is_none_or(|one| one.linked_at == Timestamp(0)));
-    let directory = Directory { is_outdated, has_import_without_ids, ..directory(cluster, walk, arguments).await? };
-    walk.read_users(directory);
-    walk.stars_of = arguments.stars_of.as_deref().map(|handle| listed_user(walk, handle)).transpose()?;
-    let sources = channels::read(walk);
+    let program = state.report.program;
+    let directory = directory(cluster, (program, people.as_slice()), arguments).await?;
+    let imported = imported.into_iter().map(|person| (person.source.clone(), person)).collect();
+    state.find_accounts(&people, Directory { imported, is_outdated, has_import_without_ids, ..directory });
+
+    let sources = export.conversations();
+    let state = export.state();
     if !is_outdated && workspace != TEAM {
-        note_missing(walk, &own, &sources);
+        note_missing(state, &own, &sources);
     }
-    let is_newest = walk.as_of > newest;
-    reassign::check(cluster, walk, (&own, &sources), is_newest).await?;
-    let chosen = chosen_channels(&sources, arguments)?;
-    let mut planner = Planner::new(cluster, (&links, &chosen), walk.as_of, &mut walk.report).await?;
+    let is_newest = state.as_of > newest;
+    reassign::check(cluster, state, (&own, &sources), is_newest).await?;
+    let chosen = chosen_channels(program, &sources, arguments)?;
+    let mut planner = Planner::new(cluster, (&links, &chosen), state.as_of, &mut state.report).await?;
     let phase = Phase::of("comparing conversations", sources.len());
     planner.look_ahead(&sources).await?;
     let mut targets = Vec::new();
-    let mut folders = Vec::new();
+    let mut channels = Vec::new();
     for source in sources {
         let target = planner.plan(&source).await?;
         let channel = target.as_ref().map(|target| target.channel.clone());
-        walk.ids.channels.extend(channel.clone().map(|channel| (source.id, channel)));
-        folders.push((source.folder, channel));
-        targets.extend(target);
+        state.ids.channels.extend(channel.clone().map(|channel| (source.id, channel)));
+        channels.push((source.name, channel));
+        targets.extend(target.map(|target| Target { read_until: source.read_until, ..target }));
         phase.advance(1);
     }
-    Ok(Prepared { record, targets, folders })
+    Ok(Prepared { record, targets, channels })
 }
 
 /// Explains an order of archives that `--newest` decides, or could decide. `newest` is the time that the cluster
@@ -100,23 +104,9 @@ fn order_note(
     }
 }
 
-/// Continues an earlier import that has the same conversations under another workspace. Else they would be doubled.
-fn recognize_workspace(walk: &mut Walk, links: &[ImportLink]) {
-    let ids = walk.conversation_ids();
-    let same = links.iter().map(|link| split(&link.source)).filter(|(_, id)| ids.contains(id));
-    let workspaces: BTreeSet<_> = same.map(|(workspace, _)| workspace).collect();
-    if !workspaces.contains(walk.report.workspace.as_str())
-        && let Some(earlier) = workspaces.into_iter().find(|workspace| walk.may_be(workspace))
-    {
-        let note = format!("An earlier import has these conversations under the workspace {earlier}, and is continued");
-        walk.report.notes.push(note);
-        earlier.clone_into(&mut walk.report.workspace);
-    }
-}
-
-fn archive_record(walk: &Walk, Slack { archive, .. }: &Slack) -> Option<ImportedArchive> {
+fn archive_record(state: &State, Common { archive, .. }: &Common) -> Option<ImportedArchive> {
     let name = archive.file_name().and_then(|name| label(&name.to_string_lossy())).or_else(|| label("archive"))?;
-    Some(ImportedArchive { workspace: label(&walk.report.workspace)?, name, as_of: walk.as_of })
+    Some(ImportedArchive { workspace: label(&state.report.workspace)?, name, as_of: state.as_of })
 }
 
 /// The accounts and the groups of the cluster.
@@ -132,16 +122,26 @@ async fn accounts(cluster: &Cluster) -> Result<Directory, Failure> {
             directory.groups.extend(group.handles().map(|handle| (handle.to_string(), group.key.clone())));
         }
     }
-    directory.accounts = profiles.into_iter().map(|profile| (profile.account.user.clone(), profile.account)).collect();
+    for profile in profiles {
+        directory.attributes.insert(profile.account.user.clone(), profile.attributes);
+        directory.accounts.insert(profile.account.user.clone(), profile.account);
+    }
     Ok(directory)
 }
 
-async fn directory(cluster: &Cluster, walk: &Walk, arguments: &Slack) -> Result<Directory, Failure> {
+async fn directory(
+    cluster: &Cluster,
+    (program, people): (Program, &[Person]),
+    arguments: &Common,
+) -> Result<Directory, Failure> {
     let mut directory = accounts(cluster).await?;
     for (theirs, ours) in &arguments.user {
         let wrong = |problem: &str| Failure::new(format!("--user {theirs}={ours}: {problem}"));
-        if !walk.lists_user(theirs) {
-            return Err(wrong("the archive has no such user; take a name or an id from users.json"));
+        if !people.iter().any(|person| [&person.id, &person.handle].contains(&theirs)) {
+            return Err(wrong(&format!(
+                "the archive has no such user; take a name or an id from {}",
+                program.users_file()
+            )));
         }
         if [UserName::operator(), UserName::webhook()].iter().any(|reserved| reserved.as_str() == ours) {
             return Err(wrong("this handle is reserved; choose another one"));
@@ -153,26 +153,20 @@ async fn directory(cluster: &Cluster, walk: &Walk, arguments: &Slack) -> Result<
         }
         directory.chosen.insert(theirs.clone(), user);
     }
-    let imported = cluster.people().await?.into_iter().map(|person| (person.source.clone(), person)).collect();
-    Ok(Directory { imported, matches_handles: arguments.match_handles, ..directory })
+    Ok(Directory { matches_handles: arguments.match_handles, ..directory })
 }
 
-/// Takes the handle at Slack, or else the one here.
-fn listed_user(walk: &Walk, handle: &str) -> Result<UserName, Failure> {
-    let bare = handle.trim_start_matches('@');
-    let ours = walk.report.renamed.get(&format!("@{bare}")).map_or(bare, |ours| ours.trim_start_matches('@'));
-    let user = walk.ids.users.values().find(|user| user.as_str() == ours);
-    let unknown = || Failure::new(format!("--stars-of: the archive has no user {handle}; take a name from users.json"));
-    user.cloned().ok_or_else(unknown)
-}
-
-fn chosen_channels(sources: &[Source], arguments: &Slack) -> Result<BTreeMap<String, ChannelName>, Failure> {
+fn chosen_channels(
+    program: Program,
+    sources: &[Source],
+    arguments: &Common,
+) -> Result<BTreeMap<String, ChannelName>, Failure> {
     let mut chosen = BTreeMap::new();
     for (theirs, ours) in &arguments.channel {
         let wrong = |problem: &str| Failure::new(format!("--channel {theirs}={ours}: {problem}"));
-        let named: Vec<_> = sources.iter().filter(|source| [&source.id, &source.folder].contains(&theirs)).collect();
+        let named: Vec<_> = sources.iter().filter(|source| [&source.id, &source.name].contains(&theirs)).collect();
         let [Source { kind: Kind::Public, id, .. }] = named[..] else {
-            return Err(wrong("the first name must be the name or the id of one public channel in channels.json"));
+            return Err(wrong(&format!("the first name must be {}", program.channel_rule())));
         };
         let channel = ChannelName::new(ours).map_err(|invalid| wrong(&invalid.reason))?;
         if channel.is_private() || chosen.values().any(|other| *other == channel) {
@@ -184,12 +178,13 @@ fn chosen_channels(sources: &[Source], arguments: &Slack) -> Result<BTreeMap<Str
 }
 
 /// An export of public channels does not tell whether a missing one was deleted or made private.
-fn note_missing(walk: &mut Walk, links: &[&ImportLink], sources: &[Source]) {
+fn note_missing(state: &mut State, links: &[&ImportLink], sources: &[Source]) {
+    let program = state.report.program;
     let listed: BTreeSet<_> = sources.iter().map(|source| &source.origin.source).collect();
     let public = links.iter().filter(|link| link.is_current && !link.is_removed && !link.channel.is_private());
     for ImportLink { channel, .. } in public.filter(|link| !listed.contains(&link.source)) {
         let note =
-            format!("#{channel} is not in this archive, and stays public. It may be private or deleted at Slack");
-        walk.report.notes.push(note);
+            format!("#{channel} is not in this archive, and stays public. It may be private or deleted at {program}");
+        state.report.notes.push(note);
     }
 }

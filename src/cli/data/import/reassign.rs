@@ -7,17 +7,17 @@ use super::cluster::Cluster;
 use super::progress::Phase;
 use crate::cli::common::Failure;
 use lockstep_chat::{ImportLink, ImportedDetail, ImportedMessage, UserName, slack};
-use lockstep_slack::archive::channels::Source;
-use lockstep_slack::archive::walk::Walk;
+use lockstep_import::export::Source;
+use lockstep_import::state::State;
 
 /// `links` are the conversations of the workspace, and `sources` those of this archive.
 pub async fn check(
     cluster: &Cluster,
-    walk: &mut Walk,
+    state: &mut State,
     (links, sources): (&[&ImportLink], &[Source]),
     is_newest: bool,
 ) -> Result<(), Failure> {
-    for (id, old, new) in std::mem::take(&mut walk.people.reassigned) {
+    for (id, old, new) in std::mem::take(&mut state.people.reassigned) {
         let refuse = |problem: &str| {
             Failure::new(format!(
                 "--user: nothing was written. An earlier import gave {id} the account @{old} and not @{new}. {problem}"
@@ -38,7 +38,7 @@ pub async fn check(
             let channel = &link.channel;
             if channel.is_private() && cluster.members(channel, true).await?.contains(&old) {
                 let note = format!("@{old} stays a member of {channel}, which is not in this archive");
-                walk.report.notes.push(format!("{note}. Import an archive that has it with --newest"));
+                state.report.notes.push(format!("{note}. Import an archive that has it with --newest"));
             }
         }
     }

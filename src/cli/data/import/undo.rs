@@ -4,7 +4,6 @@
 //! The imports from before cluster version 10 have no records, so they count as one for each workspace.
 
 use super::cluster::{Cluster, Held};
-use super::plan::split;
 use super::progress::{self, Phase};
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::{moment, print, safe};
@@ -14,6 +13,7 @@ use lockstep_chat::{
     Act, ChannelName, IMPORT_ITEMS_MAX, ImportLink, ImportedArchive, Outcome, ReleaseImport, UndoImport,
 };
 use lockstep_gateway::json::instant;
+use lockstep_import::export::split;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::json;
 use std::collections::BTreeSet;

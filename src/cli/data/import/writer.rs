@@ -3,21 +3,20 @@
 use super::cluster::{Cluster, REQUESTS_AT_ONCE, at_once, stopped, unexpected};
 use super::plan::Target;
 use super::progress::Phase;
-use super::undo;
+use super::{personal, undo};
 use crate::cli::common::Failure;
 use lockstep_chat::{
     ChangeChannel, ChannelChange, ChannelName, CreateChannel, Difference, File, FileInfo, IMPORT_ITEMS_MAX, Import,
-    ImportAnswer, ImportConversation, ImportPeople, ImportQuery, ImportReading, ImportedDetail, ImportedMessage,
-    ImportedPart, ImportedPerson, ListedFile, MarkImportRead, Origin, Outcome, Refusal, ReleaseImport, SourceChange,
-    Text, UpdateImported, UserName,
+    ImportAnswer, ImportConversation, ImportMarks, ImportPeople, ImportQuery, ImportedDetail, ImportedMessage,
+    ImportedPart, ImportedPerson, ListedFile, Origin, Outcome, Refusal, ReleaseImport, SourceChange, Text,
+    UpdateImported, UserName,
 };
 use lockstep_gateway::parse::file_type::kind_of;
 use lockstep_gateway::parse::media_type::MediaType;
+use lockstep_import::report::Report;
+use lockstep_import::steps::{Step, Upload};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::packed::Packed;
-use lockstep_slack::archive::message::Upload;
-use lockstep_slack::archive::report::Report;
-use lockstep_slack::archive::walk::Step;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
@@ -35,6 +34,8 @@ pub struct Writer<'c> {
     placed: (Timestamp, Vec<usize>),
     /// Messages that will be written together, each list for another conversation.
     waiting: Vec<Import>,
+    /// They wait for their messages, and for the marks of further conversations.
+    marks: Vec<ImportMarks>,
 }
 
 /// A message without the long parts, which `ImportQuery::Differences` ignores.
@@ -50,18 +51,6 @@ fn blank(posted_at: Timestamp, with: Vec<ImportedDetail>) -> ImportedMessage {
     ImportedMessage { posted_at, user: UserName::operator(), text: Text::deleted(), with }
 }
 
-/// The stretches of consecutive imported messages, as `ImportReading` takes them.
-fn stretches(messages: &[(Timestamp, Option<Timestamp>)]) -> Vec<(Timestamp, Timestamp)> {
-    let mut stretches = Vec::new();
-    let mut before = Timestamp(0);
-    for group in messages.chunk_by(|one, next| one.1.is_some() == next.1.is_some()) {
-        let Some(&(last, posted_at)) = group.last() else { continue };
-        stretches.extend(posted_at.map(|_| (before, last)));
-        before = last;
-    }
-    stretches.split_off(stretches.len().saturating_sub(IMPORT_ITEMS_MAX))
-}
-
 impl<'c> Writer<'c> {
     pub fn new(cluster: &'c Cluster) -> Self {
         Self {
@@ -71,6 +60,7 @@ impl<'c> Writer<'c> {
             is_outdated: false,
             placed: Default::default(),
             waiting: Vec::new(),
+            marks: Vec::new(),
         }
     }
 
@@ -151,7 +141,8 @@ impl<'c> Writer<'c> {
     }
 
     pub async fn take(&mut self, step: Step) -> Result<(), Failure> {
-        if !matches!(&step, Step::Messages(import) if self.has_room(import)) {
+        let fits = matches!(&step, Step::Messages(import) if self.has_room(import));
+        if !fits && !matches!(step, Step::Marks(_)) {
             self.flush().await?;
         }
         match step {
@@ -163,6 +154,14 @@ impl<'c> Writer<'c> {
             }
             Step::Bare(channel, posted_at) => self.bare(channel, posted_at).await,
             Step::File(channel, upload, content) => self.upload(&channel, upload, &content).await,
+            Step::Marks(marks) => {
+                self.marks.push(marks);
+                let count: usize = self.marks.iter().map(|write| write.marks.len()).sum();
+                if count < IMPORT_ITEMS_MAX { Ok(()) } else { self.flush_all().await }
+            }
+            Step::Attribute(set) => personal::attribute(self.cluster, set, &mut self.answers).await,
+            Step::Picture(user, content) => personal::picture(self.cluster, user, &content, &mut self.answers).await,
+            Step::Emoji(name, content) => personal::emoji(self.cluster, name, &content, &mut self.answers).await,
         }
     }
 
@@ -196,8 +195,14 @@ impl<'c> Writer<'c> {
             && messages().map(ImportedMessage::bytes).sum::<usize>() <= WAITING_BYTES_MAX
     }
 
+    /// Writes the waiting messages, and then the marks.
+    pub async fn flush_all(&mut self) -> Result<(), Failure> {
+        self.flush().await?;
+        personal::marks(self.cluster, std::mem::take(&mut self.marks), &mut self.answers).await
+    }
+
     /// Writes the waiting messages.
-    pub async fn flush(&mut self) -> Result<(), Failure> {
+    async fn flush(&mut self) -> Result<(), Failure> {
         let waiting = std::mem::take(&mut self.waiting);
         let answers = RefCell::new(std::mem::take(&mut self.answers));
         at_once(REQUESTS_AT_ONCE, waiting, async |import| self.messages(import, &answers).await).await?;
@@ -296,25 +301,14 @@ impl<'c> Writer<'c> {
         self.cluster.put_file(channel, place, content).await
     }
 
-    /// Marks the imported messages as read for all members, up to their first unread message that was written here.
-    pub async fn mark_read(&self, channel: &ChannelName) -> Result<(), Failure> {
-        let stretches = stretches(&self.cluster.messages(channel).await?);
-        let members = if stretches.is_empty() { Vec::new() } else { self.cluster.members(channel, false).await? };
-        for members in members.chunks(IMPORT_ITEMS_MAX) {
-            let reading = ImportReading { members: members.to_vec(), stretches: stretches.clone() }.into();
-            match self.cluster.try_write(MarkImportRead { channel: channel.clone(), reading }).await? {
-                Ok(_) | Err(Refusal::NothingToChange(_)) => {}
-                Err(refusal) => return Err(stopped(refusal)),
-            }
-        }
-        Ok(())
-    }
-
     /// Adds the cluster's answers to the report of the reader.
     pub fn complete(self, mut report: Report) -> Report {
         let Report { new, known, replies, edits, deletions, reactions, stars, files, losses, .. } = self.answers;
         report.losses.extend(losses);
         report.deleted_files = self.answers.deleted_files;
+        report.saved = self.answers.saved;
+        report.pictures = self.answers.pictures;
+        report.emoji = self.answers.emoji;
         Report { new, known: known + report.known, replies, edits, deletions, reactions, stars, files, ..report }
     }
 }

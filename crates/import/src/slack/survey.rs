@@ -1,19 +1,22 @@
 //! The first look at an archive, before anything is written: its lists, its workspace, its day files and its age.
 
-use super::channels::LISTS;
-use super::files::{CHANNELS, Files, Unreadable};
 use super::message::{instant, parse};
+use super::root::{self, CHANNELS};
 use super::walk::Walk;
 use super::{OURS, UPLOADS, text};
-use lockstep_actors::wall_clock::now;
-use lockstep_gateway::parse::instants::DAY_US;
-use lockstep_protocol::ids::Timestamp;
+use crate::export::split;
+use crate::files::Files;
+use crate::state::as_of_max;
+use crate::unreadable::Unreadable;
+use lockstep_chat::{ImportLink, Timestamp};
+use lockstep_slack::archive::LISTS;
 use serde_json::Value;
 use serde_json::value::RawValue;
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 /// The workspace of an archive whose users name none.
-pub const UNNAMED: &str = "slack";
+const UNNAMED: &str = "slack";
 const USERS: &str = "users.json";
 /// A longer id of a workspace would leave no room for the id of a channel in a source.
 const TEAM_BYTES_MAX: usize = 40;
@@ -68,25 +71,26 @@ impl Walk {
     ///
     /// # Errors
     /// If `users.json` or a list of conversations is there but unreadable, or if every day file is unreadable.
-    pub fn new(mut files: Files) -> Result<Self, Unreadable> {
+    pub fn open(archive: &Path) -> Result<Self, Unreadable> {
+        let mut files = root::open(archive)?;
         let users = match files.size(USERS) {
             Some(_) => whole_list(&mut files, USERS).ok_or(Unreadable::List(USERS))?,
             None => Vec::new(),
         };
         whole_list(&mut files, CHANNELS).ok_or(Unreadable::List(CHANNELS))?;
         // Without a list of private conversations, members who have left them would stay.
-        for (path, _) in LISTS.into_iter().filter(|(path, _)| *path != CHANNELS) {
+        for path in LISTS.into_iter().filter(|path| *path != CHANNELS) {
             if files.size(path).is_some() {
                 whole_list(&mut files, path).ok_or(Unreadable::List(path))?;
             }
         }
         let mut walk = Self::of(files, users);
         let reason = "file that another one hides, or that is outside of the export";
-        walk.report.lose_many(reason, "the archive", walk.files.passed_over as u64);
+        walk.state.report.lose_many(reason, "the archive", walk.files.passed_over as u64);
         let most = teams(&walk.users).into_iter().max_by_key(|(_, users)| *users);
-        walk.report.workspace = most.map_or(UNNAMED, |(team, _)| team).to_owned();
-        walk.lists = LISTS.map(|(path, _)| walk.list(path));
-        walk.as_of = walk.newest_time()?;
+        walk.state.report.workspace = most.map_or(UNNAMED, |(team, _)| team).to_owned();
+        walk.lists = LISTS.map(|path| walk.list(path));
+        walk.state.as_of = walk.newest_time()?;
         Ok(walk)
     }
 
@@ -98,8 +102,7 @@ impl Walk {
 
     /// Slack does not say when it made an export. So the newest time in it stands for that.
     fn newest_time(&mut self) -> Result<Timestamp, Unreadable> {
-        // A time in the future would make all later archives look older.
-        let limit = Timestamp(now().0.saturating_add(DAY_US));
+        let limit = as_of_max();
         let newest_of = |records: &[Value]| records.iter().flat_map(times).filter(|at| *at <= limit).max();
         let mut newest = self.lists.iter().chain([&self.users]).filter_map(|list| newest_of(list)).max();
         let folders = days_by_folder(&self.files);
@@ -123,21 +126,27 @@ impl Walk {
 
     /// Whether a workspace of an earlier import can be this one under another name. That happens if `users.json` was
     /// missing, or if the guests from another team have become the majority.
-    pub fn may_be(&self, workspace: &str) -> bool {
-        [workspace, &self.report.workspace].contains(&UNNAMED) || teams(&self.users).contains_key(workspace)
+    fn may_be(&self, workspace: &str) -> bool {
+        [workspace, &self.state.report.workspace].contains(&UNNAMED) || teams(&self.users).contains_key(workspace)
     }
 
     /// The ids of all conversations.
-    pub fn conversation_ids(&self) -> BTreeSet<&str> {
+    fn conversation_ids(&self) -> BTreeSet<&str> {
         self.lists.iter().flatten().map(|channel| text(channel, "id")).collect()
     }
 
-    /// Whether `users.json` has this handle or id.
-    pub fn lists_user(&self, name: &str) -> bool {
-        self.users.iter().any(|user| [text(user, "id"), text(user, "name")].contains(&name))
-    }
-
-    pub fn day_count(&self) -> usize {
-        days_by_folder(&self.files).values().map(Vec::len).sum()
+    /// Continues an earlier import that has the same conversations under another workspace. Else they would be doubled.
+    pub(super) fn recognize_workspace(&mut self, links: &[ImportLink]) {
+        let ids = self.conversation_ids();
+        let same = links.iter().map(|link| split(&link.source)).filter(|(_, id)| ids.contains(id));
+        let workspaces: BTreeSet<_> = same.map(|(workspace, _)| workspace).collect();
+        if !workspaces.contains(self.state.report.workspace.as_str())
+            && let Some(earlier) = workspaces.into_iter().find(|workspace| self.may_be(workspace))
+        {
+            let note =
+                format!("An earlier import has these conversations under the workspace {earlier}, and is continued");
+            self.state.report.notes.push(note);
+            earlier.clone_into(&mut self.state.report.workspace);
+        }
     }
 }

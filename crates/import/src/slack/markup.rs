@@ -1,18 +1,9 @@
 //! Slack's markup in texts. Lockstep uses the same markup, so an import translates only the ids in it.
 
-use lockstep_chat::{ChannelName, UserName, slack};
+use crate::state::Ids;
+use lockstep_chat::slack;
 use serde_json::Value;
 use std::borrow::Cow;
-use std::collections::HashMap;
-
-/// Our names for the ids of an archive.
-#[derive(Debug, Default)]
-pub struct Ids {
-    pub users: HashMap<String, UserName>,
-    pub channels: HashMap<String, ChannelName>,
-    /// The keys of our groups, by handle. An export lists no groups, so only the label of a mention names one.
-    pub groups: HashMap<String, UserName>,
-}
 
 /// The parameters that carry a token in an address.
 const PARAMETERS: [&str; 6] = ["?t=", "&t=", "&amp;t=", "?token=", "&token=", "&amp;token="];
@@ -98,6 +89,7 @@ pub fn without_tokens(text: &str) -> Cow<'_, str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use lockstep_chat::{ChannelName, UserName};
 
     #[test]
     fn ids_become_ours_and_everything_else_stays() {

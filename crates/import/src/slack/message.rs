@@ -4,22 +4,20 @@ use super::markup::without_tokens;
 use super::people::bot_name;
 use super::walk::Walk;
 use super::{OURS, strings, text};
-use crate::methods::blocks::has_known_type;
-use crate::methods::content::Content;
-use crate::methods::parameters::Parameters;
+use crate::steps::Upload;
 use lockstep_chat::{
-    Extras, FILES_MAX, FileName, ImportedDetail, ImportedMessage, LISTED_FILES_MAX, ListedFile, TEXT_CHARS_MAX, Text,
+    Extras, FILES_MAX, FileName, ImportedDetail, ImportedMessage, LISTED_FILES_MAX, ListedFile, Text, Timestamp,
     UserName, slack,
 };
 use lockstep_gateway::parse::json_guard::has_reserved_key;
 use lockstep_gateway::parse::{names, post_options, surrogates};
-use lockstep_protocol::ids::Timestamp;
+use lockstep_slack::methods::blocks::has_known_type;
+use lockstep_slack::methods::content::Content;
+use lockstep_slack::methods::parameters::Parameters;
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
 use std::collections::HashSet;
 
-/// The mark at the end of a text that was cut.
-const CUT: &str = " […]";
 const FILE_HIDDEN: &str = "file that Slack hides, for example by the limit of a free plan: an imported copy stays";
 const FILE_LINKED: &str = "file that came as a link: its content is missing, or larger than files.max_file_bytes";
 const FILES_UNCLEAR: &str = "message with a deleted and a hidden file, which both lack a name: if an earlier import \
@@ -52,20 +50,6 @@ fn subtype(name: &str) -> Subtype {
         }
         _ => Subtype::Unknown,
     }
-}
-
-/// A file whose content is in the archive.
-#[derive(Debug)]
-pub struct Upload {
-    /// The `ts` of its message.
-    pub posted_at: Timestamp,
-    /// Its position among the uploads of this message.
-    pub position: usize,
-    /// The number of files that its message has at the source, with this one.
-    pub siblings: usize,
-    pub name: FileName,
-    pub media_type: String,
-    pub path: String,
 }
 
 /// Reads the messages of one channel, file by file.
@@ -136,16 +120,16 @@ impl<'a> Reader<'a> {
         let mut complete = Vec::with_capacity(messages.len());
         for message in messages {
             if self.placeholders.contains(&message.posted_at.0) {
-                self.walk.report.leave_out("first message of a thread, in a later day file than its reply", path);
+                self.walk.state.report.leave_out("first message of a thread, in a later day file than its reply", path);
                 continue;
             }
             // A copy of a day file repeats its messages.
             if !self.seen.insert(message.posted_at.0) {
-                self.walk.report.known += 1;
+                self.walk.state.report.known += 1;
                 continue;
             }
             complete.extend(self.missing_start(&message, path));
-            self.walk.report.cover(message.posted_at);
+            self.walk.state.report.cover(message.posted_at);
             complete.push(message);
         }
         complete
@@ -160,35 +144,33 @@ impl<'a> Reader<'a> {
         if !self.seen.insert(first.0) {
             return None;
         }
-        self.walk.report.lose("thread without its first message: the replies follow a deleted one", path);
-        let start = self.deleted(first)?;
+        self.walk.state.report.lose("thread without its first message: the replies follow a deleted one", path);
+        let start = self.walk.state.deleted(first)?;
         self.placeholders.insert(first.0);
-        self.walk.report.made += 1;
+        self.walk.state.report.made += 1;
         Some(start)
-    }
-
-    fn deleted(&mut self, at: Timestamp) -> Option<ImportedMessage> {
-        let user = self.walk.nobody()?;
-        Some(ImportedMessage { posted_at: at, user, text: Text::deleted(), with: vec![ImportedDetail::DeletedAt(at)] })
     }
 
     fn message(&mut self, record: &Value, place: &str) -> Option<ImportedMessage> {
         let kind = text(record, "subtype");
         let subtype = subtype(kind);
         if matches!(subtype, Subtype::Notice) {
-            self.walk.report.events += 1;
+            self.walk.state.report.events += 1;
             return None;
         }
-        self.walk.report.read += 1;
+        self.walk.state.report.read += 1;
         let Some(at) = instant(&record["ts"]).filter(|_| record.is_object()) else {
-            self.walk.report.leave_out("record without a valid `ts`", place);
+            self.walk.state.report.leave_out("record without a valid `ts`", place);
             return None;
         };
         if matches!(subtype, Subtype::Unknown) {
-            self.walk.report.lose(&format!("message of the unknown kind {kind:.40}: taken as an ordinary one"), place);
+            self.walk
+                .state
+                .report
+                .lose(&format!("message of the unknown kind {kind:.40}: taken as an ordinary one"), place);
         }
         if matches!(subtype, Subtype::Deleted) && record[OURS].is_null() {
-            return self.deleted(at);
+            return self.walk.state.deleted(at);
         }
         // The author and the text of a comment are in a nested object.
         let comment = &record["comment"];
@@ -200,11 +182,11 @@ impl<'a> Reader<'a> {
         let (links, files) = self.files(record, at, place);
         let Some(content) = own_content(record).or_else(|| self.content(record, links, place)) else {
             self.bare.extend(files.is_empty().then_some(at));
-            self.walk.report.leave_out("message without a text", place);
+            self.walk.state.report.leave_out("message without a text", place);
             return None;
         };
         let Some(user) = self.walk.author(record, place) else {
-            self.walk.report.leave_out("message without an author", place);
+            self.walk.state.report.leave_out("message without an author", place);
             return None;
         };
         let mut with = self.details(record, (at, kind), place);
@@ -219,7 +201,7 @@ impl<'a> Reader<'a> {
         let said = if record["subtype"] == "me_message" { format!("_{said}_") } else { said.to_owned() };
         let list = |name: &str| record[name].as_array().map_or(&[][..], Vec::as_slice);
         let mut fields = Map::new();
-        fields.insert("text".to_owned(), self.cut(said, place).into());
+        fields.insert("text".to_owned(), self.walk.state.cut(said, place).into());
         let kept = list("blocks").iter().filter(|block| has_known_type(block) || !block["type"].is_string());
         fields.insert("blocks".to_owned(), kept.cloned().collect());
         fields.insert("attachments".to_owned(), list("attachments").iter().cloned().chain(files).collect());
@@ -229,27 +211,28 @@ impl<'a> Reader<'a> {
             fields.extend(name.map(|name| ("username".to_owned(), name.into())));
         }
         if list("blocks").iter().any(|block| block["type"].is_string() && !has_known_type(block)) {
-            self.walk.report.lose("block of an unknown type", place);
+            self.walk.state.report.lose("block of an unknown type", place);
         }
         let mut parameters = Parameters(fields);
         let mut content = Content::of(&parameters);
         for part in ["blocks", "attachments"] {
             if content.as_ref().is_err_and(|refused| refused.code != "no_text") {
                 if parameters.0.remove(part) != Some(json!([])) {
-                    self.walk.report.lose(&format!("list of {part} that is too long or malformed"), place);
+                    self.walk.state.report.lose(&format!("list of {part} that is too long or malformed"), place);
                 }
                 content = Content::of(&parameters);
             }
         }
         let Content { text, extras } = content.ok()?;
-        let text = self.cut(self.walk.ids.translate_ids(&without_tokens(text.as_str())), place);
+        let text = self.walk.state.ids.translate_ids(&without_tokens(text.as_str()));
+        let text = self.walk.state.cut(text, place);
         // Slack adds `rich_text` blocks to every typed message. They only repeat its text.
         // `is_rich` means that the message has more than these blocks. Only then are its extras kept.
         let is_rich = list("blocks").iter().any(|block| block["type"] != "rich_text" && has_known_type(block))
             || parameters.0.get("attachments").is_some_and(|all| !all[0].is_null())
             || parameters.0.contains_key("username");
         let mut extras: Option<Value> = extras.filter(|_| is_rich).and_then(|extras| extras.as_str().parse().ok());
-        extras.iter_mut().for_each(|extras| self.walk.ids.rewrite(extras));
+        extras.iter_mut().for_each(|extras| self.walk.state.ids.rewrite(extras));
         let is_kept = |part| {
             parameters.0.get(part).is_none_or(|sent| sent[0].is_null())
                 || extras.as_ref().is_some_and(|extras| extras[part].is_array())
@@ -258,18 +241,11 @@ impl<'a> Reader<'a> {
         let extras = extras.and_then(|extras| post_options::extras(&extras.to_string()).ok());
         if is_rich && !(is_whole && extras.is_some()) {
             self.walk
+                .state
                 .report
                 .lose("message whose blocks and attachments came as text only, of 40,000 characters at most", place);
         }
         Some((Text::new(&text).ok()?, extras))
-    }
-
-    fn cut(&mut self, text: String, place: &str) -> String {
-        if text.chars().count() <= TEXT_CHARS_MAX {
-            return text;
-        }
-        self.walk.report.lose("text that was cut to 40,000 characters", place);
-        text.chars().take(TEXT_CHARS_MAX - CUT.len()).chain(CUT.chars()).collect()
     }
 
     /// Adds the files whose contents can be imported to `uploads`. Returns attachments with links to the others, and the
@@ -291,7 +267,7 @@ impl<'a> Reader<'a> {
             let Some(title) = [text(file, "name"), text(file, "title")].into_iter().find(|name| !name.is_empty())
             else {
                 listed.push(ListedFile::Hidden);
-                self.walk.report.lose(FILE_HIDDEN, place);
+                self.walk.state.report.lose(FILE_HIDDEN, place);
                 continue;
             };
             let path = self.walk.content_of(file, place);
@@ -306,13 +282,13 @@ impl<'a> Reader<'a> {
                     links.extend(fallback(title));
                 }
                 _ => {
-                    self.walk.report.lose(FILE_LINKED, place);
+                    self.walk.state.report.lose(FILE_LINKED, place);
                     links.push(json!({ "title": title, "title_link": without_tokens(text(file, "url_private")) }));
                 }
             }
         }
         if listed.contains(&ListedFile::Deleted) && listed.contains(&ListedFile::Hidden) {
-            self.walk.report.lose(FILES_UNCLEAR, place);
+            self.walk.state.report.lose(FILES_UNCLEAR, place);
         }
         listed.truncate(LISTED_FILES_MAX + 1); // Still too long to remove a file.
         (links, listed)
@@ -327,32 +303,35 @@ impl<'a> Reader<'a> {
         with.extend(instant(&record["edited"]["ts"]).map(ImportedDetail::EditedAt));
         for reaction in record["reactions"].as_array().into_iter().flatten() {
             let users: Vec<_> =
-                strings(&reaction["users"]).filter_map(|id| self.walk.ids.users.get(id).cloned()).collect();
+                strings(&reaction["users"]).filter_map(|id| self.walk.state.ids.users.get(id).cloned()).collect();
             let count = reaction["count"].as_u64().unwrap_or(0);
             let unknown = count.saturating_sub(users.len() as u64);
-            self.walk.report.lose_many("reaction whose user is unknown", place, unknown);
+            self.walk.state.report.lose_many("reaction whose user is unknown", place, unknown);
             match names::emoji(text(reaction, "name")) {
                 Ok(name) if !users.is_empty() => with.push(ImportedDetail::Reaction(name, users)),
                 Ok(_) => {}
-                Err(_) => self.walk.report.lose("reaction with a name that is not allowed", place),
+                Err(_) => self.walk.state.report.lose("reaction with a name that is not allowed", place),
             }
         }
         with.extend(instant(&record[OURS]["deleted_at"]).map(ImportedDetail::DeletedAt));
-        let ours = |user| self.walk.ids.users.get(&slack::user_id(user)).cloned().or_else(|| UserName::new(user).ok());
+        let ours =
+            |user| self.walk.state.ids.users.get(&slack::user_id(user)).cloned().or_else(|| UserName::new(user).ok());
         let mut stars: Vec<_> = strings(&record[OURS]["starred_by"]).filter_map(ours).collect();
         if record["is_starred"] == true && record[OURS].is_null() {
             match &self.walk.stars_of {
                 Some(user) => stars.push(user.clone()),
-                None => {
-                    self.walk.report.lose("star without a user: name the maker of the export with --stars-of", place)
-                }
+                None => self
+                    .walk
+                    .state
+                    .report
+                    .lose("star without a user: name the maker of the export with --stars-of", place),
             }
         }
         if !stars.is_empty() {
             with.push(ImportedDetail::Stars(stars));
         }
         if record["pinned_to"].as_array().is_some_and(|pins| !pins.is_empty()) {
-            self.walk.report.lose("pinned message that came without its pin", place);
+            self.walk.state.report.lose("pinned message that came without its pin", place);
         }
         with
     }

@@ -1,45 +1,19 @@
 //! The conversations that an archive lists: public and private channels, and direct conversations.
 
 use super::markup::without_tokens;
-use super::people::label;
 use super::walk::Walk;
 use super::{OURS, strings, text};
-use lockstep_chat::{DIRECT_MEMBERS_MAX, Details, Origin, TOPIC_CHARS_MAX, Topic, UserName};
+use crate::export::{Kind, Source};
+use crate::names::label;
+use lockstep_chat::{Details, Origin, Topic, UserName};
+use lockstep_slack::archive::LISTS;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Kind {
-    Public,
-    Private,
-    Direct,
-}
-
-pub const LISTS: [(&str, Kind); 4] = [
-    ("channels.json", Kind::Public),
-    ("groups.json", Kind::Private),
-    ("mpims.json", Kind::Direct),
-    ("dms.json", Kind::Direct),
-];
+/// The kind of each of `LISTS`.
+const KINDS: [Kind; LISTS.len()] = [Kind::Public, Kind::Private, Kind::Direct, Kind::Direct];
 
 type Names = BTreeMap<String, String>;
-
-/// A conversation of the archive.
-#[derive(Clone, Debug)]
-pub struct Source {
-    /// The kind of the conversation in Lockstep.
-    pub kind: Kind,
-    /// Its id at Slack.
-    pub id: String,
-    /// The folder of its messages: its name at Slack, or else its id.
-    pub folder: String,
-    /// The name at Slack, or the handles in a direct conversation. It is the fallback title after a renaming.
-    pub title: String,
-    /// A key that identifies the conversation across imports, its creator, its details and its sorted members.
-    pub origin: Origin,
-    /// False if the record lacks its list of members. That is not the same as an empty list.
-    pub lists_members: bool,
-}
 
 /// Reads all lists of conversations. Of two records with one id, a private one counts, and else the first one.
 pub fn read(walk: &mut Walk) -> Vec<Source> {
@@ -48,14 +22,14 @@ pub fn read(walk: &mut Walk) -> Vec<Source> {
     let listed = walk.lists.first().into_iter().flatten().filter(|channel| channel["is_private"] != true);
     let public: Names =
         listed.map(|channel| (text(channel, "id").to_owned(), text(channel, "name").to_owned())).collect();
-    for ((path, kind), list) in LISTS.into_iter().zip(std::mem::take(&mut walk.lists)) {
+    for ((path, kind), list) in LISTS.into_iter().zip(KINDS).zip(std::mem::take(&mut walk.lists)) {
         for (number, channel) in (1..).zip(list) {
             let place = format!("{path}, record {number}");
             // Some tools write private conversations into `channels.json`.
             let is_private = ["is_private", "is_im", "is_mpim"].iter().any(|flag| channel[flag] == true);
             let kind = if kind == Kind::Public && is_private { Kind::Private } else { kind };
             let Some(source) = source(walk, kind, &channel, &public, &place) else {
-                walk.report.lose("conversation without an id", &place);
+                walk.state.report.lose("conversation without an id", &place);
                 continue;
             };
             let index = *places.entry(source.origin.source.clone()).or_insert(sources.len());
@@ -74,12 +48,13 @@ fn source(walk: &mut Walk, kind: Kind, channel: &Value, public: &Names, place: &
     let name = text(channel, "name");
     // In Lockstep's exports, channels with the same name have the same id in every cluster. So the creation time
     // identifies a channel instead.
-    let source = label(&format!("{}/{}", walk.report.workspace, channel[OURS]["created_at"].as_str().unwrap_or(id)))?;
+    let source =
+        label(&format!("{}/{}", walk.state.report.workspace, channel[OURS]["created_at"].as_str().unwrap_or(id)))?;
     let listed = strings(&channel["members"]).chain(channel["user"].as_str()).filter(|id| !id.is_empty());
     // A public channel needs no account for a member whom `users.json` lacks.
     let member = |id: &str| match kind {
-        Kind::Public => walk.ids.users.get(id).cloned(),
-        Kind::Private | Kind::Direct => walk.user(id, &Value::Null, place),
+        Kind::Public => walk.state.ids.users.get(id).cloned(),
+        Kind::Private | Kind::Direct => walk.state.user(id, ("", ""), place),
     };
     let mut members: Vec<_> = listed.filter_map(member).collect();
     members.sort_unstable();
@@ -90,20 +65,18 @@ fn source(walk: &mut Walk, kind: Kind, channel: &Value, public: &Names, place: &
         is_archived: channel["is_archived"] == true,
         retention_us: None,
     };
-    let created_by = walk.ids.users.get(text(channel, "creator")).cloned().unwrap_or_else(UserName::operator);
-    walk.report.lose_many("pin of a channel", place, channel["pins"].as_array().map_or(0, Vec::len) as u64);
+    let created_by = walk.state.ids.users.get(text(channel, "creator")).cloned().unwrap_or_else(UserName::operator);
+    walk.state.report.lose_many("pin of a channel", place, channel["pins"].as_array().map_or(0, Vec::len) as u64);
     let handles: Vec<_> = members.iter().map(UserName::as_str).collect();
     Some(Source {
-        kind: if kind == Kind::Direct && !(1..=DIRECT_MEMBERS_MAX).contains(&members.len()) {
-            Kind::Private
-        } else {
-            kind
-        },
+        kind: kind.for_members(members.len()),
         id: id.to_owned(),
-        folder: if name.is_empty() { id } else { name }.to_owned(),
+        name: if name.is_empty() { id } else { name }.to_owned(),
         title: if kind == Kind::Direct { handles.join(", ") } else { name.to_owned() },
         origin: Origin { source, created_by, details, members },
         lists_members: channel["members"].is_array() || channel["user"].is_string(),
+        is_opened: false,
+        read_until: BTreeMap::new(),
     })
 }
 
@@ -113,14 +86,9 @@ fn topic(walk: &mut Walk, channel: &Value, public: &Names, place: &str) -> Optio
     let mut line = given.iter().find(|text| !text.is_empty())?.replace(char::is_control, " ");
     // The ids in Lockstep's own exports need no translation.
     if !channel[OURS].is_object() {
-        line = walk.ids.translate_ids(&with_channel_names(&without_tokens(&line), public));
+        line = walk.state.ids.translate_ids(&with_channel_names(&without_tokens(&line), public));
     }
-    if line.chars().count() > TOPIC_CHARS_MAX {
-        walk.report.lose("topic that was cut to 250 characters", place);
-        // A cut must not leave half of a link's markup.
-        line = lockstep_text::parse(&line).plain().replace(char::is_control, " ");
-    }
-    Topic::new(&line.chars().take(TOPIC_CHARS_MAX).collect::<String>()).ok()
+    walk.state.topic(line, place)
 }
 
 /// Turns `<#C1>` into `<#C1|general>`. The channels have no names of ours yet when their topics are read.

@@ -1,11 +1,21 @@
-//! Turns Slack's names into valid channel names and handles. One `Names` never returns the same name twice.
+//! Turns foreign names into valid channel names and handles. One `Names` never returns the same name twice.
 
-use lockstep_chat::{CHANNEL_BYTES_MAX, ChannelName, HANDLE_BYTES_MAX, Invalid, UserName};
+use lockstep_chat::{CHANNEL_BYTES_MAX, ChannelName, HANDLE_BYTES_MAX, Invalid, LABEL_CHARS_MAX, Label, UserName};
 use lockstep_text::without_accents;
 use std::collections::BTreeSet;
 
 /// The number of characters of an id that distinguish duplicate names.
 const ID_LETTERS: usize = 4;
+
+/// Shortens a text to one line that fits a title or a display name.
+pub fn label(text: &str) -> Option<Label> {
+    Label::new(&text.trim().replace(char::is_control, " ").chars().take(LABEL_CHARS_MAX).collect::<String>()).ok()
+}
+
+/// The first text that is not blank.
+pub(crate) fn first<'v>(texts: &[&'v str]) -> &'v str {
+    texts.iter().copied().find(|text| !text.trim().is_empty()).unwrap_or_default()
+}
 
 /// The name in lower-case ASCII without accents, and with `-` for every other character but those of `also`.
 fn plain(name: &str, also: &[char]) -> String {

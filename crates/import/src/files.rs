@@ -3,59 +3,24 @@
 //! People pack archives again: with a folder around everything, with files of their system, with backslashes, with
 //! names in another encoding. All of that is the same archive. Nothing is unpacked to the disk.
 
+use crate::unreadable::Unreadable;
 use lockstep_gateway::parse::plain_bytes::characters;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
-use std::io::{BufReader, Read};
+use std::io::{BufReader, ErrorKind, Read};
 use std::path::{Path, PathBuf};
-use zip::result::ZipError;
 use zip::{CompressionMethod, ZipArchive};
 
 /// The largest file that is read, because a file is held in memory whole. Mattermost's limit is 70 MiB.
-pub(super) const FILE_BYTES_MAX: u64 = 256 << 20;
+pub(crate) const FILE_BYTES_MAX: u64 = 256 << 20;
 /// A zip that unpacks to more bytes than this is refused if its compression ratio is above `RATIO_MAX`.
 const SMALL_BYTES: u64 = 1 << 30;
 const RATIO_MAX: u64 = 100;
 
-/// The file that every export has.
-pub(super) const CHANNELS: &str = "channels.json";
-
-/// Why an archive cannot be imported.
-#[derive(Debug, thiserror::Error)]
-pub enum Unreadable {
-    #[error("cannot be read: {0}")]
-    File(std::io::Error),
-    #[error("is not a complete zip file. If it is one, the download was cut short: download it again")]
-    Zip,
-    #[error("is {0}, which this command cannot read: unpack it, and import the folder")]
-    Packed(&'static str),
-    #[error("is a single JSON file, and no archive: import the folder that has channels.json, or its zip")]
-    Json,
-    #[error(
-        "has a {0} that is empty, cut short or no JSON list. Nothing was written: repair the file, or download the \
-         export again"
-    )]
-    List(&'static str),
-    #[error("has only day files that are damaged or no JSON lists. Nothing was written: download the export again")]
-    Days,
-    #[error("has no channels.json, but holds a zip: unpack it, and import that zip or its folder")]
-    InnerZip,
-    #[error("is encrypted: unpack it with its password, and import the folder")]
-    Encrypted,
-    #[error("would unpack to {0} MB, which no export of Slack does")]
-    Bomb(u64),
-    #[error("has no channels.json, so it is not a Slack export. {0}")]
-    Other(&'static str),
-    #[error(
-        "is the export of an organisation. Ask Slack for the export of one workspace, or import a folder below teams/"
-    )]
-    Organisation,
-    #[error("has more than one channels.json, in {0} and in {1}: import one of these folders")]
-    Several(String, String),
-}
-
+#[derive(Default)]
 enum Place {
     Zip(Box<ZipArchive<BufReader<File>>>),
+    #[default]
     Folder,
 }
 
@@ -64,12 +29,13 @@ enum FileLocation {
     Path(PathBuf),
 }
 
-/// An archive, and its files below the folder of `channels.json`.
+/// An archive, and its files.
+#[derive(Default)]
 pub struct Files {
     place: Place,
     /// By normalized path. If several names give one path, `read` joins the files, and `bytes` takes the first.
     all: BTreeMap<String, Vec<FileLocation>>,
-    /// The number of non-system files outside the folder of `channels.json`, plus 1 if the zip has duplicate names.
+    /// The number of non-system files outside the export, plus 1 if the zip has duplicate names.
     pub passed_over: usize,
 }
 
@@ -85,17 +51,8 @@ fn name_of(raw: &[u8], decoded: impl FnOnce() -> Option<String>) -> String {
     name.unwrap_or_else(|| String::from_utf8_lossy(raw).into_owned()).replace('\\', "/")
 }
 
-impl From<ZipError> for Unreadable {
-    fn from(error: ZipError) -> Self {
-        match error {
-            ZipError::UnsupportedArchive(reason) if reason == ZipError::PASSWORD_REQUIRED => Self::Encrypted,
-            _ => Self::Zip,
-        }
-    }
-}
-
 /// Recognizes the files that people mistake for a zip, by their first bytes.
-fn other_format(path: &Path) -> Option<Unreadable> {
+pub(crate) fn packing(head: &[u8]) -> Option<Unreadable> {
     const FORMATS: [(usize, &[u8], &str); 7] = [
         (0, b"\x1f\x8b", "a gzip file"),
         (0, b"BZh", "a bzip2 file"),
@@ -105,19 +62,29 @@ fn other_format(path: &Path) -> Option<Unreadable> {
         (0, b"Rar!", "a RAR archive"),
         (257, b"ustar", "a tar archive"),
     ];
-    let mut head = Vec::new();
-    File::open(path).ok()?.take(512).read_to_end(&mut head).ok()?;
     let format = FORMATS.iter().find(|(at, mark, _)| head.get(*at..).is_some_and(|rest| rest.starts_with(mark)));
+    format.map(|(.., name)| Unreadable::Packed(name))
+}
+
+/// Enough of a file for `packing`.
+pub(crate) fn head_of(file: impl Read) -> std::io::Result<Vec<u8>> {
+    let mut head = Vec::new();
+    file.take(512).read_to_end(&mut head)?;
+    Ok(head)
+}
+
+fn other_format(path: &Path) -> Option<Unreadable> {
+    let head = File::open(path).and_then(head_of).ok()?;
     let text = head.strip_prefix(b"\xef\xbb\xbf").unwrap_or(&head).trim_ascii_start();
     let json = matches!(text.first(), Some(b'[' | b'{')).then_some(Unreadable::Json);
-    format.map(|(.., name)| Unreadable::Packed(name)).or(json)
+    packing(&head).or(json)
 }
 
 impl Files {
     /// Opens an archive, and lists its files. For a zip, it also checks the total unpacked size.
     ///
     /// # Errors
-    /// If the archive is unreadable, encrypted, a zip bomb, or not the JSON export of one workspace.
+    /// If the archive is unreadable, encrypted or a zip bomb.
     pub fn open(path: &Path) -> Result<Self, Unreadable> {
         let mut found = Vec::new();
         let mut doubles = 0;
@@ -151,19 +118,42 @@ impl Files {
             Place::Zip(Box::new(zip))
         };
         found.retain(|(name, _)| !is_of_system(name));
-        let root = root_of(&found)?;
         let mut files = Self { place, all: BTreeMap::new(), passed_over: doubles };
         for (name, place) in found {
-            match name.strip_prefix(&root) {
-                Some(inner) => files.all.entry(inner.to_owned()).or_insert_with(|| Vec::with_capacity(1)).push(place),
-                None => files.passed_over += 1,
-            }
+            files.all.entry(name).or_insert_with(|| Vec::with_capacity(1)).push(place);
         }
         Ok(files)
     }
 
+    /// Keeps only the files below this folder, whose name is empty or ends with a slash.
+    pub(crate) fn below(mut self, root: &str) -> Self {
+        for (name, places) in std::mem::take(&mut self.all) {
+            if let Some(inner) = name.strip_prefix(root) {
+                self.all.insert(inner.to_owned(), places);
+            } else {
+                self.passed_over += places.len();
+            }
+        }
+        self
+    }
+
+    /// Reads a file of any size.
+    pub(crate) fn stream(&mut self, path: &str) -> Result<Box<dyn Read + '_>, Unreadable> {
+        match (self.all.get(path).and_then(|all| all.first()), &mut self.place) {
+            (Some(FileLocation::Index(index)), Place::Zip(zip)) => {
+                let file = zip.by_index(*index)?;
+                let bytes_max = file.size().saturating_add(1);
+                Ok(Box::new(file.take(bytes_max)))
+            }
+            (Some(FileLocation::Path(path)), _) => Ok(Box::new(File::open(path).map_err(Unreadable::File)?)),
+            (Some(FileLocation::Index(_)), Place::Folder) | (None, _) => {
+                Err(Unreadable::File(ErrorKind::NotFound.into()))
+            }
+        }
+    }
+
     /// Treats a file on the disk as a part of the archive.
-    pub(super) fn add(&mut self, path: String, file: PathBuf) {
+    pub(crate) fn add(&mut self, path: String, file: PathBuf) {
         self.all.insert(path, vec![FileLocation::Path(file)]);
     }
 
@@ -232,29 +222,8 @@ fn list(folder: &Path, inner: &str, found: &mut Vec<(String, FileLocation)>) -> 
     Ok(())
 }
 
-/// The folder of the one `channels.json`, with a slash at its end. Empty for the top folder.
-fn root_of(found: &[(String, FileLocation)]) -> Result<String, Unreadable> {
-    let is_there = |wanted: &str| found.iter().any(|(name, _)| name.rsplit('/').next() == Some(wanted));
-    let roots: Vec<_> = found.iter().filter_map(|(name, _)| name.strip_suffix(CHANNELS)).collect();
-    let mut roots = roots.into_iter().filter(|root| root.is_empty() || root.ends_with('/'));
-    match (roots.next(), roots.next()) {
-        _ if is_there("org_users.json") => Err(Unreadable::Organisation),
-        (Some(root), None) => Ok(root.to_owned()),
-        (Some(one), Some(other)) => Err(Unreadable::Several(one.to_owned(), other.to_owned())),
-        (None, _) if found.iter().any(|(name, _)| name.to_ascii_lowercase().ends_with(".zip")) => {
-            Err(Unreadable::InnerZip)
-        }
-        (None, _) if found.iter().any(|(name, _)| name.ends_with(".txt")) => Err(Unreadable::Other(
-            "It looks like the text export of one user: ask Slack for the export of the workspace, as JSON",
-        )),
-        (None, _) => {
-            Err(Unreadable::Other("In Slack, an owner exports the workspace under Settings, Import/Export Data"))
-        }
-    }
-}
-
 #[cfg(test)]
-pub(super) mod tests {
+pub(crate) mod tests {
     use super::*;
     use std::io::Write;
     use zip::ZipWriter;
@@ -270,65 +239,5 @@ pub(super) mod tests {
         }
         zip.finish().expect("written");
         path
-    }
-
-    fn names(files: &Files) -> Vec<&str> {
-        files.paths().collect()
-    }
-
-    #[test]
-    fn an_archive_that_was_packed_again_is_the_same() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let path = packed(
-            folder.path(),
-            &[
-                ("Acme export/channels.json", b"\xef\xbb\xbf[]"),
-                ("Acme export/general\\2024-01-02.json", b"[]"),
-                ("Acme export/.DS_Store", b"x"),
-                ("__MACOSX/Acme export/._channels.json", b"x"),
-            ],
-        );
-        let mut files = Files::open(&path).expect("an archive");
-        assert_eq!((names(&files), files.passed_over), (vec!["channels.json", "general/2024-01-02.json"], 0));
-        assert_eq!(files.read("channels.json").as_deref(), Some("[]"));
-    }
-
-    #[test]
-    fn a_name_is_the_same_with_and_without_the_flag_for_utf_8() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let day = "\u{6280}\u{8853}/2024-01-02.json";
-        let path = packed(folder.path(), &[("channels.json", b"[]"), (day, b"[]")]);
-        let flagged = fs::read(&path).expect("bytes");
-        let mut bare = flagged.clone();
-        for (header, flags_at) in [(b"PK\x03\x04", 6), (b"PK\x01\x02", 8)] {
-            let found: Vec<_> =
-                bare.windows(4).enumerate().filter(|(_, bytes)| bytes == header).map(|(at, _)| at).collect();
-            found.into_iter().for_each(|at| bare[at + flags_at + 1] &= !0x08);
-        }
-        assert_ne!(bare, flagged);
-        for bytes in [flagged, bare] {
-            fs::write(&path, bytes).expect("written");
-            let files = Files::open(&path).expect("an archive");
-            assert_eq!(names(&files), ["channels.json", day]);
-        }
-    }
-
-    #[test]
-    fn another_kind_of_file_is_refused_with_the_next_step() {
-        let folder = tempfile::tempdir().expect("a folder");
-        let refused =
-            |files: &[(&str, &[u8])]| Files::open(&packed(folder.path(), files)).err().expect("refused").to_string();
-        assert!(refused(&[("general/a.txt", b"x")]).contains("text export of one user"));
-        assert!(
-            refused(&[("org_users.json", b"[]"), ("channels.json", b"[]"), ("teams/a/channels.json", b"[]")])
-                .contains("organisation")
-        );
-        assert!(refused(&[("a/channels.json", b"[]"), ("b/channels.json", b"[]")]).contains("in a/ and in b/"));
-        let whole = fs::read(packed(folder.path(), &[("channels.json", &b"[]".repeat(1_000))])).expect("bytes");
-        let cut = folder.path().join("cut.zip");
-        fs::write(&cut, &whole[..whole.len() - 100]).expect("written");
-        assert!(matches!(Files::open(&cut), Err(Unreadable::Zip)));
-        fs::write(&cut, "<html>Sign in</html>").expect("written");
-        assert!(matches!(Files::open(&cut), Err(Unreadable::Zip)));
     }
 }

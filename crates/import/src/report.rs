@@ -1,8 +1,11 @@
 //! The report of an import: the counts, and every loss with its reason.
 
-use lockstep_chat::{Difference, ImportedDetail, ImportedMessage};
+mod program;
+
+pub use program::Program;
+
+use lockstep_chat::{Difference, ImportedDetail, ImportedMessage, Timestamp};
 use lockstep_gateway::json::instant;
-use lockstep_protocol::ids::Timestamp;
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
 
@@ -22,28 +25,35 @@ pub struct Loss {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Addresses {
     pub here: String,
-    pub slack: String,
+    #[serde(rename = "slack")]
+    pub there: String,
 }
 
 impl Addresses {
     pub fn are_equal(&self) -> bool {
-        self.here.eq_ignore_ascii_case(&self.slack)
+        self.here.eq_ignore_ascii_case(&self.there)
     }
 
-    fn describe(&self) -> String {
-        let Self { here, slack } = self;
-        if self.are_equal() { format!(" (both have {here})") } else { format!(" ({here} here, but {slack} at Slack)") }
+    fn describe(&self, program: Program) -> String {
+        let Self { here, there } = self;
+        if self.are_equal() {
+            format!(" (both have {here})")
+        } else {
+            format!(" ({here} here, but {there} at {program})")
+        }
     }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Report {
+    #[serde(skip)]
+    pub program: Program,
     pub workspace: String,
     #[serde(serialize_with = "as_instant")]
     pub oldest: Option<Timestamp>,
     #[serde(serialize_with = "as_instant")]
     pub newest: Option<Timestamp>,
-    /// Records in the day files, without those in `events`. `read + made = new + known + left_out`.
+    /// Records of messages, without those in `events`. `read + made = new + known + left_out`.
     pub read: u64,
     /// Placeholders for missing first messages of threads.
     pub made: u64,
@@ -62,6 +72,16 @@ pub struct Report {
     pub files: u64,
     /// Files of earlier imports that are removed, because the source has deleted them.
     pub deleted_files: u64,
+    /// This count and the next two cover what the import writes. A preview also counts known marks and emoji.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub saved: u64,
+    #[serde(skip_serializing_if = "is_zero")]
+    pub pictures: u64,
+    #[serde(skip_serializing_if = "is_zero")]
+    pub emoji: u64,
+    /// The number of skipped lines of each unknown kind.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub unknown_lines: BTreeMap<String, u64>,
     /// Records that are no messages, such as joins. In a conversation that is left out, they count as `left_out`.
     pub events: u64,
     pub users: u64,
@@ -81,7 +101,7 @@ pub struct Report {
     /// Whether the cluster can have guests. Otherwise their accounts are disabled.
     #[serde(skip)]
     pub has_guests: bool,
-    /// The admins and owners at Slack.
+    /// The admins and owners at the source.
     pub admins: Vec<String>,
     pub channels: u64,
     /// Private channels and direct conversations among `channels`.
@@ -103,6 +123,10 @@ pub enum Mode {
     Import,
     Preview,
     PreviewWithoutCluster,
+}
+
+fn is_zero(count: &u64) -> bool {
+    *count == 0
 }
 
 fn as_instant<S: Serializer>(at: &Option<Timestamp>, serializer: S) -> Result<S::Ok, S::Error> {
@@ -191,7 +215,7 @@ impl Report {
         let taken = self.taken_handles.iter().map(|user| {
             let theirs = self.renamed.iter().find(|(_, ours)| ours.strip_prefix('@') == Some(user));
             let theirs = theirs.map_or(user.as_str(), |(theirs, _)| theirs.trim_start_matches('@'));
-            let addresses = self.addresses.get(user).map(Addresses::describe).unwrap_or_default();
+            let addresses = self.addresses.get(user).map(|pair| pair.describe(self.program)).unwrap_or_default();
             format!("@{user}{addresses}: --user {theirs}={user} if it is the same person, and else --user {theirs}=NEW-HANDLE")
         });
         let title = "These handles have accounts here, which would get the messages and the private conversations:";
@@ -225,20 +249,21 @@ impl Report {
         lines.extend(self.collisions());
         lines.extend(section("Changes of readers:", self.changes.iter().cloned()));
         lines.extend(section("Left out or changed:", losses));
+        let unknown = self.unknown_lines.iter().map(|(kind, count)| format!("{count} × {kind}"));
+        lines.extend(section("Lines of unknown kinds, which were skipped:", unknown));
         lines.extend(section("Other names here:", renamed));
         lines.extend(handles("These accounts existed, and get the messages of their people:", &self.matched_users));
         lines.extend(handles("Accounts of leavers and guests that are disabled now:", &self.disabled_users));
-        let title = match self.has_guests {
-            true => "Guests at Slack. As guests here, they see only their conversations:",
-            false => {
-                "Guests at Slack. Guests need a closed cluster of version 11. Enabled, they read every public channel:"
-            }
+        let rule = match self.has_guests {
+            true => "As guests here, they see only their conversations",
+            false => "Guests need a closed cluster of version 11. Enabled, they read every public channel",
         };
-        lines.extend(handles(title, &self.guests));
-        lines.extend(handles("Admins and owners at Slack. The import makes nobody an admin:", &self.admins));
+        lines.extend(handles(&format!("Guests at {}. {rule}:", self.program), &self.guests));
+        let title = format!("Admins and owners at {}. The import makes nobody an admin:", self.program);
+        lines.extend(handles(&title, &self.admins));
         lines.extend(section("Please check:", self.notes.iter().cloned()));
-        if self.workspace != crate::methods::TEAM {
-            lines.extend(ABOUT_SLACK.map(str::to_owned));
+        if self.workspace != lockstep_chat::slack::TEAM {
+            lines.extend(self.program.last_lines().map(str::to_owned));
         }
         lines
     }
@@ -251,7 +276,7 @@ impl Report {
         let deletions = if self.deletions > 0 { format!(", {} deletions", self.deletions) } else { String::new() };
         let gone =
             if self.deleted_files > 0 { format!(", {} deleted files", self.deleted_files) } else { String::new() };
-        vec![
+        let mut lines = vec![
             format!("workspace {workspace}{}", span.unwrap_or_default()),
             format!("{} users, {} conversations ({} private)", self.users, self.channels, self.private),
             format!("{read} messages{made}: {new} new, {known} known from an earlier import, {left_out} left out"),
@@ -259,15 +284,15 @@ impl Report {
                 "{replies} replies, {edits} edits{deletions}, {reactions} reactions, {stars} stars, {files} files{gone}"
             ),
             format!("{} notices, such as joins, were skipped", self.events),
-        ]
+        ];
+
+        let Self { saved, pictures, emoji, .. } = self;
+        if saved + pictures + emoji > 0 {
+            lines.push(format!("{saved} saved messages, {pictures} profile pictures, {emoji} emoji"));
+        }
+        lines
     }
 }
-
-const ABOUT_SLACK: [&str; 3] = [
-    "Slack exports only links to files. --fetch-files downloads them, until the export is revoked.",
-    "Slack exports no earlier versions of texts, stars of others, or messages that a free plan hides.",
-    "Everybody who has the archive can read your files at Slack. Delete it, or revoke the export there.",
-];
 
 fn handles(title: &str, users: &[String]) -> Vec<String> {
     section(title, users.chunks(8).map(|users| users.join(", ")))

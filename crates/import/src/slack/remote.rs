@@ -2,7 +2,6 @@
 //!
 //! Users can put any address into an export. So only the path of a link to Slack's file host leaves this file.
 
-use super::files::FILE_BYTES_MAX;
 use super::message::{files_of, parse};
 use super::survey::days_by_folder;
 use super::walk::Walk;
@@ -40,10 +39,6 @@ fn remote(file: &Value, day: &str) -> Option<RemoteFile> {
 }
 
 impl Walk {
-    pub fn content_bytes_max(&self) -> u64 {
-        FILE_BYTES_MAX.min(self.file_bytes_max.into())
-    }
-
     /// Each file once, unless the archive has its content or it is too large. `run` reports damaged day files.
     pub fn remote_files(&mut self) -> Vec<RemoteFile> {
         let mut all = BTreeMap::new();
@@ -55,7 +50,7 @@ impl Walk {
                 all.extend(missing.filter_map(|file| remote(file, &day)).map(|file| (file.id.clone(), file)));
             }
         }
-        all.into_values().filter(|file| file.bytes <= self.content_bytes_max()).collect()
+        all.into_values().filter(|file| file.bytes <= self.state.content_bytes_max()).collect()
     }
 
     pub fn add_download(&mut self, id: &str, path: PathBuf) {
@@ -69,7 +64,7 @@ impl Walk {
         let id = file["id"].as_str()?;
         let (folder, _) = place.rsplit_once('/')?;
         let path = files.find(&format!("{UPLOADS}/{id}/")).or(files.find(&format!("{folder}/attachments/{id}-")))?;
-        (1..=self.content_bytes_max()).contains(&files.size(path)?).then(|| path.to_owned())
+        (1..=self.state.content_bytes_max()).contains(&files.size(path)?).then(|| path.to_owned())
     }
 }
 

@@ -1,15 +1,17 @@
 //! Records as real exports have them.
 
 use super::*;
-use crate::archive::files::Files;
-use crate::archive::files::tests::packed;
-use crate::archive::report::Report;
+use crate::export::Export;
+use crate::files::tests::packed;
+use crate::report::Report;
 
 const T: [&str; 3] = ["1700000000.000100", "1700000001.000200", "1700000002.000300"];
 
 fn open(path: &std::path::Path) -> Walk {
-    let mut walk = Files::open(path).and_then(Walk::new).expect("an archive");
-    walk.read_users(Default::default());
+    let mut walk = Walk::open(path).expect("an archive");
+    let people = walk.people();
+    walk.state.find_accounts(&people, Default::default());
+    walk.note_bots();
     walk
 }
 
@@ -21,7 +23,7 @@ fn read(records: &str) -> (Vec<ImportedMessage>, Report) {
     let records = records.replace("T1", T[0]).replace("T2", T[1]).replace("T3", T[2]);
     let path = packed(folder.path(), &[("users.json", users), ("channels.json", b"[]"), (day, records.as_bytes())]);
     let mut walk = open(&path);
-    (Reader::new(&mut walk).read(day), walk.report)
+    (Reader::new(&mut walk).read(day), walk.state.report)
 }
 
 fn losses(report: &Report) -> Vec<(&str, u64)> {
@@ -141,7 +143,7 @@ fn a_first_message_in_a_later_file_than_its_reply_is_reported() {
     let mut walk = open(&path);
     let mut reader = Reader::new(&mut walk);
     assert_eq!(days.map(|(day, _)| reader.read(day).len()), [2, 0]);
-    assert_eq!(walk.report.left_out, 1);
+    assert_eq!(walk.state.report.left_out, 1);
 }
 
 #[test]

@@ -1,0 +1,137 @@
+//! Finds the lines and the files of an export, in each form in which people save it.
+
+use crate::files::{Files, head_of, packing};
+use crate::report::Report;
+use crate::unreadable::Unreadable;
+use encoding_rs_io::DecodeReaderBytesBuilder;
+use flate2::read::MultiGzDecoder;
+use lockstep_net::forms::utf_16;
+use lockstep_text::without_accents;
+use std::fs::File;
+use std::io::{BufRead, BufReader, Read};
+use std::path::Path;
+
+/// A line holds a whole thread.
+pub(super) const LINE_BYTES_MAX: u64 = 32 << 20;
+pub(super) const DAMAGED: &str = "damaged line";
+const ZIP: &[u8] = b"PK";
+const GZIP: &[u8] = b"\x1f\x8b";
+
+/// Takes each line that is not blank, with its number.
+type Lines<'a> = &'a mut dyn FnMut(u64, &str, &mut Report) -> Result<(), Unreadable>;
+
+/// Reads all lines, and returns the other files.
+pub(super) fn read(path: &Path, report: &mut Report, take: Lines<'_>) -> Result<Files, Unreadable> {
+    if !path.is_dir() {
+        let mut file = File::open(path).map_err(Unreadable::File)?;
+        let head = head_of(&mut file).map_err(Unreadable::File)?;
+        if !head.starts_with(ZIP) {
+            unpack(&mut head.as_slice().chain(file), report, take)?;
+            return Ok(files_beside(path, report));
+        }
+    }
+
+    let mut files = Files::open(path)?;
+    let main = main_file(&files, report)?;
+    unpack(&mut files.stream(&main)?, report, take)?;
+    Ok(files.below(main.trim_end_matches(|letter: char| letter != '/')))
+}
+
+/// The folder `data` may be missing, or belong to something else.
+fn files_beside(path: &Path, report: &mut Report) -> Files {
+    let data = path.with_file_name("data");
+    if !data.is_dir() {
+        return Files::default();
+    }
+
+    Files::open(&data).unwrap_or_else(|error| {
+        report.notes.push(format!("{} {error}", data.display()));
+        Files::default()
+    })
+}
+
+/// Only the top level counts, because an attachment can have any name.
+fn main_file(files: &Files, report: &mut Report) -> Result<String, Unreadable> {
+    let depth = |path: &str| path.matches('/').count();
+    let has_lines = |path: &&str| path.to_ascii_lowercase().trim_end_matches(".gz").ends_with(".jsonl");
+    let top = files.paths().filter(has_lines).map(depth).min().unwrap_or(usize::MAX);
+    if files.paths().any(|path| path.ends_with("channels.json") && depth(path) < top) {
+        return Err(Unreadable::OfSlack);
+    }
+
+    let all = Vec::from_iter(files.paths().filter(has_lines).filter(|path| depth(path) == top));
+    let usual = Vec::from_iter(all.iter().copied().filter(|path| path.rsplit('/').next() == Some("import.jsonl")));
+    let candidates = if usual.is_empty() { &all } else { &usual };
+    let main = match candidates[..] {
+        [] => return Err(Unreadable::NoLines),
+        [main] => main,
+        [one, other, ..] => return Err(Unreadable::SeveralLines(one.to_owned(), other.to_owned())),
+    };
+
+    for other in all.iter().filter(|path| **path != main) {
+        report.notes.push(format!("{other} was not read, but only {main}"));
+    }
+    Ok(main.to_owned())
+}
+
+fn unpack(file: &mut dyn Read, report: &mut Report, take: Lines<'_>) -> Result<(), Unreadable> {
+    let head = head_of(&mut *file).map_err(Unreadable::File)?;
+    let mut whole = head.as_slice().chain(file);
+    if head.starts_with(GZIP) {
+        split(&mut MultiGzDecoder::new(whole), report, take)
+    } else {
+        split(&mut whole, report, take)
+    }
+}
+
+fn split(file: &mut dyn Read, report: &mut Report, take: Lines<'_>) -> Result<(), Unreadable> {
+    let head = head_of(&mut *file).map_err(|error| Unreadable::Cut(0, error))?;
+    if head.starts_with(ZIP) {
+        return Err(Unreadable::Packed("a zip in another archive"));
+    }
+    // The mark of tar lies within the first lines, where a text can have the same letters.
+    if let Some(packed) = packing(&head).filter(|_| !head.starts_with(b"{")) {
+        return Err(packed);
+    }
+
+    let whole = head.as_slice().chain(file);
+    let decoded = DecodeReaderBytesBuilder::new().encoding(utf_16(&head)).utf8_passthru(true).build(whole);
+    let mut reader = BufReader::with_capacity(1 << 16, decoded);
+    let mut line = Vec::new();
+    for before in 0_u64.. {
+        let number = before + 1;
+        let cut = |error| Unreadable::Cut(before, error);
+        line.clear();
+        let bytes = (&mut reader).take(LINE_BYTES_MAX).read_until(b'\n', &mut line).map_err(cut)?;
+        if bytes == 0 {
+            break;
+        }
+
+        if bytes as u64 == LINE_BYTES_MAX && !line.ends_with(b"\n") {
+            reader.skip_until(b'\n').map_err(cut)?;
+            report.lose("line longer than 32 MiB", &format!("line {number}"));
+            continue;
+        }
+        match std::str::from_utf8(&line).map(|text| text.trim_start_matches('\u{feff}').trim()) {
+            Ok("") => {}
+            Ok(text) => take(number, text, report)?,
+            Err(_) => report.lose(DAMAGED, &format!("line {number}: it is not UTF-8; save the file as UTF-8")),
+        }
+    }
+    Ok(())
+}
+
+/// The path and the size of a file that a record names. Only the listed files of the export are found.
+pub(super) fn locate(files: &Files, named: &str) -> Option<(String, u64)> {
+    let named = named.replace('\\', "/");
+    let named = named.trim_start_matches("./").trim_start_matches('/');
+    let paths = [format!("data/{named}"), named.to_owned(), named.trim_start_matches("data/").to_owned()];
+    let sized = |path: &str| Some((path.to_owned(), files.size(path)?));
+
+    // macOS stores accents as characters of their own. Each attachment has a folder of its own.
+    let alike = |path: &String| {
+        let found = files.find(path.trim_end_matches(|letter: char| letter != '/'))?;
+        sized(found).filter(|_| !found.is_ascii() && without_accents(found) == without_accents(path))
+    };
+    paths.iter().map(String::as_str).find_map(sized).or_else(|| paths.iter().find_map(alike))
+}

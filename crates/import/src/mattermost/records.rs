@@ -1,0 +1,143 @@
+//! The fields of an export that the import uses. Times are milliseconds, and 0 means never.
+
+use lockstep_chat::{DECIMAL_TIMESTAMP_MAX, Timestamp};
+use lockstep_gateway::parse::surrogates;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Deserializer};
+use serde_json::value::RawValue;
+
+fn or_default<'de, D: Deserializer<'de>, T: Default + Deserialize<'de>>(from: D) -> Result<T, D::Error> {
+    Ok(Option::<T>::deserialize(from)?.unwrap_or_default())
+}
+
+/// Any field may be absent or null.
+macro_rules! records {
+    ($($(#[$doc:meta])* $name:ident { $($(#[$about:meta])* $field:ident: $kind:ty,)+ })+) => {$(
+        $(#[$doc])*
+        #[derive(Deserialize)]
+        pub(super) struct $name {
+            $($(#[$about])* #[serde(default, deserialize_with = "or_default")] pub $field: $kind,)+
+        }
+    )+};
+}
+
+records! {
+    Info {
+        created: String,
+    }
+    Team {
+        name: String,
+        display_name: String,
+        /// Whether every user of the server may join.
+        allow_open_invite: bool,
+    }
+    Channel {
+        team: String,
+        name: String,
+        display_name: String,
+        #[serde(rename = "type")]
+        kind: String,
+        header: String,
+        purpose: String,
+        deleted_at: u64,
+    }
+    /// Also a bot.
+    User {
+        username: String,
+        email: String,
+        first_name: String,
+        last_name: String,
+        nickname: String,
+        display_name: String,
+        position: String,
+        roles: String,
+        delete_at: u64,
+        profile_image: String,
+        teams: Vec<InTeam>,
+    }
+    InTeam {
+        name: String,
+        roles: String,
+        channels: Vec<InChannel>,
+    }
+    InChannel {
+        name: String,
+        /// Old releases lack it.
+        last_viewed_at: Option<u64>,
+    }
+    DirectChannel {
+        participants: Vec<Participant>,
+        /// The form of old releases.
+        members: Vec<String>,
+        header: String,
+    }
+    Participant {
+        username: String,
+        last_viewed_at: u64,
+    }
+    CustomEmoji {
+        name: String,
+        image: String,
+    }
+    /// Also a direct post, and a reply.
+    Post {
+        team: String,
+        channel: String,
+        channel_members: Vec<String>,
+        user: String,
+        #[serde(rename = "type")]
+        kind: String,
+        message: String,
+        /// Programs can put anything here.
+        props: Option<Box<RawValue>>,
+        create_at: u64,
+        edit_at: u64,
+        is_pinned: bool,
+        flagged_by: Vec<String>,
+        reactions: Vec<Reaction>,
+        attachments: Vec<Attachment>,
+        replies: Vec<Box<RawValue>>,
+    }
+    Reaction {
+        user: String,
+        emoji_name: String,
+    }
+    Attachment {
+        path: String,
+    }
+}
+
+pub(super) fn has_role(roles: &str, role: &str) -> bool {
+    roles.split_whitespace().any(|one| one == role)
+}
+
+impl Channel {
+    /// Whether the members of its team may read it. An unknown type counts as private.
+    pub(super) fn is_open(&self) -> bool {
+        self.kind == "O"
+    }
+}
+
+impl Post {
+    /// Such as a join. One with replies stays as the first message of its thread.
+    pub(super) fn is_notice(&self) -> bool {
+        self.kind.starts_with("system_") && self.replies.is_empty()
+    }
+}
+
+/// None for "never", and for a time that no message can have.
+pub(super) fn instant(at_ms: u64) -> Option<Timestamp> {
+    Some(Timestamp(at_ms.checked_mul(1_000)?)).filter(|at| at_ms > 0 && *at <= DECIMAL_TIMESTAMP_MAX)
+}
+
+/// The cause without its position, which counts from the record and not from the file.
+pub(super) fn cause(error: &serde_json::Error) -> String {
+    let text = error.to_string();
+    format!("{:.120}", text.rsplit_once(" at line ").map_or(text.as_str(), |(cause, _)| cause))
+}
+
+pub(super) fn parse<T: DeserializeOwned>(json: &str) -> Result<T, String> {
+    serde_json::from_str(json)
+        .or_else(|_| serde_json::from_str(&surrogates::mended(json)))
+        .map_err(|error| cause(&error))
+}

@@ -1,0 +1,60 @@
+//! Opens the export of each program, and carries out the flags that only this program has.
+
+use super::arguments::{Common, Mattermost, Slack};
+use super::cluster::Cluster;
+use super::prepare::prepare;
+use super::progress::{self, Phase};
+use super::{fetch, import};
+use crate::cli::common::Failure;
+use lockstep_chat::{ImportMarks, UserName};
+use lockstep_import::mattermost::{BulkExport, Choices};
+use lockstep_import::report::Report;
+use lockstep_import::slack::walk::Walk;
+use lockstep_import::state::State;
+use lockstep_import::unreadable::Unreadable;
+
+fn open<E>(common: &Common, read: impl FnOnce(&Phase) -> Result<E, Unreadable>) -> Result<(E, Cluster), Failure> {
+    if !common.dry_run {
+        progress::report_interruption("import")?;
+    }
+
+    let export = read(&Phase::open("reading the archive", "lines"));
+    let export = export.map_err(|error| Failure::new(format!("{} {error}", common.archive.display())))?;
+    let config = (!common.dry_run || common.config.is_named()).then(|| common.config.find()).transpose()?;
+    Ok((export, Cluster::new(config.as_deref(), common.dry_run)?))
+}
+
+pub async fn slack(Slack { common, fetch_files, file_host, stars_of }: &Slack) -> Result<Report, Failure> {
+    let (mut walk, cluster) = open(common, |_| Walk::open(&common.archive))?;
+    let prepared = prepare(&cluster, &mut walk, common).await?;
+    walk.stars_of = stars_of.as_deref().map(|handle| listed_user(&walk.state, handle)).transpose()?;
+
+    if *fetch_files && common.dry_run {
+        fetch::preview(&mut walk);
+    } else if *fetch_files && !walk.state.report.needs_confirmation() {
+        fetch::all(&mut walk, &common.archive, file_host, &common.config.find()?).await?;
+    }
+    import(&cluster, Box::new(walk), prepared, common).await
+}
+
+/// Takes the handle at Slack, or else the one here.
+fn listed_user(state: &State, handle: &str) -> Result<UserName, Failure> {
+    let bare = handle.trim_start_matches('@');
+    let ours = state.report.renamed.get(&format!("@{bare}")).map_or(bare, |ours| ours.trim_start_matches('@'));
+    let user = state.ids.users.values().find(|user| user.as_str() == ours);
+    let unknown = || Failure::new(format!("--stars-of: the archive has no user {handle}; take a name from users.json"));
+    user.cloned().ok_or_else(unknown)
+}
+
+pub async fn mattermost(Mattermost { common, open_team, server }: &Mattermost) -> Result<Report, Failure> {
+    let choices = Choices {
+        server: server.clone(),
+        open_teams: open_team.clone(),
+        open_channels: common.channel.iter().map(|(theirs, _)| theirs.clone()).collect(),
+    };
+    let (mut export, cluster) = open(common, |phase| BulkExport::open(&common.archive, choices, &phase.done))?;
+    cluster.require_version(ImportMarks::SINCE).await?;
+
+    let prepared = prepare(&cluster, &mut export, common).await?;
+    import(&cluster, Box::new(export), prepared, common).await
+}
