@@ -18,6 +18,7 @@ use crate::request::operation::MessageToChange;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::hints::Hints;
+use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::agents::AgentRefusal;
@@ -72,9 +73,15 @@ impl<'s> Authorizer<'s> {
         let kind = match proof {
             Proof::Operator => return Ok(()),
             Proof::Claimed => None,
-            Proof::Token(hash) => {
+            Proof::Token(hash) | Proof::Signed(hash) => {
                 let is_valid = |token: &Token| token.user == *user && !ends::has_passed(store, token.expires_at());
-                Some(self.token(hash)?.filter(is_valid).ok_or(Refusal::Unauthenticated)?.kind)
+                let token = self.token(hash)?.filter(is_valid).ok_or(Refusal::Unauthenticated)?;
+                if matches!((proof, &token.kind), (Proof::Token(_), TokenKind::Webhook { .. }))
+                    && matches!(right, Right::Post(_))
+                {
+                    require(!store.has(&keys::webhook_secret(token.id))?, Refusal::TokenTooWeak)?;
+                }
+                Some(token.kind)
             }
             Proof::Gateway => accounts::find_active(store, user)?.map(|_| TokenKind::Browser),
         };

@@ -79,7 +79,7 @@ pub struct ReadWebhookSecrets {
 impl Read for ReadWebhookSecrets {
     type Output = Vec<Option<Concealed<WebhookSecret>>>;
 
-    // Each post to a webhook asks for one id. Only the admins' list asks for more.
+    // A request to a webhook asks for one id. Only the admins' list asks for more.
     const COST: Cost = Cost::Record;
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {

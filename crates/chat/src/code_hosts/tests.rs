@@ -96,6 +96,20 @@ fn a_deleted_card_stays_deleted_and_an_expired_one_begins_anew() {
 }
 
 #[test]
+fn a_webhook_with_a_secret_posts_only_with_a_signature_and_until_it_is_revoked() {
+    let (mut cluster, id) = team();
+    let secret = Some(Concealed(WebhookSecret::new("sesame").expect("a secret")));
+    cluster.operate(SetWebhookSecret { user: user("bob").into(), id, secret });
+
+    let post = rich_post("general", "hello", Vec::new());
+    assert_eq!(cluster.try_it("bob", Proof::Token(token(77)), post.clone()), refused(Refusal::TokenTooWeak));
+    cluster.try_it("bob", Proof::Signed(token(77)), post.clone()).expect("posted");
+
+    cluster.operate(RevokeToken { user: user("bob"), id });
+    assert_eq!(cluster.try_it("bob", Proof::Signed(token(77)), post), refused(Refusal::Unauthenticated));
+}
+
+#[test]
 fn an_admin_sets_a_secret_but_cannot_read_it_and_it_goes_with_its_webhook() {
     let (mut cluster, id) = team();
     let secret = Some(Concealed(WebhookSecret::new("sesame").expect("a secret")));
@@ -105,7 +119,7 @@ fn an_admin_sets_a_secret_but_cannot_read_it_and_it_goes_with_its_webhook() {
     assert_eq!(cluster.read("operator", ReadWebhookSecrets { ids: vec![id] }), Ok(vec![secret]));
     assert_eq!(cluster.read("ada", ReadWebhookSecrets { ids: vec![id] }), Err(Refusal::AdminNeeded));
 
-    send(&mut cluster, plain(id, 1, "pushed"));
+    cluster.done("bob", Proof::Signed(token(77)), plain(id, 1, "pushed"));
     assert_eq!(records(&cluster, b"Swebhook"), 2);
     cluster.operate(RevokeToken { user: user("bob"), id });
     assert_eq!(records(&cluster, b"Swebhook"), 0);

@@ -19,6 +19,8 @@ pub enum Proof {
     Gateway,
     /// An operator, who knows the cluster's secret.
     Operator,
+    /// The token of a webhook that has a secret. The gateway has checked the signature. From cluster version 12 on.
+    Signed(TokenHash),
 }
 
 /// The caller of a query. For a write, the name and the proof travel in a wrapper (`crates/protocol/src/operation.rs`).

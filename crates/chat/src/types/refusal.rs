@@ -79,7 +79,7 @@ pub enum Refusal {
     /// The channel has messages that do not come from the source of this import.
     #[error("channel {0} has other messages already; import into a channel with another name")]
     ChannelTaken(ChannelName),
-    /// The write would have no effect. Only imports, and Slack-style stars and reactions, are refused for this.
+    /// The write would have no effect. Only imports, code hosts, and Slack-style stars and reactions, are refused for this.
     #[error("message {0} already has the requested state")]
     NothingToChange(Timestamp),
     #[error(

@@ -62,7 +62,7 @@ impl<'a> Context<'a> {
     /// The id of the token that the caller has sent.
     pub async fn token_id(&self) -> Result<Option<Timestamp>, ApiError> {
         match self.caller.proof {
-            Proof::Token(hash) => Ok(Some(self.api.service.resolve_token(hash).await?.id)),
+            Proof::Token(hash) | Proof::Signed(hash) => Ok(Some(self.api.service.resolve_token(hash).await?.id)),
             Proof::Claimed | Proof::Gateway | Proof::Operator => Ok(None),
         }
     }

@@ -25,8 +25,10 @@ impl EventBytesLimit {
 
         let user = &operation.owner.user;
         let client = match operation.proof {
-            Proof::Token(hash) if *user == UserName::webhook() => ClientKey::Webhook(hash),
-            Proof::Token(_) | Proof::Claimed | Proof::Gateway | Proof::Operator => ClientKey::User(user.clone()),
+            Proof::Token(hash) | Proof::Signed(hash) if *user == UserName::webhook() => ClientKey::Webhook(hash),
+            Proof::Token(_) | Proof::Signed(_) | Proof::Claimed | Proof::Gateway | Proof::Operator => {
+                ClientKey::User(user.clone())
+            }
         };
         self.0.take((client, operation.proof == Proof::Operator), 1).await
     }

@@ -30,7 +30,7 @@ impl Turns {
         user: &UserName,
         proof: Proof,
     ) -> Result<Option<OwnedSemaphorePermit>, Failure> {
-        if !matches!(proof, Proof::Token(_)) {
+        if !matches!(proof, Proof::Token(_) | Proof::Signed(_)) {
             return Ok(None);
         }
         if let Some(turn) = self.requests.take(user.clone(), 1).now_or_never() {
@@ -55,7 +55,7 @@ impl Turns {
     pub(crate) async fn of_piece(&self, caller: Option<&Caller>) -> Option<OwnedSemaphorePermit> {
         let Caller { user, proof } = caller?;
         match proof {
-            Proof::Token(_) | Proof::Gateway => self.pieces.take(user.clone(), 1).await,
+            Proof::Token(_) | Proof::Signed(_) | Proof::Gateway => self.pieces.take(user.clone(), 1).await,
             Proof::Claimed | Proof::Operator => None,
         }
     }

@@ -45,7 +45,7 @@ impl Oracle {
         let is_known = caller.is_some_and(|caller| match caller.proof {
             Proof::Operator => true,
             Proof::Gateway => self.access.has_account(&caller.user, at),
-            Proof::Claimed | Proof::Token(_) => false,
+            Proof::Claimed | Proof::Token(_) | Proof::Signed(_) => false,
         });
         if self.access.is_closed(at) && !is_known {
             return Err(Refusal::Unauthenticated.into());

@@ -45,13 +45,18 @@ pub struct Parameters(pub Map<String, Value>);
 
 impl Parameters {
     pub async fn of(api: &ClientApi, request: &HttpRequest, payload: web::Payload) -> Result<Self, SlackError> {
-        Self::of_bytes(api, request, body::read_plain(api, request, payload).await?).await
+        Self::of_bytes(api, request, request.query_string(), body::read_plain(api, request, payload).await?).await
     }
 
     /// Like `of`, for a body that has been read.
-    pub(super) async fn of_bytes(api: &ClientApi, request: &HttpRequest, body: Bytes) -> Result<Self, SlackError> {
+    pub(super) async fn of_bytes(
+        api: &ClientApi,
+        request: &HttpRequest,
+        query: &str,
+        body: Bytes,
+    ) -> Result<Self, SlackError> {
         let kind = body::media_type(request);
-        let mut all = Self::of_form(request.query_string().as_bytes());
+        let mut all = Self::of_form(query.as_bytes());
         all.0.extend(Self::of_body(body, kind).await?.0);
         // The parameters stay in memory while the cluster works, and may be far larger than their JSON.
         metered::hold(api, request, all.0.iter().map(|(name, value)| name.len() + json_guard::bytes_of(value)).sum())?;

@@ -50,12 +50,15 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     caller::admit(api, request, Some(ClientKey::Webhook(hash)))?;
 
     let body = body::read_plain(api, request, payload).await?;
-    signatures::check(api, token.id, request.headers(), &body).await?;
-    let sent = Parameters::of_bytes(api, request, body.clone()).await?.with_payload_unpacked()?;
+    let check_signature = || signatures::check(api, (token.id, hash), request.headers(), &body);
+    let proof = if signatures::is_check_due(request.headers()) { check_signature().await? } else { Proof::Token(hash) };
+    // A signature does not cover the query.
+    let query = if matches!(proof, Proof::Signed(_)) { "" } else { request.query_string() };
+    let sent = Parameters::of_bytes(api, request, query, body.clone()).await?.with_payload_unpacked()?;
     if let Some(host) = Host::of(request.headers(), &sent) {
         let Some(event) = host.read(sent)? else { return Ok(()) };
         let digest = host.digest(request.headers(), &body);
-        return code_hosts::Delivery { api, token: &token, hash, channel: own, digest }.post(&event).await;
+        return code_hosts::Delivery { api, token: &token, proof, channel: own, digest }.post(&event).await;
     }
 
     let is_of_discord = ["content", "embeds"].iter().any(|name| sent.0.contains_key(*name));
@@ -67,9 +70,12 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     // The webhook of a private channel ignores `channel`. Otherwise its messages could reach a public channel.
     let to = sent.text("channel").filter(|_| !own.is_private());
     let content = Content::of_webhook(&sent);
-    let proof = Proof::Token(hash);
     let (to, proof) = match to.and_then(addressee) {
-        Some(user) if content.is_ok() => (direct(api, (&token.user, proof), user).await?, Proof::Gateway),
+        Some(user) if content.is_ok() => {
+            // The primary does not see the token of this post.
+            check_signature().await?;
+            (direct(api, (&token.user, Proof::Token(hash)), user).await?, Proof::Gateway)
+        }
         Some(_) => return content.map(drop),
         None => (to.map_or_else(|| Ok(own.clone()), channel)?, proof),
     };
@@ -79,7 +85,12 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     let post = if restores { post.creating_channel() } else { post };
     // Idempotency keys belong to a user, and webhooks can share one user. The token's id keeps their keys apart.
     let key = single(request.headers(), KEY_HEADER)?.map(|key| key_of(own, &format!("{} {key}", token.id)));
-    write(&api.service, (&token.user, proof), key.as_deref(), post).await.map(drop)
+    let written = write(&api.service, (&token.user, proof), key.as_deref(), post).await.map(drop);
+    if written.as_ref().is_err_and(|refused| refused.code == "missing_scope") {
+        // A missing signature has a refusal of its own.
+        check_signature().await?;
+    }
+    written
 }
 
 /// Opens the webhook's conversation with a user. A webhook under a person's name must not write into theirs.

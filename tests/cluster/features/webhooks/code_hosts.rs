@@ -33,9 +33,10 @@ fn a_signed_pull_request_is_one_card_through_races_and_redeliveries() {
     assert_eq!(get("/v1/webhooks")["webhooks"][0]["has_secret"], true);
 
     let gateways = [0, 1].map(|gateway| cluster.client(gateway).address());
+    let with_query = format!("{path}?text=unsigned");
     let send = |gateway: usize, delivery: &str, body: &str| {
         let signature = format!("sha256={}", HEXLOWER.encode(hmac::sign(&key, body.as_bytes()).as_ref()));
-        let request = Request::text(&path, body)
+        let request = Request::text(&with_query, body)
             .with("X-GitHub-Event", "pull_request")
             .with("X-GitHub-Delivery", delivery)
             .with("X-Hub-Signature-256", &signature);
@@ -64,6 +65,13 @@ fn a_signed_pull_request_is_one_card_through_races_and_redeliveries() {
     assert!(messages().iter().any(|one| one["text"] == "for Slack"));
     let unsigned = || cluster.insist(&Request::post(&path, "unsigned")).status;
     assert_eq!(unsigned(), 403);
+    for request in [
+        Request::post(&path, "unsigned"),
+        Request::text(&path, r#"{"text": "unsigned", "channel": "@admin"}"#),
+        Request::text(&path, "{}").with("X-GitHub-Event", "ping"),
+    ] {
+        assert_eq!(cluster.insist(&request).text().as_deref(), Some("invalid_signature"));
+    }
 
     let secret_path = format!("/v1/webhooks/{id}/secret?user=webhook");
     ada.does("PUT", &secret_path, &json!({ "secret": "another" }));

@@ -50,7 +50,7 @@ impl Takes {
                     matches!(kind, TokenKind::Browser | TokenKind::Program { scope: Scope::All, .. })
                 }
                 Proof::Gateway => true,
-                Proof::Claimed | Proof::Operator => false,
+                Proof::Claimed | Proof::Operator | Proof::Signed(_) => false,
             };
         Ok(Self { people: events.is_joined(), presence })
     }

@@ -19,7 +19,6 @@ use actix_web::http::header::HeaderMap;
 use event::Event;
 use lockstep_chat::{
     ChannelName, HostCard, HostDelivery, Post, PostFromHost, PostPart, Proof, Refusal, RichPost, Timestamp, Token,
-    TokenHash,
 };
 use lockstep_gateway::state::ClientApi;
 use serde_json::{Map, Value};
@@ -49,7 +48,10 @@ impl<'h> Host<'h> {
         if MESSAGE_FIELDS.iter().any(|name| sent.0.contains_key(*name)) {
             return None;
         }
+        Self::named_in(headers)
+    }
 
+    fn named_in(headers: &'h HeaderMap) -> Option<Self> {
         // Gitea sends GitHub's headers beside its own.
         let gitea = header(headers, "x-forgejo-event").or(header(headers, "x-gitea-event")).map(Self::Gitea);
         let github = header(headers, "x-github-event").map(Self::GitHub);
@@ -86,7 +88,7 @@ impl<'h> Host<'h> {
 pub(super) struct Delivery<'a> {
     pub(super) api: &'a ClientApi,
     pub(super) token: &'a Token,
-    pub(super) hash: TokenHash,
+    pub(super) proof: Proof,
     pub(super) channel: &'a ChannelName,
     pub(super) digest: u64,
 }
@@ -118,7 +120,7 @@ impl Delivery<'_> {
         let digest = if thread.is_some() { !self.digest } else { self.digest };
         let delivery = HostDelivery { webhook: self.token.id, digest, card }.into();
         let operation = PostFromHost { message: RichPost { post, with }.into(), delivery };
-        match write(&self.api.service, (&self.token.user, Proof::Token(self.hash)), None, operation).await {
+        match write(&self.api.service, (&self.token.user, self.proof), None, operation).await {
             Err(refused) if refused.code == Refusal::NothingToChange(self.token.id).code() => Ok(None),
             written => written.map(|done| Some(done.at)),
         }

@@ -1,25 +1,38 @@
 //! Checks that the sender knows the webhook's secret. This holds for every format, or a forger would choose Slack's.
 
-use super::header;
+use super::{Host, header};
 use crate::methods::refused::SlackError;
 use actix_web::http::header::HeaderMap;
 use data_encoding::{BASE64, HEXLOWER_PERMISSIVE};
-use lockstep_chat::{ReadWebhookSecrets, Timestamp};
+use lockstep_chat::{Proof, ReadWebhookSecrets, Timestamp, TokenHash};
 use lockstep_gateway::state::ClientApi;
 use ring::hmac;
 
 const REFUSED: &str = "this webhook has a secret, and the request's signature is missing or wrong; \
     enter the same secret at the code host";
 
-/// The secret is not cached, so that a change holds at once at every gateway.
-pub async fn check(api: &ClientApi, webhook: Timestamp, headers: &HeaderMap, body: &[u8]) -> Result<(), SlackError> {
+const HEX_HEADERS: [&str; 3] = ["x-hub-signature-256", "x-gitea-signature", "x-forgejo-signature"];
+
+/// Whether the secret is worth a read. The primary itself refuses an unsigned post to a webhook that has a secret.
+/// A host's ping posts nothing, but must tell of a missing signature.
+pub fn is_check_due(headers: &HeaderMap) -> bool {
+    let mut names = HEX_HEADERS.into_iter().chain(["x-gitlab-token", "webhook-signature"]);
+    names.any(|name| headers.contains_key(name)) || Host::named_in(headers).is_some()
+}
+
+/// Returns the proof for the request's posts. The secret is not cached, so that a change holds at once.
+pub async fn check(
+    api: &ClientApi,
+    (webhook, hash): (Timestamp, TokenHash),
+    headers: &HeaderMap,
+    body: &[u8],
+) -> Result<Proof, SlackError> {
     let secrets = api.service.read_as_operator_or_empty(ReadWebhookSecrets { ids: vec![webhook] }).await?;
-    if let Some(Some(secret)) = secrets.first()
-        && !is_proven(secret.0.as_str(), headers, body)
-    {
+    let Some(Some(secret)) = secrets.first() else { return Ok(Proof::Token(hash)) };
+    if !is_proven(secret.0.as_str(), headers, body) {
         return Err(SlackError::because("invalid_signature", REFUSED));
     }
-    Ok(())
+    Ok(Proof::Signed(hash))
 }
 
 pub(super) fn is_proven(secret: &str, headers: &HeaderMap, body: &[u8]) -> bool {
@@ -34,8 +47,7 @@ fn is_same(sent: &[u8], expected: &[u8]) -> bool {
 }
 
 fn has_hex_signature(secret: &str, headers: &HeaderMap, body: &[u8]) -> Option<bool> {
-    let names = ["x-hub-signature-256", "x-gitea-signature", "x-forgejo-signature"];
-    let sent = names.into_iter().find_map(|name| header(headers, name))?;
+    let sent = HEX_HEADERS.into_iter().find_map(|name| header(headers, name))?;
     let sent = HEXLOWER_PERMISSIVE.decode(sent.trim_start_matches("sha256=").as_bytes()).ok()?;
     Some(hmac::verify(&hmac::Key::new(hmac::HMAC_SHA256, secret.as_bytes()), body, &sent).is_ok())
 }
