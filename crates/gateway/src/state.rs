@@ -27,6 +27,7 @@ use ipnet::IpNet;
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_chat::UserName;
 use lockstep_net::Connections;
+use lockstep_outgoing::openid::Traffic;
 use lockstep_outgoing::options::OutgoingOptions;
 use lockstep_protocol::walls::Wall;
 use std::pin::pin;
@@ -76,6 +77,7 @@ pub struct ClientApi {
     pub device_quotas: Quotas<UserName>,
     /// For the steps of single sign-on, by the client's address.
     pub sign_on_quotas: Quotas<Option<IpNet>>,
+    pub provider_traffic: Traffic,
     /// For the mails of lost passwords, by the client's address.
     pub reset_quotas: Quotas<Option<IpNet>>,
     /// The code of a mail needs no sign-in, and outlasts its account.
@@ -132,6 +134,7 @@ impl ClientApi {
             device_quotas: Quotas::new(table::DEVICES),
             watched: Watched::default(),
             sign_on_quotas: Quotas::new(table::SIGN_ONS),
+            provider_traffic: Traffic::default(),
             reset_quotas: Quotas::new(table::PASSWORD_MAILS),
             unsubscribe_quotas: Quotas::new(table::UNSUBSCRIBES),
             signal_quotas: Quotas::new(table::APP_SIGNALS),

@@ -3,9 +3,11 @@
 //! Each step reads the provider's metadata and keys anew. So a new key counts at once, and no step depends on a gateway.
 
 mod claims;
+mod outage;
 mod token;
 
 pub use claims::Claims;
+pub use outage::{Permit, Traffic};
 
 use crate::addresses::is_loopback;
 use crate::fault::{Fault, Step};

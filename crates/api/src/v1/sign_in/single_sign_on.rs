@@ -21,7 +21,7 @@ use lockstep_gateway::http::cookies::{self, Identity};
 use lockstep_gateway::limits::key::subscriber;
 use lockstep_gateway::upkeep::directory::Directory;
 use lockstep_outgoing::http::Policy;
-use lockstep_outgoing::openid::{Attempt, Claims, OpenId, Redeemed, Registration};
+use lockstep_outgoing::openid::{Attempt, Claims, OpenId, Permit, Redeemed, Registration};
 use lockstep_outgoing::{Fault, Next};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
@@ -88,11 +88,27 @@ fn failed(context: &Context<'_>, fault: Fault) -> ApiError {
     ApiError::ProviderFailed(fault.to_string())
 }
 
-pub(super) async fn provider_client(context: &Context<'_>) -> Result<(Provider, OpenId), ApiError> {
-    let provider = state(context, ReadSignIn::Rules).await?.rules.provider.ok_or(SignInRefusal::NoProvider)?;
+async fn current_provider(context: &Context<'_>) -> Result<Provider, ApiError> {
+    Ok(state(context, ReadSignIn::Rules).await?.rules.provider.ok_or(SignInRefusal::NoProvider)?)
+}
+
+/// Also reports an outage to the operators.
+pub(super) async fn is_provider_down(context: &Context<'_>) -> Result<bool, ApiError> {
+    let api = context.api;
+    let issuer = current_provider(context).await?.issuer;
+    let Some(fault) = api.provider_traffic.find_outage(&api.outgoing.policy, &issuer).await else { return Ok(false) };
+
+    failed(context, fault);
+    Ok(true)
+}
+
+async fn provider_client(context: &Context<'_>) -> Result<(Provider, OpenId, Permit), ApiError> {
+    let provider = current_provider(context).await?;
     context.api.sign_on_quotas.admit(context.address.map(subscriber))?;
+
+    let permit = context.api.provider_traffic.admit().map_err(|fault| ApiError::ProviderFailed(fault.to_string()))?;
     let client = discover(&context.api.outgoing.policy, &provider).await.map_err(|fault| failed(context, fault))?;
-    Ok((provider, client))
+    Ok((provider, client, permit))
 }
 
 parameters! {
@@ -165,7 +181,7 @@ impl Endpoint for Begin {
 
     async fn handle(self, context: &Context<'_>, Http { request, body }: Self::Body) -> Answered<Self> {
         let api = context.api;
-        let (provider, client) = provider_client(context).await?;
+        let (provider, client, _) = provider_client(context).await?;
         let voucher = voucher(context, &request, &body).await?;
         let pending = PendingSignOn::new(&api.url, body.next, voucher)?;
         let url = client.address(&pending.attempt(), &provider.scopes).map_err(|fault| failed(context, fault))?;
@@ -210,7 +226,7 @@ fn explained(failure: Failure, rules: &ClaimRules<'_>) -> ApiError {
 
 async fn account(context: &Context<'_>, pending: &PendingSignOn, code: &str) -> Result<UserName, ApiError> {
     let service = &context.api.service;
-    let (provider, client) = &provider_client(context).await?;
+    let (provider, client, _permit) = &provider_client(context).await?;
     let options = &service.read_vault_or_empty::<Directory>().await?.sign_on;
     let is_complete = |claims: &Claims| ClaimRules { provider, options, claims }.is_complete();
     let Redeemed { claims, user_info_fault } =

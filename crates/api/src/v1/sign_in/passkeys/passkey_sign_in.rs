@@ -2,7 +2,7 @@
 
 use super::{PasskeyChallenge, begin, decode, host, resume};
 use crate::v1::session::{self, SignedIn};
-use crate::v1::sign_in::single_sign_on::provider_client;
+use crate::v1::sign_in::single_sign_on::is_provider_down;
 use actix_web::http::Method;
 use lockstep_chat::{
     PasskeyAssertion, PasskeyOwner, PasskeyRefusal, Proof, ReadPasskeys, TokenHash, UsePasskey, UserName,
@@ -93,7 +93,7 @@ async fn write(context: &Context<'_>, user: &UserName, assertion: PasskeyAsserti
     }
 }
 
-/// Returns the session's id. The provider is down if a sign-in there could not begin now.
+/// Returns the session's id.
 async fn open_session(
     context: &Context<'_>,
     user: &UserName,
@@ -104,13 +104,10 @@ async fn open_session(
         written => return written,
     };
 
-    match provider_client(context).await {
-        Ok(_) => Err(refusal),
-        Err(ApiError::ProviderFailed(_)) => {
-            write(context, user, PasskeyAssertion { is_provider_down: true, ..assertion }).await
-        }
-        Err(error) => Err(error),
+    if !is_provider_down(context).await? {
+        return Err(refusal);
     }
+    write(context, user, PasskeyAssertion { is_provider_down: true, ..assertion }).await
 }
 
 impl Endpoint for Finish {
