@@ -102,8 +102,9 @@ impl PasskeyUse {
             return Ok(Self::Never);
         }
 
+        // A passkey asks no directory. So with a password of LDAP, the provider still decides about its people.
         let is_of_ldap = provisioning::find(store, user)?.is_some_and(|listing| listing.source == Source::Ldap);
-        if state.uses_password() || (is_of_ldap && state.allows_password()) {
+        if state.uses_password() || (is_of_ldap && state.allows_password() && !state.is_connected) {
             return Ok(Self::Always);
         }
         Ok(if state.is_connected && rules::allows_sso_passkeys(store)? { Self::InOutage } else { Self::Never })

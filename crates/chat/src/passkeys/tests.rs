@@ -181,3 +181,19 @@ fn the_session_of_an_outage_ends_after_12_hours_with_its_unconfirmed_grants() {
         assert_eq!(Vec::from_iter(left.iter().map(|token| token.id)), Vec::from_iter(is_confirmed.then_some(grant)));
     }
 }
+
+#[test]
+fn a_listing_in_ldap_frees_nobody_from_the_provider() {
+    let (mut cluster, _) = team();
+    let address = visitor(1, "ann").address;
+    let person = Person { id: "1".into(), login: "ann".into(), address, is_active: true, ..Person::default() };
+    let changes = vec![PersonChange::List { person, wish: user("ann"), is_guest: false }];
+    cluster.operate(ChangePeople { source: Source::Ldap, changes });
+    let id = cluster.done("ann", Proof::Gateway, add("ann", 1, 1));
+    cluster.done("ann", Proof::Gateway, sign(id, 2, 0));
+
+    ann_signs_on(&mut cluster);
+    assert_eq!(cluster.by("ann", sign(id, 3, 0)), refused(No::Off.into()));
+    cluster.operate(ChangeSignIn::SsoPasskeys(true));
+    assert_eq!(cluster.by("ann", sign(id, 3, 0)), refused(No::ProviderUp.into()));
+}
