@@ -90,6 +90,7 @@ fn an_answer_needs_the_teams_page_and_a_verified_person() {
         (creation().replace("2.chat", "wiki.chat"), "chat.test", FLAGS, No::OtherSite),
         (creation().replace(".test", ".test:8443"), "chat.test", FLAGS, No::OtherSite),
         (creation().replace(r#""other":1"#, r#""crossOrigin":true"#), "chat.test", FLAGS, No::OtherSite),
+        (creation().replace(r#""other":1"#, r#""topOrigin":"https://x.test""#), "chat.test", FLAGS, No::OtherSite),
         (creation(), "2.chat.test", FLAGS, No::OtherSite),
         (creation(), "chat.test", 0x01, No::Unverified),
         (creation(), "chat.test", 0x04, No::Unverified),
@@ -104,7 +105,7 @@ fn an_answer_needs_the_teams_page_and_a_verified_person() {
 fn a_cut_deep_or_overlong_attestation_is_refused() {
     let whole = data_with_key("chat.test", FLAGS, SIGNED[0][0]);
     let cut = (0..whole.len()).map(|length| attestation(&whole[..length]));
-    let endless = [0x81_u8, 0xa1, 0xc1, 0x5b, 0x9b].map(|byte| vec![byte; 12_000]);
+    let endless = [0x81_u8, 0xa1, 0xc1, 0x5b, 0x5f, 0x9b, 0x9f].map(|byte| vec![byte; 12_000]);
 
     for object in cut.chain(endless) {
         assert_eq!(ceremony().register(creation().as_bytes(), &object), Err(No::Invalid));

@@ -36,6 +36,7 @@ struct ClientData {
     challenge: String,
     origin: String,
     cross_origin: Option<bool>,
+    top_origin: Option<String>,
 }
 
 /// Section 6.1.
@@ -150,7 +151,8 @@ impl Ceremony {
             return Err(No::Invalid);
         }
 
-        let is_own_page = self.origins.contains(&client.origin) && client.cross_origin != Some(true);
+        let is_framed = client.cross_origin == Some(true) || client.top_origin.is_some();
+        let is_own_page = self.origins.contains(&client.origin) && !is_framed;
         if !is_own_page || data.host_hash != digest(&SHA256, self.host.as_bytes()).as_ref() {
             return Err(No::OtherSite);
         }
