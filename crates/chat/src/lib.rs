@@ -16,7 +16,8 @@
 //!
 //! 1. The base: [`types`], [`table`], [`request`].
 //! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`], [`jobs`], [`vault`], [`push`], [`mail`], [`sign_in`],
-//!    [`apps`], [`timers`], [`guests`], [`groups`], [`leavers`], [`provisioning`], [`emoji`], [`assistants`], [`on_call`], [`bookmarks`].
+//!    [`apps`], [`timers`], [`guests`], [`groups`], [`leavers`], [`provisioning`], [`passkeys`],
+//!    [`emoji`], [`assistants`], [`on_call`], [`bookmarks`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`], [`polls`].
 //! 4. Features that find something: [`inbox`], [`notifications`], [`unread`], [`search`], [`directory`], [`drafts`], [`sidebar`].
 //! 5. Whole messages: [`previews`], [`calls`], [`alerts`], [`messages`], [`code_hosts`], [`later`], [`imports`], [`retention`], [`erasure`].
@@ -63,6 +64,7 @@ pub mod messages;
 pub mod notifications;
 pub mod on_call;
 pub mod ops;
+pub mod passkeys;
 pub mod polls;
 mod prelude;
 pub mod previews;

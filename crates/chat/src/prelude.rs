@@ -41,6 +41,7 @@ pub use crate::on_call::{
     STEP_PEOPLE_MAX, TEAM_SOURCES_MAX,
 };
 pub use crate::ops::*;
+pub use crate::passkeys::{Passkey, PasskeyState, PasskeyUse};
 pub use crate::previews::lacks_preview;
 pub use crate::provisioning::{Listing, Person};
 pub use crate::push::{DEVICES_MAX, Device, PushKey, Subscribed};
@@ -68,6 +69,7 @@ pub use crate::types::names::*;
 pub use crate::types::notes::{File, FileInfo, Forward, Note, Notes, Preview, Reaction};
 pub use crate::types::on_call::*;
 pub use crate::types::packed::Packed;
+pub use crate::types::passkeys::{CredentialKey, PasskeyCredential, PasskeyOwner, PasskeyRefusal};
 pub use crate::types::people::{PeopleAct, PeopleRefusal, Reach, Source};
 pub use crate::types::polls::{NewPoll, POLL_OPTIONS_MAX, Poll, PollRefusal, PollTally, PollVote};
 pub use crate::types::refusal::{Kept, Refusal};

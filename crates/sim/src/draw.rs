@@ -29,6 +29,7 @@ mod dice;
 mod incidents;
 mod messages;
 mod on_call;
+mod passkeys;
 mod people;
 mod polls;
 mod services;
@@ -153,6 +154,11 @@ draws! { d;
         change: chat::SourceChange { origin: d.origin(), leaving: d.users(), as_of: d.time() }.into(),
     },
     UpdateImported { channel: earlier!(d, Import).0.channel.clone(), messages: d.list(Dice::imported_message) },
+    ImportMarks {
+        channel: earlier!(d, Import).0.channel.clone(),
+        kind: d.pick(&[chat::ImportedMark::Star, chat::ImportedMark::Saved]),
+        marks: (0..4).map(|_| (d.old_time(), d.user())).collect(),
+    },
     MarkImportRead {
         channel: d.imported_channel()?,
         reading: chat::ImportReading { members: d.users(), stretches: vec![(Timestamp(0), d.time())] }.into(),
@@ -203,6 +209,8 @@ draws! { d;
     },
     ChangeSignIn = d.sign_in_change(),
     ChangeFactor { user: d.owner(), change: d.factor_change().into() },
+    ChangePasskeys = d.change_passkeys()?,
+    UsePasskey { assertion: d.assertion()?.into() },
     SignOn { visitor: d.visitor()?.into() },
     PlaceFile { id: d.whole_file()?, channel: d.channel(), content: (d.picture().kind, d.pixels()).into() },
     ChangeApp = d.app_change(),

@@ -1,11 +1,13 @@
-//! Single sign-on and the second factor, through two gateways.
+//! Single sign-on, the second factor and passkeys, through two gateways.
 //!
 //! The ignored tests need Debian's glewlwyd, sqlite3, oathtool, chromium and chromium-driver.
 
+mod authenticator;
 mod browsers;
 mod codes;
 mod glewlwyd;
-pub mod provider;
+pub mod passkeys;
+mod provider;
 mod tokens;
 
 use crate::support::accounts::operator;

@@ -18,13 +18,14 @@ use crate::types::audit::AccountChange;
 use crate::types::feature::Feature;
 use crate::types::names::UserName;
 use crate::types::people::Reach;
-use crate::{alerts, drafts, guests, later, leavers, on_call, provisioning, sidebar, team};
+use crate::{alerts, drafts, guests, later, leavers, on_call, provisioning, sidebar, sign_in, team};
 
 pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
     match action {
         Action::UseJoinLink(_) => team::welcome(context, context.user)?,
         Action::AddUser(added) => team::welcome(context, &added.user)?,
         Action::DisableUser(disabled) => provisioning::block(context.store, &disabled.user)?,
+        Action::UsePasswordLink(_) => sign_in::remove_passkeys(context.store, context.user)?,
         Action::SetReach(set) => roles::settle_admin(context, &set.user)?,
         Action::CreatePasswordLink(link) if context.has(Feature::AccountRecovery) => {
             addresses::end_proposal(context, &link.user)?;
@@ -64,7 +65,7 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
             Post Star Unstar CreateChannel RemoveChannel RichPost CloseCluster CreatePasswordLink SetPassword
             CreateToken OpenConversation AddMember RemoveMember ChangeChannel ChangeUser RecordTokenUse
             AddMemberAsOperator EditMessage DeleteMessage React MarkRead BeginFile AddPart Expire ChangeStar BeginImport
-            Import ImportFile UsePasswordLink ExpireAt RecordAct RecordImport ImportPeople ImportConversation
+            Import ImportFile ExpireAt RecordAct RecordImport ImportPeople ImportConversation
             UpdateImported MarkImportRead UndoImport ReleaseImport SetAccountAttribute SetChannelAttribute SetPicture
             SetClosed ChangeTeam AddThumbnail RichEdit MarkThreadRead FollowThread SetLevel MarkItems TakeLease
             SaveProgress AddDevice RemoveDevice ProposePushKey ChangeEmail MailInvitation RequestReset FinishLinkMail
@@ -75,7 +76,7 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
             MarkThreadUnread SteerCall SetRing AddPiece FinishMessage StopMessage CreateGrant ChangeGrant RecordActivity
             StorePositions AddOnCallTeam ChangePager ChangeOnCallSettings NoteOnCall ReportAlert
             PageTeam ActOnAlert FireAlertTimer SendTestAlert SettleRings SilenceAlerts
-            Vote ClosePoll ChangeBookmarks PostFromHost SetWebhookSecret
+            Vote ClosePoll ChangeBookmarks ChangePasskeys UsePasskey ImportMarks PostFromHost SetWebhookSecret
         } => {}
     }
     Ok(follow_removals(context)?)

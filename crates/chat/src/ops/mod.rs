@@ -53,6 +53,8 @@ pub use crate::mail::links::{FinishLinkMail, MailInvitation, RequestReset};
 pub use crate::messages::ops::*;
 pub use crate::messages::streams::{AddPiece, FinalText, FinishMessage, StopMessage, TextPiece};
 pub use crate::on_call::ops::*;
+pub use crate::passkeys::ops::{ChangePasskeys, PasskeyChange};
+pub use crate::passkeys::session::{PasskeyAssertion, UsePasskey};
 pub use crate::polls::ops::*;
 pub use crate::previews::{AddPreview, FetchedPreview, RemovePreview};
 pub use crate::provisioning::ops::*;
@@ -360,6 +362,9 @@ operations! {
     Vote since 12,
     ClosePoll since 12,
     ChangeBookmarks since 12,
+    ChangePasskeys since 12,
+    UsePasskey since 12,
+    ImportMarks since 12,
     PostFromHost since 12,
     SetWebhookSecret since 12,
 }

@@ -110,7 +110,7 @@ fn check_account(action: &Action, store: &Overlay<'_>, user: &UserName) -> Resul
             AddPreview RemovePreview MarkThreadUnread SteerCall SetRing AddPiece FinishMessage StopMessage CreateGrant
             ChangeGrant RecordActivity StorePositions AddOnCallTeam ChangeOnCallTeam ChangePager ChangeOnCallSettings
             NoteOnCall ReportAlert PageTeam ActOnAlert FireAlertTimer SendTestAlert SettleRings SilenceAlerts
-            RemoveFile Vote ClosePoll ChangeBookmarks PostFromHost SetWebhookSecret
+            RemoveFile Vote ClosePoll ChangeBookmarks ChangePasskeys UsePasskey ImportMarks PostFromHost SetWebhookSecret
         } => Ok(()),
     }
 }

@@ -46,6 +46,7 @@ use crate::notifications::audience::Audience;
 use crate::notifications::news::News;
 use crate::on_call::reads::{OnCallSetup, TeamView};
 use crate::on_call::{AlertSource, AlertTimer, OnCallTeam, Pager};
+use crate::passkeys::PasskeyState;
 use crate::polls::reads::VoterPage;
 use crate::previews::PostWork;
 use crate::provisioning::Listing;
@@ -210,6 +211,7 @@ pub enum Found {
     Voters(VoterPage),
     Bookmarks(Vec<Bookmark>),
     WebhookSecrets(Vec<Option<Concealed<WebhookSecret>>>),
+    Passkeys(Box<PasskeyState>),
 }
 
 impl Found {
@@ -447,6 +449,7 @@ plain_answers! {
     Voters(VoterPage),
     Bookmarks(Vec<Bookmark>),
     WebhookSecrets(Vec<Option<Concealed<WebhookSecret>>>),
+    Passkeys(Box<PasskeyState>),
 }
 
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.

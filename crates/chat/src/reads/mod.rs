@@ -48,6 +48,7 @@ pub use crate::messages::reads::*;
 pub use crate::notifications::audience::{Audience, GROUPS_MAX, ReadAudience, RecipientGroup};
 pub use crate::notifications::news::{Excerpt, Missed, News, ReadNews};
 pub use crate::on_call::reads::*;
+pub use crate::passkeys::ReadPasskeys;
 pub use crate::polls::reads::*;
 pub use crate::previews::{PostWork, ReadPostWork, ReadPreviewPicture};
 pub use crate::provisioning::reads::*;
@@ -320,6 +321,7 @@ reads! {
     Vote(ReadVote) since 12 unsimulated,
     Voters(ReadVoters) since 12 unsimulated,
     Bookmarks(ReadBookmarks) since 12 unsimulated,
+    Passkeys(ReadPasskeys) since 12 unsimulated,
     WebhookSecrets(ReadWebhookSecrets) since 12 unsimulated,
 }
 

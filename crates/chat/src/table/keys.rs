@@ -49,7 +49,7 @@
 //! | `I` `f`, name | the local channel that imports this source channel |
 //! | `I` `o`, channel | the name of its source channel |
 //! | `I` `m`, channel, timestamp | the imported message that had this timestamp at its source |
-//! | `I` `r`, timestamp | the archive whose import began then (`imports/records.rs`, as the next nine) |
+//! | `I` `r`, timestamp | the archive whose import began then (`imports/records.rs`, as the next ten) |
 //! | `I` `p`, name | the account of this person of the source |
 //! | `I` `g`, user | nothing: an import has seen this person as a guest |
 //! | `I` `s`, channel | how far the channel follows its source |
@@ -57,6 +57,7 @@
 //! | `I` `e`, channel, id | the time of an edit or a deletion that an import wrote |
 //! | `I` `h`, channel, id | the time of an edit or a deletion that a user made before the message moved |
 //! | `I` `d`, channel, id | the files that the source still has, after it has deleted one |
+//! | `I` `v`, user, id | nothing: an import has saved this message for the user |
 //! | `I` `x`, channel | the time at the source before which all imported messages have expired |
 //! | `I` `u`, channel, id | an undo has emptied the message, or the time at which an import filled it again |
 //! | `F` id | a file, without its parts; the total size of all files is under `F` alone |
@@ -75,6 +76,7 @@
 //! | `G` `n`, name | the key of the public channel that got this name by a rename |
 //! | `G` `t`, name | when a public channel got this name by a rename, or was restored under it |
 //! | `G` `sign-in` | single sign-on and second factors: `sign_in/mod.rs` |
+//! | `G` `passkeys`, hash of the user | the user's passkeys |
 //! | `G` `f`, user | the size of the files that the user has posted since cluster version 10 |
 //! | `G` `b`, user, hash | the channel to which this name has led the user; their number is under the user alone |
 //! | `G` `c`, user, channel | when the user closed this direct conversation |
@@ -122,6 +124,7 @@ use crate::table::overlay::damaged;
 use crate::types::caller::TokenHash;
 use crate::types::model::Page;
 use crate::types::names::{ChannelName, Invalid, Label, UserName};
+use crate::types::passkeys::PasskeyOwner;
 use crate::types::time::Timestamp;
 
 const ID_BYTES: usize = 8;
@@ -587,6 +590,10 @@ pub(crate) fn token(hash: &TokenHash) -> Vec<u8> {
 
 pub(crate) fn token_of(user: &UserName, id: Timestamp) -> Vec<u8> {
     compose(b'q', &[user.as_str()], Some(newest_first(id)))
+}
+
+pub(crate) fn passkeys(owner: PasskeyOwner) -> Vec<u8> {
+    [&compose(b'G', &["passkeys"], None)[..], &owner.0].concat()
 }
 
 pub(crate) fn session_start(user: &UserName, id: Timestamp) -> Vec<u8> {

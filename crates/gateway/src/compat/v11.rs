@@ -9,7 +9,7 @@ use crate::service::positions::Moved;
 use crate::service::setbacks::Setbacks;
 use futures_util::{StreamExt, stream};
 use lockstep_chat::{Feature, MarkRead, PositionMove, StoredPosition};
-use lockstep_chat::{ReadChanges, ReadHasOnCall, ReadWebhookSecrets, UserName};
+use lockstep_chat::{ReadChanges, ReadHasOnCall, ReadPasskeys, ReadWebhookSecrets, UserName};
 use lockstep_protocol::ids::Timestamp;
 use std::sync::atomic::Ordering::Relaxed;
 
@@ -22,6 +22,7 @@ const MOVES_AT_ONCE: usize = 128;
 impl EmptyBefore for FileKey {}
 impl EmptyBefore for ReadHasOnCall {}
 impl EmptyBefore for ReadWebhookSecrets {}
+impl EmptyBefore for ReadPasskeys {}
 impl EmptyBefore for Setbacks {}
 
 impl ClientService {

@@ -37,7 +37,7 @@ fn decoded(bytes: &[u8]) -> Option<DynamicImage> {
 
 impl Thumbnail {
     /// `None` for a picture that is damaged, too large, or no PNG, JPEG, GIF or WebP. Transparent parts become white.
-    pub(super) fn of(bytes: &[u8]) -> Option<Self> {
+    pub fn of(bytes: &[u8]) -> Option<Self> {
         let image = decoded(bytes)?.into_rgba8();
         let on_white = |x, y| {
             let [red, green, blue, alpha] = image.get_pixel(x, y).0.map(u32::from);

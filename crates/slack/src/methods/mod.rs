@@ -11,12 +11,13 @@
 //!
 //! Reading order: `request` (one request), `table` (all methods), then a file for each group of methods.
 //! `destination` finds the channel of a post. `content` splits a post into a text and extras; `plain` turns blocks and
-//! attachments into text. `webhook` is for programs that only post. Sockets and apps get
-//! `events`. `json` renders records, and `view` adds the forms that bots expect.
+//! attachments into text. `webhook` is for programs that only post, and `code_hosts` reads GitHub and its kin.
+//! Sockets and apps get `events`. `json` renders records, and `view` adds the forms that bots expect.
 
 pub mod assistant;
 pub mod blocks;
 pub(crate) mod chat;
+mod code_hosts;
 pub mod content;
 mod conversations;
 mod destination;

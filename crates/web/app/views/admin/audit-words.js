@@ -91,6 +91,8 @@ export function wordsFor(
     app_removed: t("Removed the app {user}", { user }),
     admin_made: t("Made {user} an admin", { user }),
     admin_ended: t("Ended the admin role of {user}", { user }),
+    webhook_secret_set: t("Set the secret of a webhook"),
+    webhook_secret_removed: t("Removed the secret of a webhook"),
     file_removed: t("Removed a file of {user}", { user }),
     message_deleted: t("Deleted a message of {user}", { user }),
     member_admitted: t("Added {user} to {channel}", { user, channel }),

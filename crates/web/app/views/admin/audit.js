@@ -32,7 +32,10 @@ const KINDS = [
   ],
   [t("Passwords"), "link_created,password_set,password_mail_requested,second_factor_added,second_factor_removed"],
   [t("Passkeys"), "passkey_added,passkey_removed,passkeys_reset,sso_passkeys_on,sso_passkeys_off"],
-  [t("Tokens and apps"), "token_created,token_revoked,app_added,app_changed,app_limited,app_removed"],
+  [
+    t("Tokens and apps"),
+    "token_created,token_revoked,app_added,app_changed,app_limited,app_removed,webhook_secret_set,webhook_secret_removed",
+  ],
   [
     t("Exports and backups"),
     "export_started,private_export_started,user_export_started,backup_started,backup_restored",

@@ -15,7 +15,7 @@ import { isSaved, later, remind, reminderOf } from "../../store/later.js";
 import { channelPath, go } from "../../store/router.js";
 import { isShared, me } from "../../store/session.js";
 import { hasUnread } from "../../store/unread.js";
-import { typed } from "../../text/escape.js";
+import { editable } from "../../text/escape.js";
 import { gistLine, gistOf } from "../cards/content.js";
 import { leaveChannel } from "../channels/actions.js";
 import { sectionItems } from "../channels/arranging.js";
@@ -121,7 +121,7 @@ export function openMessageMenu(button, message, reader) {
       canEdit(message) && { label: t("Edit"), icon: "edit", hint: hint("E"), run: () => edit(message, reader) },
       canForward() && { label: t("Forward"), icon: "share", hint: hint("F"), run: () => forward(message) },
       !channel(place.channel).archived && { label: t("Quote"), icon: "quote", run: () => quote(place, message) },
-      { label: t("Copy text"), icon: "copy", run: () => copyText(typed(gistOf(message))) },
+      { label: t("Copy text"), icon: "copy", run: () => copyText(editable(gistOf(message))) },
       { label: t("Copy link"), icon: "link", hint: hint("C"), run: () => copyLink(message) },
       "-",
       isWhole && summary.value &&
