@@ -12,9 +12,9 @@ use lockstep_chat::{
 };
 use lockstep_gateway::parse::file_type::{BYTES, or_by_name};
 use lockstep_gateway::parse::json_guard::{has_reserved_key, tree_bytes};
+use lockstep_gateway::parse::markdown::escaped;
 use lockstep_slack::methods::content::Content;
 use lockstep_slack::methods::parameters::Parameters;
-use lockstep_text::escaped;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
