@@ -7,12 +7,24 @@ use crate::steps::Steps;
 use lockstep_chat::{ChannelName, DIRECT_MEMBERS_MAX, ImportLink, ImportedPerson, Label, Origin, Timestamp, UserName};
 use std::collections::BTreeMap;
 
+/// The sorted `posted_at` of all imported messages, by the source of their conversation.
+pub type Histories = BTreeMap<Label, Vec<Timestamp>>;
+
+/// The results of earlier imports.
+#[derive(Default)]
+pub struct Earlier {
+    pub links: Vec<ImportLink>,
+    pub people: Vec<ImportedPerson>,
+    /// Only of the export's workspace, and only if its program has no ids.
+    pub histories: Histories,
+}
+
 /// The reader of one program's export. An import calls these methods in their order.
 pub trait Export: Send {
     fn state(&mut self) -> &mut State;
 
     /// Finds the things that earlier imports know under other names. An error is a sentence for the operator.
-    fn recognize(&mut self, links: &[ImportLink], people: &[ImportedPerson]) -> Result<(), String>;
+    fn recognize(&mut self, earlier: &Earlier) -> Result<(), String>;
 
     fn people(&self) -> Vec<Person>;
 

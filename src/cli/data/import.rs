@@ -22,7 +22,7 @@ mod sources;
 mod undo;
 mod writer;
 
-use crate::cli::common::terminal::{print, safe};
+use crate::cli::common::terminal::print;
 use crate::cli::common::{Failure, block_on};
 use arguments::{Common, Mattermost, Slack};
 use clap::{Args, Subcommand};
@@ -113,7 +113,6 @@ async fn import(
     if state.report.needs_confirmation() {
         return Ok(std::mem::take(&mut state.report));
     }
-    state.report.taken_channel_lines().for_each(|line| complain(format_args!("lockstep: {}", safe(&line))));
 
     cluster.record(Act::Import).await;
     people_and_conversations(cluster, &writer, state, &prepared).await?;

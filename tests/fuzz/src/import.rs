@@ -4,14 +4,14 @@
 //! message before its files and marks. The nodes can decode each write.
 
 use lockstep_chat::{ChannelName, IMPORT_ITEMS_MAX, Import, ImportedDetail};
-use lockstep_import::export::Export;
+use lockstep_import::export::{Earlier, Export};
 use lockstep_import::report::{Mode, Report};
 use lockstep_import::state::people::Directory;
 use lockstep_import::steps::Step;
 use std::collections::HashSet;
 
 fn walk(mut export: Box<dyn Export>) -> (Report, Vec<Step>) {
-    export.recognize(&[], &[]).expect("a first import contradicts no earlier one");
+    export.recognize(&Earlier::default()).expect("a first import contradicts no earlier one");
     let people = export.people();
     export.state().find_accounts(&people, Directory::default());
 

@@ -1,22 +1,19 @@
-//! Compares an export with the earlier imports of its server. Names are its only keys, so a rename would double the posts.
+//! Compares the people and the teams of an export with the earlier imports of its server.
 
 use super::BulkExport;
-use super::survey::{Address, Conversation, digest};
 use crate::export::split;
-use crate::names::label;
 use crate::state::people::{address_of, folded};
 use lockstep_chat::{ImportLink, ImportedPerson, Label};
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
 
 /// The part of a team's name that fits into a key.
-fn short(team: &str) -> String {
+pub(super) fn short(team: &str) -> String {
     format!("{team:.24}")
 }
 
 /// None for a direct conversation.
-fn team_of(link: &ImportLink) -> Option<&str> {
-    Some(split(&link.source).1.split_once('/')?.0)
+pub(super) fn team_of(key: &Label) -> Option<&str> {
+    Some(split(key).1.split_once('/')?.0)
 }
 
 impl BulkExport {
@@ -37,86 +34,17 @@ impl BulkExport {
         }
     }
 
-    /// `again` makes another key for a name that a renamed channel has left behind.
-    fn key(&self, conversation: &Conversation, again: &str) -> Option<Label> {
-        let workspace = &self.state.report.workspace;
-        match &conversation.address {
-            Address::Channel { team, .. } => {
-                label(&format!("{workspace}/{}/{}", short(team), digest(&format!("{}{again}", conversation.id))))
-            }
-            Address::Direct(members) => {
-                let mut ids = Vec::from_iter(members.iter().map(|member| self.survey.people[*member].id.as_str()));
-                ids.sort_unstable();
-                label(&format!("{workspace}/{}", digest(&ids.concat())))
-            }
-        }
-    }
-
-    fn own_channels<'l>(&self, links: &'l [ImportLink]) -> Vec<&'l ImportLink> {
-        let own = links.iter().filter(|link| split(&link.source).0 == self.state.report.workspace);
-        own.filter(|link| link.is_current && team_of(link).is_some()).collect()
-    }
-
-    /// Gives each conversation its key. A channel with a new name continues the one whose newest post it alone has.
-    pub(super) fn recognize_conversations(&mut self, links: &[ImportLink]) -> io::Result<()> {
-        for index in 0..self.survey.conversations.len() {
-            self.survey.conversations[index].key = self.key(&self.survey.conversations[index], "");
-        }
-
-        for (link, index) in self.renamed(&self.own_channels(links))? {
-            let namesake = self.survey.conversations.iter().position(|one| one.key.as_ref() == Some(&link.source));
-            if let Some(namesake) = namesake {
-                self.survey.conversations[namesake].key = self.key(&self.survey.conversations[namesake], "/again");
-            }
-
-            let conversation = &mut self.survey.conversations[index];
-            conversation.key = Some(link.source.clone());
-            self.state
-                .report
-                .notes
-                .push(format!("{} had another name in an earlier import, and is continued", conversation.id));
-        }
-        Ok(())
-    }
-
-    /// Each link of a renamed channel, with that channel's place in the survey.
-    fn renamed<'l>(&self, links: &[&'l ImportLink]) -> io::Result<Vec<(&'l ImportLink, usize)>> {
-        let known = BTreeSet::from_iter(links.iter().map(|link| &link.source));
-        let all = &self.survey.conversations;
-        let is_new =
-            |one: &Conversation| one.record.is_some() && one.key.as_ref().is_some_and(|key| !known.contains(key));
-        if links.is_empty() || !all.iter().any(is_new) {
-            return Ok(Vec::new());
-        }
-
-        let mut holders =
-            BTreeMap::from_iter(links.iter().filter_map(|link| Some((link.newest?, Vec::<usize>::new()))));
-        for index in 0..all.len() {
-            for entry in self.survey.ordered(index)? {
-                holders.entry(entry.posted_at).and_modify(|found| found.push(index));
-            }
-        }
-
-        let mut renamed = Vec::new();
-        for link in links {
-            if let Some(&[index]) = link.newest.and_then(|at| holders.get(&at)).map(Vec::as_slice)
-                && is_new(&all[index])
-            {
-                renamed.push((*link, index));
-            }
-        }
-        Ok(renamed)
-    }
-
     /// Teams that arrive in separate exports are walls, too.
     pub(super) fn check_teams(&mut self, links: &[ImportLink]) -> Result<(), String> {
         let present = BTreeSet::from_iter(self.survey.teams.keys().map(String::as_str).map(short));
         let keys = BTreeSet::from_iter(self.survey.conversations.iter().filter_map(|one| one.key.as_ref()));
-        let mut links = self.own_channels(links);
-        links.retain(|link| !link.is_removed);
+        let mut links =
+            Vec::from_iter(links.iter().filter(|link| split(&link.source).0 == self.state.report.workspace));
+        links.retain(|link| link.is_current && !link.is_removed);
+        let sources = Vec::from_iter(links.iter().copied().map(|link| &link.source));
         let continued =
-            BTreeSet::from_iter(links.iter().copied().filter(|link| keys.contains(&link.source)).filter_map(team_of));
-        let earlier = BTreeSet::from_iter(links.iter().copied().filter_map(team_of));
+            BTreeSet::from_iter(sources.iter().copied().filter(|key| keys.contains(key)).filter_map(team_of));
+        let earlier = BTreeSet::from_iter(sources.into_iter().filter_map(team_of));
 
         for team in &mut self.choices.open_teams {
             *team = team.trim().to_lowercase();
@@ -128,7 +56,8 @@ impl BulkExport {
 
         let brings_team = present.iter().any(|team| !earlier.contains(team.as_str()));
         for link in links {
-            let Some(team) = team_of(link).filter(|team| !present.contains(*team) && !continued.contains(team)) else {
+            let Some(team) = team_of(&link.source).filter(|team| !present.contains(*team) && !continued.contains(team))
+            else {
                 continue;
             };
             self.has_several_teams = true;

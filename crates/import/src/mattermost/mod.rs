@@ -4,11 +4,13 @@
 //! memory, and groups the posts in a temporary file. The second pass sends one conversation after the other.
 //!
 //! Reading order: `input` (finds the lines), `records`, `spool`, `survey` (the first pass), `order` (identifies a
-//! post), `earlier` (renames), `conversations` (their readers), `posts` with `text` and `emoji`, `profiles`.
+//! post), `earlier` and `identity` (renames), `conversations` (their readers), `posts` with `text` and `emoji`,
+//! `profiles`.
 
 mod conversations;
 mod earlier;
 mod emoji;
+mod identity;
 mod input;
 mod order;
 mod posts;
@@ -18,14 +20,14 @@ mod spool;
 mod survey;
 mod text;
 
-use crate::export::{Export, Source};
+use crate::export::{Earlier, Export, Source};
 use crate::files::Files;
 use crate::report::{Program, Report};
 use crate::state::State;
 use crate::state::people::Person;
 use crate::steps::Steps;
 use crate::unreadable::Unreadable;
-use lockstep_chat::{ChannelName, ImportLink, ImportedPerson, Timestamp, UserName};
+use lockstep_chat::{ChannelName, Timestamp, UserName};
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use survey::Survey;
@@ -111,9 +113,9 @@ impl Export for BulkExport {
         &mut self.state
     }
 
-    fn recognize(&mut self, links: &[ImportLink], people: &[ImportedPerson]) -> Result<(), String> {
+    fn recognize(&mut self, Earlier { links, people, histories }: &Earlier) -> Result<(), String> {
         self.recognize_people(people);
-        self.recognize_conversations(links).map_err(|error| format!("the export {}", Unreadable::Spool(error)))?;
+        self.recognize_conversations(histories).map_err(|error| format!("the export {}", Unreadable::Spool(error)))?;
         self.check_teams(links)
     }
 

@@ -1,11 +1,11 @@
 //! Whole exports, read as the command reads them.
 
 use super::*;
-use crate::export::Kind;
+use crate::export::{Histories, Kind};
 use crate::files::tests::packed;
 use crate::state::people::Directory;
 use crate::steps::Step;
-use lockstep_chat::{ImportedDetail, ImportedMessage};
+use lockstep_chat::{ImportLink, ImportedDetail, ImportedMessage, ImportedPerson, Label};
 use serde_json::{Value, json};
 use std::io::Write;
 
@@ -14,6 +14,8 @@ struct Run {
     sources: Vec<Source>,
     links: Vec<ImportLink>,
     people: Vec<ImportedPerson>,
+    /// With those of the earlier runs.
+    histories: Histories,
     messages: Vec<ImportedMessage>,
     /// The other steps, in words.
     others: Vec<String>,
@@ -24,16 +26,22 @@ impl Run {
     fn of(path: &Path, open_team: Option<&str>, earlier: &Self) -> Result<Self, String> {
         let choices = Choices { open_teams: Vec::from_iter(open_team.map(str::to_owned)), ..Choices::default() };
         let mut export = BulkExport::open(path, choices, &AtomicU64::new(0)).map_err(|error| error.to_string())?;
-        export.recognize(&earlier.links, &earlier.people)?;
+        let known = Earlier {
+            links: earlier.links.clone(),
+            people: earlier.people.clone(),
+            histories: earlier.histories.clone(),
+        };
+        export.recognize(&known)?;
         let people = export.people();
         let imported = earlier.people.iter().map(|person| (person.source.clone(), person.clone())).collect();
         export.state.find_accounts(&people, Directory { imported, ..Directory::default() });
 
-        let mut run = Self { sources: export.conversations(), ..Self::default() };
+        let mut run = Self { sources: export.conversations(), histories: known.histories, ..Self::default() };
         for (number, source) in run.sources.iter().enumerate() {
             let channel = ChannelName::new(&format!("c{number}")).expect("a name");
             export.state.ids.channels.insert(source.id.clone(), channel.clone());
             let source = source.origin.source.clone();
+            run.histories.entry(source.clone()).or_default();
             run.links.push(ImportLink {
                 channel,
                 source,
@@ -58,8 +66,11 @@ impl Run {
         match step {
             Step::People(people) => self.people.extend(people),
             Step::Messages(import) => {
-                let link = self.links.iter_mut().find(|link| link.channel == import.channel).expect("a link");
-                link.newest = import.messages.iter().map(|message| message.posted_at).max();
+                let link = self.links.iter().find(|link| link.channel == import.channel).expect("a link");
+                let history = self.histories.entry(link.source.clone()).or_default();
+                history.extend(import.messages.iter().map(|message| message.posted_at));
+                history.sort_unstable();
+                history.dedup();
                 self.messages.extend(import.messages);
             }
             Step::Bare(..) => panic!("only Slack has bare messages"),
@@ -180,6 +191,45 @@ fn a_rename_doubles_nothing_and_a_namesake_inherits_nothing() {
     assert_eq!(second.links[1].source, first.links[1].source);
     assert_ne!(second.links[2].source, first.links[1].source);
     assert_eq!(namesake.report.taken_handles, ["ada"]);
+}
+
+/// Imports private channels, given by their sorted names and the times of their posts. Returns their keys.
+fn keys<const N: usize>(run: &mut Run, channels: [(&str, &[u64]); N]) -> [Label; N] {
+    let mut export = line("user", json!({ "username": "ada" }));
+    for (name, times) in channels {
+        export += &channel("red", name, "P");
+        export.extend(times.iter().map(|at_ms| post("ada", *at_ms, "hi", json!({})).replace("town", name)));
+    }
+
+    *run = read_after(run, None, export.as_bytes()).expect("an export");
+    std::array::from_fn(|index| run.links[index].source.clone())
+}
+
+#[test]
+fn a_channel_is_known_by_its_posts_under_any_name() {
+    let run = &mut Run::default();
+    let [one, two] = keys(run, [("a", &[1, 2, 3]), ("b", &[4, 5])]);
+
+    assert_eq!(keys(run, [("a", &[4, 5]), ("b", &[1, 2, 3])]), [two, one.clone()], "the names are swapped");
+    assert_eq!(keys(run, [("c", &[2, 7, 8, 9])])[0], one, "the oldest and the newest post are deleted");
+    assert_eq!(keys(run, [("a", &[1, 2])])[0], one, "an older export");
+    assert_ne!(keys(run, [("d", &[3, 4, 6])])[0], one, "one post at the same time is chance");
+}
+
+#[test]
+fn a_name_counts_only_where_the_posts_cannot_decide() {
+    let run = &mut Run::default();
+    let twins = keys(run, [("a", &[1]), ("b", &[1])]);
+    assert_eq!(keys(run, [("a", &[1]), ("b", &[1])]), twins);
+    assert!(!twins.contains(&keys(run, [("c", &[1])])[0]), "it could be either");
+
+    let [second] = keys(run, [("a", &[])]);
+    assert!(!twins.contains(&second), "it was created again");
+    assert_eq!(keys(run, [("a", &[5])])[0], second);
+    assert_eq!(keys(run, [("a", &[5, 6])])[0], second);
+
+    let [third] = keys(run, [("a", &[9])]);
+    assert!(third != second && !twins.contains(&third));
 }
 
 #[test]

@@ -38,8 +38,8 @@ impl Program {
         }
     }
 
-    /// Without ids, a name may stand for another person in the next export.
-    pub(crate) fn has_ids(self) -> bool {
+    /// Without ids, a name may stand for another person or channel in the next export.
+    pub fn has_ids(self) -> bool {
         self == Self::Slack
     }
 

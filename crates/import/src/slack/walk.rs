@@ -4,13 +4,13 @@ use super::channels;
 use super::message::Reader;
 use super::people::person;
 use super::survey::{days_by_folder, is_day};
-use crate::export::{Export, Source};
+use crate::export::{Earlier, Export, Source};
 use crate::files::Files;
 use crate::report::{Program, Report};
 use crate::state::State;
 use crate::state::people::Person;
 use crate::steps::{Batch, Step, Steps};
-use lockstep_chat::{ChannelName, IMPORT_ITEMS_MAX, Import, ImportLink, ImportedPerson, UserName};
+use lockstep_chat::{ChannelName, IMPORT_ITEMS_MAX, Import, UserName};
 use lockstep_slack::archive::LISTS;
 use lockstep_text::without_accents;
 use serde_json::Value;
@@ -39,8 +39,8 @@ impl Export for Walk {
         &mut self.state
     }
 
-    fn recognize(&mut self, links: &[ImportLink], _: &[ImportedPerson]) -> Result<(), String> {
-        self.recognize_workspace(links);
+    fn recognize(&mut self, earlier: &Earlier) -> Result<(), String> {
+        self.recognize_workspace(&earlier.links);
         Ok(())
     }
 

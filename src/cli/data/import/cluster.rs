@@ -285,7 +285,7 @@ impl Cluster {
     }
 
     /// Each imported message's time at the source, with its id here.
-    async fn imported(&self, channel: &ChannelName) -> Result<Vec<(Timestamp, Timestamp)>, Failure> {
+    pub async fn imported(&self, channel: &ChannelName) -> Result<Vec<(Timestamp, Timestamp)>, Failure> {
         all!(self, Pairs, |last| ImportQuery::Imported { channel: channel.clone(), after: last.map(|one| one.0) })
     }
 

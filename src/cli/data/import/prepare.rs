@@ -1,13 +1,15 @@
 //! Compares an archive and the operator's choices with the cluster. Writes nothing, so a preview is the same.
 
 use super::arguments::Common;
-use super::cluster::Cluster;
+use super::cluster::{Cluster, at_once};
 use super::plan::{Planner, Target};
 use super::progress::Phase;
 use super::reassign;
 use crate::cli::common::Failure;
-use lockstep_chat::{ChannelName, FoundGroup, ImportLink, ImportedArchive, Reach, UserName};
-use lockstep_import::export::{Export, Kind, Source, split};
+use crate::cli::common::terminal::safe;
+use lockstep_chat::{ChannelName, FoundGroup, ImportLink, ImportedArchive, ImportedPerson, Reach, UserName};
+use lockstep_console::output::complain;
+use lockstep_import::export::{Earlier, Export, Histories, Kind, Source, split};
 use lockstep_import::names::label;
 use lockstep_import::report::Program;
 use lockstep_import::state::State;
@@ -15,6 +17,8 @@ use lockstep_import::state::people::{Directory, Person};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_slack::methods::TEAM;
 use std::collections::{BTreeMap, BTreeSet};
+
+const HISTORIES_AT_ONCE: usize = 8;
 
 pub struct Prepared {
     /// None if this run continues or repeats the latest import of its workspace.
@@ -24,11 +28,33 @@ pub struct Prepared {
     pub channels: Vec<(String, Option<ChannelName>)>,
 }
 
-pub async fn prepare(cluster: &Cluster, export: &mut dyn Export, arguments: &Common) -> Result<Prepared, Failure> {
+/// Shows the earlier imports to the reader, and returns their conversations and people.
+async fn recognize(
+    cluster: &Cluster,
+    export: &mut dyn Export,
+) -> Result<(Vec<ImportLink>, Vec<ImportedPerson>), Failure> {
     let links = cluster.links().await?;
+    let report = &export.state().report;
+    let own = links.iter().filter(|link| !report.program.has_ids() && split(&link.source).0 == report.workspace);
+    let read = async |link: &ImportLink| cluster.imported(&link.channel).await.map(|all| (link.source.clone(), all));
+
+    // During a move, two conversations have the messages of one source.
+    let mut histories = Histories::new();
+    for (source, messages) in at_once(HISTORIES_AT_ONCE, own, read).await? {
+        let history = histories.entry(source).or_default();
+        history.extend(messages.into_iter().map(|(posted_at, _)| posted_at));
+        history.sort_unstable();
+        history.dedup();
+    }
+
+    let earlier = Earlier { links, people: cluster.people().await?, histories };
+    export.recognize(&earlier).map_err(Failure::new)?;
+    Ok((earlier.links, earlier.people))
+}
+
+pub async fn prepare(cluster: &Cluster, export: &mut dyn Export, arguments: &Common) -> Result<Prepared, Failure> {
+    let (links, imported) = recognize(cluster, export).await?;
     let archives = cluster.archives().await?;
-    let imported = cluster.people().await?;
-    export.recognize(&links, &imported).map_err(Failure::new)?;
 
     let people = export.people();
     let state = export.state();
@@ -76,6 +102,11 @@ pub async fn prepare(cluster: &Cluster, export: &mut dyn Export, arguments: &Com
         channels.push((source.name, channel));
         targets.extend(target.map(|target| Target { read_until: source.read_until, ..target }));
         phase.advance(1);
+    }
+    drop(phase);
+
+    if !arguments.dry_run && !state.report.needs_confirmation() {
+        state.report.taken_channel_lines().for_each(|line| complain(format_args!("lockstep: {}", safe(&line))));
     }
     Ok(Prepared { record, targets, channels })
 }

@@ -1,7 +1,7 @@
 //! Mattermost's teams are walls.
 
 use super::Team;
-use super::export::{channel, guest, jsonl, post, said, team, user};
+use super::export::{channel, counts, guest, jsonl, post, said, team, user};
 
 /// Both teams have `town-square`. `plans` is open in the north, and private in the south.
 fn two_teams() -> String {
@@ -24,6 +24,19 @@ fn two_teams() -> String {
     ])
 }
 
+/// The south has renamed `town-square`, and deleted `plans`. Sue has made a channel with that name.
+fn with_new_plans() -> String {
+    jsonl(&[
+        team("south"),
+        channel("south", "market", "O"),
+        channel("south", "plans", "P"),
+        user("sam", "south", &["market"]),
+        user("sue", "south", &["market", "plans"]),
+        post("south", "market", said("sam", 1, "secret south")),
+        post("south", "plans", said("sue", 9, "secret new plans")),
+    ])
+}
+
 #[test]
 fn nobody_reads_what_mattermost_would_not_have_shown_them() {
     let mut team = Team::new();
@@ -40,4 +53,9 @@ fn nobody_reads_what_mattermost_would_not_have_shown_them() {
     assert_eq!(team.texts("ada", "town-square"), ["secret south"]);
     assert_eq!(team.finds("sue", "secret"), ["secret south"]);
     assert_eq!(team.finds("gus", "secret"), ["secret north plans"]);
+
+    let newer = team.unpacked("newer", &with_new_plans());
+    assert_eq!(counts(&team.move_in(&newer, &["--open-team", "south"], 0)), [1, 1]);
+    assert_eq!(team.finds("sue", "secret"), ["secret new plans", "secret south"]);
+    assert_eq!(team.finds("sam", "secret"), ["secret south", "secret south plans"]);
 }
