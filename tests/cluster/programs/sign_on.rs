@@ -7,7 +7,7 @@ mod browsers;
 mod codes;
 mod glewlwyd;
 pub mod passkeys;
-mod provider;
+pub(super) mod provider;
 mod tokens;
 
 use crate::support::accounts::operator;
