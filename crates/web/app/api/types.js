@@ -1577,6 +1577,15 @@
 
 /**
  * @typedef {{
+ *   attestation: string,
+ *   client_data: string,
+ *   name: string,
+ *   state: string,
+ * }} NewPasskey
+ */
+
+/**
+ * @typedef {{
  *   factor_secret?: string | null,
  *   old?: string | null,
  *   one_time_code?: string | null,
@@ -1667,6 +1676,12 @@
  *   channel: string,
  *   password?: string | null,
  * }} NewWebhook
+ */
+
+/**
+ * @typedef {{
+ *   secret: string,
+ * }} NewWebhookSecret
  */
 
 /**
@@ -1827,6 +1842,47 @@
  * @typedef {{
  *   options: Array<number>,
  * }} OwnVote
+ */
+
+/**
+ * @typedef {{
+ *   added_at: Instant,
+ *   id: Id,
+ *   name: string,
+ *   synced: boolean,
+ *   used_at?: Instant | null,
+ * }} Passkey
+ */
+
+/**
+ * @typedef {{
+ *   options: Record<string, any>,
+ *   state: string,
+ * }} PasskeyChallenge
+ */
+
+/**
+ * @typedef {{
+ *   passkeys: Array<Passkey>,
+ *   works: string,
+ * }} PasskeyList
+ */
+
+/**
+ * @typedef {{
+ *   name: string,
+ * }} PasskeyPatch
+ */
+
+/**
+ * @typedef {{
+ *   authenticator_data: string,
+ *   client_data: string,
+ *   credential: string,
+ *   signature: string,
+ *   state: string,
+ *   user_handle: string,
+ * }} PasskeyProof
  */
 
 /**
@@ -2304,6 +2360,7 @@
  *   machine_names?: boolean,
  *   mail?: boolean,
  *   on_call?: boolean,
+ *   passkey_host?: string | null,
  *   sign_in?: SignInRules | null,
  *   team?: string | null,
  *   user?: string | null,
@@ -2361,6 +2418,7 @@
  *   password?: string | null,
  *   passwords?: string | null,
  *   second_factor_required?: boolean | null,
+ *   sso_passkeys?: boolean | null,
  * }} SignInPatch
  */
 
@@ -2369,6 +2427,7 @@
  *   passwords: string,
  *   provider?: string | null,
  *   second_factor_required: boolean,
+ *   sso_passkeys?: boolean,
  * }} SignInRules
  */
 
@@ -2710,6 +2769,7 @@
  *   channel: string,
  *   created_at: Instant,
  *   created_by?: string | null,
+ *   has_secret: boolean,
  *   id: Id,
  *   used_at?: Instant | null,
  *   user: string,
@@ -2722,6 +2782,13 @@
  *   next?: Id | null,
  *   webhooks: Array<Webhook>,
  * }} WebhookList
+ */
+
+/**
+ * @typedef {{
+ *   has_secret: boolean,
+ *   id: Id,
+ * }} WebhookSigning
  */
 
 /**
