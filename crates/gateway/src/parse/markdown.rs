@@ -57,6 +57,8 @@ struct Edits<'t> {
     is_in_heading: bool,
     is_in_table: bool,
     quotes: usize,
+    /// The next number of each open list of a person. None for bullets.
+    numbers: Vec<Option<u64>>,
     /// The language and the text of a bot's code block that is being read.
     code: Option<(String, String)>,
     has_deep_heading: bool,
@@ -271,6 +273,10 @@ pub fn converted(text: &str, sender: Sender) -> Option<String> {
     let mut converted = String::with_capacity(text.len());
     let mut done = 0;
     for (range, with) in all {
+        // An insertion into a replaced part, such as a link over two lines, has no place.
+        if range.is_empty() && range.start < done {
+            continue;
+        }
         converted.extend([text.get(done..range.start)?, with.as_str()]);
         done = range.end;
     }

@@ -4,7 +4,7 @@
 
 use super::{EMPHASIS_BYTES_MAX, Edits, Sender, converted, escaped};
 use lockstep_text::{SIGNS, has_markup};
-use pulldown_cmark::{Event, LinkType, Tag};
+use pulldown_cmark::{Event, LinkType, Tag, TagEnd};
 use std::ops::Range;
 
 /// Stands for a `<` during the conversion, so that the parser sees no HTML. Unicode reserves it for such uses.
@@ -87,6 +87,12 @@ impl Edits<'_> {
             Event::Start(Tag::Emphasis) => self.rare_emphasis(range, 1, "_"),
             Event::Start(Tag::Heading { .. }) => self.underlined_heading(range),
             Event::Start(Tag::Item) if source.starts_with('+') => self.replace(first, "-"),
+            Event::Start(Tag::Item) => self.number_item(range.start, source),
+            Event::Start(Tag::List(number)) => self.numbers.push(*number),
+            Event::End(TagEnd::List(_)) => {
+                self.numbers.pop();
+            }
+            Event::Start(Tag::BlockQuote(_)) if self.quotes == 0 => self.nested_quotes(range.start, source),
             Event::HardBreak if source.starts_with('\\') => self.replace(first, ""),
             Event::Text(shown) if source.starts_with('&') && source.ends_with(';') && source != &**shown => {
                 let entity = SIGNS.iter().find(|(_, sign)| *sign == &**shown).map(|(entity, _)| (*entity).to_owned());
@@ -95,6 +101,30 @@ impl Edits<'_> {
             _ => {}
         }
         event
+    }
+
+    /// Markdown counts on from the first item, but the page shows the typed numbers.
+    fn number_item(&mut self, start: usize, source: &str) {
+        let Some(Some(next)) = self.numbers.last_mut() else { return };
+        let marker = format!("{next}.");
+        *next += 1;
+
+        let item = source.trim_start();
+        let start = start + source.len() - item.len();
+        let digits = item.bytes().take_while(u8::is_ascii_digit).count();
+        if digits > 0 && item[digits..].starts_with(['.', ')']) {
+            self.replace(start..start + digits + 1, &marker);
+        }
+    }
+
+    /// Our quotes have one level, and `>>` begins none. The further signs stay visible inside the quote.
+    fn nested_quotes(&mut self, mut start: usize, source: &str) {
+        for line in source.split_inclusive('\n') {
+            if line.starts_with(">>") {
+                self.replace(start + 1..start + 1, " ");
+            }
+            start += line.len();
+        }
     }
 
     fn underlined_heading(&mut self, range: &Range<usize>) {
@@ -156,6 +186,21 @@ mod tests {
         ] {
             assert_eq!(of_person(theirs), ours);
         }
+    }
+
+    #[test]
+    fn each_list_counts_on_from_its_first_number() {
+        assert_eq!(
+            of_person("1. a\n   1. b\n   1. c\n1. d\n   - e\n1. f"),
+            "1. a\n   1. b\n   2. c\n2. d\n   - e\n3. f"
+        );
+        assert_eq!(of_person("9) a\n9) b"), "9. a\n10. b");
+    }
+
+    #[test]
+    fn a_nested_quote_stays_in_its_quote() {
+        assert_eq!(of_person("> a\n>> b\n\n```\n>> c\n```"), "> a\n> > b\n\n```\n>> c\n```");
+        assert_eq!(of_person(">> [a\n>> b](https://x.example)"), "> > <https://x.example|a b>");
     }
 
     #[test]
