@@ -183,7 +183,7 @@ impl Report {
                 ImportedDetail::Reaction(_, users) => self.reactions += users.len() as u64,
                 ImportedDetail::Stars(users) => self.stars += users.len() as u64,
                 ImportedDetail::DeletedAt(_) | ImportedDetail::Extras(_) => {}
-                ImportedDetail::ChangedHere(_) | ImportedDetail::Gone => {}
+                ImportedDetail::ChangedHere(_) | ImportedDetail::Gone | ImportedDetail::Uploads(_) => {}
                 ImportedDetail::Files(_) | ImportedDetail::RemainingFiles(_) => {}
             }
         }

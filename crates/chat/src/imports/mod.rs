@@ -81,6 +81,7 @@ pub(crate) fn add<'e>(
             ImportedDetail::DeletedAt(at) => message_notes.push(Note::DeletedAt(*at)),
             ImportedDetail::ChangedHere(at) => context.store.put(records::changed_here(channel, id), encode(at)),
             ImportedDetail::Gone | ImportedDetail::Files(_) | ImportedDetail::RemainingFiles(_) => {}
+            ImportedDetail::Uploads(_) => {}
             ImportedDetail::Extras(extras) => {
                 message_notes.push(Note::HasExtras);
                 context.store.put(keys::extras(channel, id), extras.as_str().as_bytes().to_vec());

@@ -119,6 +119,14 @@ fn follow_files(
     Ok(!deleted.is_empty())
 }
 
+/// Whether the same version of the message now comes with a file that was missing, and not removed.
+fn gains_file(store: &Overlay<'_>, key: MessageKey<'_>, notes: &[Note], new: &ImportedMessage) -> Result<bool> {
+    let stored = notes::files(notes).len();
+    Ok(new.with.iter().any(|part| matches!(part, ImportedDetail::Uploads(count) if *count > stored))
+        && edited_at(new) == records::changed_at(notes)
+        && !store.has(&records::remaining_files(key.0, key.1))?)
+}
+
 pub(crate) fn difference(store: &Overlay<'_>, channel: &ChannelName, message: &ImportedMessage) -> Result<Difference> {
     let Some(id) = imports::id_of(store, channel, message.posted_at)? else { return Ok(Difference::New) };
     let notes = notes::of(store, channel, id)?;
@@ -130,7 +138,8 @@ pub(crate) fn difference(store: &Overlay<'_>, channel: &ChannelName, message: &I
         return Ok(if records::is_emptied(store, (channel, id))? { Difference::Emptied } else { Difference::Same });
     }
     let is_later = deleted_at(message).is_some() || edited_at(message) > records::changed_at(&notes);
-    let has_new_text = is_later && !records::is_changed_here(store, (channel, id), &notes)?;
+    let is_better = is_later || gains_file(store, (channel, id), &notes, message)?;
+    let has_new_text = is_better && !records::is_changed_here(store, (channel, id), &notes)?;
     let reactions = u32::try_from(new_reactions(store, (channel, id), message)?.len()).unwrap_or(u32::MAX);
     let FileChange { deleted, remaining } = file_change(store, (channel, id), &notes, message)?;
     let deleted_files = u32::try_from(deleted.len()).unwrap_or(u32::MAX);

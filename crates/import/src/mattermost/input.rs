@@ -14,6 +14,7 @@ use std::path::Path;
 /// A line holds a whole thread.
 pub(super) const LINE_BYTES_MAX: u64 = 32 << 20;
 pub(super) const DAMAGED: &str = "damaged line";
+const BUFFER_BYTES: usize = 64 << 10;
 const ZIP: &[u8] = b"PK";
 const GZIP: &[u8] = b"\x1f\x8b";
 
@@ -50,16 +51,38 @@ fn files_beside(path: &Path, report: &mut Report) -> Files {
     })
 }
 
+fn depth(path: &str) -> usize {
+    path.matches('/').count()
+}
+
 /// Only the top level counts, because an attachment can have any name.
+fn with_ending<'f>(files: &'f Files, endings: &[&str]) -> Vec<&'f str> {
+    let mut all = Vec::from_iter(files.paths().filter(|path| {
+        let path = path.to_ascii_lowercase();
+        endings.iter().any(|ending| path.trim_end_matches(".gz").ends_with(*ending))
+    }));
+
+    let top = all.iter().copied().map(depth).min();
+    all.retain(|path| Some(depth(path)) == top);
+    all
+}
+
 fn main_file(files: &Files, report: &mut Report) -> Result<String, Unreadable> {
-    let depth = |path: &str| path.matches('/').count();
-    let has_lines = |path: &&str| path.to_ascii_lowercase().trim_end_matches(".gz").ends_with(".jsonl");
-    let top = files.paths().filter(has_lines).map(depth).min().unwrap_or(usize::MAX);
+    let mut all = with_ending(files, &[".jsonl"]);
+    let top = all.first().copied().map_or(usize::MAX, depth);
     if files.paths().any(|path| path.ends_with("channels.json") && depth(path) < top) {
         return Err(Unreadable::OfSlack);
     }
 
-    let all = Vec::from_iter(files.paths().filter(has_lines).filter(|path| depth(path) == top));
+    let is_attachment = |path: &&str| path.split('/').any(|folder| folder == "data");
+    if all.iter().all(is_attachment) {
+        let mut others = with_ending(files, &[".json", ".ndjson", ".jsonl.txt"]);
+        others.retain(|path| !is_attachment(path));
+        if !others.is_empty() {
+            all = others;
+        }
+    }
+
     let usual = Vec::from_iter(all.iter().copied().filter(|path| path.rsplit('/').next() == Some("import.jsonl")));
     let candidates = if usual.is_empty() { &all } else { &usual };
     let main = match candidates[..] {
@@ -84,6 +107,13 @@ fn unpack(file: &mut dyn Read, report: &mut Report, take: Lines<'_>) -> Result<(
     }
 }
 
+/// The first line decides. A CR before an LF is only white space.
+fn line_end(start: &[u8]) -> u8 {
+    let is_end = |byte: &u8| matches!(byte, b'\r' | b'\n');
+    let behind = start.iter().copied().skip_while(|byte| !is_end(byte)).find(|byte| *byte != b'\r');
+    if behind.is_some_and(|byte| byte != b'\n') { b'\r' } else { b'\n' }
+}
+
 fn split(file: &mut dyn Read, report: &mut Report, take: Lines<'_>) -> Result<(), Unreadable> {
     let head = head_of(&mut *file).map_err(|error| Unreadable::Cut(0, error))?;
     if head.starts_with(ZIP) {
@@ -95,20 +125,24 @@ fn split(file: &mut dyn Read, report: &mut Report, take: Lines<'_>) -> Result<()
     }
 
     let whole = head.as_slice().chain(file);
-    let decoded = DecodeReaderBytesBuilder::new().encoding(utf_16(&head)).utf8_passthru(true).build(whole);
-    let mut reader = BufReader::with_capacity(1 << 16, decoded);
+    let mut decoded = DecodeReaderBytesBuilder::new().encoding(utf_16(&head)).utf8_passthru(true).build(whole);
+    let mut start = Vec::new();
+    (&mut decoded).take(BUFFER_BYTES as u64).read_to_end(&mut start).map_err(|error| Unreadable::Cut(0, error))?;
+    let end = line_end(&start);
+
+    let mut reader = BufReader::with_capacity(BUFFER_BYTES, start.as_slice().chain(decoded));
     let mut line = Vec::new();
     for before in 0_u64.. {
         let number = before + 1;
         let cut = |error| Unreadable::Cut(before, error);
         line.clear();
-        let bytes = (&mut reader).take(LINE_BYTES_MAX).read_until(b'\n', &mut line).map_err(cut)?;
+        let bytes = (&mut reader).take(LINE_BYTES_MAX).read_until(end, &mut line).map_err(cut)?;
         if bytes == 0 {
             break;
         }
 
-        if bytes as u64 == LINE_BYTES_MAX && !line.ends_with(b"\n") {
-            reader.skip_until(b'\n').map_err(cut)?;
+        if bytes as u64 == LINE_BYTES_MAX && !line.ends_with(&[end]) {
+            reader.skip_until(end).map_err(cut)?;
             report.lose("line longer than 32 MiB", &format!("line {number}"));
             continue;
         }

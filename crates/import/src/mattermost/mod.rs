@@ -3,15 +3,16 @@
 //! The export has no ids, and its posts come in random order. The first pass keeps the people and the conversations in
 //! memory, and groups the posts in a temporary file. The second pass sends one conversation after the other.
 //!
-//! Reading order: `input` (finds the lines), `records`, `spool`, `survey` (the first pass), `order` (identifies a
-//! post), `earlier` and `identity` (renames), `conversations` (their readers), `posts` with `text` and `emoji`,
-//! `profiles`.
+//! Reading order: `input` (finds the lines), `records`, `spool`, `survey`, `lines` (the first pass), `order`
+//! (identifies a post), `earlier` and `identity` (renames), `conversations` (their readers), `posts` with
+//! `text` and `emoji`, `profiles`.
 
 mod conversations;
 mod earlier;
 mod emoji;
 mod identity;
 mod input;
+mod lines;
 mod order;
 mod posts;
 mod profiles;

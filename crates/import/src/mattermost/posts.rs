@@ -114,7 +114,9 @@ impl Reader<'_> {
         let posted_at = entry.posted_at;
         let user = self.export.account_or_stand_in(entry.head.author, place).ok_or("message without an author")?;
 
+        let earlier_uploads = self.uploads.len();
         let (file_cards, files) = self.files(&post, posted_at, place);
+        let uploads = self.uploads.len() - earlier_uploads;
         let Some(Content { text, extras }) = self.content(&post, file_cards, place) else {
             let start = if post.replies.is_empty() { None } else { self.export.state.deleted(posted_at) };
             let start = start.ok_or("message without a text")?;
@@ -129,6 +131,7 @@ impl Reader<'_> {
         with.extend(self.marks(&post, posted_at, place));
         with.extend(extras.map(ImportedDetail::Extras));
         with.extend((!files.is_empty()).then_some(ImportedDetail::Files(files)));
+        with.extend((uploads > 0).then_some(ImportedDetail::Uploads(uploads)));
         Ok(ImportedMessage { posted_at, user, text, with })
     }
 

@@ -5,9 +5,45 @@ use lockstep_gateway::parse::surrogates;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
+use std::ops::Range;
 
-fn or_default<'de, D: Deserializer<'de>, T: Default + Deserialize<'de>>(from: D) -> Result<T, D::Error> {
-    Ok(Option::<T>::deserialize(from)?.unwrap_or_default())
+/// The years 2001 to 2286 in seconds. As milliseconds, they all lie in 1970.
+const SECONDS: Range<u64> = 1_000_000_000..10_000_000_000;
+/// A float holds each whole number below this one.
+const EXACT_MAX: f64 = 9e15;
+
+/// Scripts also write `"7"`, `7.0` and `7e0`. A fraction is dropped.
+pub(super) fn whole_number(json: &str) -> Result<u64, String> {
+    let digits = json.trim_matches('"').trim();
+    let float = || digits.parse::<f64>().ok().filter(|number| (0.0..EXACT_MAX).contains(number));
+    let number = digits.parse::<u64>().ok().or_else(|| float().map(|number| number as u64));
+    number.ok_or_else(|| format!("expected a number from 0 up, but found {json:.40}"))
+}
+
+trait Field: Default + DeserializeOwned {
+    fn read<'de, D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        Ok(Option::<Self>::deserialize(from)?.unwrap_or_default())
+    }
+}
+
+impl Field for String {}
+impl Field for bool {}
+impl Field for Option<Box<RawValue>> {}
+impl<T: DeserializeOwned> Field for Vec<T> {}
+
+impl Field for Option<u64> {
+    fn read<'de, D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        match <&RawValue>::deserialize(from)?.get() {
+            "null" | "\"\"" => Ok(None),
+            json => whole_number(json).map(Some).map_err(serde::de::Error::custom),
+        }
+    }
+}
+
+impl Field for u64 {
+    fn read<'de, D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        Ok(<Option<Self> as Field>::read(from)?.unwrap_or_default())
+    }
 }
 
 /// Any field may be absent or null.
@@ -16,7 +52,7 @@ macro_rules! records {
         $(#[$doc])*
         #[derive(Deserialize)]
         pub(super) struct $name {
-            $($(#[$about])* #[serde(default, deserialize_with = "or_default")] pub $field: $kind,)+
+            $($(#[$about])* #[serde(default, deserialize_with = "Field::read")] pub $field: $kind,)+
         }
     )+};
 }
@@ -119,6 +155,14 @@ impl Channel {
 }
 
 impl Post {
+    /// The time identifies a post. So one with a guessed time would come again with the mended export.
+    pub(super) fn check_time(&self) -> Result<(), String> {
+        if SECONDS.contains(&self.create_at) {
+            return Err("`create_at` is in seconds; convert all times to milliseconds".to_owned());
+        }
+        instant(self.create_at).map(drop).ok_or_else(|| "`create_at` is missing, or no time in milliseconds".to_owned())
+    }
+
     /// Such as a join. One with replies stays as the first message of its thread.
     pub(super) fn is_notice(&self) -> bool {
         self.kind.starts_with("system_") && self.replies.is_empty()

@@ -314,3 +314,31 @@ fn a_repacked_zip_brings_files_pictures_marks_and_cards() {
     assert_eq!(run.readers()[0], "@ada/@bob Direct: ada bob");
     assert_eq!(Vec::from_iter(run.sources[2].read_until.values().copied()), [Timestamp(5_999)]);
 }
+
+#[test]
+fn a_script_may_change_numbers_line_ends_and_the_name() {
+    let export = red(&[line("version", json!("1")), post("ada", 70, "hi", json!({}))]);
+    let expected = read(export.as_bytes()).messages;
+    assert_eq!(expected.len(), 1);
+
+    for (usual, other) in [(":70", ":\"70\""), (":70", ":70.0"), (":70", ":7e1"), (":5", ":\"5\""), ("\n", "\r")] {
+        let run = read(export.replace(usual, other).as_bytes());
+        assert!(run.report.is_complete(), "{:?}", run.report.losses);
+        assert_eq!(run.messages, expected);
+    }
+
+    let folder = tempfile::tempdir().expect("a folder");
+    let content: [(&str, &[u8]); 2] = [("export.json", export.as_bytes()), ("data/a/log.jsonl", &[0])];
+    let run = Run::of(&packed(folder.path(), &content), None, &Run::default()).expect("an export");
+    assert_eq!(run.messages, expected);
+}
+
+#[test]
+fn a_time_in_seconds_is_named() {
+    let export = red(&[post("ada", 70, "hi", json!({}))]);
+    for seconds in [":1793200877", ":1793200877.022"] {
+        let run = read(export.replace(":70", seconds).as_bytes());
+        assert!(run.messages.is_empty());
+        assert!(run.report.losses[input::DAMAGED].places[0].contains("in seconds"));
+    }
+}

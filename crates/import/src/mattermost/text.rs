@@ -12,6 +12,8 @@ use std::borrow::Cow;
 
 /// No user and no channel has a longer name at Mattermost.
 const NAME_BYTES_MAX: usize = 64;
+/// It is invisible and counts as a letter, so a hashtag behind it names no channel.
+const GUARD: char = '\u{34f}';
 
 /// Our names for Mattermost's. Each `name` is in lower case, and has no sign before it.
 pub trait Mentions {
@@ -24,7 +26,7 @@ pub trait Mentions {
 /// The result may be longer than a message.
 pub fn converted(markdown: &str, mentions: &dyn Mentions) -> String {
     let text = of_person(markdown);
-    if !text.contains(['@', '＠', '~', '<', '_']) {
+    if !text.contains(['@', '＠', '~', '<', '_', '#']) {
         return text;
     }
 
@@ -43,6 +45,7 @@ fn markup(source: &str, span: &Span, mentions: &dyn Mentions) -> Option<String> 
         _ if source.starts_with('<') => Some(as_text()),
         SpanKind::Mention | SpanKind::Group => Some(mention(&span.target, mentions).unwrap_or_else(as_text)),
         SpanKind::Emoji => toned(&span.target).map(|name| format!(":{name}:")),
+        SpanKind::Channel if span.target.starts_with(char::is_alphabetic) => Some(format!("{GUARD}{source}")),
         SpanKind::Text | SpanKind::Code | SpanKind::Channel | SpanKind::Date => None,
     }
 }
@@ -155,6 +158,15 @@ mod tests {
             assert!(seen.mentions().is_empty() && !seen.calls_everyone(), "{text}");
             assert_eq!(seen.plain(), text);
         }
+    }
+
+    #[test]
+    fn a_hashtag_names_no_channel() {
+        let seen = lockstep_text::parse(&converted("see #general", &known()));
+
+        assert!(seen.spans().all(|span| span.kind == SpanKind::Text));
+        assert_eq!(seen.plain().replace(GUARD, ""), "see #general");
+        assert_eq!(converted("`#a` #12", &known()), "`#a` #12");
     }
 
     #[test]

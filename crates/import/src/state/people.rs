@@ -166,6 +166,7 @@ impl State {
             self.check_namesake(&person);
         }
         self.disable_account(&person, has_left);
+        self.note_disabled(&person);
         self.follow_reach(&person, is_guest);
         self.report.guests.extend((is_guest && !has_left).then(|| person.user.to_string()));
         self.report.admins.extend((is_admin && !has_left).then(|| person.user.to_string()));
@@ -247,6 +248,20 @@ impl State {
         } else {
             self.report.disabled_users.push(user.to_string());
             self.people.leavers.push(user.clone());
+        }
+    }
+
+    /// Names an active person whose account is disabled, such as a former stand-in. An import enables nobody, because
+    /// an admin may have meant it.
+    fn note_disabled(&mut self, person: &ImportedPerson) {
+        let directory = &self.people.directory;
+        let user = &person.user;
+        let program = self.report.program;
+        let is_disabled_here = directory.accounts.get(user).is_some_and(|account| account.is_disabled);
+
+        if is_disabled_here && !person.is_disabled && !directory.is_outdated {
+            let note = format!("@{user} is active at {program}, but disabled here");
+            self.report.notes.push(format!("{note}; `lockstep user reset {user}` enables the account"));
         }
     }
 

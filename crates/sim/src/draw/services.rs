@@ -137,6 +137,7 @@ impl Dice<'_> {
             ImportedDetail::Gone,
             ImportedDetail::Files(vec![file]),
             ImportedDetail::RemainingFiles(vec![file]),
+            ImportedDetail::Uploads(self.or_odd(1, &[0, usize::MAX])),
         )
     }
 

@@ -117,7 +117,7 @@ impl ImportedMessage {
             ImportedDetail::Extras(extras) => extras.as_str().len(),
             ImportedDetail::Reaction(_, users) | ImportedDetail::Stars(users) => users.len() * USER_BYTES_MAX,
             ImportedDetail::Reply { .. } | ImportedDetail::EditedAt(_) | ImportedDetail::DeletedAt(_) => 0,
-            ImportedDetail::ChangedHere(_) | ImportedDetail::Gone => 0,
+            ImportedDetail::ChangedHere(_) | ImportedDetail::Gone | ImportedDetail::Uploads(_) => 0,
             ImportedDetail::Files(all) | ImportedDetail::RemainingFiles(all) => size_of_val(all.as_slice()),
         };
         self.text.as_str().len() + self.with.iter().map(bytes).sum::<usize>()
@@ -149,6 +149,9 @@ pub enum ImportedDetail {
     Files(Vec<ListedFile>),
     /// The source has deleted a file, and still has these. Sent like `ChangedHere`.
     RemainingFiles(Vec<ListedFile>),
+    /// The number of files whose contents follow. A stored message with fewer takes this text, because its own text
+    /// stands in for the missing ones.
+    Uploads(usize),
 }
 
 impl ImportedDetail {
@@ -159,6 +162,7 @@ impl ImportedDetail {
             Self::Extras(_) | Self::Stars(_) => 9,
             Self::Reaction(name, _) => name.since(),
             Self::ChangedHere(_) | Self::Gone | Self::Files(_) | Self::RemainingFiles(_) => 10,
+            Self::Uploads(_) => 12,
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The forms of an export: packed or not, of old and new releases, sound or damaged.
 
 use super::Team;
-use super::export::{FILES, MESSAGES, and, counts, harbour, jsonl, line, lists, on_deck};
+use super::export::{FILES, MESSAGES, and, counts, harbour, jsonl, line, lists, on_deck, user};
 use serde_json::{Value, json};
 use std::io::Write as _;
 use zip::ZipWriter;
@@ -71,4 +71,25 @@ fn unknown_lines_are_counted_and_damaged_ones_are_named() {
     assert_eq!(counts(&report), [1, 1]);
     assert_eq!(report["files"], 0);
     assert!(team.hit("behind").to_string().contains("gone.txt"));
+}
+
+#[test]
+fn a_mended_export_replaces_the_stand_in_of_a_file_and_names_that_of_a_person() {
+    let mut team = Team::new();
+    let mut lines = lists();
+    lines.push(and(on_deck("zoe", 1, "mended"), &json!({ "attachments": [{ "path": "late.txt" }] })));
+    team.move_in(&team.unpacked("damaged", &jsonl(&lines)), &[], 1);
+    let has_card = |message: Value| message.to_string().contains(r#""title":"late.txt""#);
+    assert!(has_card(team.hit("mended")));
+
+    lines.push(user("zoe", "harbour", &["deck"]));
+    let folder = team.unpacked("mended", &jsonl(&lines));
+    std::fs::write(format!("{folder}/data/late.txt"), "here").expect("written");
+
+    for edits in [1, 0] {
+        let report = team.move_in(&folder, &[], 0);
+        assert_eq!(report["edits"], edits);
+        assert!(report["notes"].to_string().contains("lockstep user reset zoe"), "{report:#}");
+        assert!(!has_card(team.hit("mended")));
+    }
 }

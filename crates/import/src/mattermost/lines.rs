@@ -1,0 +1,174 @@
+//! The first pass over an export. The lines may come in any order, and a damaged one does not affect the others.
+
+use super::input::DAMAGED;
+use super::records::{self, Channel, DirectChannel, Info, Post, User, cause, has_role, parse, whole_number};
+use super::spool::Head;
+use super::survey::{Survey, required};
+use crate::report::Report;
+use crate::unreadable::Unreadable;
+use serde_json::value::RawValue;
+use std::collections::BTreeMap;
+
+/// Further unknown kinds of lines are counted together.
+const KINDS_MAX: usize = 100;
+
+enum Problem {
+    Damaged(String),
+    Fatal(Unreadable),
+}
+
+impl From<String> for Problem {
+    fn from(cause: String) -> Self {
+        Self::Damaged(cause)
+    }
+}
+
+fn count_unknown(kind: &str, report: &mut Report) {
+    let mut kind = format!("{kind:.40}");
+    if report.unknown_lines.len() >= KINDS_MAX && !report.unknown_lines.contains_key(&kind) {
+        kind = "other kinds".to_owned();
+    }
+    *report.unknown_lines.entry(kind).or_default() += 1;
+}
+
+/// Reports a damaged record, which stops nothing.
+fn settle(result: Result<(), Problem>, line: u64, report: &mut Report) -> Result<(), Unreadable> {
+    match result {
+        Ok(()) => {}
+        Err(Problem::Damaged(cause)) => report.lose(DAMAGED, &format!("line {line}: {cause}")),
+        Err(Problem::Fatal(error)) => return Err(error),
+    }
+    Ok(())
+}
+
+impl Survey {
+    pub fn take(&mut self, number: u64, line: &str, report: &mut Report) -> Result<(), Unreadable> {
+        let result = self.line(number, line, report);
+        settle(result, number, report)
+    }
+
+    fn line(&mut self, number: u64, line: &str, report: &mut Report) -> Result<(), Problem> {
+        let fields: BTreeMap<String, &RawValue> = serde_json::from_str(line).map_err(|error| cause(&error))?;
+        let field =
+            |name: &str| fields.get(name).copied().map(RawValue::get).ok_or_else(|| format!("`{name}` is missing"));
+        let kind: String = parse(field("type")?)?;
+        let record = field(&kind);
+
+        match kind.as_str() {
+            "version" => self.version(record?, field("info").ok())?,
+            "team" => self.team(parse(record?)?)?,
+            "channel" => self.channel(parse(record?)?)?,
+            "user" | "bot" => self.user(parse(record?)?, kind == "bot")?,
+            "direct_channel" => self.direct_channel(parse(record?)?)?,
+            "post" | "direct_post" => self.thread((number, record?), kind == "direct_post", report)?,
+            "emoji" => self.emoji.push(parse(record?)?),
+            "role" | "scheme" => {}
+            unknown => count_unknown(unknown, report),
+        }
+        Ok(())
+    }
+
+    fn version(&mut self, version: &str, info: Option<&str>) -> Result<(), Problem> {
+        if whole_number(version)? != 1 {
+            return Err(Problem::Fatal(Unreadable::Version));
+        }
+
+        let created = info.and_then(|info| parse::<Info>(info).ok()?.created.parse::<jiff::Timestamp>().ok());
+        self.cover(created.and_then(|at| u64::try_from(at.as_millisecond()).ok()).unwrap_or_default());
+        Ok(())
+    }
+
+    fn team(&mut self, record: records::Team) -> Result<(), String> {
+        let team = self.teams.entry(required(&record.name, "name")?).or_default();
+        team.title = record.display_name;
+        team.is_open = record.allow_open_invite;
+        Ok(())
+    }
+
+    /// Of two records for one channel, a private one counts.
+    fn channel(&mut self, record: Channel) -> Result<(), String> {
+        let index = self.in_team(&record.team, &record.name)?;
+        self.teams.entry(record.team.to_lowercase()).or_default();
+        self.cover(record.deleted_at);
+
+        let conversation = &mut self.conversations[index];
+        if conversation.record.as_ref().is_none_or(Channel::is_open) {
+            conversation.header.clone_from(if record.header.trim().is_empty() {
+                &record.purpose
+            } else {
+                &record.header
+            });
+            conversation.record = Some(record);
+        }
+        Ok(())
+    }
+
+    fn user(&mut self, mut record: User, is_bot: bool) -> Result<(), String> {
+        let person = self.person(&record.username, "username")?;
+        let teams = std::mem::take(&mut record.teams);
+        self.cover(record.delete_at);
+
+        let named = &mut self.people[person];
+        named.is_bot |= is_bot;
+        named.is_guest |=
+            has_role(&record.roles, "system_guest") || teams.iter().any(|team| has_role(&team.roles, "team_guest"));
+        named.record = Some(record);
+
+        for team in &teams {
+            self.teams.entry(required(&team.name, "team")?).or_default().members.insert(person);
+            for channel in &team.channels {
+                let index = self.in_team(&team.name, &channel.name)?;
+                self.conversations[index].viewed_ms.insert(person, channel.last_viewed_at.unwrap_or(u64::MAX));
+            }
+        }
+        Ok(())
+    }
+
+    fn direct_channel(&mut self, mut record: DirectChannel) -> Result<(), String> {
+        record.members.extend(record.participants.iter().map(|one| one.username.clone()));
+        let index = self.among(&record.members)?;
+        self.conversations[index].header = record.header;
+
+        for participant in record.participants {
+            let person = self.person(&participant.username, "username")?;
+            self.conversations[index].viewed_ms.insert(person, participant.last_viewed_at);
+        }
+        Ok(())
+    }
+
+    fn thread(&mut self, (line, json): (u64, &str), is_direct: bool, report: &mut Report) -> Result<(), Problem> {
+        let first: Post = parse(json)?;
+        let index =
+            if is_direct { self.among(&first.channel_members)? } else { self.in_team(&first.team, &first.channel)? };
+        self.post((index, line), (&first, json), false, report)?;
+
+        for json in first.replies.iter().map(|reply| reply.get()) {
+            let reply = parse::<Post>(json).map_err(|cause| Problem::Damaged(format!("a reply: {cause}")));
+            let result = reply.and_then(|reply| self.post((index, line), (&reply, json), true, report));
+            settle(result, line, report).map_err(Problem::Fatal)?;
+        }
+        Ok(())
+    }
+
+    fn post(
+        &mut self,
+        (index, line): (usize, u64),
+        (post, json): (&Post, &str),
+        is_reply: bool,
+        report: &mut Report,
+    ) -> Result<(), Problem> {
+        self.cover(post.create_at.max(post.edit_at));
+        if post.is_notice() {
+            report.events += 1;
+            return Ok(());
+        }
+        post.check_time()?;
+
+        let head = Head { created_ms: post.create_at, author: self.person(&post.user, "user")?, line, is_reply };
+        let conversation = &mut self.conversations[index];
+        conversation.posts += 1;
+        conversation.newest_ms = conversation.newest_ms.max(post.create_at);
+        report.read += 1;
+        self.spool.add(index, head, json).map_err(|error| Problem::Fatal(Unreadable::Spool(error)))
+    }
+}
