@@ -100,18 +100,22 @@ impl Operation for UsePasskey {
         let (keyring, works) = self.check(context.store, user, context.wall)?;
         keyring.put(context.store);
 
+        // The gateway's report of the sign-in replaces the last entry of this operation, so that must be the token's.
+        let is_in_outage = works == PasskeyUse::InOutage;
+        let act = if is_in_outage { SignInAct::PasskeyUsedInOutage } else { SignInAct::PasskeyUsed };
+        sign_in::record(context, Some(user), act)?;
+
         let session =
             CreateToken { user: user.clone(), token: self.assertion.token.into(), kind: TokenKind::Browser.into() };
         session.put(context)?;
-        if works == PasskeyUse::Always {
-            return sign_in::record(context, Some(user), SignInAct::PasskeyUsed);
-        }
 
-        // A recent session could create tokens and links, which would outlast it.
-        context.store.put(keys::session_start(user, context.at), encode(&Timestamp(0)));
-        let due_at = Timestamp(context.wall.0.saturating_add(OUTAGE_SESSION_US));
-        Timer { due_at, task: Task::EndSession(user.clone(), context.at) }.start(context.store);
-        sign_in::record(context, Some(user), SignInAct::PasskeyUsedInOutage)
+        if is_in_outage {
+            // A recent session could create tokens and links, which would outlast it.
+            context.store.put(keys::session_start(user, context.at), encode(&Timestamp(0)));
+            let due_at = Timestamp(context.wall.0.saturating_add(OUTAGE_SESSION_US));
+            Timer { due_at, task: Task::EndSession(user.clone(), context.at) }.start(context.store);
+        }
+        Ok(context.done())
     }
 }
 
