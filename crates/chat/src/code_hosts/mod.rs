@@ -19,6 +19,7 @@ use crate::table::{blocks, keys, notes};
 use crate::types::names::UserName;
 use crate::types::notes::Note;
 use crate::types::refusal::Refusal;
+use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -46,19 +47,21 @@ pub struct HostCard {
     pub is_partial: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct HostDelivery {
+tagged! {
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+    pub struct HostDelivery;
     /// The id of the caller's token.
-    pub webhook: Timestamp,
+    Webhook(webhook: Timestamp),
     /// Equal in a redelivery.
-    pub digest: u64,
-    pub card: Option<HostCard>,
+    Digest(digest: u64),
+    Card(card: Option<HostCard>) = None,
 }
 
-#[derive(Clone, Copy, Serialize, Deserialize)]
-struct StoredCard {
-    id: Timestamp,
-    revision: CardRevision,
+tagged! {
+    #[derive(Clone, Copy)]
+    pub struct StoredCard;
+    Id(id: Timestamp),
+    Revision(revision: CardRevision),
 }
 
 /// Posts a message that mentions nobody, or updates the card of its subject. Returns the id of the message or the card.
