@@ -156,7 +156,8 @@ mod tests {
         for text in ["@ann @everyone @allison", "<!channel> <@UANNZ9Z9Z9> <@ann>", r"C:\<!here> D:\<@ann>"] {
             let seen = lockstep_text::parse(&converted(text, &known()));
             assert!(seen.mentions().is_empty() && !seen.calls_everyone(), "{text}");
-            assert_eq!(seen.plain(), text);
+            // In Markdown, a backslash before a sign is an escape.
+            assert_eq!(seen.plain(), text.replace('\\', ""));
         }
     }
 
