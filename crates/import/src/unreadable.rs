@@ -47,6 +47,11 @@ pub enum Unreadable {
          `mmctl export create`"
     )]
     NoRecords(String),
+    #[error(
+        "has a {0}, which may list people or channels. Each line must be one JSON object. Nothing was written: repair \
+         the line, or download the export again"
+    )]
+    Line(String),
     #[error("has a format other than version 1, which alone this release reads: upgrade Lockstep")]
     Version,
     #[error("is damaged or cut short after line {0}: {1}. Nothing was written: download it again")]

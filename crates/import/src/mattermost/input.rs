@@ -1,5 +1,6 @@
 //! Finds the lines and the files of an export, in each form in which people save it.
 
+use super::damage::{DAMAGED, TOO_LONG, skip};
 use crate::files::{Files, head_of, packing};
 use crate::report::Report;
 use crate::unreadable::Unreadable;
@@ -13,7 +14,6 @@ use std::path::Path;
 
 /// A line holds a whole thread.
 pub(super) const LINE_BYTES_MAX: u64 = 32 << 20;
-pub(super) const DAMAGED: &str = "damaged line";
 const BUFFER_BYTES: usize = 64 << 10;
 const ZIP: &[u8] = b"PK";
 const GZIP: &[u8] = b"\x1f\x8b";
@@ -143,13 +143,13 @@ fn split(file: &mut dyn Read, report: &mut Report, take: Lines<'_>) -> Result<()
 
         if bytes as u64 == LINE_BYTES_MAX && !line.ends_with(&[end]) {
             reader.skip_until(end).map_err(cut)?;
-            report.lose("line longer than 32 MiB", &format!("line {number}"));
+            skip(&line, TOO_LONG, &format!("line {number}"), report)?;
             continue;
         }
         match std::str::from_utf8(&line).map(|text| text.trim_start_matches('\u{feff}').trim()) {
             Ok("") => {}
             Ok(text) => take(number, text, report)?,
-            Err(_) => report.lose(DAMAGED, &format!("line {number}: it is not UTF-8; save the file as UTF-8")),
+            Err(_) => skip(&line, DAMAGED, &format!("line {number}: it is not UTF-8; save the file as UTF-8"), report)?,
         }
     }
     Ok(())

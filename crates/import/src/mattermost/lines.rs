@@ -1,6 +1,6 @@
-//! The first pass over an export. The lines may come in any order, and a damaged one does not affect the others.
+//! The first pass over an export. The lines may come in any order.
 
-use super::input::DAMAGED;
+use super::damage::{DAMAGED, skip};
 use super::records::{self, Channel, DirectChannel, Info, Post, User, cause, has_role, parse, whole_number};
 use super::spool::Head;
 use super::survey::{Survey, required};
@@ -31,20 +31,13 @@ fn count_unknown(kind: &str, report: &mut Report) {
     *report.unknown_lines.entry(kind).or_default() += 1;
 }
 
-/// Reports a damaged record, which stops nothing.
-fn settle(result: Result<(), Problem>, line: u64, report: &mut Report) -> Result<(), Unreadable> {
-    match result {
-        Ok(()) => {}
-        Err(Problem::Damaged(cause)) => report.lose(DAMAGED, &format!("line {line}: {cause}")),
-        Err(Problem::Fatal(error)) => return Err(error),
-    }
-    Ok(())
-}
-
 impl Survey {
     pub fn take(&mut self, number: u64, line: &str, report: &mut Report) -> Result<(), Unreadable> {
-        let result = self.line(number, line, report);
-        settle(result, number, report)
+        match self.line(number, line, report) {
+            Ok(()) => Ok(()),
+            Err(Problem::Damaged(cause)) => skip(line.as_bytes(), DAMAGED, &format!("line {number}: {cause}"), report),
+            Err(Problem::Fatal(error)) => Err(error),
+        }
     }
 
     fn line(&mut self, number: u64, line: &str, report: &mut Report) -> Result<(), Problem> {
@@ -144,8 +137,11 @@ impl Survey {
 
         for json in first.replies.iter().map(|reply| reply.get()) {
             let reply = parse::<Post>(json).map_err(|cause| Problem::Damaged(format!("a reply: {cause}")));
-            let result = reply.and_then(|reply| self.post((index, line), (&reply, json), true, report));
-            settle(result, line, report).map_err(Problem::Fatal)?;
+            match reply.and_then(|reply| self.post((index, line), (&reply, json), true, report)) {
+                Ok(()) => {}
+                Err(Problem::Damaged(cause)) => report.lose(DAMAGED, &format!("line {line}: {cause}")),
+                Err(fatal) => return Err(fatal),
+            }
         }
         Ok(())
     }

@@ -4,10 +4,11 @@
 //! memory, and groups the posts in a temporary file. The second pass sends one conversation after the other.
 //!
 //! Reading order: `input` (finds the lines), `records`, `spool`, `survey`, `lines` (the first pass), `order`
-//! (identifies a post), `earlier` and `identity` (renames), `conversations` (their readers), `posts` with
+//! (identifies a post), `earlier` and `identity` (renames), `damage`, `conversations` (their readers), `posts` with
 //! `text` and `emoji`, `profiles`.
 
 mod conversations;
+mod damage;
 mod earlier;
 mod emoji;
 mod identity;
@@ -78,7 +79,7 @@ impl BulkExport {
     /// Makes the first pass, and counts its progress in `lines_read`.
     ///
     /// # Errors
-    /// If the path holds no export, or not one that can be read to its end. A damaged line is only a loss.
+    /// If the path holds no export, or not one that can be read to its end. `damage` decides about a damaged line.
     pub fn open(path: &Path, choices: Choices, lines_read: &AtomicU64) -> Result<Self, Unreadable> {
         let mut state = State::new(Program::Mattermost);
         state.report.workspace = match &choices.server {
@@ -117,6 +118,7 @@ impl Export for BulkExport {
     fn recognize(&mut self, Earlier { links, people, histories }: &Earlier) -> Result<(), String> {
         self.recognize_people(people);
         self.recognize_conversations(histories).map_err(|error| format!("the export {}", Unreadable::Spool(error)))?;
+        self.check_missing_posts(histories)?;
         self.check_teams(links)
     }
 

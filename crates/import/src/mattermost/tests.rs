@@ -223,7 +223,7 @@ fn a_name_counts_only_where_the_posts_cannot_decide() {
     assert_eq!(keys(run, [("a", &[1]), ("b", &[1])]), twins);
     assert!(!twins.contains(&keys(run, [("c", &[1])])[0]), "it could be either");
 
-    let [second] = keys(run, [("a", &[])]);
+    let [second, _] = keys(run, [("a", &[]), ("b", &[1])]);
     assert!(!twins.contains(&second), "it was created again");
     assert_eq!(keys(run, [("a", &[5])])[0], second);
     assert_eq!(keys(run, [("a", &[5, 6])])[0], second);
@@ -238,7 +238,7 @@ fn an_odd_line_costs_itself_alone() {
         "{\"type\":\"post\",\"po\n".to_owned(),
         line("board", json!({})),
         post("ada", u64::MAX, "never", json!({})),
-        "x".repeat(input::LINE_BYTES_MAX as usize + 9) + "\n",
+        format!("{{\"post\":{}\n", "x".repeat(input::LINE_BYTES_MAX as usize)),
         post("ada", 7, "stays", json!({ "replies": [7], "props": [] })),
         post("ada", 8, "joined", json!({ "type": "system_join_channel" })),
         post("ada", 9, "lost", json!({})).replace("town", "unlisted"),
@@ -246,7 +246,7 @@ fn an_odd_line_costs_itself_alone() {
 
     let run = read(export.as_bytes());
 
-    let damaged = run.report.losses[input::DAMAGED].places.iter().map(|place| &place[..7]);
+    let damaged = run.report.losses[damage::DAMAGED].places.iter().map(|place| &place[..7]);
     assert_eq!(Vec::from_iter(damaged), ["line 5:", "line 7:", "line 9:"]);
     assert_eq!(run.report.losses["line longer than 32 MiB"].places, ["line 8"]);
     assert_eq!((run.report.unknown_lines["board"], run.report.events, run.report.left_out), (1, 1, 1));
@@ -339,6 +339,34 @@ fn a_time_in_seconds_is_named() {
     for seconds in [":1793200877", ":1793200877.022"] {
         let run = read(export.replace(":70", seconds).as_bytes());
         assert!(run.messages.is_empty());
-        assert!(run.report.losses[input::DAMAGED].places[0].contains("in seconds"));
+        assert!(run.report.losses[damage::DAMAGED].places[0].contains("in seconds"));
     }
+}
+
+#[test]
+fn damage_that_may_hide_a_list_refuses_the_export() {
+    let with = |last: &[u8]| read_after(&Run::default(), None, &[red(&[]).as_bytes(), last].concat());
+    let mistyped = line("user", json!({ "username": "eve", "teams": 7 }));
+    let lists: [&[u8]; 5] =
+        [mistyped.as_bytes(), b"{\"type\": \"user\", \"\xff", b"{\"channel\":{", b"{\"type\":\"us", b"\0\0"];
+
+    for last in lists {
+        assert!(with(last).err().expect("refused").contains("damaged line (line 5:"));
+    }
+    assert_eq!(with(b"{\"type\":\"board\",").expect("an export").report.losses.len(), 1);
+}
+
+#[test]
+fn missing_posts_double_no_channel() {
+    let hello = post("ada", 7, "hi", json!({}));
+    let cut = &hello[..30];
+    let lists = red(&[]);
+    let first = read(format!("{lists}{hello}").as_bytes());
+    let again = |rest: &str| read_after(&first, None, format!("{lists}{rest}").as_bytes());
+
+    assert!(again("").err().expect("refused").contains("cut short, so red/town"));
+    assert!(again(cut).err().expect("refused").contains("line 5:"));
+
+    let grown = again(&format!("{}{hello}{cut}", channel("red", "yard", "O"))).expect("each earlier one is found");
+    assert_eq!(grown.sources.len(), 3);
 }

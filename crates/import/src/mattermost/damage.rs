@@ -1,0 +1,65 @@
+//! Damage may cost posts and emoji, but never changes people, members or channels.
+//!
+//! An import takes whatever an export lacks as gone. So it refuses an export in which damage could look like that.
+
+use super::BulkExport;
+use super::earlier::{short, team_of};
+use crate::export::Histories;
+use crate::report::Report;
+use crate::unreadable::Unreadable;
+use std::collections::BTreeSet;
+
+pub(super) const DAMAGED: &str = "damaged line";
+pub(super) const TOO_LONG: &str = "line longer than 32 MiB";
+
+/// Whether the start of a line shows a kind that lists nobody. With sorted keys, the record comes before `type`.
+fn is_dispensable(line: &[u8]) -> bool {
+    let parts = line.splitn(5, |byte| *byte == b'"').map(|part| std::str::from_utf8(part).unwrap_or_default());
+    match Vec::from_iter(parts)[..] {
+        [_, "type", _, kind, _] => {
+            !matches!(kind, "" | "version" | "team" | "channel" | "user" | "bot" | "direct_channel")
+        }
+        [_, "post" | "direct_post" | "emoji", ..] => true,
+        _ => false,
+    }
+}
+
+/// Reports an unreadable line as a loss, or refuses the export.
+pub(super) fn skip(line: &[u8], reason: &str, place: &str, report: &mut Report) -> Result<(), Unreadable> {
+    if !is_dispensable(line) {
+        return Err(Unreadable::Line(format!("{reason} ({place})")));
+    }
+
+    report.lose(reason, place);
+    Ok(())
+}
+
+impl BulkExport {
+    /// Posts identify a channel. If some are missing, a channel that seems new may be an earlier one.
+    pub(super) fn check_missing_posts(&self, histories: &Histories) -> Result<(), String> {
+        let all = &self.survey.conversations;
+        let damage = match self.state.report.losses.values().find_map(|loss| loss.places.first()) {
+            Some(place) => format!("is damaged ({place})"),
+            None if all.iter().all(|one| one.posts == 0) => "has no posts, as if cut short".to_owned(),
+            None => return Ok(()),
+        };
+
+        let teams = BTreeSet::from_iter(self.survey.teams.keys().map(String::as_str).map(short));
+        let keys = BTreeSet::from_iter(all.iter().filter_map(|one| one.key.as_ref()));
+        let misses_channel = histories.iter().any(|(key, history)| {
+            !history.is_empty() && !keys.contains(key) && team_of(key).is_some_and(|team| teams.contains(team))
+        });
+
+        let mut channels = all.iter().filter(|one| one.record.is_some());
+        if misses_channel
+            && let Some(new) = channels.find(|one| one.key.as_ref().is_some_and(|key| !histories.contains_key(key)))
+        {
+            return Err(format!(
+                "the export {damage}, so {} could double an earlier channel. Nothing was written: repair the export, \
+                 or download it again",
+                new.id
+            ));
+        }
+        Ok(())
+    }
+}
