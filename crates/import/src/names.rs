@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 
 /// The number of characters of an id that distinguish duplicate names.
 const ID_LETTERS: usize = 4;
+const TEAM_LETTERS: usize = 24;
 
 /// Shortens a text to one line that fits a title or a display name.
 pub fn label(text: &str) -> Option<Label> {
@@ -28,14 +29,14 @@ pub struct Names(BTreeSet<String>);
 
 impl Names {
     /// `first` goes before a name that does not begin with a letter or digit.
-    fn unique_name(&mut self, (first, name): (char, String), id: &str, bytes_max: usize) -> String {
+    fn unique_name(&mut self, (first, name): (char, String), (id, letters): (&str, usize), bytes_max: usize) -> String {
         let id = plain(id, &[]);
         let name = match name.find(|letter: char| letter.is_ascii_alphanumeric()) {
             Some(0) => name,
             Some(_) => format!("{first}{name}"),
             None => format!("{first}-{id}"),
         };
-        let id = &id[id.len().saturating_sub(ID_LETTERS)..];
+        let id = &id[id.len().saturating_sub(letters)..];
         let ends =
             [String::new(), format!("-{id}")].into_iter().chain((2_u64..).map(|number| format!("-{id}-{number}")));
         let mut names = ends.map(|end| format!("{name:.length$}{end}", length = bytes_max - end.len()));
@@ -47,13 +48,14 @@ impl Names {
         self.0.insert(name.to_owned())
     }
 
-    /// A name for a channel. Each call gives another one.
+    /// A name for a channel. Each call gives another one. Of an id `TEAM/NAME`, the team distinguishes duplicates.
     pub fn channel(&mut self, name: &str, id: &str) -> Result<ChannelName, Invalid> {
+        let id = id.split_once('/').map_or((id, ID_LETTERS), |(team, _)| (team, TEAM_LETTERS));
         ChannelName::new(&self.unique_name(('c', plain(name, &['_'])), id, CHANNEL_BYTES_MAX))
     }
 
     pub fn handle(&mut self, name: &str, id: &str) -> Result<UserName, Invalid> {
-        UserName::handle(&self.unique_name(('u', plain(name.trim(), &['.', '_'])), id, HANDLE_BYTES_MAX))
+        UserName::handle(&self.unique_name(('u', plain(name.trim(), &['.', '_'])), (id, ID_LETTERS), HANDLE_BYTES_MAX))
     }
 }
 
@@ -69,6 +71,7 @@ mod tests {
             ("meetup", "C00000001", "meetup"),
             ("meetup-", "C00000002", "meetup-"),
             ("Meetup", "C00000003", "meetup-0003"),
+            ("meetup", "sales/meetup", "meetup-sales"),
             ("release-1.0", "C00000004", "release-1-0"),
             ("\u{e9}quipe", "C00000005", "equipe"),
             ("\u{6280}\u{8853}", "C00000006", "c-c00000006"),
