@@ -1,17 +1,20 @@
 //! Draws an event as the fields of a message for Slack.
 //!
-//! Strangers write titles and comments. So each text is cut, and stays plain: it mentions nobody, and hides no address.
+//! Strangers write titles and comments. So each text is cut, mentions nobody, and hides no address.
 
 use super::event::{Act, Event, Link, News, Push, State, Subject};
 use lockstep_gateway::parse::literal::literal;
-use lockstep_gateway::parse::markdown::escaped;
-use lockstep_text::harmless;
+use lockstep_gateway::parse::markdown::{escaped, of_person};
+use lockstep_text::{Span, SpanKind, harmless, parse, rewritten};
 use serde_json::{Map, Value, json};
+use std::borrow::Cow;
 use url::Url;
 
 const LINE_CHARS_MAX: usize = 200;
 const EXCERPT_CHARS_MAX: usize = 500;
 const EXCERPT_LINES_MAX: usize = 8;
+/// Links by reference can repeat a long address.
+const EXCERPT_BYTES_MAX: usize = 3_000;
 const URL_BYTES_MAX: usize = 1_000;
 const HASH_CHARS: usize = 7;
 const GREY: &str = "#8b949e";
@@ -22,7 +25,7 @@ pub fn message(event: &Event) -> Map<String, Value> {
         News::Push(push) => of_push(&actor(event), push),
         News::Subject(subject, _) => of_subject(subject),
         News::Release { name, notes } => {
-            card("good", &format!("{} {}", link("Released", &name.url), line(&name.label)), &excerpt(notes))
+            card("good", &format!("{} {}", link("Released", &name.url), line(&name.label)), &excerpt(notes, ""))
         }
         News::FailedRun { name, branch, commit } => {
             let title = format!("{} {} failed on {}", link("Run", &name.url), line(&name.label), line(branch));
@@ -47,7 +50,7 @@ pub fn reply(event: &Event) -> Option<Map<String, Value>> {
         Act::Closed => format!("closed this {noun}"),
         Act::Reopened => format!("reopened this {noun}"),
         Act::Remark { verb, url, text } => {
-            excerpt(text).lines().fold(link(verb, url), |said, line| said + "\n> " + line)
+            format!("{}\n{}", link(verb, url), excerpt(text, "> ")).trim_end().to_owned()
         }
     };
     Some(Map::from_iter([("text".to_owned(), Value::String(format!("{} {deed}", actor(event))))]))
@@ -74,7 +77,7 @@ fn of_subject(subject: &Subject) -> Value {
 
     let number = link(&format!("{}{}", subject.sign, subject.number), &subject.title.url);
     let title = format!("{number} {}", line(&subject.title.label));
-    card(color, &title, format!("{facts}\n{}", excerpt(&subject.description)).trim_end())
+    card(color, &title, format!("{facts}\n{}", excerpt(&subject.description, "")).trim_end())
 }
 
 fn of_push(actor: &str, push: &Push) -> Value {
@@ -101,7 +104,8 @@ fn of_push(actor: &str, push: &Push) -> Value {
 
     let plural = if push.count == 1 { "" } else { "s" };
     let commits = link(&format!("{} commit{plural}", push.count), &push.compare_url);
-    card(GREY, &format!("{actor} {verb} {commits} to {name}"), &lines.join("\n"))
+    let novelty = if push.is_new { "the new branch " } else { "" };
+    card(GREY, &format!("{actor} {verb} {commits} to {novelty}{name}"), &lines.join("\n"))
 }
 
 fn actor(event: &Event) -> String {
@@ -126,17 +130,49 @@ fn link(label: &str, url: &str) -> String {
 
 fn cut(text: &str, chars_max: usize) -> String {
     match text.char_indices().nth(chars_max) {
-        Some((end, _)) => literal(&text[..end]) + " …",
-        None => literal(text),
+        Some((end, _)) => format!("{} …", &text[..end]),
+        None => text.to_owned(),
     }
 }
 
 fn line(text: &str) -> String {
-    cut(harmless(text).trim().lines().next().unwrap_or_default(), LINE_CHARS_MAX)
+    literal(&cut(harmless(text).trim().lines().next().unwrap_or_default(), LINE_CHARS_MAX))
 }
 
-/// The beginning of a text, without blank lines, and without the hidden comments of templates and bots.
-fn excerpt(text: &str) -> String {
+/// The beginning of a text in Markdown, without blank lines. Each line begins with `margin`.
+fn excerpt(markdown: &str, margin: &str) -> String {
+    let laid_out = |text: &str| {
+        let lines = text.lines().filter(|line| !line.trim().is_empty());
+        Vec::from_iter(lines.map(|line| format!("{margin}{line}"))).join("\n")
+    };
+    let source = beginning(markdown);
+    let ours = of_person(&source);
+    let text = laid_out(&rewritten(&harmless(&ours), Cow::Borrowed, disarmed));
+
+    // A replacement can give its neighbours a new meaning.
+    let parts = parse(&text);
+    let is_safe = !parts.spans().any(is_call) && parts.hidden_addresses().next().is_none();
+    if is_safe && text.len() <= EXCERPT_BYTES_MAX { text } else { laid_out(&literal(&source)) }
+}
+
+fn is_call(span: &Span) -> bool {
+    matches!(span.kind, SpanKind::Mention | SpanKind::Group)
+}
+
+/// Makes a mention plain, and writes a link's address behind its label. `None` for other markup.
+fn disarmed(_source: &str, spans: &[Span]) -> Option<String> {
+    let label = String::from_iter(spans.iter().map(|span| span.text.as_str()));
+    let plain = literal(&label);
+
+    match spans.first()?.link.as_deref().filter(|url| *url != label).map(address) {
+        Some(Some(url)) => Some(format!("{plain} (<{url}>)")),
+        Some(None) => Some(plain),
+        None => spans.iter().any(is_call).then_some(plain),
+    }
+}
+
+/// Leaves out the hidden comments of templates and bots.
+fn beginning(text: &str) -> String {
     let mut visible = String::new();
     let mut rest = text;
     while let Some((before, comment)) = rest.split_once("<!--")
@@ -146,10 +182,12 @@ fn excerpt(text: &str) -> String {
         rest = after;
     }
 
-    let visible = harmless(&(visible + rest));
-    let mut lines = Vec::from_iter(visible.lines().filter(|line| !line.trim().is_empty()).take(EXCERPT_LINES_MAX + 1));
-    if let Some(beyond) = lines.get_mut(EXCERPT_LINES_MAX) {
-        *beyond = "…";
+    let visible = cut(harmless(&(visible + rest)).trim(), EXCERPT_CHARS_MAX);
+    let mut lines = Vec::from_iter(visible.lines());
+    let beyond = visible.lines().enumerate().filter(|(_, line)| !line.trim().is_empty()).nth(EXCERPT_LINES_MAX);
+    if let Some((place, _)) = beyond {
+        lines.truncate(place);
+        lines.push("…");
     }
-    cut(&lines.join("\n"), EXCERPT_CHARS_MAX)
+    lines.join("\n")
 }

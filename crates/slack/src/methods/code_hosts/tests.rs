@@ -90,6 +90,11 @@ fn pushes_releases_and_failed_runs_are_shown_and_other_events_are_not() {
         (Host::GitHub("push"), json!({ "ref": "refs/heads/a", "after": "0000" }), "*bob deleted the branch a*"),
         (Host::GitHub("push"), json!({ "ref": "refs/heads/a", "forced": true }), "*bob force-pushed the branch a*"),
         (Host::Gitea("push"), json!({ "ref": "refs/tags/v1", "before": "0000" }), "*bob created the tag v1*"),
+        (
+            Host::GitHub("push"),
+            json!({ "ref": "refs/heads/a", "before": "0000", "commits": commits }),
+            "*bob pushed 1 commit to the new branch a*\n0123456 Add a cart",
+        ),
         (Host::GitHub("workflow_run"), run("failure"), "*Run CI failed on main*"),
         (Host::GitHub("workflow_run"), run("success"), ""),
         (Host::GitLab("Pipeline Hook"), pipeline("failed"), "*Run 3 failed on main*"),
@@ -142,8 +147,23 @@ fn the_texts_of_strangers_are_short_and_mention_nobody() {
         let text = shown(Host::GitHub("pull_request"), body);
         let parts = lockstep_text::parse(&text);
         assert!(parts.mentions().is_empty() && !parts.calls_everyone(), "{text:.300}");
-        assert_eq!(parts.plain().matches(odd).count(), 2, "{text}");
+        assert_eq!(parts.plain().matches(odd).count(), 1, "only the title keeps its stars: {text}");
+        assert!(parts.plain().contains("a> <!channel> @ada b | c"), "{text}");
         assert!(text.len() < 2_000 && !text.contains("template") && !text.contains("javascript"), "{text}");
+    }
+}
+
+#[test]
+fn markdown_keeps_its_look_but_calls_nobody_and_hides_no_address() {
+    for (theirs, ours) in [
+        ("<!-- a\nb -->\n## Plan\n\n- [x] **one**", "*Plan*\n> - ☑ *one*"),
+        ("**Ask** @ada and @here `@bob`", "*Ask* &#64;ada and &#64;here `@bob`"),
+        ("[docs](https://x.example/a)", "docs (<https://x.example/a>)"),
+        ("```\n@ada", "```\n> @ada\n> ```"),
+    ] {
+        let body = json!({ "action": "created", "issue": { "number": 7 }, "comment": { "body": theirs } });
+        let event = read(Host::GitHub("issue_comment"), body).expect("an event");
+        assert_eq!(cards::reply(&event).expect("a reply")["text"], format!("bob commented\n> {ours}"));
     }
 }
 
