@@ -317,8 +317,10 @@ impl Client {
     pub async fn ping(&self, address: &str) -> Result<(), Fault> {
         let Response { host, status, .. } =
             self.send((Method::GET, address), &[], Vec::new(), ANSWER_BYTES_MAX).await?;
-        let refused = || Fault::new(&host, Step::Answer, format!("it answers with status {status}; check the address"));
-        (200..300).contains(&status).then_some(()).ok_or_else(refused)
+        let url = self.policy.parse(address)?;
+        let also = self.policy.forwarder(&url).map(|proxy| format!(", and {proxy}, which may have answered itself"));
+        let cause = format!("it answers with status {status}; check the address{}", also.unwrap_or_default());
+        (200..300).contains(&status).then_some(()).ok_or_else(|| Fault::new(&host, Step::Answer, cause))
     }
 
     /// Reads the first `bytes_max` bytes of the answer.
@@ -351,7 +353,11 @@ impl Client {
                 text: String::from_utf8_lossy(&text).trim().to_owned(),
             })
         };
-        let silent = || Fault::new(host, Step::Answer, format!("no answer came within {} s", TIMEOUT.as_secs()));
+        let silent = || {
+            let proxy = url.port_or_known_default().and_then(|port| self.policy.proxy_for(host, port));
+            let way = proxy.map(|proxy| format!(" through {proxy}")).unwrap_or_default();
+            Fault::new(host, Step::Answer, format!("no answer came within {} s{way}", TIMEOUT.as_secs()))
+        };
         timeout(TIMEOUT, exchange).await.unwrap_or_else(|_| Err(silent()))
     }
 }

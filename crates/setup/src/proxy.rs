@@ -3,14 +3,17 @@
 //! A service has other variables than the shell that installs it. So `environment` stores their present values.
 
 use crate::Failure;
-use clap::Args;
+use clap::builder::TypedValueParser;
+use clap::error::ErrorKind;
+use clap::{Arg, Args, Command};
 use lockstep_settings::{Changes, Proxy, ProxySettings, Settings};
+use std::ffi::OsStr;
 
 // A doc comment would become the command's help.
 #[derive(Debug, Args)]
 pub struct ProxyFlags {
     /// Send outgoing HTTP and HTTPS through this proxy. `environment` takes HTTPS_PROXY and NO_PROXY, and `none` ends it
-    #[arg(long, value_name = "URL", value_parser = choice)]
+    #[arg(long, value_name = "URL", value_parser = ChoiceParser)]
     outgoing_proxy: Option<Choice>,
     /// Reach these domains and networks without --outgoing-proxy
     #[arg(long, value_name = "HOST", value_delimiter = ',', value_parser = exception, requires = "outgoing_proxy")]
@@ -22,6 +25,21 @@ pub struct ProxyFlags {
 
 #[derive(Clone, Debug)]
 struct Choice(Option<ProxySettings>);
+
+/// With a plain function as the parser, clap would repeat a wrong URL and its password.
+#[derive(Clone)]
+struct ChoiceParser;
+
+impl TypedValueParser for ChoiceParser {
+    type Value = Choice;
+
+    fn parse_ref(&self, command: &Command, _: Option<&Arg>, typed: &OsStr) -> Result<Choice, clap::Error> {
+        typed.to_str().ok_or_else(|| "write it in UTF-8".to_owned()).and_then(choice).map_err(|reason| {
+            let message = format!("invalid value for '--outgoing-proxy': {reason}\n");
+            clap::Error::raw(ErrorKind::ValueValidation, message).with_cmd(command)
+        })
+    }
+}
 
 fn choice(typed: &str) -> Result<Choice, String> {
     if ProxySettings::means_none(typed) {
@@ -110,6 +128,12 @@ mod tests {
 
         assert!(after("serve").has_outgoing_proxy());
         assert!(!after("serve --outgoing-proxy none").has_outgoing_proxy());
-        assert!(Line::try_parse_from(["serve", "--outgoing-proxy", "socks5://p.test"]).is_err());
+    }
+
+    #[test]
+    fn the_error_for_a_wrong_url_lacks_its_password() {
+        let parsed = Line::try_parse_from(["serve", "--outgoing-proxy", "socks5://a:sesame@p.test"]);
+        let error = parsed.map(drop).expect_err("a refusal").to_string();
+        assert!(error.contains("--outgoing-proxy") && error.contains("SOCKS") && !error.contains("sesame"), "{error}");
     }
 }

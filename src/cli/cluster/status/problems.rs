@@ -10,6 +10,7 @@ const HEADLINES: &[(&str, &str)] = &[
     ("files lost", "files are lost"),
     ("files store", "a node cannot store files"),
     ("files full", "uploads are refused"),
+    ("job proxy", "the outgoing proxy fails"),
     ("bucket", "the bucket for files fails"),
     ("slow", "slow"),
     ("certificate ended", "a certificate has expired"),

@@ -74,7 +74,7 @@ fn the_variables_name_the_proxy_and_its_exceptions() {
 
 #[actix_rt::test]
 async fn plain_http_is_forwarded_and_https_asks_for_a_tunnel() {
-    let (proxy, heads) = mock(&[OK, FORBIDDEN, "HTTP/1.1 407 No\r\n\r\n"]).await;
+    let (proxy, heads) = mock(&[OK, FORBIDDEN, "HTTP/1.1 407 No\r\n\r\n", FORBIDDEN]).await;
     let client = client(proxy, "a.test:81");
 
     assert_eq!(client.ping("http://a.test:81/x?y").await, Ok(()));
@@ -88,6 +88,7 @@ async fn plain_http_is_forwarded_and_https_asks_for_a_tunnel() {
     assert!(head.starts_with("CONNECT a.test:81 HTTP/1.1\r\n") && head.contains(CREDENTIALS), "{head}");
 
     assert!(client.ping("http://a.test:81/").await.is_err_and(|fault| fault.cause.contains("the password")));
+    assert!(client.ping("http://a.test:81/").await.is_err_and(|fault| fault.cause.contains("and the proxy")));
 }
 
 #[actix_rt::test]
