@@ -46,9 +46,9 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 const WARNING: &str = "The accounts are as they were at the backup. Users who were disabled later are active again, and \
-                       revoked tokens and replaced passwords work again.";
-const REMEDY: &str =
-    "disable these users and revoke these tokens again. Also correct the e-mail addresses that have changed.";
+                       revoked tokens, removed passkeys and replaced passwords work again.";
+const REMEDY: &str = "disable these users and revoke these tokens again. Remove these passkeys with \
+                      `lockstep user reset-passkeys HANDLE`. Also correct the e-mail addresses that have changed.";
 const OTHER_NODES: &str = "Then start the other data nodes, each with an empty data directory.";
 
 #[derive(Debug, Args)]
