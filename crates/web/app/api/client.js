@@ -65,7 +65,12 @@ let refusals;
 if (language !== "en") import("./refusals.js").then((code) => refusals = code, () => {});
 
 /** A refusal in the page's language. In English, that is its `detail`. @param {{ code?: string, detail?: string }} body */
-export const explain = ({ code, detail }) => (code && detail && refusals ? refusals.word(code, detail) : detail);
+export function explain({ code, detail }) {
+  if (code && detail && refusals) return refusals.word(code, detail);
+
+  // The API also blames the handle. Only the form for signing in has one, and it has its own sentence.
+  return code === "wrong_password" ? t("The password is wrong.") : detail;
+}
 
 /** A text of the API that stands alone begins with a capital letter. @param {string} text */
 export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);

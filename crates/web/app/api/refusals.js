@@ -5,7 +5,7 @@ import { t } from "../lib/language.js";
 /** @type {Record<string, string>} */
 const COMPLETE = {
   unauthenticated: t("You are not signed in. Sign in, and try again."),
-  wrong_password: t("The username or the password is wrong."),
+  wrong_password: t("The password is wrong."),
   admin_needed: t("Only an admin may do this."),
   token_too_weak: t("This sign-in does not allow that. Sign in again with your password."),
   not_author: t("Only its author can edit a message. Its author or an admin can delete it."),

@@ -3,6 +3,7 @@
 import { request, withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
+import { labelOf } from "../../store/channels.js";
 import { openDialog } from "../ui/dialog.js";
 import { Field, Form, Secret } from "../ui/form.js";
 import { attempt, toast } from "../ui/toast.js";
@@ -11,7 +12,7 @@ import { attempt, toast } from "../ui/toast.js";
 const SECRET_BYTES = 20;
 
 /** @param {Webhook} webhook @param {() => void} onChange */
-export function editSecret({ id, user, has_secret }, onChange) {
+export function editSecret({ id, user, channel, has_secret }, onChange) {
   const path = withQuery(`/v1/webhooks/${id}/secret`, { user });
   const bytes = crypto.getRandomValues(new Uint8Array(SECRET_BYTES));
   const drawn = Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
@@ -19,7 +20,7 @@ export function editSecret({ id, user, has_secret }, onChange) {
     "Enter this secret at GitHub, GitLab or Gitea, beside the webhook's address. You cannot see it again.",
   );
 
-  openDialog({ title: t("Signing secret") }, (close) => {
+  openDialog({ title: t("New signing secret for {channel}", { channel: labelOf(channel) }) }, (close) => {
     const finish = (/** @type {string} */ news) => {
       close();
       toast(news);

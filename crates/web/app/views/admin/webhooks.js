@@ -93,10 +93,10 @@ export function Webhooks() {
     openDialog({ title: t("New webhook") }, (close) => h(NewWebhook, { close, onCreated: list.reload }));
   const columns = [
     column(t("Channel")),
-    wideColumn(t("Posts as"), "short"),
-    wideColumn(t("Created by"), "short"),
-    wideColumn(t("Created"), "short"),
-    wideColumn(t("Last used"), "short"),
+    wideColumn(t("Posts as"), "narrow"),
+    wideColumn(t("Created by"), "narrow"),
+    wideColumn(t("Created"), "narrow"),
+    wideColumn(t("Last used"), "narrow"),
     column(t("Signature"), "short"),
     actionsColumn(),
   ];
