@@ -83,7 +83,7 @@ pub struct Machine {
     /// How the other machines of the cluster reach this one [default: taken from this machine's routes]
     #[arg(long, value_name = "HOST", value_parser = own_host)]
     pub(crate) address: Option<String>,
-    /// The first of three ports for the other machines [default: 7101]
+    /// The first of three ports for the other machines. Local metrics use this port plus 100 [default: 7101]
     #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1_024..=65_000))]
     pub(crate) peer_port: Option<u16>,
     #[command(flatten)]
