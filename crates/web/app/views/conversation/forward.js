@@ -1,26 +1,21 @@
 // The dialog that forwards a message to a channel or a person.
 //
-// The gateway first copies the files. Nothing is posted if a copy fails, or if the dialog closes meanwhile.
 // A forward is not in the outbox, so it holds the page until its answer.
 
-import { ApiError, ask, channelApi, newKey, reasonOf } from "../../api/client.js";
+import { reasonOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useMemo, useRef, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
 import { holdPage } from "../../lib/reload.js";
 import { isDirect, isPrivate, labelOf, partnersOf, searchChannels, titleOf } from "../../store/channels.js";
-import { join, joined, openConversation } from "../../store/joined.js";
+import { joined } from "../../store/joined.js";
 import { isGuestAccount, nameOf, searchPeople } from "../../store/people.js";
 import { isShared, me } from "../../store/session.js";
-import { addMessage } from "../../store/timelines.js";
-import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
 import { unread } from "../../store/unread.js";
-import { escape } from "../../text/escape.js";
 import { copyCard } from "../cards/embeds.js";
 import { whyClosed } from "../channels/rights.js";
 import { signOf } from "../channels/sign.js";
-import { copyFiles } from "../files/copies.js";
 import { NO_COMMENT } from "../text/stock.js";
 import { Avatar } from "../ui/avatar.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
@@ -29,17 +24,11 @@ import { usePages } from "../ui/pages.js";
 import { NO_MATCH, rank } from "../ui/rank.js";
 import { toast } from "../ui/toast.js";
 import { useTyped } from "../ui/typed.js";
+import { postForward } from "./forwarding.js";
 import { GuestLine } from "./guests.js";
 import { isReceiver, OWN_BOT } from "./receivers.js";
 /** @import { Message } from "../../store/messages.js" */
-/** @import { Copies } from "../files/copies.js" */
-
-/** A person has no `key` until there is a conversation. @typedef {{ id: string, title: string, key?: string, handle?: string }} Target */
-
-/**
- * The state of one dialog's tries. `keys` are by request, so that a second press after a lost answer doubles nothing.
- * @typedef {{ keys: Map<string, string>, copies: Copies, signal: AbortSignal, onFile: (number: number) => void }} Tries
- */
+/** @import { Target } from "./forwarding.js" */
 
 const TARGETS_MAX = 20;
 
@@ -101,31 +90,6 @@ function mayForward({ channel, files }, target) {
   });
 }
 
-/**
- * The outbox would mark the target as read, so this posts by itself. It throws after a failure.
- * @param {Message} message @param {Target} target @param {string} comment @param {Tries} tries
- */
-async function post({ id, files: sources }, target, comment, tries) {
-  const { keys, copies, onFile } = tries;
-  const { text, unknown } = await resolveNamesNow(escape(comment.trim()));
-  const channel = target.key ?? await openConversation([target.handle ?? ""]);
-  const files = sources?.length ? await copyFiles(sources, channel, tries).finally(() => onFile(0)) : undefined;
-
-  const request = `${channel} ${files} ${text}`;
-  const key = keys.get(request) ?? newKey();
-  keys.set(request, key);
-  const body = { text: text || NO_COMMENT, forward: id, files };
-  const answer = await ask("POST", `${channelApi(channel)}/messages`, { key, body }).catch(() => null);
-  if (answer?.body.code === "aborted") keys.delete(request);
-  // Copies without a message expire.
-  if (answer?.body.code === "file_not_found") copies.clear();
-  if (!answer?.body.message) throw new ApiError(answer);
-
-  addMessage(answer.body.message, { copies: answer.copies, storedAt: Date.now() });
-  tellOfUnknown(unknown);
-  join(channel).catch(() => {});
-}
-
 /** @param {Target} target @param {boolean} isChosen @param {(target: Target) => void} choose */
 function option(target, isChosen, choose) {
   const { id, key, title, handle = "" } = target;
@@ -182,8 +146,8 @@ function cardsOf(message, attached) {
   );
   const count = "file_count" in copy ? copy.file_count : message.files?.length ?? 0;
   return [
-    h("div", { class: "copy", inert: true }, copyCard({ ...copy, user }, count - attached, source)),
-    inner && h("div", { class: "copy", inert: true }, copyCard(inner, 0, null)),
+    h("div", { class: "copy" }, copyCard({ ...copy, user }, count - attached, source)),
+    inner && h("div", { class: "copy" }, copyCard(inner, 0, null)),
   ];
 }
 
@@ -195,14 +159,16 @@ function commentField(value, set, ref) {
   return h("label", { class: "input" }, h("input", { ...input, "aria-label": label, placeholder: label }));
 }
 
-/** `signal` aborts when the dialog closes. @param {{ message: Message, close: () => void, signal: AbortSignal }} props */
-function Forward({ message, close, signal }) {
+/** `signal` aborts when the dialog closes. @param {{ opened: Message, close: () => void, signal: AbortSignal }} props */
+function Forward({ opened, close, signal }) {
+  // The preview does not follow edits, because one could come just before a press.
+  const [message, onChange] = useState(opened);
   const [chosen, choose] = useState(/** @type {Target | null} */ (null));
   const [comment, setComment, forget] = useTyped(`forward:${message.id}`);
   const [hasFiles, setHasFiles] = useState(true);
   const [number, onFile] = useState(0);
   const field = useRef(/** @type {HTMLElement | null} */ (null));
-  const tries = useMemo(() => ({ keys: new Map(), copies: new Map(), signal, onFile }), []);
+  const tries = useMemo(() => ({ keys: new Map(), copies: new Map(), signal, onFile, onChange }), []);
   const total = message.files?.length ?? 0;
 
   const send = async (/** @type {Record<string, string>} */ fields, /** @type {HTMLFormElement} */ form) => {
@@ -212,7 +178,7 @@ function Forward({ message, close, signal }) {
     // An inert field would lose the focus.
     if (fields.files) /** @type {HTMLElement} */ (form.querySelector("[type=submit]")).focus();
     try {
-      await post(sent, chosen, fields.comment, tries).finally(holdPage());
+      await postForward(sent, chosen, fields.comment, tries).finally(holdPage());
     } catch (error) {
       if (!signal.aborted) throw error;
       toast(error === signal.reason ? t("The forward was cancelled.") : reasonOf(error), { bad: true });
@@ -253,7 +219,7 @@ export function openForward(message) {
   const control = new AbortController();
   const layer = openDialog(
     { title: t("Forward"), testid: "forward", class: "forward" },
-    (close) => h(Forward, { message, close, signal: control.signal }),
+    (close) => h(Forward, { opened: message, close, signal: control.signal }),
   );
   layer.closed.then(() => control.abort());
   return layer;
