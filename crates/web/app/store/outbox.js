@@ -51,6 +51,8 @@ const DISCARDED_MAX = 100;
 const AGE_MAX_MS = 20 * 3_600_000;
 const WAITING_AFTER_MS = 1_000;
 const STOP_AFTER_MS = 10_000;
+/** A tab hears of another tab's write within this time. */
+const RACE_MS = 2_000;
 const CLOCKS_APART_MS = 60_000;
 /** The server's sentences name a private conversation by its key. @type {Record<string, string>} */
 const REASONS = {
@@ -63,6 +65,8 @@ export const outbox = signal(/** @type {Entry[]} */ ([]));
 const busy = new Set();
 /** By the id of their entry. @type {Map<string, (text: string) => void>} */
 const listeners = new Map();
+/** The ids of the entries that this tab has made. @type {Set<string>} */
+const own = new Set();
 
 export const failedEntries = () => outbox.value.filter(({ state }) => state === "failed");
 
@@ -102,7 +106,10 @@ function store(id, next) {
   };
   const isSaved = write(NAME, put(readEntries(), false).map(forStorage));
   outbox.value = put(outbox.peek(), !isSaved);
-  if (!next) listeners.delete(id);
+  if (next) return;
+
+  listeners.delete(id);
+  own.delete(id);
 }
 
 /** @param {string} id @param {Partial<Entry>} fields */
@@ -137,6 +144,7 @@ export function changeEntryFile(key, fields) {
 export function send(post, onStored) {
   const key = newKey();
   const hasNames = typedNames(post.text).length > 0;
+  own.add(key);
   if (onStored) listeners.set(key, onStored);
   const uploads = !post.files && post.attached?.length ? stateWith(post.attached.map(renewed)) : {};
   store(key, {
@@ -176,8 +184,9 @@ const discarded = () => read(DISCARDED, []);
 
 /** @param {Entry} entry */
 export function discard({ id, channel }) {
-  store(id, null);
+  // In this order, no tab takes the entry for a lost one.
   write(DISCARDED, [...discarded(), id].slice(-DISCARDED_MAX));
+  store(id, null);
   run(channel);
 }
 
@@ -310,9 +319,23 @@ async function wait(id) {
 
 const savedEntries = () => readEntries().filter(({ user }) => user === me());
 
+/** Of two writes at one instant, only the later stays. If the other tab has sent the entry instead, its key prevents a double. */
+function restoreOverwritten() {
+  // A sign-out removes the whole list.
+  if (!read(NAME, null)) return;
+
+  const known = [...readEntries().map(({ id }) => id), ...discarded()];
+  for (const entry of outbox.peek()) {
+    const isJustSaved = own.has(entry.id) && !entry.isUnsaved && Date.now() - entry.at < RACE_MS;
+    if (isJustSaved && !known.includes(entry.id)) store(entry.id, entry);
+  }
+}
+
 // All tabs have one list, so that their messages keep their order. An entry that is under way here stays until its answer.
 onOtherTab((name) => {
   if (name !== NAME) return;
+  restoreOverwritten();
+
   const saved = savedEntries();
   const before = outbox.peek();
   const isUnderWay = (/** @type {Entry} */ entry) =>

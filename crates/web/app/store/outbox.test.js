@@ -129,6 +129,21 @@ test("a tab that has slept does not send what another tab has discarded", async 
   assert.deepEqual([gateway.requests.length, states(), read("outbox", [])], [0, [], []]);
 });
 
+test("a new entry that another tab's write has replaced is saved again, unless it was discarded", async () => {
+  const { now } = Date;
+  const instant = now();
+  Date.now = () => instant;
+  const gateway = await sending("first", "queued", "regretted");
+  write("discarded", [outbox.peek()[2].id]);
+  write("outbox", []);
+  dispatchEvent(Object.assign(new Event("storage"), { key: "lockstep:outbox" }));
+  Date.now = now;
+
+  const saved = read("outbox", []).map(({ text }) => text);
+  while (gateway.requests.length) await gateway.requests[0].answer();
+  assert.deepEqual([saved, stored(gateway)], [["first", "queued"], ["first", "queued"]]);
+});
+
 const PRIYAS = [{ handle: "priya", display_name: "Priya Raman" }, { handle: "pshah", display_name: "Priya Shah" }];
 const directory = { status: 200, body: { users: PRIYAS, has_more: false } };
 

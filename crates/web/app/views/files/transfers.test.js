@@ -108,7 +108,11 @@ test("a refused file fails its message, which holds up nothing and can be tried 
 });
 
 test("a message that is cancelled, also in another tab, ends its upload and frees the next", async () => {
-  for (const cancel of [() => discard(outbox.peek()[0]), () => writeInOtherTab(read("outbox", []).slice(1))]) {
+  const discardInOtherTab = () => {
+    write("discarded", [outbox.peek()[0].id]);
+    return writeInOtherTab(read("outbox", []).slice(1));
+  };
+  for (const cancel of [() => discard(outbox.peek()[0]), discardInOtherTab]) {
     const stored = connect();
     send({ ...PLACE, text: "wrong", attached: [newFile()] });
     send({ ...PLACE, text: "next" });
