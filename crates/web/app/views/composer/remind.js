@@ -10,6 +10,7 @@ import { SPANISH } from "./remind/es.js";
 import { FRENCH } from "./remind/fr.js";
 import { JAPANESE } from "./remind/ja.js";
 import { zoneIn } from "./remind/leftovers.js";
+import { limitOf } from "./remind/limits.js";
 import { momentOf } from "./remind/moment.js";
 import { ENGLISH, findIn } from "./remind/phrases.js";
 import { splitPieces } from "./remind/pieces.js";
@@ -107,6 +108,8 @@ export function readReminder(words, now) {
   const pieces = [...best.before, ...best.behind];
   const text = textOf(sentence.slice(best.start, best.end), (english ?? best).grammar.lead);
   const doubt = text && (doubtOf(masked, best) ?? (english && doubtOf(masked, english)));
+  const limit = doubt && limitOf(masked);
+  if (limit) throw new Error(limit);
   if (doubt) throw unclear(doubt);
   if (!text || !pieces.length) throw new Error(`${t("A reminder needs a text and a time.")} ${USAGE}`);
 

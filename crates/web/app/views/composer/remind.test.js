@@ -125,7 +125,7 @@ Deno.test("a time inside the text is refused", () => {
 Deno.test("a time that is understood only in part is refused, wherever its pieces stand", () => {
   const days = `
     hourly; biweekly; every second Monday; every month on Friday; daily until Friday; every 100 days;
-    every day except Monday; every other weekday; tomorrow daily; starting Monday; every Monday for 3 weeks; Mon-Fri; on 9/4;
+    every day except holidays; every other weekday; tomorrow daily; starting Monday; every Monday for 3 weeks; Mon-Fri; on 9/4;
     on 9.4.; 9.4.2027; 9-Apr; in April; mid-April; the 15th; on the first of May; in 2028; tomorow; tmrw;
     on Wendsday; yesterday; next month; this weekend; at the end of the month; a week from Monday;
     two days before Monday; the Monday after next; last Monday; in a few days; in twenty days; in a fortnight;
@@ -233,5 +233,38 @@ Deno.test("only the first word names another reader", () => {
   for (const [first, expected] of Object.entries(targets)) {
     const { target, text } = readReminder(`${first} to ask @eve tomorrow`, NOW);
     assert.deepEqual([target, text], [expected, "ask @eve"]);
+  }
+});
+
+Deno.test("a repeat may name a range of weekdays, or leave some out", () => {
+  const cases = {
+    "every Mon-Fri": [1, 2, 3, 4, 5],
+    "every Friday through Monday": [1, 5, 6, 7],
+    "every Tue – Thu and Sat": [2, 3, 4, 6],
+    "every day except Sunday": [1, 2, 3, 4, 5, 6],
+    "daily except on weekends": [1, 2, 3, 4, 5],
+    "every weekday but not Mon and Fri": [2, 3, 4],
+  };
+  for (const [time, weekdays] of Object.entries(cases)) {
+    for (const words of sentences(`${time}|at 9`, "to eat")) {
+      const { text, repeat } = readReminder(words, NEW_YEAR);
+      assert.deepEqual([text, repeat], ["eat", { every: "week", interval: 1, weekdays }], words);
+    }
+  }
+});
+
+Deno.test("the refusal of a repeat names the limit", () => {
+  const cases = {
+    "every day until Friday": /no end date/,
+    "every day for 5 days": /no end date/,
+    "every day at 9am and 5pm": /a reminder for each/,
+    "every month on the 1st and 15th": /a reminder for each/,
+    "on the last day of every month": /on the 31st/,
+    "every year on 29 February": /at most a year/,
+    "on 29 February": /at most a year/,
+    "every year on 30 February": /no such time/,
+  };
+  for (const [time, reason] of Object.entries(cases)) {
+    for (const words of sentences(time, "to eat")) assert.throws(() => readReminder(words, NEW_YEAR), reason, words);
   }
 });

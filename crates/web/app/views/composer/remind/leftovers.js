@@ -16,7 +16,7 @@ const UNIT = `${PERIOD}|(?:sec|second|min|minute|hr|hour|wk|mo|yr)s?`;
 const HALF = "[ap]\\.?m\\.?";
 const NEAR = "at|around|by|before|after|until|till";
 
-const REPEAT = anywhere([
+export const REPEAT = anywhere([
   `(?:every|each) (?:other |\\d+ |(?:${COUNT}) )?(?:${UNIT}|${WEEKDAY}|${PART_OF_DAY}|\\w+days?|\\d+\\w*)`,
   "(?<!\\b(?:the|an?|my|our|your) )(?:hourly|daily|nightly|(?:bi)?weekly|fortnightly|monthly|quarterly|yearly|annually)",
   `everyday|(?:mon|tues|wednes|thurs|fri|satur|sun|week|work)days|weekends|(?:${PART_OF_DAY})s`,

@@ -61,7 +61,10 @@ function dayOfDate({ year, month, date }, now) {
   const after = (/** @type {number} */ months) =>
     new Date(Number(year ?? now.getFullYear()), index - 1 + months, number);
   const day = year || after(0) >= daysAfter(now, 0) ? after(0) : after(month ? 12 : 1);
-  return day.getDate() === number ? day : null;
+  if (day.getDate() === number) return day;
+
+  // 29 February comes in a later year.
+  return month && !year ? [12, 24, 36, 48].map(after).find((later) => later.getDate() === number) ?? null : null;
 }
 
 /** Null if the calendar has no such day. @param {Parts} parts @param {Date} now */

@@ -37,8 +37,12 @@ const DAYS = [
   `(?!sun\\b)(?:on )?(?:(?<which>this|next) )?(?<weekday>${WEEKDAY})`,
 ];
 const EVERY = `(?:every|each)(?: (?<interval>other|[1-9]\\d?|${COUNTS.join("|")}))?`;
-const WEEKDAYS = `(?<weekdays>(?:${WEEKDAY})s?(?:(?: and)? (?:${WEEKDAY})s?)*|(?:week|work)days?|weekends?)`;
+export const THROUGH = "(?: ?[-–] ?| (?:to|through|thru) )";
+const RANGE = `(?:${WEEKDAY})s?(?:${THROUGH}(?:${WEEKDAY})s?)?`;
+const DAY_LIST = `${RANGE}(?:(?: and)? ${RANGE})*|(?:week|work)days?|weekends?`;
+const WEEKDAYS = `(?<weekdays>${DAY_LIST})`;
 const REPEATS = [
+  `(?:every |each |(?=daily))(?<weekdays>daily|(?:week|work)?day) (?:except|but(?: not)?) (?:on )?(?<except>${DAY_LIST})`,
   `${EVERY} (?<unit>day|week|month|quarter|year)s?`,
   `${EVERY} (?:weeks? (?:on )?)?${WEEKDAYS}`,
   `(?:on )?(?=\\w+days|weekends)${WEEKDAYS}`,

@@ -1,6 +1,7 @@
 // Computes the rule and the first turn of a repeating reminder. The gateway computes the later turns.
 
 import { countOf, dayOf, daysAfter, hoursOf, WEEKDAYS } from "./moment.js";
+import { THROUGH } from "./pieces.js";
 /** @import { Rule } from "../../../store/later.js" */
 /** @import { Parts } from "./pieces.js" */
 
@@ -17,7 +18,16 @@ export const weekdayOf = (day) => day.getDay() || 7;
 function weekdaysIn(words) {
   if (words.startsWith("weekend")) return [6, 7];
   if (/^(week|work)day/.test(words)) return WORKDAYS;
-  return WEEKDAYS.flatMap((name, day) => words.includes(name) ? day || 7 : []);
+  if (words === "day" || words === "daily") return [...WORKDAYS, 6, 7];
+
+  const name = `(${WEEKDAYS.join("|")})\\w*`;
+  const ranges = [...words.matchAll(new RegExp(`${name}(?:${THROUGH}${name})?`, "g"))];
+  const days = ranges.flatMap(([, first, last = first]) => {
+    const start = WEEKDAYS.indexOf(first);
+    const length = (WEEKDAYS.indexOf(last) - start + 7) % 7 + 1;
+    return Array.from({ length }, (_, count) => (start + count) % 7 || 7);
+  });
+  return [...new Set(days)];
 }
 
 /** Whether the named day suits the unit: "every month on the 15th", but not "every month on Friday". @param {Parts} parts @param {Rule["every"]} every */
@@ -38,7 +48,10 @@ export function seriesOf(parts, now) {
   // "Every other weekday" counts no weeks.
   if (interval > 1 && /^every \w+ (week|work)day/.test(parts.repeat ?? "")) return null;
 
-  const weekdays = weekdaysIn(parts.weekdays ?? parts.weekday ?? WEEKDAYS[start.getDay()]);
+  const skipped = weekdaysIn(parts.except ?? "");
+  const weekdays = weekdaysIn(parts.weekdays ?? parts.weekday ?? WEEKDAYS[start.getDay()]).filter((day) =>
+    !skipped.includes(day)
+  );
   const hasTurn = (/** @type {Date} */ day) => {
     if (every === "day") return true;
     if (every === "week") return weekdays.includes(weekdayOf(day));
