@@ -4,6 +4,7 @@ import { errors, newRoot } from "../../../tools/document.js";
 import { Gateway } from "../../../tools/gateway.js";
 import { h, render } from "../../lib/dom.js";
 import { groups } from "../../store/groups.js";
+import { learnPosted } from "../../store/messages.js";
 import { learnPerson } from "../../store/people.js";
 
 Object.assign(globalThis, { location: new URL("https://chat.example/"), history: { replaceState() {} } });
@@ -11,7 +12,7 @@ const { NO_COMMENT } = await import("../text/stock.js");
 const { WrittenBy } = await import("../text/text.js");
 const { AllCards } = await import("./cards.js");
 const { Cards, gistLine } = await import("./content.js");
-const { copyCard } = await import("./embeds.js");
+const { allEmbeds, copyCard } = await import("./embeds.js");
 
 const hasPill = (node) => node.attributes.get("class") === "mention you" || node.childNodes.some(hasPill);
 
@@ -37,3 +38,13 @@ for (const [name, view] of Object.entries(VIEWS)) {
     }
   });
 }
+
+test("the forward of a poll leads to the poll", () => {
+  for (const poll of [{ options: [] }, undefined]) {
+    const source = new Gateway("general").post("bob", { text: "Lunch?", poll });
+    const root = newRoot();
+    learnPosted(source);
+    render(h("div", null, allEmbeds({ text: NO_COMMENT, forwarded: { ...source, poll: undefined } })), root);
+    assert.equal(root.text.includes("Open the poll"), Boolean(poll));
+  }
+});

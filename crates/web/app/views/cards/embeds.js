@@ -32,8 +32,8 @@ const byline = (message) => [
   viaMark(message),
 ];
 
-/** @param {{ user: string, posted_at: string, text: string }} message @param {number} files @param {Child} source */
-export function copyCard(message, files, source) {
+/** @param {{ user: string, posted_at: string, text: string }} message @param {number} files @param {Child} source @param {Child} [footer] */
+export function copyCard(message, files, source, footer) {
   const at = message.posted_at;
   const time = isSameDay(at, Date.now()) ? showClock(at) : showDate(at);
   return h(
@@ -41,6 +41,7 @@ export function copyCard(message, files, source) {
     { class: "forwarded", "data-testid": "forwarded" },
     h("div", { class: "byline" }, byline(message), h("time", { datetime: at, title: showWhole(at) }, time), source),
     h(Text, { text: message.text, testid: null, author: message.user }),
+    footer,
     files > 0 &&
       h(
         "p",
@@ -65,7 +66,14 @@ function forwardCard(copy, attached) {
       t("Forwarded from {conversation}", { conversation: labelOf(key) }),
     )
     : h("span", { class: "end" }, icon("share"), t("Forwarded"));
-  return copyCard(copy, copy.file_count - attached, source);
+  return copyCard(copy, copy.file_count - attached, source, key && h(PollLink, { id }));
+}
+
+/** A copy has only the question, so the source tells whether it is a poll. @param {{ id: string }} props */
+function PollLink({ id }) {
+  const source = readable(id);
+  return source?.poll &&
+    h("p", { class: "byline" }, icon("poll"), h("a", { href: channelPath(source.channel, id) }, t("Open the poll")));
 }
 
 /** The picture is the server's copy. @param {{ message: Message, preview: NonNullable<Message["preview"]> }} props */
