@@ -30,7 +30,7 @@ import { commandFailure, CommandLine, forgetFailure, isCommand, isPaging, keyOf,
 import { lengthError, TextField } from "./field.js";
 import { appendLines } from "./format.js";
 import { Formats, tool } from "./formats.js";
-import { messageOf, questionBefore } from "./outgoing.js";
+import { questionBefore, textToSend } from "./outgoing.js";
 import { emojiButton, insert } from "./tools.js";
 import { prepareRecording } from "./voice/entrance.js";
 
@@ -143,7 +143,7 @@ function alsoBox(channel, checked, set) {
 /** @param {Place} place @param {boolean} broadcast @param {Props["onDone"]} onStored */
 function sendDraft(place, broadcast, onStored) {
   const { text, files: attached } = draft(place);
-  send({ ...place, text: escape(text.trim() ? messageOf(text) : namesOf(attached)), attached, broadcast }, onStored);
+  send({ ...place, text: escape(text.trim() ? textToSend(text) : namesOf(attached)), attached, broadcast }, onStored);
   setDraft(place, { text: "", files: [] });
 }
 

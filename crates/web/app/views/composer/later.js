@@ -10,7 +10,7 @@ import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
 import { escape } from "../../text/escape.js";
 import { filesToSend } from "../files/drafts.js";
 import { chooseTime } from "../times/times.js";
-import { mayNotifyAll, messageOf } from "./outgoing.js";
+import { mayNotifyAll, textToSend } from "./outgoing.js";
 /** @import { Place } from "../../store/drafts.js" */
 
 /** The coming week's days go by their names. @param {Date | string} at */
@@ -65,7 +65,7 @@ export async function sendLater(anchor, place, broadcast) {
   const { text: typed } = draft(place);
   const { files, names } = filesToSend(place);
   if (!at || !await mayNotifyAll(place, typed, broadcast)) return false;
-  const { text, unknown } = await resolveNamesNow(escape(typed.trim() ? messageOf(typed) : names));
+  const { text, unknown } = await resolveNamesNow(escape(typed.trim() ? textToSend(typed) : names));
   await schedule({ ...place, text, broadcast: broadcast || undefined, files: files.length ? files : undefined }, at);
   setDraft(place, { files: draft(place).files.filter(({ id }) => !files.includes(id)) });
   dropText(place, typed);

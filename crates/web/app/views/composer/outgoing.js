@@ -17,6 +17,9 @@ export function messageOf(text) {
   return `${words.trimEnd()} ¯\\_(ツ)_/¯`.trimStart();
 }
 
+/** A pasted table ends with an empty line for further typing, which is not sent. @param {string} typed */
+export const textToSend = (typed) => messageOf(typed).replace(/\|\n+$/, "|");
+
 /** The question before a text notifies a large channel, or nothing. @param {Place} place @param {string} text @param {boolean} broadcast */
 export function questionBefore({ channel, thread }, text, broadcast) {
   const count = channelOf(channel).member_count ?? 0;
