@@ -6,6 +6,7 @@ import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { Table } from "../../lib/signal.js";
 import { allCommands, apps, interact, isOfApp, loadApps, runShortcut, shortcutsOf } from "../../store/apps.js";
+import { connection } from "../../store/connection.js";
 import { draft, dropText } from "../../store/drafts.js";
 import { resolveNamesNow } from "../../store/typed-names.js";
 import { escape } from "../../text/escape.js";
@@ -176,6 +177,7 @@ function lineOf(place) {
   const run = runs.get(keyOf(place));
   const app = known.app.title || known.app.name;
   if (run && !run.failure && known.app !== PAGE) return t("Waiting for {app}…", { app });
+  if (run && !run.failure && connection.value.state !== "live") return t("Waiting for the connection");
   return known.action?.line?.(place, wordsOf(text)) ||
     [h("b", null, known.command), ` ${known.usage_hint ?? ""} · ${known.app === PAGE ? known.description : app}`];
 }

@@ -3,11 +3,12 @@ import { test } from "node:test";
 import { Gateway } from "../../../tools/gateway.js";
 import { link } from "../../api/client.js";
 import { apps } from "../../store/apps.js";
+import { connection } from "../../store/connection.js";
 import { draft, setDraft } from "../../store/drafts.js";
 import { session } from "../../store/session.js";
 import { openTimeline, timelineOf } from "../../store/timelines.js";
 import { addActions } from "./actions.js";
-import { commandFailure, isCommand, runCommand } from "./commands.js";
+import { commandFailure, CommandLine, isCommand, runCommand } from "./commands.js";
 
 const place = { channel: "general" };
 const gateway = new Gateway("general");
@@ -56,4 +57,19 @@ test("a typed reaction goes to the last message, and only in an open list", asyn
 
   close();
   assert.deepEqual(await run("+:tada:"), ["kept", "+:tada:"]);
+});
+
+test("a command that runs without a connection says that it waits", async () => {
+  const { promise, resolve } = Promise.withResolvers();
+  addActions([{ command: "/slow", run: () => promise }]);
+  const running = run("/slow");
+  const waits = (state) => {
+    connection.value = { ...connection.peek(), state };
+    return JSON.stringify(CommandLine({ place })).includes("Waiting for the connection");
+  };
+  const seen = ["live", "offline"].map(waits);
+
+  resolve();
+  await running;
+  assert.deepEqual([...seen, waits("offline")], [false, true, false]);
 });

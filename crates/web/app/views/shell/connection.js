@@ -16,6 +16,9 @@ const isLocal = (host) => ["localhost", "127.0.0.1", "[::1]"].includes(host);
 
 /** The same path at the other gateways. On one machine, the host stays as it was typed, since cookies belong to it. */
 function otherGateways() {
+  // Behind a proxy, the only gateway has another address than the page.
+  if (gateways.value.length < 2) return null;
+
   const links = gateways.value.flatMap(({ name, url }) => {
     if (!/^https?:/.test(url) || !URL.canParse(url)) return [];
     const other = new URL(route.value.address, url);
