@@ -35,7 +35,9 @@ function basics(team, save) {
       testid: "default-channels",
       kind: (saver) => h(ChannelPicker, { label, chosen: saver.shown, onChange: (keys) => saver.choose(keys) }),
       label,
-      hint: t("New people begin in these public channels. Existing accounts keep their channels."),
+      hint: team.default_channels.length
+        ? t("New people begin in these public channels. Existing accounts keep their channels.")
+        : t("Without a default channel, new people join #general, if it exists."),
       value: team.default_channels,
       save: (default_channels) => save({ default_channels }),
     }),

@@ -155,11 +155,11 @@ export function TermsFields({ name, choice, onChange }) {
       t("Where"),
       h("div", { class: "options of-places" }, [
         option(where("chosen"), t("Chosen conversations"), t("No others are visible to it")),
+        choice.where === "chosen" &&
+        h(ConversationPicker, { chosen: choice.channels, onChange: (channels) => set({ channels }) }),
         option(where("public"), t("Public channels only"), t("Also those that are created later")),
         option(where("all"), t("All my conversations"), t("Also private and direct ones")),
       ]),
-      choice.where === "chosen" &&
-        h(ConversationPicker, { chosen: choice.channels, onChange: (channels) => set({ channels }) }),
     ),
     group(t("For how long"), duration(choice, set)),
     summary(name, choice),

@@ -43,12 +43,13 @@ function creationOf(creator, at) {
     : t("{name} created this channel on {date}.", { name, date });
 }
 
-/** @param {string} key */
-function storyOf(key) {
+/** @param {string} key @param {string} [firstAt] */
+function storyOf(key, firstAt) {
   const { created_by: creator, created_at: at, retention_days: days } = channel(key);
   const team = session.value?.team;
+  const isImported = at && firstAt && Date.parse(firstAt) < Date.parse(at) && !isSameDay(firstAt, at);
   return [
-    creator && at && creationOf(creator, at),
+    creator && at && !isImported && creationOf(creator, at),
     isPrivate(key)
       ? t("Only its members can see it.|channel")
       : team
@@ -58,8 +59,8 @@ function storyOf(key) {
   ].filter(Boolean).join(" ");
 }
 
-/** @param {string} key */
-function ofChannel(key) {
+/** @param {string} key @param {string} [firstAt] */
+function ofChannel(key, firstAt) {
   const { purpose, topic, archived } = channel(key);
   const steps = archived || !isJoined(key) ? [] : [
     mayAddPeople(key) &&
@@ -81,11 +82,12 @@ function ofChannel(key) {
     h("span", { class: "tile" }, icon(iconOf(key))),
     h("h2", null, rich("This is the start of {channel}", { channel: h("bdi", null, labelOf(key)) })),
     purpose && h("p", null, h(Line, { text: purpose })),
-    h("p", { class: "muted" }, storyOf(key)),
+    h("p", { class: "muted" }, storyOf(key, firstAt)),
     steps.some(Boolean) && h("div", { class: "row" }, steps),
   ];
 }
 
-export const Beginning = memo((/** @type {{ channel: string }} */ { channel: key }) =>
-  h("div", { class: "beginning", "data-testid": "beginning" }, isDirect(key) ? ofDirect(key) : ofChannel(key))
+/** `firstAt` is the time of the first message. */
+export const Beginning = memo((/** @type {{ channel: string, firstAt?: string }} */ { channel: key, firstAt }) =>
+  h("div", { class: "beginning", "data-testid": "beginning" }, isDirect(key) ? ofDirect(key) : ofChannel(key, firstAt))
 );

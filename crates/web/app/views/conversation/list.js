@@ -150,7 +150,7 @@ function Rows({ reader }) {
     "div",
     null,
     timeline.window.value.status === "loading" && h(Loading, null),
-    reachesStart && !thread && h(Beginning, { channel }),
+    reachesStart && !thread && h(Beginning, { channel, firstAt: peekMessage(timeline.window.value.ids[0])?.posted_at }),
     h(
       "div",
       {
