@@ -14,7 +14,6 @@ pub use crate::bookmarks::Bookmark;
 pub use crate::calls::RunningCall;
 pub use crate::channels::attributes::*;
 pub use crate::channels::conversations::{ChannelChange, Conversation, DIRECT_MEMBERS_MAX, Details};
-pub use crate::code_hosts::secrets::WebhookSecret;
 pub use crate::code_hosts::{CardRevision, HostCard, HostDelivery};
 pub use crate::drafts::{Draft, DraftPlace};
 pub use crate::emoji::CustomEmoji;

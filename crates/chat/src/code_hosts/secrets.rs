@@ -13,17 +13,10 @@ use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
 use crate::types::caller::{TokenHash, TokenKind};
 use crate::types::model::PAGE_MAX;
-use crate::types::names::{ChannelName, UserName};
+use crate::types::names::{ChannelName, UserName, WebhookSecret};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
-
-crate::checked_text! {
-    /// The text that the admin has also given to the code host.
-    WebhookSecret,
-    valid: |text| (1..=256).contains(&text.len()) && !text.contains(char::is_control),
-    error: ("secret", "must be one line of 1 to 256 bytes"),
-}
 
 pub(super) fn require_webhook(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<(), Failure> {
     let hash: TokenHash = store.read(&keys::token_of(user, id))?.ok_or(Refusal::TokenNotFound(id))?;

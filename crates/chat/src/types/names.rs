@@ -184,6 +184,13 @@ checked_text! {
     error: ("endpoint", "must be the address from the browser's subscription, at most 2,048 characters long"),
 }
 
+checked_text! {
+    /// The text that the admin has also given to the code host.
+    WebhookSecret,
+    valid: |text| (1..=256).contains(&text.len()) && !text.contains(char::is_control),
+    error: ("secret", "must be one line of 1 to 256 bytes"),
+}
+
 pub const EXTRAS_BYTES_MAX: usize = 32 << 10;
 pub const FILE_NAME_CHARS_MAX: usize = 255;
 pub const MIME_TYPE_BYTES_MAX: usize = 100;
