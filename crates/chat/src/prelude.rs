@@ -33,7 +33,7 @@ pub use crate::mail::addresses::EmailChange;
 pub use crate::mail::invitees::Invitee;
 pub use crate::mail::links::{LinkKind, LinkMail, Nonce};
 pub use crate::messages::conditions::Once;
-pub use crate::messages::forwards::NO_COMMENT;
+pub use crate::messages::forwards::{NO_COMMENT, TextHash};
 pub use crate::on_call::records::*;
 pub use crate::on_call::{
     AlertTask, AlertTimer, NTFY_SERVERS_MAX, ON_CALL_TEAMS_MAX, OVERRIDES_MAX, RING_DEVICES_MAX, ROTATION_PEOPLE_MAX,

@@ -512,7 +512,7 @@ impl Oracle {
                 PostPart::Everyone => calls_everyone.push((index, true)),
                 PostPart::ForActive | PostPart::Scheduled(_) | PostPart::LastSeen(_) | PostPart::Answers(_) => {}
                 // No simulated client sends these.
-                PostPart::Next(_) => return None,
+                PostPart::Next(_) | PostPart::SourceText(_) => return None,
                 PostPart::Forward(_) | PostPart::Call(_) | PostPart::Poll(_) => return None,
                 PostPart::Stream(_) | PostPart::Via(_) | PostPart::Once(_) => return None,
                 PostPart::Extras(added) => extras = Some(added.clone()),

@@ -76,8 +76,11 @@ fn a_forward_is_a_copy_that_notifies_nobody_and_names_no_private_conversation() 
     let (ada, bob) = (Person(&cluster, &tokens["admin"]), Person(&cluster, &tokens["member"]));
     let private = ada.does("POST", "/v1/conversations", &json!({ "title": "hiring" }))["channel"]["name"].clone();
     let source = ada.posts(private.as_str().expect("a key"), &json!({ "text": "ask @bob" }));
-    let body = json!({ "text": "fyi", "forward": source });
+    let body = json!({ "text": "fyi", "forward": source, "forward_text": "ask @bob" });
     assert_eq!(bob.asks("POST", "/v1/channels/general/messages", &body).code(), "message_not_found");
+    let stale = json!({ "text": "fyi", "forward": source, "forward_text": "ask" });
+    assert_eq!(ada.asks("POST", "/v1/channels/general/messages", &stale).code(), "source_changed");
+    assert_eq!(bob.asks("POST", "/v1/channels/general/messages", &stale).code(), "message_not_found");
     let id = ada.posts("general", &body);
     ada.does("DELETE", &format!("/v1/messages/{source}"), NONE);
     let copy = &bob.does("GET", &format!("/v1/messages/{id}"), NONE)["message"]["forwarded"];

@@ -125,6 +125,7 @@ impl Endpoint for PostMessage {
             Code::FileIncomplete,
             Code::FileTaken,
             Code::ThreadMoved,
+            Code::SourceChanged,
             Code::ItemDone,
             Code::ClusterOpen,
         ])
@@ -152,10 +153,10 @@ async fn rich_post(context: &Context<'_>, post: RichPost) -> Result<WrittenMessa
     if post.is_streamed() {
         may_edit(context.api, context.caller.proof).await?;
     }
-    if post.last_seen().is_none() && post.item().is_none() {
+    if post.last_seen().is_none() && post.item().is_none() && post.source_text().is_none() {
         return context.write(post).await;
     }
-    let refused = match Box::pin(context.write_past_aborts(post)).await {
+    let refused = match Box::pin(context.post_in_any_version(post)).await {
         Err(refused) => refused,
         written => return written,
     };

@@ -85,7 +85,8 @@ impl Operation for ScheduleMessage {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        let cannot_wait = |part: &PostPart| matches!(part, PostPart::Next(_) | PostPart::Poll(_));
+        let cannot_wait =
+            |part: &PostPart| matches!(part, PostPart::Next(_) | PostPart::Poll(_) | PostPart::SourceText(_));
         require(!self.destination.parts().iter().any(cannot_wait), Refusal::TokenTooWeak)?;
 
         match self.destination.channel() {

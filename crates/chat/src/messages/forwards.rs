@@ -12,10 +12,21 @@ use crate::types::names::{Text, UserName};
 use crate::types::notes::{Forward, Note};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 
 /// The text of a forward without a comment. No text may be empty, and older clients show this one. Log entries depend on it.
 pub const NO_COMMENT: &str = "Forwarded message";
+
+/// Names a text in the log without its words.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct TextHash([u8; 32]);
+
+impl TextHash {
+    pub fn of(text: &str) -> Self {
+        Self(*blake3::hash(text.as_bytes()).as_bytes())
+    }
+}
 
 pub(super) fn key(id: Timestamp) -> Vec<u8> {
     compose(b'G', &["forward"], Some(id.0))
@@ -62,11 +73,18 @@ fn with_quote(comment: Text, inner: &Forward) -> Text {
 }
 
 /// Copies a message that the user may read. A forward without a comment passes its own copy on.
-pub(super) fn copy(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<Forward, Failure> {
+pub(super) fn copy(
+    store: &Overlay<'_>,
+    user: &UserName,
+    id: Timestamp,
+    seen: Option<TextHash>,
+) -> Result<Forward, Failure> {
     let block = Reader::user(user).require_message(store, id)?;
     let notes = notes::of(store, &block.channel, id)?;
     require(!notes::is_deleted(&notes), Refusal::MessageDeleted(id))?;
     let message = blocks::read_at(store, &block, id)?;
+    require(seen.is_none_or(|seen| seen == TextHash::of(message.text.as_str())), Refusal::SourceChanged(id))?;
+
     let text = match notes.contains(&Note::HasForward).then(|| stored(store, id)).transpose()? {
         Some(inner) if message.text.as_str() == NO_COMMENT => return Ok(inner),
         Some(inner) => with_quote(message.text, &inner),

@@ -28,6 +28,7 @@ pub(crate) fn check_post(
             | PostPart::Everyone
             | PostPart::ForActive
             | PostPart::Forward(..)
+            | PostPart::SourceText(..)
             | PostPart::Scheduled(..)
             | PostPart::Next(..)
             | PostPart::Call(..)

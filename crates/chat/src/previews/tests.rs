@@ -81,3 +81,18 @@ fn a_forwarded_reminder_names_its_user_from_version_12_on() {
         assert!(matches!(&notes[..], [Note::Forward(copy)] if copy.user == author), "{notes:?}");
     }
 }
+
+#[test]
+fn a_forward_is_refused_if_its_source_has_another_text() {
+    let mut cluster = Cluster::team(12);
+    let seen = |id, words: &str| vec![PostPart::Forward(id), PostPart::SourceText(TextHash::of(words))];
+    let source = post(&mut cluster, "ada", "Friday", Vec::new());
+    let first = post(&mut cluster, "bob", "see", seen(source, "Friday"));
+
+    cluster.by("ada", EditMessage::new(source, text("secret"))).expect("edited");
+    let late = rich_post("general", "see", seen(source, "Friday"));
+    assert_eq!(cluster.by("bob", late), refused(Refusal::SourceChanged(source)));
+
+    // An inner copy never changes, so only the comment counts.
+    post(&mut cluster, "eve", NO_COMMENT, seen(first, "see"));
+}

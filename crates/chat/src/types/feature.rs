@@ -88,6 +88,8 @@ pub enum Feature {
     SearchFilters,
     /// Reminders repeat and go to conversations. A due one stays in the inbox, and one of a deleted message says so.
     DueReminders,
+    /// A forward can name the text that its source must have.
+    CheckedForwards,
 }
 
 impl Feature {
@@ -116,7 +118,7 @@ impl Feature {
             Self::WideEmoji => 12,
             Self::Polls => 12,
             Self::SearchFilters => 12,
-            Self::DueReminders => 12,
+            Self::DueReminders | Self::CheckedForwards => 12,
             Self::SharedIds | Self::Walls | Self::AllOrNothing | Self::AbortMarks => 12,
         }
     }

@@ -163,6 +163,8 @@ pub enum Refusal {
     Poll(PollRefusal),
     #[error("the conversation has no bookmark {0}; read its bookmarks again")]
     BookmarkNotFound(Timestamp),
+    #[error("the text of message {0} has changed; read it again before you forward it")]
+    SourceChanged(Timestamp),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -254,6 +256,7 @@ impl Refusal {
             Self::NotAuthor(_) => "not_author",
             Self::MessageDeleted(_) => "message_deleted",
             Self::EditedMeanwhile(_) => "edited_meanwhile",
+            Self::SourceChanged(_) => "source_changed",
             Self::TooManyReactions(_) => "too_many_reactions",
             Self::ThreadElsewhere(_) => "thread_elsewhere",
             Self::FileNotFound(_) => "file_not_found",

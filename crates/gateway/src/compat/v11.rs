@@ -1,14 +1,16 @@
 //! Cluster version 11, of release 0.4.0.
 
 use super::{EmptyBefore, if_supported};
-use crate::error::Failure;
+use crate::endpoint::Context;
+use crate::error::{ApiError, Failure};
 use crate::parse::names::scoped_key;
 use crate::service::ClientService;
 use crate::service::files::bucket::{BucketCheck, FileKey};
 use crate::service::positions::Moved;
 use crate::service::setbacks::Setbacks;
 use futures_util::{StreamExt, stream};
-use lockstep_chat::{Feature, MarkRead, PositionMove, StoredPosition};
+use lockstep_chat::WrittenMessage;
+use lockstep_chat::{Feature, MarkRead, PositionMove, PostPart, RichPost, StoredPosition};
 use lockstep_chat::{ReadChanges, ReadHasOnCall, ReadPasskeys, ReadWebhookSecrets, UserName};
 use lockstep_protocol::ids::Timestamp;
 use std::sync::atomic::Ordering::Relaxed;
@@ -24,6 +26,20 @@ impl EmptyBefore for ReadHasOnCall {}
 impl EmptyBefore for ReadWebhookSecrets {}
 impl EmptyBefore for ReadPasskeys {}
 impl EmptyBefore for Setbacks {}
+
+impl Context<'_> {
+    /// Writes a post with conditions. Version 11 cannot check the source of a forward, and copies its present text.
+    pub async fn post_in_any_version(&self, mut post: RichPost) -> Result<WrittenMessage, ApiError> {
+        if post.source_text().is_some() {
+            if let Some(written) = if_supported(self.write_past_aborts(post.clone()).await)? {
+                return Ok(written);
+            }
+            post.with.retain(|part| !matches!(part, PostPart::SourceText(_)));
+        }
+
+        self.write_past_aborts(post).await
+    }
+}
 
 impl ClientService {
     /// One result for each move. Version 11 needs a write for each.

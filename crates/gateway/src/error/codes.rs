@@ -119,6 +119,7 @@ codes! {
     ChannelArchived: UNPROCESSABLE_ENTITY, "channel_archived", "The channel is archived. Its creator or an admin can change that.";
     ChannelTaken: UNPROCESSABLE_ENTITY, "channel_taken", "An import found other messages in its channel.";
     EditedMeanwhile: UNPROCESSABLE_ENTITY, "edited_meanwhile", "Read the message again before you edit it.";
+    SourceChanged: UNPROCESSABLE_ENTITY, "source_changed", "The message's text is not `forward_text`. Read it again before you forward it.";
     ThreadMoved: UNPROCESSABLE_ENTITY, "thread_moved", "The thread has replies after `last_seen_id`. `replies` has them. Post again.";
     ItemDone: UNPROCESSABLE_ENTITY, "item_done", "The caller is done with the message in `answers_item`. Do not answer it again.";
     StillStreaming: UNPROCESSABLE_ENTITY, "still_streaming", "Finish the message before you edit it.";

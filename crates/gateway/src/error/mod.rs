@@ -390,6 +390,7 @@ fn refusal_code(refusal: &Refusal) -> Code {
         Refusal::NotAuthor(_) => Code::NotAuthor,
         Refusal::MessageDeleted(_) => Code::MessageDeleted,
         Refusal::EditedMeanwhile(_) => Code::EditedMeanwhile,
+        Refusal::SourceChanged(_) => Code::SourceChanged,
         Refusal::TooManyReactions(_) => Code::TooManyReactions,
         Refusal::ThreadElsewhere(_) => Code::ThreadElsewhere,
         Refusal::FileNotFound(_) => Code::FileNotFound,

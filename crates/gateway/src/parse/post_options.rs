@@ -5,7 +5,7 @@
 use crate::error::ApiError;
 use crate::parse::polls::{self, POLL};
 use crate::parse::{instants, json_guard, names};
-use lockstep_chat::{Extras, ExtrasEdit, FILES_MAX, Invalid, KnownEdit, PostPart};
+use lockstep_chat::{Extras, ExtrasEdit, FILES_MAX, Invalid, KnownEdit, PostPart, TextHash};
 use lockstep_protocol::ids::Timestamp;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,6 +19,8 @@ const BROADCAST: &str = "broadcast";
 const FILES: &str = "files";
 /// The message that a post forwards.
 const FORWARD: &str = "forward";
+/// The text of that message, as the author has read it.
+const FORWARD_TEXT: &str = "forward_text";
 /// The newest message of the thread that the author has read.
 const LAST_SEEN: &str = "last_seen_id";
 /// The inbox item that a post answers.
@@ -33,7 +35,7 @@ pub(crate) const EXTRAS: &str = "extras";
 const ONLY_FOR_REPLIES: &str = "is for replies; name the message that you answer in `thread`";
 
 pub const OF_POST: &[&str] =
-    &[THREAD, BROADCAST, FILES, EXTRAS, FORWARD, LAST_SEEN, ANSWERS, STREAM, STATUS, MARKDOWN, POLL];
+    &[THREAD, BROADCAST, FILES, EXTRAS, FORWARD, FORWARD_TEXT, LAST_SEEN, ANSWERS, STREAM, STATUS, MARKDOWN, POLL];
 pub const OF_EDIT: &[&str] = &[EDITED_AT, EXTRAS];
 
 /// The fields that some endpoint reads, and their values. In forms, all values are strings.
@@ -74,7 +76,7 @@ impl PostOptions {
         let forward = self.id(FORWARD)?.map(PostPart::Forward);
         let answers = self.id(ANSWERS)?.map(PostPart::Answers);
         let poll = self.0.get(POLL).filter(|poll| !poll.is_null()).map(polls::part).transpose()?;
-        Ok([reply, self.files()?, extras, forward, last_seen, answers, self.stream()?, poll]
+        Ok([reply, self.files()?, extras, forward, self.source_text()?, last_seen, answers, self.stream()?, poll]
             .into_iter()
             .flatten()
             .collect())
@@ -98,6 +100,17 @@ impl PostOptions {
             Some(Value::String(text)) if text == "true" || text == "false" => Ok(text == "true"),
             Some(_) => Err(Invalid::new(field, "must be true or false")),
         }
+    }
+
+    fn source_text(&self) -> Result<Option<PostPart>, Invalid> {
+        let Some(text) = self.0.get(FORWARD_TEXT).filter(|text| !text.is_null()) else { return Ok(None) };
+        if self.id(FORWARD)?.is_none() {
+            return Err(Invalid::new(FORWARD_TEXT, "is for forwards; name the message in `forward`"));
+        }
+
+        let reason = "must be a string: the message's `text` as you read it";
+        let text = text.as_str().ok_or_else(|| Invalid::new(FORWARD_TEXT, reason))?;
+        Ok(Some(PostPart::SourceText(TextHash::of(text))))
     }
 
     fn stream(&self) -> Result<Option<PostPart>, ApiError> {

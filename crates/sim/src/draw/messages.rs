@@ -6,7 +6,7 @@ use lockstep_chat::{
     Action, CallPlace, CallService, Called, ChannelAttribute, ChannelChange, Destination, EditMessage, EmojiChange,
     ExtrasEdit, FetchedPreview, FileInfo, FileName, KnownEdit, MimeType, Once, OpenConversation, Opening,
     OperationKind as Kind, Picture, Post, PostPart, Preview, Purpose, ReadTimers, ReminderPlan, Repeat, RepeatUnit,
-    RichPost, ScheduledChange, Steering, Task, TeamChange, TextPiece, Ticket, Timer, Timestamp, Topic,
+    RichPost, ScheduledChange, Steering, Task, TeamChange, TextHash, TextPiece, Ticket, Timer, Timestamp, Topic,
 };
 
 impl Dice<'_> {
@@ -45,7 +45,14 @@ impl Dice<'_> {
         for _ in 0..self.or_odd(self.below(2), &[4]) {
             post.with.push(self.part()?);
         }
+        if post.with.iter().any(|part| matches!(part, PostPart::Forward(_))) && self.bool() {
+            post.with.push(self.source_text());
+        }
         Ok(post)
+    }
+
+    fn source_text(&self) -> PostPart {
+        PostPart::SourceText(TextHash::of(self.text().as_str()))
     }
 
     /// The primary adds the time and the mentions.
@@ -56,6 +63,7 @@ impl Dice<'_> {
             PostPart::Extras(self.extras()),
             PostPart::Files(vec![self.whole_file()?; self.or_odd(1, &[0, 2])]),
             PostPart::Forward(self.message()?),
+            self.source_text(),
             PostPart::Scheduled(self.ticket()?),
             PostPart::Call(self.label()),
             PostPart::LastSeen(self.message()?),

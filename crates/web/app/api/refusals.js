@@ -87,6 +87,7 @@ const COMPLETE = {
   no_email: t("The account has no e-mail address."),
   account_in_use: t("This account is in use, so only its owner can change its e-mail address."),
   last_admin: t("The team needs an admin. Add another admin first."),
+  source_changed: t("The message has changed. Read it again before you forward it."),
   second_factor_state: t("The second factor was changed meanwhile. Reload the page."),
   sso_off: t("Single sign-on is not set up for this team or this account."),
   too_many_requests: t("There were too many requests. Wait a moment, and try again."),

@@ -40,6 +40,8 @@ struct NewMessageJson {
     files: Option<Vec<String>>,
     /// The id of a message, which this one then carries as a copy. It needs the scope `all`.
     forward: Option<String>,
+    /// With `forward`: that message's `text` as you read it. The post is refused if it has another text by now.
+    forward_text: Option<String>,
     /// For a reply: the id of the newest message of the thread that the caller has read. A later reply refuses the post.
     last_seen_id: Option<String>,
     /// The id of an inbox item. The post marks it as done, and is refused if it is done already.

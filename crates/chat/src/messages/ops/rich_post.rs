@@ -2,6 +2,7 @@
 
 use crate::inbox::mentions;
 use crate::messages::conditions::{self, Once};
+use crate::messages::forwards::TextHash;
 use crate::messages::grant;
 use crate::messages::ops::{Post, PostedMessage};
 use crate::messages::{forwards, streams};
@@ -73,6 +74,8 @@ pub enum PostPart {
     Poll(Box<NewPoll>),
     /// Beside the ticket of a repeating reminder: its next turn. From cluster version 12 on.
     Next(Timestamp),
+    /// Beside `Forward`: the post is refused if the source has another text. From cluster version 12 on.
+    SourceText(TextHash),
 }
 
 /// One version of a scheduled message.
@@ -84,7 +87,7 @@ pub struct Ticket {
 }
 
 impl PostPart {
-    /// Whether the client sent it.
+    /// Whether the client sent it, and it identifies the request.
     fn is_from_client(&self) -> bool {
         match self {
             Self::Reply { .. }
@@ -100,6 +103,8 @@ impl PostPart {
             | Self::Stream(_)
             | Self::Via(_) => true,
             Self::PostedAt(_) | Self::Mentions(_) | Self::Everyone | Self::ForActive | Self::Once(_) => false,
+            // A retry must find its first result, even if an unfinished upgrade has dropped this part.
+            Self::SourceText(_) => false,
         }
     }
 }
@@ -124,13 +129,14 @@ impl RichPost {
                     resolved.thread = Some((threads::first(store, channel_and_user, *to)?, *is_shown))
                 }
                 PostPart::Files(ids) => resolved.files = files::attachable(store, channel_and_user, ids)?,
-                PostPart::Forward(id) => resolved.forward = Some(forwards::copy(store, user, *id)?),
+                PostPart::Forward(id) => resolved.forward = Some(forwards::copy(store, user, *id, self.source_text())?),
                 PostPart::Call(_) => calls::check_beginning(store, &self.post.channel)?,
                 PostPart::Answers(item) => conditions::require_open(store, user, *item)?,
                 PostPart::Stream(_) => streams::require_share(store, user)?,
                 PostPart::Poll(poll) => polls::check_new(store, poll, self.is_combined())?,
                 PostPart::PostedAt(_)
                 | PostPart::LastSeen(_)
+                | PostPart::SourceText(_)
                 | PostPart::Via(_)
                 | PostPart::Once(_)
                 | PostPart::Scheduled(_)
@@ -149,6 +155,10 @@ impl RichPost {
 
     pub fn last_seen(&self) -> Option<Timestamp> {
         self.with.iter().find_map(|part| if let PostPart::LastSeen(id) = part { Some(*id) } else { None })
+    }
+
+    pub fn source_text(&self) -> Option<TextHash> {
+        self.with.iter().find_map(|part| if let PostPart::SourceText(hash) = part { Some(*hash) } else { None })
     }
 
     /// The inbox item that the post answers.
@@ -177,7 +187,7 @@ impl RichPost {
             PostPart::Reply { .. } | PostPart::Extras(_) | PostPart::Files(_) | PostPart::Forward(_) => Ok(None),
             // `ops/effects.rs` acts on these.
             PostPart::Everyone | PostPart::ForActive | PostPart::Scheduled(_) | PostPart::Answers(_) => Ok(None),
-            PostPart::PostedAt(_) | PostPart::LastSeen(_) | PostPart::Next(_) => Ok(None),
+            PostPart::PostedAt(_) | PostPart::LastSeen(_) | PostPart::Next(_) | PostPart::SourceText(_) => Ok(None),
         }
     }
 
@@ -232,6 +242,7 @@ impl Operation for RichPost {
             PostPart::Call(_) => Feature::Calls.since(),
             PostPart::Poll(_) => Feature::Polls.since(),
             PostPart::Next(_) => Feature::DueReminders.since(),
+            PostPart::SourceText(_) => Feature::CheckedForwards.since(),
             PostPart::LastSeen(_)
             | PostPart::Answers(_)
             | PostPart::Stream(_)

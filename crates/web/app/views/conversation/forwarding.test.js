@@ -1,30 +1,25 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Gateway } from "../../../tools/gateway.js";
-import { NO_COMMENT } from "../text/stock.js";
 import { postForward } from "./forwarding.js";
 
 /** A dialog that shows Bo's message. `before` runs ahead of each request, and may return "lose" for its answer. */
-function dialog(fields = {}, copyOf = ({ text }) => text) {
+function dialog(fields = {}) {
   const gateway = new Gateway("general");
   const source = gateway.post("bo", { text: "Friday", ...fields });
-  const state = { source, shown: structuredClone(source), posts: new Map(), deleted: [], deletion: 200 };
+  const state = { source, shown: structuredClone(source), posts: new Map() };
   const onChange = (message) => state.shown = message;
   const tries = { keys: new Map(), copies: new Map(), signal: new AbortController().signal, onFile() {}, onChange };
 
-  gateway.serve = (method, { pathname }, { key, body }) => {
-    if (method === "DELETE") {
-      state.deleted.push(pathname.split("/").at(-1));
-      return { status: state.deletion, body: {} };
-    }
+  gateway.serve = (_method, _url, { key, body }) => {
     if (!body?.forward) return { status: 200, body: { message: source } };
     if (!state.posts.has(key)) {
-      state.posts.set(key, gateway.post("ada", { ...body, forwarded: { text: copyOf(source) } }));
+      if ((body.forward_text ?? source.text) !== source.text) return { status: 422, body: { code: "source_changed" } };
+      state.posts.set(key, gateway.post("ada", { ...body, forwarded: { text: source.text } }));
     }
     return { status: 201, body: { message: state.posts.get(key) } };
   };
-  state.texts = () =>
-    [...state.posts.values()].filter(({ id }) => !state.deleted.includes(id)).map(({ forwarded }) => forwarded.text);
+  state.texts = () => [...state.posts.values()].map(({ forwarded }) => forwarded.text);
   state.press = async (before = () => {}) => {
     const result = postForward(state.shown, { key: "general" }, "", tries).then(() => "sent", ({ message }) => message);
     let hasEnded = false;
@@ -61,30 +56,19 @@ test("a change while the files are copied stops the forward", async () => {
   }
 });
 
-test("a copy of an edit that overtook the post is deleted, or the user hears that it stays", async () => {
-  const overtaken = (one) => one.press(({ body }) => body?.forward && (one.source.text = "secret"));
+test("an edit that overtakes the post refuses it, and is shown", async () => {
   const one = dialog();
-  assert.match(await overtaken(one), /was deleted/);
+  assert.match(await one.press(({ body }) => body?.forward && (one.source.text = "secret")), /has changed/);
   assert.deepEqual([one.texts(), one.shown.text], [[], "secret"]);
   assert.deepEqual([await one.press(), one.texts()], ["sent", ["secret"]]);
-
-  assert.match(await overtaken(Object.assign(dialog(), { deletion: 403 })), /Delete the forward/);
 });
 
-test("an edit after a lost answer neither doubles nor deletes the forward", async () => {
+test("an edit after a lost answer does not double the forward", async () => {
   const one = dialog();
   await one.press(({ body }) => body?.forward && "lose");
   one.source.text = "secret";
   assert.match(await one.press(), /has changed/);
   assert.deepEqual([await one.press(), one.texts()], ["sent", ["Friday"]]);
-});
-
-test("the copy of a forward is no change", async () => {
-  const long = "x".repeat(39_995);
-  for (const [text, copy] of [[NO_COMMENT, "a\nb"], ["see", "see\n> @cy: a\n> b"], [long, `${long}\n> @c`]]) {
-    const one = dialog({ text, forwarded: { user: "cy", text: "a\nb" } }, () => copy);
-    assert.deepEqual([await one.press(), one.texts()], ["sent", [copy]]);
-  }
 });
 
 test("a message that still grows is not forwarded", async () => {
