@@ -9,16 +9,19 @@ use data_encoding::HEXLOWER;
 use ring::hmac;
 use serde_json::{Value, json};
 
-/// A form, as GitHub sends it by default.
-fn event(action: &str, second: u8) -> String {
+fn json_event(action: &str, second: u8) -> String {
     let pull = json!({
         "number": 7, "title": "Ask @ada", "user": { "login": "eve" }, "merged": action == "closed",
         "updated_at": format!("2027-01-04T09:00:0{second}Z"),
     });
     let repository = json!({ "id": 1, "full_name": "acme/shop" });
-    let body =
-        json!({ "action": action, "pull_request": pull, "repository": repository, "sender": { "login": "eve" } });
-    url::form_urlencoded::Serializer::new(String::new()).append_pair("payload", &body.to_string()).finish()
+    json!({ "action": action, "pull_request": pull, "repository": repository, "sender": { "login": "eve" } })
+        .to_string()
+}
+
+/// A form, as GitHub sends it by default.
+fn event(action: &str, second: u8) -> String {
+    url::form_urlencoded::Serializer::new(String::new()).append_pair("payload", &json_event(action, second)).finish()
 }
 
 #[test]
@@ -51,7 +54,7 @@ fn a_signed_pull_request_is_one_card_through_races_and_redeliveries() {
         }
     });
     for (action, second) in [("closed", 3), ("edited", 2), ("labeled", 4)] {
-        assert_eq!(send(1, action, &event(action, second)), 200);
+        assert_eq!(send(1, action, &json_event(action, second)), 200);
     }
 
     let messages = || get("/v1/channels/code/messages")["messages"].as_array().expect("messages").clone();
@@ -60,6 +63,7 @@ fn a_signed_pull_request_is_one_card_through_races_and_redeliveries() {
     let thread = get(&format!("/v1/messages/{}/replies", cards[0]["id"].as_str().expect("an id")));
     assert_eq!(thread["messages"].to_string().matches("eve merged this").count(), 1, "{thread}");
     assert!(ada.inbox("").is_empty());
+    assert!(messages().iter().all(|one| one["text"] != "unsigned"), "the signature does not cover the query");
 
     assert_eq!(send(0, "slack", r#"{"text": "for Slack"}"#), 200);
     assert!(messages().iter().any(|one| one["text"] == "for Slack"));
