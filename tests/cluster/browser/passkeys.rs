@@ -31,7 +31,8 @@ fn add(ada: &mut Browser, name: &str) {
 
 /// Ends at the sign-in, which leads back to the same screen.
 fn lose_the_session(ada: &mut Browser) {
-    ada.ask("DELETE", "/cookie", &Value::Null);
+    // The driver's own command misses a cookie with another path.
+    ada.devtools("Network.clearBrowserCookies", &json!({}));
     ada.reload();
     ada.wait_for(FORM);
 }
