@@ -29,7 +29,7 @@ impl RawValue {
     pub(super) fn shown(&self) -> String {
         match self {
             Self::Bare(text) => text.clone(),
-            Self::Text(text) => format!("{text:?}"),
+            Self::Text(text) => format!("{:?}", without_password(text)),
             Self::List(parts) => format!("[{}]", parts.iter().map(Self::shown).collect::<Vec<_>>().join(", ")),
             Self::Table => "a table".to_owned(),
         }
@@ -113,7 +113,13 @@ fn explain(line: &str, error: &Error) -> String {
         return format!("has the sign {sign:?} (U+{:04X}). Write {instead} in its place", u32::from(sign));
     }
     let message = error.message().replace('\n', ", ");
-    format!("is not TOML: {message}. It is: {}. Write it as in config/default.toml", line.trim())
+    format!("is not TOML: {message}. It is: {}. Write it as in config/default.toml", without_password(line.trim()))
+}
+
+/// Hides all between the first colon and the last `@`. Errors reach logs, and a mistyped URL cannot be parsed.
+fn without_password(text: &str) -> Cow<'_, str> {
+    let ends = text.split_once(':').and_then(|(start, rest)| Some((start, rest.rsplit_once('@')?.1)));
+    ends.map_or(text.into(), |(start, host)| format!("{start}:***@{host}").into())
 }
 
 /// The right replacement for a character that word processors and web pages substitute for TOML syntax.

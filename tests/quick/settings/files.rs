@@ -82,6 +82,20 @@ fn invalid_toml_is_reported_with_its_line() {
 }
 
 #[test]
+fn no_error_shows_the_password_of_a_url() {
+    for wrong in [
+        r#"outgoing.proxy = "http://ada:hunter2@proxy:3128"#,
+        r#"outgoing.proxy "ada:x@hunter2@proxy:3128""#,
+        r#"outgoing.proxy = ["http://ada:hunter2@proxy:3128"]"#,
+        r#"outgoing.proxy_resolves = "http://ada:hunter2@proxy:3128""#,
+        r#"outgoing = "http://ada:hunter2@proxy:3128""#,
+    ] {
+        let said = refusal(wrong);
+        assert!(said.contains(":***@proxy:3128") && !said.contains("hunter2"), "{wrong}: {said}");
+    }
+}
+
+#[test]
 fn a_secret_is_long_enough_and_never_shown() {
     let dir = tempfile::tempdir().expect("a directory");
     let path = dir.path().join("secret");
