@@ -56,7 +56,11 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     let query = if matches!(proof, Proof::Signed(_)) { "" } else { request.query_string() };
     let sent = Parameters::of_bytes(api, request, query, body.clone()).await?.with_payload_unpacked()?;
     if let Some(host) = Host::of(request.headers(), &sent) {
-        let Some(event) = host.read(sent)? else { return Ok(()) };
+        let Some(event) = host.read(sent)? else {
+            // Without a write, only the cache has seen the token. A ping must tell of a revoked webhook.
+            api.service.valid_token(hash).await?;
+            return Ok(());
+        };
         let digest = host.digest(request.headers(), &body);
         return code_hosts::Delivery { api, token: &token, proof, channel: own, digest }.post(&event).await;
     }

@@ -82,4 +82,9 @@ fn a_signed_pull_request_is_one_card_through_races_and_redeliveries() {
     assert_eq!(send(1, "late", &event("edited", 5)), 403);
     ada.does("DELETE", &secret_path, &Value::Null);
     assert_eq!(unsigned(), 200);
+
+    let ping = || cluster.insist(&Request::text(&path, "{}").with("X-GitHub-Event", "ping")).status;
+    assert_eq!(ping(), 200);
+    operator(&cluster, &["token", "revoke", "webhook", &id]);
+    assert_eq!(ping(), 404);
 }
