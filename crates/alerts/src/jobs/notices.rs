@@ -1,7 +1,7 @@
 //! The texts that timers post in the channel of an on-call team.
 
-use lockstep_gateway::parse::literal::literal;
 use lockstep_chat::{Alert, AlertList, AlertOrigin, AlertTask, Duty, ReadAlert, ReadAlerts, TeamView, UserName};
+use lockstep_gateway::parse::literal::literal;
 use lockstep_gateway::state::ClientApi;
 use lockstep_text::harmless;
 
