@@ -4,7 +4,7 @@
 
 use crate::support::accounts::closed;
 use crate::support::harness::{Cluster, SMALL};
-use crate::support::process::BINARY;
+use crate::support::process::Release;
 use crate::support::samples::archive;
 use serde_json::{Value, json};
 use std::fs::File;
@@ -142,7 +142,7 @@ fn peak_kib(process: u32) -> Option<u64> {
 /// Imports the cluster's `export`, which must bring `new` messages. Prints the figures, and returns the seconds.
 fn import(cluster: &Cluster, source: &str, new: u64) -> f64 {
     let report = cluster.path("report.json");
-    let mut command = Command::new(BINARY);
+    let mut command = Command::new(Release::Today.binary());
     command
         .args(["import", source, "--json", "--config"])
         .args(["node-1.toml", "export"].map(|name| cluster.path(name)));
