@@ -1555,6 +1555,7 @@
  *   extras?: Record<string, any> | null,
  *   files?: Array<string> | null,
  *   forward?: string | null,
+ *   forward_text?: string | null,
  *   from_markdown?: boolean | null,
  *   last_seen_id?: string | null,
  *   poll?: NewPoll | null,
