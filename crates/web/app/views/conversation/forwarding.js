@@ -42,23 +42,34 @@ async function requireUnchanged(shown, { signal, onChange }) {
   throw new Error(t("The message has changed. Read it again before you forward it."));
 }
 
+/** A change of the source explains a failed copy best. @param {Message} message @param {string} channel @param {Tries} tries */
+async function copiesOf(message, channel, tries) {
+  if (!message.files?.length) return undefined;
+
+  try {
+    return await copyFiles(message.files, channel, tries).finally(() => tries.onFile(0));
+  } catch (error) {
+    await requireUnchanged(message, tries);
+    throw error;
+  }
+}
+
 /**
  * The outbox would mark the target as read, so this posts by itself. It throws after a failure.
  * @param {Message} message @param {Target} target @param {string} comment @param {Tries} tries
  */
 export async function postForward(message, target, comment, tries) {
-  const { id, files: sources } = message;
-  const { keys, copies, onFile } = tries;
+  const { keys, copies } = tries;
   const { text, unknown } = await resolveNamesNow(escape(comment.trim()));
   const channel = target.key ?? await openConversation([target.handle ?? ""]);
-  const files = sources?.length ? await copyFiles(sources, channel, tries).finally(() => onFile(0)) : undefined;
+  const files = await copiesOf(message, channel, tries);
   await requireUnchanged(message, tries);
 
   const identity = `${channel} ${files} ${text}`;
   const key = keys.get(identity) ?? newKey();
   keys.set(identity, key);
 
-  const body = { text: text || NO_COMMENT, forward: id, forward_text: message.text, files };
+  const body = { text: text || NO_COMMENT, forward: message.id, forward_text: message.text, files };
   const answer = await ask("POST", `${channelApi(channel)}/messages`, { key, body }).catch(() => null);
   if (answer?.body.code === "aborted") keys.delete(identity);
   // Copies without a message expire.

@@ -56,6 +56,14 @@ test("a change while the files are copied stops the forward", async () => {
   }
 });
 
+test("a copy that fails because its file was removed shows the source again", async () => {
+  const one = dialog({ files: [{ id: "f", name: "plan" }] });
+  one.source.files = [];
+  globalThis.fetch = () => Promise.resolve(Response.json({ code: "file_not_found" }, { status: 404 }));
+  assert.match(await one.press(), /has changed/);
+  assert.deepEqual([await one.press(), one.texts()], ["sent", ["Friday"]]);
+});
+
 test("an edit that overtakes the post refuses it, and is shown", async () => {
   const one = dialog();
   assert.match(await one.press(({ body }) => body?.forward && (one.source.text = "secret")), /has changed/);
