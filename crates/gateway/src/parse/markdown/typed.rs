@@ -199,7 +199,7 @@ mod tests {
 
     #[test]
     fn a_nested_quote_stays_in_its_quote() {
-        assert_eq!(of_person("> a\n>> b\n\n```\n>> c\n```"), "> a\n> > b\n\n```\n>> c\n```");
+        assert_eq!(of_person("> a\n>> b\n\n```\n>> c\n```"), "> a\n> > b\n\n```\n&gt;&gt; c\n```");
         assert_eq!(of_person(">> [a\n>> b](https://x.example)"), "> > <https://x.example|a b>");
     }
 
