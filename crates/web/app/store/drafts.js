@@ -89,11 +89,11 @@ export function storeDraft(place, fields) {
   save();
 }
 
-/** The files of all drafts of the user. @returns {{ channel: string, file: UnsentFile }[]} */
+/** The files of all drafts of the user. @returns {{ channel: string, queue: string, file: UnsentFile }[]} */
 export function draftFiles() {
   if (!fileChanges.value) return [];
   return ownPlaces().flatMap((place) =>
-    drafts.peek(nameOf(place))?.files.map((file) => ({ channel: place.channel, file })) ?? []
+    drafts.peek(nameOf(place))?.files.map((file) => ({ channel: place.channel, queue: nameOf(place), file })) ?? []
   );
 }
 

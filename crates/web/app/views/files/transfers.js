@@ -9,7 +9,7 @@ import { t } from "../../lib/language.js";
 import { holdPage } from "../../lib/reload.js";
 import { effect, Table, untracked } from "../../lib/signal.js";
 import { changeDraftFile, draftFiles } from "../../store/drafts.js";
-import { isSealed, read, write } from "../../store/keep.js";
+import { read, write } from "../../store/keep.js";
 import { changeEntryFile, outbox } from "../../store/outbox.js";
 import { confirmed } from "../../store/session.js";
 import { isOnlyInMemory, needsUpload } from "../../store/unsent-file.js";
@@ -29,8 +29,8 @@ const GIVE_UP_MS = 90_000;
 
 /** By the key of the file. @type {Table<Transfer>} */
 export const transfers = new Table();
-/** The end of all uploads of each conversation. @type {Map<string, Promise<unknown>>} */
-const queues = new Map();
+/** The end of each running upload, by the key of its file. @type {Map<string, Promise<unknown>>} */
+const endings = new Map();
 
 /** @param {string} key @param {Partial<UnsentFile>} fields */
 function record(key, fields) {
@@ -74,7 +74,7 @@ async function waitForBytes({ key, formerId }, signal, show) {
 /**
  * A message lists its files in the order in which their uploads began. So each waits for the `previous` ones, which
  * also leaves the browser's connections to other requests.
- * @param {string} channel @param {UnsentFile} file @param {AbortController} stop @param {Promise<unknown> | undefined} previous
+ * @param {string} channel @param {UnsentFile} file @param {AbortController} stop @param {Promise<unknown>} previous
  * @returns {Promise<Partial<UnsentFile>>}
  */
 async function transfer(channel, file, stop, previous) {
@@ -114,15 +114,15 @@ async function transfer(channel, file, stop, previous) {
 function end(key) {
   transfers.peek(key)?.stop.abort();
   transfers.delete(key);
+  endings.delete(key);
   write(LEASE + key, undefined);
 }
 
-/** @param {string} channel @param {UnsentFile} file */
-async function begin(channel, file) {
+/** @param {string} channel @param {UnsentFile} file @param {Promise<unknown>} previous */
+async function begin(channel, file, previous) {
   const stop = new AbortController();
-  const previous = queues.get(channel);
   const result = transfer(channel, file, stop, previous).catch((error) => ({ reason: reasonOf(error) }));
-  queues.set(channel, result.then(() => previous));
+  endings.set(file.key, result);
 
   const fields = await result;
   if (stop.signal.aborted) return;
@@ -130,10 +130,13 @@ async function begin(channel, file) {
   end(file.key);
 }
 
-/** Those of messages come first. @returns {{ channel: string, file: UnsentFile, isPaused?: boolean }[]} */
+/**
+ * The messages of a conversation share a queue. Each draft has its own, so that it holds up nothing that was sent.
+ * @returns {{ channel: string, queue: string, file: UnsentFile, isPaused?: boolean }[]}
+ */
 const unsentFiles = () => [
   ...outbox.value.flatMap(({ channel, state, attached = [] }) =>
-    attached.map((file) => ({ channel, file, isPaused: state !== "uploading" }))
+    attached.map((file) => ({ channel, queue: channel, file, isPaused: state !== "uploading" }))
   ),
   ...draftFiles(),
 ];
@@ -147,8 +150,11 @@ function follow(all) {
   for (const key of transfers.keys()) {
     if (!due.some(({ file }) => file.key === key)) end(key);
   }
-  for (const { channel, file } of due) {
-    if (!transfers.peek(file.key)) begin(channel, file);
+  for (const [place, { channel, queue, file }] of due.entries()) {
+    if (transfers.peek(file.key)) continue;
+
+    const ahead = due.slice(0, place).filter((other) => other.queue === queue);
+    begin(channel, file, Promise.all(ahead.map((other) => endings.get(other.file.key))));
   }
 
   const keys = all.map(({ file }) => file.key);
@@ -164,7 +170,7 @@ let releasePage = null;
 /** Guards the tab while it alone has a message or a file. @param {boolean} isNeeded */
 function guardTab(isNeeded) {
   if (isNeeded) {
-    releasePage ??= holdPage(() => !isSealed());
+    releasePage ??= holdPage();
   } else if (releasePage) {
     releasePage();
     releasePage = null;

@@ -91,6 +91,21 @@ test("an upload goes on in the outbox, and holds up only its conversation", asyn
   assert.deepEqual([held.size, names().filter((name) => /^(bytes|upload):/.test(name))], [0, []]);
 });
 
+test("the upload of a draft holds up no message", async () => {
+  const stored = connect();
+  setDraft(PLACE, { files: [newFile(), newFile()] });
+  await turn();
+  send({ ...PLACE, text: "listen", attached: [newFile()] });
+  await turn();
+  assert.equal(uploads.length, 2);
+
+  await uploads[1].store("1");
+  assert.deepEqual(stored(), ["listen 1"]);
+  setDraft(PLACE, { files: [] });
+  await turn();
+  assert.deepEqual(uploads, []);
+});
+
 test("a refused file fails its message, which holds up nothing and can be tried again", async () => {
   const stored = connect();
   const file = newFile();
