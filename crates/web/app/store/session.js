@@ -49,9 +49,12 @@ let tried = () => {};
 /** Resolves after the first try to load the session. @type {Promise<void>} */
 export const firstTry = new Promise((resolve) => tried = resolve);
 
+/** Closes the devices, and ends each hold. Otherwise the browser would offer to stay on a page that is signed out. */
+const releasePage = () => dispatchEvent(new Event("pagehide"));
+
 /** Starts anew, because the user was signed out or is another one. Unsent text stays in the browser. */
 export function restart() {
-  dispatchEvent(new Event("pagehide"));
+  releasePage();
   write(SNAPSHOT, undefined);
   seal();
   location.reload();
@@ -92,20 +95,16 @@ export async function loadSession() {
   for (let failures = 1;; failures += 1) {
     const answer = await askInTurn();
     /** @type {Session | null} */
-    const next = answer?.ok ? await answer.json().catch(() => null) : null;
+    const told = answer?.ok ? await answer.json().catch(() => null) : null;
     const receipt = ["Lockstep-View", "Lockstep-Index"].map((name) => answer?.headers.get(name));
     position = receipt.every(Boolean) ? receipt.join("-") : "";
     tried();
     // For a user who is signed in, the socket tells this.
     if (!me()) isCut.value = !answer || answer.status >= 500;
-    if (next) {
+    if (told) {
       const old = session.peek();
-      // Without a primary, the answer has no position, and says nothing of the account.
-      if (!position && old?.user === next.user) {
-        next.reach ??= old?.reach;
-        next.changes ??= old?.changes;
-        next.on_call ??= old?.on_call;
-      }
+      // Without a primary, the answer has no position, and only defaults for the account and its settings.
+      const next = !position && old?.user === told.user && old?.cluster === told.cluster ? old : told;
       // A new guest must not keep what the page has read for the member.
       const isOther = old?.user !== next.user || old?.cluster !== next.cluster ||
         isGuest() !== (next.reach === "guest");
@@ -155,6 +154,7 @@ export async function signOut(endPushes) {
     throw failure;
   }
   await forgetAll();
+  releasePage();
   // The request of an assistant waits for the next user.
   if (location.pathname.startsWith("/oauth/")) location.reload();
   else location.assign("/");
@@ -164,6 +164,7 @@ async function followSignOut() {
   if (read(SIGNED_IN, false)) return;
   if (!me()) return forgetTab();
   await forgetAll();
+  releasePage();
   location.reload();
 }
 

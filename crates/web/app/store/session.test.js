@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { settle } from "../../tools/gateway.js";
 import { storage } from "../../tools/storage.js";
+import { holdPage } from "../lib/reload.js";
 import { hasUnsavedEdit, keepEdit, unsavedEdit } from "./edits.js";
-import { session, signOut } from "./session.js";
+import { loadSession, session, signOut } from "./session.js";
 
 let reloads = 0;
 Object.defineProperty(globalThis, "location", { value: { pathname: "/", assign() {}, reload: () => reloads += 1 } });
@@ -41,6 +42,19 @@ test("a sign-out without a connection leaves the devices alone", async () => {
   assert.equal(calls, 1);
 });
 
+test("an answer without a primary changes no setting on the page", async () => {
+  const own = session.peek();
+  session.value = { ...own, admin: true, keywords: ["release"] };
+  globalThis.fetch = () => Promise.resolve(Response.json(own));
+  await loadSession();
+  assert.deepEqual([session.peek().admin, session.peek().keywords], [true, ["release"]]);
+
+  const headers = { "Lockstep-View": "1", "Lockstep-Index": "7" };
+  globalThis.fetch = () => Promise.resolve(Response.json(own, { headers }));
+  await loadSession();
+  assert.deepEqual(session.peek(), own);
+});
+
 // The tests from here on seal the storage.
 test("Back does not show a page whose user has signed out", async () => {
   assert.equal(await comeBack(), 0);
@@ -50,6 +64,18 @@ test("Back does not show a page whose user has signed out", async () => {
   storage.setItem("lockstep:signed-in", "true");
   assert.equal(await comeBack(), 1);
   assert.ok(storage.getItem("lockstep:signed-in"), "the next user's values stay");
+});
+
+test("the browser does not offer to stay on a page that is signed out, here or in another tab", async () => {
+  globalThis.fetch = () => Promise.resolve(Response.json({}));
+  const inOtherTab = () => dispatchEvent(Object.assign(new Event("storage"), { key: "lockstep:signed-in" }));
+
+  for (const end of [() => signOut(() => {}), inOtherTab]) {
+    holdPage();
+    await end();
+    await settle();
+    assert.ok(dispatchEvent(new Event("beforeunload", { cancelable: true })));
+  }
 });
 
 test("a sign-out also erases the drafts that wait in a tab", async () => {
