@@ -1,6 +1,6 @@
 // The user's saved messages, their reminders, and scheduled messages. The writes throw an `ApiError`.
 
-import { channelApi, request } from "../api/client.js";
+import { channelApi, create, request } from "../api/client.js";
 import { browserZone } from "../lib/days.js";
 import { signal, Table } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
@@ -74,10 +74,10 @@ export const scheduledIn = ({ channel, thread }) =>
 
 /** `files` are ids. @param {Place & { text: string, broadcast?: boolean, files?: string[] }} message @param {Date} at */
 export const schedule = ({ channel, ...message }, at) =>
-  request("POST", `${channelApi(channel)}/scheduled`, { ...message, at }).then(() => void loadScheduled());
+  create(`${channelApi(channel)}/scheduled`, { ...message, at }).then(() => void loadScheduled());
 
 /** A reminder without a message. @param {{ text: string, at: Date, channel?: string, repeat?: Rule }} reminder */
 export const remindOf = ({ repeat, ...reminder }) =>
-  request("POST", "/v1/reminders", { ...reminder, repeat: repeat && { ...repeat, time_zone: browserZone() } }).then(
+  create("/v1/reminders", { ...reminder, repeat: repeat && { ...repeat, time_zone: browserZone() } }).then(
     () => void loadScheduled(),
   );

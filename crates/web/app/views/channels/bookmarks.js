@@ -2,7 +2,7 @@
 //
 // The list is read again only when the channel's `bookmarked_at` changes.
 
-import { channelApi, get, reasonOf, request, urlOf } from "../../api/client.js";
+import { channelApi, create, get, reasonOf, request, urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -44,7 +44,7 @@ async function save(key, old, fields) {
   if (!url) throw new Error(t("Enter the address of a web page, such as https://example.org."));
 
   const body = { title: fields.title.trim() || url.host.slice(0, TITLE_CHARS_MAX), url: url.href };
-  await (old ? request("PATCH", `${pathOf(key)}/${old.id}`, body) : request("POST", pathOf(key), body));
+  await (old ? request("PATCH", `${pathOf(key)}/${old.id}`, body) : create(pathOf(key), body));
   reloadChannel(key);
 }
 
