@@ -2,7 +2,7 @@
 
 import { registerWorker } from "./install/register.js";
 import { h, render } from "./lib/dom.js";
-import { browserLanguage, t } from "./lib/language.js";
+import { browserLanguage } from "./lib/language.js";
 import { onFailedImport } from "./lib/lazy.js";
 import { startCalls } from "./store/calls.js";
 import { read } from "./store/keep.js";
@@ -40,7 +40,7 @@ function start() {
   render(h(App), document.body);
   keepTitle();
   showNotices();
-  onFailedImport(() => notify(t("This did not load. Check your connection, and try again.")));
+  onFailedImport(notify);
   listenToLinks();
   listenToApps();
   watchFocus();

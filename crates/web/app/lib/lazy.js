@@ -4,6 +4,7 @@
 // the gateway before it imports. A failed download is repeated once, when the gateway answers. After that, the page
 // counts as incomplete, and only a reload helps.
 
+import { t } from "./language.js";
 import { answers, isOffline, untilAnswer } from "./network.js";
 import { signal, untracked } from "./signal.js";
 
@@ -89,11 +90,18 @@ export async function loadNow(load) {
   return load().catch(() => void (isIncomplete.value = true));
 }
 
-/** Calls `tell` for each failed import that no code has handled, such as that of a dialog. @param {() => void} tell */
+/** Marks the page as incomplete after a failed import, and gives the sentence for it. @param {unknown} error */
+export function noteFailedImport(error) {
+  if (!isFailedImport(error)) return undefined;
+
+  isIncomplete.value = true;
+  return t("This did not load. Check your connection, and try again.");
+}
+
+/** Calls `tell` for each failed import that no code has handled, such as that of a dialog. @param {(text: string) => void} tell */
 export function onFailedImport(tell) {
   addEventListener("unhandledrejection", ({ reason }) => {
-    if (!isFailedImport(reason)) return;
-    isIncomplete.value = true;
-    tell();
+    const text = noteFailedImport(reason);
+    if (text) tell(text);
   });
 }

@@ -3,6 +3,7 @@
 import { ApiError, reasonOf } from "../../api/client.js";
 import { h, render } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { noteFailedImport } from "../../lib/lazy.js";
 /** @import { Answer } from "../../api/client.js" */
 
 const SHOWN_MS = 5_000;
@@ -52,6 +53,6 @@ export function isDone(answer) {
 /** The same for work that throws. @param {Promise<unknown>} work */
 export const attempt = (work) =>
   work.then(() => true, (error) => {
-    toast(reasonOf(error), { bad: true });
+    toast(noteFailedImport(error) ?? reasonOf(error), { bad: true });
     return false;
   });
