@@ -22,6 +22,12 @@ import { copyText } from "./actions.js";
 /** @param {Entry} entry */
 const hasOwnText = ({ text, attached = [] }) => typed(text) !== namesOf(attached);
 
+/** @param {Entry} entry */
+const optionsOf = ({ fields }) => /** @type {{ options: string[] } | undefined} */ (fields?.poll)?.options ?? [];
+
+/** /poll reads a question and its options in this form. @param {Entry} entry */
+const wholeText = (entry) => [editable(entry.text), ...optionsOf(entry)].join("\n");
+
 /** Moves the text and the files back into the draft. @param {Entry} entry */
 function edit(entry) {
   const { channel, thread, text, attached = [] } = entry;
@@ -62,7 +68,7 @@ const failed = (entry, canEdit) => [
   h("div", { class: "row" }, [
     h("button", { type: "button", class: "button s", onClick: () => tryAgain(entry) }, icon("retry"), t("Try again")),
     canEdit && h("button", { type: "button", class: "button s", onClick: () => edit(entry) }, t("Edit")),
-    h("button", { type: "button", class: "button s", onClick: () => copyText(editable(entry.text)) }, t("Copy text")),
+    h("button", { type: "button", class: "button s", onClick: () => copyText(wholeText(entry)) }, t("Copy text")),
     h("button", { type: "button", class: "button s", onClick: () => discard(entry) }, t("Discard")),
   ]),
 ];
@@ -81,10 +87,8 @@ function content({ text, hasNames, state }, isSending) {
 }
 
 /** The options of a poll. Nobody can vote until it is posted. @param {Entry} entry */
-function pollOptions({ fields }) {
-  const poll = /** @type {{ options: string[] } | undefined} */ (fields?.poll);
-  return poll?.options.map((option) => h("div", { class: "text plain", dir: "auto" }, `○ ${option}`));
-}
+const pollOptions = (entry) =>
+  optionsOf(entry).map((option) => h("div", { class: "text plain", dir: "auto" }, `○ ${option}`));
 
 /** `isAway`: the row stands outside of its conversation. @typedef {{ entry: Entry, isContinued: boolean, isAway?: boolean }} Props */
 
