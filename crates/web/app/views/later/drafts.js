@@ -14,7 +14,7 @@ import { editable, escape } from "../../text/escape.js";
 import { voiceSeconds } from "../files/describe.js";
 import { actionButton } from "../inbox/card.js";
 import { showWhen } from "../times/when.js";
-import { confirmed } from "../ui/dialog.js";
+import { confirmed, mayDiscard } from "../ui/dialog.js";
 import { copy } from "../ui/form.js";
 import { Empty } from "../ui/screen.js";
 import { askToDelete, reschedule } from "./changes.js";
@@ -58,8 +58,7 @@ async function discard(place) {
 
 /** @param {string} id */
 async function discardEdit(id) {
-  const question = { title: t("Discard your entries?"), action: t("Discard"), danger: true };
-  if (await confirmed(question)) keepEdit(id, undefined);
+  if (await mayDiscard()) keepEdit(id, undefined);
 }
 
 /** @param {ReturnType<typeof unsavedEdits>[number]} edit */
