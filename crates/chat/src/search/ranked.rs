@@ -97,7 +97,7 @@ impl<'b> Best<'b> {
         }
         walk.matcher.work += 2 * LOOKUP_WORK;
         let Some(block) = blocks::find_block(store, id)? else { return Ok(()) };
-        if walk.channel.is_some_and(|wanted| *wanted != block.channel) || !walk.may_see(&block.channel)? {
+        if !walk.covers(&block.channel)? {
             return Ok(());
         }
         let own = known.map_or_else(|| notes::of(store, &block.channel, id), Ok)?;
@@ -122,12 +122,12 @@ impl<'b> Best<'b> {
         settled <= self.floor || (self.hits.len() > self.limit && self.hits.range(settled..).count() > self.limit)
     }
 
-    /// The ranks of those messages that exist, may be seen, and lie within the bounds.
+    /// The ranks of those messages that exist, are covered by the search, and lie within the bounds.
     fn ranks_of(&self, walk: &mut Walk<'_>, ids: Vec<Timestamp>) -> Result<BTreeSet<Rank>> {
         let mut ranks = BTreeSet::new();
         for id in ids {
             let Some(block) = blocks::find_block(walk.store, id)? else { continue };
-            if walk.may_see(&block.channel)? {
+            if walk.covers(&block.channel)? {
                 ranks.extend(self.rank(id, &notes::of(walk.store, &block.channel, id)?));
             }
         }

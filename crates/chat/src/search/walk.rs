@@ -163,13 +163,18 @@ impl<'w> Walk<'w> {
         self.matcher.confirms(&message, &own)
     }
 
-    pub(super) fn may_see(&mut self, channel: &ChannelName) -> Result<bool> {
+    fn may_see(&mut self, channel: &ChannelName) -> Result<bool> {
         if let Some(known) = self.channels.get(channel) {
             return Ok(*known);
         }
         let may_see = self.reader.may_see(self.store, channel)?;
         self.channels.insert(channel.clone(), may_see);
         Ok(may_see)
+    }
+
+    /// Whether the search asks for this channel, and its reader may see it.
+    pub(super) fn covers(&mut self, channel: &ChannelName) -> Result<bool> {
+        Ok(self.channel.is_none_or(|wanted| wanted == channel) && self.may_see(channel)?)
     }
 
     fn step_in(&mut self, channel: &ChannelName, before: Option<Timestamp>) -> Result<Step> {
