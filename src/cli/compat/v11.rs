@@ -2,7 +2,7 @@
 
 use crate::cli::common::Failure;
 use crate::cli::data::import::cluster::Cluster;
-use lockstep_chat::{Feature, Import, ImportQuery, ReadImports};
+use lockstep_chat::{Feature, Import, ImportQuery, ImportedDetail, ImportedMessage, ReadImports};
 use lockstep_gateway::compat::Unsupported;
 use lockstep_import::report::Report;
 use lockstep_protocol::operation::OperationError;
@@ -18,7 +18,8 @@ pub fn is_name_too_new(failure: &impl Unsupported) -> bool {
 impl Cluster {
     /// Leaves out the reactions that the cluster cannot store yet. It asks only if the messages have any.
     pub async fn fit_reactions(&self, import: &mut Import, report: &mut Report) -> Result<(), Failure> {
-        let Some(sample) = import.messages.iter().find(|message| message.since() >= WIDE) else { return Ok(()) };
+        let has_wide = |message: &&ImportedMessage| message.with.iter().any(is_wide_reaction);
+        let Some(sample) = import.messages.iter().find(has_wide) else { return Ok(()) };
         let query = ImportQuery::Differences { channel: import.channel.clone(), messages: vec![sample.clone()] };
 
         if let Err(OperationError::UpgradeUnfinished) = self.try_read(ReadImports { query: query.into() }).await? {
@@ -28,10 +29,14 @@ impl Cluster {
     }
 }
 
+fn is_wide_reaction(part: &ImportedDetail) -> bool {
+    matches!(part, ImportedDetail::Reaction(..)) && part.since() >= WIDE
+}
+
 fn drop_wide_reactions(Import { channel, messages }: &mut Import, report: &mut Report) {
     for message in messages {
         let before = message.with.len();
-        message.with.retain(|part| part.since() < WIDE);
+        message.with.retain(|part| !is_wide_reaction(part));
         report.lose_many(LOST, &format!("{channel} {}", message.posted_at), (before - message.with.len()) as u64);
     }
 }
@@ -39,7 +44,7 @@ fn drop_wide_reactions(Import { channel, messages }: &mut Import, report: &mut R
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lockstep_chat::{ChannelName, Emoji, ImportedDetail, ImportedMessage, Text, UserName};
+    use lockstep_chat::{ChannelName, Emoji, Text, UserName};
     use lockstep_protocol::ids::Timestamp;
 
     #[test]
