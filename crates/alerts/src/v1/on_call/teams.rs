@@ -28,7 +28,7 @@ parameters! {
     /// Makes a group an on-call team.
     struct Add {}
 
-    /// Changes an on-call team. Its members and the admins may. Open alerts keep their channel and their policy.
+    /// Changes an on-call team. Its members and the admins may. Open alerts keep their policy, and bar another channel.
     struct Change {
         /// The key or the handle of the team's group.
         team: UserName,
