@@ -17,6 +17,8 @@ pub struct Earlier {
     pub people: Vec<ImportedPerson>,
     /// Only of the export's workspace, and only if its program has no ids.
     pub histories: Histories,
+    /// The members of each private conversation of `histories` in which all messages were written here.
+    pub own_readers: BTreeMap<Label, Vec<UserName>>,
 }
 
 /// The reader of one program's export. An import calls these methods in their order.

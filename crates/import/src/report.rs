@@ -35,7 +35,7 @@ impl Addresses {
     }
 
     fn describe(&self, program: Program) -> String {
-        let Self { here, there } = self;
+        let [here, there] = [&self.here, &self.there].map(|one| if one.is_empty() { "no valid address" } else { one });
         if self.are_equal() {
             format!(" (both have {here})")
         } else {

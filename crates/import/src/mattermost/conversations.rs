@@ -11,10 +11,11 @@ use crate::names::{first, label};
 use lockstep_chat::{Details, Origin, Timestamp, UserName};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Whether a public channel would be news to this person outside of its team. Old releases list bots as users at localhost.
-fn would_gain(named: &Named) -> bool {
+/// Whether a public channel would be news to this person outside of its team.
+/// Old releases have no lines for bots, and list them as users at localhost.
+fn would_gain(named: &Named, lists_bots: bool) -> bool {
     let Some(record) = &named.record else { return false };
-    let is_bot = named.is_bot || record.email.ends_with("@localhost");
+    let is_bot = if lists_bots { named.is_bot } else { record.email == format!("{}@localhost", named.name) };
     !is_bot && !named.is_guest && record.delete_at == 0 && !has_role(&record.roles, "system_admin")
 }
 
@@ -26,8 +27,9 @@ fn open_channel(conversation: &Conversation) -> Option<(&str, &str)> {
 
 impl BulkExport {
     fn has_outsiders(&self, team: &Team) -> bool {
+        let lists_bots = self.survey.people.iter().any(|named| named.is_bot);
         let mut people = self.survey.people.iter().enumerate();
-        !team.is_open && people.any(|(person, named)| would_gain(named) && !team.members.contains(&person))
+        !team.is_open && people.any(|(person, named)| would_gain(named, lists_bots) && !team.members.contains(&person))
     }
 
     fn is_opened(&self, conversation: &Conversation) -> bool {
@@ -72,10 +74,9 @@ impl BulkExport {
         all
     }
 
-    /// Sorted, and each only once.
-    fn members(&mut self, index: usize, is_public: bool) -> Vec<UserName> {
+    /// The members, as places in `Survey::people`. One may occur twice.
+    pub(super) fn people_in(&self, index: usize, is_public: bool) -> Vec<usize> {
         let conversation = &self.survey.conversations[index];
-        let place = conversation.id.clone();
         let mut people = Vec::from_iter(conversation.viewed_ms.keys().copied());
         if let Address::Direct(members) = &conversation.address {
             people.extend(members);
@@ -83,6 +84,13 @@ impl BulkExport {
         if !is_public && let Some(team) = open_channel(conversation).and_then(|(team, _)| self.survey.teams.get(team)) {
             people.extend(team.members.iter().filter(|person| !self.survey.people[**person].is_guest));
         }
+        people
+    }
+
+    /// Sorted, and each only once.
+    fn members(&mut self, index: usize, is_public: bool) -> Vec<UserName> {
+        let place = self.survey.conversations[index].id.clone();
+        let people = self.people_in(index, is_public);
 
         let members = people.into_iter().filter_map(|person| self.account_or_stand_in(person, &place));
         Vec::from_iter(BTreeSet::from_iter(members))

@@ -17,20 +17,29 @@ pub(super) fn team_of(key: &Label) -> Option<&str> {
 }
 
 impl BulkExport {
-    /// A new name with the address of a name that is gone belongs to the same person.
+    /// A new name continues a name that is gone, if it has its address, or if the operator gives it its account.
     pub(super) fn recognize_people(&mut self, people: &[ImportedPerson]) {
         let own = people.iter().filter(|person| split(&person.source).0 == self.state.report.workspace);
         let known = BTreeMap::from_iter(own.map(|person| (split(&person.source).1, person)));
         let present = BTreeSet::from_iter(self.survey.people.iter().map(|named| named.id.clone()));
-        let gone = known.iter().filter(|(id, _)| !present.contains(**id));
-        let mut gone = BTreeMap::from_iter(gone.filter_map(|(id, person)| Some((address_of(person)?, *id))));
+        let mut gone = Vec::from_iter(known.iter().filter(|(id, _)| !present.contains(**id)));
 
-        for named in &mut self.survey.people {
-            if !known.contains_key(named.id.as_str())
-                && let Some(id) = named.record.as_ref().and_then(|record| gone.remove(&folded(&record.email)))
-            {
-                named.id = id.to_owned();
+        for named in self.survey.people.iter_mut().filter(|named| !known.contains_key(named.id.as_str())) {
+            let Some(record) = &named.record else { continue };
+            let address = Some(folded(&record.email));
+            let chosen = self.choices.accounts.iter().find(|(theirs, _)| *theirs == named.name);
+
+            let by_choice = gone.iter().position(|(_, old)| chosen.is_some_and(|(_, ours)| ours == old.user.as_str()));
+            if let Some(place) = by_choice.or_else(|| gone.iter().position(|(_, old)| address_of(old) == address)) {
+                named.id = (*gone.remove(place).0).to_owned();
             }
+        }
+
+        let active = gone.into_iter().filter(|(_, old)| !old.is_disabled);
+        let missing = Vec::from_iter(active.map(|(_, old)| format!("@{}", old.user))).join(", ");
+        if !missing.is_empty() {
+            let remedy = "If one has a new name, --user NEW-NAME=ACCOUNT keeps their posts from coming twice";
+            self.state.report.notes.push(format!("This export lacks earlier people: {missing}. {remedy}"));
         }
     }
 

@@ -2,11 +2,12 @@
 //!
 //! So a channel is known by its posts: it continues the earlier channel with which it shares most of them. The name
 //! decides only if the posts cannot, because several channels fit, or because the earlier one has no posts.
+//! A name alone never gives messages that were written here to a new reader.
 
 use super::BulkExport;
 use super::earlier::{short, team_of};
 use super::survey::{Address, Conversation, digest};
-use crate::export::Histories;
+use crate::export::{Earlier, Histories, split};
 use crate::names::label;
 use lockstep_chat::{Label, Timestamp};
 use std::collections::{BTreeMap, BTreeSet};
@@ -49,7 +50,8 @@ impl BulkExport {
         Ok(all)
     }
 
-    pub(super) fn recognize_conversations(&mut self, histories: &Histories) -> io::Result<()> {
+    pub(super) fn recognize_conversations(&mut self, earlier: &Earlier) -> io::Result<()> {
+        let histories = &earlier.histories;
         let mut free = BTreeMap::from_iter(histories.iter().map(|(key, history)| (key, history.as_slice())));
         free.retain(|key, history| team_of(key).is_some() && !history.is_empty());
 
@@ -74,7 +76,7 @@ impl BulkExport {
             if key.is_some() {
                 self.note(index, "had another name in an earlier import, and is continued");
             }
-            self.survey.conversations[index].key = key.or_else(|| self.key_without_posts(index, histories));
+            self.survey.conversations[index].key = key.or_else(|| self.key_without_posts(index, earlier));
         }
         Ok(())
     }
@@ -125,14 +127,29 @@ impl BulkExport {
         Ok(heirs.into_iter().map(|(key, all)| (all[0], key.clone())).collect())
     }
 
+    /// Whether a member of this channel would be new among the readers of messages that were written here.
+    fn brings_reader(&self, index: usize, namesake: &Label, earlier: &Earlier) -> bool {
+        let Some(readers) = earlier.own_readers.get(namesake) else { return false };
+        let known = earlier.people.iter().filter(|person| readers.contains(&person.user));
+        let known = BTreeSet::from_iter(known.map(|person| split(&person.source)));
+
+        let workspace = self.state.report.workspace.as_str();
+        let is_known = |person: &usize| known.contains(&(workspace, self.survey.people[*person].id.as_str()));
+        !self.people_in(index, false).iter().all(is_known)
+    }
+
     /// The key of the newest namesake if no post has arrived there, and else a new key.
-    fn key_without_posts(&mut self, index: usize, histories: &Histories) -> Option<Label> {
-        let namesakes = self.namesakes(index, histories);
+    fn key_without_posts(&mut self, index: usize, earlier: &Earlier) -> Option<Label> {
+        let namesakes = self.namesakes(index, &earlier.histories);
         if let Some(newest) = namesakes.last() {
-            if histories[newest].is_empty() {
+            let difference = if !earlier.histories[newest].is_empty() {
+                "lacks the posts of"
+            } else if self.brings_reader(index, newest, earlier) {
+                "has members who cannot read"
+            } else {
                 return Some(newest.clone());
-            }
-            self.note(index, "lacks the posts of the earlier channel of this name, so it arrives as a new channel");
+            };
+            self.note(index, &format!("{difference} the earlier channel of this name, so it arrives as a new channel"));
         }
         self.key(&self.survey.conversations[index], namesakes.len())
     }

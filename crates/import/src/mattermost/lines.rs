@@ -3,7 +3,7 @@
 use super::damage::{DAMAGED, skip};
 use super::records::{self, Channel, DirectChannel, Info, Post, User, cause, has_role, parse, whole_number};
 use super::spool::Head;
-use super::survey::{Survey, required};
+use super::survey::{Address, Survey, required};
 use crate::report::Report;
 use crate::unreadable::Unreadable;
 use serde_json::value::RawValue;
@@ -11,6 +11,8 @@ use std::collections::BTreeMap;
 
 /// Further unknown kinds of lines are counted together.
 const KINDS_MAX: usize = 100;
+const MIXED_UP: &str = "Some direct conversations have posts of people who are no members. Old releases of Mattermost leave \
+    deactivated members out, which mixes their conversations. Upgrade Mattermost, and export again";
 
 enum Problem {
     Damaged(String),
@@ -162,6 +164,13 @@ impl Survey {
 
         let head = Head { created_ms: post.create_at, author: self.person(&post.user, "user")?, line, is_reply };
         let conversation = &mut self.conversations[index];
+        if let Address::Direct(members) = &conversation.address
+            && !members.contains(&head.author)
+            && !report.notes.iter().any(|note| note == MIXED_UP)
+        {
+            report.notes.push(MIXED_UP.to_owned());
+        }
+
         conversation.posts += 1;
         conversation.newest_ms = conversation.newest_ms.max(post.create_at);
         report.read += 1;

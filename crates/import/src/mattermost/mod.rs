@@ -43,6 +43,8 @@ const WORKSPACE: &str = "mattermost";
 pub struct Choices {
     /// An export does not name its server.
     pub server: Option<String>,
+    /// User names of the export, each with the account that the operator has chosen.
+    pub accounts: Vec<(String, String)>,
     /// The teams whose open channels become public.
     pub open_teams: Vec<String>,
     /// Single open channels that become public, as `NAME` or `TEAM/NAME`.
@@ -115,11 +117,11 @@ impl Export for BulkExport {
         &mut self.state
     }
 
-    fn recognize(&mut self, Earlier { links, people, histories }: &Earlier) -> Result<(), String> {
-        self.recognize_people(people);
-        self.recognize_conversations(histories).map_err(|error| format!("the export {}", Unreadable::Spool(error)))?;
-        self.check_missing_posts(histories)?;
-        self.check_teams(links)
+    fn recognize(&mut self, earlier: &Earlier) -> Result<(), String> {
+        self.recognize_people(&earlier.people);
+        self.recognize_conversations(earlier).map_err(|error| format!("the export {}", Unreadable::Spool(error)))?;
+        self.check_missing_posts(&earlier.histories)?;
+        self.check_teams(&earlier.links)
     }
 
     fn people(&self) -> Vec<Person> {

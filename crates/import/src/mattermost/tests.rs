@@ -30,6 +30,7 @@ impl Run {
             links: earlier.links.clone(),
             people: earlier.people.clone(),
             histories: earlier.histories.clone(),
+            ..Earlier::default()
         };
         export.recognize(&known)?;
         let people = export.people();
@@ -151,6 +152,25 @@ fn teams_are_walls_until_the_operator_opens_them() {
 }
 
 #[test]
+fn a_user_at_localhost_is_a_bot_only_in_an_export_without_bots() {
+    let old = red(&[line("user", json!({ "username": "eve", "email": "eve@localhost" }))]);
+    let new = old.clone() + &line("bot", json!({ "username": "ci" }));
+
+    assert_eq!([old, new].map(|export| read(export.as_bytes()).sources[1].kind), [Kind::Public, Kind::Private]);
+}
+
+#[test]
+fn a_name_that_gains_or_loses_its_address_needs_a_confirmation() {
+    let usual = red(&[]);
+    let refused = usual.replace("ada@", "jürgen@");
+
+    for (first, second) in [(&usual, &refused), (&refused, &usual)] {
+        let again = read_after(&read(first.as_bytes()), None, second.as_bytes()).expect("an export");
+        assert_eq!(again.report.taken_handles, ["ada"]);
+    }
+}
+
+#[test]
 fn a_team_in_an_export_of_its_own_is_a_wall_too() {
     let first = read(red(&[]).as_bytes());
     let second = |open_team| read_after(&first, open_team, blue().as_bytes());
@@ -158,6 +178,14 @@ fn a_team_in_an_export_of_its_own_is_a_wall_too() {
     assert!(second(None).err().expect("refused").contains("--open-team red"));
     assert!(second(Some("green")).err().expect("refused").contains("no such team"));
     assert_eq!(second(Some("red")).expect("allowed").readers(), ["blue/town Private: eve"]);
+}
+
+#[test]
+fn direct_posts_of_people_who_are_no_members_get_one_warning() {
+    let by = |user: &str| json!({ "channel_members": ["ada", "ada"], "user": user, "create_at": 9, "message": "hi" });
+    let notes = |users: [&str; 2]| read(red(&users.map(|user| line("direct_post", by(user)))).as_bytes()).report.notes;
+
+    assert_eq!([notes(["ada"; 2]).len(), notes(["bob"; 2]).len()], [0, 1]);
 }
 
 #[test]

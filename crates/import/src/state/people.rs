@@ -173,10 +173,11 @@ impl State {
         Some(self.add(id, handle, person))
     }
 
-    /// Reports a known name that comes with another address. It may be somebody else's now.
+    /// Reports a known name that has changed, gained or lost its address. It may be somebody else's now.
     fn check_namesake(&mut self, person: &ImportedPerson) {
         let known = self.people.directory.imported.get(&person.source);
-        let Some((here, there)) = known.and_then(address_of).zip(address_of(person)) else { return };
+        let here = known.and_then(address_of).unwrap_or_default();
+        let there = address_of(person).unwrap_or_default();
 
         if here != there {
             self.report.addresses.insert(person.user.to_string(), Addresses { here, there });

@@ -36,6 +36,7 @@ async fn recognize(
     let links = cluster.links().await?;
     let report = &export.state().report;
     let own = links.iter().filter(|link| !report.program.has_ids() && split(&link.source).0 == report.workspace);
+    let private = Vec::from_iter(own.clone().filter(|link| link.channel.is_private() && link.is_current));
     let read = async |link: &ImportLink| cluster.imported(&link.channel).await.map(|all| (link.source.clone(), all));
 
     // During a move, two conversations have the messages of one source.
@@ -47,7 +48,15 @@ async fn recognize(
         history.dedup();
     }
 
-    let earlier = Earlier { links, people: cluster.people().await?, histories };
+    let mut own_readers = BTreeMap::new();
+    for ImportLink { source, channel, .. } in private {
+        if histories[source].is_empty() && cluster.has_messages(channel).await? {
+            let readers = [cluster.members(channel, false).await?, cluster.members(channel, true).await?];
+            own_readers.insert(source.clone(), readers.concat());
+        }
+    }
+
+    let earlier = Earlier { links, people: cluster.people().await?, histories, own_readers };
     export.recognize(&earlier).map_err(Failure::new)?;
     Ok((earlier.links, earlier.people))
 }

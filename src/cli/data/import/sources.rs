@@ -49,6 +49,7 @@ fn listed_user(state: &State, handle: &str) -> Result<UserName, Failure> {
 pub async fn mattermost(Mattermost { common, open_team, server }: &Mattermost) -> Result<Report, Failure> {
     let choices = Choices {
         server: server.clone(),
+        accounts: common.user.clone(),
         open_teams: open_team.clone(),
         open_channels: common.channel.iter().map(|(theirs, _)| theirs.clone()).collect(),
     };

@@ -42,6 +42,21 @@ fn a_repeat_brings_only_new_posts_and_edits_and_an_undo_removes_the_posts() {
     assert_eq!(counts(&team.move_in(&newer, &[], 0)), [MESSAGES + 5, 0]);
 }
 
+#[test]
+fn a_person_with_a_new_name_and_a_new_address_is_continued_by_the_operator() {
+    let team = Team::new();
+    let older = jsonl(&harbour());
+    let newer = team.unpacked("newer", &older.replace("\"ann", "\"anna"));
+    let older = team.unpacked("older", &older);
+    team.move_in(&older, &[], 0);
+
+    let preview = team.move_in(&newer, &["--dry-run"], 0);
+    assert!(preview["notes"].to_string().contains("earlier people: @ann."), "{preview:#}");
+    for flags in [&["--user", "anna=ann"][..], &[]] {
+        assert_eq!(counts(&team.move_in(&newer, flags, 0)), [0, MESSAGES]);
+    }
+}
+
 fn all_texts(team: &mut Team) -> Vec<String> {
     let mut all = Vec::new();
     let mut cursor = String::new();

@@ -1,7 +1,8 @@
 //! Mattermost's teams are walls.
 
-use super::Team;
 use super::export::{channel, counts, guest, jsonl, post, said, team, user};
+use super::{Team, text};
+use serde_json::json;
 
 /// Both teams have `town-square`. `plans` is open in the north, and private in the south.
 fn two_teams() -> String {
@@ -58,4 +59,25 @@ fn nobody_reads_what_mattermost_would_not_have_shown_them() {
     assert_eq!(counts(&team.move_in(&newer, &["--open-team", "south"], 0)), [1, 1]);
     assert_eq!(team.finds("sue", "secret"), ["secret new plans", "secret south"]);
     assert_eq!(team.finds("sam", "secret"), ["secret south", "secret south plans"]);
+}
+
+#[test]
+fn a_name_alone_gives_nobody_the_messages_that_were_written_here() {
+    let board_of = |member: &str| {
+        let person = |name: &str| user(name, "south", if name == member { &["board"] } else { &[] });
+        jsonl(&[team("south"), channel("south", "board", "P"), person("sam"), person("sue")])
+    };
+    let mut team = Team::new();
+    let older = team.unpacked("older", &board_of("sam"));
+    team.move_in(&older, &[], 0);
+
+    let before = team.conversations("sam");
+    let board = text(before.iter().find(|one| one["title"] == "board").expect("the channel"), "name");
+    team.post("sam", &board, &json!({ "text": "secret of today" }));
+    team.move_in(&older, &[], 0);
+    assert_eq!(team.conversations("sam").len(), before.len(), "a repeat continues the channel");
+
+    let newer = team.unpacked("newer", &board_of("sue"));
+    team.move_in(&newer, &[], 0);
+    assert_eq!(["sam", "sue"].map(|user| team.finds(user, "secret").len()), [1, 0]);
 }
