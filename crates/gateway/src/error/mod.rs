@@ -336,12 +336,14 @@ fn operation_row(error: &OperationError) -> (Code, &'static str) {
         OperationError::TooManyStars { .. } => (Code::TooManyStars, "Too many others have starred this message"),
         OperationError::UpgradeUnfinished => (Code::UpgradeUnfinished, "The cluster is being upgraded"),
         OperationError::Refused(refusal) => {
+            const OTHER_STATE: &str = "The present state does not allow this";
             let code = refusal_code(refusal);
             let title = match code.status() {
                 StatusCode::BAD_REQUEST if code == Code::InvalidOnCall => "This breaks a rule of on-call",
                 StatusCode::UNAUTHORIZED => "This needs a user who has signed in",
                 StatusCode::FORBIDDEN => "This user may not do this",
                 StatusCode::NOT_FOUND => "There is nothing of this name",
+                StatusCode::CONFLICT if matches!(code, Code::ChallengeEnded | Code::TooManyPasskeys) => OTHER_STATE,
                 StatusCode::CONFLICT
                     if !matches!(
                         refusal,
@@ -350,7 +352,7 @@ fn operation_row(error: &OperationError) -> (Code, &'static str) {
                 {
                     "This name is taken"
                 }
-                _ => "The present state does not allow this",
+                _ => OTHER_STATE,
             };
             (code, title)
         }
