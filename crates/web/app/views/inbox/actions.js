@@ -1,7 +1,7 @@
 // The actions on a card's messages: save, remind, and done.
 
 import { plural, t } from "../../lib/language.js";
-import { isCounted, markDone } from "../../store/inbox.js";
+import { isCounted, markDone, summary } from "../../store/inbox.js";
 import { isSaved, later, remind, reminderOf, setSaved } from "../../store/later.js";
 import { readThrough } from "../../store/read-through.js";
 import { chooseTime } from "../times/times.js";
@@ -56,14 +56,18 @@ export const doneAction = (run) => ({ label: t("Done|mark an item"), icon: "chec
 /** The messages leave the inbox and Later, with their reminders. @param {Messages} group */
 export const finish = async (group) => await dismiss([group]) && setAllSaved(group.ids, false);
 
-/** A card has one reminder. @param {Messages} group @returns {Action[]} */
-export function remindActions({ ids }) {
+/** A card has one reminder, which takes it out of the new ones. @param {Messages} group @returns {Action[]} */
+export function remindActions(group) {
+  const { ids } = group;
   const id = ids.find(reminderOf) ?? ids[0];
   const at = reminderOf(id);
   const remove = at && isSaved(id) && { label: t("Remove the reminder"), run: () => attempt(remind(id, null)) };
   const run = async (/** @type {Element} */ button) => {
     const time = await chooseTime(button, "remind", [remove]);
-    if (time && await attempt(remind(id, time))) toast(t("Reminder set: {when}", { when: showWhen(time) }));
+    if (!time || !await attempt(remind(id, time))) return;
+
+    toast(t("Reminder set: {when}", { when: showWhen(time) }));
+    if (summary.value?.items.some((item) => ids.includes(item.id))) await dismiss([group]);
   };
   const words = at && showWhen(at);
   const label = words ? t("Change the reminder: {when}", { when: words }) : t("Remind me");
