@@ -3,7 +3,10 @@
 /** Null unless it leads to a web page. Without a scheme, it gets https. @param {string} typed */
 export function webAddress(typed) {
   const text = typed.trim();
-  const hasScheme = /^[a-z][a-z\d+.-]*:(?!\d+(\/|$))/i.test(text);
+  // The parser would take the first part of a path for a host.
+  if (/^\/(?!\/)/.test(text)) return null;
+
+  const hasScheme = /^[a-z][a-z\d+.-]*:(?!\d+([/?#]|$))/i.test(text);
   try {
     const url = new URL(hasScheme ? text : `https://${text}`);
     // Chromium encodes a blank in a host, where other browsers refuse it.
