@@ -25,7 +25,7 @@ pub(super) async fn of(api: &ClientApi, task: &AlertTask, view: Option<&TeamView
             let team = &view?.team;
             let counts = ReadAlerts { list: AlertList::Open, team: Some(team.id), before: None, limit: 0 };
             let open = api.service.read_as_operator(counts).await.map_or(0, |page| page.open);
-            Some(left(&team.left, duty.on_call.as_ref(), open, &api.url))
+            Some(left(&team.left, &team.rotation.people, duty.on_call.as_ref(), open, &api.url))
         }
         AlertTask::Rearm { .. } | AlertTask::EndTest { .. } | AlertTask::MonthlyTest => None,
     }
@@ -44,7 +44,8 @@ fn unanswered(alert: &Alert, url: &str) -> String {
 }
 
 /// It mentions the leavers, so that it shows them as any other message does, also after an erasure.
-fn left(leavers: &[UserName], on_call: Option<&UserName>, open: u32, url: &str) -> String {
+/// It mentions the rest of the rotation, whose later shifts have moved.
+fn left(leavers: &[UserName], rotation: &[UserName], on_call: Option<&UserName>, open: u32, url: &str) -> String {
     /// More names could exceed the size of the text.
     const NAMES_MAX: usize = 10;
 
@@ -60,9 +61,11 @@ fn left(leavers: &[UserName], on_call: Option<&UserName>, open: u32, url: &str) 
         1 => ", and 1 alert is open".to_owned(),
         _ => format!(", and {open} alerts are open"),
     };
+    let others = rotation.iter().filter(|user| Some(*user) != on_call);
+    let others = String::from_iter(others.map(|user| format!("<@{user}> ")));
     format!(
         "No longer on call: {names}. {holder} is on call now{alerts}. \
-         The shifts have moved, so check the schedule: {url}/alerts/teams"
+         {others}The shifts have moved, so check the schedule: {url}/alerts/teams"
     )
 }
 
@@ -74,15 +77,16 @@ mod tests {
     fn the_notice_names_leavers_as_mentions() {
         let handles = ["bob", "eve_2"];
         let notice =
-            left(&handles.map(|handle| UserName::new(handle).expect("a handle")), None, 0, "https://chat.example");
+            left(&handles.map(|handle| UserName::new(handle).expect("a handle")), &[], None, 0, "https://chat.example");
         assert_eq!(lockstep_text::parse(&notice).mentions(), handles);
         assert!(notice.contains("Nobody is on call now. "), "{notice}");
     }
 
     #[test]
-    fn the_notice_mentions_the_successor_and_counts_open_alerts() {
-        let ada = UserName::new("ada").expect("a handle");
-        let notice = left(&[UserName::new("bob").expect("a handle")], Some(&ada), 2, "https://chat.example");
+    fn the_notice_mentions_the_rotation_and_counts_open_alerts() {
+        let [ada, bob, eve] = ["ada", "bob", "eve"].map(|handle| UserName::new(handle).expect("a handle"));
+        let notice = left(&[bob], &[eve, ada.clone()], Some(&ada), 2, "https://chat.example");
+        assert_eq!(lockstep_text::parse(&notice).mentions(), ["bob", "ada", "eve"]);
         assert!(notice.contains("<@ada> is on call now, and 2 alerts are open. "), "{notice}");
     }
 }

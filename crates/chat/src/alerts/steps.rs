@@ -4,6 +4,7 @@
 
 use super::records::Duty;
 use super::{index, post, rings, save, seconds_after, timeline};
+use crate::inbox::arrivals;
 use crate::on_call::{self, AlertTask, AlertTimer, OnCallTeam, RingDevice, STEP_PEOPLE_MAX};
 use crate::request::context::Context;
 use crate::table::kv::Result;
@@ -194,6 +195,10 @@ pub(super) fn acknowledge(context: &mut Context<'_, '_, '_>, mut alert: Alert, a
     stop(context, &mut alert)?;
     alert.acknowledged = Some((actor.clone(), context.wall));
     context.store.put(index::acknowledged_key(alert.id), encode(&context.at));
+    if let AlertActor::Person(user, _) = &actor {
+        arrivals::taken_over(context, user, (&alert.channel, alert.id))?;
+    }
+
     timeline::add(context, &alert, Happening::Acknowledged(actor))?;
     save(context, alert)
 }

@@ -143,6 +143,14 @@ pub(crate) fn answered(context: &mut Context<'_, '_, '_>, user: &UserName, id: T
     Ok(())
 }
 
+/// A person who takes over an alert follows its thread, as an author does.
+pub(crate) fn taken_over(context: &mut Context<'_, '_, '_>, user: &UserName, alert: MessageKey<'_>) -> Result<()> {
+    follows::wake(context.store, user, alert, context.at)?;
+    follows::settle(context.store, user, alert)?;
+    context.emit(Change::InboxChanged { user: user.clone() });
+    Ok(())
+}
+
 /// Whether the user is not done with a message. It is refused if the user may not read the message.
 pub(crate) fn is_open(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<bool, Failure> {
     thread_of(store, user, id)?;

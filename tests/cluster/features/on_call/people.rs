@@ -153,3 +153,15 @@ fn a_device_outlives_a_new_sign_in_but_no_sign_out_and_no_new_password() {
     phone.ends();
     assert_eq!(kinds(&cookie(&changed)), "");
 }
+
+#[test]
+fn a_reply_to_an_alert_reaches_the_person_who_has_acknowledged_it() {
+    let team = OnCall::start(SMALL);
+    let id = team.page("Checkout fails");
+    act(&team.bob(), "acknowledge", &id);
+
+    let channel = team.get(&format!("/v1/alerts/{id}"))["channel"].take();
+    team.ada().posts(text(&channel), &json!({ "text": "Shall I tell the customer?", "thread": id }));
+    let inbox = team.bob().does("GET", "/v1/inbox", NONE).to_string();
+    assert!(inbox.contains("Shall I tell the customer?"), "{inbox}");
+}
