@@ -19,7 +19,7 @@ const { AlertCard } = await import("./card.js");
 const { PageLine } = await import("./page.js");
 const { MainButton, RingButton } = await import("./parts.js");
 const { addMoments, details } = await import("./timeline.js");
-const { escalateWords } = await import("./words.js");
+const { escalateWords, ringingWords } = await import("./words.js");
 
 const timers = new Set();
 globalThis.setTimeout = (run) => timers.add(run) && run;
@@ -76,6 +76,12 @@ test("Escalate names whom it rings", () => {
   const words = policy.steps.map((step) => escalateWords({ ...ALERT, next_step: step }));
   assert.deepEqual(words, ["bob", "tom", "everybody"].map((name) => `Escalate to ${name} now`));
   assert.equal(escalateWords(ALERT), "Escalate");
+});
+
+test("a card does not claim to ring people who have no device", () => {
+  onCallTeams.value = [{ ...PAY, unreachable: ["bob"] }];
+  const words = [["bob"], ["bob", "eve"]].map((ringing) => ringingWords({ ...ALERT, ringing }));
+  assert.deepEqual(words, ["No device can ring bob", "Ringing bob and eve"]);
 });
 
 test("a late list of teams does not undo the user's change", async () => {

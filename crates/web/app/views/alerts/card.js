@@ -38,7 +38,8 @@ function about({ text, labels, links }) {
     "div",
     { class: "alert-about" },
     text && h("p", { dir: "auto" }, text),
-    hasMore && h("div", { class: "alert-labels" }, tags, anchors),
+    hasMore &&
+      h("div", { class: "alert-labels" }, tags, anchors.length > 0 && h("span", { class: "alert-links" }, anchors)),
   );
 }
 

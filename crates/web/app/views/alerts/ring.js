@@ -108,7 +108,7 @@ function wholeScreen() {
     h(
       "div",
       { class: "alert-choices" },
-      alert && h("p", null, turnWords(alert)),
+      h("p", null, alert ? turnWords(alert) : t("To test a device, acknowledge on that device, not here.")),
       h(
         RingButton,
         { ring: ring.id, class: "button l primary", run: () => answer(ring) },

@@ -82,12 +82,16 @@ export const firedWords = ({ count }) => count > 1 ? plural(count, "Fired {count
 export const factsOf = (alert) => dotted([teamTitle(alert.team), alert.source, firedWords(alert)]);
 
 /** @param {Alert} alert */
-export function ringingWords({ ringing, unanswered }) {
+export function ringingWords({ ringing, unanswered, team }) {
   if (ringing.includes(me())) return t("Ringing you");
   if (unanswered) return t("Nobody has answered");
 
   const rung = ringing.filter((user) => !person(user).disabled);
-  return rung.length ? t("Ringing {names}", { names: someNames(rung) }) : t("Nobody can be rung");
+  if (!rung.length) return t("Nobody can be rung");
+
+  const names = someNames(rung);
+  const isSilent = rung.every((user) => findTeam(team)?.unreachable.includes(user));
+  return isSilent ? t("No device can ring {names}", { names }) : t("Ringing {names}", { names });
 }
 
 /** The one person whom the next step would ring at a time. @param {Alert} alert @param {number} ms */
