@@ -216,3 +216,14 @@ fn a_refused_upload_leaves_no_copy_however_often_it_is_repeated() {
     }
     assert_eq!(files::stored(&cluster, 1).keys().filter(|name| !name.ends_with(".part")).count(), 1);
 }
+
+#[test]
+fn a_browser_with_a_session_stores_no_file() {
+    let cluster = Cluster::ready(SMALL);
+    let file = uploaded(&cluster, "a.gif", "image/gif", GIF);
+
+    for path in [format!("{file}/thumbnail"), file] {
+        let answer = cluster.insist(&Request::new("GET", &path).with("Cookie", "any=1"));
+        assert_eq!((answer.status, answer.header("cache-control")), (200, Some("private, no-store")));
+    }
+}

@@ -2,8 +2,8 @@
 
 use actix_web::body::SizedStream;
 use actix_web::http::header::{
-    ACCEPT_RANGES, CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_RANGE, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG,
-    EntityTag, Header, HeaderValue, IfNoneMatch,
+    ACCEPT_RANGES, CACHE_CONTROL, CONTENT_DISPOSITION, CONTENT_RANGE, CONTENT_SECURITY_POLICY, CONTENT_TYPE, COOKIE,
+    ETAG, EntityTag, Header, HeaderValue, IfNoneMatch,
 };
 use actix_web::http::{Method, StatusCode};
 use actix_web::{HttpRequest, HttpResponse, HttpResponseBuilder};
@@ -130,10 +130,11 @@ pub(super) async fn content(
 ) -> Result<HttpResponse, ApiError> {
     let tag = EntityTag::new_strong(id.to_string());
     if is_cached(request, &tag) {
-        return Ok(head(StatusCode::NOT_MODIFIED, tag, info).finish());
+        return Ok(head(request, StatusCode::NOT_MODIFIED, tag, info).finish());
     }
     let range = byte_range::requested(request, info.bytes, &tag)?;
-    let mut response = head(if range.is_some() { StatusCode::PARTIAL_CONTENT } else { StatusCode::OK }, tag, info);
+    let status = if range.is_some() { StatusCode::PARTIAL_CONTENT } else { StatusCode::OK };
+    let mut response = head(request, status, tag, info);
     response.insert_header((ACCEPT_RANGES, "bytes"));
     if let Some(Range { start, end }) = &range {
         response.insert_header((CONTENT_RANGE, format!("bytes {start}-{}/{}", end - 1, info.bytes)));
@@ -153,15 +154,18 @@ pub(super) fn is_cached(request: &HttpRequest, tag: &EntityTag) -> bool {
 }
 
 /// The headers of a download, or of a 304 answer.
-pub(super) fn head(status: StatusCode, tag: EntityTag, info: &FileInfo) -> HttpResponseBuilder {
+pub(super) fn head(request: &HttpRequest, status: StatusCode, tag: EntityTag, info: &FileInfo) -> HttpResponseBuilder {
     let kind = served_type(info.kind.as_str());
     let name = utf8_percent_encode(info.name.as_str(), NON_ALPHANUMERIC);
     // Players ignore `attachment`. So a browser opens nothing but images as a document of this origin.
     let place = if IMAGES.contains(&kind) { "inline" } else { "attachment" };
+    // A cache must revalidate, so that it shows no deleted file, and no file to a former member.
+    // A browser's cache outlasts its session, and the page cannot empty it.
+    let caching = if request.headers().contains_key(COOKIE) { "private, no-store" } else { "private, no-cache" };
+
     let mut response = HttpResponse::build(status);
     response
-        // Browsers must revalidate, so that they show no deleted file, and no file to a former member.
-        .insert_header((CACHE_CONTROL, "private, no-cache"))
+        .insert_header((CACHE_CONTROL, caching))
         .insert_header((ETAG, tag))
         .insert_header((CONTENT_SECURITY_POLICY, POLICY))
         .insert_header((CONTENT_DISPOSITION, format!("{place}; filename*=UTF-8''{name}")))

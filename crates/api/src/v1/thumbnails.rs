@@ -102,7 +102,7 @@ impl Endpoint for GetThumbnail {
         let info = complete_file(context, self.id).await?;
         let tag = EntityTag::new_strong(format!("{id}-thumbnail"));
         if is_cached(&request, &tag) {
-            let mut response = head(StatusCode::NOT_MODIFIED, tag, &info).finish();
+            let mut response = head(&request, StatusCode::NOT_MODIFIED, tag, &info).finish();
             // The cached type is that of the thumbnail, which may differ from that of the file.
             response.headers_mut().remove(CONTENT_TYPE);
             return Ok(Reply::raw(response));
@@ -112,6 +112,6 @@ impl Endpoint for GetThumbnail {
             return content(context, &request, id, &info).await.map(Reply::raw);
         }
         let kind = kind_of(&image, MediaType::default())?.0;
-        Ok(Reply::raw(head(StatusCode::OK, tag, &FileInfo { kind, ..info }).body(image)))
+        Ok(Reply::raw(head(&request, StatusCode::OK, tag, &FileInfo { kind, ..info }).body(image)))
     }
 }
