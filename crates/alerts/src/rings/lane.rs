@@ -19,6 +19,8 @@ const PAUSE: Duration = Duration::from_secs(5);
 /// The longest `Retry-After` that counts.
 const PAUSE_MAX: Duration = Duration::from_secs(60);
 const RING_RETRIED_FOR: Duration = Duration::from_secs(600);
+/// After this time without a way to a ring's server, another gateway gets a try.
+const UNREACHED_FOR: Duration = Duration::from_secs(10);
 const STOP_RETRIED_FOR: Duration = Duration::from_secs(60);
 
 /// The last reading of a person, which all their lanes share.
@@ -97,6 +99,8 @@ impl Lane {
             report(ways, self.target.way, &next, sent.as_ref().err(), pause.is_none());
             if pause.is_none() {
                 self.pacer.borrow_mut().finish(&next, Instant::now());
+            } else if is_unreached(&next, &sent) && since.elapsed() >= UNREACHED_FOR {
+                ways.lease.offer();
             }
 
             if let Some(device) = self.target.device.and_then(|id| situation.device(id)) {
@@ -123,6 +127,12 @@ impl Lane {
         let mut sending = Box::pin(ways.send(situation, self.target, next));
         Wall::Job.around(sending.as_mut()).await.unwrap_or_else(|_| Err(Fault::new("the gateway", Step::Answer, BUG)))
     }
+}
+
+/// Whether a ring has failed on the way to its server. The cause may then lie at this machine.
+fn is_unreached(tried: &Move, sent: &Result<Option<String>, Fault>) -> bool {
+    matches!(tried, Move::Ring(_))
+        && sent.as_ref().is_err_and(|fault| !matches!(fault.step, Step::SignIn | Step::Answer))
 }
 
 /// `None` gives the move up.

@@ -10,6 +10,7 @@ use crate::upkeep::machines::is_first_gateway;
 use actix_web::web;
 use lockstep_chat::{JobName, Label};
 use lockstep_protocol::walls::{self, Wall};
+use std::cell::Cell;
 use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -71,10 +72,11 @@ impl<J: Job> Driver<'_, J> {
 
     async fn compete(&mut self, name: JobName) {
         let mut is_first = true;
+        let offered_at = Cell::new(None);
         loop {
+            let acquire = lease::acquire(self.api, name, self.gateway, &mut is_first, &offered_at);
             if self.has_turn().await
-                && let Ok(Some(lease)) =
-                    recovering(self.api, J::NAME, lease::acquire(self.api, name, self.gateway, &mut is_first)).await
+                && let Ok(Some(lease)) = recovering(self.api, J::NAME, acquire).await
             {
                 log::info!("{}: this gateway holds the lease", J::NAME);
                 tokio::select! {

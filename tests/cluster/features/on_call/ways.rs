@@ -1,7 +1,7 @@
 //! Rings through outside services, all of which are mocks here.
 
 use crate::support::client_port::send;
-use crate::support::gate::eventually;
+use crate::support::gate::{eventually, free_address};
 use crate::support::harness::{Plan, SMALL, TWO_GATEWAYS};
 use crate::support::mock_server::allowing;
 use crate::support::on_call::{OnCall, SETTINGS, has, list, text};
@@ -70,6 +70,35 @@ fn each_way_rings_and_stops_while_another_one_fails() {
     assert_eq!(team.send(&hooked["acknowledge_url"], &Value::Null).json["acknowledged_by"], "bob");
 }
 
+/// The place of the gateway that has the lease.
+fn holder_of_rings(team: &OnCall) -> usize {
+    eventually("the holder of the lease", || {
+        let jobs = team.get("/v1/jobs");
+        let job = list(&jobs["all_jobs"]).iter().find(|job| job["name"] == "rings")?;
+        Some(usize::from(job["gateways"][0].as_str()? == "gateway-2"))
+    })
+}
+
+#[test]
+#[ignore = "waits for a takeover"]
+fn a_gateway_without_a_way_out_lets_another_one_ring() {
+    let proxy = RingService::start();
+    let settings = format!("[outgoing]\nproxy = \"{}\"\nallowed_hosts = [\"ring.test:80\"]\n", proxy.address);
+    let mut team = OnCall::start(Plan { settings: settings.leak(), ..TWO_GATEWAYS });
+    team.ada().does("PATCH", SETTINGS, &json!({ "webhook_url": "http://ring.test/" }));
+
+    // A gateway takes its own lease again after a restart.
+    let holder = holder_of_rings(&team);
+    let gateway = &mut team.cluster.gateways[holder];
+    gateway.kill();
+    gateway.set_variable("LOCKSTEP__OUTGOING__PROXY", &free_address().to_string());
+    gateway.start();
+
+    let id = team.page("Checkout fails");
+    proxy.wait_for(json!({ "type": "ring", "alert": id }));
+    assert_ne!(holder_of_rings(&team), holder);
+}
+
 #[test]
 #[ignore = "waits for a takeover, and for the poll of a receipt"]
 fn another_gateway_sends_an_owed_ring_and_hears_the_answer_in_pushovers_app() {
@@ -80,11 +109,7 @@ fn another_gateway_sends_an_owed_ring_and_hears_the_answer_in_pushovers_app() {
     let id = team.page("Checkout fails");
     pushover.wait_for(json!({ "status": 503 }));
 
-    let holder = eventually("the holder of the lease", || {
-        let jobs = team.get("/v1/jobs");
-        let job = list(&jobs["all_jobs"]).iter().find(|job| job["name"] == "rings")?;
-        Some(usize::from(job["gateways"][0].as_str()? == "gateway-2"))
-    });
+    let holder = holder_of_rings(&team);
     team.cluster.gateways[holder].kill();
     pushover.state().is_down = false;
     pushover.wait_for(json!({ "status": 200, "title": "Checkout fails" }));
