@@ -8,7 +8,7 @@ use super::survey::{Address, Conversation, Named, Team};
 use super::{BulkExport, Known, text};
 use crate::export::{Kind, Source};
 use crate::names::{first, label};
-use lockstep_chat::{Details, Origin, Timestamp, UserName};
+use lockstep_chat::{Details, ImportLink, Origin, Timestamp, UserName};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Whether a public channel would be news to this person outside of its team.
@@ -32,6 +32,32 @@ impl BulkExport {
         !team.is_open && people.any(|(person, named)| would_gain(named, lists_bots) && !team.members.contains(&person))
     }
 
+    fn has_walls(&self) -> bool {
+        self.has_several_teams || self.survey.teams.values().any(|team| self.has_outsiders(team))
+    }
+
+    /// A forgotten flag must not take a channel from the people who use it here.
+    pub(super) fn check_public(&self, links: &[ImportLink]) -> Result<(), String> {
+        let public = links.iter().filter(|link| link.is_current && !link.is_removed && !link.channel.is_private());
+        let public = BTreeMap::from_iter(public.map(|link| (&link.source, &link.channel)));
+        if !self.has_walls() {
+            return Ok(());
+        }
+
+        for conversation in self.survey.conversations.iter().filter(|one| !self.is_opened(one)) {
+            if let Some((team, _)) = open_channel(conversation)
+                && let Some(channel) = conversation.key.as_ref().and_then(|key| public.get(key))
+                && !self.choices.closed_teams.iter().any(|closed| closed.trim().eq_ignore_ascii_case(team))
+            {
+                return Err(format!(
+                    "nothing was written, because the history of #{channel} would become private to the team {team}. \
+                     Keep it public with --open-team {team}, or allow that with --close-team {team}"
+                ));
+            }
+        }
+        Ok(())
+    }
+
     fn is_opened(&self, conversation: &Conversation) -> bool {
         let Some((team, name)) = open_channel(conversation) else { return false };
         self.choices.open_teams.iter().any(|open| open == team)
@@ -40,7 +66,7 @@ impl BulkExport {
 
     /// The names of the channels that become public, by their places in the survey.
     fn public_names(&mut self) -> BTreeMap<usize, String> {
-        let has_walls = self.has_several_teams || self.survey.teams.values().any(|team| self.has_outsiders(team));
+        let has_walls = self.has_walls();
         let mut by_name = BTreeMap::<&str, Vec<(usize, &str)>>::new();
         let mut walled = BTreeSet::new();
         for (index, conversation) in self.survey.conversations.iter().enumerate() {

@@ -1,6 +1,6 @@
 //! Compares the people and the teams of an export with the earlier imports of its server.
 
-use super::BulkExport;
+use super::{BulkExport, WORKSPACE};
 use crate::export::split;
 use crate::state::people::{address_of, folded};
 use lockstep_chat::{ImportLink, ImportedPerson, Label};
@@ -43,17 +43,18 @@ impl BulkExport {
         }
     }
 
-    /// Teams that arrive in separate exports are walls, too.
+    /// Teams that arrive in separate exports are walls, too, also those of another server.
     pub(super) fn check_teams(&mut self, links: &[ImportLink]) -> Result<(), String> {
         let present = BTreeSet::from_iter(self.survey.teams.keys().map(String::as_str).map(short));
         let keys = BTreeSet::from_iter(self.survey.conversations.iter().filter_map(|one| one.key.as_ref()));
-        let mut links =
-            Vec::from_iter(links.iter().filter(|link| split(&link.source).0 == self.state.report.workspace));
+        let mut links = Vec::from_iter(links.iter().filter(|link| split(&link.source).0.starts_with(WORKSPACE)));
         links.retain(|link| link.is_current && !link.is_removed);
+        let is_own = |key: &Label| split(key).0 == self.state.report.workspace;
         let sources = Vec::from_iter(links.iter().copied().map(|link| &link.source));
         let continued =
             BTreeSet::from_iter(sources.iter().copied().filter(|key| keys.contains(key)).filter_map(team_of));
-        let earlier = BTreeSet::from_iter(sources.into_iter().filter_map(team_of));
+        let earlier = BTreeSet::from_iter(sources.iter().copied().filter_map(team_of));
+        let own_earlier = BTreeSet::from_iter(sources.into_iter().filter(|key| is_own(key)).filter_map(team_of));
 
         for team in &mut self.choices.open_teams {
             *team = team.trim().to_lowercase();
@@ -63,12 +64,13 @@ impl BulkExport {
             }
         }
 
-        let brings_team = present.iter().any(|team| !earlier.contains(team.as_str()));
+        let brings_team = present.iter().any(|team| !own_earlier.contains(team.as_str()));
         for link in links {
-            let Some(team) = team_of(&link.source).filter(|team| !present.contains(*team) && !continued.contains(team))
-            else {
+            let Some(team) = team_of(&link.source) else { continue };
+            if is_own(&link.source) && (present.contains(team) || continued.contains(team)) {
                 continue;
-            };
+            }
+
             self.has_several_teams = true;
             if brings_team
                 && !link.channel.is_private()

@@ -47,6 +47,8 @@ pub struct Choices {
     pub accounts: Vec<(String, String)>,
     /// The teams whose open channels become public.
     pub open_teams: Vec<String>,
+    /// The teams whose open channels may become private, after an earlier import has made them public.
+    pub closed_teams: Vec<String>,
     /// Single open channels that become public, as `NAME` or `TEAM/NAME`.
     pub open_channels: Vec<String>,
 }
@@ -121,7 +123,8 @@ impl Export for BulkExport {
         self.recognize_people(&earlier.people);
         self.recognize_conversations(earlier).map_err(|error| format!("the export {}", Unreadable::Spool(error)))?;
         self.check_missing_posts(&earlier.histories)?;
-        self.check_teams(&earlier.links)
+        self.check_teams(&earlier.links)?;
+        self.check_public(&earlier.links)
     }
 
     fn people(&self) -> Vec<Person> {

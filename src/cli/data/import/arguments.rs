@@ -56,6 +56,9 @@ pub struct Mattermost {
     /// Make the open channels of this team public for everybody here. Name it in each import. May be repeated
     #[arg(long, value_name = "TEAM")]
     pub open_team: Vec<String>,
+    /// Make the open channels of this team private, after an earlier import has made them public. May be repeated
+    #[arg(long, value_name = "TEAM")]
+    pub close_team: Vec<String>,
     /// A name for a second Mattermost server, to keep its people and channels apart. Use it in each import of that server
     #[arg(long, value_name = "NAME", value_parser = server)]
     pub server: Option<String>,

@@ -46,11 +46,12 @@ fn listed_user(state: &State, handle: &str) -> Result<UserName, Failure> {
     user.cloned().ok_or_else(unknown)
 }
 
-pub async fn mattermost(Mattermost { common, open_team, server }: &Mattermost) -> Result<Report, Failure> {
+pub async fn mattermost(Mattermost { common, open_team, close_team, server }: &Mattermost) -> Result<Report, Failure> {
     let choices = Choices {
         server: server.clone(),
         accounts: common.user.clone(),
         open_teams: open_team.clone(),
+        closed_teams: close_team.clone(),
         open_channels: common.channel.iter().map(|(theirs, _)| theirs.clone()).collect(),
     };
     let (mut export, cluster) = open(common, |phase| BulkExport::open(&common.archive, choices, &phase.done))?;

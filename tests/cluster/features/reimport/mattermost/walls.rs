@@ -62,6 +62,30 @@ fn nobody_reads_what_mattermost_would_not_have_shown_them() {
 }
 
 #[test]
+fn a_later_import_moves_no_wall_without_a_flag() {
+    let of_one = |name: &str| {
+        let said = said(name, 1, &format!("secret of {name}"));
+        jsonl(&[team("red"), channel("red", name, "O"), user(name, "red", &[name]), post("red", name, said)])
+    };
+    let mut team = Team::new();
+    let [first, second] = ["nora", "sam"].map(|name| team.unpacked(name, &of_one(name)));
+    let refusal = |arguments: &[&str]| {
+        let ended = team.run(&[&["import", "mattermost"], arguments].concat());
+        assert_eq!(ended.status.code(), Some(2));
+        String::from_utf8_lossy(&ended.stderr).into_owned()
+    };
+    team.move_in(&first, &[], 0);
+
+    assert!(refusal(&[&second, "--server", "second"]).contains("would read #nora"));
+    team.move_in(&second, &["--server", "second", "--open-team", "red"], 0);
+    assert!(refusal(&[&first]).contains("--close-team red"));
+    assert_eq!(team.finds("sam", "secret"), ["secret of nora", "secret of sam"]);
+
+    team.move_in(&first, &["--close-team", "red"], 0);
+    assert_eq!(team.finds("sam", "secret"), ["secret of sam"]);
+}
+
+#[test]
 fn a_name_alone_gives_nobody_the_messages_that_were_written_here() {
     let board_of = |member: &str| {
         let person = |name: &str| user(name, "south", if name == member { &["board"] } else { &[] });
