@@ -4,7 +4,7 @@
 //! memory, and groups the posts in a temporary file. The second pass sends one conversation after the other.
 //!
 //! Reading order: `input` (finds the lines), `records`, `spool`, `survey`, `lines` (the first pass), `order`
-//! (identifies a post), `earlier` and `identity` (renames), `damage`, `conversations` (their readers), `posts` with
+//! (identifies a post), `people` and `identity` (renames), `earlier` (teams), `damage`, `conversations` (their readers), `posts` with
 //! `text` and `emoji`, `profiles`.
 
 mod conversations;
@@ -15,6 +15,7 @@ mod identity;
 mod input;
 mod lines;
 mod order;
+mod people;
 mod posts;
 mod profiles;
 mod records;
@@ -120,10 +121,10 @@ impl Export for BulkExport {
     }
 
     fn recognize(&mut self, earlier: &Earlier) -> Result<(), String> {
-        self.recognize_people(&earlier.people);
+        let has_only_strangers = self.recognize_people(&earlier.people);
         self.recognize_conversations(earlier).map_err(|error| format!("the export {}", Unreadable::Spool(error)))?;
         self.check_missing_posts(&earlier.histories)?;
-        self.check_teams(&earlier.links)?;
+        self.check_teams(&earlier.links, has_only_strangers)?;
         self.check_public(&earlier.links)
     }
 

@@ -13,7 +13,7 @@ const WAITING_BYTES_MAX: usize = 16 << 20;
 /// A user name that occurs in the export.
 pub(super) struct Named {
     pub name: String,
-    /// The `digest` of the name at the first import.
+    /// Identifies the person across imports, after `recognize_people`.
     pub id: String,
     /// None if no line lists the person.
     pub record: Option<User>,

@@ -189,6 +189,14 @@ fn direct_posts_of_people_who_are_no_members_get_one_warning() {
 }
 
 #[test]
+fn an_export_of_strangers_does_not_continue_a_team_of_its_name() {
+    let first = read(red(&[]).as_bytes());
+    let other = red(&[]).replace("ada", "eve").replace("bob", "tom");
+
+    assert!(read_after(&first, None, other.as_bytes()).err().expect("refused").contains("--server"));
+}
+
+#[test]
 fn a_tie_loses_no_post_and_an_edit_moves_none() {
     let early_reply = json!({ "replies": [{ "user": "bob", "create_at": 8, "message": "reply" }] });
     let own =

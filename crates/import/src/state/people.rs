@@ -178,8 +178,10 @@ impl State {
         let known = self.people.directory.imported.get(&person.source);
         let here = known.and_then(address_of).unwrap_or_default();
         let there = address_of(person).unwrap_or_default();
+        // Only an operator can enable the account of a stand-in.
+        let is_stand_in = here.is_empty() && known.is_some_and(|known| known.is_disabled);
 
-        if here != there {
+        if here != there && !is_stand_in {
             self.report.addresses.insert(person.user.to_string(), Addresses { here, there });
             self.report.taken_handles.push(person.user.to_string());
         }

@@ -1,6 +1,6 @@
 //! A repeat, a newer export, an undo and an interruption. The export has no ids that could help.
 
-use super::export::{MESSAGES, and, counts, harbour, jsonl, lists, ms, on_deck, said};
+use super::export::{MESSAGES, and, counts, harbour, jsonl, lists, ms, on_deck, said, user};
 use super::{Team, text};
 use crate::support::gate::eventually;
 use crate::support::process::BINARY;
@@ -50,11 +50,28 @@ fn a_person_with_a_new_name_and_a_new_address_is_continued_by_the_operator() {
     let older = team.unpacked("older", &older);
     team.move_in(&older, &[], 0);
 
-    let preview = team.move_in(&newer, &["--dry-run"], 0);
+    let preview = team.move_in(&newer, &["--dry-run"], 1);
     assert!(preview["notes"].to_string().contains("earlier people: @ann."), "{preview:#}");
     for flags in [&["--user", "anna=ann"][..], &[]] {
         assert_eq!(counts(&team.move_in(&newer, flags, 0)), [0, MESSAGES]);
     }
+}
+
+#[test]
+fn a_newcomer_with_a_former_name_inherits_nothing() {
+    let mut team = Team::new();
+    let older = team.unpacked("older", &jsonl(&harbour()));
+    team.move_in(&older, &[], 0);
+
+    let renamed = jsonl(&harbour()).replace("\"ben\"", "\"benno\"");
+    let newcomer = and(user("ben", "harbour", &["deck"]), &json!({ "email": "new@example.org" }));
+    let newer = team.unpacked("newer", &format!("{renamed}{newcomer}\n"));
+    assert_eq!(team.move_in(&newer, &[], 2)["taken_handles"], json!(["ben"]));
+
+    for flags in [&["--user", "ben=ben2"][..], &[]] {
+        assert_eq!(counts(&team.move_in(&newer, flags, 0)), [0, MESSAGES]);
+    }
+    assert_eq!(["ben", "ben2"].map(|user| team.finds(user, "direct").len()), [1, 0]);
 }
 
 fn all_texts(team: &mut Team) -> Vec<String> {
