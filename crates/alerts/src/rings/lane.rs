@@ -99,8 +99,11 @@ impl Lane {
             report(ways, self.target.way, &next, sent.as_ref().err(), pause.is_none());
             if pause.is_none() {
                 self.pacer.borrow_mut().finish(&next, Instant::now());
-            } else if is_unreached(&next, &sent) && since.elapsed() >= UNREACHED_FOR {
-                ways.lease.offer();
+            } else if let (Move::Ring(ring), Err(fault)) = (&next, &sent)
+                && is_unreached(fault)
+                && since.elapsed() >= UNREACHED_FOR
+            {
+                ways.lease.offer(ring.id);
             }
 
             if let Some(device) = self.target.device.and_then(|id| situation.device(id)) {
@@ -129,10 +132,9 @@ impl Lane {
     }
 }
 
-/// Whether a ring has failed on the way to its server. The cause may then lie at this machine.
-fn is_unreached(tried: &Move, sent: &Result<Option<String>, Fault>) -> bool {
-    matches!(tried, Move::Ring(_))
-        && sent.as_ref().is_err_and(|fault| !matches!(fault.step, Step::SignIn | Step::Answer))
+/// Whether a request has failed on the way to its server. The cause may then lie at this machine.
+fn is_unreached(fault: &Fault) -> bool {
+    !matches!(fault.step, Step::SignIn | Step::Answer)
 }
 
 /// `None` gives the move up.

@@ -72,9 +72,9 @@ impl<J: Job> Driver<'_, J> {
 
     async fn compete(&mut self, name: JobName) {
         let mut is_first = true;
-        let offered_at = Cell::new(None);
+        let offer = Cell::new(None);
         loop {
-            let acquire = lease::acquire(self.api, name, self.gateway, &mut is_first, &offered_at);
+            let acquire = lease::acquire(self.api, name, self.gateway, &mut is_first, &offer);
             if self.has_turn().await
                 && let Ok(Some(lease)) = recovering(self.api, J::NAME, acquire).await
             {

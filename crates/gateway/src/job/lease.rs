@@ -23,8 +23,6 @@ const HEARTBEAT: Duration = Duration::from_secs(1);
 const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(8);
 /// A holder that offers its lease sends no heartbeat for this time.
 const OFFER: Duration = Duration::from_secs(15);
-/// A takeover repeats deliveries, and begins their retries anew. So a failure that all gateways have must not pass the lease around.
-const OFFERS_APART: Duration = Duration::from_secs(3_600);
 const READ_RETRY: Duration = Duration::from_millis(500);
 const LAG_RETRY: Duration = Duration::from_millis(5);
 /// A lasting trouble is stored and logged again after this time.
@@ -34,6 +32,13 @@ const TROUBLE_KEPT_US: u64 = 3_600_000_000;
 
 /// Another gateway has taken the lease.
 pub struct Lost;
+
+/// A gateway's last offer of a job's lease.
+#[derive(Clone, Copy)]
+pub(super) struct Offer {
+    item: Timestamp,
+    at: Instant,
+}
 
 /// A job, while this gateway holds its lease.
 pub struct Lease<'a> {
@@ -45,8 +50,8 @@ pub struct Lease<'a> {
     trouble: RefCell<Option<Trouble>>,
     /// Whether the server of `trouble` has taken a delivery since its last fault.
     has_recovered: Cell<bool>,
-    /// This gateway's last offer, also of an earlier lease.
-    offered_at: &'a Cell<Option<Instant>>,
+    /// It outlasts this lease.
+    offer: &'a Cell<Option<Offer>>,
 }
 
 /// After a restart, a gateway replaces its own lease at once. Later, that name can only be a twin's.
@@ -55,7 +60,7 @@ pub(super) async fn acquire<'a>(
     job: JobName,
     gateway: &Label,
     is_first: &mut bool,
-    offered_at: &'a Cell<Option<Instant>>,
+    offer: &'a Cell<Option<Offer>>,
 ) -> Result<Option<Lease<'a>>, Failure> {
     let read = async || Ok::<_, Failure>(api.service.read_as_operator(ReadJobs).await?.remove(&job));
     let known = read().await?;
@@ -82,7 +87,7 @@ pub(super) async fn acquire<'a>(
         number,
         trouble: found.trouble.clone().into(),
         has_recovered: false.into(),
-        offered_at,
+        offer,
         found,
     };
     Ok(read().await?.map(|stored| lease(stored.progress)))
@@ -92,22 +97,20 @@ impl Lease<'_> {
     /// Sends heartbeats until another gateway has taken the lease.
     pub(super) async fn hold(&self) {
         while self.api.signals.last_holder(self.job) <= Some(self.number) {
-            if !self.has_offered_within(OFFER) {
+            if self.offer.get().is_none_or(|offer| offer.at.elapsed() >= OFFER) {
                 self.api.signals.holds(self.job, self.number);
             }
             sleep(HEARTBEAT).await;
         }
     }
 
-    fn has_offered_within(&self, time: Duration) -> bool {
-        self.offered_at.get().is_some_and(|at| at.elapsed() < time)
-    }
-
     /// Lets another gateway take over, because it may reach what this one cannot. The job goes on until one has.
-    pub fn offer(&self) {
-        if !self.has_offered_within(OFFERS_APART) {
+    ///
+    /// A takeover repeats deliveries. So a gateway offers once for each `item` that fails, and never for an older one.
+    pub fn offer(&self, item: Timestamp) {
+        if self.offer.get().is_none_or(|last| last.item < item) {
             log::info!("{}: this gateway offers its lease to the others", self.job.as_str());
-            self.offered_at.set(Some(Instant::now()));
+            self.offer.set(Some(Offer { item, at: Instant::now() }));
         }
     }
 

@@ -160,8 +160,7 @@ fn a_reply_to_an_alert_reaches_the_person_who_has_acknowledged_it() {
     let id = team.page("Checkout fails");
     act(&team.bob(), "acknowledge", &id);
 
-    let channel = team.get(&format!("/v1/alerts/{id}"))["channel"].take();
-    team.ada().posts(text(&channel), &json!({ "text": "Shall I tell the customer?", "thread": id }));
+    team.ada().posts("incidents", &json!({ "text": "Shall I tell the customer?", "thread": id }));
     let inbox = team.bob().does("GET", "/v1/inbox", NONE).to_string();
     assert!(inbox.contains("Shall I tell the customer?"), "{inbox}");
 }
