@@ -235,8 +235,8 @@ export async function get(path, { signal } = {}) {
 /** Like `get`, but a refusal gives null. @type {<T = any>(path: string) => Promise<T | null>} */
 export const getOrNull = (path) => get(path).catch(() => null);
 
-/** @param {string} method @param {string} path @param {Options} options gets each new key @param {number} attempts */
-async function insist(method, path, options, attempts) {
+/** `request` with the caller's key. @param {string} method @param {string} path @param {Options} options gets each new key */
+export async function insist(method, path, options, attempts = WRITE_ATTEMPTS) {
   for (let failures = 1;; failures += 1) {
     const answer = await ask(method, path, { ...options }).catch(() => null);
     if (answer && answer.status < 400) return answer.body;
@@ -253,24 +253,4 @@ async function insist(method, path, options, attempts) {
  * Writes with an idempotency key, and repeats the request a few times with the same key. It throws an `ApiError`.
  * @type {<T = any>(method: string, path: string, body?: unknown, attempts?: number) => Promise<T>}
  */
-export const request = (method, path, body, attempts = WRITE_ATTEMPTS) =>
-  insist(method, path, { key: newKey(), body }, attempts);
-
-/** The creations that may have taken effect, by their path and body. @type {Map<string, Options>} */
-const unconfirmed = new Map();
-
-/**
- * Like `request`, for a POST that adds something each time. If the user repeats it for lack of an answer, it keeps its key.
- * @param {string} path @param {unknown} body
- */
-export async function create(path, body) {
-  const identity = JSON.stringify([path, body]);
-  const options = unconfirmed.get(identity) ?? { key: newKey(), body };
-  unconfirmed.set(identity, options);
-
-  await insist("POST", path, options, WRITE_ATTEMPTS).catch((error) => {
-    if (error.status && !isPassing(error)) unconfirmed.delete(identity);
-    throw error;
-  });
-  unconfirmed.delete(identity);
-}
+export const request = (method, path, body, attempts) => insist(method, path, { key: newKey(), body }, attempts);

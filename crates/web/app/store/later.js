@@ -1,12 +1,13 @@
 // The user's saved messages, their reminders, and scheduled messages. The writes throw an `ApiError`.
 
-import { channelApi, create, request } from "../api/client.js";
+import { channelApi, request } from "../api/client.js";
 import { browserZone } from "../lib/days.js";
 import { signal, Table } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
 import { readList } from "./changes.js";
 import { keepLoaded } from "./events.js";
 import { isShared } from "./session.js";
+import { create } from "./unanswered.js";
 /** @import { Later, Repeat, Scheduled } from "../api/types.js" */
 /** @import { Place } from "./drafts.js" */
 

@@ -1,5 +1,6 @@
-// Reactions and votes that the server has not answered yet. The browser keeps them for the user's next visit.
+// Reactions, votes and creations that the server has not answered yet. The browser keeps them for the user's next visit.
 
+import { insist, isPassing, newKey } from "../api/client.js";
 import { read, write } from "./keep.js";
 import { me } from "./session.js";
 
@@ -49,3 +50,27 @@ class Unanswered {
 export const keptReactions = new Unanswered("reactions");
 /** @type {Unanswered<Vote>} */
 export const keptVotes = new Unanswered("votes");
+/** @type {Unanswered<{ id: string, key: string, at: number }>} */
+const keptCreations = new Unanswered("creations");
+
+/** Stands for a request, so that the browser keeps none of its text. @param {string} text */
+const digestOf = (text) => [...text].reduce((sum, sign) => Math.imul(sum, 31) + Number(sign.codePointAt(0)) | 0, 0);
+
+/**
+ * A POST that adds something each time. If the user repeats it for lack of an answer, it keeps its key.
+ * @param {string} path @param {unknown} body
+ */
+export async function create(path, body) {
+  keptCreations.expire();
+  const id = String(digestOf(JSON.stringify([path, body])));
+  const kept = keptCreations.all().find((one) => one.id === id) ?? { id, key: newKey(), at: Date.now() };
+  keptCreations.add(kept);
+
+  const options = { key: kept.key, body };
+  await insist("POST", path, options).catch((error) => {
+    if (error.status && !isPassing(error)) keptCreations.remove(kept);
+    else keptCreations.add({ ...kept, key: options.key });
+    throw error;
+  });
+  keptCreations.remove(kept);
+}

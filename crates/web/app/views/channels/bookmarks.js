@@ -2,7 +2,7 @@
 //
 // The list is read again only when the channel's `bookmarked_at` changes.
 
-import { channelApi, create, get, reasonOf, request, urlOf } from "../../api/client.js";
+import { channelApi, get, reasonOf, request, urlOf } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -10,6 +10,7 @@ import { t } from "../../lib/language.js";
 import { isOffline } from "../../lib/network.js";
 import { Table } from "../../lib/signal.js";
 import { reloadChannel } from "../../store/channels.js";
+import { create } from "../../store/unanswered.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
