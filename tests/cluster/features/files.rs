@@ -225,5 +225,6 @@ fn a_browser_with_a_session_stores_no_file() {
     for path in [format!("{file}/thumbnail"), file] {
         let answer = cluster.insist(&Request::new("GET", &path).with("Cookie", "any=1"));
         assert_eq!((answer.status, answer.header("cache-control")), (200, Some("private, no-store")));
+        assert_eq!(cluster.insist(&Request::new("GET", &path)).header("cache-control"), Some("private, no-cache"));
     }
 }

@@ -133,8 +133,7 @@ pub(super) async fn content(
         return Ok(head(request, StatusCode::NOT_MODIFIED, tag, info).finish());
     }
     let range = byte_range::requested(request, info.bytes, &tag)?;
-    let status = if range.is_some() { StatusCode::PARTIAL_CONTENT } else { StatusCode::OK };
-    let mut response = head(request, status, tag, info);
+    let mut response = head(request, range.as_ref().map_or(StatusCode::OK, |_| StatusCode::PARTIAL_CONTENT), tag, info);
     response.insert_header((ACCEPT_RANGES, "bytes"));
     if let Some(Range { start, end }) = &range {
         response.insert_header((CONTENT_RANGE, format!("bytes {start}-{}/{}", end - 1, info.bytes)));

@@ -88,8 +88,13 @@ impl Answer {
         for (name, value) in &self.headers {
             // A later release may have more scopes.
             let has_scopes = |now: &str| value.split(',').all(|scope| now.split(',').any(|known| known == scope));
-            if !other.headers.get(name).is_some_and(|now| now == value || (name == "x-oauth-scopes" && has_scopes(now)))
-            {
+            let fits = |now: &String| match name.as_str() {
+                "x-oauth-scopes" => has_scopes(now),
+                // A browser kept files after its sign-out.
+                "cache-control" if value == "private, no-cache" => now == value || now == "private, no-store",
+                _ => now == value,
+            };
+            if !other.headers.get(name).is_some_and(fits) {
                 missing.push(format!("header {name}: {value} is {:?} now", other.headers.get(name)));
             }
         }
