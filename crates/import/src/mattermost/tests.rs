@@ -161,7 +161,7 @@ fn a_user_at_localhost_is_a_bot_only_in_an_export_without_bots() {
 
 #[test]
 fn a_name_that_gains_or_loses_its_address_needs_a_confirmation() {
-    let usual = red(&[]);
+    let usual = red(&[post("bob", 7, "hi", json!({}))]);
     let refused = usual.replace("ada@", "jürgen@");
 
     for (first, second) in [(&usual, &refused), (&refused, &usual)] {
@@ -190,8 +190,9 @@ fn direct_posts_of_people_who_are_no_members_get_one_warning() {
 
 #[test]
 fn an_export_of_strangers_does_not_continue_a_team_of_its_name() {
-    let first = read(red(&[]).as_bytes());
-    let other = red(&[]).replace("ada", "eve").replace("bob", "tom");
+    let own = red(&[post("bob", 7, "hi", json!({}))]);
+    let first = read(own.as_bytes());
+    let other = own.replace("ada", "eve").replace("bob", "tom");
 
     assert!(read_after(&first, None, other.as_bytes()).err().expect("refused").contains("--server"));
 }
