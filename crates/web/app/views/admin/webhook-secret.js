@@ -41,8 +41,9 @@ export function editSecret({ id, user, channel, has_secret }, onChange) {
       h(Field, {
         label: t("Or paste a secret that you already have"),
         name: "secret",
-        type: "password",
-        autocomplete: "new-password",
+        autocomplete: "off",
+        autocapitalize: "none",
+        spellcheck: false,
       }),
       h("p", { class: "meta" }, t("After you save, the webhook refuses every sender without the secret.")),
       has_secret &&
