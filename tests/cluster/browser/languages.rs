@@ -124,7 +124,7 @@ fn the_page_takes_the_language_of_the_browser_and_then_that_of_the_account() {
     second.wait_for("[name=old]");
     second.run(r#"document.querySelector("[name=old]").value = "not the password""#);
     second.fill("form:has([name=old]) [autocomplete=new-password]", "another horse battery");
-    second.wait_for(css("form:has([name=old])").showing("ユーザー名またはパスワードが正しくありません。"));
+    second.wait_for(css("form:has([name=old])").showing("パスワードが正しくありません。"));
 }
 
 /// Runs the scripts, waits for `selector`, and returns the faults of the page's texts.

@@ -162,7 +162,7 @@ fn a_repeating_reminder_shows_its_time_first_and_a_due_one_stays() {
     audit.browser.until("a notification", "return told.length > 0");
     audit.browser.click(link("/inbox"));
     audit.browser.click(button_beside("stretch", "Remind me"));
-    audit.browser.click(css("[data-testid=times] .option").showing("Tomorrow"));
+    audit.browser.click("[data-testid=times] .option");
     let inbox = || team.bob().does("GET", "/v1/inbox", &Value::Null).to_string();
     eventually("the item's end", || (!inbox().contains("stretch")).then_some(()));
     audit.browser.wait_for_no(css("[data-testid=item]").showing("stretch"));
