@@ -64,6 +64,7 @@ fn a_client_connects_through_the_consent_screen_without_a_registration_by_hand()
     let (_program, mut lines) = start(&team, "oauth");
     browser.open(&lines.next().expect("the address of the screen"));
     browser.click("[name=may][value=write]");
+    browser.click("[name=where][value=public]");
     browser.click("[data-testid=consent] [type=submit]:enabled");
     browser.wait_for(css("body").showing("Connected"));
     let (_, message) = check(&team, "oauth", lines);
