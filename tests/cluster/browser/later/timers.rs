@@ -171,7 +171,7 @@ fn a_repeating_reminder_shows_its_time_first_and_a_due_one_stays() {
     audit.browser.run(r#"localStorage["lockstep:language"] = '"de"'"#);
     audit.browser.look_like(Look { width: 360, ..PHONE });
     audit.browser.open(&format!("http://{}/later/drafts", team.cluster.client_ports[0]));
-    wait_for_texts(&mut audit, TABS, &["Gespeichert1", "Erinnerungen1", "Geplant", "Entwürfe"]);
+    wait_for_texts(&mut audit, TABS, &["Gespeichert1", "Erinnerungen2", "Geplant", "Entwürfe"]);
     let is_whole = "return document.querySelector('.bar .tabs [aria-current]').getBoundingClientRect().right <= 360";
     audit.browser.until("the whole tab", is_whole);
     picture(&mut audit.browser, "later-german-phone");
