@@ -121,8 +121,9 @@ impl Export for BulkExport {
     }
 
     fn recognize(&mut self, earlier: &Earlier) -> Result<(), String> {
-        let has_only_strangers = self.recognize_people(&earlier.people);
-        self.recognize_conversations(earlier).map_err(|error| format!("the export {}", Unreadable::Spool(error)))?;
+        let unreadable = |error| format!("the export {}", Unreadable::Spool(error));
+        let has_only_strangers = self.recognize_people(earlier).map_err(unreadable)?;
+        self.recognize_conversations(earlier).map_err(unreadable)?;
         self.check_missing_posts(&earlier.histories)?;
         self.check_teams(&earlier.links, has_only_strangers)?;
         self.check_public(&earlier.links)

@@ -5,7 +5,9 @@
 
 use super::spool::Head;
 use super::survey::Survey;
+use crate::export::Histories;
 use lockstep_chat::Timestamp;
+use std::collections::BTreeMap;
 use std::io;
 use std::ops::Range;
 
@@ -21,11 +23,42 @@ pub(super) struct Entry {
 }
 
 /// The cluster stores the result, so it must never change.
-fn slot(id: &str) -> u64 {
+pub(super) fn slot(id: &str) -> u64 {
     id.bytes().fold(0, |sum, byte| (sum * 31 + u64::from(byte)) % SLOTS)
 }
 
 impl Survey {
+    /// For each person, the slot under which earlier imports have most of their posts. Posts after these imports are
+    /// ignored, and so are those of a millisecond with several posts.
+    pub fn earlier_slots(&self, histories: &Histories) -> io::Result<Vec<Option<u64>>> {
+        let mut known = Vec::from_iter(histories.values().flatten().map(|at| at.0));
+        if known.is_empty() {
+            return Ok(vec![None; self.people.len()]);
+        }
+        known.sort_unstable();
+
+        let mut counts = vec![BTreeMap::<Option<u64>, usize>::new(); self.people.len()];
+        for conversation in 0..self.conversations.len() {
+            self.spool.visit(conversation, |head, _| {
+                let start = head.created_ms * 1_000;
+                let slot = match known[known.partition_point(|at| *at < start)..] {
+                    [] => return,
+                    [_, second, ..] if second - start < 1_000 => return,
+                    [first, ..] => Some(first - start).filter(|slot| *slot < SLOTS),
+                };
+                if let Some(counts) = counts.get_mut(head.author) {
+                    *counts.entry(slot).or_default() += 1;
+                }
+            })?;
+        }
+
+        let majority = |counts: BTreeMap<Option<u64>, usize>| {
+            let all: usize = counts.values().sum();
+            counts.into_iter().find(|(_, count)| 2 * count > all)?.0
+        };
+        Ok(counts.into_iter().map(majority).collect())
+    }
+
     /// Oldest first, but no reply comes before the first message of its thread.
     pub fn ordered(&self, conversation: usize) -> io::Result<Vec<Entry>> {
         let author = |head: Head| self.people.get(head.author).map_or("", |named| named.id.as_str());

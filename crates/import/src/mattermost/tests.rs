@@ -192,7 +192,7 @@ fn direct_posts_of_people_who_are_no_members_get_one_warning() {
 fn an_export_of_strangers_does_not_continue_a_team_of_its_name() {
     let own = red(&[post("bob", 7, "hi", json!({}))]);
     let first = read(own.as_bytes());
-    let other = own.replace("ada", "eve").replace("bob", "tom");
+    let other = red(&[post("bob", 6, "hi", json!({}))]).replace("ada", "eve").replace("bob", "tom");
 
     assert!(read_after(&first, None, other.as_bytes()).err().expect("refused").contains("--server"));
 }
@@ -228,6 +228,29 @@ fn a_rename_doubles_nothing_and_a_namesake_inherits_nothing() {
     assert_eq!(second.links[1].source, first.links[1].source);
     assert_ne!(second.links[2].source, first.links[1].source);
     assert_eq!(namesake.report.taken_handles, ["ada"]);
+}
+
+#[test]
+fn an_author_is_known_by_their_posts_under_any_name() {
+    let bot = line("bot", json!({ "username": "ci" }));
+    let posts = [("ada", 7), ("bob", 8), ("ci", 9)].map(|(author, at_ms)| post(author, at_ms, "hi", json!({})));
+    let old = red(&[bot, posts.concat()]);
+    let first = read(old.as_bytes());
+    let again = |export: &str| read_after(&first, None, export.as_bytes()).expect("an export");
+
+    let swapped = old.replace("\"ada\"", "\"x\"").replace("\"bob\"", "\"ada\"").replace("\"x\"", "\"bob\"");
+    for export in [swapped, old.replace("\"ci\"", "\"builds\"")] {
+        let run = again(&export);
+        assert_eq!(run.messages, first.messages);
+        assert_eq!(run.readers(), first.readers());
+        assert!(!run.report.needs_confirmation());
+    }
+
+    let succeeded = again(&[old.replace("bob", "bob-left"), user("bob", "", "red", "town")].concat());
+    assert_eq!(succeeded.messages, first.messages);
+    assert_eq!(succeeded.report.taken_handles, ["bob"], "the leaver's new address needs a confirmation");
+    assert_eq!(succeeded.report.renamed["@bob-left"], "@bob");
+    assert_ne!(succeeded.report.renamed["@bob"], "@bob");
 }
 
 /// Imports private channels, given by their sorted names and the times of their posts. Returns their keys.

@@ -61,7 +61,7 @@ pub struct People {
     pub guests: Vec<ImportedPerson>,
     /// Existing accounts that the import disables.
     pub leavers: Vec<UserName>,
-    /// The people whom the operator gives another account now: the id at the source, the old account and the new one.
+    /// The people whom the operator gives another account now: the id or name at the source, the old account and the new one.
     pub reassigned: Vec<(String, UserName, UserName)>,
 }
 
@@ -161,12 +161,14 @@ impl State {
         };
         if known.as_ref() != Some(&person.user) {
             self.match_account(&person, is_chosen);
-            self.people.reassigned.extend(known.map(|old| (id.to_owned(), old, person.user.clone())));
+            let theirs = if self.report.program.has_ids() { id } else { handle };
+            self.people.reassigned.extend(known.map(|old| (theirs.to_owned(), old, person.user.clone())));
         } else if !is_chosen && !self.report.program.has_ids() {
             self.check_namesake(&person);
         }
         self.disable_account(&person, has_left);
         self.note_disabled(&person);
+        self.note_kept_address(&person);
         self.follow_reach(&person, is_guest);
         self.report.guests.extend((is_guest && !has_left).then(|| person.user.to_string()));
         self.report.admins.extend((is_admin && !has_left).then(|| person.user.to_string()));
@@ -265,6 +267,21 @@ impl State {
         if is_disabled_here && !person.is_disabled && !directory.is_outdated {
             let note = format!("@{user} is active at {program}, but disabled here");
             self.report.notes.push(format!("{note}; `lockstep user reset {user}` enables the account"));
+        }
+    }
+
+    /// Names an account in use that keeps an address which its person has given up. A password link would go there.
+    fn note_kept_address(&mut self, person: &ImportedPerson) {
+        let directory = &self.people.directory;
+        let user = &person.user;
+        let (Some(here), Some(there)) = (directory.addresses.get(user), &person.email) else { return };
+        let (here, there) = (folded(here.as_str()), folded(there.as_str()));
+        let is_imported = directory.imported.get(&person.source).and_then(address_of).as_ref() == Some(&here);
+        let is_in_use = directory.accounts.get(user).is_some_and(|account| account.is_admin || account.was_used());
+
+        if here != there && is_imported && is_in_use && !directory.is_outdated {
+            let note = format!("@{user} has the address {there} at {}, but keeps {here} here", self.report.program);
+            self.report.notes.push(format!("{note}; `lockstep user change {user} --email ADDRESS` changes that"));
         }
     }
 

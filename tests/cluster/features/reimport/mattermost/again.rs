@@ -50,8 +50,7 @@ fn a_person_with_a_new_name_and_a_new_address_is_continued_by_the_operator() {
     let older = team.unpacked("older", &older);
     team.move_in(&older, &[], 0);
 
-    let preview = team.move_in(&newer, &["--dry-run"], 1);
-    assert!(preview["notes"].to_string().contains("earlier people: @ann."), "{preview:#}");
+    assert_eq!(team.move_in(&newer, &[], 2)["taken_handles"], json!(["ann"]));
     for flags in [&["--user", "anna=ann"][..], &[]] {
         assert_eq!(counts(&team.move_in(&newer, flags, 0)), [0, MESSAGES]);
     }
@@ -71,6 +70,23 @@ fn a_newcomer_with_a_former_name_inherits_nothing() {
     for flags in [&["--user", "ben=ben2"][..], &[]] {
         assert_eq!(counts(&team.move_in(&newer, flags, 0)), [0, MESSAGES]);
     }
+    assert_eq!(["ben", "ben2"].map(|user| team.finds(user, "direct").len()), [1, 0]);
+}
+
+#[test]
+fn a_newcomer_with_a_leavers_name_and_address_inherits_nothing() {
+    let mut team = Team::new();
+    let older = format!("{}{}\n", jsonl(&harbour()), on_deck("ben", 20, "alone in its millisecond"));
+    team.move_in(&team.unpacked("older", &older), &[], 0);
+    team.post("ben", "deck", &json!({ "text": "my account is in use" }));
+
+    let renamed = older.replace("\"ben", "\"former.ben");
+    let newer = team.unpacked("newer", &format!("{renamed}{}\n", user("ben", "harbour", &["deck"])));
+    assert_eq!(team.move_in(&newer, &[], 2)["taken_handles"], json!(["ben"]));
+
+    let report = team.move_in(&newer, &["--user", "former.ben=ben", "--user", "ben=ben2"], 0);
+    assert_eq!(counts(&report), [0, MESSAGES + 1]);
+    assert!(report["notes"].to_string().contains("lockstep user change ben --email"), "{report:#}");
     assert_eq!(["ben", "ben2"].map(|user| team.finds(user, "direct").len()), [1, 0]);
 }
 
