@@ -26,24 +26,25 @@ fn open_channel(conversation: &Conversation) -> Option<(&str, &str)> {
 }
 
 impl BulkExport {
-    fn has_outsiders(&self, team: &Team) -> bool {
-        let lists_bots = self.survey.people.iter().any(|named| named.is_bot);
-        let mut people = self.survey.people.iter().enumerate();
-        !team.is_open && people.any(|(person, named)| would_gain(named, lists_bots) && !team.members.contains(&person))
-    }
-
     fn has_walls(&self) -> bool {
-        self.has_several_teams || self.survey.teams.values().any(|team| self.has_outsiders(team))
+        let people = &self.survey.people;
+        let lists_bots = people.iter().any(|named| named.is_bot);
+        let has_outsiders = |team: &Team| {
+            let mut all = people.iter().enumerate();
+            all.any(|(person, named)| would_gain(named, lists_bots) && !team.members.contains(&person))
+        };
+
+        self.has_several_teams || self.survey.teams.values().any(|team| !team.is_open && has_outsiders(team))
     }
 
     /// A forgotten flag must not take a channel from the people who use it here.
     pub(super) fn check_public(&self, links: &[ImportLink]) -> Result<(), String> {
-        let public = links.iter().filter(|link| link.is_current && !link.is_removed && !link.channel.is_private());
-        let public = BTreeMap::from_iter(public.map(|link| (&link.source, &link.channel)));
         if !self.has_walls() {
             return Ok(());
         }
 
+        let public = links.iter().filter(|link| link.is_current && !link.is_removed && !link.channel.is_private());
+        let public = BTreeMap::from_iter(public.map(|link| (&link.source, &link.channel)));
         for conversation in self.survey.conversations.iter().filter(|one| !self.is_opened(one)) {
             if let Some((team, _)) = open_channel(conversation)
                 && let Some(channel) = conversation.key.as_ref().and_then(|key| public.get(key))

@@ -51,6 +51,12 @@ pub struct Directory {
     pub is_outdated: bool,
 }
 
+impl Directory {
+    fn is_in_use(&self, user: &UserName) -> bool {
+        self.accounts.get(user).is_some_and(|account| account.is_admin || account.was_used())
+    }
+}
+
 #[derive(Debug, Default)]
 pub struct People {
     pub(crate) directory: Directory,
@@ -221,10 +227,9 @@ impl State {
         if directory.is_outdated && directory.imported.contains_key(&person.source) {
             return;
         }
-        let is_in_use = directory.accounts.get(user).is_some_and(|account| account.is_admin || account.was_used());
         let note = match (is_guest, is_guest_here) {
             _ if person.is_disabled => None,
-            (true, false) if is_in_use => Some(("guest", "member")),
+            (true, false) if directory.is_in_use(user) => Some(("guest", "member")),
             (false, true) => Some(("member", "guest")),
             _ => None,
         };
@@ -277,9 +282,8 @@ impl State {
         let (Some(here), Some(there)) = (directory.addresses.get(user), &person.email) else { return };
         let (here, there) = (folded(here.as_str()), folded(there.as_str()));
         let is_imported = directory.imported.get(&person.source).and_then(address_of).as_ref() == Some(&here);
-        let is_in_use = directory.accounts.get(user).is_some_and(|account| account.is_admin || account.was_used());
 
-        if here != there && is_imported && is_in_use && !directory.is_outdated {
+        if here != there && is_imported && directory.is_in_use(user) && !directory.is_outdated {
             let note = format!("@{user} has the address {there} at {}, but keeps {here} here", self.report.program);
             self.report.notes.push(format!("{note}; `lockstep user change {user} --email ADDRESS` changes that"));
         }
