@@ -13,13 +13,11 @@ use super::survey::digest;
 use crate::export::{Earlier, split};
 use crate::state::people::{address_of, folded};
 use lockstep_chat::{EmailAddress, ImportedPerson};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
-/// A user name of the export whose person is not found yet.
-struct Open<'a> {
-    /// The place in `Survey::people`.
-    place: usize,
+/// A user name of the export.
+struct Name<'a> {
     /// The ids of the earlier people who first came under this name, oldest first.
     namesakes: Vec<String>,
     address: Option<String>,
@@ -28,40 +26,78 @@ struct Open<'a> {
     slot: Option<u64>,
 }
 
-/// Whether a name continues the earlier person with this id.
-type Rule = fn(&Open<'_>, &str, &ImportedPerson) -> bool;
+/// The reasons why a name continues an earlier person, the strongest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Reason {
+    /// Several people can share a slot, so one who fits in a second way comes first.
+    PostsAndMore,
+    Posts,
+    NameAndAddress,
+    Choice,
+    Name,
+    Address,
+}
 
-/// Several people can share a slot, so one who fits in a second way comes first.
-const RULES_FOR_AUTHORS: [Rule; 2] = [
-    |open, id, old| {
-        open.has_posts_of(id) && (open.has_namesake(id) || open.has_address_of(old) || open.is_given_to(old))
-    },
-    |open, id, _| open.has_posts_of(id) && open.chosen.is_none(),
-];
+/// What a name can share with an earlier person, besides the name.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Clue<'a> {
+    Slot(u64),
+    Account(&'a str),
+    Address(String),
+}
 
-const RULES: [Rule; 4] = [
-    |open, id, old| open.has_namesake(id) && open.address == address_of(old),
-    |open, _, old| open.is_given_to(old),
-    |open, id, _| open.has_namesake(id) && open.chosen.is_none(),
-    |open, _, old| open.namesakes.is_empty() && open.has_address_of(old),
-];
+impl Name<'_> {
+    fn reason(&self, id: &str, old: &ImportedPerson) -> Option<Reason> {
+        let has_posts = self.slot == Some(slot(id));
+        let has_name = self.namesakes.iter().any(|namesake| namesake == id);
+        let is_same_address = self.address == address_of(old);
+        let has_address = is_same_address && self.address.is_some();
+        let is_given = self.chosen == Some(old.user.as_str());
 
-impl Open<'_> {
-    fn has_namesake(&self, id: &str) -> bool {
-        self.namesakes.iter().any(|namesake| namesake == id)
+        let ranking = [
+            (Reason::PostsAndMore, has_posts && (has_name || has_address || is_given)),
+            (Reason::Posts, has_posts && self.chosen.is_none()),
+            (Reason::NameAndAddress, has_name && is_same_address),
+            (Reason::Choice, is_given),
+            (Reason::Name, has_name && self.chosen.is_none()),
+            (Reason::Address, has_address && self.namesakes.is_empty()),
+        ];
+        ranking.into_iter().find_map(|(reason, holds)| holds.then_some(reason))
+    }
+}
+
+/// The id of the earlier person whom each name continues. No person has two names.
+fn continued<'a>(names: &[Name<'_>], known: &BTreeMap<&'a str, &ImportedPerson>) -> Vec<Option<&'a str>> {
+    // Without this index, a repeat of a large import would take quadratic time.
+    let mut by_clue = BTreeMap::<_, Vec<&str>>::new();
+    for (id, old) in known {
+        let clues = [Clue::Slot(slot(id)), Clue::Account(old.user.as_str())];
+        for clue in clues.into_iter().chain(address_of(old).map(Clue::Address)) {
+            by_clue.entry(clue).or_default().push(id);
+        }
     }
 
-    fn has_posts_of(&self, id: &str) -> bool {
-        self.slot == Some(slot(id))
-    }
+    let mut pairs = Vec::new();
+    for (place, name) in names.iter().enumerate() {
+        let clues =
+            [name.slot.map(Clue::Slot), name.chosen.map(Clue::Account), name.address.clone().map(Clue::Address)];
+        let others = clues.into_iter().filter_map(|clue| by_clue.get(&clue?)).flatten().copied();
+        let candidates = name.namesakes.iter().rev().map(String::as_str).chain(others);
 
-    fn has_address_of(&self, old: &ImportedPerson) -> bool {
-        self.address.is_some() && self.address == address_of(old)
+        for (&id, old) in candidates.filter_map(|id| known.get_key_value(id)) {
+            pairs.extend(name.reason(id, old).map(|reason| (reason, place, id)));
+        }
     }
+    pairs.sort_by_key(|(reason, ..)| *reason);
 
-    fn is_given_to(&self, old: &ImportedPerson) -> bool {
-        self.chosen == Some(old.user.as_str())
+    let mut found = vec![None; names.len()];
+    let mut taken = BTreeSet::new();
+    for (_, place, id) in pairs {
+        if found[place].is_none() && taken.insert(id) {
+            found[place] = Some(id);
+        }
     }
+    found
 }
 
 /// `number` counts the earlier people of this name. The cluster stores the result, so it must never change.
@@ -76,8 +112,8 @@ impl BulkExport {
         let own = earlier.people.iter().filter(|person| split(&person.source).0 == self.state.report.workspace);
         let known = BTreeMap::from_iter(own.map(|person| (split(&person.source).1, person)));
 
-        let mut all = Vec::new();
-        for (place, named) in self.survey.people.iter_mut().enumerate() {
+        let mut names = Vec::new();
+        for (named, slot) in self.survey.people.iter_mut().zip(slots) {
             let ids = (0..=known.len()).map(|number| id_of(&named.name, number));
             let namesakes = Vec::from_iter(ids.take_while(|id| known.contains_key(id.as_str())));
             named.id = id_of(&named.name, namesakes.len());
@@ -86,29 +122,15 @@ impl BulkExport {
             let address = address.filter(|address| EmailAddress::new(address).is_ok());
             let chosen = self.choices.accounts.iter().find(|(theirs, _)| *theirs == named.name);
             let chosen = chosen.map(|(_, ours)| ours.as_str());
-            all.push(Open { place, namesakes, address, chosen, slot: slots[place] });
+            names.push(Name { namesakes, address, chosen, slot });
         }
 
         let mut free = known.clone();
-        let mut apply = |rule: Rule, all: &mut Vec<Open<'_>>| {
-            all.retain(|open| {
-                // Its own namesakes come first, so that a repeat of a large import takes no quadratic time.
-                let namesakes = open.namesakes.iter().rev().filter_map(|id| free.get_key_value(id.as_str()));
-                let Some((&id, _)) = namesakes.chain(&free).find(|(id, old)| rule(open, id, old)) else { return true };
-
-                id.clone_into(&mut self.survey.people[open.place].id);
+        for (named, id) in self.survey.people.iter_mut().zip(continued(&names, &known)) {
+            if let Some(id) = id {
+                id.clone_into(&mut named.id);
                 free.remove(id);
-                false
-            });
-        };
-
-        let mut authors = Vec::from_iter(all.extract_if(.., |open| open.slot.is_some()));
-        for rule in RULES_FOR_AUTHORS {
-            apply(rule, &mut authors);
-        }
-        all.append(&mut authors);
-        for rule in RULES {
-            apply(rule, &mut all);
+            }
         }
 
         let active = free.values().filter(|old| !old.is_disabled);
