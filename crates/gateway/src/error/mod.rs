@@ -322,6 +322,9 @@ impl ApiError {
     }
 }
 
+const TAKEN_NAMES: [Code; 6] =
+    [Code::UserExists, Code::HandleReserved, Code::NameTaken, Code::EmojiTaken, Code::EmailTaken, Code::AppConflict];
+
 fn operation_row(error: &OperationError) -> (Code, &'static str) {
     match error {
         OperationError::NotPrimary { .. } => (Code::NoPrimary, "No data node leads"),
@@ -336,23 +339,14 @@ fn operation_row(error: &OperationError) -> (Code, &'static str) {
         OperationError::TooManyStars { .. } => (Code::TooManyStars, "Too many others have starred this message"),
         OperationError::UpgradeUnfinished => (Code::UpgradeUnfinished, "The cluster is being upgraded"),
         OperationError::Refused(refusal) => {
-            const OTHER_STATE: &str = "The present state does not allow this";
             let code = refusal_code(refusal);
             let title = match code.status() {
                 StatusCode::BAD_REQUEST if code == Code::InvalidOnCall => "This breaks a rule of on-call",
                 StatusCode::UNAUTHORIZED => "This needs a user who has signed in",
                 StatusCode::FORBIDDEN => "This user may not do this",
                 StatusCode::NOT_FOUND => "There is nothing of this name",
-                StatusCode::CONFLICT if matches!(code, Code::ChallengeEnded | Code::TooManyPasskeys) => OTHER_STATE,
-                StatusCode::CONFLICT
-                    if !matches!(
-                        refusal,
-                        Refusal::ChangedMeanwhile | Refusal::Call(_) | Refusal::OnCall(_) | Refusal::Poll(_)
-                    ) =>
-                {
-                    "This name is taken"
-                }
-                _ => OTHER_STATE,
+                _ if TAKEN_NAMES.contains(&code) => "This name is taken",
+                _ => "The present state does not allow this",
             };
             (code, title)
         }
