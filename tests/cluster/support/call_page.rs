@@ -139,7 +139,8 @@ pub fn sees_screen(browser: &mut Browser) {
 
 /// The admin ada and bob, both in `general`. She sends 400 Hz and red, and he 900 Hz and green. Also returns ada's token.
 pub fn team_in_browsers(settings: &'static str) -> (Cluster, [Browser; 2], String) {
-    let cluster = Cluster::ready(Plan { settings, ..SMALL });
+    // To a call, a busy machine looks like a weak link, so it pauses the cameras.
+    let cluster = Cluster::ready(Plan { settings, alone: true, ..SMALL });
     let links = [operator(&cluster, &["user", "add", "ada", "--admin"]), operator(&cluster, &["user", "add", "bob"])];
     let token = format!(
         "Bearer {}",

@@ -19,9 +19,7 @@ pub const WIDE: Duration = Duration::from_secs(90);
 const BUDGET: usize = 15;
 
 /// The folders whose tests take the whole budget. They depend on timing, or use all cores themselves.
-/// To a call, a busy machine looks like a weak link, so it pauses the cameras.
-const ALONE: [&str; 6] =
-    ["browser::calls::", "browser::captures::", "programs::servers::calls::", "containers::", "measure::", "timing::"];
+const ALONE: [&str; 3] = ["containers::", "measure::", "timing::"];
 
 /// The share of the budget for the browsers of one test.
 const BROWSERS: usize = 4;
