@@ -185,8 +185,8 @@ impl Member {
         let offers = Vec::from_iter(pictures.iter().map(|picture| self.offer(picture)));
         let layers = budget::divide((self.peer.estimate * USABLE / 100).saturating_sub(voices_rate), &offers);
         let wanted_rate = voices_rate + offers.iter().map(Offer::rate_max).sum::<u64>();
-        self.peer.want_rate(wanted_rate * 100 / USABLE, now);
         self.short_since = layers.contains(&None).then_some(self.short_since.unwrap_or(now));
+        self.peer.want_rate(wanted_rate * 100 / USABLE, self.short_since.is_some(), now);
 
         let chosen = |kind: Kind| -> Vec<Feed> {
             let of_kind = pictures.iter().zip(&layers).filter(|(picture, _)| picture.kind == kind);

@@ -73,7 +73,8 @@ pub(crate) struct Peer {
     vp8: Option<PayloadParams>,
     /// The rate of the link to the person, in bit/s.
     pub(crate) estimate: u64,
-    wanted_rate: u64,
+    /// The rate to fill with padding, and the rate to probe for.
+    wanted_rates: (u64, u64),
     pub(crate) due: Instant,
 }
 
@@ -120,7 +121,7 @@ impl Peer {
             clock: SenderClock::new(now),
             voices: Default::default(),
             estimate: FIRST_ESTIMATE,
-            wanted_rate: 0,
+            wanted_rates: (0, 0),
             due: now,
         };
         // A silent microphone then sends 3 packets a second instead of 50.
@@ -286,13 +287,16 @@ impl Peer {
         }
     }
 
-    /// The library probes the link up to this rate.
-    pub(crate) fn want_rate(&mut self, rate: u64, now: Instant) {
+    /// The library probes the link up to this rate. Between probes, the estimate sinks to the rate that is sent.
+    /// So padding, up to the estimate, stands in for a paused picture.
+    pub(crate) fn want_rate(&mut self, rate: u64, has_pause: bool, now: Instant) {
         // A probe has at most twice this rate, and its result replaces the estimate. After a probe for a lone voice,
         // the best link would seem too weak for the first pictures.
         let rate = if rate == 0 { 0 } else { rate.max(FIRST_ESTIMATE) };
-        if std::mem::replace(&mut self.wanted_rate, rate) != rate {
-            self.rtc.bwe().set_bitrate(Bitrate::ZERO, Bitrate::bps(rate));
+        let padded = if has_pause { rate } else { 0 };
+
+        if std::mem::replace(&mut self.wanted_rates, (padded, rate)) != (padded, rate) {
+            self.rtc.bwe().set_bitrate(Bitrate::bps(padded), Bitrate::bps(rate));
             self.due = now;
         }
     }

@@ -66,3 +66,18 @@ fn only_a_lasting_shortage_is_called_weak() {
         assert_eq!(Vec::from_iter(call.run(time_ms).iter().map(tells_of_weakness)), [is_weak; 2]);
     }
 }
+
+#[test]
+fn padding_stands_in_for_a_paused_camera_and_ends_with_the_pause() {
+    let mut call = Call::with(&[PageState { camera: true, ..LISTENS }, PageState { view: View::Small, ..LISTENS }]);
+
+    let [paused, flowing] = [0, 600_000].map(|estimate| {
+        call.guests[1].estimate = Some(estimate);
+        call.run(1_000);
+        call.run(2_000).remove(1)
+    });
+
+    assert_eq!([pictures(&paused), pictures(&flowing)], [vec![], vec![(0, false, 0)]]);
+    // 600 kbit/s of padding are about 300 packets a second.
+    assert!(paused.datagrams > 500 && flowing.datagrams < 100, "{paused:?}, {flowing:?}");
+}
