@@ -62,16 +62,22 @@ const ONSETS: &str = r##"window.onsets = { beeps: [], flashes: [] };
       // The meter has had the samples one buffer before their playback time.
       if (peak > 0.2) note(onsets.beeps, performanceTime + 1000 * (at - 512 / sound.sampleRate - contextTime));
     });
-    const video = document.querySelector(`${tile} video`);
-    video.requestVideoFrameCallback(function watch(_, { expectedDisplayTime }) {
-      if (colourOf(tile) === "#ffffff") note(onsets.flashes, expectedDisplayTime);
-      video.requestVideoFrameCallback(watch);
-    });"##;
+    // A camera that has paused returns in a new element.
+    const watched = new WeakSet();
+    setInterval(() => {
+      const video = document.querySelector(`${tile} video`);
+      if (!video || watched.has(video)) return;
+      watched.add(video);
+      video.requestVideoFrameCallback(function watch(_, { expectedDisplayTime }) {
+        if (colourOf(tile) === "#ffffff") note(onsets.flashes, expectedDisplayTime);
+        video.requestVideoFrameCallback(watch);
+      });
+    }, 100);"##;
 
-/// The first onsets may lie inside a beep.
+/// The first onsets may lie inside a flash. A beep has no flash while the camera pauses, but each flash has a beep.
 const MEDIAN_GAP: &str = "if (onsets.beeps.length < 12 || onsets.flashes.length < 12) return null;
-    const gap = (beep) => Math.min(...onsets.flashes.map((flash) => Math.abs(flash - beep)));
-    return [onsets.beeps.slice(1, 11).map(gap).sort((a, b) => a - b)[5]];";
+    const gap = (flash) => Math.min(...onsets.beeps.map((beep) => Math.abs(flash - beep)));
+    return [onsets.flashes.slice(1, 11).map(gap).sort((a, b) => a - b)[5]];";
 
 /// Returns when a steady tone is heard.
 pub fn watch_silence(browser: &mut Browser) {
