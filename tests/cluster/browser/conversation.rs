@@ -53,7 +53,7 @@ fn what_happens_while_the_page_opens_is_shown() {
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn only_the_focused_message_has_a_toolbar() {
     const WITH_TOOLBAR: &str = r#"return [...document.querySelectorAll("[data-testid=message]")]
-        .map((one) => one.querySelector(".toolbar")?.checkVisibility() ?? false)"#;
+        .map((one) => one.querySelector(".toolbar")?.checkVisibility() ?? "none")"#;
     const IS_AT_REACT: &str = r#"return document.activeElement.textContent === "React""#;
     let cluster = Cluster::ready(DEMO);
     for text in ["one", "two"] {
@@ -63,7 +63,8 @@ fn only_the_focused_message_has_a_toolbar() {
     enter(&mut ada, cluster.client_ports[0], "ada", "general");
     wait_for_messages(&mut ada, &["one", "two"]);
     ada.run(r#"document.querySelector("[data-testid=message]").focus()"#);
-    assert_eq!(ada.run(WITH_TOOLBAR), json!([true, false]));
+    ada.wait_for(".toolbar");
+    assert_eq!(ada.run(WITH_TOOLBAR), json!([true, "none"]));
     ada.picture(&pictures().join("toolbar.png"));
 
     // The controls of the message's header come before its toolbar.

@@ -2,6 +2,7 @@
 
 use crate::support::accounts::{Person, closed, operator};
 use crate::support::browser::{Browser, LAPTOP};
+use crate::support::element::OPEN_MESSAGE_MENU;
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::on_call::add_team;
 use crate::support::page::{LIVE, accept, url};
@@ -52,7 +53,7 @@ pub const SCREENS: &[Screen] = &[
 
 /// The scripts that open a dialog over the conversation, and a selector of its content.
 pub const DIALOGS: &[(&[&str], &str)] = &[
-    (&["press('More actions')"], "[data-testid=actions]"),
+    (&[OPEN_MESSAGE_MENU], "[data-testid=actions]"),
     (&["press('Channel actions')", "press('Details')"], "[data-testid=details]"),
     (&["press('Channel actions')", "press('Members')"], "[data-testid=member]"),
     (&["press('New message')"], "[data-testid=new-message]"),

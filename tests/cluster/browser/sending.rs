@@ -2,7 +2,7 @@
 
 use super::screens::{SCREENS, go, with_team};
 use crate::support::browser::{ARROW_UP, Browser, ENTER, ESCAPE};
-use crate::support::element::{button, css, script};
+use crate::support::element::{button, css, last, script};
 use crate::support::page::{LIVE, say, wait_for_messages};
 use crate::support::team::Team;
 use serde_json::json;
@@ -123,9 +123,10 @@ const FIELD: &str = r#"[...document.querySelectorAll("dialog form :is(textarea, 
 fn open_form(ada: &mut Browser, buttons: &[&str]) {
     for (name, kind) in buttons.iter().zip(["button", "[role=menuitem]"]) {
         // A state or a key may follow the name.
-        ada.click(script(&format!(
+        let named = script(&format!(
             r#"[...document.querySelectorAll({kind:?})].findLast((it) => (it.ariaLabel ?? it.textContent).startsWith({name:?}))"#
-        )));
+        ));
+        ada.click(if *name == "More actions" { last("[data-testid=message]").tool("more") } else { named });
     }
     ada.until("a field", &format!("{FIELD}.focus(); return true"));
 }

@@ -77,7 +77,7 @@ fn mentions_are_told_and_what_one_browser_reads_is_read_in_the_other() {
     ada.picture(&pictures().join("mentioned.png"));
 
     // A reply in a thread of hers, while she looks at another channel.
-    bob.click(script(THREAD_OF_LUNCH));
+    bob.click(script(LUNCH).tool("thread"));
     bob.until("the composer", r#"const one = document.querySelector("[data-testid=thread] [data-testid=composer]"); one?.focus(); return Boolean(one)"#);
     bob.type_keys(&format!("at noon{ENTER}"));
     notices(&mut phone, &["bob in #general: perhaps @ada, perhaps @adam", "bob in #general: at noon"]);
@@ -132,7 +132,6 @@ fn a_new_members_first_visit_reads_only_what_it_shows() {
     assert_eq!(ada.run(&format!("return {row}.dataset.unread")), "true");
 }
 
-/// The button beside the message that begins the thread.
-const THREAD_OF_LUNCH: &str = r#"[...document.querySelectorAll("[data-testid=message]")]
-    .find((one) => one.querySelector("[data-testid=text]").innerText === "lunch?")
-    ?.querySelector(".toolbar button[title^='Reply in thread']")"#;
+/// The message that begins the thread.
+const LUNCH: &str = r#"[...document.querySelectorAll("[data-testid=message]")]
+    .find((one) => one.querySelector("[data-testid=text]").innerText === "lunch?")"#;

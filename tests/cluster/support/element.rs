@@ -23,7 +23,18 @@ impl Element {
     pub fn showing(self, text: &str) -> Self {
         Self(format!("[{self}].find((one) => one?.innerText.includes({text:?}))"))
     }
+
+    /// A button of this message's toolbar: `react`, `thread`, `later`, `star` or `more`. It needs the pointer.
+    pub fn tool(self, name: &str) -> Self {
+        let point = r#"row?.dispatchEvent(new PointerEvent("pointerenter"))"#;
+        Self(format!(r#"((row) => {point} && row.querySelector(".to-{name}"))({self})"#))
+    }
 }
+
+/// A script that opens the menu of the last message. It throws until the toolbar is there.
+pub const OPEN_MESSAGE_MENU: &str = r#"const row = [...document.querySelectorAll("[data-testid=message]")].at(-1);
+    row.dispatchEvent(new PointerEvent("pointerenter"));
+    row.querySelector(".to-more").click()"#;
 
 /// The first match of a selector.
 pub fn css(selector: &str) -> Element {

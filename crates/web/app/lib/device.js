@@ -9,7 +9,9 @@ export const COMMAND = IS_MAC ? "⌘" : t("Ctrl|key");
 /** The style sheets have the same limit. */
 export const narrowScreen = () => matchMedia("(max-width: 720px)");
 export const isPhone = () => narrowScreen().matches;
-export const isTouch = () => matchMedia("(pointer: coarse)").matches;
+/** Each row of a list asks, so the query is parsed once. @type {MediaQueryList | undefined} */
+let coarsePointer;
+export const isTouch = () => (coarsePointer ??= matchMedia("(pointer: coarse)")).matches;
 export const prefersReducedMotion = () => matchMedia("(prefers-reduced-motion: reduce)").matches;
 
 /** Copies without `navigator.clipboard`, and tells whether the browser has allowed it. @param {string} text */

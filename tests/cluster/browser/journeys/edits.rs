@@ -2,21 +2,19 @@
 
 use crate::support::accounts::operator;
 use crate::support::browser::{ARROW_UP, Browser, ENTER, ESCAPE, LAPTOP};
-use crate::support::element::{button, script};
+use crate::support::element::{Element, button, script};
 use crate::support::harness::{Cluster, TWO_GATEWAYS};
 use crate::support::page::{LIVE, accept, pictures, say, wait_for_messages};
 use serde_json::{Value, json};
 
-/// A button of the message at a place, counted from the newest.
-fn button_of(place: usize, label: &str) -> String {
-    format!(
-        r#"[...[...document.querySelectorAll("[data-testid=message]")].at(-{place}).querySelectorAll("button")].find((one) => one.innerText === "{label}")"#
-    )
+/// The message at a place, counted from the newest.
+fn message_at(place: usize) -> Element {
+    script(&format!(r#"[...document.querySelectorAll("[data-testid=message]")].at(-{place})"#))
 }
 
 /// Opens the menu of a message, and returns its entries.
 fn menu_of(browser: &mut Browser, place: usize) -> Value {
-    browser.click(script(&button_of(place, "More actions")));
+    browser.click(message_at(place).tool("more"));
     let entries = r#"const all = [...document.querySelectorAll("[role=menuitem]")]; return all.length > 0 && all.map((one) => one.innerText)"#;
     browser.until("its entries", entries)
 }
@@ -33,7 +31,7 @@ fn rewrite(browser: &mut Browser, text: &str) {
 
 /// Ada picks a reaction, and bob joins in with a click.
 fn react(ada: &mut Browser, bob: &mut Browser) {
-    ada.click(script(&button_of(2, "React")));
+    ada.click(message_at(2).tool("react"));
     ada.until("its field", r#"return document.activeElement === document.querySelector("[data-testid=picker] input")"#);
     ada.picture(&pictures().join("picker.png"));
     ada.type_keys(&format!("tad{ENTER}"));

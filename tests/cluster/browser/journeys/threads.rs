@@ -1,18 +1,11 @@
 //! Threads on the web page, in two browsers at two gateways.
 
 use crate::support::browser::{Browser, ENTER, ESCAPE, LAPTOP, Look};
-use crate::support::element::script;
+use crate::support::element::{css, script};
 use crate::support::harness::{Cluster, TWO_GATEWAYS};
 use crate::support::http::Client;
 use crate::support::page::{LIVE, enter, pictures, wait_for_messages};
 use serde_json::json;
-
-/// A button of the first message in the conversation.
-fn button_of_first(label: &str) -> String {
-    format!(
-        r#"[...document.querySelector("main [data-testid=message]").querySelectorAll("button")].find((one) => one.innerText === "{label}")"#
-    )
-}
 
 /// The texts in one part of the page.
 fn texts(place: &str, expected: &[&str]) -> String {
@@ -39,7 +32,7 @@ fn a_thread_is_live_on_both_sides_and_after_a_reload() {
     enter(&mut ada, cluster.client_ports[0], "ada", "general");
     enter(&mut bob, cluster.client_ports[1], "bob", "general");
 
-    ada.click(script(&button_of_first("Reply in thread")));
+    ada.click(css("main [data-testid=message]").tool("thread"));
     says_in_thread(&mut ada, "yes, at noon");
     ada.until("the reply", &texts("[data-testid=thread]", &["lunch?", "yes, at noon"]));
     let replies =

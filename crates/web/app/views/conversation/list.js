@@ -18,7 +18,7 @@ import { aliasOf } from "../people/author.js";
 import { Loading } from "../ui/loading.js";
 import { Beginning } from "./beginning.js";
 import { layOut } from "./layout.js";
-import { MessageRow } from "./message.js";
+import { MessageRow, toolbar } from "./message.js";
 import { PendingRow } from "./pending.js";
 import { onLongPress } from "./press.js";
 import { showDates } from "./ways.js";
@@ -216,7 +216,7 @@ export const List = memo((/** @type {{ reader: Reader }} */ { reader }) => {
     onLongPress(list, (target) => press(target, reader));
     return reader.open(list);
   }, []);
-  useEffect(() => reader.isPainted.subscribe(keys), []);
+  useEffect(() => reader.isPainted.subscribe(() => [keys(), toolbar()]), []);
   useEffect(() => route.subscribe(() => route.peek().how === "again" && reader.toTarget()), []);
   return h(
     Fragment,

@@ -1,5 +1,6 @@
 // One stored message in a list.
 
+import { isTouch } from "../../lib/device.js";
 import { h, memo } from "../../lib/dom.js";
 import { useEffect, useErrorBoundary, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
@@ -35,7 +36,7 @@ const JUST_STORED_MS = 4_000;
 const LABEL_MAX = 200;
 
 const times = lazy(() => import("../times/when.js"));
-const toolbar = lazy(() => import("./toolbar.js"), "views/conversation/toolbar.css");
+export const toolbar = lazy(() => import("./toolbar.js"), "views/conversation/toolbar.css");
 
 /** One copy is a warning only if the cluster should have more. @param {number} copies */
 const lacksCopy = (copies) => copies === 1 && countNodes() > 1;
@@ -205,15 +206,18 @@ function partsOf(message, props) {
   }
 }
 
-/** @param {{ message: Message, reader: Reader, wasVisited: boolean }} props */
+/**
+ * On a touch screen, screen readers need a button in each row.
+ * @param {{ message: Message, reader: Reader, wasVisited: boolean }} props
+ */
 function LateToolbar(props) {
-  const code = (props.wasVisited || props.reader.isPainted.value) && toolbar();
+  const code = (props.wasVisited || (isTouch() && props.reader.isPainted.value)) && toolbar();
   return code && h(code.Toolbar, props);
 }
 
 export const MessageRow = memo((/** @type {Props} */ props) => {
   const { id, reader, isContinued, isEdited } = props;
-  // Most rows never meet the pointer or the focus, so they do without the toolbar's icons.
+  // Most rows never meet the pointer or the focus, so they do without a toolbar.
   const [wasVisited, setVisited] = useState(false);
   const message = messageOf(id);
   const [error, forgetError] = useErrorBoundary();
@@ -230,6 +234,7 @@ export const MessageRow = memo((/** @type {Props} */ props) => {
       "aria-label": label,
       "data-testid": "message",
       "data-id": id,
+      "data-visited": wasVisited || null,
       "data-state": message.deleted_at ? "deleted" : "stored",
       "data-stream": message.stream?.state,
       "aria-busy": isGrowing(message) || null,
