@@ -38,7 +38,7 @@ enum Reason {
     Address,
 }
 
-/// What a name can share with an earlier person, besides the name.
+/// A fact that a name can share with an earlier person, besides the name itself.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Clue<'a> {
     Slot(u64),
