@@ -88,7 +88,8 @@ fn continued<'a>(names: &[Name<'_>], known: &BTreeMap<&'a str, &ImportedPerson>)
             pairs.extend(name.reason(id, old).map(|reason| (reason, place, id)));
         }
     }
-    pairs.sort_by_key(|(reason, ..)| *reason);
+    // Among equals, a name whose imported posts are another person's comes last.
+    pairs.sort_by_key(|&(reason, place, _)| (reason, names[place].slot.is_some()));
 
     let mut found = vec![None; names.len()];
     let mut taken = BTreeSet::new();
@@ -142,5 +143,28 @@ impl BulkExport {
 
         let [before, after] = [known, free].map(|all| all.values().filter_map(|old| address_of(old)).count());
         Ok(before > 0 && before == after)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lockstep_chat::{Label, UserName};
+
+    #[test]
+    fn of_two_names_with_one_address_the_author_of_other_posts_does_not_continue_its_person() {
+        let address = "ada@example.org";
+        let ada = ImportedPerson {
+            source: Label::new("red/ada").expect("a label"),
+            user: UserName::new("ada").expect("a name"),
+            name: None,
+            is_disabled: false,
+            email: EmailAddress::new(address).ok(),
+            former_email: None,
+        };
+        let name = |slot| Name { namesakes: Vec::new(), address: Some(address.to_owned()), chosen: None, slot };
+        let names = [name(Some(slot("ada") + 1)), name(None)];
+
+        assert_eq!(continued(&names, &BTreeMap::from([("ada", &ada)])), [None, Some("ada")]);
     }
 }
