@@ -29,14 +29,12 @@ pub struct Plan {
     pub witnesses: usize,
     /// Whether each process is reached through a relay.
     pub relayed: bool,
-    /// Whether the test needs the whole machine.
-    pub alone: bool,
     /// More lines of settings, for every process. Without a table `[slow_replica]`, nodes are patient with each other.
     pub settings: &'static str,
 }
 
 /// Three data nodes and two gateways with witnesses: the demo.
-pub const DEMO: Plan = Plan { nodes: 3, gateways: 2, witnesses: 2, relayed: false, alone: false, settings: "" };
+pub const DEMO: Plan = Plan { nodes: 3, gateways: 2, witnesses: 2, relayed: false, settings: "" };
 
 /// One data node and one gateway.
 pub const SMALL: Plan = Plan { nodes: 1, gateways: 1, witnesses: 0, ..DEMO };
@@ -84,13 +82,13 @@ pub struct Cluster {
     pub(super) seeds: Vec<SocketAddr>,
     // In the order of dropping: processes first, then their folder, then the next test's turn.
     folder: TempDir,
-    _turn: gate::Turn,
+    pub(super) turn: gate::Turn,
 }
 
 impl Cluster {
     /// Starts all processes, without waiting until they serve.
     pub fn start(plan: Plan) -> Self {
-        let turn = if plan.alone { gate::enter_alone() } else { gate::enter_with(plan.nodes as usize + plan.gateways) };
+        let turn = gate::enter_with(plan.nodes as usize + plan.gateways);
         let folder = TempDir::with_prefix("lockstep-test-").expect("a folder for the cluster");
         std::fs::write(folder.path().join("secret"), format!("{SECRET}\n")).expect("secret");
         let mut cluster = Self {
@@ -103,7 +101,7 @@ impl Cluster {
             places: BTreeMap::new(),
             seeds: Vec::new(),
             folder,
-            _turn: turn,
+            turn,
         };
         for id in 1..=plan.nodes {
             cluster.place(id);
