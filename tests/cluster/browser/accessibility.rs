@@ -4,7 +4,7 @@ use super::screens::{DIALOGS, SCREENS, Screen, add_leads};
 use crate::support::accounts::{Person, operator};
 use crate::support::axe::{Audit, LOOKS};
 use crate::support::browser::{Browser, ESCAPE};
-use crate::support::element::OPEN_MESSAGE_MENU;
+use crate::support::element::POINT_AT_MESSAGES;
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::http::Request;
 use crate::support::page::accept;
@@ -12,8 +12,8 @@ use serde_json::{Value, json};
 
 /// Further dialogs, in the form of `DIALOGS`.
 const MORE_DIALOGS: &[(&[&str], &str)] = &[
-    (&["press('React')"], "[data-testid=picker] [data-name=grinning]"),
-    (&[OPEN_MESSAGE_MENU, "press('Delete', '[role=menuitem]')"], "[data-testid=confirm]"),
+    (&[POINT_AT_MESSAGES, "press('React')"], "[data-testid=picker] [data-name=grinning]"),
+    (&[POINT_AT_MESSAGES, "press('More actions')", "press('Delete', '[role=menuitem]')"], "[data-testid=confirm]"),
     (&["press('Channel actions')", "press('Add people', '[role=menuitem]')"], "[data-testid=add-member]"),
     (&["one('[data-testid=author]').click()"], "[data-testid=profile]"),
     (&["press('Actions for general')"], "[data-testid=row-menu]"),
@@ -80,7 +80,10 @@ fn axe_finds_nothing_on_any_screen() {
         audit.browser.type_keys(&ESCAPE.to_string());
         audit.browser.wait_for_no("dialog");
     }
-    audit.check(&[OPEN_MESSAGE_MENU, "press('Edit', '[role=menuitem]')"], "[data-testid=editor]");
+    audit.check(
+        &[POINT_AT_MESSAGES, "press('More actions')", "press('Edit', '[role=menuitem]')"],
+        "[data-testid=editor]",
+    );
     let suggest = "one('[data-testid=editor]').focus(); document.execCommand('insertText', false, ' @a')";
     audit.check(&[suggest], ".editor [role=option]");
     let thread = format!("go('/c/general?thread=' + {thread})");

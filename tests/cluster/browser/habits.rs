@@ -60,10 +60,10 @@ fn one_toolbar_shows(team: &mut Team, pointed: &str, focused: &str) {
 
 fn escape_closes_the_thread_and_then_marks_as_read(team: &mut Team, id: &str) {
     let is_unread = r#"return one("sidebar").querySelector("a[href='/c/general']").dataset.unread"#;
-    team.ada.click(css(&format!("[data-id='{id}']")).tool("more"));
+    team.ada.click(css(&format!("[data-id='{id}']")).tool("More actions"));
     team.ada.click(button("Mark as unread"));
     team.ada.wait_for("[data-testid=unread-line]");
-    team.ada.click(css(&format!("[data-id='{id}']")).tool("thread"));
+    team.ada.click(css(&format!("[data-id='{id}']")).tool("Reply in thread"));
     team.ada.click_with_mouse("[data-testid=thread] [data-testid=composer]");
 
     team.ada.type_keys(&ESCAPE.to_string());

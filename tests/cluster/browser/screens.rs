@@ -2,7 +2,7 @@
 
 use crate::support::accounts::{Person, closed, operator};
 use crate::support::browser::{Browser, LAPTOP};
-use crate::support::element::OPEN_MESSAGE_MENU;
+use crate::support::element::POINT_AT_MESSAGES;
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::on_call::add_team;
 use crate::support::page::{LIVE, accept, url};
@@ -53,7 +53,7 @@ pub const SCREENS: &[Screen] = &[
 
 /// The scripts that open a dialog over the conversation, and a selector of its content.
 pub const DIALOGS: &[(&[&str], &str)] = &[
-    (&[OPEN_MESSAGE_MENU], "[data-testid=actions]"),
+    (&[POINT_AT_MESSAGES, "press('More actions')"], "[data-testid=actions]"),
     (&["press('Channel actions')", "press('Details')"], "[data-testid=details]"),
     (&["press('Channel actions')", "press('Members')"], "[data-testid=member]"),
     (&["press('New message')"], "[data-testid=new-message]"),

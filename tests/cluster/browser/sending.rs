@@ -2,7 +2,7 @@
 
 use super::screens::{SCREENS, go, with_team};
 use crate::support::browser::{ARROW_UP, Browser, ENTER, ESCAPE};
-use crate::support::element::{button, css, last, script};
+use crate::support::element::{POINT_AT_MESSAGES, button, css, script};
 use crate::support::page::{LIVE, say, wait_for_messages};
 use crate::support::team::Team;
 use serde_json::json;
@@ -121,12 +121,12 @@ const FIELD: &str = r#"[...document.querySelectorAll("dialog form :is(textarea, 
     .find((it) => /^text/.test(it.type) && it.checkVisibility())"#;
 
 fn open_form(ada: &mut Browser, buttons: &[&str]) {
+    ada.run(POINT_AT_MESSAGES);
     for (name, kind) in buttons.iter().zip(["button", "[role=menuitem]"]) {
         // A state or a key may follow the name.
-        let named = script(&format!(
+        ada.click(script(&format!(
             r#"[...document.querySelectorAll({kind:?})].findLast((it) => (it.ariaLabel ?? it.textContent).startsWith({name:?}))"#
-        ));
-        ada.click(if *name == "More actions" { last("[data-testid=message]").tool("more") } else { named });
+        )));
     }
     ada.until("a field", &format!("{FIELD}.focus(); return true"));
 }

@@ -2,7 +2,7 @@
 
 use crate::support::axe::Audit;
 use crate::support::browser::{ENTER, ESCAPE, PHONE};
-use crate::support::element::{OPEN_MESSAGE_MENU, button, css, field, last, named, script};
+use crate::support::element::{POINT_AT_MESSAGES, button, css, field, last, named, script};
 use crate::support::gate::eventually;
 use crate::support::harness::{Plan, SMALL};
 use crate::support::page::{LIVE, say, sign_in_again, url};
@@ -17,7 +17,7 @@ fn row(id: &str) -> String {
 
 /// Chooses an item in the menu of a message.
 fn act(team: &mut Team, id: &str, label: &str) {
-    team.ada.click(css(&row(id)).tool("more"));
+    team.ada.click(css(&row(id)).tool("More actions"));
     team.ada.click(named("[data-testid=actions] [role=menuitem]", label));
 }
 
@@ -173,7 +173,7 @@ fn a_message_is_saved_in_private_and_shows_its_reminder() {
     let mut team = Team::start();
     let id = team.say("general", "sign this");
     team.join("general");
-    team.ada.click(css(&row(&id)).tool("later"));
+    team.ada.click(css(&row(&id)).tool("Save for later"));
     team.until("the mark", r#"return one("saved").innerText === "Saved""#);
     act(&mut team, &id, "Remind me");
     team.ada.click(script(
@@ -186,7 +186,7 @@ fn a_message_is_saved_in_private_and_shows_its_reminder() {
     team.ada.wait_for("[data-testid=actions]");
     team.pictures("message-menu");
     team.ada.click(button("Star (pin) for the channel"));
-    team.ada.click(css(&row(&id)).tool("later"));
+    team.ada.click(css(&row(&id)).tool("Save for later"));
     team.until("a star, and no mark", r#"return !one("saved") && message("sign this").dataset.starred === "true""#);
 }
 
@@ -361,10 +361,10 @@ fn axe_finds_nothing_in_what_a_message_brings_and_in_its_dialogs() {
     let mut audit = Audit::start();
     sign_in_again(&mut audit.browser, &address, "ada");
     audit.browser.until("live events", LIVE);
-    let (menu, close) = (OPEN_MESSAGE_MENU, r#"one("dialog").close()"#);
+    let (menu, close) = (r#"press("More actions")"#, r#"one("dialog").close()"#);
     for _ in 0..2 {
         audit.check(&[], "main:has([data-testid=quote]):has([data-testid=forwarded]):has([data-testid=in-threads])");
-        audit.check(&[menu], "[data-testid=actions]");
+        audit.check(&[POINT_AT_MESSAGES, menu], "[data-testid=actions]");
         audit.check(&[r#"press("Forward")"#, r#"one("dialog [name=to]").click()"#], "[data-testid=forward] :checked");
         audit.browser.run(r#"document.querySelector("dialog").close()"#);
         audit.check(&[menu, r#"press("Who reacted")"#], "[data-testid=reactors]");

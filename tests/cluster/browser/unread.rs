@@ -77,7 +77,7 @@ fn mentions_are_told_and_what_one_browser_reads_is_read_in_the_other() {
     ada.picture(&pictures().join("mentioned.png"));
 
     // A reply in a thread of hers, while she looks at another channel.
-    bob.click(script(LUNCH).tool("thread"));
+    bob.click(script(LUNCH).tool("Reply in thread"));
     bob.until("the composer", r#"const one = document.querySelector("[data-testid=thread] [data-testid=composer]"); one?.focus(); return Boolean(one)"#);
     bob.type_keys(&format!("at noon{ENTER}"));
     notices(&mut phone, &["bob in #general: perhaps @ada, perhaps @adam", "bob in #general: at noon"]);

@@ -547,7 +547,7 @@ fn small_commands_quotes_and_the_question_before_a_whole_channel() {
     send(ada, "@channel ask @bob now");
     team.sent("@channel ask @bob now");
     ada.wait_for(last("[data-state=stored]").showing("Bob Builder now"));
-    ada.click(last("[data-testid=message]").tool("more"));
+    ada.click(last("[data-testid=message]").tool("More actions"));
     ada.click_with_mouse(button("Quote"));
     shows(ada, ".quoted + .quoted", "channel ask Bob Builder now");
     send(ada, "I agree");

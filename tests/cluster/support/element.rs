@@ -24,17 +24,16 @@ impl Element {
         Self(format!("[{self}].find((one) => one?.innerText.includes({text:?}))"))
     }
 
-    /// A button of this message's toolbar: `react`, `thread`, `later`, `star` or `more`. It needs the pointer.
-    pub fn tool(self, name: &str) -> Self {
-        let point = r#"row?.dispatchEvent(new PointerEvent("pointerenter"))"#;
-        Self(format!(r#"((row) => {point} && row.querySelector(".to-{name}"))({self})"#))
+    /// The button with this label in the toolbar of this message.
+    pub fn tool(self, label: &str) -> Self {
+        let buttons = format!(r#"[...{self}?.querySelectorAll(".toolbar button") ?? []]"#);
+        Self(format!("({POINT_AT_MESSAGES}, {buttons}.find((one) => one.textContent === {label:?}))"))
     }
 }
 
-/// A script that opens the menu of the last message. It throws until the toolbar is there.
-pub const OPEN_MESSAGE_MENU: &str = r#"const row = [...document.querySelectorAll("[data-testid=message]")].at(-1);
-    row.dispatchEvent(new PointerEvent("pointerenter"));
-    row.querySelector(".to-more").click()"#;
+/// A script that moves the pointer over the messages. Only then do they draw their toolbars.
+pub const POINT_AT_MESSAGES: &str = r#"document.querySelectorAll("[data-testid=message]")
+    .forEach((row) => row.dispatchEvent(new PointerEvent("pointerenter")))"#;
 
 /// The first match of a selector.
 pub fn css(selector: &str) -> Element {

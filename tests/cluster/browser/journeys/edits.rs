@@ -14,7 +14,7 @@ fn message_at(place: usize) -> Element {
 
 /// Opens the menu of a message, and returns its entries.
 fn menu_of(browser: &mut Browser, place: usize) -> Value {
-    browser.click(message_at(place).tool("more"));
+    browser.click(message_at(place).tool("More actions"));
     let entries = r#"const all = [...document.querySelectorAll("[role=menuitem]")]; return all.length > 0 && all.map((one) => one.innerText)"#;
     browser.until("its entries", entries)
 }
@@ -31,7 +31,7 @@ fn rewrite(browser: &mut Browser, text: &str) {
 
 /// Ada picks a reaction, and bob joins in with a click.
 fn react(ada: &mut Browser, bob: &mut Browser) {
-    ada.click(message_at(2).tool("react"));
+    ada.click(message_at(2).tool("React"));
     ada.until("its field", r#"return document.activeElement === document.querySelector("[data-testid=picker] input")"#);
     ada.picture(&pictures().join("picker.png"));
     ada.type_keys(&format!("tad{ENTER}"));

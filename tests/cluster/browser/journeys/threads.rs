@@ -32,7 +32,7 @@ fn a_thread_is_live_on_both_sides_and_after_a_reload() {
     enter(&mut ada, cluster.client_ports[0], "ada", "general");
     enter(&mut bob, cluster.client_ports[1], "bob", "general");
 
-    ada.click(css("main [data-testid=message]").tool("thread"));
+    ada.click(css("main [data-testid=message]").tool("Reply in thread"));
     says_in_thread(&mut ada, "yes, at noon");
     ada.until("the reply", &texts("[data-testid=thread]", &["lunch?", "yes, at noon"]));
     let replies =
