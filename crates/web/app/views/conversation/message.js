@@ -36,6 +36,7 @@ const JUST_STORED_MS = 4_000;
 const LABEL_MAX = 200;
 
 const times = lazy(() => import("../times/when.js"));
+/** A list loads it ahead, so that the first toolbar shows at once. */
 export const toolbar = lazy(() => import("./toolbar.js"), "views/conversation/toolbar.css");
 
 /** One copy is a warning only if the cluster should have more. @param {number} copies */
@@ -234,7 +235,7 @@ export const MessageRow = memo((/** @type {Props} */ props) => {
       "aria-label": label,
       "data-testid": "message",
       "data-id": id,
-      "data-visited": wasVisited || null,
+      "data-unvisited": !wasVisited || null,
       "data-state": message.deleted_at ? "deleted" : "stored",
       "data-stream": message.stream?.state,
       "aria-busy": isGrowing(message) || null,
