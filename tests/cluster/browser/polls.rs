@@ -30,6 +30,8 @@ fn a_poll_is_asked_answered_and_closed() {
     let message = team.wait_until_stored("general", "Which cover?");
     assert_eq!(message["poll"]["anonymous"], true, "the dialog has kept all choices");
     team.ada.wait_for(css("[data-testid=poll]").showing("<b>The tulip</b>"));
+    // Tab passes the options of a message without the focus, where an arrow key would vote.
+    team.ada.wait_for("[data-testid=poll] input[tabindex='-1']");
     let path = format!("/v1/messages/{}/vote", message["id"].as_str().expect("an id"));
     team.ask("PUT", &path, &json!({ "options": [1] }));
     team.ada.click(css("[data-testid=poll] input"));
