@@ -1,11 +1,11 @@
 //! Forwards, quotes and link previews, and the other actions on a message.
 
 use crate::support::axe::Audit;
-use crate::support::browser::{ENTER, ESCAPE, PHONE};
+use crate::support::browser::{ARROW_UP, ENTER, ESCAPE, PHONE};
 use crate::support::element::{POINT_AT_MESSAGES, button, css, field, last, named, script};
 use crate::support::gate::eventually;
 use crate::support::harness::{Plan, SMALL};
-use crate::support::page::{LIVE, say, sign_in_again, url};
+use crate::support::page::{LIVE, say, sign_in_again, url, wait_for_messages};
 use crate::support::team::Team;
 use crate::support::times::in_seconds;
 use crate::support::web_site::WebSite;
@@ -296,6 +296,42 @@ fn a_reaction_and_a_message_wait_across_a_reload_and_leave_nothing_unread() {
     });
     eventually("the position", || (team.membership("general")["read"] == own).then_some(()));
     wait_until_unread(&mut team, "general", false);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_deletion_waits_across_a_reload_and_its_message_shows_until_then() {
+    let mut team = Team::start();
+    team.say("general", "hello");
+    let id = team.say("general", "my password");
+    team.join("general");
+    act(&mut team, &id, "Delete");
+    team.ada.wait_for("[data-testid=confirm]");
+
+    team.ada.run(CUT_OFF);
+    team.ada.click("[data-testid=confirm] .primary");
+    team.ada.wait_for(css(&row(&id)).showing("my password").showing("Others may still see this message."));
+    team.pictures("waiting-deletion");
+
+    team.open("/c/elsewhere");
+    let path = format!("/v1/messages/{id}");
+    eventually("the deletion", || team.ask("GET", &path, &Value::Null)["message"]["deleted_at"].as_str().map(drop));
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn up_edits_no_older_message_while_the_last_one_waits() {
+    let mut team = Team::start();
+    team.say("general", "hello");
+    team.join("general");
+    say(&mut team.ada, "stored");
+    wait_for_messages(&mut team.ada, &["hello", "stored"]);
+
+    team.ada.run(CUT_OFF);
+    say(&mut team.ada, "waiting");
+    team.ada.wait_for("[data-state=waiting]");
+    team.ada.type_keys(&ARROW_UP.to_string());
+    assert_eq!(team.ada.run(r#"return document.querySelector(".editor")"#), Value::Null);
 }
 
 /// Puts a finger on an element, and moves it to the right by `across` pixels.

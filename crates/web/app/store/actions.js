@@ -1,4 +1,4 @@
-// The user's changes of stored messages. Each shows at once, and is taken back if the server refuses it.
+// The user's changes of stored messages. Most show at once, and are taken back if the server refuses them.
 
 import { reasonOf, request, withQuery } from "../api/client.js";
 import { t } from "../lib/language.js";
@@ -6,7 +6,7 @@ import { reread, withOptimisticUpdate } from "./messages.js";
 import { notify } from "./notice.js";
 import { confirmed, isAdmin, me, session } from "./session.js";
 import { isGrowing } from "./streams.js";
-import { keptReactions } from "./unanswered.js";
+import { keptDeletions, keptReactions } from "./unanswered.js";
 /** @import { Guess, Message } from "./messages.js" */
 
 /** With their pauses, these attempts outlast the election of a primary. */
@@ -41,14 +41,15 @@ function change(id, guess, method, path, body, attempts = ATTEMPTS) {
 const report = (error) => notify(reasonOf(error));
 
 /** @param {Message} message */
+const canChange = (message) => Boolean(session.value?.edits) && !message.deleted_at && !message.isDeleting;
+
+/** @param {Message} message */
 export const canEdit = (message) =>
-  Boolean(session.value?.edits) && message.user === me() && !message.deleted_at && !isGrowing(message) &&
-  !message.poll?.voters && !message.alert;
+  canChange(message) && message.user === me() && !isGrowing(message) && !message.poll?.voters && !message.alert;
 
 /** @param {Message} message */
 export const canDelete = (message) =>
-  Boolean(session.value?.edits) && (message.user === me() || isAdmin()) && !message.deleted_at &&
-  (!message.alert || message.alert.state === "resolved");
+  canChange(message) && (message.user === me() || isAdmin()) && (!message.alert || message.alert.state === "resolved");
 
 /** @param {Message} message @param {boolean} isOn */
 export async function star({ id }, isOn) {
@@ -66,6 +67,9 @@ const reactionOf = ({ reactions }, name) => reactions?.find((reaction) => reacti
 confirmed.then(() => {
   keptReactions.expire();
   for (const one of keptReactions.all()) react(one, one.name, one.isOn, one.at);
+
+  if (keptDeletions.expire()) tellUndeleted();
+  for (const one of keptDeletions.all()) deleteMessage(one, one.at);
 });
 
 /** It waits for the server, also across a reload. @param {{ id: string }} message @param {string} name @param {boolean} isOn */
@@ -113,10 +117,20 @@ export const editMessage = ({ id }, body) =>
 export const removePreview = ({ id }) =>
   change(id, (message) => ({ ...message, preview: undefined }), "DELETE", "/preview").catch(report);
 
-/** @param {Message} message */
-export async function deleteMessage({ id }) {
-  const gone = { text: "", files: [], extras: null, deleted_at: new Date().toISOString() };
-  await change(id, (message) => ({ ...message, ...gone }), "DELETE", "").catch(report);
+function tellUndeleted(reason = "") {
+  notify(t("A message was not deleted. {reason}", { reason }));
+}
+
+/**
+ * It waits for the server, also across a reload. The message shows until then, because the others can still read it.
+ * @param {{ id: string }} message
+ */
+export async function deleteMessage({ id }, at = Date.now()) {
+  const deletion = { id, at };
+  keptDeletions.add(deletion);
+  await change(id, (message) => ({ ...message, isDeleting: true }), "DELETE", "", undefined, Infinity)
+    .catch((error) => tellUndeleted(reasonOf(error)));
+  keptDeletions.remove(deletion);
 }
 
 /** The file shows until the server has removed it. @param {Message} message @param {string} file */

@@ -9,7 +9,8 @@ import { notOlder } from "./streams.js";
 /** @import { Message as Plain, MessagePage, Reaction } from "../api/types.js" */
 
 /** `copies` and `storedAt` exist for a message that this tab has sent. */
-/** @typedef {Plain & { starred_by: string[], reactions: Reaction[], copies?: number, storedAt?: number }} Message */
+/** @typedef {{ copies?: number, storedAt?: number, isDeleting?: boolean }} Local */
+/** @typedef {Plain & Local & { starred_by: string[], reactions: Reaction[] }} Message */
 /** @typedef {(message: Message) => Message} Guess */
 
 const CHANGES_MAX = 2_000;

@@ -1,4 +1,4 @@
-// Reactions, votes and creations that the server has not answered yet. The browser keeps them for the user's next visit.
+// Reactions, votes, deletions and creations that the server has not answered yet. The browser keeps them for the next visit.
 
 import { insist, isPassing, newKey } from "../api/client.js";
 import { read, write } from "./keep.js";
@@ -50,6 +50,8 @@ class Unanswered {
 export const keptReactions = new Unanswered("reactions");
 /** @type {Unanswered<Vote>} */
 export const keptVotes = new Unanswered("votes");
+/** @type {Unanswered<{ id: string, at: number }>} */
+export const keptDeletions = new Unanswered("deletions");
 /** @type {Unanswered<{ id: string, key: string, at: number }>} */
 const keptCreations = new Unanswered("creations");
 

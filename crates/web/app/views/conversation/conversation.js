@@ -12,7 +12,8 @@ import { isDirect, labelOf } from "../../store/channels.js";
 import { onEvent } from "../../store/events.js";
 import { summary } from "../../store/inbox.js";
 import { isJoinedKnown } from "../../store/joined.js";
-import { isInChannel, message as messageOf, peekMessage } from "../../store/messages.js";
+import { heldMessage, isInChannel, message as messageOf } from "../../store/messages.js";
+import { pendingIn } from "../../store/outbox.js";
 import { channelPath, replace } from "../../store/router.js";
 import { alertViews } from "../alerts/entrance.js";
 import { callViews } from "../call/entrance.js";
@@ -40,8 +41,11 @@ const following = lazy(() => import("./follow.js"));
 
 /** @param {Reader} reader */
 function editLast(reader) {
+  // A correction of a message that still waits must not go into the one before it.
+  if (pendingIn(reader.timeline).length) return;
+
   const ids = [reader.place.thread ?? "", ...reader.timeline.window.peek().ids];
-  const last = ids.map(peekMessage).findLast((message) => message && canEdit(message));
+  const last = ids.map(heldMessage).findLast((message) => message && canEdit(message));
   if (last) edit(last, reader);
 }
 

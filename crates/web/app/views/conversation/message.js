@@ -166,6 +166,14 @@ function unsavedNote({ id }, reader) {
   return h("p", { class: "status" }, icon("edit"), h("span", null, t("Your edit is not saved."), " ", open));
 }
 
+const deletingNote = () =>
+  h(
+    "p",
+    { class: "status deleting", role: "status" },
+    icon("clock"),
+    t("Deleting… Others may still see this message."),
+  );
+
 /** @typedef {{ id: string, reader: Reader, isContinued: boolean, isLastOwn: boolean, isEdited: boolean }} Props */
 
 /** @param {Message} message @param {Props} props */
@@ -185,6 +193,7 @@ function body(message, { reader, isContinued, isLastOwn, isEdited }) {
     message.thread && !isInThread && h(Origin, { message }),
     content(message, isEdited && h(Editor, { message, onClose }), isLastOwn, isInThread),
     !isEdited && !message.deleted_at && hasUnsavedEdit(message.id) && unsavedNote(message, reader),
+    message.isDeleting && !message.deleted_at && deletingNote(),
     h(Under, { message, isInThread }),
     !isInThread && statusesIn(message.id).length > 0 && agentViews()?.statusLines(message.id),
   );
