@@ -18,6 +18,7 @@
 //!
 //! Source: Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020.
 
+mod directory_lock;
 pub(crate) mod erasing;
 mod errors;
 mod fault;
@@ -30,6 +31,7 @@ pub(crate) mod threads;
 mod version;
 
 use crate::files::{self, FileFolder};
+use directory_lock::DirectoryLock;
 use errors::{at, damaged_file};
 use fault::engine_error;
 use fjall::{CompressionType, Database, Guard, Keyspace, PersistMode, Readable, Snapshot};
@@ -105,7 +107,7 @@ pub struct Engine {
     segment: Option<u64>,
     mark: Mark,
     directory: PathBuf,
-    _lock: File,
+    _lock: DirectoryLock,
 }
 
 impl fmt::Debug for Engine {
@@ -181,7 +183,7 @@ impl Engine {
     /// Opens or creates a data directory. Fails if another process has it open.
     pub fn open(directory: &Path, faults: FaultPlan) -> Result<Self, TableError> {
         create_private(directory).map_err(at(directory))?;
-        let lock = lock(directory)?;
+        let lock = DirectoryLock::take(directory)?;
         crate::storage::guard::make_room_for_start(directory);
         let place = directory.join("engine");
         if !place.try_exists().map_err(at(&place))? {
@@ -328,20 +330,6 @@ fn new_stamps() -> Result<Stamps, TableError> {
     getrandom::fill(&mut run)
         .map_err(|error| TableError::Engine(format!("no random numbers from the system: {error}")))?;
     Ok(Stamps::new(run, SLOTS))
-}
-
-/// The kernel releases the lock when the process ends, even after a crash.
-fn lock(directory: &Path) -> Result<File, TableError> {
-    let path = directory.join("LOCK");
-    let file = File::options().create(true).truncate(false).write(true).open(&path).map_err(at(&path))?;
-    match file.try_lock() {
-        Ok(()) => Ok(file),
-        Err(fs::TryLockError::WouldBlock) => Err(TableError::Engine(format!(
-            "the data directory {} is in use by another process. Stop that process, or use another directory",
-            directory.display()
-        ))),
-        Err(fs::TryLockError::Error(error)) => Err(at(&path)(error)),
-    }
 }
 
 /// Creates the engine's directory under a temporary name, and renames it when it is complete.

@@ -23,7 +23,6 @@ use lockstep_protocol::view::{Seat, View};
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
-use std::time::Duration;
 
 const ENTRIES: u64 = 90;
 /// The entry at which a snapshot is taken, from another directory.
@@ -268,18 +267,6 @@ fn chunk(mut events: Vec<StorageEvent>) -> (Vec<Pair>, bool) {
     }
 }
 
-/// Waits for the directory lock. A child process of another test holds this process's open files between fork and exec.
-fn open_engine(directory: &Path) -> Result<Engine, TableError> {
-    loop {
-        match Engine::open(directory, FaultPlan::default()) {
-            Err(TableError::Engine(reason)) if reason.contains("is in use by another process") => {
-                std::thread::sleep(Duration::from_millis(5));
-            }
-            opened => return opened,
-        }
-    }
-}
-
 /// The contents of a directory.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Found {
@@ -307,7 +294,7 @@ impl Found {
     }
 
     fn open(directory: &Path) -> Result<(Self, Storage<Engine>), StorageError> {
-        let engine = open_engine(directory)?;
+        let engine = Engine::open(directory, FaultPlan::default())?;
         let (mut storage, recovered) = Storage::open(engine, Voter::Replica(NodeId(1)), Incarnation(7), &limits())?;
         let scanned = scan(&storage.kv_mut().freeze())?;
         let (first, end) = storage.log_span();
