@@ -4,7 +4,7 @@
 
 const CONTROLS =
   // deno-lint-ignore texts/untranslated
-  "a[href], button, .cards :is(input, textarea), :is(.voice, .poll) input, summary, audio, video, [tabindex='0']:not(article)";
+  "a[href], button, :is(input, textarea, select):not(.editor *), summary, audio, video, [tabindex='0']:not(article)";
 
 /** @type {WeakSet<Element>} */
 const skipped = new WeakSet();
