@@ -3,7 +3,6 @@
 use super::accounts::{Person, operator};
 use super::axe::faults_of;
 use super::browser::{Browser, LAPTOP, program};
-use super::gate::enter_alone;
 use super::harness::{Cluster, Plan, SMALL};
 use super::page::{LIVE, accept, picture, url};
 use serde_json::json;
@@ -141,9 +140,7 @@ pub fn sees_screen(browser: &mut Browser) {
 /// The admin ada and bob, both in `general`. She sends 400 Hz and red, and he 900 Hz and green. Also returns ada's token.
 pub fn team_in_browsers(settings: &'static str) -> (Cluster, [Browser; 2], String) {
     // To a call, a busy machine looks like a weak link, so it pauses the cameras.
-    let alone = enter_alone();
-    let mut cluster = Cluster::ready(Plan { settings, ..SMALL });
-    cluster.turn = alone;
+    let cluster = Cluster::ready_alone(Plan { settings, ..SMALL });
 
     let links = [operator(&cluster, &["user", "add", "ada", "--admin"]), operator(&cluster, &["user", "add", "bob"])];
     let token = format!(

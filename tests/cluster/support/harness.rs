@@ -82,13 +82,16 @@ pub struct Cluster {
     pub(super) seeds: Vec<SocketAddr>,
     // In the order of dropping: processes first, then their folder, then the next test's turn.
     folder: TempDir,
-    pub(super) turn: gate::Turn,
+    _turn: gate::Turn,
 }
 
 impl Cluster {
     /// Starts all processes, without waiting until they serve.
     pub fn start(plan: Plan) -> Self {
-        let turn = gate::enter_with(plan.nodes as usize + plan.gateways);
+        Self::start_in(gate::enter_with(plan.nodes as usize + plan.gateways), plan)
+    }
+
+    fn start_in(turn: gate::Turn, plan: Plan) -> Self {
         let folder = TempDir::with_prefix("lockstep-test-").expect("a folder for the cluster");
         std::fs::write(folder.path().join("secret"), format!("{SECRET}\n")).expect("secret");
         let mut cluster = Self {
@@ -101,7 +104,7 @@ impl Cluster {
             places: BTreeMap::new(),
             seeds: Vec::new(),
             folder,
-            turn,
+            _turn: turn,
         };
         for id in 1..=plan.nodes {
             cluster.place(id);
@@ -114,10 +117,19 @@ impl Cluster {
 
     /// Starts all processes, and waits until the view lists all data nodes, and all witnesses that fit.
     pub fn ready(plan: Plan) -> Self {
-        let mut cluster = Self::start(plan);
-        cluster.wait_for_witnesses(plan.witnesses.min(plan.gateways).min(plan.nodes as usize - 1));
-        cluster.wait_for_all();
-        cluster
+        Self::start(plan).once_ready()
+    }
+
+    /// Like `ready`, but no other test runs a cluster while this one lives.
+    pub fn ready_alone(plan: Plan) -> Self {
+        Self::start_in(gate::enter_alone(), plan).once_ready()
+    }
+
+    fn once_ready(mut self) -> Self {
+        let plan = self.plan;
+        self.wait_for_witnesses(plan.witnesses.min(plan.gateways).min(plan.nodes as usize - 1));
+        self.wait_for_all();
+        self
     }
 
     /// A path in this cluster's folder.
