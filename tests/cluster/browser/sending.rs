@@ -1,11 +1,12 @@
-//! A message that a person sends goes out, and typed text survives each dialog.
+//! What a person sends goes out, also after a lost connection, and typed text survives each dialog.
 
 use super::screens::{SCREENS, go, with_team};
 use crate::support::browser::{ARROW_UP, Browser, ENTER, ESCAPE};
 use crate::support::element::{POINT_AT_MESSAGES, button, css, script};
+use crate::support::gate::eventually;
 use crate::support::page::{LIVE, say, wait_for_messages};
-use crate::support::team::Team;
-use serde_json::json;
+use crate::support::team::{Team, row};
+use serde_json::{Value, json};
 
 const UPLOADING: &str = "[data-testid=message][data-state=uploading]";
 
@@ -102,6 +103,70 @@ fn a_recording_in_a_draft_has_a_player(team: &mut Team) {
     attach(&mut team.ada, "Voice message (0m02s).weba", "sound");
     team.ada.wait_for("[data-testid=attachment] [aria-label=Play]");
     team.pictures("recording-in-draft");
+}
+
+/// The page loses its connection, and each of its requests fails, until it is loaded again.
+const CUT_OFF: &str = r#"window.fetch = () => Promise.reject(new TypeError("offline"));
+    WebSocket.prototype.send = function () { this.close(); };
+    window.WebSocket = class extends EventTarget { close() {} };"#;
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_reaction_and_a_message_wait_across_a_reload_and_leave_nothing_unread() {
+    let mut team = Team::start();
+    let first = team.read_and_leave("general");
+    team.ask("PUT", &format!("/v1/messages/{first}/reactions?name=tada"), &Value::Null);
+    team.go("/c/general");
+    team.ada.wait_for("[data-testid=reaction]");
+    team.ada.run(CUT_OFF);
+    team.ada.click("[data-testid=reaction]");
+    team.ada.click_with_mouse("[data-testid=composer]");
+    team.ada.type_keys(&format!("mine{ENTER}"));
+    team.ada.wait_for("[data-state=waiting]");
+    team.open("/c/elsewhere");
+    let own = team.wait_until_stored("general", "mine")["id"].take();
+    let path = format!("/v1/messages/{first}");
+    eventually("the reaction", || {
+        (team.ask("GET", &path, &Value::Null)["message"]["reactions"][0]["count"] == 2).then_some(())
+    });
+    eventually("the position", || (team.membership("general")["read"] == own).then_some(()));
+    team.wait_until_unread("general", false);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn a_deletion_waits_across_a_reload_and_its_message_shows_until_then() {
+    let mut team = Team::start();
+    team.say("general", "hello");
+    let id = team.say("general", "my password");
+    team.join("general");
+    team.act(&id, "Delete");
+    team.ada.wait_for("[data-testid=confirm]");
+
+    team.ada.run(CUT_OFF);
+    team.ada.click("[data-testid=confirm] .primary");
+    team.ada.wait_for(css(&row(&id)).showing("my password").showing("Others may still see this message."));
+    team.pictures("waiting-deletion");
+
+    team.open("/c/elsewhere");
+    let path = format!("/v1/messages/{id}");
+    eventually("the deletion", || team.ask("GET", &path, &Value::Null)["message"]["deleted_at"].as_str().map(drop));
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn up_edits_no_older_message_while_the_last_one_waits() {
+    let mut team = Team::start();
+    team.say("general", "hello");
+    team.join("general");
+    say(&mut team.ada, "stored");
+    wait_for_messages(&mut team.ada, &["hello", "stored"]);
+
+    team.ada.run(CUT_OFF);
+    say(&mut team.ada, "waiting");
+    team.ada.wait_for("[data-state=waiting]");
+    team.ada.type_keys(&ARROW_UP.to_string());
+    assert_eq!(team.ada.run(r#"return document.querySelector(".editor")"#), Value::Null);
 }
 
 /// A screen, and the button and the item of its menu that open a dialog with a field.

@@ -1,25 +1,15 @@
 //! Forwards, quotes and link previews, and the other actions on a message.
 
 use crate::support::axe::Audit;
-use crate::support::browser::{ARROW_UP, ENTER, ESCAPE, PHONE};
+use crate::support::browser::{ESCAPE, PHONE};
 use crate::support::element::{POINT_AT_MESSAGES, button, css, field, last, named, script};
 use crate::support::gate::eventually;
 use crate::support::harness::{Plan, SMALL};
-use crate::support::page::{LIVE, say, sign_in_again, url, wait_for_messages};
-use crate::support::team::Team;
+use crate::support::page::{LIVE, say, sign_in_again, url};
+use crate::support::team::{Team, row};
 use crate::support::times::in_seconds;
 use crate::support::web_site::WebSite;
 use serde_json::{Value, json};
-
-fn row(id: &str) -> String {
-    format!(r#"[data-testid=message][data-id="{id}"]"#)
-}
-
-/// Chooses an item in the menu of a message.
-fn act(team: &mut Team, id: &str, label: &str) {
-    team.ada.click(css(&row(id)).tool("More actions"));
-    team.ada.click(named("[data-testid=actions] [role=menuitem]", label));
-}
 
 /// A private channel of bob and these people.
 fn private(team: &Team, title: &str, members: &[&str]) -> String {
@@ -29,22 +19,6 @@ fn private(team: &Team, title: &str, members: &[&str]) -> String {
 
 fn link(team: &Team, channel: &str, id: &str) -> String {
     format!("{}/c/{channel}/{id}", url(team.cluster.client_ports[0]))
-}
-
-fn wait_until_unread(team: &mut Team, channel: &str, is_unread: bool) {
-    let link = format!(r#"one("sidebar").querySelector("a[href='/c/{channel}']")"#);
-    team.until(&format!("unread: {is_unread}"), &format!(r#"return {link}.dataset.unread === "{is_unread}""#));
-}
-
-/// Ada joins a channel, reads its first message, and opens another channel. Returns that message's id.
-fn read_and_leave(team: &mut Team, channel: &str) -> String {
-    team.say("elsewhere", "hello");
-    team.join("elsewhere");
-    let first = team.say(channel, "first");
-    team.join(channel);
-    eventually("the read position", || (team.membership(channel)["read"] == *first).then_some(()));
-    team.go("/c/elsewhere");
-    first
 }
 
 #[test]
@@ -84,12 +58,12 @@ fn a_linked_message_is_quoted_only_for_its_readers_and_opens_in_the_same_page() 
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn a_forward_is_a_copy_and_one_from_a_private_conversation_asks_first() {
     let mut team = Team::start();
-    read_and_leave(&mut team, "launch");
+    team.read_and_leave("launch");
     let hiring = private(&team, "hiring", &["ada"]);
     let (open, closed) = (team.say("support", "@ada does the code work on gift cards?"), team.say(&hiring, "an offer"));
     team.say("launch", "not seen yet");
     team.open("/c/support");
-    act(&mut team, &open, "Forward");
+    team.act(&open, "Forward");
     team.ada.fill(field("forward", "find"), "laun");
     team.ada.wait_for(button("Forward to #launch"));
     team.pictures("forward");
@@ -99,7 +73,7 @@ fn a_forward_is_a_copy_and_one_from_a_private_conversation_asks_first() {
     team.ada.wait_for_no("[data-testid=forward]");
 
     team.go(&format!("/c/{hiring}"));
-    act(&mut team, &closed, "Forward");
+    team.act(&closed, "Forward");
     team.ada.click(named("label.option", "launch"));
     for answer in ["Cancel", "Forward"] {
         team.ada.click(button("Forward to #launch"));
@@ -108,7 +82,7 @@ fn a_forward_is_a_copy_and_one_from_a_private_conversation_asks_first() {
         team.ada.wait_for_no("[data-testid=confirm]");
     }
     team.wait_until_stored("launch", "Forwarded message");
-    wait_until_unread(&mut team, "launch", true);
+    team.wait_until_unread("launch", true);
     team.go("/c/launch");
     team.until(
         "both cards",
@@ -118,7 +92,7 @@ fn a_forward_is_a_copy_and_one_from_a_private_conversation_asks_first() {
     );
     team.pictures("forwarded");
 
-    act(&mut team, commented["id"].as_str().expect("an id"), "Forward");
+    team.act(commented["id"].as_str().expect("an id"), "Forward");
     team.until("the inner text", r#"return all("forward").some((it) => it.textContent.includes("gift cards"))"#);
 }
 
@@ -126,13 +100,13 @@ fn a_forward_is_a_copy_and_one_from_a_private_conversation_asks_first() {
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn files_go_along_with_a_forward_and_one_is_removed_from_its_message() {
     let mut team = Team::start();
-    read_and_leave(&mut team, "launch");
+    team.read_and_leave("launch");
     let files = ["a.json", "b.json"].map(|name| {
         team.ask("POST", &format!("/v1/channels/elsewhere/files?name={name}"), &json!([1]))["file"]["id"].clone()
     });
     let id = team.post("elsewhere", &json!({ "text": "a.json, b.json", "files": files }));
 
-    act(&mut team, &id, "Forward");
+    team.act(&id, "Forward");
     team.ada.click(named("label.option", "launch"));
     team.pictures("forward-files");
     team.ada.run(
@@ -151,7 +125,7 @@ fn files_go_along_with_a_forward_and_one_is_removed_from_its_message() {
         "only a running forward holds the tab"
     );
 
-    act(&mut team, &id, "Remove a file");
+    team.act(&id, "Remove a file");
     team.ada.wait_for(button("Remove b.json"));
     team.pictures("remove-file");
     team.ada.click(button("Remove b.json"));
@@ -175,7 +149,7 @@ fn a_message_is_saved_in_private_and_shows_its_reminder() {
     team.join("general");
     team.ada.click(css(&row(&id)).tool("Save for later"));
     team.until("the mark", r#"return one("saved").innerText === "Saved""#);
-    act(&mut team, &id, "Remind me");
+    team.act(&id, "Remind me");
     team.ada.click(script(
         r#"[...document.querySelectorAll("[data-testid=times] .option")].find((it) => it.innerText.startsWith("Tomorrow"))"#,
     ));
@@ -194,7 +168,7 @@ fn a_message_is_saved_in_private_and_shows_its_reminder() {
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn a_mention_in_a_thread_has_a_way_to_it_and_a_reply_can_be_unread_again() {
     let mut team = Team::start();
-    let first = read_and_leave(&mut team, "general");
+    let first = team.read_and_leave("general");
     let replies =
         ["@ada look", "two", "three"].map(|text| team.post("general", &json!({ "text": text, "thread": first })));
     team.go("/c/general");
@@ -203,7 +177,7 @@ fn a_mention_in_a_thread_has_a_way_to_it_and_a_reply_can_be_unread_again() {
     team.pictures("mention-in-thread");
     team.ada.click("[data-testid=in-threads] a");
     eventually("the thread is read", || team.inbox().is_empty().then_some(()));
-    act(&mut team, &replies[1], "Mark as unread");
+    team.act(&replies[1], "Mark as unread");
     team.until("the line", r#"return one("unread-line", one("thread")).nextElementSibling === message("two")"#);
     team.ada.click("[data-testid=thread] .bar .wide-only[aria-label='Close the thread']");
     team.ada.wait_for(css("[data-testid=replies]").showing("2 new"));
@@ -214,7 +188,7 @@ fn a_mention_in_a_thread_has_a_way_to_it_and_a_reply_can_be_unread_again() {
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn skimming_to_the_end_reads_all_but_an_unseen_mention_and_back_returns_to_the_place() {
     let mut team = Team::start();
-    read_and_leave(&mut team, "general");
+    team.read_and_leave("general");
     let text = |number| if number == 50 { "@ada here".to_owned() } else { format!("new {number}") };
     let ids: Vec<_> = (0..95).map(|number| team.say("general", &text(number))).collect();
     team.go("/c/general");
@@ -232,7 +206,7 @@ fn skimming_to_the_end_reads_all_but_an_unseen_mention_and_back_returns_to_the_p
     team.ada.click(button("Go there"));
     eventually("the mention is seen", || team.inbox().is_empty().then_some(()));
     team.ada.run(r#"document.querySelector("[data-testid=messages]").scrollTop = 0"#);
-    wait_until_unread(&mut team, "general", false);
+    team.wait_until_unread("general", false);
 
     let top = r#"Math.round(message("new 20").getBoundingClientRect().top)"#;
     team.until(
@@ -253,85 +227,21 @@ fn skimming_to_the_end_reads_all_but_an_unseen_mention_and_back_returns_to_the_p
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn a_deleted_message_has_no_row_unless_it_has_replies_and_leaves_nothing_unread() {
     let mut team = Team::start();
-    read_and_leave(&mut team, "general");
+    team.read_and_leave("general");
     let ids = ["alone", "answered", "kept", "last"].map(|text| team.say("general", text));
     team.post("general", &json!({ "text": "a reply", "thread": ids[1] }));
     for id in [&ids[0], &ids[1], &ids[3]] {
         team.ask("DELETE", &format!("/v1/messages/{id}"), &Value::Null);
     }
-    wait_until_unread(&mut team, "general", true);
+    team.wait_until_unread("general", true);
     team.go("/c/general");
     team.until(
         "three rows",
         r#"return all("message").map((it) => it.dataset.state).join() === "stored,deleted,stored""#,
     );
-    wait_until_unread(&mut team, "general", false);
+    team.wait_until_unread("general", false);
     team.open(&format!("/c/general/{}", ids[0]));
     team.ada.wait_for(css(&row(&ids[0])).showing("This message was deleted"));
-}
-
-/// The page loses its connection, and each of its requests fails, until it is loaded again.
-const CUT_OFF: &str = r#"window.fetch = () => Promise.reject(new TypeError("offline"));
-    WebSocket.prototype.send = function () { this.close(); };
-    window.WebSocket = class extends EventTarget { close() {} };"#;
-
-#[test]
-#[ignore = "needs the packages chromium and chromium-driver"]
-fn a_reaction_and_a_message_wait_across_a_reload_and_leave_nothing_unread() {
-    let mut team = Team::start();
-    let first = read_and_leave(&mut team, "general");
-    team.ask("PUT", &format!("/v1/messages/{first}/reactions?name=tada"), &Value::Null);
-    team.go("/c/general");
-    team.ada.wait_for("[data-testid=reaction]");
-    team.ada.run(CUT_OFF);
-    team.ada.click("[data-testid=reaction]");
-    team.ada.click_with_mouse("[data-testid=composer]");
-    team.ada.type_keys(&format!("mine{ENTER}"));
-    team.ada.wait_for("[data-state=waiting]");
-    team.open("/c/elsewhere");
-    let own = team.wait_until_stored("general", "mine")["id"].take();
-    let path = format!("/v1/messages/{first}");
-    eventually("the reaction", || {
-        (team.ask("GET", &path, &Value::Null)["message"]["reactions"][0]["count"] == 2).then_some(())
-    });
-    eventually("the position", || (team.membership("general")["read"] == own).then_some(()));
-    wait_until_unread(&mut team, "general", false);
-}
-
-#[test]
-#[ignore = "needs the packages chromium and chromium-driver"]
-fn a_deletion_waits_across_a_reload_and_its_message_shows_until_then() {
-    let mut team = Team::start();
-    team.say("general", "hello");
-    let id = team.say("general", "my password");
-    team.join("general");
-    act(&mut team, &id, "Delete");
-    team.ada.wait_for("[data-testid=confirm]");
-
-    team.ada.run(CUT_OFF);
-    team.ada.click("[data-testid=confirm] .primary");
-    team.ada.wait_for(css(&row(&id)).showing("my password").showing("Others may still see this message."));
-    team.pictures("waiting-deletion");
-
-    team.open("/c/elsewhere");
-    let path = format!("/v1/messages/{id}");
-    eventually("the deletion", || team.ask("GET", &path, &Value::Null)["message"]["deleted_at"].as_str().map(drop));
-}
-
-#[test]
-#[ignore = "needs the packages chromium and chromium-driver"]
-fn up_edits_no_older_message_while_the_last_one_waits() {
-    let mut team = Team::start();
-    team.say("general", "hello");
-    team.join("general");
-    say(&mut team.ada, "stored");
-    wait_for_messages(&mut team.ada, &["hello", "stored"]);
-
-    team.ada.run(CUT_OFF);
-    say(&mut team.ada, "waiting");
-    team.ada.wait_for("[data-state=waiting]");
-    team.ada.type_keys(&ARROW_UP.to_string());
-    assert_eq!(team.ada.run(r#"return document.querySelector(".editor")"#), Value::Null);
 }
 
 /// Puts a finger on an element, and moves it to the right by `across` pixels.
@@ -386,7 +296,7 @@ fn a_finger_swipes_into_a_thread_and_back_and_finds_who_reacted() {
 #[ignore = "needs the packages chromium and chromium-driver, and axe-core"]
 fn axe_finds_nothing_in_what_a_message_brings_and_in_its_dialogs() {
     let mut team = Team::start();
-    let first = read_and_leave(&mut team, "general");
+    let first = team.read_and_leave("general");
     let text = format!("see {}", link(&team, "general", &first));
     let id = team.post("general", &json!({ "text": text, "forward": first }));
     team.post("general", &json!({ "text": "@ada look", "thread": first }));

@@ -2,6 +2,7 @@
 
 use super::accounts::operator;
 use super::browser::{Browser, LAPTOP};
+use super::element::{css, named};
 use super::gate::eventually;
 use super::harness::{Cluster, Plan, SMALL_WITH_EDITS};
 use super::http::Request;
@@ -18,6 +19,11 @@ pub const TOOLS: &str = r#"const all = (id, within = document) => [...within.que
       const [own, list] = [it, it.closest("[data-testid=messages]")].map((it) => it.getBoundingClientRect());
       return own.height > 0 && own.top >= list.top - 1 && own.bottom <= list.bottom + 1;
     };"#;
+
+/// The selector of a message.
+pub fn row(id: &str) -> String {
+    format!(r#"[data-testid=message][data-id="{id}"]"#)
+}
 
 /// A closed cluster. The admin ada has a browser, and bob writes through the API.
 pub struct Team {
@@ -109,6 +115,29 @@ impl Team {
     pub fn go(&mut self, path: &str) {
         let link = format!(r#"one("sidebar").querySelector("a[href='{path}']")"#);
         self.until(path, &format!("{link}.click(); return true"));
+    }
+
+    /// Ada joins a channel, reads its first message, and opens another channel. Returns that message's id.
+    pub fn read_and_leave(&mut self, channel: &str) -> String {
+        self.say("elsewhere", "hello");
+        self.join("elsewhere");
+
+        let first = self.say(channel, "first");
+        self.join(channel);
+        eventually("the read position", || (self.membership(channel)["read"] == *first).then_some(()));
+        self.go("/c/elsewhere");
+        first
+    }
+
+    /// Chooses an item in the menu of a message.
+    pub fn act(&mut self, id: &str, label: &str) {
+        self.ada.click(css(&row(id)).tool("More actions"));
+        self.ada.click(named("[data-testid=actions] [role=menuitem]", label));
+    }
+
+    pub fn wait_until_unread(&mut self, channel: &str, is_unread: bool) {
+        let link = format!(r#"one("sidebar").querySelector("a[href='/c/{channel}']")"#);
+        self.until(&format!("unread: {is_unread}"), &format!(r#"return {link}.dataset.unread === "{is_unread}""#));
     }
 
     pub fn until(&mut self, what: &str, script: &str) -> Value {

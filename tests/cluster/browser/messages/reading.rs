@@ -28,11 +28,6 @@ fn post_many(team: &Team, channel: &str, count: usize, thread: Option<&str>) -> 
     (0..count).map(post).collect()
 }
 
-fn wait_until_unread(team: &mut Team, channel: &str, is_unread: bool) {
-    let link = format!(r#"one("sidebar").querySelector("a[href='/c/{channel}']")"#);
-    team.until(&format!("unread: {is_unread}"), &format!(r#"return {link}.dataset.unread === "{is_unread}""#));
-}
-
 /// Ada reads three messages of `general`, and leaves. Then several pages of messages come, and she returns.
 fn fall_behind(team: &mut Team) {
     team.say("general", "one");
@@ -40,10 +35,10 @@ fn fall_behind(team: &mut Team) {
     team.say("general", "two");
     team.say("general", "last read");
     team.until("the messages", r#"return texts().length === 3"#);
-    wait_until_unread(team, "general", false);
+    team.wait_until_unread("general", false);
     team.leave();
     post_many(team, "general", 330, None);
-    wait_until_unread(team, "general", true);
+    team.wait_until_unread("general", true);
     team.go("/c/general");
     team.until("the line", r#"return isInView(one("unread-line"))"#);
 }
@@ -69,12 +64,12 @@ fn the_last_read_message_stays_in_the_list(team: &mut Team) {
 
 fn shift_escape_marks_up_to_the_newest_message(team: &mut Team) {
     let newest = team.ask("GET", "/v1/channels/general/messages?limit=1", &Value::Null)["messages"][0]["id"].clone();
-    wait_until_unread(team, "general", true);
+    team.wait_until_unread("general", true);
     for kind in ["keyDown", "keyUp"] {
         let shift_escape = json!({ "type": kind, "key": "Escape", "windowsVirtualKeyCode": 27, "modifiers": 8 });
         team.ada.devtools("Input.dispatchKeyEvent", &shift_escape);
     }
-    wait_until_unread(team, "general", false);
+    team.wait_until_unread("general", false);
     eventually("the read position in the cluster", || (team.membership("general")["read"] == newest).then_some(()));
 }
 
@@ -105,5 +100,5 @@ fn a_first_direct_conversation_is_new_from_its_beginning(team: &mut Team) {
     let read =
         eventually("the read position in the cluster", || team.membership(direct)["read"].as_str().map(str::to_owned));
     assert!(ids[..60].contains(&read), "only the messages on the screen are read");
-    wait_until_unread(team, direct, true);
+    team.wait_until_unread(direct, true);
 }
