@@ -1,4 +1,4 @@
-//! What a person sends goes out, also after a lost connection, and typed text survives each dialog.
+//! Messages, reactions and deletions go out, also after a lost connection. Typed text survives each dialog.
 
 use super::screens::{SCREENS, go, with_team};
 use crate::support::browser::{ARROW_UP, Browser, ENTER, ESCAPE};
