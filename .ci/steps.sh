@@ -34,7 +34,7 @@ step() {
 results() {
   local log="$scratch/output.$BASHPID"
   tee "$log"
-  grep -E '^(!!!|the image adds|a first visit|the page, | +Running|test result:|   Doc-tests)' "$log" >>"$scratch/results" || true
+  grep -E '^(!!!|the image adds|a first visit|the page, |the release: | +Running|test result:|   Doc-tests)' "$log" >>"$scratch/results" || true
   # A runner may keep only the end of the output.
   grep -E --after-context 3 "^thread '.*' .*panicked at" "$log" | cut -c -300 >>"$scratch/results" || true
 }
@@ -79,9 +79,10 @@ python_packages() (
   "$python/bin/pip" install --quiet "$@"
 ) 9>"$scratch/pip.lock"
 
-# Rust needs a linker, and some dependencies need a C and a C++ compiler, and make.
+# Rust needs a linker, and some dependencies need a C and a C++ compiler, and make. The checks of paths need git.
 compilers() {
   { command -v cc && command -v c++ && command -v make; } >/dev/null || packages build-essential
+  command -v git >/dev/null || packages git
 }
 
 # Takes built linters from conda-forge if micromamba is there. Else `linter` finds or installs each one.
@@ -156,6 +157,32 @@ lint_scripts() {
 build() {
   cargo test --workspace --locked --no-run
 }
+
+# The programs that the README names for its tests, and those that each Debian has.
+readme_programs() {
+  command -v cargo rustc cc as ld make git
+  dpkg-query --show --showformat '${Priority} ${binary:Package}\n' | sed -n 's/^required //p' |
+    xargs dpkg-query --listfiles | grep -E '^(/usr)?/s?bin/[^/]+$'
+}
+
+# as_in_a_fresh_clone cargo test ARGUMENT...: the tests find no program and no folder that these scripts have installed.
+as_in_a_fresh_clone() (
+  mkdir "$scratch/bin"
+  readme_programs | xargs --max-args 1 ln --symbolic --force --target-directory "$scratch/bin"
+
+  hidden=()
+  trap 'for folder in "${hidden[@]}"; do mv "$folder.hidden" "$folder"; done' EXIT
+  for folder in "$tools" "$python" "$counterparts"; do
+    if [[ -d "$folder" ]]; then
+      rm -rf "$folder.hidden"
+      mv "$folder" "$folder.hidden"
+      hidden+=("$folder")
+    fi
+  done
+
+  # Only the tests get this PATH. The compiler keeps its own, so that nothing is built again.
+  "$@" --config "target.'cfg(all())'.runner = ['env', 'PATH=$scratch/bin']"
+)
 
 # ignored_tests ARGUMENT...: runs ignored tests of tests/cluster, by their folders. It fails if there is none.
 ignored_tests() {

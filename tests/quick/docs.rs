@@ -5,7 +5,8 @@
 mod commands;
 mod page;
 
-use page::{Page, pages, root};
+use crate::repository;
+use page::{Page, pages};
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -23,7 +24,7 @@ fn link_fault(page: &Page, link: &str, all: &[Page]) -> Option<&'static str> {
         return None;
     }
     let (file, anchor) = link.split_once('#').map_or((link, None), |(file, anchor)| (file, Some(anchor)));
-    let Some(path) = page.resolve(file).filter(|path| root().join(path).exists()) else {
+    let Some(path) = page.resolve(file).filter(|path| repository::has(path)) else {
         return Some("there is no such file");
     };
     let anchor = anchor?;
@@ -85,23 +86,23 @@ fn is_source_path(word: &str) -> bool {
         _ if !is_plain => false,
         Some(("text", "plain" | "event-stream")) => false, // Media types.
         Some(("" | "." | "target" | "lockstep-data", _)) => false,
-        Some((first, _)) => is_code || root().join(first).is_dir(),
+        Some((first, _)) => is_code || repository::has_folder(first),
         None => is_code,
     }
 }
 
 #[test]
 fn the_source_paths_that_pages_name_exist() {
-    let files = page::files();
+    let files = repository::files();
     let (mut findings, mut checked) = (Vec::new(), 0);
     for page in pages().iter().filter(|page| page.path != "CHANGELOG.md") {
         let words: Vec<_> = page.spans.iter().chain(&page.blocks).flat_map(|code| code.split_whitespace()).collect();
         let is_written_here = |path: &str| words.windows(2).any(|pair| pair == [">", path]);
         for path in words.iter().filter(|word| is_source_path(word) && !is_written_here(word)) {
             checked += 1;
-            let is_beside = page.resolve(path).is_some_and(|path| root().join(path).exists());
+            let is_beside = page.resolve(path).is_some_and(|path| repository::has(&path));
             let is_a_file_name = files.iter().any(|file| Path::new(file).file_name().is_some_and(|name| name == *path));
-            if !(root().join(path).exists() || is_beside || is_a_file_name) {
+            if !(repository::has(path) || is_beside || is_a_file_name) {
                 findings.push(format!("{}: {path}", page.path));
             }
         }

@@ -10,5 +10,6 @@ mod metrics;
 mod packages;
 mod reference;
 mod releases;
+mod repository;
 mod settings;
 mod tidy;

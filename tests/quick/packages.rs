@@ -1,14 +1,7 @@
 //! Published artifacts are complete: each crate's package has its licences, and the image is built from every crate.
 
-use std::path::{Path, PathBuf};
-
-fn root() -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR"))
-}
-
-fn read(path: &str) -> String {
-    std::fs::read_to_string(root().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
-}
+use crate::repository::{read, root};
+use std::path::Path;
 
 /// The folders of the workspace's other crates.
 fn members() -> Vec<String> {

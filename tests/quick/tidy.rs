@@ -3,9 +3,9 @@
 //! Each check reads the sources as text, and lists the places to change.
 //! Lints of the compiler and clippy are in `Cargo.toml` and `clippy.toml`.
 
+use crate::repository::{self, read};
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
-use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 
 mod circles;
@@ -27,36 +27,12 @@ const MACHINES: &[&str] =
 /// Types that one machine defines, and all machines may use.
 const VOCABULARY: &[&str] = &["lock::LockOwner", "lock::Mode", "lock::Resource"];
 
-fn root() -> PathBuf {
-    PathBuf::from(env!("CARGO_MANIFEST_DIR"))
-}
-
-fn read(path: &str) -> String {
-    std::fs::read_to_string(root().join(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
-}
-
 /// All files below these folders with one of these endings; paths are relative to the root, sorted.
-/// A nested `target` holds generated code, and does not count.
 fn files(folders: &[&str], endings: &[&str]) -> Vec<String> {
-    let mut found = Vec::new();
-    for folder in folders {
-        collect(&root().join(folder), endings, &mut found);
-    }
+    let fits = |path: &&String| path.rsplit_once('.').is_some_and(|(_, ending)| endings.contains(&ending));
+    let mut found = Vec::from_iter(folders.iter().flat_map(|folder| repository::below(folder)).filter(fits).cloned());
     found.sort();
     found
-}
-
-fn collect(folder: &Path, endings: &[&str], found: &mut Vec<String>) {
-    let Ok(entries) = std::fs::read_dir(folder) else { return };
-    for entry in entries {
-        let path = entry.expect("a folder can be listed").path();
-        if path.is_dir() && !path.ends_with("target") {
-            collect(&path, endings, found);
-        } else if path.extension().is_some_and(|e| endings.iter().any(|ending| e == *ending)) {
-            let relative = path.strip_prefix(root()).expect("it is below the root");
-            found.push(relative.to_string_lossy().into_owned());
-        }
-    }
 }
 
 fn sources(folders: &[&str]) -> Vec<Source> {
@@ -391,7 +367,7 @@ fn every_wrong_change_of_the_audit_still_fits() {
     let mut findings = Vec::new();
     for (path, patch) in wrong_changes() {
         let hunks = hunks(&patch);
-        let fits = |(source, text): &(String, String)| root().join(source).exists() && read(source).contains(text);
+        let fits = |(source, text): &(String, String)| repository::has(source) && read(source).contains(text);
         if hunks.is_empty() || !hunks.iter().all(fits) {
             findings.push(path);
         }
@@ -461,7 +437,7 @@ fn what_the_sources_point_to_is_there() {
             let name: String =
                 text[at..].chars().take_while(|c| c.is_ascii_alphanumeric() || "/-._".contains(*c)).collect();
             let name = name.trim_end_matches('.');
-            if name.ends_with(".md") && !root().join(name).exists() {
+            if name.ends_with(".md") && !repository::has(name) {
                 findings.push(format!("{path}: {name}"));
             }
         }
@@ -477,14 +453,16 @@ fn code_spans(line: &str) -> impl Iterator<Item = &str> {
 #[test]
 fn the_files_and_functions_in_contributing_exist() {
     let page = read("CONTRIBUTING.md");
-    let is_path = |span: &&str| !span.contains(' ') && (span.contains('/') || span.ends_with(".md"));
+    let is_path = |span: &&str| {
+        !span.contains(' ') && !span.starts_with("target/") && (span.contains('/') || span.ends_with(".md"))
+    };
     let paths = page.lines().flat_map(code_spans).filter(is_path);
-    let mut findings: Vec<_> = paths.filter(|path| !root().join(path).exists()).map(str::to_owned).collect();
+    let mut findings: Vec<_> = paths.filter(|path| !repository::has(path)).map(str::to_owned).collect();
     let mut checked = 0;
     for row in page.lines() {
         let cells: Vec<_> = row.split('|').collect();
         let [.., file, names, ""] = cells[..] else { continue };
-        let Some(path) = code_spans(file).find(|path| root().join(path).is_file()) else { continue };
+        let Some(path) = code_spans(file).find(|path| repository::files().contains(*path)) else { continue };
         let functions = Source::new(path, &read(path)).functions();
         for name in code_spans(names) {
             checked += 1;

@@ -1,11 +1,8 @@
 //! Finds the Markdown files of the repository, and takes each apart as GitHub would render it.
 
+use crate::repository;
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 use std::collections::BTreeSet;
-use std::path::Path;
-
-/// Folders that builds and local clusters create.
-const OUTPUT: &[&str] = &[".git", "target", "node_modules", "lockstep-data", "lockstep-drill"];
 
 #[derive(Default)]
 pub struct Page {
@@ -21,30 +18,9 @@ pub struct Page {
     pub blocks: Vec<String>,
 }
 
-pub fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
-}
-
-/// All files of the repository, relative to its root.
-pub fn files() -> Vec<String> {
-    let (mut found, mut folders) = (Vec::new(), vec![root().to_owned()]);
-    while let Some(folder) = folders.pop() {
-        for entry in std::fs::read_dir(folder).expect("a folder") {
-            let entry = entry.expect("an entry");
-            if !entry.file_type().expect("a type").is_dir() {
-                found.push(entry.path().strip_prefix(root()).expect("a path").to_string_lossy().into_owned());
-            } else if !OUTPUT.iter().any(|name| entry.file_name() == *name) {
-                folders.push(entry.path());
-            }
-        }
-    }
-    found.sort();
-    found
-}
-
 pub fn pages() -> Vec<Page> {
-    let read = |path: &String| Page::new(path, &std::fs::read_to_string(root().join(path)).expect("a text"));
-    files().iter().filter(|path| path.ends_with(".md")).map(read).collect()
+    let paths = repository::files().iter().filter(|path| path.ends_with(".md"));
+    paths.map(|path| Page::new(path, &repository::read(path))).collect()
 }
 
 impl Page {
