@@ -6,11 +6,11 @@ mod copies;
 mod erasing;
 mod limits;
 
-use crate::support::client_port::growth_mib;
 use crate::support::files::{self, Uploader, noise};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, DEMO, Plan, SMALL};
 use crate::support::http::{Client, Request};
+use crate::support::memory::growth_mib;
 use crate::support::samples::GIF;
 use serde_json::{Value, json};
 use std::io::Write as _;
@@ -117,7 +117,7 @@ fn uploaded(cluster: &Cluster, name: &str, kind: &str, content: &str) -> String 
 #[test]
 fn a_large_file_passes_a_gateway_in_little_memory() {
     let (cluster, content) = (Cluster::ready(SMALL), content().repeat(6));
-    // The first file makes the gateway load its code and its buffers.
+    // The first file lets the gateway make its buffers.
     cluster.client(0).get(&uploaded(&cluster, "first", "text/plain", &content[..1 << 20])).expect("an answer");
     let growth = growth_mib(&cluster, || {
         let reply = cluster.client(0).get(&uploaded(&cluster, "large", "text/plain", &content)).expect("an answer");

@@ -47,16 +47,3 @@ pub fn cookie(reply: &Reply) -> String {
     let cookie = reply.header("set-cookie").and_then(|cookie| cookie.split(';').next());
     cookie.unwrap_or_else(|| panic!("no cookie in {reply:?}")).to_owned()
 }
-
-/// How far the peak of the gateway's resident memory rises during `work`, in MiB.
-pub fn growth_mib(cluster: &Cluster, work: impl FnOnce()) -> usize {
-    let folder = format!("/proc/{}", cluster.gateways[0].id());
-    let kib = |name: &str| -> usize {
-        let status = std::fs::read_to_string(format!("{folder}/status")).expect("the gateway runs");
-        let line = status.lines().find_map(|line| line.strip_prefix(name)).expect("a size");
-        line.trim_end_matches("kB").trim().parse().expect("a number")
-    };
-    let before = kib("VmRSS:");
-    work();
-    kib("VmHWM:").saturating_sub(before) / 1_024
-}

@@ -24,6 +24,7 @@ pub mod harness;
 pub mod http;
 pub mod load;
 pub mod mailpit;
+pub mod memory;
 pub mod mock_bucket;
 pub mod mock_server;
 pub mod on_call;

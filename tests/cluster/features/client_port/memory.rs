@@ -1,9 +1,10 @@
 //! One client with many connections holds little of a gateway's memory, and harms no other client.
 
 use crate::support::accounts::operator;
-use crate::support::client_port::{PASSWORD, admin, get, growth_mib, send};
+use crate::support::client_port::{PASSWORD, admin, get, send};
 use crate::support::gate::{WIDE, eventually};
 use crate::support::harness::{Cluster, SMALL};
+use crate::support::memory::growth_mib;
 use crate::support::web_socket::{TEXT, Wire, header};
 use flate2::Compression;
 use flate2::write::GzEncoder;

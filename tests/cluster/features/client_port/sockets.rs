@@ -1,9 +1,10 @@
 //! Web sockets and streams: their memory, their callers, and their ends.
 
 use crate::support::accounts::{closed, operator};
-use crate::support::client_port::{get, growth_mib, restart_with, send};
+use crate::support::client_port::{get, restart_with, send};
 use crate::support::gate::{WIDE, eventually};
 use crate::support::harness::{Cluster, SMALL};
+use crate::support::memory::growth_mib;
 use crate::support::web_socket::{FIRST_FRAGMENT, LAST_FRAGMENT, NEXT_FRAGMENT, PING, TEXT, Wire, frame, header};
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Write};
@@ -46,7 +47,7 @@ fn a_message_of_200_mib_takes_less_than_10_mib() {
         Wire::open(cluster.client_ports[0], &format!("/rtm/{ticket}"), &[])
     };
     let places = ["/v1/socket", QUIET, "/api/rtm.connect", "/api/apps.connections.open"];
-    // The first use of each path loads its code.
+    // The first use of each path makes its buffers.
     for place in places {
         open(place, &token).hear("hello");
     }
