@@ -1,4 +1,4 @@
-# For a tag such as v0.5.0: runs .ci/full, builds the packages, the image and the chart, and attaches them to a draft release.
+# For a tag such as v0.6.0: runs .ci/full, builds the packages, the image and the chart, and attaches them to a draft release.
 # If the repository's variable IMAGE is a name in GitHub's registry, the image is also pushed there.
 # If the secret APT_SIGNING_KEY is set, the release also has a signed apt repository, as an archive of static files.
 name: Release

@@ -45,7 +45,7 @@ PARTS = {
 def parse(arguments: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python3 -m tools.figures", description=f"Renews {PAGE.relative_to(ROOT)}.")
     parser.add_argument("parts", nargs="*", metavar="PART", help=f"{', '.join(PARTS)} (all)")
-    parser.add_argument("--program", type=Path, default=ROOT / "target/dist/lockstep", help="(target/dist/lockstep)")
+    parser.add_argument("--program", type=Path, default=ROOT / "target/release/lockstep", help="(target/release/lockstep)")
     parser.add_argument("--commit", help="of the program (HEAD, if it lies in this repository's folder target)")
     parser.add_argument("--profile", help="of the program (its folder below target)")
     parser.add_argument("--dir", type=Path, default="/var/tmp", help="for temporary data, on a disk (%(default)s)")

@@ -1,11 +1,10 @@
 //! The requests of a gateway to the cluster, and their answers (section 10).
 
-pub use lockstep_protocol::client_request::{ClientRequest, RequestBatch};
+pub use lockstep_protocol::client_request::{BatchReplies, ClientRequest, RequestBatch};
 
 use crate::files::{FileAnswer, FileRequest};
 use crate::storage::EraseFailure;
 use futures_util::future::BoxFuture;
-use lockstep_chat::Found;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Address, ClusterId, Peer, Timestamp, ViewNumber, Voter, WitnessName};
@@ -29,29 +28,6 @@ pub struct NodeReply {
     pub answer: Answer,
     /// The last decided view that the node knows.
     pub view: Option<Arc<View>>,
-}
-
-/// The answers to a [`RequestBatch`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct BatchReplies {
-    /// One for each request, in order.
-    pub answers: Vec<Answer>,
-    /// The last decided view that the node knows, when the caller knows an older one.
-    pub view: Option<Arc<View>>,
-}
-
-/// Most encoded answers fit into this size.
-const ANSWER_BYTES: usize = 512;
-
-impl BatchReplies {
-    /// Estimates the encoded size in bytes. A buffer that must grow during encoding costs an extra copy.
-    pub fn size_hint(&self) -> usize {
-        let pages = self.answers.iter().map(|answer| match answer {
-            Answer::Read(Found::Messages { messages, .. }, _) => messages.bytes(),
-            _ => 0,
-        });
-        pages.sum::<usize>() + self.answers.len() * ANSWER_BYTES
-    }
 }
 
 /// Why a node did not answer.

@@ -3,6 +3,7 @@
 use super::notifications::{self, Delivered, Medium, ReceiverTask, Span, local_text};
 use super::quiet::is_quiet;
 use crate::pace::ACTIVE_DELAY;
+use futures_util::future::LocalBoxFuture;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::JobName;
 use lockstep_chat::{Device, Excerpt, Missed, News, Reason, Receiver, RemoveDevice, Team, UserName};
@@ -88,6 +89,13 @@ impl Job for PushJob {
     const SCHEDULE: Schedule = Schedule::Always;
 
     async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
+        send_pushes(turn).await
+    }
+}
+
+/// A plain function is compiled in this crate, so the profile `release` optimises it.
+fn send_pushes<'a>(turn: &'a Turn<'_>) -> LocalBoxFuture<'a, Result<(), JobError>> {
+    Box::pin(async move {
         let lease = turn.lease()?;
         let pusher = turn.api.outgoing.pusher(&turn.api.service, &turn.api.url).await?;
         let push = Push {
@@ -100,7 +108,7 @@ impl Job for PushJob {
 
         notifications::run(lease, &push).await;
         Err(JobError::LeaseLost)
-    }
+    })
 }
 
 fn fixed_words(language: &Language, team: &Team) -> (String, String) {

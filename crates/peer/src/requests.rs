@@ -24,7 +24,7 @@ use futures_util::future::LocalBoxFuture;
 use lockstep_actors::files::{FileAnswer, FileRequest};
 use lockstep_actors::gateway::{
     BatchReplies, CertificateSeen, ClientRequest, Leading, NodePort, NodeReply, NodeReport, RequestBatch, SignalCursor,
-    SignalPage, Unanswered,
+    SignalPage, Unanswered, Upkeep,
 };
 use lockstep_chat::{
     CHANNEL_BYTES_MAX, Cost, EXTRAS_BYTES_MAX, FILES_MAX, NAMES_BYTES_MAX, PAGE_BYTES_MAX, Query, STARS_MAX,
@@ -38,6 +38,7 @@ use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::verify::{FreezeAnswer, ScanAnswer};
 use lockstep_protocol::version::FIRST;
 use lockstep_protocol::wire::Wire;
+use lockstep_reports::Report;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::cell::{Cell, RefCell};
@@ -415,10 +416,9 @@ impl NodePort for RequestClient {
                 peer_http::get_with_versions(&client, &url, ASK_TIMEOUT),
                 peer_http::get(client.get(peer_http::url(&of, "upkeep")), ASK_TIMEOUT)
             );
-            let upkeep = upkeep.ok().and_then(|body| serde_json::from_slice(&body).ok());
+            let upkeep = upkeep.ok().and_then(|body| Upkeep::from_json(&body).ok());
             let (body, versions) = answered.map_err(|failed| shared.failed(&of, failed))?;
-            let report: Option<NodeReport> = serde_json::from_slice(&body).ok();
-            let report = report.ok_or_else(unreadable_answer)?;
+            let report = NodeReport::from_json(&body).map_err(|_| unreadable_answer())?;
             Ok(NodeReport { speaks: versions.speaks, cluster_version: versions.cluster, upkeep, ..report })
         };
         ask.boxed_local()
@@ -542,7 +542,7 @@ impl RequestQueue {
     /// Splits the answer to a batch into one reply for each of its `count` requests.
     fn split_answer(&self, answered: Result<Bytes, RequestFailed>, count: usize) -> Vec<Reply> {
         let answers = match answered {
-            Ok(body) => postcard::from_bytes::<BatchReplies>(&body).map_err(|_| Unanswered::Lost),
+            Ok(body) => BatchReplies::decode(&body).map_err(|_| Unanswered::Lost),
             Err(failed) => Err(self.shared.failed(&self.to, failed)),
         };
         match answers {

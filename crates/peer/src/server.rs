@@ -61,6 +61,7 @@ use lockstep_protocol::ids::{Index, ViewNumber};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION};
 use lockstep_protocol::route::EnvelopeRefused;
 use lockstep_protocol::wire::Wire;
+use lockstep_reports::Report;
 use postcard::experimental::serialized_size;
 use serde::{Deserialize, Serialize};
 use std::cell::OnceCell;
@@ -241,7 +242,15 @@ fn encoded<T: Serialize>(value: &T) -> Result<HttpResponse, PeerRefused> {
 /// Like `encoded`, with a preallocated buffer.
 fn encoded_in<T: Serialize>(mut body: Vec<u8>, value: &T) -> Result<HttpResponse, PeerRefused> {
     postcard::to_io(value, &mut body).map_err(PeerRefused::Malformed)?;
-    Ok(HttpResponse::Ok().content_type("application/octet-stream").body(body))
+    Ok(binary(body))
+}
+
+fn binary(body: Vec<u8>) -> HttpResponse {
+    HttpResponse::Ok().content_type("application/octet-stream").body(body)
+}
+
+fn json(report: &impl Report) -> actix_web::Result<HttpResponse> {
+    Ok(HttpResponse::Ok().content_type("application/json").body(report.to_json()?))
 }
 
 async fn read(request: &HttpRequest, body: web::Payload) -> actix_web::Result<Bytes> {
@@ -311,7 +320,10 @@ async fn calls(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payload
     hear_caller(&api, &request);
     let RequestBatch { known, calls } = parse(&read(&request, body).await?)?;
     let replies = api.node()?.calls(known, calls).await;
-    Ok(encoded_in(Vec::with_capacity(replies.size_hint()), &replies)?)
+
+    let mut body = Vec::with_capacity(replies.size_hint());
+    replies.append_to(&mut body).map_err(PeerRefused::Malformed)?;
+    Ok(binary(body))
 }
 
 #[derive(Deserialize)]
@@ -345,7 +357,7 @@ async fn leading(
 /// The timeout for reading the disk usage. The status of a node must not depend on a disk that hangs.
 const DISK_TIMEOUT: Duration = Duration::from_millis(800);
 
-async fn status(api: web::Data<PeerApi>) -> Result<HttpResponse, PeerRefused> {
+async fn status(api: web::Data<PeerApi>) -> actix_web::Result<HttpResponse> {
     let (node, directory) = (api.node()?, api.data_dir.clone());
     let measured = node.clone();
     let disk = timeout(DISK_TIMEOUT, web::block(move || disk::report(&measured, &directory)));
@@ -353,20 +365,20 @@ async fn status(api: web::Data<PeerApi>) -> Result<HttpResponse, PeerRefused> {
     report.disk = disk.ok().and_then(Result::ok).flatten();
     report.certificates = Certificates::new(None, &api.key).seen(&node.me().voter.process_name());
     report.certificates.extend(api.certificates.lately());
-    Ok(HttpResponse::Ok().json(report))
+    json(&report)
 }
 
-async fn upkeep(api: web::Data<PeerApi>) -> Result<HttpResponse, PeerRefused> {
+async fn upkeep(api: web::Data<PeerApi>) -> actix_web::Result<HttpResponse> {
     let node = api.node()?;
     let backlog = node.me().voter.node().map(|_| node.storage().backlog().borrow().clone());
     let upkeep = api.upkeep.report(api.key.is_tls_optional());
-    Ok(HttpResponse::Ok().json(Upkeep {
+    json(&Upkeep {
         backlog,
         erase_failure: node.erase_failure(),
         file_failure: api.keeper()?.failure(),
         process: Some(api.upkeep.process(node.storage().metrics())),
         ..upkeep
-    }))
+    })
 }
 
 async fn notice(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payload) -> actix_web::Result<HttpResponse> {

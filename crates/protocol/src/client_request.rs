@@ -1,11 +1,13 @@
-//! The requests that a gateway sends to the primary (section 10).
+//! The requests that a gateway sends to the primary, and their answers (section 10).
 
 use crate::ids::ViewNumber;
-use crate::operation::Operation;
+use crate::operation::{Answer, Operation};
 use crate::operator::OperatorRequest;
 use crate::version::FIRST;
-use lockstep_chat::{Proof, Query};
+use crate::view::View;
+use lockstep_chat::{Found, Proof, Query};
 use serde::{Deserialize, Serialize};
+use std::sync::Arc;
 
 /// The cluster version that brought proofs.
 const PROOFS_SINCE: u16 = 9;
@@ -58,4 +60,27 @@ pub struct RequestBatch {
     /// The last view that the caller knows.
     pub known: ViewNumber,
     pub calls: Vec<ClientRequest>,
+}
+
+/// The answers to a [`RequestBatch`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BatchReplies {
+    /// One for each request, in order.
+    pub answers: Vec<Answer>,
+    /// The last decided view that the node knows, when the caller knows an older one.
+    pub view: Option<Arc<View>>,
+}
+
+/// Most encoded answers fit into this size.
+const ANSWER_BYTES: usize = 512;
+
+impl BatchReplies {
+    /// Estimates the encoded size in bytes. A buffer that must grow during encoding costs an extra copy.
+    pub fn size_hint(&self) -> usize {
+        let pages = self.answers.iter().map(|answer| match answer {
+            Answer::Read(Found::Messages { messages, .. }, _) => messages.bytes(),
+            _ => 0,
+        });
+        pages.sum::<usize>() + self.answers.len() * ANSWER_BYTES
+    }
 }

@@ -1,9 +1,9 @@
-//! Encodes and decodes the bodies that carry operations between processes.
+//! Encodes and decodes the bodies that carry operations and their answers between processes.
 //!
 //! A generic encoder is compiled again in each crate that calls it, with all operations. These functions are not generic,
 //! so they share their code with the log.
 
-use crate::client_request::RequestBatch;
+use crate::client_request::{BatchReplies, RequestBatch};
 use crate::message::Envelope;
 
 pub trait Wire: Sized {
@@ -29,4 +29,4 @@ macro_rules! wire {
     )*};
 }
 
-wire!(RequestBatch, Envelope, Vec<Envelope>);
+wire!(RequestBatch, BatchReplies, Envelope, Vec<Envelope>);

@@ -1,5 +1,5 @@
 //! The bars of calls. Run by name, while nothing else runs:
-//! `cargo test --profile dist --test cluster measure::calls:: -- --ignored --nocapture`.
+//! `cargo test --release --test cluster measure::calls:: -- --ignored --nocapture`.
 //!
 //! `LOCKSTEP_CALL_MINUTES` sets the length of the long call, and of the one for lip sync.
 

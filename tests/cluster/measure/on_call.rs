@@ -1,6 +1,6 @@
 //! The figures of on-call, with three data nodes and three gateways. Counts are checked, and times are only printed:
 //!
-//! `cargo test --profile dist --test cluster measure::on_call:: -- --ignored --nocapture --test-threads=1`
+//! `cargo test --release --test cluster measure::on_call:: -- --ignored --nocapture --test-threads=1`
 
 use crate::support::client_port::{admin, get, send};
 use crate::support::gate::eventually;

@@ -1,5 +1,5 @@
 //! The budgets of the web page. Run by name, while nothing else runs:
-//! `cargo test --profile dist --test cluster measure::page:: -- --ignored --nocapture --test-threads=1`.
+//! `cargo test --release --test cluster measure::page:: -- --ignored --nocapture --test-threads=1`.
 //!
 //! `LOCKSTEP_PAGE_MESSAGES` sets how many messages are scrolled past. The test prints all figures before it fails.
 //! With `LOCKSTEP_PAGE_TIMES=print`, no time fails it. That suits a machine that does other work, too.

@@ -15,7 +15,7 @@ from .measure import HEAD, run
 def main() -> None:
     parser = argparse.ArgumentParser(prog="python3 -m tools.benches.slow")
     parser.add_argument("rows", nargs="*", help=f"beginnings of names; there are: {' '.join(row.name for row in ROWS)}")
-    program = os.environ.get("LOCKSTEP", "target/dist/lockstep")
+    program = os.environ.get("LOCKSTEP", "target/release/lockstep")
     parser.add_argument("--lockstep", type=Path, default=program, help="the program (%(default)s)")
     parser.add_argument("--etcd", type=Path, default="etcd", help="the program (%(default)s)")
     parser.add_argument("--seconds", type=int, default=300, help="of each fault (%(default)s)")

@@ -10,6 +10,7 @@ mod previews;
 use crate::pace::{BUSY_PAGE_EVENTS, FEED_WAIT, SAVE_INTERVAL};
 use backlog::Backlog;
 use futures_util::StreamExt;
+use futures_util::future::LocalBoxFuture;
 use futures_util::stream::{self, FuturesUnordered};
 use keywords::Keywords;
 use lockstep_actors::gateway::ClusterReport;
@@ -79,6 +80,13 @@ impl Job for PostsJob {
     }
 
     async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
+        follow_posts(turn).await
+    }
+}
+
+/// A plain function is compiled in this crate, so the profile `release` optimises it.
+fn follow_posts<'a>(turn: &'a Turn<'_>) -> LocalBoxFuture<'a, Result<(), JobError>> {
+    Box::pin(async move {
         let lease = turn.lease()?;
         let position = lease.found_position();
         let cursor = Cell::new((position, lease.found.through));
@@ -109,7 +117,7 @@ impl Job for PostsJob {
             () = fetches => {}
         }
         Err(JobError::LeaseLost)
-    }
+    })
 }
 
 impl Posts<'_> {

@@ -35,7 +35,7 @@ impl<'a> Content<'a> {
     }
 
     /// Writes one piece at a time, because a file may have 2 GiB.
-    pub fn write(&self, out: &mut impl Write, progress: &dyn Progress) -> Result<(), ExportError> {
+    pub fn write(&self, out: &mut dyn Write, progress: &dyn Progress) -> Result<(), ExportError> {
         let mut pieces = self.manifest.as_ref().map(Manifest::pieces);
         for number in 0..self.bytes.div_ceil(PIECE_BYTES) {
             progress.go_on()?;

@@ -3,6 +3,8 @@
 //! Other importers need the replies listed at each thread, a creator for each channel, and every user in `users.json`.
 //! Data without a place in Slack's form stands under the key `lockstep`, for our own import. The archive omits
 //! some data, such as deleted messages without replies, and the retention of channels.
+//!
+//! No public function is generic: it would be compiled in the program, which the profile `release` does not optimise.
 
 use super::content::Content;
 use super::{LISTS, OURS, UPLOADS};
@@ -56,8 +58,8 @@ impl From<zip::result::ZipError> for ExportError {
     }
 }
 
-pub struct Writer<'k, K> {
-    kv: &'k K,
+pub struct Writer<'k> {
+    kv: &'k dyn ReadKv,
     /// The bytes of the files that lie beside the store.
     files: &'k FileFolder,
     progress: &'k dyn Progress,
@@ -93,12 +95,10 @@ fn folder_of(title: &str, taken: &mut BTreeSet<String>) -> Option<String> {
     std::iter::once(name.clone()).chain(numbered).find(|name| taken.insert(name.clone()))
 }
 
+type Visitor<'v> = &'v mut dyn FnMut(MessageRef<'_>, &[Note]) -> Result<(), ExportError>;
+
 /// Visits each message on all pages of `query`, oldest first.
-pub fn walk<K: ReadKv>(
-    kv: &K,
-    query: impl Fn(Page) -> Query,
-    mut visit: impl FnMut(MessageRef<'_>, &[Note]) -> Result<(), ExportError>,
-) -> Result<(), ExportError> {
+pub fn walk(kv: &dyn ReadKv, query: &dyn Fn(Page) -> Query, visit: Visitor<'_>) -> Result<(), ExportError> {
     let mut page = Page { limit: PAGE_MAX, before: None, after: None, ascending: true };
     loop {
         let Ok(found) = export::query(kv, &query(page))? else { return Ok(()) };
@@ -117,8 +117,8 @@ pub fn walk<K: ReadKv>(
     }
 }
 
-impl<'k, K: ReadKv> Writer<'k, K> {
-    pub fn new(kv: &'k K, files: &'k FileFolder, file: File, url: String, progress: &'k dyn Progress) -> Self {
+impl<'k> Writer<'k> {
+    pub fn new(kv: &'k dyn ReadKv, files: &'k FileFolder, file: File, url: String, progress: &'k dyn Progress) -> Self {
         Self {
             kv,
             files,
@@ -194,11 +194,9 @@ impl<'k, K: ReadKv> Writer<'k, K> {
     fn channel(&mut self, name: &ChannelName, folder: &str) -> Result<(), ExportError> {
         let mut channel = Channel { name, folder, day: 0, messages: Vec::new(), threads: BTreeMap::new() };
         let kv = self.kv;
-        walk(
-            kv,
-            |page| Query::History(ReadHistory { channel: name.clone(), page }),
-            |message, notes| self.message(&mut channel, message, notes),
-        )?;
+        walk(kv, &|page| Query::History(ReadHistory { channel: name.clone(), page }), &mut |message, notes| {
+            self.message(&mut channel, message, notes)
+        })?;
         self.end_day(&mut channel)
     }
 
@@ -309,20 +307,16 @@ impl<'k, K: ReadKv> Writer<'k, K> {
         let mut users = BTreeSet::new();
         let mut latest = ts;
         let kv = self.kv;
-        walk(
-            kv,
-            |page| Query::Replies(ReadReplies { id, page }),
-            |reply, notes| {
-                if is_deleted(notes) {
-                    return Ok(());
-                }
-                latest = self.ts(channel, reply.id, notes)?;
-                let user = slack::user_id(reply.user);
-                replies.push(json!({ "user": user, "ts": latest.to_string() }));
-                users.insert(user);
-                Ok(())
-            },
-        )?;
+        walk(kv, &|page| Query::Replies(ReadReplies { id, page }), &mut |reply, notes| {
+            if is_deleted(notes) {
+                return Ok(());
+            }
+            latest = self.ts(channel, reply.id, notes)?;
+            let user = slack::user_id(reply.user);
+            replies.push(json!({ "user": user, "ts": latest.to_string() }));
+            users.insert(user);
+            Ok(())
+        })?;
         json["thread_ts"] = json!(ts.to_string());
         json["reply_count"] = json!(replies.len());
         json["reply_users_count"] = json!(users.len());
@@ -334,8 +328,8 @@ impl<'k, K: ReadKv> Writer<'k, K> {
 }
 
 /// Writes the messages of these channels as lines of JSON, each as our own API shows it.
-pub fn lines<K: ReadKv>(
-    kv: &K,
+pub fn lines(
+    kv: &dyn ReadKv,
     file: File,
     channels: &[ExportedConversation],
     progress: &dyn Progress,
@@ -344,7 +338,7 @@ pub fn lines<K: ReadKv>(
     let mut count = 0;
     for ExportedConversation { channel, .. } in channels {
         let query = |page| Query::History(ReadHistory { channel: channel.name.clone(), page });
-        walk(kv, query, |message, notes| {
+        walk(kv, &query, &mut |message, notes| {
             progress.go_on()?;
             out.write_all(&lockstep_gateway::json::messages::line(message, notes).map_err(io::Error::from)?)?;
             out.write_all(b"\n")?;

@@ -101,7 +101,7 @@ impl Archive<'_> {
     fn messages_in(&mut self, conversation: &ExportedConversation) -> Result<(), ExportError> {
         let channel = &conversation.channel.name;
         let query = |page| Query::History(ReadHistory { channel: channel.clone(), page });
-        walk(&self.kv, query, |message, notes| {
+        walk(&self.kv, &query, &mut |message, notes| {
             self.progress.go_on()?;
             let mut reactions = Vec::new();
             let is_own = message.user == self.user.as_str();
