@@ -28,6 +28,7 @@ pub(crate) use gateways::Proposers;
 pub(crate) enum Corner {
     Folded,
     LateFiring,
+    FiredAgain,
     LateResolution,
     MissedHeartbeat,
     SecondTimer,
@@ -85,8 +86,10 @@ impl Alerts {
         self.at = logged.at;
         self.accounts.version = version;
 
+        let outcome_of = |id: Option<Timestamp>| id.map_or(Outcome::Aborted, Outcome::Done);
         let agrees = match action {
-            Action::ReportAlert(new) => self.report(&new.report).map_or(Outcome::Aborted, Outcome::Done) == *outcome,
+            Action::ReportAlert(new) => outcome_of(self.report(&new.report, None)) == *outcome,
+            Action::ReportAlertFrom(new) => outcome_of(self.report(&new.report, Some(new.sender))) == *outcome,
             Action::PageTeam(new) if is_done => {
                 self.open(new.page.team, None, &new.page.duty).map(Outcome::Done).as_ref() == Some(outcome)
             }

@@ -279,7 +279,7 @@ draws! { d;
     RemovePreview { id: d.message()? },
     RemoveFile = {
         let (id, file) = d.posted_file()?;
-        chat::RemoveFile { id, file }
+        chat::RemoveFile { id, file: d.or_odd_time(file) }
     },
     MarkThreadUnread = chat::MarkThreadUnread(chat::MarkThreadRead { thread: d.message()?, id: d.message()? }),
     SteerCall { place: d.call()?.into(), steering: d.steering().into() },
@@ -312,6 +312,7 @@ draws! { d;
     ChangeOnCallSettings { change: d.on_call_setting()?.into() },
     NoteOnCall { note: d.on_call_note()?.into() },
     ReportAlert { report: d.source_report()?.into() },
+    ReportAlertFrom { sender: d.pick(&[1, 2]), report: d.source_report()?.into() },
     PageTeam { page: d.new_page()?.into() },
     ActOnAlert = d.act_on_alert()?,
     FireAlertTimer { due: d.due_timer()?.into() },

@@ -11,6 +11,8 @@ pub struct State {
     /// The fields of each request's JSON or form, with its `request` line, its `authorization`, and the answer's `status`.
     pub requests: Vec<Value>,
     pub is_down: bool,
+    /// Pushover has disabled the person's phone.
+    pub has_no_phone: bool,
     /// The person has pressed the button of Pushover's app.
     pub is_acknowledged: bool,
 }
@@ -54,6 +56,10 @@ fn serve(request: &Received, state: &Mutex<State>) -> Option<String> {
     fields["status"] = json!(status);
     state.requests.push(fields);
 
-    let answer = json!({ "status": 1, "receipt": "r1", "acknowledged": u8::from(state.is_acknowledged) });
+    let answer = if state.has_no_phone {
+        json!({ "status": 1, "info": "no active devices to send to" })
+    } else {
+        json!({ "status": 1, "receipt": "r1", "acknowledged": u8::from(state.is_acknowledged) })
+    };
     Some(mock_server::response(status, &answer.to_string()))
 }

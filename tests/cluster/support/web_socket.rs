@@ -90,6 +90,14 @@ impl Wire {
         std::iter::repeat_with(|| self.next_json()).find(|json| json["type"] == kind).unwrap_or_default()
     }
 
+    /// Reads until the connection ends.
+    #[track_caller]
+    pub fn ends_without_close_frame(&mut self) {
+        while !self.stream.fill_buf().expect("the end of the connection").is_empty() {
+            assert_ne!(self.frame().0, CLOSE, "the gateway has sent a close frame");
+        }
+    }
+
     /// Reads until the gateway closes the socket.
     pub fn close_code(&mut self) -> u16 {
         let (_, payload) = std::iter::repeat_with(|| self.frame()).find(|(first, _)| *first == CLOSE).expect("a frame");

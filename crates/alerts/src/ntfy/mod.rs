@@ -141,14 +141,14 @@ async fn socket(call: ForeignRequest<'_>) -> Result<HttpResponse, ApiError> {
     let (response, writer, reader) = websocket::accept(call.request, call.payload, INCOMING_BYTES_MAX, &budget)?;
 
     call.api.spawn_for(caller::client_key(call.api, call.request), async move {
-        if relay(messages, &writer, reader).await.is_ok() {
-            writer.close(None).await;
-        }
+        let _ = relay(messages, &writer, reader).await; // The client has gone.
     });
     Ok(response)
 }
 
 /// Ends if the client answers no ping, so that a lost phone does not count as listening.
+///
+/// The gateway never sends the first close frame. The app reconnects only after a failure, so it would be deaf for minutes.
 async fn relay(mut messages: Messages, writer: &Writer, mut reader: Reader) -> Result<(), Closed> {
     while reader.heard_at.elapsed() < 3 * KEEPALIVE {
         tokio::select! {
@@ -161,7 +161,11 @@ async fn relay(mut messages: Messages, writer: &Writer, mut reader: Reader) -> R
             }
             incoming = reader.next() => match incoming {
                 Ok(Incoming::Ping(asked)) => writer.pong(asked).await?,
-                Ok(Incoming::Text(_) | Incoming::Binary(_) | Incoming::Close) | Err(_) => break,
+                Ok(Incoming::Close) => {
+                    writer.close(None).await;
+                    break;
+                }
+                Ok(Incoming::Text(_) | Incoming::Binary(_)) | Err(_) => break,
             }
         }
     }

@@ -33,7 +33,7 @@ pub(super) fn tag(device: Timestamp, alert: Timestamp) -> String {
 
 impl Pushover<'_> {
     /// Returns the receipt. `url` is the gateway's.
-    pub(super) async fn ring(&self, key: &str, tag: &str, url: &str, words: &Words) -> Result<Option<String>, Fault> {
+    pub(super) async fn ring(&self, key: &str, tag: &str, url: &str, words: &Words) -> Result<String, Fault> {
         let link = format!("{url}{}", words.ring_path);
         let fields = [
             ("user", key),
@@ -47,7 +47,7 @@ impl Pushover<'_> {
             ("expire", EXPIRE_S),
         ];
 
-        Ok(receipt_in(&self.call(Method::POST, "messages", &fields).await?))
+        judge_ring(&self.call(Method::POST, "messages", &fields).await?)
     }
 
     pub(super) async fn stop(&self, tag: &str) -> Result<(), Fault> {
@@ -93,6 +93,16 @@ fn receipt_in(answer: &Value) -> Option<String> {
     receipt.bytes().all(|byte| byte.is_ascii_alphanumeric()).then(|| receipt.to_owned())
 }
 
+/// Returns the receipt. Pushover also reports success for a user without a phone.
+fn judge_ring(answer: &Value) -> Result<String, Fault> {
+    let failed = |cause| Fault::new("Pushover", Step::Answer, cause).then(Next::GiveUp);
+    if answer["info"].as_str().is_some_and(|info| info.contains("no active devices")) {
+        return Err(failed("the user has no active phone; open its app, allow notifications, and send a test"));
+    }
+
+    receipt_in(answer).ok_or_else(|| failed("it has not confirmed the ring with a receipt; send a test"))
+}
+
 /// Pushover blocks a sender that repeats a request after a 4xx.
 fn judge(Response { host, status, retry_after, text, .. }: Response) -> Result<Value, Fault> {
     let answer: Value = serde_json::from_str(&text).unwrap_or_default();
@@ -132,6 +142,18 @@ mod tests {
         assert_eq!([next(200, "<html>"), next(502, "")], [Some(Next::Retry(Duration::ZERO)); 2]);
         assert_eq!([next(429, ""), next(400, r#"{"token":"invalid","user":"invalid"}"#)], [Some(Next::GiveUp); 2]);
         assert_eq!(next(400, r#"{"user":"invalid"}"#), Some(Next::Forget));
+    }
+
+    #[test]
+    fn only_a_receipt_for_an_active_phone_counts_as_a_ring() {
+        let next = |answer| judge_ring(&answer).map_err(|fault| fault.next);
+
+        assert_eq!(next(json!({ "status": 1, "receipt": "r1", "info": "news" })), Ok("r1".to_owned()));
+        assert_eq!(
+            next(json!({ "status": 1, "receipt": "r1", "info": "no active devices to send to" })),
+            Err(Next::GiveUp)
+        );
+        assert_eq!(next(json!({ "status": 1 })), Err(Next::GiveUp));
     }
 
     #[test]

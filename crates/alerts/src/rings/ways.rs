@@ -114,7 +114,11 @@ impl<'a> Ways<'a> {
             DeviceAddress::ForeignNtfy { url } => self.ntfy(&secret_text(url), delivery).await?,
             DeviceAddress::Pushover { key } => {
                 let tag = pushover::tag(device.id, ring.alert);
-                return self.pushover(situation).ring(&secret_text(key), &tag, &api.url, &delivery.words).await;
+                return self
+                    .pushover(situation)
+                    .ring(&secret_text(key), &tag, &api.url, &delivery.words)
+                    .await
+                    .map(Some);
             }
             DeviceAddress::Ntfy { .. } => {}
         }

@@ -1,11 +1,12 @@
 //! Finds the source of a request, and stores its notice or its error.
 
 use super::notice::{self, Notice};
+use crate::compat::v12;
 use crate::proposals::{is_stale, team_now, write_past_changes};
 use actix_web::{HttpRequest, web};
 use lockstep_chat::{
     ALERT_KEY_BYTES_MAX, AlertSource, NoteOnCall, OnCallNote, OnCallRefusal, OnCallTeam, Packed, ReadAlertSource,
-    Refusal, ReportAlert, SourceBy, SourceFormat, SourceReport,
+    Refusal, ReportAlertFrom, SourceBy, SourceFormat, SourceReport,
 };
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::error::{ApiError, Code};
@@ -14,7 +15,6 @@ use lockstep_gateway::json::alerts::format_name;
 use lockstep_gateway::limits::key::ClientKey;
 use lockstep_gateway::on_call::duty;
 use lockstep_gateway::parse::json_guard;
-use lockstep_gateway::service::own_bot;
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::Value;
@@ -105,7 +105,7 @@ impl<'a> Intake<'a> {
             ended: notice.ended.clone(),
             signal: notice.signal.clone(),
         };
-        Ok(self.api.service.write_by(&own_bot::caller(), ReportAlert { report: report.into() }).await?.at)
+        v12::report(&self.api.service, ReportAlertFrom { sender: notice.sender, report: report.into() }).await
     }
 
     /// Stores an error for the source's row, unless the cause is an outage or overload.

@@ -12,6 +12,8 @@ use serde_json::Value;
 pub struct Notice {
     /// With its source, it identifies an open alert.
     pub key: String,
+    /// Tells the twins of one source apart. Senders that name no address of their own count as one.
+    pub sender: u64,
     /// The instances that the sender has resolved.
     pub ended: Vec<u64>,
     pub signal: AlertSignal,
@@ -19,7 +21,7 @@ pub struct Notice {
 
 impl Notice {
     pub(crate) fn new(key: &str, signal: AlertSignal) -> Self {
-        Self { key: key.to_owned(), ended: Vec::new(), signal }
+        Self { key: key.to_owned(), sender: 0, ended: Vec::new(), signal }
     }
 
     /// For a source that is no heartbeat, it only counts as received.

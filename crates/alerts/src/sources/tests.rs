@@ -64,7 +64,7 @@ fn a_partly_known_group_neither_resolves_nor_counts_as_a_repeat() {
         *body.pointer_mut(pointer).expect("a field") = value;
         hook(&body)
     };
-    assert_eq!(changed(4, "/truncatedAlerts", json!(1)), Notice::ping());
+    assert_eq!(changed(4, "/truncatedAlerts", json!(1)).signal, AlertSignal::Ping);
     assert!(fired(&changed(1, "/truncatedAlerts", json!(u64::MAX))).1.is_empty());
     assert!(fired(&changed(1, "/alerts/1/fingerprint", Value::Null)).1.is_empty());
 

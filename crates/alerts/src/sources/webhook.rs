@@ -82,7 +82,8 @@ pub fn notice(body: &Value) -> Result<Notice, ApiError> {
     } else {
         Notice::new(key, AlertSignal::Resolve)
     };
-    Ok(Notice { ended: instances(&resolved, truncated), ..notice })
+    let sender = text(&body["externalURL"]).map_or(0, hash_of);
+    Ok(Notice { sender, ended: instances(&resolved, truncated), ..notice })
 }
 
 /// Empty unless each alert is known. The store ignores a request by this list, so a part of it could lose an alert.
@@ -96,8 +97,11 @@ fn instances(alerts: &[&Value], truncated: u64) -> Vec<u64> {
 fn instance(alert: &Value) -> Option<u64> {
     // This is Go's zero time, which would be the same for each incident.
     let starts_at = text(&alert["startsAt"]).filter(|at| !at.starts_with("0001-"))?;
-    let hash = blake3::hash(format!("{} {starts_at}", text(&alert["fingerprint"])?).as_bytes());
-    hash.as_bytes().first_chunk().copied().map(u64::from_le_bytes)
+    Some(hash_of(&format!("{} {starts_at}", text(&alert["fingerprint"])?)))
+}
+
+fn hash_of(text: &str) -> u64 {
+    blake3::hash(text.as_bytes()).as_bytes().first_chunk().copied().map_or(0, u64::from_le_bytes)
 }
 
 fn card(body: &Value, firing: &[&Value], truncated: u64) -> AlertCard {

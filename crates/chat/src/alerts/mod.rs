@@ -17,6 +17,7 @@
 //! | `round` | the last test of a team, or of everybody |
 
 mod act;
+mod endings;
 mod fire;
 pub(crate) mod hooks;
 mod index;
@@ -36,7 +37,7 @@ pub mod ops {
     pub use crate::alerts::act::{ActOnAlert, AlertAct};
     pub use crate::alerts::fire::{DueTimer, FireAlertTimer};
     pub use crate::alerts::page::{NewPage, PageTeam};
-    pub use crate::alerts::report::{AlertSignal, ReportAlert, SourceReport};
+    pub use crate::alerts::report::{AlertSignal, ReportAlert, ReportAlertFrom, SourceReport};
     pub use crate::alerts::rings::{SettleRings, Settled};
     pub use crate::alerts::silence::SilenceAlerts;
     pub use crate::alerts::trial::{SendTestAlert, Tested};

@@ -1,8 +1,8 @@
 //! The reports of sources. A source and its key identify an open alert, so repeats fold into it.
 //!
-//! Two unlinked Alertmanagers send everything twice, in any order. So a source remembers the instances that have ended.
-//! A late copy then neither opens an old incident again, nor resolves the next one.
+//! Not here: which reports are late copies (`endings.rs`).
 
+use super::endings::Endings;
 use super::records::{ALERT_KEY_BYTES_MAX, Duty, INSTANCES_MAX};
 use super::steps::{self, Firing};
 use super::{check_content, check_text, find, index, require_valid, save, seconds_after, timeline};
@@ -24,12 +24,17 @@ use serde::{Deserialize, Serialize};
 /// The key of a missed heartbeat's alert.
 pub(super) const HEARTBEAT_KEY: &str = "";
 
-/// How long an ended instance marks copies as late. Alertmanager can resolve one by timeout, and then fire it again.
-const GUARD_US: u64 = 10 * 60 * 1_000_000;
-
 /// One request of a source. `Done::at` is the id of its alert, or 0 if it has none or is a late copy.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReportAlert {
+    pub report: Box<SourceReport>,
+}
+
+/// Like [`ReportAlert`], but an instance that this sender has ended can fire again at once.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReportAlertFrom {
+    /// A hash that tells the twins of one source apart.
+    pub sender: u64,
     pub report: Box<SourceReport>,
 }
 
@@ -68,12 +73,8 @@ pub enum AlertSignal {
 }
 
 impl SourceReport {
-    /// The record of an ended instance. Two routes can send one instance under two keys, and each must resolve.
-    ///
-    /// A source has 65,536 slots, so no job removes records. A collision forgets an instance, whose late copy then rings.
-    fn ending_of(&self, instance: u64) -> (Vec<u8>, u64) {
-        let hash = instance ^ index::hash_of(&self.key).first_chunk().copied().map_or(0, u64::from_le_bytes);
-        (on_call::ended_key(self.source, hash as u16), hash)
+    fn endings(&self, sender: Option<u64>) -> Endings<'_> {
+        Endings { source: self.source, key: &self.key, sender, now: self.duty.now }
     }
 
     fn check_sizes(&self) -> Result<(), Failure> {
@@ -94,41 +95,14 @@ impl SourceReport {
         }
     }
 
-    fn is_late_copy(&self, store: &Overlay<'_>) -> Result<bool> {
-        let instances = match &self.signal {
-            AlertSignal::Fire { instances, .. } => instances,
-            AlertSignal::Resolve => &self.ended,
+    fn is_late_copy(&self, store: &Overlay<'_>, sender: Option<u64>) -> Result<bool> {
+        match &self.signal {
+            AlertSignal::Fire { instances, .. } => self.endings(sender).is_late_firing(store, instances),
+            AlertSignal::Resolve => self.endings(sender).is_late_end(store, &self.ended),
             AlertSignal::Acknowledge | AlertSignal::Describe { .. } | AlertSignal::Ping | AlertSignal::ById { .. } => {
-                return Ok(false);
-            }
-        };
-
-        for &instance in instances {
-            let (slot, hash) = self.ending_of(instance);
-            let ending: Option<(u64, Timestamp)> = store.read(&slot)?;
-            if !ending.is_some_and(|(ended, at)| ended == hash && self.duty.now.0.abs_diff(at.0) < GUARD_US) {
-                return Ok(false);
+                Ok(false)
             }
         }
-        Ok(!instances.is_empty())
-    }
-
-    fn record_instances(&self, store: &mut Overlay<'_>) -> Result<()> {
-        // The next end of an instance that fires again is no late copy.
-        if let AlertSignal::Fire { instances, .. } = &self.signal {
-            for &instance in instances {
-                let (slot, hash) = self.ending_of(instance);
-                if store.read::<(u64, Timestamp)>(&slot)?.is_some_and(|(ended, _)| ended == hash) {
-                    store.delete(slot);
-                }
-            }
-        }
-
-        for &instance in &self.ended {
-            let (slot, hash) = self.ending_of(instance);
-            store.put(slot, encode(&(hash, self.duty.now)));
-        }
-        Ok(())
     }
 
     fn alert(&self, store: &Overlay<'_>, source: &AlertSource) -> Result<Option<Alert>> {
@@ -149,16 +123,68 @@ impl SourceReport {
         matches!(self.signal, AlertSignal::Fire { .. })
     }
 
-    fn check(&self, store: &Overlay<'_>) -> Result<(AlertSource, OnCallTeam, Option<Alert>), Failure> {
+    fn check(
+        &self,
+        store: &Overlay<'_>,
+        sender: Option<u64>,
+    ) -> Result<(AlertSource, OnCallTeam, Option<Alert>), Failure> {
         let source = on_call::source(store, self.source)?.ok_or(Refusal::OnCall(OnCallRefusal::SourceNotFound))?;
         let team = on_call::team(store, source.team)?.ok_or(Refusal::OnCall(OnCallRefusal::SourceNotFound))?;
         self.check_sizes()?;
 
         let alert = self.alert(store, &source)?;
-        if self.fires() && alert.is_none() && !self.is_late_copy(store)? {
+        if self.fires() && alert.is_none() && !self.is_late_copy(store, sender)? {
             index::require_capacity(store, team.id, Some(source.id))?;
         }
         Ok((source, team, alert))
+    }
+
+    /// The same in both operations, because a gateway sends the older one during an upgrade.
+    fn identity(&self) -> Vec<u8> {
+        let Self { source, key, duty: _, ended, signal } = self;
+        whole_request(b"ReportAlert", &(source, key, ended, signal))
+    }
+
+    fn validate(&self, store: &Overlay<'_>, sender: Option<u64>) -> Validated {
+        let (_, team, alert) = self.check(store, sender)?;
+        // A repeat needs the duty, too, because its alert can be resolved before it applies.
+        if self.fires() {
+            self.duty.require_current(store, team.id)?;
+        }
+        Ok(alert.map_or(team.channel, |alert| alert.channel))
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>, sender: Option<u64>) -> Result<Done, Failure> {
+        context.require_newest()?;
+        let Self { key, duty, ended, signal, .. } = self;
+        let (mut source, team, alert) = self.check(context.store, sender)?;
+        let endings = self.endings(sender);
+
+        let mut id = Timestamp(0);
+        if self.is_late_copy(context.store, sender)? {
+            endings.record_copy(context.store, ended)?;
+        } else {
+            if let Some(alert) = alert {
+                id = alert.id;
+                change(context, alert, signal)?;
+            } else if let AlertSignal::Fire { text, card, .. } = signal {
+                id = context.at;
+                open(context, team, (&source, key.as_str()), Firing { text, card: card.clone(), duty })?;
+            }
+
+            if let AlertSignal::Fire { instances, .. } = signal {
+                endings.forget(context.store, instances)?;
+            }
+            endings.record(context.store, ended)?;
+        }
+
+        if *signal == AlertSignal::Ping {
+            arm(context.store, &mut source, duty.now);
+        }
+        source.received_at = Some(context.wall);
+        source.error = None;
+        on_call::put_source(context.store, &source);
+        Ok(Done { at: id })
     }
 }
 
@@ -220,8 +246,7 @@ impl Operation for ReportAlert {
     }
 
     fn request_identity(&self) -> Vec<u8> {
-        let SourceReport { source, key, duty: _, ended, signal } = &*self.report;
-        whole_request(b"ReportAlert", &(source, key, ended, signal))
+        self.report.identity()
     }
 
     fn right(&self) -> Right<'_> {
@@ -229,39 +254,39 @@ impl Operation for ReportAlert {
     }
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
-        let (_, team, alert) = self.report.check(store)?;
-        // A repeat needs the duty, too, because its alert can be resolved before it applies.
-        if self.report.fires() {
-            self.report.duty.require_current(store, team.id)?;
-        }
-        Ok(alert.map_or(team.channel, |alert| alert.channel))
+        self.report.validate(store, None)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        context.require_newest()?;
-        let SourceReport { key, duty, signal, .. } = &*self.report;
-        let (mut source, team, alert) = self.report.check(context.store)?;
+        self.report.apply(context, None)
+    }
+}
 
-        let mut id = Timestamp(0);
-        if !self.report.is_late_copy(context.store)? {
-            if let Some(alert) = alert {
-                id = alert.id;
-                change(context, alert, signal)?;
-            } else if let AlertSignal::Fire { text, card, .. } = signal {
-                id = context.at;
-                open(context, team, (&source, key.as_str()), Firing { text, card: card.clone(), duty })?;
-            }
+impl Operation for ReportAlertFrom {
+    type Output = Done;
 
-            // If an ignored report ended an instance, the report that resolves its alert would count as late.
-            self.report.record_instances(context.store)?;
-        }
+    const GUESTS: Guests<Self> = Guests::LikeMembers;
+    const ASSISTANTS: Assistants<Self> = Assistants::Refused;
+    const FULL_DISK: FullDisk<Self> = FullDisk::Never;
+    const CHANNEL: NamedChannel<Self> = NamedChannel::None;
 
-        if *signal == AlertSignal::Ping {
-            arm(context.store, &mut source, duty.now);
-        }
-        source.received_at = Some(context.wall);
-        source.error = None;
-        on_call::put_source(context.store, &source);
-        Ok(Done { at: id })
+    fn text_bytes(&self) -> usize {
+        encode(self).len()
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        self.report.identity()
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Operator
+    }
+
+    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
+        self.report.validate(store, Some(self.sender))
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        self.report.apply(context, Some(self.sender))
     }
 }

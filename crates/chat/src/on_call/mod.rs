@@ -9,7 +9,7 @@
 //! | `source`, id | the source |
 //! | `sources`, id of a team, id | the id of that source |
 //! | `secret`, hash | the id of the source that has this secret |
-//! | `ended`, id of a source, slot | the hash of a key and an instance that the source has resolved, and the time |
+//! | `ended`, id of a source, slot | the hash of a key and an instance that the source has resolved, the time, and the senders |
 //! | `pager`, user | the user's pager |
 //! | `topic`, hash | the user whose pager has or had this topic |
 //! | `calendar`, hash | the user whose pager has or had this code of a calendar |

@@ -77,6 +77,7 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
             StorePositions AddOnCallTeam ChangePager ChangeOnCallSettings NoteOnCall ReportAlert
             PageTeam ActOnAlert FireAlertTimer SendTestAlert SettleRings SilenceAlerts
             Vote ClosePoll ChangeBookmarks ChangePasskeys UsePasskey ImportMarks PostFromHost SetWebhookSecret
+            ReportAlertFrom
         } => {}
     }
     Ok(follow_removals(context)?)

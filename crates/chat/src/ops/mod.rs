@@ -367,6 +367,7 @@ operations! {
     ImportMarks since 12,
     PostFromHost since 12,
     SetWebhookSecret since 12,
+    ReportAlertFrom since 13,
 }
 
 impl Action {

@@ -4,7 +4,14 @@ use super::steps::Key;
 use super::{Alerts, Corner};
 use crate::plan::SECOND;
 use lockstep_chat::{AlertActor, AlertSignal, AlertTask, AlertTimer, Duty, SourceReport, Timestamp};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Clone, Debug, Default)]
+struct End {
+    at: Timestamp,
+    /// `None` stands for a report without a sender.
+    senders: BTreeSet<Option<u64>>,
+}
 
 #[derive(Clone, Debug)]
 pub(super) struct Source {
@@ -14,8 +21,8 @@ pub(super) struct Source {
     deadline: Option<Timestamp>,
     /// After a restore, a gateway has to set the deadline anew.
     awaits_rearming: bool,
-    /// The time of the end, by key and instance.
-    ended: BTreeMap<(String, u64), Timestamp>,
+    /// By key and instance.
+    ended: BTreeMap<(String, u64), End>,
 }
 
 impl Source {
@@ -52,13 +59,40 @@ impl Source {
 
     fn has_ended(&self, report: &SourceReport, instances: &[u64]) -> bool {
         let mut ends = instances.iter().map(|instance| self.ended.get(&(report.key.clone(), *instance)));
-        !instances.is_empty() && ends.all(|end| end.is_some_and(|at| at.0.abs_diff(report.duty.now.0) < 600 * SECOND))
+        let is_recent = |end: &End| end.at.0.abs_diff(report.duty.now.0) < 600 * SECOND;
+        !instances.is_empty() && ends.all(|end| end.is_some_and(is_recent))
+    }
+
+    /// Whether this sender may have ended one of the instances itself.
+    fn was_ended_by(&self, report: &SourceReport, instances: &[u64], sender: Option<u64>) -> bool {
+        let mut ends = instances.iter().filter_map(|instance| self.ended.get(&(report.key.clone(), *instance)));
+        sender.is_some() && ends.any(|end| end.senders.contains(&sender) || end.senders.contains(&None))
+    }
+
+    fn follow_copy(&mut self, report: &SourceReport, sender: Option<u64>) {
+        for instance in &report.ended {
+            if let Some(end) = self.ended.get_mut(&(report.key.clone(), *instance)) {
+                end.senders.extend(sender.map(Some));
+            }
+        }
+    }
+
+    fn follow(&mut self, report: &SourceReport, sender: Option<u64>) {
+        if let AlertSignal::Fire { instances, .. } = &report.signal {
+            self.ended.retain(|(key, instance), _| *key != report.key || !instances.contains(instance));
+        }
+
+        for instance in &report.ended {
+            let end = self.ended.entry((report.key.clone(), *instance)).or_default();
+            end.at = report.duty.now;
+            end.senders.insert(sender);
+        }
     }
 }
 
 impl Alerts {
     /// Returns the id of the alert that the report concerns, or 0. Only a removed source is refused.
-    pub(super) fn report(&mut self, report: &SourceReport) -> Option<Timestamp> {
+    pub(super) fn report(&mut self, report: &SourceReport, sender: Option<u64>) -> Option<Timestamp> {
         let source = self.sources.get_mut(&report.source)?;
         let before = source.clone();
         if report.signal == AlertSignal::Ping {
@@ -69,12 +103,16 @@ impl Alerts {
         let open = self.open_with(&key);
         let id = match &report.signal {
             AlertSignal::Fire { instances, .. } if before.has_ended(report, instances) => {
-                self.corners.insert(Corner::LateFiring);
-                return Some(Timestamp(0));
+                if !before.was_ended_by(report, instances, sender) {
+                    self.corners.insert(Corner::LateFiring);
+                    return self.ignore(report, sender);
+                }
+                self.corners.insert(Corner::FiredAgain);
+                self.fold_or_open(key, &report.duty)
             }
             AlertSignal::Resolve if before.has_ended(report, &report.ended) => {
                 self.note_if(open.is_some(), Corner::LateResolution);
-                return Some(Timestamp(0));
+                return self.ignore(report, sender);
             }
             AlertSignal::Fire { .. } => self.fold_or_open(key, &report.duty),
             AlertSignal::Resolve | AlertSignal::Ping => self.stop_by_source(open, true),
@@ -86,12 +124,13 @@ impl Alerts {
             }
         };
 
-        let ended = &mut self.sources.get_mut(&report.source)?.ended;
-        if let AlertSignal::Fire { instances, .. } = &report.signal {
-            ended.retain(|(key, instance), _| *key != report.key || !instances.contains(instance));
-        }
-        ended.extend(report.ended.iter().map(|instance| ((report.key.clone(), *instance), report.duty.now)));
+        self.sources.get_mut(&report.source)?.follow(report, sender);
         Some(id.unwrap_or_default())
+    }
+
+    fn ignore(&mut self, copy: &SourceReport, sender: Option<u64>) -> Option<Timestamp> {
+        self.sources.get_mut(&copy.source)?.follow_copy(copy, sender);
+        Some(Timestamp(0))
     }
 
     pub(super) fn miss_heartbeat(&mut self, source: Timestamp, duty: &Duty) -> Option<()> {

@@ -83,7 +83,7 @@ impl<'a> Dice<'a> {
         }
         match action.right() {
             Right::Link(hash) | Right::Token(hash) => (user, Proof::Token(*hash)),
-            _ if matches!(action.kind(), Kind::ReportAlert | Kind::FireAlertTimer) => {
+            _ if matches!(action.kind(), Kind::ReportAlert | Kind::ReportAlertFrom | Kind::FireAlertTimer) => {
                 (UserName::own_bot(), Proof::Operator)
             }
             _ if user == UserName::operator() || action.kind() == Kind::UseJoinLink => (user, Proof::Operator),

@@ -23,7 +23,8 @@ impl Dice<'_> {
     pub(super) fn incident(&self) -> Drawn<Action> {
         self.set_up_on_call()?;
         let kind = match self.below(100) {
-            0..24 => Kind::ReportAlert,
+            0..6 => Kind::ReportAlert,
+            6..24 => Kind::ReportAlertFrom,
             24..52 => Kind::FireAlertTimer,
             52..72 => Kind::ActOnAlert,
             72..82 => Kind::SettleRings,

@@ -109,6 +109,7 @@ fn s9_alerts_agree_with_their_model() {
     let seen = histories(Workload::Alerts, NEWEST, 20);
     let others = [
         Corner::LateFiring,
+        Corner::FiredAgain,
         Corner::LateResolution,
         Corner::MissedHeartbeat,
         Corner::Escalated,

@@ -53,7 +53,9 @@ fn an_alert_rings_step_by_step_until_somebody_acknowledges_it() {
 
     report("resolved");
     adas.clears(&third);
-    report("firing");
+    let mut late_copy = group("DiskFull", "firing");
+    late_copy["externalURL"] = json!("http://twin:9093");
+    assert_eq!(team.send(&hook, &late_copy).status, 200);
     assert!(team.alerts("open").is_empty(), "a twin's late copy opens nothing");
     assert_eq!(team.timeline(&id), "fired rang rang repeated acknowledged rang resolved");
     let export = team.get(&format!("/v1/alerts/{id}/export")).to_string();
@@ -63,6 +65,40 @@ fn an_alert_rings_step_by_step_until_somebody_acknowledges_it() {
     team.ada().does("DELETE", TEAM, NONE);
     assert!(team.get("/v1/session")["on_call"].is_null());
     assert_eq!(team.send(&hook, &group("Other", "firing")).status, 404);
+}
+
+/// Alertmanager resolves an alert by timeout while Prometheus is cut off. It then comes again with its old start.
+#[test]
+fn an_alert_that_fires_again_after_its_senders_end_rings_at_once() {
+    let team = OnCall::start(SMALL);
+    let phone = Phone::of(&team.bob());
+    let hook = team.add_source("alertmanager")["url"].take();
+    let report = |status: &str| {
+        let mut body = group("DiskFull", status);
+        body["externalURL"] = json!("http://alertmanager:9093");
+        assert_eq!(team.send(&hook, &body).status, 200);
+    };
+
+    for _ in 0..2 {
+        report("firing");
+        assert_eq!(team.alerts("open").len(), 1);
+        let ring = phone.rings("DiskFull");
+
+        report("resolved");
+        phone.clears(&ring);
+    }
+}
+
+/// The app takes only the loss of its connection as a reason to connect again.
+#[test]
+fn a_gateway_that_stops_ends_the_socket_of_a_topic_without_a_close_frame() {
+    let mut team = OnCall::start(SMALL);
+    let device = team.bob().does("POST", "/v1/me/ring-devices", &json!({ "kind": "ntfy" }));
+    let mut socket = Wire::open(team.cluster.client_ports[0], &format!("{}/ws", path_of(&device["url"])), &[]);
+    assert_eq!(socket.next_json()["event"], "open");
+
+    team.cluster.gateways[0].stop();
+    socket.ends_without_close_frame();
 }
 
 #[test]

@@ -70,6 +70,25 @@ fn each_way_rings_and_stops_while_another_one_fails() {
     assert_eq!(team.send(&hooked["acknowledge_url"], &Value::Null).json["acknowledged_by"], "bob");
 }
 
+#[test]
+fn a_pushover_user_without_an_active_phone_fails_until_a_ring_is_taken() {
+    let pushover = RingService::start();
+    let team = OnCall::start(Plan { settings: allowing(&[pushover.address]), ..SMALL });
+    add_pushover(&team, &pushover);
+    let judged = |field: &str| {
+        let device = team.bob().does("GET", "/v1/me/ring-setup", &Value::Null)["devices"][0].take();
+        (device[field] == true || !device["rang_at"].is_null()).then_some(device)
+    };
+
+    pushover.state().has_no_phone = true;
+    team.page("Checkout fails");
+    has(&eventually("the result of the ring", || judged("failing")), json!({ "failing": true, "rang_at": null }));
+
+    pushover.state().has_no_phone = false;
+    team.bob().does("POST", "/v1/on-call/test", &json!({}));
+    has(&eventually("a ring", || judged("gone")), json!({ "failing": null, "gone": null }));
+}
+
 /// The place of the gateway that has the lease.
 fn holder_of_rings(team: &OnCall) -> usize {
     eventually("the holder of the lease", || {
