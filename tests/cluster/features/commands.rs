@@ -1,6 +1,6 @@
 //! The operator's commands for accounts, channels and webhooks, and their entries in the audit trail.
 
-use crate::support::accounts::{closed, command, operator, send};
+use crate::support::accounts::{closed, command, get, operator, send};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, Plan, SMALL};
 use crate::support::http::Request;
@@ -34,6 +34,25 @@ fn an_operator_finds_people_and_channels_by_the_names_that_people_use() {
     let of_type = |kind: &str| entries.iter().find(|entry| entry["type"] == kind).expect(kind);
     assert_eq!(of_type("retention_set")["retention_days"], 30);
     assert!(of_type("token_created")["token"].is_string() && of_type("token_created")["channel"] == "alerts");
+}
+
+#[test]
+fn a_post_or_a_file_for_the_title_of_a_private_channel_creates_no_public_channel() {
+    let (cluster, tokens) = closed(SMALL);
+    let bob = tokens["member"].as_str();
+    let opened = send(&cluster, bob, ("POST", "/v1/conversations"), json!({ "title": "Hiring" }));
+    let name = opened.json["channel"]["name"].as_str().expect("a name");
+
+    for path in ["/v1/channels/hiring/messages", "/v1/channels/hiring/files?name=offer.json"] {
+        let reply = send(&cluster, bob, ("POST", path), json!({ "text": "the offer" }));
+        assert_eq!(reply.code(), "channel_not_found", "{path}: {}", reply.json);
+        assert!(reply.json.to_string().contains(name), "{path}: {}", reply.json);
+    }
+    let (is_done, said) = command(&cluster, Some(bob), &["post", "hiring", "the offer"]);
+    assert!(!is_done && said.contains(&format!("post to {name}")), "{said}");
+
+    assert_eq!(get(&cluster, bob, "/v1/channels")["channels"], json!([]));
+    assert_eq!(get(&cluster, bob, &format!("/v1/channels/{name}/messages"))["messages"], json!([]));
 }
 
 #[test]

@@ -102,8 +102,8 @@ impl<'a> From<&'a WrittenMessage> for WrittenJson<'a> {
 }
 
 parameters! {
-    /// Posts a message. An unknown channel is created, unless `channels.create_on_post` is false. The body may also be a
-    /// form, or plain text.
+    /// Posts a message. An unknown channel is created, unless `channels.create_on_post` is false, or its name is the
+    /// title of one of your private channels. The body may also be a form, or plain text.
     pub(super) struct PostMessage {
         /// The channel's name.
         channel: ChannelName,

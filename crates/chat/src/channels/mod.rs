@@ -9,6 +9,7 @@ pub mod ops;
 pub mod positions;
 pub mod reads;
 pub mod renames;
+pub mod titles;
 
 use crate::request::context::Context;
 use crate::request::reach;

@@ -1,6 +1,6 @@
 //! Upload a file in parts, and its thumbnail. `mod.rs` stores them.
 
-use crate::channels::conversations;
+use crate::channels::{conversations, titles};
 use crate::files;
 use crate::files::uploads;
 use crate::request::context::Context;
@@ -57,6 +57,15 @@ impl Operation for BeginFile {
         }
         require(uploads::has_room(store, user, self.info.bytes, self.bytes_max)?, Refusal::FilesFull)?;
         Ok(self.channel.clone())
+    }
+
+    fn validate_in(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Validated {
+        let validated = self.validate(store, user);
+        // After this refusal, a gateway creates the channel.
+        if let Err(Failure::Refused(Refusal::ChannelNotFound(name))) = &validated {
+            titles::require_no_title(store, name, user, version)?;
+        }
+        validated
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {

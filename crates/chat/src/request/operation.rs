@@ -57,7 +57,7 @@ pub trait Operation: Sized {
     /// because other waiting operations may still be aborted.
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated;
 
-    /// Replaces `validate` if a limit depends on the cluster version, and `check_limits` would have to repeat reads.
+    /// Replaces `validate` if a rule depends on the cluster version, and `check_limits` would have to repeat reads.
     fn validate_in(&self, store: &Overlay<'_>, user: &UserName, _version: u16) -> Validated {
         self.validate(store, user)
     }

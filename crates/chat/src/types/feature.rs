@@ -90,6 +90,8 @@ pub enum Feature {
     DueReminders,
     /// A forward can name the text that its source must have.
     CheckedForwards,
+    /// All gateways know the refusal for the title of a private channel in the place of a name.
+    PrivateTitles,
 }
 
 impl Feature {
@@ -120,6 +122,7 @@ impl Feature {
             Self::SearchFilters => 12,
             Self::DueReminders | Self::CheckedForwards => 12,
             Self::SharedIds | Self::Walls | Self::AllOrNothing | Self::AbortMarks => 12,
+            Self::PrivateTitles => 13,
         }
     }
 

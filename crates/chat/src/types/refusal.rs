@@ -165,6 +165,11 @@ pub enum Refusal {
     BookmarkNotFound(Timestamp),
     #[error("the text of message {0} has changed; read it again before you forward it")]
     SourceChanged(Timestamp),
+    #[error(
+        "there is no public channel {name}, and your private channel with that title has the name {private}; \
+         post to {private}, or create the public channel first"
+    )]
+    PrivateTitle { name: ChannelName, private: ChannelName },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -224,7 +229,7 @@ impl Refusal {
     /// A stable name for programs.
     pub fn code(&self) -> &'static str {
         match self {
-            Self::ChannelNotFound(_) | Self::OtherName { .. } => "channel_not_found",
+            Self::ChannelNotFound(_) | Self::OtherName { .. } | Self::PrivateTitle { .. } => "channel_not_found",
             Self::MessageNotFound(_) => "message_not_found",
             Self::TooManyStars(_) => "too_many_stars",
             Self::ChannelNotEmpty(_) => "channel_not_empty",

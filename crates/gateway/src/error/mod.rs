@@ -355,7 +355,7 @@ fn operation_row(error: &OperationError) -> (Code, &'static str) {
 
 fn refusal_code(refusal: &Refusal) -> Code {
     match refusal {
-        Refusal::ChannelNotFound(_) | Refusal::OtherName { .. } => Code::ChannelNotFound,
+        Refusal::ChannelNotFound(_) | Refusal::OtherName { .. } | Refusal::PrivateTitle { .. } => Code::ChannelNotFound,
         Refusal::MessageNotFound(_) => Code::MessageNotFound,
         Refusal::TooManyStars(_) => Code::TooManyStars,
         Refusal::ChannelNotEmpty(_) => Code::ChannelNotEmpty,

@@ -1,7 +1,7 @@
 //! Post a message.
 
 use crate::channels;
-use crate::channels::{conversations, renames};
+use crate::channels::{conversations, renames, titles};
 use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated, channel_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
@@ -77,6 +77,14 @@ impl Operation for Post {
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         self.check(store, user).map(|_| self.channel.clone())
+    }
+
+    fn validate_in(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Validated {
+        let channel = self.validate(store, user)?;
+        if self.create_channel {
+            titles::require_no_title(store, &channel, user, version)?;
+        }
+        Ok(channel)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<PostedMessage, Failure> {

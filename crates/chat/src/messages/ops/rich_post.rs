@@ -294,6 +294,12 @@ impl Operation for RichPost {
         Ok(channel)
     }
 
+    fn validate_in(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Validated {
+        let channel = self.post.validate_in(store, user, version)?;
+        self.resolve(store, user)?;
+        Ok(channel)
+    }
+
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<PostedMessage, Failure> {
         let Resolved { thread, files, forward } = self.resolve(context.store, context.user)?;
         // Read this first, because the post itself becomes the last message.
