@@ -4,7 +4,7 @@ mod program;
 
 pub use program::Program;
 
-use lockstep_chat::{Difference, ImportedDetail, ImportedMessage, Timestamp};
+use lockstep_chat::{Difference, ImportedDetail, ImportedMessage, Timestamp, UserName};
 use lockstep_gateway::json::instant;
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
@@ -196,6 +196,12 @@ impl Report {
 
     pub fn is_complete(&self) -> bool {
         self.losses.is_empty()
+    }
+
+    /// Stops the import until `--user` says whether this account belongs to the person who would get it.
+    pub(crate) fn ask_about(&mut self, account: &UserName, addresses: Addresses) {
+        self.addresses.insert(account.to_string(), addresses);
+        self.taken_handles.push(account.to_string());
     }
 
     /// Whether the operator must decide about some handles before the import writes.

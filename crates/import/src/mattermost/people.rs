@@ -3,14 +3,15 @@
 //! 1. The author of imported posts is the earlier person who wrote them, under any name and address.
 //! 2. Of the others, a known name with its earlier address is the same person.
 //! 3. `--user` gives any other name the earlier person of that account, or declares a newcomer with another account.
-//! 4. Without it, a known name keeps its person, and a new name continues the remaining person who had its address.
-//! 5. Everybody else is new, and the import stops for each person with a changed address until `--user` confirms it.
+//! 4. Without it, the import stops for a known name with another address, and for a new name with an earlier person's address.
+//! 5. Everybody else is new.
 
 use super::BulkExport;
 use super::order::slot;
 use super::profiles;
 use super::survey::digest;
 use crate::export::{Earlier, split};
+use crate::report::Addresses;
 use crate::state::people::{address_of, folded};
 use lockstep_chat::{EmailAddress, ImportedPerson};
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,7 +28,7 @@ struct Name<'a> {
 }
 
 /// The reasons why a name continues an earlier person, the strongest first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Reason {
     /// Several people can share a slot, so one who fits in a second way comes first.
     PostsAndMore,
@@ -35,6 +36,7 @@ enum Reason {
     NameAndAddress,
     Choice,
     Name,
+    /// Only a proposal for the operator, because an address such as `office@` passes from person to person.
     Address,
 }
 
@@ -60,14 +62,14 @@ impl Name<'_> {
             (Reason::NameAndAddress, has_name && is_same_address),
             (Reason::Choice, is_given),
             (Reason::Name, has_name && self.chosen.is_none()),
-            (Reason::Address, has_address && self.namesakes.is_empty()),
+            (Reason::Address, has_address && self.namesakes.is_empty() && self.chosen.is_none()),
         ];
         ranking.into_iter().find_map(|(reason, holds)| holds.then_some(reason))
     }
 }
 
 /// The id of the earlier person whom each name continues. No person has two names.
-fn continued<'a>(names: &[Name<'_>], known: &BTreeMap<&'a str, &ImportedPerson>) -> Vec<Option<&'a str>> {
+fn continued<'a>(names: &[Name<'_>], known: &BTreeMap<&'a str, &ImportedPerson>) -> Vec<Option<(&'a str, Reason)>> {
     // Without this index, a repeat of a large import would take quadratic time.
     let mut by_clue = BTreeMap::<_, Vec<&str>>::new();
     for (id, old) in known {
@@ -93,9 +95,9 @@ fn continued<'a>(names: &[Name<'_>], known: &BTreeMap<&'a str, &ImportedPerson>)
 
     let mut found = vec![None; names.len()];
     let mut taken = BTreeSet::new();
-    for (_, place, id) in pairs {
+    for (reason, place, id) in pairs {
         if found[place].is_none() && taken.insert(id) {
-            found[place] = Some(id);
+            found[place] = Some((id, reason));
         }
     }
     found
@@ -127,10 +129,14 @@ impl BulkExport {
         }
 
         let mut free = known.clone();
-        for (named, id) in self.survey.people.iter_mut().zip(continued(&names, &known)) {
-            if let Some(id) = id {
-                id.clone_into(&mut named.id);
-                free.remove(id);
+        for (named, found) in self.survey.people.iter_mut().zip(continued(&names, &known)) {
+            let Some((id, reason)) = found else { continue };
+            id.clone_into(&mut named.id);
+            if let Some(old) = free.remove(id)
+                && reason == Reason::Address
+            {
+                let address = address_of(old).unwrap_or_default();
+                self.state.report.ask_about(&old.user, Addresses { here: address.clone(), there: address });
             }
         }
 
@@ -165,6 +171,6 @@ mod tests {
         let name = |slot| Name { namesakes: Vec::new(), address: Some(address.to_owned()), chosen: None, slot };
         let names = [name(Some(slot("ada") + 1)), name(None)];
 
-        assert_eq!(continued(&names, &BTreeMap::from([("ada", &ada)])), [None, Some("ada")]);
+        assert_eq!(continued(&names, &BTreeMap::from([("ada", &ada)])), [None, Some(("ada", Reason::Address))]);
     }
 }

@@ -190,8 +190,7 @@ impl State {
         let is_stand_in = here.is_empty() && known.is_some_and(|known| known.is_disabled);
 
         if here != there && !is_stand_in {
-            self.report.addresses.insert(person.user.to_string(), Addresses { here, there });
-            self.report.taken_handles.push(person.user.to_string());
+            self.report.ask_about(&person.user, Addresses { here, there });
         }
     }
 

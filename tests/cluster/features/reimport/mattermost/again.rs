@@ -1,6 +1,6 @@
 //! A repeat, a newer export, an undo and an interruption. The export has no ids that could help.
 
-use super::export::{MESSAGES, and, counts, harbour, jsonl, lists, ms, on_deck, said, user};
+use super::export::{MESSAGES, and, counts, direct, harbour, jsonl, lists, ms, on_deck, said, user};
 use super::{Team, text};
 use crate::support::gate::eventually;
 use crate::support::process::BINARY;
@@ -56,19 +56,24 @@ fn a_person_with_a_new_name_and_a_new_address_is_continued_by_the_operator() {
     }
 }
 
+/// His other posts share their millisecond, so only this one identifies him.
+fn with_a_post_of_ben() -> String {
+    format!("{}{}\n", jsonl(&harbour()), on_deck("ben", 20, "alone in its millisecond"))
+}
+
 #[test]
 fn a_newcomer_with_a_former_name_inherits_nothing() {
     let mut team = Team::new();
-    let older = team.unpacked("older", &jsonl(&harbour()));
-    team.move_in(&older, &[], 0);
+    let older = with_a_post_of_ben();
+    team.move_in(&team.unpacked("older", &older), &[], 0);
 
-    let renamed = jsonl(&harbour()).replace("\"ben\"", "\"benno\"");
+    let renamed = older.replace("\"ben\"", "\"benno\"");
     let newcomer = and(user("ben", "harbour", &["deck"]), &json!({ "email": "new@example.org" }));
     let newer = team.unpacked("newer", &format!("{renamed}{newcomer}\n"));
     assert_eq!(team.move_in(&newer, &[], 2)["taken_handles"], json!(["ben"]));
 
     for flags in [&["--user", "ben=ben2"][..], &[]] {
-        assert_eq!(counts(&team.move_in(&newer, flags, 0)), [0, MESSAGES]);
+        assert_eq!(counts(&team.move_in(&newer, flags, 0)), [0, MESSAGES + 1]);
     }
     assert_eq!(["ben", "ben2"].map(|user| team.finds(user, "direct").len()), [1, 0]);
 }
@@ -76,7 +81,7 @@ fn a_newcomer_with_a_former_name_inherits_nothing() {
 #[test]
 fn a_newcomer_with_a_leavers_name_and_address_inherits_nothing() {
     let mut team = Team::new();
-    let older = format!("{}{}\n", jsonl(&harbour()), on_deck("ben", 20, "alone in its millisecond"));
+    let older = with_a_post_of_ben();
     team.move_in(&team.unpacked("older", &older), &[], 0);
     team.post("ben", "deck", &json!({ "text": "my account is in use" }));
 
@@ -88,6 +93,51 @@ fn a_newcomer_with_a_leavers_name_and_address_inherits_nothing() {
     assert_eq!(counts(&report), [0, MESSAGES + 1]);
     assert!(report["notes"].to_string().contains("lockstep user change ben --email"), "{report:#}");
     assert_eq!(["ben", "ben2"].map(|user| team.finds(user, "direct").len()), [1, 0]);
+}
+
+/// A member with the address of a role.
+fn in_the_office(name: &str) -> Value {
+    and(user(name, "harbour", &["deck"]), &json!({ "email": "office@example.org" }))
+}
+
+/// A team in which olga has got a direct message, and has written nothing.
+fn with_olga() -> (Team, Vec<Value>) {
+    let team = Team::new();
+    let note = |to| direct(&["ann", to], said("ann", 20, "about your sick note"));
+    let older = [harbour(), vec![in_the_office("olga")], note("olga").to_vec()].concat();
+    team.move_in(&team.unpacked("older", &jsonl(&older)), &[], 0);
+    (team, note("former").to_vec())
+}
+
+#[test]
+fn a_newcomer_with_a_leavers_address_inherits_nothing() {
+    for is_listed in [false, true] {
+        let (mut team, note) = with_olga();
+        let mut lines = [harbour(), vec![in_the_office("nick")]].concat();
+        if is_listed {
+            lines.push(and(user("former", "harbour", &["deck"]), &json!({ "delete_at": ms(30) })));
+            lines.extend(note);
+        }
+        let newer = team.unpacked("newer", &jsonl(&lines));
+
+        for flags in [&[][..], &["--match-handles"]] {
+            assert_eq!(team.move_in(&newer, flags, 2)["taken_handles"], json!(["olga"]));
+        }
+        for flags in [&["--user", "nick=nick"][..], &[]] {
+            assert_eq!(team.move_in(&newer, flags, 0)["taken_handles"], json!([]));
+        }
+        assert_eq!(["ann", "nick"].map(|user| team.finds(user, "sick").is_empty()), [false, true]);
+    }
+}
+
+#[test]
+fn a_renamed_person_without_posts_is_continued_by_the_operator() {
+    let (mut team, note) = with_olga();
+    let newer = team.unpacked("newer", &jsonl(&[harbour(), vec![in_the_office("former")], note].concat()));
+    assert_eq!(team.move_in(&newer, &[], 2)["taken_handles"], json!(["olga"]));
+
+    assert_eq!(counts(&team.move_in(&newer, &["--user", "former=olga"], 0)), [0, MESSAGES + 1]);
+    assert_eq!(team.finds("olga", "sick").len(), 1);
 }
 
 fn all_texts(team: &mut Team) -> Vec<String> {

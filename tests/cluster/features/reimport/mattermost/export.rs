@@ -62,7 +62,7 @@ pub fn on_deck(by: &str, second: u64, text: &str) -> Value {
     post("harbour", "deck", said(by, second, text))
 }
 
-fn direct(members: &[&str], said: Value) -> [Value; 2] {
+pub fn direct(members: &[&str], said: Value) -> [Value; 2] {
     let participants = Vec::from_iter(members.iter().rev().map(|name| json!({ "username": name })));
     [
         line("direct_channel", json!({ "participants": participants })),
