@@ -1,6 +1,7 @@
 //! The sidebar's sections, the screen Later, and the screens for catching up: Threads, All unread and past mentions.
 
 mod catching_up;
+mod done;
 mod sections;
 mod timers;
 

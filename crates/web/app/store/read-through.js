@@ -3,7 +3,7 @@
 import { isJoined } from "./joined.js";
 import { readPage } from "./messages.js";
 import { me } from "./session.js";
-import { hasUnread, justBefore, markRead, markUnread, mentionsIn, readUpTo } from "./unread.js";
+import { hasUnread, justBefore, markRead, markUnread, mentionsIn, readUpTo, sendPositions } from "./unread.js";
 
 const UNREAD_MAX = 100;
 
@@ -28,5 +28,8 @@ export async function readThrough(key, done) {
 
 /** Undoes `readThrough` for a message, so that it can be new again. @param {{ id: string, channel: string }} message */
 export function unreadAgain({ id, channel }) {
-  if (passed.delete(id) && id <= readUpTo(channel)) markUnread(channel, justBefore(id), mentionsIn(channel));
+  if (!passed.delete(id) || id > readUpTo(channel)) return;
+  markUnread(channel, justBefore(id), mentionsIn(channel));
+  // The cluster lists the item only once it has the position.
+  sendPositions();
 }

@@ -110,6 +110,9 @@ export function markUnread(key, id, mentions) {
   change(key, { mentions });
 }
 
+/** Sends the moved positions without the usual pause of up to 10 s. */
+export const sendPositions = () => positions.send(false);
+
 /** The user has seen everything up to this message. @param {string} key @param {string} id */
 export function markRead(key, id) {
   if (id > (unread.peek(key)?.read ?? "")) moveRead(key, id);

@@ -64,6 +64,8 @@ fn items_stay_until_they_are_seen_in_their_place_or_done() {
     counts(&mut page, 4);
     page.type_keys(&format!("{ESCAPE}s"));
     has_focus(&mut page, "It is about April.");
+    // A card ignores "Done" for half a second after it has inherited the focus.
+    page.run("const now = performance.now.bind(performance); performance.now = () => now() + 500");
     page.type_keys("e");
     counts(&mut page, 1);
     eventually("the saved one", || (bob.inbox("&list=saved").len() == 1).then_some(()));

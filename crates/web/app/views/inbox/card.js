@@ -19,8 +19,9 @@ import { oneLine } from "./shown.js";
 /** @import { Place } from "../../store/drafts.js" */
 
 /**
- * `run` gets the action's button. `words` stand beside the icon. A phone has them in a line of their own.
- * @typedef {{ label: string, icon: IconName, key: string, run: (button: Element) => unknown, words?: string, isMain?: boolean }} Action
+ * `run` gets the action's button, and the click or the key.
+ * `words` stand beside the icon. A phone has them in a line of their own.
+ * @typedef {{ label: string, icon: IconName, key: string, run: (button: Element, event: UIEvent) => unknown, words?: string, isMain?: boolean }} Action
  */
 
 /** @param {{ place: Place, echoes: boolean }} props */
@@ -45,7 +46,7 @@ export function actionButton({ label, icon: sign, key, run, words, isMain }) {
     title: key ? `${label} (${key.toUpperCase()})` : label,
     "aria-label": label,
     "data-key": key,
-    onClick: (/** @type {Event} */ event) => run(/** @type {Element} */ (event.currentTarget)),
+    onClick: (/** @type {UIEvent} */ event) => run(/** @type {Element} */ (event.currentTarget), event),
   };
   return h("button", props, icon(sign), (isMain || words) && h("span", { class: "wide-only" }, words ?? label));
 }
@@ -81,9 +82,10 @@ export function Card({ name, label, href, where, actions, place, showsAnswers, c
       event.stopPropagation();
       return reply();
     }
-    if (event.target !== card || event.ctrlKey || event.metaKey || event.altKey) return;
+    // A held key would go on to the card that gets the focus next.
+    if (event.target !== card || event.repeat || event.ctrlKey || event.metaKey || event.altKey) return;
     const action = all.find(({ key }) => key === event.key);
-    if (action) action.run(part(`.acts > [data-key=${action.key}]`) ?? card);
+    if (action) action.run(part(`.acts > [data-key=${action.key}]`) ?? card, event);
     else if (event.key === "Enter") go(href);
     else return;
     event.preventDefault();

@@ -6,6 +6,8 @@
  * @typedef {{ key: string, ids: string[], asking?: string[], channel: string, reason: string, thread?: string | null }} Group
  */
 
+const SHOWN_MAX = 5;
+
 /** These reasons ask for an answer. The strongest comes last, and names its card. */
 const ASKING = ["everyone", "keyword", "mention"];
 
@@ -35,8 +37,8 @@ export function groupsOf(items) {
   return [...groups.values()];
 }
 
-/** The newest messages of a card. "Done" dismisses all, so one that addresses the user always shows. @param {Pick<Group, "ids" | "asking">} group @param {number} count */
-export const shownOf = ({ ids, asking }, count) =>
+/** The newest messages of a card. "Done" dismisses all, so one that addresses the user always shows. @param {Pick<Group, "ids" | "asking">} group */
+export const shownOf = ({ ids, asking }, count = SHOWN_MAX) =>
   ids.filter((id, at) => at >= ids.length - count || asking?.includes(id));
 
 /**

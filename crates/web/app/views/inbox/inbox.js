@@ -14,13 +14,15 @@ import { useMessages } from "../search/hits.js";
 import { confirmed } from "../ui/dialog.js";
 import { More, moreButton } from "../ui/pages.js";
 import { Empty, Screen } from "../ui/screen.js";
+import { SteadyList, useSteady } from "../ui/steady.js";
 import { attempt } from "../ui/toast.js";
 import { useWatch } from "../ui/watch.js";
-import { dismiss, doneAction, finish, remindActions, saveAction } from "./actions.js";
+import { dismiss, doneAction, finishCard, offerUndo, remindActions, saveAction } from "./actions.js";
 import { Cards, NoInbox, tabLink } from "./cards.js";
 import { groupsOf, steadied } from "./groups.js";
 import { underHeadings } from "./item.js";
 /** @import { Route } from "../../store/router.js" */
+/** @import { Steady } from "../ui/steady.js" */
 /** @import { Action } from "./card.js" */
 /** @import { Group, Listed } from "./groups.js" */
 
@@ -36,10 +38,10 @@ const TABS = [
 ];
 
 /** @param {Group} group @returns {Action[]} */
-const newActions = (group) =>
-  isReminder(group)
-    ? [...remindActions(group), doneAction(() => finish(group))]
-    : [saveAction(group), doneAction(() => dismiss([group]))];
+const newActions = (group) => [
+  ...isReminder(group) ? remindActions(group) : [saveAction(group)],
+  doneAction(() => finishCard(group)),
+];
 
 /** The card that has the focus and a box for an answer. If it went by itself, the user's next key would hit another card. */
 function answeredKey() {
@@ -50,10 +52,10 @@ function answeredKey() {
 /** @param {string[]} ids @param {string} reason */
 const groupsFor = (ids, reason) => groupsOf(ids.flatMap((id) => message(id) ?? []).map((one) => ({ ...one, reason })));
 
-/** `past` are cards that are not new. They stand below all new ones. @param {{ items: Listed[], past?: Group[] }} props */
-function New({ items, past = [] }) {
+/** `past` are cards that are not new. They stand below all new ones. @param {{ items: Listed[], steady: Steady, past?: Group[] }} props */
+function New({ items, steady, past = [] }) {
   const [count, setCount] = useState(PAGE);
-  const groups = groupsOf(items);
+  const groups = groupsOf(items.filter(({ id }) => !steady.waiting.has(id)));
   const wanted = groups.length > count ? groups.slice(0, count) : [...groups, ...past];
   const shown = useRef(/** @type {Group[]} */ ([]));
   const dismissed = useRef("");
@@ -65,9 +67,10 @@ function New({ items, past = [] }) {
   const actionsOf = (group) =>
     past.includes(group) ? [saveAction(group)] : newActions(group).map((action) => ({
       ...action,
-      run(button) {
+      run(button, event) {
+        if (!steady.accepts(event)) return;
         dismissed.current = group.key;
-        return action.run(button);
+        return action.run(button, event);
       },
     }));
   if (!shown.current.length) {
@@ -86,8 +89,8 @@ function New({ items, past = [] }) {
   ];
 }
 
-/** @param {{ items: Listed[] }} props */
-function Mentions({ items }) {
+/** @param {{ items: Listed[], steady: Steady }} props */
+function Mentions({ items, steady }) {
   const list = useMessages("/v1/inbox", { list: "mentions" });
   useWatch(({ type }) => type === "inbox_changed" || type === "conversation_read", list.reload);
   const read = list.items.filter((id) => !items.some((item) => item.id === id));
@@ -95,7 +98,7 @@ function Mentions({ items }) {
   // deno-lint-ignore texts/untranslated
   const past = groupsFor(read, "mention").map((group) => ({ ...group, key: `read ${group.key}` }));
   return [
-    (items.length > 0 || list.isCurrent) && h(New, { items, past }),
+    (items.length > 0 || list.isCurrent) && h(New, { items, steady, past }),
     h(More, { list, label: t("Show older mentions") }),
   ];
 }
@@ -123,12 +126,19 @@ function Done() {
 /** The messages of due reminders stay saved. @param {Listed[]} items */
 async function markAll(items) {
   const text = plural(items.length, "{count} message will move to Done.", "{count} messages will move to Done.");
-  if (await confirmed({ title: t("Mark all as done?"), text, action: t("Mark as done") })) dismiss(groupsOf(items));
+  if (!items.length || !await confirmed({ title: t("Mark all as done?"), text, action: t("Mark as done") })) return;
+
+  const groups = groupsOf(items);
+  if (await dismiss(groups)) offerUndo(groups);
 }
 
 /** @param {{ route: Route }} props */
 export function Inbox({ route }) {
-  if (!summary.value) return h(NoInbox, { name: "inbox", title: t("Inbox") });
+  return summary.value ? h(Tabs, { route }) : h(NoInbox, { name: "inbox", title: t("Inbox") });
+}
+
+/** @param {{ route: Route }} props */
+function Tabs({ route }) {
   const current = TABS.find(({ name }) => name === route.query.get("tab")) ?? TABS[0];
   const links = TABS.map(({ name, label, has }) =>
     tabLink(
@@ -139,11 +149,12 @@ export function Inbox({ route }) {
     )
   );
   const items = current.has && inboxItems.value.filter(current.has);
+  const steady = useSteady(items?.map(({ id }) => id) ?? [], ".item", current.name);
   const all = {
     type: "button",
     class: "tool worded",
     "aria-label": t("Mark all as done"),
-    onClick: () => markAll(items ?? []),
+    onClick: () => markAll(items?.filter(({ id }) => steady.isSettled(id)) ?? []),
   };
   // Past mentions came with the same version of the cluster as reminders.
   const List = current.name === "mentions" && later.value ? Mentions : New;
@@ -166,6 +177,6 @@ export function Inbox({ route }) {
         " ",
         h("a", { class: "link", href: "/settings/notifications" }, t("Turn on notifications")),
       ),
-    items ? h(List, { key: current.name, items }) : h(Done),
+    items ? h(SteadyList, { key: current.name, steady }, h(List, { items, steady })) : h(Done),
   );
 }

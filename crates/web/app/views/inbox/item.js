@@ -15,8 +15,6 @@ import { OneLine, wholeMessages } from "./shown.js";
 /** @import { Action } from "./card.js" */
 /** @import { Group } from "./groups.js" */
 
-const SHOWN_MAX = 5;
-
 /** @typedef {(place: Child) => Child[]} Words */
 
 /** @type {Words} */
@@ -54,7 +52,7 @@ function Item({ group: { key, ids, asking, channel, reason, thread }, actions, i
   const where = [icon(sign), h("span", { class: "cut" }, words(h("b", null, h("bdi", null, labelOf(channel)))), size)];
   // An answer goes to the thread, except in a direct conversation.
   const place = { channel, thread: thread ?? (isDirect(channel) ? undefined : ids.at(-1)) };
-  const shown = shownOf({ ids, asking }, SHOWN_MAX);
+  const shown = shownOf({ ids, asking });
   const earlier = ids.length - shown.length;
   return h(
     Card,

@@ -3,17 +3,43 @@
 import { ApiError, reasonOf } from "../../api/client.js";
 import { h, render } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
+import { t } from "../../lib/language.js";
 import { noteFailedImport } from "../../lib/lazy.js";
 /** @import { Answer } from "../../api/client.js" */
 
 const SHOWN_MS = 5_000;
 const BAD_SHOWN_MS = 10_000;
+const UNDO_SHOWN_MS = 10_000;
 const TOASTS_MAX = 3;
 
-/** @type {{ text: string, bad: boolean }[]} */
+/** @typedef {{ text: string, bad: boolean, undo?: () => unknown }} Toast */
+
+/** @type {Toast[]} */
 let toasts = [];
 /** @type {HTMLElement | undefined} */
 let region;
+
+/** @param {Toast} gone */
+function remove(gone) {
+  toasts = toasts.filter((one) => one !== gone);
+  draw();
+}
+
+/** @param {Toast} shown */
+function drawOne(shown) {
+  const { text, bad, undo } = shown;
+  const onClick = () => {
+    remove(shown);
+    undo?.();
+  };
+  return h(
+    "p",
+    { key: text, class: bad ? "toast bad" : "toast", role: "alert" },
+    bad && icon("warning"),
+    text,
+    undo && h("button", { type: "button", onClick }, t("Undo")),
+  );
+}
 
 function draw() {
   if (!region) {
@@ -21,23 +47,18 @@ function draw() {
     region.dataset.testid = "toasts";
     document.body.append(region);
   }
-  const one = (/** @type {typeof toasts[0]} */ { text, bad }) =>
-    h("p", { key: text, class: bad ? "toast bad" : "toast", role: "alert" }, bad && icon("warning"), text);
-  render(toasts.map(one), region);
+  render(toasts.map(drawOne), region);
 }
 
-/** @param {string} text @param {{ bad?: boolean }} options */
-export function toast(text, { bad = false } = {}) {
-  const added = { text, bad };
+/** It replaces a toast with the same text. @param {string} text @param {Partial<Omit<Toast, "text">>} options */
+export function toast(text, { bad = false, undo } = {}) {
+  const added = { text, bad, undo };
   toasts = [...toasts.filter((one) => one.text !== text), added].slice(-TOASTS_MAX);
   draw();
   // Only the newest popover lies above an open dialog.
   region?.togglePopover?.(false);
   region?.togglePopover?.(true);
-  setTimeout(() => {
-    toasts = toasts.filter((one) => one !== added);
-    draw();
-  }, bad ? BAD_SHOWN_MS : SHOWN_MS);
+  setTimeout(() => remove(added), bad ? BAD_SHOWN_MS : undo ? UNDO_SHOWN_MS : SHOWN_MS);
 }
 
 /** The sentence for a refusal, or for no answer. @param {Answer | null | undefined} answer */
