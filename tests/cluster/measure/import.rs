@@ -4,6 +4,7 @@
 
 use crate::support::accounts::closed;
 use crate::support::harness::{Cluster, SMALL};
+use crate::support::memory::status_kib;
 use crate::support::process::Release;
 use crate::support::samples::archive;
 use serde_json::{Value, json};
@@ -87,7 +88,7 @@ impl Post {
 }
 
 /// Each channel has one day file, which is the fastest case for Slack's import.
-fn write_slack(folder: &Path, channels: u64) {
+pub(super) fn write_slack(folder: &Path, channels: u64) {
     let mut listed = Vec::new();
     for channel in 0..channels {
         let ids = Vec::from_iter(members(channel).map(|user| format!("U{user}")));
@@ -133,12 +134,6 @@ fn write_mattermost(path: &Path, channels: u64) {
     file.flush().expect("written");
 }
 
-/// `None` once the process has ended.
-fn peak_kib(process: u32) -> Option<u64> {
-    let status = std::fs::read_to_string(format!("/proc/{process}/status")).ok()?;
-    status.lines().find_map(|line| line.strip_prefix("VmHWM:"))?.trim_end_matches("kB").trim().parse().ok()
-}
-
 /// Imports the cluster's `export`, which must bring `new` messages. Prints the figures, and returns the seconds.
 fn import(cluster: &Cluster, source: &str, new: u64) -> f64 {
     let report = cluster.path("report.json");
@@ -150,7 +145,7 @@ fn import(cluster: &Cluster, source: &str, new: u64) -> f64 {
     let began = Instant::now();
     let mut process = command.stdout(File::create(&report).expect("a file")).spawn().expect("it runs");
     let mut peak_mib = 0;
-    while let Some(kib) = peak_kib(process.id()) {
+    while let Some(kib) = status_kib(process.id(), "VmHWM") {
         peak_mib = kib / 1_024;
         std::thread::sleep(Duration::from_millis(10));
     }

@@ -10,4 +10,5 @@ mod import;
 mod on_call;
 mod page;
 mod push;
+mod release;
 mod shares;

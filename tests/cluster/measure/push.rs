@@ -1,13 +1,14 @@
-//! The long run of pushes under kills. It prints its figures:
+//! The long run of pushes under kills, and the cost of a push. Both print their figures:
 //!
-//! `cargo test --profile dist --test cluster measure::push:: -- --ignored --nocapture --test-threads=1`
+//! `cargo test --release --test cluster measure::push:: -- --ignored --nocapture --test-threads=1`
 
 use crate::support::accounts::{Person, add_user, closed, job};
 use crate::support::gate::{self, eventually};
 use crate::support::harness::{Cluster, DEMO, Plan};
 use crate::support::http::Request;
+use crate::support::process::Process;
 use crate::support::push_service::{Push, PushService};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
@@ -136,4 +137,21 @@ fn judge(service: &PushService, all: &[Mention]) {
         pushes.len()
     );
     assert!(read > 0 && latest < READ_NOTICE);
+}
+
+#[test]
+#[ignore = "measures; run by name"]
+fn bar_the_cpu_time_of_a_push() {
+    const ROUNDS: usize = 60;
+    let service = PushService::start();
+    let (cluster, admin, _) = team(&service);
+    let seconds = || cluster.gateways.iter().map(Process::cpu_seconds).sum::<f64>();
+    let everybody = String::from_iter((0..PEOPLE).map(|number| format!("@p{number} ")));
+
+    let before = seconds();
+    for round in 1..=ROUNDS {
+        Person(&cluster, &admin).posts(&format!("c{round}"), &json!({ "text": everybody }));
+        eventually("a push for each person", || (service.pushes().len() >= round * PEOPLE).then_some(()));
+    }
+    println!("a push takes the gateways {:.2} ms of CPU time", 1e3 * (seconds() - before) / (ROUNDS * PEOPLE) as f64);
 }

@@ -34,7 +34,11 @@ pub fn noise(bytes: usize) -> String {
 
 impl Uploader {
     pub fn of(cluster: &Cluster) -> Self {
-        Self { gateways: cluster.client_ports.clone(), authorization: cluster.authorization.clone() }
+        Self::at(cluster.client_ports.clone(), cluster.authorization.clone())
+    }
+
+    pub fn at(gateways: Vec<SocketAddr>, authorization: Option<String>) -> Self {
+        Self { gateways, authorization }
     }
 
     pub fn send(&self, request: Request<'_>) -> Reply {

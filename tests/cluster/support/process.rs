@@ -1,6 +1,7 @@
 //! One process of the cluster: started, signalled by its id, and never left behind.
 
 use super::gate;
+use super::memory::status_kib;
 use lockstep_protocol::version::{FIRST, NEWEST};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -13,6 +14,9 @@ use std::time::{Duration, Instant};
 
 /// The binary under test.
 pub const BINARY: &str = env!("CARGO_BIN_EXE_lockstep");
+
+/// Of the times in `/proc`.
+const TICKS_PER_SECOND: f64 = 100.0;
 
 /// A busy machine must not get a test's node set aside, and a test that kills a node often must not wait for minutes.
 const PATIENCE: [(&str, &str); 2] =
@@ -29,6 +33,8 @@ pub enum Release {
     Third,
     /// Commit 86fef62e.
     Fourth,
+    /// Commit c1c1f6ec.
+    Fifth,
     /// This repository as it is.
     Today,
 }
@@ -54,6 +60,7 @@ impl Release {
             Self::Second => Some(2),
             Self::Third => Some(3),
             Self::Fourth => Some(4),
+            Self::Fifth => Some(5),
             Self::Today => None,
         }
     }
@@ -196,11 +203,15 @@ impl Process {
 
     /// Resident memory, or 0 if the process has ended.
     pub fn memory_bytes(&self) -> u64 {
-        let status = std::fs::read_to_string(format!("/proc/{}/status", self.id())).unwrap_or_default();
-        let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));
-        let kibibytes =
-            line.and_then(|line| line.trim().strip_suffix(" kB")).and_then(|text| text.trim().parse::<u64>().ok());
-        kibibytes.unwrap_or(0) * 1_024
+        status_kib(self.id(), "VmRSS").unwrap_or(0) * 1_024
+    }
+
+    /// The user time and the system time of all its threads.
+    pub fn cpu_seconds(&self) -> f64 {
+        let stat = std::fs::read_to_string(format!("/proc/{}/stat", self.id())).expect("the process runs");
+        let fields = stat.rsplit_once(") ").expect("its name").1.split(' ');
+        let ticks: f64 = fields.skip(11).take(2).map(|field| field.parse::<f64>().expect("a number")).sum();
+        ticks / TICKS_PER_SECOND
     }
 }
 
