@@ -110,6 +110,8 @@ fn a_doubled_click_key_or_tap_dismisses_one_card() {
     }
     read(&mut audit, &texts);
 
+    // The focus has stayed with the card that came first.
+    audit.browser.run(r#"document.querySelector("[data-testid=item]").focus()"#);
     audit.browser.type_keys("ee");
     assert_shows(&mut audit.browser, &texts[1..]);
     read(&mut audit, &texts[1..]);

@@ -56,24 +56,21 @@ fn a_person_with_a_new_name_and_a_new_address_is_continued_by_the_operator() {
     }
 }
 
-/// His other posts share their millisecond, so only this one identifies him.
-fn with_a_post_of_ben() -> String {
-    format!("{}{}\n", jsonl(&harbour()), on_deck("ben", 20, "alone in its millisecond"))
-}
-
 #[test]
 fn a_newcomer_with_a_former_name_inherits_nothing() {
     let mut team = Team::new();
-    let older = with_a_post_of_ben();
+    let older = jsonl(&harbour());
     team.move_in(&team.unpacked("older", &older), &[], 0);
 
     let renamed = older.replace("\"ben\"", "\"benno\"");
     let newcomer = and(user("ben", "harbour", &["deck"]), &json!({ "email": "new@example.org" }));
     let newer = team.unpacked("newer", &format!("{renamed}{newcomer}\n"));
-    assert_eq!(team.move_in(&newer, &[], 2)["taken_handles"], json!(["ben"]));
+    for flags in [&[][..], &["--user", "ben=ben2"]] {
+        assert_eq!(team.move_in(&newer, flags, 2)["taken_handles"], json!(["ben"]));
+    }
 
-    for flags in [&["--user", "ben=ben2"][..], &[]] {
-        assert_eq!(counts(&team.move_in(&newer, flags, 0)), [0, MESSAGES + 1]);
+    for flags in [&["--user", "ben=ben2", "--user", "benno=ben"][..], &["--user", "benno=ben"]] {
+        assert_eq!(counts(&team.move_in(&newer, flags, 0)), [0, MESSAGES]);
     }
     assert_eq!(["ben", "ben2"].map(|user| team.finds(user, "direct").len()), [1, 0]);
 }
@@ -81,7 +78,7 @@ fn a_newcomer_with_a_former_name_inherits_nothing() {
 #[test]
 fn a_newcomer_with_a_leavers_name_and_address_inherits_nothing() {
     let mut team = Team::new();
-    let older = with_a_post_of_ben();
+    let older = format!("{}{}\n", jsonl(&harbour()), on_deck("ben", 20, "alone in its millisecond"));
     team.move_in(&team.unpacked("older", &older), &[], 0);
     team.post("ben", "deck", &json!({ "text": "my account is in use" }));
 
