@@ -2,7 +2,7 @@
 //!
 //! Release N wrote `tests/fixtures/releaseN/node-2`; `README.md` there explains it. The tests open a copy.
 
-#[path = "../../tests/fixtures/release4/make/variants.rs"]
+#[path = "../../tests/fixtures/release5/make/variants.rs"]
 mod variants;
 
 /// The types that the old releases had in one module.
@@ -24,7 +24,7 @@ use std::path::{Path, PathBuf};
 use tempfile::TempDir;
 
 /// Each release, with the last committed entry in its directory. The next entry is in doubt.
-const RELEASES: [(u8, usize); 4] = [(1, 19), (2, 124), (3, 425), (4, 726)];
+const RELEASES: [(u8, usize); 5] = [(1, 19), (2, 124), (3, 425), (4, 726), (5, 935)];
 
 fn fixture(release: u8, name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../tests/fixtures/release{release}/{name}"))
@@ -164,24 +164,43 @@ fn the_directory_of_release_4_has_every_kind_of_record_that_it_added() {
     has_shared_kinds(&keys(4), &added);
 }
 
+/// The exception is the count `reserve of`, which needs a user with thousands of conversations.
 #[test]
-fn r34_the_directory_of_release_4_has_the_bytes_of_each_file_beside_its_store() {
-    let folder = directory(4);
-    let engine = Engine::open(folder.path(), FaultPlan::default()).expect("opens");
-    let read = ReadManifests { is_in_bucket: false, after: Timestamp(0) };
-    let read = Query::from(read).by(Caller { user: UserName::operator(), proof: Proof::Operator });
-    let Ok(Found::Manifests(manifests)) = query(&engine, &read) else { panic!("the manifests are readable") };
+fn the_directory_of_release_5_has_every_kind_of_record_that_it_added() {
+    let keys = keys(5);
+    let added = [
+        ("G", "bookmarks mention passkeys vote"),
+        ("Glisted\0", "s"),
+        ("I", "v"),
+        ("S", "host-card host-card-of stream webhook"),
+        ("Salert\0", "acknowledged at count done fold line open owed ring round test"),
+        ("Scount\0", "emoji\0bob streams"),
+        ("Son-call\0", "calendar ended group key monthly pager secret settings source sources team timer topic"),
+    ];
+    has_shared_kinds(&keys, &added);
+    assert!(keys.iter().any(|key| key == b"gu"), "the store knows the last id of version 11");
+}
 
-    assert_eq!(manifests.len(), 13, "the files are found");
-    for piece in manifests.iter().flat_map(Manifest::pieces) {
-        assert!(engine.files.read_copy(&piece).is_some(), "file {} has no intact copy", piece.copy);
+#[test]
+fn r34_the_directory_of_an_old_release_has_the_bytes_of_each_file_beside_its_store() {
+    for (release, count) in [(4, 13), (5, 14)] {
+        let folder = directory(release);
+        let engine = Engine::open(folder.path(), FaultPlan::default()).expect("opens");
+        let read = ReadManifests { is_in_bucket: false, after: Timestamp(0) };
+        let read = Query::from(read).by(Caller { user: UserName::operator(), proof: Proof::Operator });
+        let Ok(Found::Manifests(manifests)) = query(&engine, &read) else { panic!("the manifests are readable") };
+
+        assert_eq!(manifests.len(), count, "the files of release {release} are found");
+        for piece in manifests.iter().flat_map(Manifest::pieces) {
+            assert!(engine.files.read_copy(&piece).is_some(), "file {} has no intact copy", piece.copy);
+        }
     }
 }
 
 #[test]
 fn section_11_each_enumeration_of_an_old_release_has_new_variants_only_at_its_end() {
     let today: Vec<_> = variants::listed().into_iter().map(|line| line + " ").collect();
-    for release in [2, 3, 4] {
+    for release in [2, 3, 4, 5] {
         let listed = lines(release, "variants.txt");
         let mut changed: Vec<_> = listed.into_iter().map(|words| words.join(" ") + " ").collect();
         assert!(changed.len() > 40, "the enumerations are found");

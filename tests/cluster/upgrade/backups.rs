@@ -6,7 +6,7 @@ use super::finish::{copy, finish_the_upgrade};
 use super::pinned::{compare, path, read, record};
 use super::team::{BACKUPS, Team};
 use crate::support::files::Uploader;
-use crate::support::process::Release::{self, Fourth, Second, Third, Today};
+use crate::support::process::Release::{self, Fifth, Fourth, Second, Third, Today};
 use std::fs;
 use std::path::Path;
 
@@ -50,8 +50,23 @@ fn the_backups_of_release_4_restore_with_version_11_and_upgrade() {
 }
 
 #[test]
+fn the_backups_of_release_5_restore_with_version_12_and_upgrade() {
+    the_files_restore_and_upgrade(Fifth);
+}
+
+fn the_repository_restores_and_upgrades(old: Release) {
+    let [repository, key] = [REPOSITORY, KEY].map(|name| path(old.number().expect("an old release"), name));
+    restores_and_upgrades(old, &[&repository, "--key-file", &key]);
+}
+
+#[test]
 fn the_encrypted_backup_of_release_4_restores_with_its_files_and_upgrades() {
-    restores_and_upgrades(Fourth, &[&path(4, REPOSITORY), "--key-file", &path(4, KEY)]);
+    the_repository_restores_and_upgrades(Fourth);
+}
+
+#[test]
+fn the_encrypted_backup_of_release_5_restores_with_its_files_and_upgrades() {
+    the_repository_restores_and_upgrades(Fifth);
 }
 
 /// Makes the first encrypted backup. The repository and its key are in the cluster's folder.
@@ -120,4 +135,10 @@ fn record_release_3() {
 #[ignore = "writes the answers and the backups of release 4 into the fixtures"]
 fn record_release_4() {
     record_the_answers_and_the_backups(Fourth);
+}
+
+#[test]
+#[ignore = "writes the answers and the backups of release 5 into the fixtures"]
+fn record_release_5() {
+    record_the_answers_and_the_backups(Fifth);
 }

@@ -2,9 +2,10 @@
 //! request.
 //!
 //! The tests here need old binaries, so they are ignored, and their names begin with `from_release_`. `build.sh` builds
-//! an old release out of this repository's history, once. `LOCKSTEP_RELEASE_4` and the like name binaries to take instead.
+//! an old release out of this repository's history, once. `LOCKSTEP_RELEASE_5` and the like name binaries to take instead.
 //! The tests in the modules read only fixtures, except those that record them.
 
+mod alerts;
 mod backups;
 pub mod clients;
 mod files;
@@ -17,7 +18,7 @@ mod team;
 
 use crate::features::reimport;
 use crate::support::harness::{DEMO, Plan};
-use crate::support::process::Release::{self, First, Fourth, Second, Third, Today};
+use crate::support::process::Release::{self, Fifth, First, Fourth, Second, Third, Today};
 use finish::{finish_the_upgrade, the_old_release_refuses_a_directory_whose_upgrade_is_finished};
 use rolling::{End, Rolling};
 use team::every_answer_is_given_at_each_step_of_an_upgrade;
@@ -155,4 +156,46 @@ fn from_release_4_and_back_every_upload_reaches_every_disk() {
 #[ignore = "needs release 4"]
 fn from_release_4_an_encrypted_backup_restores_and_its_series_goes_on() {
     backups::a_repository_restores_and_its_series_goes_on(Fourth);
+}
+
+#[test]
+#[ignore = "needs release 5"]
+fn from_release_5_and_back_a_closed_cluster_fails_no_request() {
+    there_and_back(Rolling::start(Fifth), Fifth);
+}
+
+#[test]
+#[ignore = "needs release 5"]
+fn from_release_5_while_one_node_is_slow() {
+    while_one_node_is_slow(Fifth);
+}
+
+#[test]
+#[ignore = "needs release 5"]
+fn from_release_5_with_kills() {
+    with_kills(Fifth);
+}
+
+#[test]
+#[ignore = "needs release 5"]
+fn from_release_5_every_answer_is_given_at_each_step() {
+    every_answer_is_given_at_each_step_of_an_upgrade(Fifth);
+}
+
+#[test]
+#[ignore = "needs release 5"]
+fn from_release_5_and_back_every_upload_reaches_every_disk() {
+    files::reach_every_disk_at_each_step(Fifth);
+}
+
+#[test]
+#[ignore = "needs release 5"]
+fn from_release_5_an_encrypted_backup_restores_and_its_series_goes_on() {
+    backups::a_repository_restores_and_its_series_goes_on(Fifth);
+}
+
+#[test]
+#[ignore = "needs release 5"]
+fn from_release_5_an_open_alert_fires_each_step_once() {
+    alerts::an_open_alert_goes_on_escalating(Fifth);
 }

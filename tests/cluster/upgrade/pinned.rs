@@ -5,6 +5,7 @@
 //! `crates/protocol/tests/releases.rs` and `actors/tests/releases.rs`.
 
 pub mod exchange;
+mod texts;
 mod variants;
 mod vault;
 pub mod wire;

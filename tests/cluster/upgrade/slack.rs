@@ -1,4 +1,4 @@
-//! Checks that the current program has each method of Slack's API that release 4 has.
+//! Checks that the current program has each method of Slack's API that release 4 has. Release 5 added none.
 
 use super::pinned::read;
 use crate::support::harness::{Cluster, SMALL};

@@ -8,7 +8,7 @@ use super::pinned::{Replay, compare, read};
 use super::rolling::close;
 use crate::support::callers::CALL_SETTINGS;
 use crate::support::harness::{Cluster, Plan, SMALL};
-use crate::support::process::Release::{self, Fourth, Second, Third, Today};
+use crate::support::process::Release::{self, Fifth, Fourth, Second, Third, Today};
 use crate::support::push_service::PushService;
 use crate::support::samples::GIF;
 use crate::support::site::Ended;
@@ -138,6 +138,11 @@ fn api_every_answer_of_release_4_is_given_still() {
     Team::found(Fourth, Today).live(Today, compare);
 }
 
+#[test]
+fn api_every_answer_of_release_5_is_given_still() {
+    Team::found(Fifth, Today).live(Today, compare);
+}
+
 /// Whether the first line of a request calls this method and path of an OpenAPI document.
 fn is_call(request: &str, method: &str, path: &str) -> bool {
     let Some(target) = request.strip_prefix(&format!("{} ", method.to_uppercase())) else { return false };
@@ -147,11 +152,11 @@ fn is_call(request: &str, method: &str, path: &str) -> bool {
 }
 
 #[test]
-fn api_every_call_of_release_4_has_a_recorded_answer() {
-    let stories = [2, 3, 4].into_iter().flat_map(|release| STORY.map(|name| read(release, name)));
+fn api_every_call_of_release_5_has_a_recorded_answer() {
+    let stories = [2, 3, 4, 5].into_iter().flat_map(|release| STORY.map(|name| read(release, name)));
     let first = ["api-cluster.txt", "api-errors.txt"].map(|name| read(1, name));
     let exchanges: Vec<_> = stories.chain(first).flat_map(|text| parse(&text)).collect();
-    let document: Value = read(4, "openapi.json").parse().expect("JSON");
+    let document: Value = read(5, "openapi.json").parse().expect("JSON");
     let mut missing = Vec::new();
     for (path, calls) in document["paths"].as_object().expect("the paths") {
         for method in calls.as_object().expect("the methods").keys() {
@@ -162,6 +167,21 @@ fn api_every_call_of_release_4_has_a_recorded_answer() {
     }
     // `tests/quick/releases.rs` compares the document. A socket carries the other calls, and the events of the stream.
     assert_eq!(missing, ["get /v1/openapi.json", "get /v1/socket"]);
+}
+
+#[test]
+fn api_every_route_that_release_5_added_outside_the_document_has_a_recorded_answer() {
+    let exchanges = Vec::from_iter(STORY.iter().flat_map(|name| parse(&read(5, name))));
+    let [earlier, names] = [4, 5].map(|release| read(release, "names.txt"));
+    let added = names.lines().filter(|line| !earlier.contains(line));
+    let mut routes = Vec::from_iter(added.filter_map(|line| line.strip_prefix("route ")?.strip_suffix(':')));
+    assert!(routes.len() > 10, "the routes are found");
+
+    routes.retain(|route| {
+        let (method, path) = route.split_once(' ').expect("a method and a path");
+        !exchanges.iter().any(|exchange| is_call(&exchange.request[0], method, path))
+    });
+    assert!(routes.is_empty(), "no recorded request has these routes: {routes:?}");
 }
 
 /// Nothing of a later version may be sent or stored, so the old release can take the cluster back.

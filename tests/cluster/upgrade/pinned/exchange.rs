@@ -3,12 +3,13 @@
 //! In a fixture, `>` begins a line of a request, and `<` a line of its answer. Requests may have placeholders: `{id 1}`
 //! is the first id that an answer had, `{conversation 1}` the first private conversation, and `{x 9}` nine characters.
 //! `{id}`, `{cursor}`, `{token}`, `{link}`, `{cookie}`, `{picture}`, `{secret}` and `{recovery}` are the newest of their
-//! kind, as `{client}`, `{request}`, `{code}` and `{assistant}` of OAuth are.
+//! kind, as `{client}`, `{request}`, `{code}` and `{assistant}` of OAuth are, and `{key}` and `{since}`.
 //! `{position}` is that of the first read, and `{totp}` the current code for `{secret}`. A test may add others.
 //!
 //! In answers, placeholders replace ids, times, cursors, secrets and addresses, and `N` replaces counters. Texts for
 //! people may change.
 
+use super::texts::{calendar, metrics, ntfy};
 use crate::support::gate::WIDE;
 use lockstep_chat::ChannelName;
 use lockstep_protocol::feed::Position;
@@ -49,6 +50,8 @@ pub fn parse(text: &str) -> Vec<Exchange> {
 const LEFT_OUT: [&str; 2] = ["date", "content-length"];
 /// The fields of an error that `docs/build/api.md` leaves free.
 const FOR_PEOPLE: [&str; 4] = ["body.title", "body.detail", "body.error.message", "body.response_metadata.messages[0]"];
+/// In the formats of monitoring tools, these have a fixed phrase, or a sentence with advice after a semicolon.
+const ERRORS_FOR_SOURCES: [&str; 3] = ["body.error", "body.errors[0]", "body.message"];
 
 /// Headers whose value is a number that changes from run to run.
 const COUNTED: [&str; 3] = ["lockstep-view", "lockstep-index", "lockstep-copies"];
@@ -143,21 +146,24 @@ fn compare(place: &str, old: &Value, new: &Value, missing: &mut Vec<String>) {
         (Value::Null, Value::String(_)) if place.starts_with("body.conversations[") && place.ends_with("].read") => {}
         // The texts of an error are for people, and may change.
         (Value::String(_), Value::String(_)) if FOR_PEOPLE.contains(&place) => {}
+        (Value::String(old), Value::String(_)) if ERRORS_FOR_SOURCES.contains(&place) && old.contains("; ") => {}
         (old, new) => missing.push(format!("{place} was {old} and is {new}")),
     }
 }
 
-/// Fields that differ from run to run, and that no later request needs.
-const RANDOM: [&str; 9] = [
+/// Fields that differ from run to run.
+const RANDOM: [&str; 11] = [
     "api_url",
     "app_token",
     "bot_token",
     "client_id_issued_at",
+    "expires_in",
     "key",
     "qr",
     "signing_secret",
     "uri",
     "verification_token",
+    "webhook_secret",
 ];
 
 const OWN_ADDRESS: &str = "an address of the gateway";
@@ -239,6 +245,8 @@ impl Session {
         let body = match serde_json::from_str(body) {
             Ok(json) => self.replace("", json),
             Err(_) if body.contains("\ndata: ") => self.replace("", events(body)),
+            Err(_) if head.contains("application/x-ndjson") => self.replace("", ntfy(body)),
+            Err(_) if body.starts_with("BEGIN:VCALENDAR") => calendar(body),
             Err(_) => metrics(body),
         };
         Answer { status, headers, body }
@@ -277,7 +285,14 @@ impl Session {
         match value {
             // Gateways record the use of a token in the background.
             _ if ["used_at", "seen_at"].contains(&field) => Value::String("a time or null".to_owned()),
-            _ if RANDOM.contains(&field) && !value.is_null() => Value::String("a random value".to_owned()),
+            _ if RANDOM.contains(&field) && !value.is_null() => {
+                self.keep(field, value.as_str().unwrap_or_default());
+                Value::String("a random value".to_owned())
+            }
+            // Their number depends on the day of the week.
+            Value::Array(items) if ["gaps", "shifts"].contains(&field) => {
+                Value::Array(items.into_iter().take(1).map(|item| self.replace(field, item)).collect())
+            }
             // A later release may have more tools for assistants.
             Value::Array(tools) if field == "tools" => {
                 let by_name = tools.into_iter().map(|tool| (tool["name"].as_str().expect("a name").to_owned(), tool));
@@ -303,6 +318,8 @@ impl Session {
         let is_address = text.strip_prefix("127.0.0.1:").is_some_and(|port| port.parse::<u16>().is_ok());
         match field {
             "next" => self.keep("cursor", &text),
+            "since" => self.keep("since", &text),
+            "requestId" => self.keep("request", &text),
             "token" => self.keep("token", &text),
             "client_id" => self.keep("client", &text),
             "request" => self.keep("request", &text),
@@ -310,6 +327,8 @@ impl Session {
             "access_token" => self.keep("assistant", &text),
             "link" | "url" => self.keep("link", text.rsplit(['/', '#']).next().unwrap_or_default()),
             "picture" => self.keep("picture", text.rsplit('/').next().unwrap_or_default()),
+            "markdown" => text.lines().next().unwrap_or_default().to_owned(),
+            "name" if text.starts_with("alert-") && text.ends_with(".md") => "the name of an export".to_owned(),
             "factor_secret" => self.keep("secret", &text),
             "recovery_codes" => self.keep("recovery", &text),
             _ if is_like(&text, "0000000000.000000") => {
@@ -371,12 +390,4 @@ fn events(stream: &str) -> Value {
 fn is_like(text: &str, pattern: &str) -> bool {
     let same = |(c, like): (u8, u8)| if like == b'0' { c.is_ascii_digit() } else { c == like };
     text.len() == pattern.len() && text.bytes().zip(pattern.bytes()).all(same)
-}
-
-/// The names and types of the metrics on a Prometheus page. Other text stays unchanged.
-fn metrics(text: &str) -> Value {
-    let kinds = text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split_once(' '));
-    let kinds = kinds.map(|(name, kind)| (name.to_owned(), Value::String(kind.to_owned())));
-    let kinds: Map<String, Value> = kinds.collect();
-    if kinds.is_empty() { Value::String(text.to_owned()) } else { Value::Object(kinds) }
 }

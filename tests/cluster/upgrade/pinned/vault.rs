@@ -3,20 +3,31 @@
 //! Most of their fields have a default. So a renamed field would fail nowhere, and its value would be lost.
 
 use super::wire::{again, keeps_its_fields};
-use lockstep_gateway::service::files::bucket::BucketChoice;
+use lockstep_gateway::service::files::bucket::{BucketCheck, BucketChoice, FileKey};
+use lockstep_gateway::service::setbacks::Setbacks;
 use lockstep_gateway::upkeep::backups::Backups;
 use lockstep_gateway::upkeep::bulletins::Bulletins;
 use lockstep_gateway::upkeep::directory::Directory;
 use lockstep_gateway::upkeep::settings::TeamSettings;
+use serde_json::Value;
 
-#[test]
-fn section_11_the_vault_of_release_4_is_written_with_the_same_fields() {
-    keeps_its_fields(4, "vault.txt", |name, body| match name {
+fn record_again(name: &str, body: &str) -> Value {
+    match name {
         "Settings" => again::<TeamSettings>(body),
         "Backups" => again::<Backups>(body),
         "Alerts" => again::<Bulletins>(body),
         "Bucket" => again::<BucketChoice>(body),
         "Directory" => again::<Directory>(body),
+        "FileKey" => again::<FileKey>(body),
+        "BucketCheck" => again::<BucketCheck>(body),
+        "Setbacks" => again::<Setbacks>(body),
         other => panic!("vault.txt has a record without a test: {other}"),
-    });
+    }
+}
+
+#[test]
+fn section_11_the_vault_of_an_old_release_is_written_with_the_same_fields() {
+    for release in [4, 5] {
+        keeps_its_fields(release, "vault.txt", record_again);
+    }
 }
