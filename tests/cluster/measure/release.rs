@@ -67,8 +67,10 @@ impl Team {
         self.run(&format!("{line} --config 1/lockstep.toml"))
     }
 
+    /// A warning may follow the answer.
     fn json(&self, line: &str) -> Value {
-        serde_json::from_str(&self.operate(&format!("{line} --json"))).expect("JSON")
+        let printed = self.operate(&format!("{line} --json"));
+        serde_json::Deserializer::from_str(&printed).into_iter().next().expect("an answer").expect("JSON")
     }
 
     fn client(&self) -> Uploader {
@@ -166,6 +168,7 @@ fn the_program_serves_imports_fails_over_and_restores_its_nightly_backup() {
     let _turn = gate::enter_alone();
     let mut team = Team::new();
     team.start(&["serve"]);
+    eventually("the first admin", || team.operate("user list").contains("admin").then_some(()));
     team.bearer = format!("Bearer {}", team.json("token create admin tests")["token"].as_str().expect("a token"));
 
     import_and_export(&team);
