@@ -1,6 +1,6 @@
 //! Reads without a permission check, for exports and events. The calling code must restrict access.
 
-pub use crate::imports::source_id;
+pub use crate::imports::SourceIds;
 
 use crate::accounts::attributes::Profile;
 use crate::channels::attributes::ChannelAttributes;

@@ -40,12 +40,27 @@ impl Pairs {
     }
 
     pub fn iter(&self) -> impl Iterator<Item = (&[u8], &[u8])> {
-        let mut rest = self.bytes();
-        let mut part = move || {
-            let length = u32::from_le_bytes(rest.split_off(..4)?.try_into().ok()?);
-            rest.split_off(..length as usize)
+        PairsIter(self.bytes())
+    }
+
+    pub fn to_vec(&self) -> Vec<(Vec<u8>, Vec<u8>)> {
+        self.iter().map(|(key, value)| (key.to_vec(), value.to_vec())).collect()
+    }
+}
+
+struct PairsIter<'p>(&'p [u8]);
+
+impl<'p> Iterator for PairsIter<'p> {
+    type Item = (&'p [u8], &'p [u8]);
+
+    /// The profile `release` does not optimise the program, which would get its own copy.
+    #[inline(never)]
+    fn next(&mut self) -> Option<Self::Item> {
+        let mut part = || {
+            let length = u32::from_le_bytes(self.0.split_off(..4)?.try_into().ok()?);
+            self.0.split_off(..length as usize)
         };
-        std::iter::from_fn(move || part().zip(part()))
+        part().zip(part())
     }
 }
 

@@ -16,7 +16,7 @@ use crate::cli::common::terminal::{print, safe};
 use crate::cli::common::{Failure, block_on};
 use clap::{Args, Subcommand};
 use lockstep_chat::export::{ExportedConversation, list, read};
-use lockstep_chat::{Act, FilePlace, ReadChannelKey, ReadFilePlace};
+use lockstep_chat::{Act, FilePlace, ReadChannelKey, ReadFilePlace, UserName};
 use lockstep_console::typed_path;
 use lockstep_protocol::ids::{Incarnation, NodeId, Voter};
 use lockstep_protocol::machine::Limits;
@@ -163,7 +163,8 @@ fn write(
     let progress = ExportProgress { phase: Phase::of("exporting conversations", channels.len()), stop };
     let messages = match what {
         ExportCommand::Slack(_) => {
-            Writer::new(&kv, &installer.storage.kv_mut().files, file, block_on(gateway_url(wanted))?, &progress)
+            let url = block_on(gateway_url(wanted))?;
+            Writer::new(&kv, &installer.storage.kv_mut().files, file, (&UserName::operator(), &url), &progress)
                 .write(&channels)?
         }
         ExportCommand::Jsonl(_) => lines(&kv, file, &channels, &progress)?,

@@ -6,8 +6,12 @@ pub mod listed_files;
 pub mod ops;
 pub mod reads;
 pub mod records;
+mod source_ids;
 pub(crate) mod undo;
 pub mod update;
+
+pub use source_ids::SourceIds;
+pub(crate) use source_ids::source_id;
 
 use crate::imports::ops::{ImportedDetail, ImportedMessage};
 use crate::request::context::Context;
@@ -17,7 +21,6 @@ use crate::table::kv::{ReadKv, Result};
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{keys, notes};
 use crate::threads::{self, Visibility};
-use crate::types::model::MessageKey;
 use crate::types::names::ChannelName;
 use crate::types::notes::Note;
 use crate::types::refusal::Refusal;
@@ -115,14 +118,6 @@ pub(crate) fn require_imported(store: &Overlay<'_>, channel: &ChannelName) -> Va
     let is_imported = channels::find(store, channel)?.is_some() && store.has(&keys::origin(channel))?;
     require(is_imported, Refusal::ChannelNotFound(channel.clone()))?;
     Ok(channel.clone())
-}
-
-/// The id of an imported message at its source. None for a message that was posted here.
-pub fn source_id(kv: &dyn ReadKv, (channel, id): MessageKey<'_>, notes: &[Note]) -> Result<Option<Timestamp>> {
-    let posted_at = notes.iter().find_map(|note| if let Note::PostedAt(at) = note { Some(*at) } else { None });
-    let Some(posted_at) = posted_at else { return Ok(None) };
-    let known = id_of(&Overlay::new(kv), channel, posted_at)?;
-    Ok(known.filter(|known| *known == id).map(|_| posted_at))
 }
 
 #[cfg(test)]

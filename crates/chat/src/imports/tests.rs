@@ -338,3 +338,23 @@ fn an_imported_mark_arrives_once_and_only_for_a_reader() {
     cluster.try_it("operator", Proof::Operator, UndoImport { channel: private.clone(), ..undo(&[5]) }).expect("undone");
     assert_eq!(cluster.count(b'I'), records);
 }
+
+#[test]
+fn a_walk_finds_the_id_at_the_source_of_each_message_in_any_order() {
+    let mut cluster = begun_import();
+    let order = Vec::from_iter((501..=2_600).chain(1..=500));
+    for part in order.chunks(100) {
+        cluster.imported("general", part.iter().map(|&posted_at| message(posted_at, vec![])).collect());
+    }
+
+    let general = channel("general");
+    let mut source_ids = super::SourceIds::new(&general);
+    for posted_at in order.into_iter().map(Timestamp) {
+        let store = crate::table::overlay::Overlay::new(&cluster.disk);
+        let id = super::id_of(&store, &general, posted_at).expect("read").expect("imported");
+        let notes = [Note::PostedAt(posted_at)];
+        assert_eq!(source_ids.of_next(&cluster.disk, id, &notes).expect("read"), Some(posted_at));
+        // A message from here can have the same time.
+        assert_eq!(source_ids.of(&cluster.disk, Timestamp(id.0 + 1), &notes).expect("read"), None);
+    }
+}

@@ -12,7 +12,7 @@ use crate::methods::content::current;
 use crate::methods::json::{Renderer, user};
 use crate::methods::view::{View, referred};
 use lockstep_actors::files::FileFolder;
-use lockstep_chat::export::{self, ExportedConversation};
+use lockstep_chat::export::{self, ExportedConversation, SourceIds};
 use lockstep_chat::{
     ChannelName, File as Attached, Note, PAGE_MAX, Page, Query, ReadBookmarks, ReadHistory, ReadReferences,
     ReadReplies, Referred, TypedRead, UserName, is_deleted, slack,
@@ -33,6 +33,8 @@ use zip::write::SimpleFileOptions;
 /// Importers read a day file whole. A larger day continues in the next date's file. Importers take a message's time
 /// from its `ts`, not from the file name.
 const DAY_BYTES_MAX: usize = 8 << 20;
+/// The usual level 6 takes twice the time.
+const DAY_LEVEL: i64 = 3;
 
 /// Why an archive could not be written.
 #[derive(Debug, thiserror::Error)]
@@ -66,23 +68,21 @@ pub struct Writer<'k> {
     zip: ZipWriter<BufWriter<File>>,
     /// The users that the archive names so far.
     users: BTreeSet<UserName>,
-    /// The caller for whom messages are shown.
-    me: UserName,
-    /// The URL of a gateway, for the links to files.
-    url: String,
+    /// It keeps the accounts and channels that it has read for earlier messages.
+    view: View<'k>,
     pub messages: u64,
 }
 
 /// The messages of one day, and all threads of the channel so far.
 struct Channel<'c> {
-    name: &'c ChannelName,
     folder: &'c str,
     /// The date of the current file, in days since 1970. It only grows, because file names in a zip must be unique.
     day: u64,
     /// The JSON list of this day, without its end.
     messages: Vec<u8>,
-    /// The `ts` of the first message of each thread, by its id.
-    threads: BTreeMap<Timestamp, Timestamp>,
+    source_ids: SourceIds<'c>,
+    /// The `ts` and the author of the first message of each thread, by its id.
+    threads: BTreeMap<Timestamp, (Timestamp, Option<UserName>)>,
 }
 
 /// A free folder for a private channel, in ASCII, because some importers fail on other names. None if no letter is left.
@@ -118,15 +118,21 @@ pub fn walk(kv: &dyn ReadKv, query: &dyn Fn(Page) -> Query, visit: Visitor<'_>) 
 }
 
 impl<'k> Writer<'k> {
-    pub fn new(kv: &'k dyn ReadKv, files: &'k FileFolder, file: File, url: String, progress: &'k dyn Progress) -> Self {
+    /// `me` is the caller for whom messages are shown, and `url` that of a gateway, for the links to files.
+    pub fn new(
+        kv: &'k dyn ReadKv,
+        files: &'k FileFolder,
+        file: File,
+        (me, url): (&'k UserName, &'k str),
+        progress: &'k dyn Progress,
+    ) -> Self {
         Self {
             kv,
             files,
             progress,
             zip: ZipWriter::new(BufWriter::new(file)),
             users: BTreeSet::new(),
-            me: UserName::operator(),
-            url,
+            view: View { renderer: Renderer { me, url }, known: Box::default(), is_exact: true },
             messages: 0,
         }
     }
@@ -137,11 +143,6 @@ impl<'k> Writer<'k> {
         Ok(())
     }
 
-    /// An imported message keeps the `ts` of its source.
-    fn ts(&self, channel: &ChannelName, id: Timestamp, notes: &[Note]) -> Result<Timestamp, ExportError> {
-        Ok(export::source_id(self.kv, (channel, id), notes)?.unwrap_or(id))
-    }
-
     /// Writes these channels with their messages, and then the lists. Returns the number of messages.
     pub fn write(mut self, channels: &[ExportedConversation]) -> Result<u64, ExportError> {
         let exported_at = lockstep_actors::wall_clock::now().to_string();
@@ -150,7 +151,7 @@ impl<'k> Writer<'k> {
         let mut taken = channels.iter().map(|one| one.channel.name.as_str().to_lowercase()).collect();
         for ExportedConversation { channel, details, attributes, members } in channels {
             self.users.extend(members.iter().cloned().chain([channel.created_by.clone()]));
-            let mut json = Renderer { me: &self.me, url: "" }.channel(channel, details, attributes, members);
+            let mut json = Renderer { url: "", ..self.view.renderer }.channel(channel, details, attributes, members);
             let ids: Vec<_> = members.iter().map(|member| slack::user_id(member.as_str())).collect();
             json["members"] = json!(ids);
             let list = match (channel.name.is_private(), json["is_im"] == true, json["is_mpim"] == true) {
@@ -192,7 +193,8 @@ impl<'k> Writer<'k> {
     }
 
     fn channel(&mut self, name: &ChannelName, folder: &str) -> Result<(), ExportError> {
-        let mut channel = Channel { name, folder, day: 0, messages: Vec::new(), threads: BTreeMap::new() };
+        let source_ids = SourceIds::new(name);
+        let mut channel = Channel { folder, day: 0, messages: Vec::new(), source_ids, threads: BTreeMap::new() };
         let kv = self.kv;
         walk(kv, &|page| Query::History(ReadHistory { channel: name.clone(), page }), &mut |message, notes| {
             self.message(&mut channel, message, notes)
@@ -205,21 +207,38 @@ impl<'k> Writer<'k> {
             return Ok(());
         }
         let day = lockstep_gateway::json::instant(Timestamp(channel.day * DAY_US));
-        self.zip.start_file(format!("{}/{day:.10}.json", channel.folder), SimpleFileOptions::default())?;
+        let options = SimpleFileOptions::default().compression_level(Some(DAY_LEVEL));
+        self.zip.start_file(format!("{}/{day:.10}.json", channel.folder), options)?;
         channel.messages.extend(b"\n]\n");
         Ok(self.zip.write_all(&std::mem::take(&mut channel.messages))?)
     }
 
+    /// Gives the view all that a message refers to. The archive has no `root`, so a thread needs only its author.
+    fn read_references(&mut self, channel: &Channel<'_>, mut wanted: Referred) -> Result<(), ExportError> {
+        let known = &mut *self.view.known;
+        let author_of = |first: &Timestamp| Some((*first, (channel.threads.get(first)?.1.clone()?, String::new())));
+        known.roots = wanted.roots.iter().filter_map(author_of).collect();
+
+        wanted.repliers.clear();
+        wanted.roots.retain(|first| !known.roots.contains_key(first));
+        wanted.users.retain(|user| !known.users.contains_key(user));
+        wanted.channels.retain(|name| !known.channels.contains_key(name));
+        if wanted != Referred::default() {
+            let found = export::read(self.kv, &ReadReferences(wanted.into()))?.unwrap_or_default();
+            known.users.extend(found.users);
+            known.channels.extend(found.channels);
+            known.roots.extend(found.roots);
+        }
+        Ok(())
+    }
+
     /// A message as a bot sees it. A `root` would have the wrong `ts` after an import, and stars have their own field.
-    fn shown(&self, message: MessageRef<'_>, notes: &[Note]) -> Result<Option<Value>, ExportError> {
-        let wanted = Referred { repliers: BTreeSet::new(), ..referred([(message, notes)]) };
-        let known = export::read(self.kv, &ReadReferences(wanted.into()))?.unwrap_or_default();
-        let view = View { renderer: Renderer { me: &self.me, url: &self.url }, known, is_exact: true };
-        let mut json = view.message(message, notes);
+    fn shown(&self, message: MessageRef<'_>, notes: &[Note]) -> Option<Value> {
+        let mut json = self.view.message(message, notes);
         if let Some(Value::Object(fields)) = &mut json {
             fields.retain(|name, _| name != "root" && name != "pinned_to");
         }
-        Ok(json)
+        json
     }
 
     fn message(
@@ -229,8 +248,11 @@ impl<'k> Writer<'k> {
         notes: &[Note],
     ) -> Result<(), ExportError> {
         self.progress.go_on()?;
-        let ts = self.ts(channel.name, message.id, notes)?;
-        let Some(mut json) = self.shown(message, notes)? else { return Ok(()) };
+        // An imported message keeps the `ts` of its source.
+        let ts = channel.source_ids.of_next(self.kv, message.id, notes)?.unwrap_or(message.id);
+        self.read_references(channel, referred([(message, notes)]))?;
+        let Some(mut json) = self.shown(message, notes) else { return Ok(()) };
+
         if ts.0 / DAY_US > channel.day || channel.messages.len() > DAY_BYTES_MAX {
             self.end_day(channel)?;
             channel.day = (ts.0 / DAY_US).max(channel.day + 1);
@@ -248,14 +270,14 @@ impl<'k> Writer<'k> {
         for note in notes {
             match note {
                 Note::Thread { first, is_shown } => {
-                    json["thread_ts"] = json!(channel.threads.get(first).unwrap_or(first).to_string());
+                    json["thread_ts"] = json!(channel.threads.get(first).map_or(*first, |(ts, _)| *ts).to_string());
                     if *is_shown {
                         json["subtype"] = json!("thread_broadcast");
                     }
                 }
                 Note::Replies { .. } => {
-                    channel.threads.insert(message.id, ts);
-                    self.list_replies(&mut json, (channel.name, message.id), ts)?;
+                    channel.threads.insert(message.id, (ts, UserName::new(message.user).ok()));
+                    self.list_replies(&mut json, (&channel.source_ids, message.id), ts)?;
                 }
                 Note::Reactions(all) => self.users.extend(all.iter().flat_map(|reaction| reaction.users.clone())),
                 Note::DeletedAt(at) => json[OURS]["deleted_at"] = json!(at.to_string()),
@@ -300,7 +322,7 @@ impl<'k> Writer<'k> {
     fn list_replies(
         &mut self,
         json: &mut Value,
-        (channel, id): (&ChannelName, Timestamp),
+        (source_ids, id): (&SourceIds<'_>, Timestamp),
         ts: Timestamp,
     ) -> Result<(), ExportError> {
         let mut replies = Vec::new();
@@ -311,7 +333,7 @@ impl<'k> Writer<'k> {
             if is_deleted(notes) {
                 return Ok(());
             }
-            latest = self.ts(channel, reply.id, notes)?;
+            latest = source_ids.of(kv, reply.id, notes)?.unwrap_or(reply.id);
             let user = slack::user_id(reply.user);
             replies.push(json!({ "user": user, "ts": latest.to_string() }));
             users.insert(user);

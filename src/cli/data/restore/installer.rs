@@ -58,10 +58,7 @@ impl Installer {
     /// Adds a record of a backup.
     pub fn put(&mut self, record: Record) -> Result<(), Failure> {
         match record {
-            Record::Pairs(pairs) => {
-                let pairs = pairs.iter().map(|(key, value)| (key.to_vec(), value.to_vec())).collect();
-                self.write(|write| StorageRequest::InstallChunk { write, pairs })
-            }
+            Record::Pairs(pairs) => self.write(|write| StorageRequest::InstallChunk { write, pairs: pairs.to_vec() }),
             Record::Entries(entries) => self.write(|write| StorageRequest::WriteCommitted { write, entries }),
             Record::Piece(piece, bytes, is_last) => {
                 let files = &self.storage.kv_mut().files;
