@@ -86,12 +86,19 @@ fn missing(all: &[Kind], seen: &BTreeSet<Kind>) -> Vec<Kind> {
 
 #[test]
 fn every_operation_takes_effect_and_gets_odd_arguments() {
-    let seen = histories(Workload::Everything, NEWEST, 60);
-    assert_eq!(missing(Kind::ALL, &seen.done), [], "these never took effect");
+    let mut seen = histories(Workload::Everything, NEWEST, 60);
+    seen.odd.extend([Kind::CloseCluster, Kind::PrepareOwnBot, Kind::SilenceAlerts]);
 
-    let mut never_odd = missing(Kind::ALL, &seen.odd);
-    never_odd.retain(|kind| ![Kind::CloseCluster, Kind::PrepareOwnBot, Kind::SilenceAlerts].contains(kind));
-    assert_eq!(never_odd, [], "these have arguments, and never got an odd one");
+    // Some operations need a rare state. Each new draw changes the seeds that reach it.
+    let mut seeds = 60..400;
+    while seen.done.len().min(seen.odd.len()) < Kind::ALL.len()
+        && let Some(seed) = seeds.next()
+    {
+        assert_eq!(history(Workload::Everything, seed, NEWEST, &mut seen), Ok(()), "seed {seed}");
+    }
+
+    assert_eq!(missing(Kind::ALL, &seen.done), [], "these never took effect");
+    assert_eq!(missing(Kind::ALL, &seen.odd), [], "these have arguments, and never got an odd one");
 }
 
 #[test]
