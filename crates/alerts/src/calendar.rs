@@ -50,7 +50,7 @@ async fn feed(api: &ClientApi, request: &HttpRequest, code: Packed) -> Result<St
     let mut text = String::new();
     for view in &views {
         let title = view.title.as_ref().map_or(view.handle.as_str(), Label::as_str);
-        text += &events(&user, view.team.id, title, &shifts_around(&view.team, now, DAYS_AHEAD), now);
+        text += &events(&user, view.team.id.0, title, &shifts_around(&view.team, now, DAYS_AHEAD), now);
     }
     Ok(calendar(&text))
 }

@@ -2,8 +2,10 @@
 //!
 //! The texts of sources and people are escaped or fenced. So none can load a picture, or pose as a line of the timeline.
 
-use lockstep_chat::{Alert, AlertActor, AlertOrigin, AlertStory, Happening, Note, RingWay, UserName};
-use lockstep_gateway::json::alerts::{state_name, way_name};
+use lockstep_chat::{
+    Alert, AlertActor, AlertOrigin, AlertStory, Happening, Note, RestartCause, RingWay, SilenceKind, UserName,
+};
+use lockstep_gateway::json::alerts::{severity_name, state_name, way_name};
 use lockstep_gateway::json::instant;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
@@ -91,9 +93,12 @@ fn head(alert: &Alert, author: &UserName) -> String {
     text
 }
 
+fn time_of(at: Timestamp) -> String {
+    instant(at).split('.').next().unwrap_or_default().replace('T', " ")
+}
+
 fn paragraph(at: Timestamp, text: &str) -> String {
-    let time = instant(at).split('.').next().unwrap_or_default().replace('T', " ");
-    format!("\n**{time}** {text}\n")
+    format!("\n**{}** {text}\n", time_of(at))
 }
 
 fn sentence(what: &Happening) -> String {
@@ -111,6 +116,42 @@ fn sentence(what: &Happening) -> String {
         Happening::Acknowledged(by) => format!("Acknowledged by {}.", actor(by)),
         Happening::Resolved(by) => format!("Resolved by {}.", actor(by)),
         Happening::Unanswered => "The policy ended without an answer.".to_owned(),
+        Happening::News { members, count, rise } => {
+            let risen = rise.map(|severity| format!("The severity rose to {}.", severity_name(severity)));
+            let added = (*count > 0).then(|| format!("New: {}.", named(members, *count)));
+            Vec::from_iter(added.into_iter().chain(risen)).join(" ")
+        }
+        Happening::Recovered { members, count } => format!("Recovered: {}.", named(members, *count)),
+        Happening::Restarted(cause) => format!("The policy started again, because {}.", reason(*cause)),
+        Happening::Snoozed { by, until } => format!("Snoozed by {} until {}.", actor(by), time_of(*until)),
+        Happening::Paused(until) => format!("Nobody was rung, because the source is paused until {}.", time_of(*until)),
+        Happening::Low => "Nobody was rung, because the severity is low.".to_owned(),
+        Happening::Rang { user, ways, is_handover: true } => format!("A handover rang {}.", person(user, ways)),
+        Happening::Rang { user, ways, is_handover: false } => {
+            format!("The news rang the owner, {}.", person(user, ways))
+        }
+        Happening::Delivery { user, way, is_accepted } => {
+            let verb = if *is_accepted { "accepted" } else { "refused" };
+            format!("The ring for {} was {verb} by {}.", person(user, &[]), way_name(*way))
+        }
+        Happening::Untaken => "No device took the ring, so the next step fired early.".to_owned(),
+    }
+}
+
+fn named(members: &[String], count: u32) -> String {
+    let more = (count as usize).saturating_sub(members.len());
+    let names = members.iter().map(|name| inline(name)).chain((more > 0).then(|| format!("{more} more")));
+    Vec::from_iter(names).join("; ")
+}
+
+fn reason(cause: RestartCause) -> &'static str {
+    match cause {
+        RestartCause::News => "there was news",
+        RestartCause::End(SilenceKind::Acknowledged) => "the acknowledgement timed out",
+        RestartCause::End(SilenceKind::Snoozed) => "the snooze ended",
+        RestartCause::End(SilenceKind::Paused) => "the pause of the source ended",
+        RestartCause::Source => "the source took the acknowledgement back",
+        RestartCause::Settings => "the source now rings for low severities",
     }
 }
 

@@ -2,9 +2,14 @@
 
 use data_encoding::HEXLOWER;
 use lockstep_actors::wall_clock;
-use lockstep_chat::{AlertCard, OnCallRefusal, Packed, Post, Proof, Refusal, Text, UserName};
+use lockstep_chat::{
+    ALERT_TEXT_BYTES_MAX, ALERT_TITLE_CHARS_MAX, AlertCard, Duty, LABEL_VALUE_CHARS_MAX, LABELS_MAX, OnCallRefusal,
+    OnCallTeam, Packed, PolicyStep, Post, Proof, ReadOnCallTeams, Refusal, SUMMARY_CHARS_MAX, StepTarget, Text,
+    URL_BYTES_MAX, UserName,
+};
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::on_call;
 use lockstep_gateway::parse::literal::literal;
 use lockstep_gateway::parse::names;
 use lockstep_gateway::state::ClientApi;
@@ -43,21 +48,68 @@ pub(crate) async fn write_past_changes<K, T>(
     written
 }
 
-/// The text of an alert's message, for search, exports and old clients. The card must be cut.
-pub(crate) fn text_of(card: &AlertCard) -> Result<Text, ApiError> {
-    Ok(Text::new(literal(&format!("{}\n{}", card.title, card.summary)).trim())?)
+/// The time and the people for an operation that may fire a step. Everybody replaces a person who is missing here.
+pub(crate) async fn duty_of(api: &ClientApi, team: &OnCallTeam) -> Duty {
+    let mut duty = on_call::duty(team, team_now(api));
+    for PolicyStep { target, .. } in team.policy.steps.iter().filter(|step| step.target.is_other()) {
+        let person = if let StepTarget::Team(id, _) = target {
+            let other = api.service.read_as_operator(ReadOnCallTeams { team: Some(*id) }).await.unwrap_or_default();
+            other.first().and_then(|view| on_call::shift_at(&view.team, duty.now).user)
+        } else {
+            on_call::next_person(team, duty.now)
+        };
+        duty.others.extend(person.map(|person| (target.clone(), person)));
+    }
+    duty
 }
 
-/// The card within its limits, and without unsafe characters. Only its summary keeps line breaks.
-pub(crate) fn tidy(card: AlertCard) -> AlertCard {
-    let line = |text: &str| harmless(text).trim().replace(['\n', '\t'], " ");
-    let lines = |(name, value): &(String, String)| (line(name), line(value));
+/// The labels that the title and the summary do not show, such as a host.
+pub(crate) fn other_labels(card: &AlertCard) -> String {
+    let is_shown = |value: &str| card.title.contains(value) || card.summary.contains(value);
+    let others = card.labels.iter().filter(|(name, value)| name != "severity" && !is_shown(value));
+    Vec::from_iter(others.map(|(name, value)| format!("{name}={value}"))).join(", ")
+}
 
+/// The text of an alert's message, for search, exports and old clients. The card must be cut.
+pub(crate) fn text_of(card: &AlertCard) -> Result<Text, ApiError> {
+    let mut text = literal(format!("{}\n{}", card.title, card.summary).trim());
+    let labels = literal(&other_labels(card));
+    if text.len() + labels.len() < ALERT_TEXT_BYTES_MAX {
+        text = format!("{text}\n{labels}");
+    }
+    Ok(Text::new(text.trim())?)
+}
+
+/// A text that is cut ends with an ellipsis.
+pub(crate) fn shortened(text: &str, chars_max: usize) -> String {
+    if text.chars().nth(chars_max).is_none() {
+        return text.to_owned();
+    }
+    text.chars().take(chars_max.saturating_sub(1)).chain(['…']).collect()
+}
+
+/// On one line, and without unsafe characters.
+pub(crate) fn line(text: &str) -> String {
+    harmless(text).trim().replace(['\n', '\t'], " ")
+}
+
+/// The card within its limits, and without unsafe characters. Only its summary keeps line breaks, and it tells of each cut.
+pub(crate) fn tidy(card: AlertCard) -> AlertCard {
+    let mut cuts = String::new();
+    if card.labels.len() > LABELS_MAX {
+        cuts += &format!("\n… and {} more labels", card.labels.len() - LABELS_MAX);
+    }
+    if card.links.iter().any(|(_, url)| url.len() > URL_BYTES_MAX) {
+        cuts += "\n… and a link that is too long to keep";
+    }
+
+    let summary = shortened(harmless(&card.summary).trim(), SUMMARY_CHARS_MAX - cuts.chars().count());
+    let label = |(name, value): &(String, String)| (line(name), shortened(&line(value), LABEL_VALUE_CHARS_MAX));
     let clean = AlertCard {
-        title: line(&card.title),
-        summary: harmless(&card.summary).trim().to_owned(),
-        labels: card.labels.iter().map(lines).collect(),
-        links: card.links.iter().map(lines).collect(),
+        title: shortened(&line(&card.title), ALERT_TITLE_CHARS_MAX),
+        summary: (summary + &cuts).trim().to_owned(),
+        labels: card.labels.iter().map(label).collect(),
+        links: card.links.iter().map(|(title, url)| (line(title), line(url))).collect(),
     };
     clean.cut()
 }
@@ -86,10 +138,25 @@ mod tests {
 
     #[test]
     fn the_largest_card_has_a_text_that_the_store_takes() {
-        let long = "~".repeat(20_000);
-        let card = tidy(AlertCard { title: format!(" a\n\u{1b}b{long}"), summary: long, ..AlertCard::default() });
+        for sign in ["~", "😀", "＠"] {
+            let long = sign.repeat(20_000);
+            let labels = Vec::from_iter((0..20).map(|number| (long.clone(), format!("{number}{long}"))));
+            let card =
+                tidy(AlertCard { title: format!(" a\n\u{1b}b{long}"), summary: long, labels, links: Vec::new() });
 
-        assert!(card.title.starts_with("a b~"));
-        assert!(text_of(&card).expect("a text").as_str().len() <= lockstep_chat::ALERT_TEXT_BYTES_MAX);
+            assert!(card.title.starts_with("a b") && card.title.ends_with('…'));
+            assert!(text_of(&card).expect("a text").as_str().len() <= ALERT_TEXT_BYTES_MAX, "{sign}");
+        }
+    }
+
+    #[test]
+    fn a_card_tells_of_each_cut() {
+        let links = vec![("Graph".to_owned(), format!("https://example.org/{}", "q".repeat(1_200)))];
+        let card =
+            AlertCard { summary: "s".repeat(2_000), labels: vec![Default::default(); 16], links, ..Default::default() };
+
+        let card = tidy(card);
+        assert!(card.summary.ends_with("s…\n… and 4 more labels\n… and a link that is too long to keep"), "{card:?}");
+        assert_eq!(tidy(card.clone()), card);
     }
 }

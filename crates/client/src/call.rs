@@ -2,7 +2,10 @@
 
 mod alerts;
 
-pub use alerts::{acknowledge_alert, alert, alerts, escalate_alert, export_alert, on_call, open_alert, resolve_alert};
+pub use alerts::{
+    acknowledge_alert, acknowledge_all_alerts, alert, alerts, escalate_alert, export_alert, on_call, open_alert,
+    open_alerts, resolve_alert, resolve_all_alerts, snooze_alert,
+};
 
 use crate::message::{Changes, ChannelChange, Channels, Cluster, Messages, OneChannel, OneMessage};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};

@@ -7,17 +7,22 @@
 
 mod compare;
 mod gateways;
+mod members;
+mod people;
 pub(crate) mod promise;
+mod silences;
 mod sources;
 mod steps;
 
 use crate::team::Team;
 use lockstep_chat::{
-    ActOnAlert, Action, AlertAct, AlertActor, AlertTask, ChangePager, ChannelName, DeviceAddress, DeviceNews, DueTimer,
-    EscalationPolicy, OnCallChange, OnCallNote, Outcome, PagerChange, StepTarget, Timestamp, UserName,
+    ActOnAlert, Action, AlertAct, AlertActor, AlertId, AlertTask, AlertsAnswer, AnswerKind, ChannelName, DeviceNews,
+    DueTimer, EscalationPolicy, Feature, OnCallChange, OnCallNote, Outcome, ShiftOverride, SourceId, StepTarget,
+    TeamId, Timestamp, UserName,
 };
 use lockstep_protocol::invariant::{Checked, Invariant, require};
 use lockstep_protocol::operation::LoggedOperation;
+use people::Person;
 use std::collections::{BTreeMap, BTreeSet};
 use steps::{Cause, Incident};
 
@@ -27,9 +32,20 @@ pub(crate) use gateways::Proposers;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Corner {
     Folded,
-    LateFiring,
+    Held,
+    Released,
     FiredAgain,
-    LateResolution,
+    NewsRang,
+    NewsJoined,
+    NewsUnseen,
+    MemberStays,
+    CohortEnded,
+    TimedOut,
+    SnoozeHeld,
+    Quiet,
+    Handover,
+    Untaken,
+    Taken,
     MissedHeartbeat,
     SecondTimer,
     TimerAfterStop,
@@ -41,59 +57,57 @@ pub(crate) enum Corner {
     RungLeaver,
 }
 
-/// The set-up of an on-call team. An alert keeps the one of its opening.
 #[derive(Clone, Debug)]
 struct SetUp {
-    team: Timestamp,
     group: UserName,
     channel: ChannelName,
     policy: EscalationPolicy,
-}
-
-#[derive(Clone, Copy, Debug, Default)]
-struct Device {
-    needs_test: bool,
-    is_gone: bool,
-}
-
-#[derive(Clone, Debug, Default)]
-struct Person {
-    devices: BTreeMap<Timestamp, Device>,
-    /// The id of the last ring of each alert that still rings.
-    rings: BTreeMap<Timestamp, Timestamp>,
-    /// For each alert, the id of the ring that is not sent yet, and whether it is a stop.
-    owed: BTreeMap<Timestamp, (Timestamp, bool)>,
+    rotation: Vec<UserName>,
+    overrides: Vec<ShiftOverride>,
+    acknowledged_s: Option<u32>,
+    revision: Timestamp,
+    /// The person on call at the last review, and the time of the next one.
+    review: Option<(Option<UserName>, Option<Timestamp>)>,
+    /// The last change that no review has followed yet.
+    changed_at: Option<Timestamp>,
 }
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Alerts {
     accounts: Team,
-    /// The timestamp of the current operation.
+    /// The timestamp of the current operation, and the time that it shows.
     at: Timestamp,
-    teams: BTreeMap<Timestamp, SetUp>,
-    sources: BTreeMap<Timestamp, sources::Source>,
-    incidents: BTreeMap<Timestamp, Incident>,
+    wall: Timestamp,
+    teams: BTreeMap<TeamId, SetUp>,
+    sources: BTreeMap<SourceId, sources::Source>,
+    incidents: BTreeMap<AlertId, Incident>,
     people: BTreeMap<UserName, Person>,
     pub(crate) corners: BTreeSet<Corner>,
+}
+
+fn after(time: Timestamp, seconds: u32) -> Timestamp {
+    Timestamp(time.0 + u64::from(seconds) * crate::plan::SECOND)
 }
 
 impl Alerts {
     /// Follows a decided operation, and checks its outcome.
     pub(crate) fn apply(&mut self, logged: &LoggedOperation, outcome: &Outcome, version: u16) -> Checked {
         let user = &logged.operation.owner.user;
-        let (action, _) = logged.operation.action.untimed();
+        let (action, wall) = logged.operation.action.untimed();
         let is_done = *outcome != Outcome::Aborted;
         self.at = logged.at;
+        self.wall = wall.unwrap_or(logged.at);
         self.accounts.version = version;
 
-        let outcome_of = |id: Option<Timestamp>| id.map_or(Outcome::Aborted, Outcome::Done);
+        let outcome_of = |id: Option<AlertId>| id.map_or(Outcome::Aborted, |id| Outcome::Done(id.0));
         let agrees = match action {
             Action::ReportAlert(new) => outcome_of(self.report(&new.report, None)) == *outcome,
-            Action::ReportAlertFrom(new) => outcome_of(self.report(&new.report, Some(new.sender))) == *outcome,
+            Action::ReportAlertFrom(new) => outcome_of(self.report(&new.report, Some(&new.roster))) == *outcome,
             Action::PageTeam(new) if is_done => {
-                self.open(new.page.team, None, &new.page.duty).map(Outcome::Done).as_ref() == Some(outcome)
+                outcome_of(self.open(new.page.team, None, None, &new.page.duty)) == *outcome
             }
             Action::ActOnAlert(act) => self.act(user, act).is_some() == is_done,
+            Action::AnswerAlerts(all) if is_done => self.answer(user, &all.answer).is_some(),
             Action::FireAlertTimer(fired) => self.fire(&fired.due).is_some() && is_done,
             _ if crate::team::covers(action) => self.accounts.apply(user, logged.at, action) == is_done,
             _ => true,
@@ -108,22 +122,35 @@ impl Alerts {
         match action {
             Action::AddOnCallTeam(added) => {
                 let new = *added.team.clone();
-                self.teams.insert(id, SetUp { team: id, group: new.group, channel: new.channel, policy: new.policy });
+                let set_up = SetUp {
+                    group: new.group,
+                    channel: new.channel,
+                    policy: new.policy,
+                    rotation: new.rotation.people,
+                    overrides: Vec::new(),
+                    acknowledged_s: None,
+                    revision: id,
+                    review: None,
+                    changed_at: None,
+                };
+                self.teams.insert(TeamId(id), set_up);
             }
             Action::ChangeOnCallTeam(changed) => self.change_team(changed.team, &changed.change),
             Action::ChangePager(changed) => self.change_devices(changed, id),
-            Action::NoteOnCall(noted) => {
-                if let OnCallNote::Device { user, device, news: DeviceNews::Gone, .. } = &*noted.note
-                    && let Some(device) = self.person(user).devices.get_mut(device)
-                {
-                    device.is_gone = true;
-                }
-            }
+            Action::NoteOnCall(noted) => match &*noted.note {
+                OnCallNote::Device { user, device, news: DeviceNews::Gone, .. } => self.lose_device(user, *device),
+                OnCallNote::Delivery(delivery) => self.deliver(delivery),
+                OnCallNote::Device { .. } | OnCallNote::SourceError { .. } => {}
+            },
             Action::SettleRings(sent) => self.settle(&sent.settled.user, sent.settled.through),
             Action::SilenceAlerts(_) => self.restore(),
             Action::DisableUser(disabled) => self.forget(&disabled.user),
             _ => {} // No other operation of this workload changes the set-up or a ring.
         }
+    }
+
+    fn rings_again(&self) -> bool {
+        Feature::RingsAgain.is_in(self.accounts.version)
     }
 
     fn note_if(&mut self, is_reached: bool, corner: Corner) {
@@ -132,25 +159,41 @@ impl Alerts {
         }
     }
 
-    fn person(&mut self, user: &UserName) -> &mut Person {
-        self.people.entry(user.clone()).or_default()
+    fn request_review(&mut self, id: TeamId) {
+        if self.rings_again()
+            && let Some(team) = self.teams.get_mut(&id)
+        {
+            team.review.get_or_insert_default().1 = Some(Timestamp(0));
+            team.changed_at = Some(self.at);
+        }
     }
 
-    fn change_team(&mut self, id: Timestamp, change: &OnCallChange) {
+    fn change_team(&mut self, id: TeamId, change: &OnCallChange) {
         let Some(team) = self.teams.get_mut(&id) else { return };
+        let former = std::mem::replace(&mut team.revision, self.at);
         match change {
             OnCallChange::Channel(channel) => team.channel.clone_from(channel),
             OnCallChange::Policy(policy) => team.policy.clone_from(policy),
-            OnCallChange::Rotation(_) | OnCallChange::Overrides { .. } => {}
-            OnCallChange::AddSource { period_s, .. } => {
-                self.sources.insert(self.at, sources::Source::new(id, *period_s));
+            OnCallChange::Rotation(rotation) => team.rotation.clone_from(&rotation.people),
+            OnCallChange::AcknowledgedS(seconds) => team.acknowledged_s = *seconds,
+            OnCallChange::Overrides { add, remove, now } => {
+                team.overrides.retain(|shift| !remove.contains(shift));
+                team.overrides.extend(add.iter().cloned());
+                team.overrides.retain(|shift| after(shift.until, 7 * 86_400) >= *now);
             }
-            OnCallChange::EditSource { id, period_s, now, .. } => {
-                if let (Some(source), Some(period_s)) = (self.sources.get_mut(id), period_s) {
-                    source.set_period(*period_s, *now);
-                }
+            OnCallChange::AddSource { period_s, .. } => {
+                team.revision = former;
+                self.sources.insert(SourceId(self.at), sources::Source::new(id, *period_s));
+                return;
+            }
+            OnCallChange::EditSource { id, .. }
+            | OnCallChange::RingsOnlyHigh { id, .. }
+            | OnCallChange::Pause { id, .. } => {
+                team.revision = former;
+                self.sources.entry(*id).and_modify(|source| source.change(change));
             }
             OnCallChange::RemoveSource(source) => {
+                team.revision = former;
                 self.sources.remove(source);
             }
             OnCallChange::Remove => {
@@ -158,38 +201,20 @@ impl Alerts {
                 self.sources.retain(|_, source| source.team != id);
             }
         }
-    }
-
-    fn change_devices(&mut self, changed: &ChangePager, id: Timestamp) {
-        let devices = &mut self.person(&changed.user).devices;
-        match &*changed.change {
-            PagerChange::AddDevice { address, .. } => {
-                let needs_test = matches!(address, DeviceAddress::Ntfy { .. } | DeviceAddress::ForeignNtfy { .. });
-                devices.entry(id).or_insert(Device { needs_test, is_gone: false }).is_gone = false;
-            }
-            PagerChange::RemoveDevice(device) => {
-                devices.remove(device);
-            }
-            PagerChange::RemoveAll => devices.clear(),
-            PagerChange::Calendar(_) | PagerChange::SkipsMail(_) => {}
-        }
+        self.request_review(id);
     }
 
     /// `None` for a refusal. The loser of a race is not refused, and changes no alert.
     fn act(&mut self, user: &UserName, ActOnAlert { alert: id, act }: &ActOnAlert) -> Option<()> {
         let incident = self.incidents.get(id)?.clone();
-        if !self.accounts.can_ring(user, &incident.set_up.channel) {
+        if !self.accounts.can_ring(user, &incident.channel) {
             return None;
         }
 
         match &**act {
             AlertAct::Acknowledge { way, device, ring } => {
-                if let Some(device) = device {
-                    self.person(user).devices.get_mut(device)?.needs_test = false;
-                }
-                if ring.is_none_or(|ring| incident.acknowledged_at <= ring) {
-                    self.acknowledge(*id, AlertActor::Person(user.clone(), *way));
-                }
+                self.prove_device(user, *device)?;
+                self.acknowledge(*id, AlertActor::Person(user.clone(), *way), *ring, None);
             }
             AlertAct::Resolve { way } => self.resolve(*id, AlertActor::Person(user.clone(), *way)),
             AlertAct::Escalate { turn, duty } => {
@@ -202,36 +227,52 @@ impl Alerts {
         Some(())
     }
 
+    fn answer(&mut self, user: &UserName, answer: &AlertsAnswer) -> Option<()> {
+        self.prove_device(user, answer.device)?;
+        for id in &answer.alerts {
+            let incident = self.incidents.get(id)?;
+            let has_seen_all = answer.seen.is_none_or(|seen| seen >= incident.news_at);
+            let by = AlertActor::Person(user.clone(), answer.way);
+            match answer.kind {
+                _ if !self.accounts.can_ring(user, &incident.channel) => {}
+                AnswerKind::Acknowledge => self.acknowledge(*id, by, answer.seen, None),
+                AnswerKind::Snooze { seconds, now } => {
+                    self.acknowledge(*id, by, answer.seen, Some(after(now, seconds)))
+                }
+                AnswerKind::Resolve if has_seen_all => self.resolve(*id, by),
+                AnswerKind::Resolve => {}
+            }
+        }
+        Some(())
+    }
+
     /// `None` if the timer is not due, so that the primary should have refused it.
     fn fire(&mut self, DueTimer { timer, duty, .. }: &DueTimer) -> Option<()> {
         if duty.now < timer.due_at {
             return None;
         }
-
-        let is_waiting = self.timers().contains(timer);
-        match timer.task {
-            AlertTask::Step { alert, .. } if is_waiting => self.advance(alert, Cause::Timer(timer.due_at), duty)?,
-            AlertTask::Step { alert, .. } => {
+        if !self.timers().contains(timer) {
+            if let AlertTask::Step { alert, .. } = timer.task {
                 let is_firing = self.incidents.get(&alert)?.is_firing();
                 self.corners.insert(if is_firing { Corner::SecondTimer } else { Corner::TimerAfterStop });
             }
-            AlertTask::Heartbeat { source, .. } if is_waiting => self.miss_heartbeat(source, duty)?,
-            AlertTask::Rearm { source } if is_waiting => self.sources.get_mut(&source)?.rearm(duty.now),
-            AlertTask::Heartbeat { .. }
-            | AlertTask::Rearm { .. }
-            | AlertTask::TellLeft { .. }
+            return Some(());
+        }
+
+        match timer.task {
+            AlertTask::Step { alert, .. } => self.advance(alert, Cause::Timer(timer.due_at), duty)?,
+            AlertTask::Wake { alert, .. } => self.wake(alert, duty)?,
+            AlertTask::Untaken { alert, .. } => self.judge_rings(alert, duty)?,
+            AlertTask::Heartbeat { source, .. } => self.miss_heartbeat(source, duty)?,
+            AlertTask::Rearm { source } => self.sources.get_mut(&source)?.rearm(duty.now),
+            AlertTask::Release { source, key, .. } => self.release(source, key, duty)?,
+            AlertTask::Review { team } => self.review(team, duty)?,
+            AlertTask::TellLeft { .. }
             | AlertTask::EndTest { .. }
-            | AlertTask::MonthlyTest => {}
+            | AlertTask::MonthlyTest
+            | AlertTask::TellLoss { .. } => {}
         }
         Some(())
-    }
-
-    fn settle(&mut self, user: &UserName, through: Timestamp) {
-        let owed = &mut self.person(user).owed;
-        owed.retain(|_, (id, _)| *id > through);
-
-        let owes_ring = owed.values().any(|(_, is_stop)| !is_stop);
-        self.note_if(owes_ring, Corner::NewerRingStays);
     }
 
     fn restore(&mut self) {
@@ -244,19 +285,25 @@ impl Alerts {
         self.sources.values_mut().for_each(sources::Source::restore);
     }
 
-    /// A leaver's devices and rings do not come back with the account.
+    /// A leaver leaves each schedule and each policy.
     fn forget(&mut self, user: &UserName) {
-        for step in self.teams.values_mut().flat_map(|team| &mut team.policy.steps) {
-            if step.target == StepTarget::Person(user.clone()) {
+        let named = StepTarget::Person(user.clone());
+        let mut changed = Vec::new();
+        for (id, team) in &mut self.teams {
+            let before = (team.rotation.len(), team.overrides.len(), team.policy.clone());
+            team.rotation.retain(|other| other != user);
+            team.overrides.retain(|shift| shift.user != *user);
+            for step in team.policy.steps.iter_mut().filter(|step| step.target == named) {
                 step.target = StepTarget::Everybody;
+            }
+
+            if before != (team.rotation.len(), team.overrides.len(), team.policy.clone()) {
+                team.revision = self.at;
+                changed.push(*id);
             }
         }
 
-        let stop = (self.at, true);
-        let person = self.person(user);
-        let rings = std::mem::take(&mut person.rings);
-        person.devices.clear();
-        person.owed.extend(rings.keys().map(|alert| (*alert, stop)));
-        self.note_if(!rings.is_empty(), Corner::RungLeaver);
+        changed.into_iter().for_each(|id| self.request_review(id));
+        self.forget_rings(user);
     }
 }

@@ -114,6 +114,9 @@ draws! { d;
     CreatePasswordLink { user: d.user(), link: d.hash().into() },
     DisableUser { user: d.user() },
     SetPassword { old: earlier!(d, UsePasswordLink).0.password.clone(), password: d.password() },
+    SetPasswordKeepingDevices {
+        set: chat::SetPassword { old: earlier!(d, UsePasswordLink).0.password.clone(), password: d.password() }.into(),
+    },
     CreateToken { user: d.owner(), token: d.hash().into(), kind: d.token_kind().into() },
     RevokeToken = {
         let (token, id) = earlier!(d, CreateToken);
@@ -312,7 +315,8 @@ draws! { d;
     ChangeOnCallSettings { change: d.on_call_setting()?.into() },
     NoteOnCall { note: d.on_call_note()?.into() },
     ReportAlert { report: d.source_report()?.into() },
-    ReportAlertFrom { sender: d.pick(&[1, 2]), report: d.source_report()?.into() },
+    ReportAlertFrom = d.report_with_members()?,
+    AnswerAlerts { answer: d.alerts_answer()?.into() },
     PageTeam { page: d.new_page()?.into() },
     ActOnAlert = d.act_on_alert()?,
     FireAlertTimer { due: d.due_timer()?.into() },

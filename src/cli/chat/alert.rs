@@ -20,7 +20,7 @@ pub struct Arguments {
 
 #[derive(Debug, Subcommand)]
 enum AlertCommand {
-    /// List the open alerts, the newest last. Times are in UTC
+    /// List the open alerts: the firing ones first, and in each state the newest last. Times are in UTC
     List(List),
     /// Show an alert with its timeline. Times are in UTC
     Show(Named),
@@ -30,9 +30,11 @@ enum AlertCommand {
     ///
     /// It also succeeds if somebody else was first. The output names that person
     #[command(alias = "acknowledge")]
-    Ack(Act),
+    Ack(Answer),
+    /// Acknowledge an alert for a time, after which it rings again
+    Snooze(Snooze),
     /// Resolve an alert. If its source fires again, that opens a new one
-    Resolve(Act),
+    Resolve(Answer),
     /// Ring the next step now, also for an acknowledged alert
     ///
     /// The exit code is 1 if the alert is resolved
@@ -88,6 +90,30 @@ struct Act {
 }
 
 #[derive(Debug, Args)]
+struct Answer {
+    /// The alert's id, such as 1700000000.000123
+    #[arg(required_unless_present = "all")]
+    id: Option<String>,
+    /// All open alerts. It prints them, and leaves later ones alone
+    #[arg(long, conflicts_with = "id")]
+    all: bool,
+    /// With --all: only the alerts of this on-call team
+    #[arg(long, value_name = "HANDLE", conflicts_with = "id")]
+    team: Option<String>,
+    #[command(flatten)]
+    writer: Writer,
+}
+
+#[derive(Debug, Args)]
+struct Snooze {
+    /// Up to a day
+    #[arg(long, default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..=1_440))]
+    minutes: u32,
+    #[command(flatten)]
+    act: Act,
+}
+
+#[derive(Debug, Args)]
 struct Writer {
     /// The idempotency key of an earlier attempt, to retry it safely
     #[arg(long)]
@@ -105,8 +131,11 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
         AlertCommand::Page(New { team, title, text, writer }) => {
             writer.send(call::open_alert(handle(&team), &title, text.as_deref())).await.map(drop)
         }
-        AlertCommand::Ack(Act { id, writer }) => writer.send(call::acknowledge_alert(&id)).await.map(drop),
-        AlertCommand::Resolve(Act { id, writer }) => writer.send(call::resolve_alert(&id)).await.map(drop),
+        AlertCommand::Ack(answer) => answer.send(call::acknowledge_alert, call::acknowledge_all_alerts).await,
+        AlertCommand::Resolve(answer) => answer.send(call::resolve_alert, call::resolve_all_alerts).await,
+        AlertCommand::Snooze(Snooze { minutes, act }) => {
+            act.writer.send(call::snooze_alert(&act.id, minutes * 60)).await.map(drop)
+        }
         AlertCommand::Escalate(act) => escalate(act).await,
     }?;
     Ok(ExitCode::SUCCESS)
@@ -122,6 +151,34 @@ impl Writer {
         let alert = self.target.writer()?.ask(&call.with_key(self.key)).await?;
         terminal::print(self.target.json, &alert, [lines::alert(&alert)]);
         Ok(alert)
+    }
+}
+
+impl Answer {
+    async fn send(
+        self,
+        one: fn(&str) -> Call<Value>,
+        all: fn(Option<&str>, &str) -> Call<Value>,
+    ) -> Result<(), Failure> {
+        if let Some(id) = &self.id {
+            return self.writer.send(one(id)).await.map(drop);
+        }
+
+        let target = self.writer.target;
+        let client = target.writer()?;
+        let team = self.team.as_deref().map(handle);
+        let list = client.ask(&call::open_alerts(team, ALERTS_PAGE_MAX as u32)).await?;
+        let counts = |answer: &Value| format!("{} open, {} firing", answer["open"], answer["firing"]);
+
+        let after = match list["revision"].as_str() {
+            Some(revision) => client.ask(&all(team, revision)).await?,
+            None if list["open"] == 0 => json!({ "open": 0, "firing": 0 }),
+            None => return Err(Failure::new("--all needs a finished upgrade; answer each alert by its id")),
+        };
+        let mut shown = Vec::from_iter(lines::items(&list["alerts"]).iter().map(lines::alert));
+        shown.push(format!("Before: {}. Now: {}.", counts(&list), counts(&after)));
+        terminal::print(target.json, &after, shown);
+        Ok(())
     }
 }
 
@@ -161,7 +218,9 @@ async fn list(List { resolved, team, limit, target }: List) -> Result<(), Failur
     } else if alerts.is_empty() {
         shown.push(format!("No alert is {state}."));
     }
-    shown.extend(alerts.iter().rev().map(lines::alert));
+    let (firing, others): (Vec<&Value>, Vec<&Value>) =
+        alerts.iter().rev().partition(|alert| alert["state"] == "firing");
+    shown.extend(firing.into_iter().chain(others).map(lines::alert));
 
     let answer = json!({ "alerts": alerts, "next": next, "open": last["open"], "firing": last["firing"] });
     terminal::print(target.json, &answer, shown);

@@ -122,7 +122,7 @@ fn lateness_of_steps(team: &OnCall, alert: &Value) -> Vec<Duration> {
     let path = format!("/v1/alerts/{}", text(&alert["id"]));
     let story =
         eventually("the last step", || Some(team.get(&path)).filter(|story| story["alert"]["next_step"].is_null()));
-    let steps = &list(&story["timeline"])[1..];
+    let steps = Vec::from_iter(list(&story["timeline"])[1..].iter().filter(|entry| entry["type"] != "accepted"));
     assert_eq!(Vec::from_iter(steps.iter().map(|step| step["step"].as_u64())), [1, 2, 3].map(Some), "{story}");
 
     let time = |value: &Value| text(value).parse::<Timestamp>().expect("a time");

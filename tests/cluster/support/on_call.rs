@@ -113,8 +113,13 @@ impl OnCall {
     }
 
     /// The types of the timeline's entries, with blanks between them.
-    pub fn timeline(&self, id: &str) -> String {
+    pub fn whole_timeline(&self, id: &str) -> String {
         column(&self.get(&format!("/v1/alerts/{id}"))["timeline"], "type").join(" ")
+    }
+
+    /// Without the rings that devices have taken, because those entries race with the others.
+    pub fn timeline(&self, id: &str) -> String {
+        self.whole_timeline(id).replace(" accepted", "")
     }
 
     /// The newest messages of the team's channel, the newest first.

@@ -1,6 +1,13 @@
-//! The texts that timers post in the channel of an on-call team.
+//! The texts that timers post.
 
-use lockstep_chat::{Alert, AlertList, AlertOrigin, AlertTask, Duty, ReadAlert, ReadAlerts, TeamView, UserName};
+use crate::proposals::{tell_once, text_of};
+use crate::rings::situation::Situation;
+use lockstep_chat::{
+    Alert, AlertList, AlertOrigin, AlertPage, AlertTask, Duty, ReadAlert, ReadAlerts, ReadHeldCard, Rings, TeamId,
+    TeamView, Text, Timestamp, UserName,
+};
+use lockstep_gateway::error::ApiError;
+use lockstep_gateway::json::instant;
 use lockstep_gateway::parse::literal::literal;
 use lockstep_gateway::state::ClientApi;
 use lockstep_text::harmless;
@@ -19,15 +26,54 @@ pub(super) async fn of(api: &ClientApi, task: &AlertTask, view: Option<&TeamView
             let source = view?.sources.iter().find(|known| known.id == *source)?;
             // This text is also the card's title, which would show escapes.
             let name = harmless(source.name.as_str()).replace(['<', '@', '＠', '[', ']', '*', '~', '`'], " ");
-            Some(format!("{} missed its heartbeat", name.trim()))
+            let last = instant(source.received_at.unwrap_or(duty.now)).replace('T', " ");
+            Some(format!("{} missed its heartbeat (last ping {last:.16} UTC)", name.trim()))
         }
         AlertTask::TellLeft { .. } => {
             let team = &view?.team;
-            let counts = ReadAlerts { list: AlertList::Open, team: Some(team.id), before: None, limit: 0 };
-            let open = api.service.read_as_operator(counts).await.map_or(0, |page| page.open);
+            let open = counts(api, team.id).await.open;
             Some(left(&team.left, &team.rotation.people, duty.on_call.as_ref(), open, &api.url))
         }
-        AlertTask::Rearm { .. } | AlertTask::EndTest { .. } | AlertTask::MonthlyTest => None,
+        AlertTask::Review { team } => {
+            let AlertPage { open, firing, .. } = counts(api, *team).await;
+            let holder = duty.on_call.as_ref()?;
+            Some(format!(
+                "<@{holder}> is on call now. Open alerts: {open}. Not acknowledged: {firing}. {}/alerts",
+                api.url
+            ))
+        }
+        AlertTask::Release { source, key, .. } => {
+            let card =
+                api.service.read_as_operator(ReadHeldCard { source: *source, key: Box::new(*key) }).await.ok()??;
+            Some(text_of(&card).ok()?.as_str().to_owned())
+        }
+        AlertTask::Rearm { .. }
+        | AlertTask::EndTest { .. }
+        | AlertTask::MonthlyTest
+        | AlertTask::Wake { .. }
+        | AlertTask::Untaken { .. }
+        | AlertTask::TellLoss { .. } => None,
+    }
+}
+
+async fn counts(api: &ClientApi, team: TeamId) -> AlertPage {
+    let read = ReadAlerts { list: AlertList::Open, team: Some(team), before: None, limit: 0 };
+    api.service.read_as_operator(read).await.unwrap_or_default()
+}
+
+/// Each gateway may do this, so the message has one key for each minute.
+pub(super) async fn tell_loss(api: &ClientApi, user: &UserName, now: Timestamp) -> Result<(), ApiError> {
+    let situation = Situation::read(api, user, Rings::default()).await?;
+    if situation.pager.has_counting_device() {
+        return Ok(());
+    }
+
+    let language = api.outgoing.languages.get(situation.language.as_ref());
+    let words = language.text("No device rings for you any more, so an alert will not wake you. Add one here:", &[]);
+    let text = Text::new(&format!("{words} {}/settings/rings", api.url))?;
+    match tell_once(api, user, &format!("lost-device-{}", now.0 / 60_000_000), text).await {
+        Err(error) if error.refusal().is_some() => Ok(()), // The person has left.
+        told => told,
     }
 }
 

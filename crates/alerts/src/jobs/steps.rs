@@ -1,21 +1,21 @@
-//! Fires the timers of alerts: steps, missed heartbeats, notices and tests.
+//! Fires the timers of alerts: steps, ends of silences, handovers, missed heartbeats, notices and tests.
 //!
 //! Every gateway does this, so no step waits for a lease. The store lets a timer fire once. A timer that fails is never
 //! set aside: each round tries it again.
 
 use super::notices;
-use crate::proposals::{is_stale, team_now};
+use crate::proposals::{duty_of, is_stale, team_now};
 use actix_web::{rt, web};
 use futures_util::{StreamExt, stream};
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::wall_clock;
 use lockstep_chat::{
-    AlertTask, AlertTimer, DueTimer, Duty, FireAlertTimer, ReadAlertTimers, ReadOnCallTeams, TIMERS_MAX, TeamView,
-    Text, mentioned,
+    AlertTask, AlertTimer, DueTimer, Duty, FireAlertTimer, ReadAlertTimers, ReadOnCallTeams, TIMERS_MAX, TeamId,
+    TeamView, Text, mentioned,
 };
 use lockstep_gateway::error::{ApiError, Failure};
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
-use lockstep_gateway::on_call::duty;
+use lockstep_gateway::on_call::shift_at;
 use lockstep_gateway::service::own_bot;
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::Stored;
@@ -36,7 +36,7 @@ const TEAMS_AT_ONCE: usize = 8;
 
 /// The due timers by team, the earliest first.
 #[derive(Default)]
-struct Round(BTreeMap<Option<Timestamp>, Vec<AlertTimer>>);
+struct Round(BTreeMap<Option<TeamId>, Vec<AlertTimer>>);
 
 impl Round {
     /// Returns the cursor of the next page, if that may have due timers.
@@ -45,13 +45,7 @@ impl Round {
         let after = page.get(TIMERS_MAX - 1).cloned();
 
         for timer in page {
-            let team = match timer.task {
-                AlertTask::Step { team, .. } | AlertTask::Heartbeat { team, .. } | AlertTask::TellLeft { team } => {
-                    Some(team)
-                }
-                AlertTask::Rearm { .. } | AlertTask::EndTest { .. } | AlertTask::MonthlyTest => None,
-            };
-            let queue = self.0.entry(team).or_default();
+            let queue = self.0.entry(timer.task.team()).or_default();
             if queue.len() < TEAM_TIMERS_MAX {
                 queue.push(timer);
             }
@@ -72,7 +66,7 @@ impl Round {
 }
 
 /// Tries all timers, and then returns the first error.
-async fn serve_team(api: &ClientApi, team: Option<Timestamp>, timers: Vec<AlertTimer>) -> Result<(), ApiError> {
+async fn serve_team(api: &ClientApi, team: Option<TeamId>, timers: Vec<AlertTimer>) -> Result<(), ApiError> {
     let view = if team.is_some() { api.service.read_as_operator(ReadOnCallTeams { team }).await?.pop() } else { None };
 
     let walled = async |timer: AlertTimer| {
@@ -85,8 +79,14 @@ async fn serve_team(api: &ClientApi, team: Option<Timestamp>, timers: Vec<AlertT
 
 async fn fire(api: &ClientApi, timer: AlertTimer, view: Option<&TeamView>) -> Result<(), ApiError> {
     walls::plant("alert_timer", &timer);
-    let now = team_now(api);
-    let duty = view.map_or(Duty { now, ..Duty::default() }, |view| duty(&view.team, now));
+    let mut duty = Duty { now: team_now(api), ..Duty::default() };
+    if let Some(TeamView { team, .. }) = view {
+        duty = duty_of(api, team).await;
+        duty.shift_end = matches!(timer.task, AlertTask::Review { .. }).then(|| shift_at(team, duty.now).until);
+    }
+    if let AlertTask::TellLoss { user } = &timer.task {
+        notices::tell_loss(api, user, duty.now).await?;
+    }
 
     let words = Wall::Job.around(pin!(notices::of(api, &timer.task, view, &duty))).await.ok().flatten();
     let text = Text::new(words.as_deref().unwrap_or(notices::FIXED))?;
@@ -165,7 +165,11 @@ mod tests {
     use super::*;
 
     fn step(due_at: u64, team: u64) -> AlertTimer {
-        let task = AlertTask::Step { alert: Timestamp(due_at), team: Timestamp(team), turn: 1 };
+        let task = AlertTask::Step {
+            alert: lockstep_chat::AlertId(Timestamp(due_at)),
+            team: TeamId(Timestamp(team)),
+            turn: 1,
+        };
         AlertTimer { due_at: Timestamp(due_at), task }
     }
 

@@ -7,7 +7,8 @@ use crate::sources::intake::Intake;
 use crate::sources::notice::Notice;
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_chat::{
-    ALERTS_PAGE_MAX, AlertCard, AlertList, AlertOrigin, AlertSignal, ReadAlertSource, ReadAlerts, SourceBy,
+    ALERTS_PAGE_MAX, AlertCard, AlertId, AlertList, AlertOrigin, AlertSignal, ReadAlertSource, ReadAlerts, SourceBy,
+    SourceId,
 };
 use lockstep_gateway::error::{ApiError, Failure};
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
@@ -15,19 +16,18 @@ use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::Stored;
 use lockstep_gateway::upkeep::bulletins::{Bulletins, ROUND};
 use lockstep_gateway::upkeep::problems::Kind;
-use lockstep_protocol::ids::Timestamp;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
 
 /// The causes of the problems that the admins have heard of, by id.
 type Told<'a> = BTreeMap<&'a str, &'a str>;
 /// The ids of a source's open alerts, by the hash of their key.
-type Open = BTreeMap<[u8; 32], Timestamp>;
+type Open = BTreeMap<[u8; 32], AlertId>;
 
 #[derive(Debug, Default)]
 struct Plan<'a> {
     fire: Told<'a>,
-    resolve: Vec<Timestamp>,
+    resolve: Vec<AlertId>,
     /// The problems that need no further alert, once the plan is carried out.
     reported: BTreeSet<String>,
 }
@@ -120,7 +120,7 @@ async fn mirror(
 #[derive(Default)]
 pub struct WatchJob {
     /// By source. An alert that a person has resolved must not open again in the next round.
-    reported: BTreeMap<Timestamp, BTreeSet<String>>,
+    reported: BTreeMap<SourceId, BTreeSet<String>>,
     ran_at: Option<Instant>,
 }
 
@@ -168,6 +168,7 @@ impl Job for WatchJob {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use lockstep_chat::Timestamp;
 
     #[test]
     fn a_chore_rings_nobody() {
@@ -182,13 +183,13 @@ mod tests {
     #[test]
     fn a_problem_rings_once_and_resolves_at_its_end() {
         let told = Told::from(["down new", "down open", "down resolved", "disk mended"].map(|id| (id, "cause")));
-        let alert = |key: &str, id| (*blake3::hash(key.as_bytes()).as_bytes(), Timestamp(id));
+        let alert = |key: &str, id| (*blake3::hash(key.as_bytes()).as_bytes(), AlertId(Timestamp(id)));
         let open = Open::from([alert("down open", 1), alert("down ended", 2)]);
         let reported = BTreeSet::from(["down resolved", "down ended"].map(str::to_owned));
 
         let plan = plan(&told, &[Kind::Down], &reported, open);
         assert_eq!(plan.fire, Told::from([("down new", "cause")]));
-        assert_eq!(plan.resolve, [Timestamp(2)]);
+        assert_eq!(plan.resolve, [AlertId(Timestamp(2))]);
         assert_eq!(Vec::from_iter(plan.reported), ["down new", "down open", "down resolved"]);
     }
 }

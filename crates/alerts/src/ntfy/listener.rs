@@ -2,11 +2,11 @@
 
 use super::topic::Topic;
 use crate::proposals::team_now;
-use crate::rings::situation::{Situation, note, read_rings};
+use crate::rings::situation::{Asker, Situation, note, note_delivery, read_rings};
 use actix_web::web;
 use futures_util::StreamExt;
 use futures_util::stream::{self, LocalBoxStream};
-use lockstep_chat::{ChannelName, DeviceNews, PersonalList, Proof, Timestamp, UserName};
+use lockstep_chat::{ChannelName, DeviceNews, PersonalList, Proof, RingDelivery, RingWay, Timestamp, UserName};
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::events::{StreamItem, Subscription, Wanted};
 use lockstep_gateway::limits::key::ClientKey;
@@ -33,17 +33,27 @@ pub(super) struct Listener {
     entry: Index,
     may_read_at: Instant,
     keepalive_at: Instant,
+    /// A poll can be an hour apart from the next one. So it neither takes a ring, nor counts as listening.
+    is_stream: bool,
 }
 
 impl Listener {
     pub(super) fn new(api: web::Data<ClientApi>, user: UserName, topics: Vec<Topic>) -> Self {
         let now = Instant::now();
-        Self { api, user, topics, entry: Index::default(), may_read_at: now, keepalive_at: now + KEEPALIVE }
+        Self {
+            api,
+            user,
+            topics,
+            entry: Index::default(),
+            may_read_at: now,
+            keepalive_at: now + KEEPALIVE,
+            is_stream: false,
+        }
     }
 
     /// The messages that are due. Only the first read has the client's `since`.
     pub(super) async fn read(&mut self, since: &str) -> Result<Vec<Value>, ApiError> {
-        let (rings, entry) = read_rings(&self.api, &self.user, self.entry).await?;
+        let (rings, entry) = read_rings(&self.api, &self.user, self.entry, Asker::Person).await?;
         let situation = Situation::read(&self.api, &self.user, rings).await?;
         let now = Instant::now();
         self.entry = entry;
@@ -72,6 +82,16 @@ impl Listener {
             if rang_at > device.rang_at {
                 note_later(&self.api, &self.user, device.id, DeviceNews::Rang { receipt: None });
             }
+            if !self.is_stream {
+                continue;
+            }
+
+            if let Some(ring) = topic.sent.take() {
+                let user = self.user.clone();
+                let taken = RingDelivery { user, way: RingWay::Ntfy, device: Some(device.id), ring, is_accepted: true };
+                let api = self.api.clone();
+                self.api.spawn_for(ClientKey::User(self.user.clone()), async move { note_delivery(&api, taken).await });
+            }
             if device.heard_at.is_none_or(|at| now.0.abs_diff(at.0) >= HEARD_PAUSE_US) {
                 note_later(&self.api, &self.user, device.id, DeviceNews::Heard);
             }
@@ -89,6 +109,7 @@ impl Listener {
             followed => followed?,
         };
         self.entry = events.position().index;
+        self.is_stream = true;
 
         let mut first = Vec::from_iter(self.topics.first().map(|topic| topic.signal("open")));
         first.extend(self.read(since).await?);

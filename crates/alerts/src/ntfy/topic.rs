@@ -8,7 +8,7 @@ use crate::rings::situation::Situation;
 use crate::rings::token::Target;
 use crate::rings::words::Words;
 use lockstep_actors::wall_clock;
-use lockstep_chat::{AlertRing, RingWay, Rings, Timestamp};
+use lockstep_chat::{AlertId, AlertRing, RingWay, Rings, Timestamp};
 use lockstep_gateway::languages::Language;
 use serde_json::{Value, json};
 use std::time::Instant;
@@ -24,11 +24,13 @@ pub(super) struct Topic {
     pacers: [Pacer; 2],
     /// The time of the newest ring that this topic has sent.
     pub rang_at: Option<Timestamp>,
+    /// The id of that ring, unless it is a test.
+    pub sent: Option<Timestamp>,
 }
 
 impl Topic {
     pub(super) fn new(name: String, device: Timestamp) -> Self {
-        Self { name, device, pacers: [false, true].map(Pacer::new), rang_at: None }
+        Self { name, device, pacers: [false, true].map(Pacer::new), rang_at: None, sent: None }
     }
 
     fn id(&self, kind: char, sequence: &str) -> String {
@@ -36,15 +38,23 @@ impl Topic {
     }
 
     /// The alert and the turn in the id of one of this topic's rings.
-    fn step_of(&self, id: &str) -> Option<(Timestamp, u32)> {
+    fn step_of(&self, id: &str) -> Option<(AlertId, u32)> {
         let (alert, turn) = id.strip_prefix(self.id('r', "").as_str())?.split_at_checked(16)?;
-        Some((Timestamp(u64::from_str_radix(alert, 16).ok()?), u32::from_str_radix(turn, 16).ok()?))
+        Some((AlertId(Timestamp(u64::from_str_radix(alert, 16).ok()?)), u32::from_str_radix(turn, 16).ok()?))
     }
 
     /// `since` is the client's last message. After any other text, the newest ring comes again; the app drops a known id.
     pub(super) fn resume(&mut self, since: &str, rings: &Rings) {
         let Some((alert, turn)) = self.step_of(since) else { return };
-        let former = AlertRing { alert, id: Timestamp(0), at: Timestamp(0), turn, is_test: false, is_stop: false };
+        let former = AlertRing {
+            alert,
+            id: Timestamp(0),
+            at: Timestamp(0),
+            turn,
+            is_test: false,
+            is_stop: false,
+            first_id: None,
+        };
         let shown = rings.ringing.iter().find(|ring| ring.alert == alert && ring.turn == turn).unwrap_or(&former);
 
         self.pacers[usize::from(shown.is_test)].inherit(shown);
@@ -53,12 +63,12 @@ impl Topic {
     /// `open` or `keepalive`.
     pub(super) fn signal(&self, event: &str) -> Value {
         let now = wall_clock::now();
-        json!({ "id": self.id('s', &sequence(now, 0)), "time": now.0 / SECOND_US, "event": event, "topic": self.name })
+        json!({ "id": self.id('s', &sequence(AlertId(now), 0)), "time": now.0 / SECOND_US, "event": event, "topic": self.name })
     }
 
     pub(super) fn welcome(&self, language: &Language) -> Value {
         let mut message = self.signal("message");
-        message["id"] = json!(self.id('w', &sequence(Timestamp(0), 0)));
+        message["id"] = json!(self.id('w', &sequence(AlertId::default(), 0)));
         message["title"] = json!("Lockstep");
         message["message"] = json!(language.text("This device now gets your alerts. Send a test to hear one.", &[]));
         message["priority"] = json!(QUIET);
@@ -82,6 +92,7 @@ impl Topic {
                 Move::Ring(ring) => {
                     rings.push(self.ring(url, &ring, &Words::of_ring(language, situation, &ring, target)));
                     self.rang_at = self.rang_at.max(Some(ring.at));
+                    self.sent = self.sent.max(Some(ring.id).filter(|_| !ring.is_test));
                 }
                 Move::Stop(ring, turns) => stops.extend(turns.into_iter().map(|turn| self.clear(&ring, turn))),
             }

@@ -17,11 +17,10 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::Duration;
 use tokio::sync::Notify;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
-/// The feed of a job has no personal events, so this job polls.
-const POLL: Duration = Duration::from_millis(250);
-const POLL_MAX: Duration = Duration::from_secs(2);
+/// An event wakes the job. It polls only in case the feed fails.
+const POLL: Duration = Duration::from_secs(2);
 
 #[derive(Default)]
 pub struct RingsJob;
@@ -45,7 +44,7 @@ impl Job for RingsJob {
 fn until_lost<'a>(lease: &'a Lease<'a>) -> LocalBoxFuture<'a, ()> {
     Box::pin(async move {
         let ways = Ways::new(lease);
-        let polls = stream::unfold(Duration::ZERO, |pause| owed_after(lease, pause));
+        let polls = stream::unfold(None, |last| next_owed(lease, last));
         let mut found = stream::select(stream::once(with_pushover(lease.api)), polls).boxed_local();
         let mut bells: BTreeMap<UserName, Rc<Notify>> = BTreeMap::new();
         let mut tasks = FuturesUnordered::new();
@@ -84,16 +83,23 @@ async fn serve(ways: &Ways<'_>, user: UserName, bell: Rc<Notify>) -> Option<User
     Some(user)
 }
 
-/// The people with owed rings, and the next pause. Each of them causes a read, so the pause is 2 ms for each.
-async fn owed_after(lease: &Lease<'_>, pause: Duration) -> Option<(Vec<UserName>, Duration)> {
-    sleep(pause).await;
+/// The entry of the last event, and the number of people whom the last read has found.
+type LastRead = Option<(Index, usize)>;
+
+/// The people with owed rings. Each of them causes a read, so the job first pauses 2 ms for each of the last ones.
+async fn next_owed(lease: &Lease<'_>, last: LastRead) -> Option<(Vec<UserName>, LastRead)> {
+    let mut entry = Index::default();
+    if let Some((known, count)) = last {
+        sleep(Duration::from_millis(2 * count as u64).min(POLL)).await;
+        entry = timeout(POLL, lease.api.events.ring_change_after(known)).await.unwrap_or(known);
+    }
 
     let mut people: Vec<UserName> = Vec::new();
     loop {
-        let page = lease.read(ReadOwed { after: people.last().cloned() }, Index::default()).await;
+        let page = lease.read(ReadOwed { after: people.last().cloned() }, entry).await;
         if page.is_empty() {
-            let pause = Duration::from_millis(2 * people.len() as u64).clamp(POLL, POLL_MAX);
-            return Some((people, pause));
+            let count = people.len();
+            return Some((people, Some((entry, count))));
         }
         people.extend(page);
     }

@@ -1,18 +1,21 @@
 //! The deliveries to one target, in order, with their retries. A lane that fails delays no other one.
 
 use super::pacer::{Move, Pacer};
-use super::situation::{Situation, note};
+use super::situation::{Asker, Situation, note, note_delivery, read_rings};
 use super::token::Target;
 use super::ways::Ways;
-use lockstep_chat::{DeviceNews, RingDevice, RingWay, Rings};
+use lockstep_chat::{DeviceNews, RingDelivery, RingDevice, RingWay, Rings};
+use lockstep_gateway::error::Failure;
 use lockstep_gateway::service::setbacks::BUG;
+use lockstep_gateway::state::ClientApi;
 use lockstep_outgoing::{Fault, Next, Step};
+use lockstep_protocol::ids::Index;
 use lockstep_protocol::walls::Wall;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 /// Pushover allows no shorter pause. It does not grow, because a late ring is worth little.
 const PAUSE: Duration = Duration::from_secs(5);
@@ -21,6 +24,8 @@ const PAUSE_MAX: Duration = Duration::from_secs(60);
 const RING_RETRIED_FOR: Duration = Duration::from_secs(600);
 /// After this time without a way to a ring's server, another gateway gets a try.
 const UNREACHED_FOR: Duration = Duration::from_secs(10);
+/// Without a primary, a retry waits this long for a new reading.
+const READ_WAIT: Duration = Duration::from_secs(2);
 const STOP_RETRIED_FOR: Duration = Duration::from_secs(60);
 
 /// The last reading of a person, which all their lanes share.
@@ -33,6 +38,19 @@ pub(super) struct Latest {
 impl Latest {
     pub(super) fn get(&self) -> Rc<Situation> {
         self.situation.borrow().clone()
+    }
+
+    /// Devices and settings are read only if the rings have changed, or if `is_wanted`. Returns whether they were.
+    pub(super) async fn renew(&self, api: &ClientApi, is_wanted: bool) -> Result<bool, Failure> {
+        let known = self.get();
+        let (rings, _) = read_rings(api, &known.user, Index::default(), Asker::Job).await?;
+        if !is_wanted && rings == known.rings {
+            return Ok(false);
+        }
+
+        let situation = Situation::read(api, &known.user, rings).await?;
+        self.situation.replace(Rc::new(situation));
+        Ok(true)
     }
 }
 
@@ -106,6 +124,9 @@ impl Lane {
                 ways.lease.offer(ring.id);
             }
 
+            if let Some(delivery) = self.delivery(&situation, &next, sent.is_ok()).filter(|_| pause.is_none()) {
+                note_delivery(ways.lease.api, delivery).await;
+            }
             if let Some(device) = self.target.device.and_then(|id| situation.device(id)) {
                 for news in news_of(device, &next, sent) {
                     note(ways.lease.api, &situation.user, device.id, news).await;
@@ -116,10 +137,21 @@ impl Lane {
             if let Some(pause) = pause {
                 let _retrying = Retrying::new(&ways.lease.counts().retrying);
                 sleep(pause).await;
+                // This gateway may have been frozen, and the ring acknowledged. In doubt, it rings.
+                let _ = timeout(READ_WAIT, latest.renew(ways.lease.api, false)).await;
             }
             tried = Some((next, since));
         }
         self.is_running.set(false);
+    }
+
+    /// `None` for a move that no step waits for.
+    fn delivery(&self, situation: &Situation, done: &Move, is_accepted: bool) -> Option<RingDelivery> {
+        let Move::Ring(ring) = done else { return None };
+        let Target { way, device } = self.target;
+        let counts = device.is_some() || (way == RingWay::Webhook && situation.setup.settings.webhook_counts);
+        let user = situation.user.clone();
+        (counts && !ring.is_test).then_some(RingDelivery { user, way, device, ring: ring.id, is_accepted })
     }
 
     async fn send(&self, ways: &Ways<'_>, situation: &Situation, next: &Move) -> Result<Option<String>, Fault> {
@@ -151,7 +183,10 @@ pub(super) fn retry_pause(failed: &Move, fault: &Fault, tried_for: Duration) -> 
 /// A failed stop says nothing of a device: an old ntfy server rings, but knows no stops.
 fn news_of(device: &RingDevice, tried: &Move, sent: Result<Option<String>, Fault>) -> Vec<DeviceNews> {
     match (tried, sent) {
-        (Move::Ring(ring), Ok(receipt)) => vec![DeviceNews::Rang { receipt: receipt.map(|id| (ring.alert, id)) }],
+        (Move::Ring(ring), Ok(Some(receipt))) => {
+            vec![DeviceNews::RangAndShown { alert: ring.alert, receipt, seen: ring.id }]
+        }
+        (Move::Ring(_), Ok(None)) => vec![DeviceNews::Rang { receipt: None }],
         (Move::Stop(ring, _), Ok(_)) => {
             let ended = device.receipts.iter().filter(|(alert, _)| *alert == ring.alert);
             ended.map(|(_, receipt)| DeviceNews::ReceiptEnded(receipt.clone())).collect()
@@ -178,7 +213,10 @@ fn report(ways: &Ways<'_>, way: RingWay, tried: &Move, fault: Option<&Fault>, is
         RingWay::Webhook => "rings by webhook",
         RingWay::WebPush | RingWay::Ntfy | RingWay::Page | RingWay::Api => return,
     };
-    if matches!(tried, Move::Stop(..)) {
+    let is_spared_test = matches!(tried, Move::Ring(ring) if ring.is_test)
+        && way == RingWay::Pushover
+        && fault.is_some_and(|fault| fault.step == Step::Address && fault.next == Next::GiveUp);
+    if matches!(tried, Move::Stop(..)) || is_spared_test {
         return;
     }
 

@@ -13,6 +13,7 @@ pub(crate) mod ntfy_format;
 pub(crate) mod pacer;
 mod person;
 mod pushover;
+mod quota;
 pub(crate) mod situation;
 pub(crate) mod token;
 mod ways;

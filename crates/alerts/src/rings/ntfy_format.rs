@@ -1,7 +1,7 @@
 //! A ring as a message of ntfy, for the built-in server and for others.
 
-use super::words::Words;
-use lockstep_chat::{AlertRing, Timestamp};
+use super::words::{Button, Words};
+use lockstep_chat::{AlertId, AlertRing};
 use serde_json::{Value, json};
 
 /// It asks to pass "Do not disturb". A test has it too, or it would prove nothing.
@@ -9,20 +9,15 @@ const URGENT: u8 = 5;
 pub(crate) const TOPIC_BYTES_MAX: usize = 64;
 
 /// Each step is a sequence of its own, because the app makes no sound for a sequence that it shows already.
-pub(crate) fn sequence(alert: Timestamp, turn: u32) -> String {
-    format!("{:016x}{turn:08x}", alert.0)
+pub(crate) fn sequence(alert: AlertId, turn: u32) -> String {
+    format!("{:016x}{turn:08x}", alert.0.0)
 }
 
 /// `url` is the gateway's.
 pub(crate) fn message(url: &str, topic: &str, ring: &AlertRing, words: &Words) -> Value {
-    let button = json!({
-        "id": "acknowledge",
-        "action": "http",
-        "label": words.button,
-        "method": "POST",
-        "url": format!("{url}{}", words.acknowledge_path),
-        "clear": true,
-    });
+    let button = |(id, Button { label, path }): (&str, &Button)| json!({ "id": id, "action": "http", "label": label, "method": "POST", "url": format!("{url}{path}"), "clear": true });
+    let all = words.all.as_ref().map(|all| ("acknowledge_all", all));
+    let buttons = Vec::from_iter([("acknowledge", &words.one)].into_iter().chain(all).map(button));
 
     json!({
         "topic": topic,
@@ -31,7 +26,7 @@ pub(crate) fn message(url: &str, topic: &str, ring: &AlertRing, words: &Words) -
         "message": words.text,
         "priority": URGENT,
         "click": format!("{url}{}", words.ring_path),
-        "actions": [button],
+        "actions": buttons,
     })
 }
 

@@ -3,7 +3,7 @@
 //! The first ring goes at once. Later ones go at most each 10 s, as the newest alert. Stops are not paced.
 //! Tests have a pacer of their own, so that a test never delays or hides an alert.
 
-use lockstep_chat::{AlertRing, Rings, Timestamp};
+use lockstep_chat::{AlertId, AlertRing, Rings, Timestamp};
 use std::cmp::Reverse;
 use std::time::{Duration, Instant};
 
@@ -70,7 +70,7 @@ impl Pacer {
         rings.ringing.iter().filter(move |ring| ring.is_test == is_for_tests)
     }
 
-    fn shows(&self, alert: Timestamp) -> bool {
+    fn shows(&self, alert: AlertId) -> bool {
         self.shown.iter().any(|shown| shown.alert == alert)
     }
 

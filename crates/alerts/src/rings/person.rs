@@ -3,13 +3,13 @@
 use super::lane::{Lane, Latest};
 use super::pacer::done_through;
 use super::pushover::Receipt;
-use super::situation::{Situation, note, read_rings};
+use super::situation::{Asker, Situation, note, read_rings};
 use super::token::{RingToken, Target};
 use super::ways::Ways;
 use futures_util::future::LocalBoxFuture;
 use futures_util::stream::FuturesUnordered;
 use futures_util::{FutureExt, StreamExt};
-use lockstep_chat::{DeviceNews, RingWay, SettleRings, Settled, Timestamp, UserName};
+use lockstep_chat::{AlertId, DeviceNews, RingDevice, RingWay, SettleRings, Settled, UserName};
 use lockstep_gateway::error::Failure;
 use lockstep_gateway::job::JobError;
 use lockstep_gateway::job::lease::Lost;
@@ -40,7 +40,7 @@ struct Person<'a> {
 
 /// `is_owed` wakes the task as long as the store owes the person a ring or a stop.
 pub(super) async fn serve(ways: &Ways<'_>, user: &UserName, is_owed: &Notify) -> Result<(), JobError> {
-    let (rings, _) = read_rings(ways.lease.api, user, Index::default()).await?;
+    let (rings, _) = read_rings(ways.lease.api, user, Index::default(), Asker::Job).await?;
     let situation = Rc::new(Situation::read(ways.lease.api, user, rings).await?);
     let latest = Latest { situation: situation.into(), is_outdated: false.into() };
     let mut person = Person { ways, latest: &latest, read_at: Instant::now(), lanes: Vec::new() };
@@ -108,21 +108,16 @@ impl<'a> Person<'a> {
         let poll = if through.is_some() || self.is_busy() { BUSY_POLL } else { IDLE_POLL };
         let _ = timeout(poll, is_owed.notified()).await; // Both ends lead to a read.
 
-        while self.refresh(&situation).await.is_err() {
+        while self.refresh().await.is_err() {
             self.latest.is_outdated.set(true);
             sleep(BUSY_POLL).await;
         }
         Ok(())
     }
 
-    async fn refresh(&mut self, known: &Situation) -> Result<(), Failure> {
-        let api = self.ways.lease.api;
-        let (rings, _) = read_rings(api, &known.user, Index::default()).await?;
-
-        let is_outdated = self.latest.is_outdated.take();
-        if is_outdated || rings != known.rings || self.read_at.elapsed() > FRESH_FOR {
-            let situation = Situation::read(api, &known.user, rings).await?;
-            self.latest.situation.replace(Rc::new(situation));
+    async fn refresh(&mut self) -> Result<(), Failure> {
+        let is_wanted = self.latest.is_outdated.take() || self.read_at.elapsed() > FRESH_FOR;
+        if self.latest.renew(self.ways.lease.api, is_wanted).await? {
             self.read_at = Instant::now();
         }
         Ok(())
@@ -137,7 +132,7 @@ async fn follow_receipts(ways: &Ways<'_>, latest: &Latest) {
         let situation = latest.get();
         for device in &situation.pager.devices {
             for (alert, receipt) in &device.receipts {
-                if follow_receipt(ways, latest, (device.id, *alert), receipt).await {
+                if follow_receipt(ways, latest, (device, *alert), receipt).await {
                     note(ways.lease.api, &situation.user, device.id, DeviceNews::ReceiptEnded(receipt.clone())).await;
                     latest.is_outdated.set(true);
                 }
@@ -150,7 +145,7 @@ async fn follow_receipts(ways: &Ways<'_>, latest: &Latest) {
 async fn follow_receipt(
     ways: &Ways<'_>,
     latest: &Latest,
-    (device, alert): (Timestamp, Timestamp),
+    (device, alert): (&RingDevice, AlertId),
     receipt: &str,
 ) -> bool {
     let _permits = ways.permits(RingWay::Pushover, true).await;
@@ -170,7 +165,11 @@ async fn follow_receipt(
         Ok(Receipt::Ringing) => false,
         Ok(Receipt::Expired) => true,
         Ok(Receipt::Acknowledged) => {
-            let token = RingToken::new(&situation.user, ring, Target { way: RingWay::Pushover, device: Some(device) });
+            let mut token =
+                RingToken::new(&situation.user, ring, Target { way: RingWay::Pushover, device: Some(device.id) });
+            if let Some((seen, _)) = device.shown.iter().find(|(_, known)| known == receipt) {
+                token = RingToken { ring: *seen, is_for_all: !ring.is_test, ..token };
+            }
             token.acknowledge(ways.lease.api).await.err().is_none_or(|error| error.refusal().is_some())
         }
         Err(fault) => is_final(fault),

@@ -2,10 +2,12 @@
 
 use super::words::Words;
 use crate::proposals::secret_text;
-use lockstep_chat::{OnCallSettings, Timestamp};
+use lockstep_chat::{AlertId, OnCallSettings, Timestamp};
+use lockstep_gateway::parse::json_guard;
 use lockstep_outgoing::http::{Client, Method, Response};
 use lockstep_outgoing::{Fault, Next, Step};
 use serde_json::Value;
+use std::cell::Cell;
 use url::form_urlencoded::Serializer;
 
 const ADDRESS: &str = "https://api.pushover.net";
@@ -24,11 +26,13 @@ pub(super) enum Receipt {
 pub(super) struct Pushover<'a> {
     pub client: &'a Client,
     pub settings: &'a OnCallSettings,
+    /// The messages that are left, and the month's limit, from the last answer that has told them.
+    pub allowance: &'a Cell<Option<(u64, u64)>>,
 }
 
 /// A stop by tag also works after a crash has lost the receipt.
-pub(super) fn tag(device: Timestamp, alert: Timestamp) -> String {
-    format!("d{}a{}", device.0, alert.0)
+pub(super) fn tag(device: Timestamp, alert: AlertId) -> String {
+    format!("d{}a{}", device.0, alert.0.0)
 }
 
 impl Pushover<'_> {
@@ -40,7 +44,7 @@ impl Pushover<'_> {
             ("title", words.title.as_str()),
             ("message", words.text.as_str()),
             ("url", link.as_str()),
-            ("url_title", words.button.as_str()),
+            ("url_title", words.button().label.as_str()),
             ("tags", tag),
             ("priority", "2"),
             ("retry", RETRY_S),
@@ -83,7 +87,13 @@ impl Pushover<'_> {
         };
 
         let headers = [("content-type", "application/x-www-form-urlencoded")];
-        judge(self.client.send((method, address.as_str()), &headers, body, ANSWER_BYTES_MAX).await?)
+        let response = self.client.send((method, address.as_str()), &headers, body, ANSWER_BYTES_MAX).await?;
+
+        let number = |name| response.headers.get(name)?.to_str().ok()?.trim().parse::<u64>().ok();
+        if let Some(allowance) = number("x-limit-app-remaining").zip(number("x-limit-app-limit")) {
+            self.allowance.set(Some(allowance));
+        }
+        judge(response)
     }
 }
 
@@ -105,7 +115,8 @@ fn judge_ring(answer: &Value) -> Result<String, Fault> {
 
 /// Pushover blocks a sender that repeats a request after a 4xx.
 fn judge(Response { host, status, retry_after, text, .. }: Response) -> Result<Value, Fault> {
-    let answer: Value = serde_json::from_str(&text).unwrap_or_default();
+    let answer: Value =
+        json_guard::check(&text).ok().and_then(|_| serde_json::from_str(&text).ok()).unwrap_or_default();
     let (meaning, next) = match status {
         200 if answer["status"] == 1 => return Ok(answer),
         429 => ("has no messages left for this month; buy more", Next::GiveUp),

@@ -1,19 +1,22 @@
 //! The stored facts that the rings of one person depend on.
 
 use super::token::Target;
-use crate::proposals::team_now;
+use crate::compat::v12;
+use crate::proposals::{is_stale, team_now};
 use lockstep_chat::{
     By, Caller, DeviceNews, EmailAddress, Label, NoteOnCall, OnCallNote, OnCallSetup, Pager, PagerBy, Proof,
-    ReadAccess, ReadMailTextHidden, ReadOnCallSetup, ReadPagers, ReadRings, ReadTeam, RingDevice, Rings, Timestamp,
-    UserName,
+    ReadAccess, ReadMailTextHidden, ReadOnCallSetup, ReadPagers, ReadRings, ReadTeam, RingDelivery, RingDevice, Rings,
+    Timestamp, UserName,
 };
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::{ApiError, Failure};
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::Index;
 use std::time::Duration;
 use tokio::time::sleep;
 
 const LAG_RETRY: Duration = Duration::from_millis(5);
+const DELIVERY_TRIES: usize = 3;
+const DELIVERY_PAUSE: Duration = Duration::from_secs(1);
 const READ_PAUSE_MAX: Duration = Duration::from_secs(2);
 
 pub(crate) struct Situation {
@@ -28,14 +31,35 @@ pub(crate) struct Situation {
     pub hides_mail_text: bool,
 }
 
+/// Whose share of the reads a read takes.
+#[derive(Clone, Copy)]
+pub(crate) enum Asker {
+    Job,
+    /// The holder of a topic or a token. So nobody's polls delay the rings of others.
+    Person,
+}
+
 /// The rings after `entry` or later, with the entry that they include. A replica can report an entry before the primary.
-pub(crate) async fn read_rings(api: &ClientApi, user: &UserName, entry: Index) -> Result<(Rings, Index), Failure> {
+pub(crate) async fn read_rings(
+    api: &ClientApi,
+    user: &UserName,
+    entry: Index,
+    asker: Asker,
+) -> Result<(Rings, Index), Failure> {
     if api.outgoing.policy.is_rehearsal() {
         return Ok((Rings::default(), entry));
     }
 
     loop {
-        let (rings, receipt) = api.service.fetch_as_operator(ReadRings { user: user.clone() }).await?;
+        let read = ReadRings { user: user.clone() };
+        let (rings, receipt) = match asker {
+            Asker::Job => api.service.fetch_as_operator(read).await?,
+            Asker::Person => {
+                let reading = api.service.fetch(By::trusted(user, read)).await?;
+                let receipt = reading.receipt();
+                (reading.answer()?, receipt)
+            }
+        };
         if receipt.index >= entry {
             return Ok((rings, receipt.index));
         }
@@ -83,10 +107,25 @@ impl Situation {
     }
 }
 
+async fn write_note(api: &ClientApi, note: OnCallNote) -> Result<(), Failure> {
+    api.service.write_as_operator(NoteOnCall { note: note.into() }).await.map(drop)
+}
+
 /// A lost note loses no ring, so it is not repeated.
 pub(crate) async fn note(api: &ClientApi, user: &UserName, device: Timestamp, news: DeviceNews) {
-    let note = Box::new(OnCallNote::Device { user: user.clone(), device, at: team_now(api), news });
-    if let Err(failure) = api.service.write_as_operator(NoteOnCall { note }).await {
+    let write =
+        async |news| write_note(api, OnCallNote::Device { user: user.clone(), device, at: team_now(api), news }).await;
+    if let Err(failure) = v12::note_device(news, write).await {
         log::debug!("rings: the state of a device is not stored: {failure:?}");
+    }
+}
+
+/// Without this note, the next step fires early. So it is repeated through a failover.
+pub(crate) async fn note_delivery(api: &ClientApi, delivery: RingDelivery) {
+    for _ in 0..DELIVERY_TRIES {
+        match write_note(api, OnCallNote::Delivery(delivery.clone())).await.map_err(ApiError::from) {
+            Err(error) if error.retry_after_s().is_some() || is_stale(&error) => sleep(DELIVERY_PAUSE).await,
+            Ok(()) | Err(_) => return,
+        }
     }
 }

@@ -7,8 +7,8 @@ use super::situation::Situation;
 use super::token::{RingToken, Target};
 use super::words::Words;
 use lockstep_chat::{
-    Alert, AlertCard, AlertOrigin, AlertRing, ChannelName, DeviceAddress, EscalationPolicy, Label, OnCallSetup, Packed,
-    Pager, RingDevice, RingWay, Rings, Timestamp, UserName,
+    Alert, AlertCard, AlertId, AlertOrigin, AlertRing, ChannelName, DeviceAddress, EscalationPolicy, Label,
+    OnCallSetup, Packed, Pager, RingDevice, RingWay, Rings, ShownMember, TeamId, Timestamp, UserName,
 };
 use lockstep_gateway::languages::ENGLISH;
 use lockstep_outgoing::{Fault, Next, Step};
@@ -20,7 +20,7 @@ const MAIL: Target = Target { way: RingWay::Mail, device: None };
 /// The first step of an alert.
 pub(crate) fn ring(alert: u64) -> AlertRing {
     let id = Timestamp(alert);
-    AlertRing { alert: id, id, at: id, turn: 1, is_test: false, is_stop: false }
+    AlertRing { alert: AlertId(id), id, at: id, turn: 1, is_test: false, is_stop: false, first_id: None }
 }
 
 fn ringing(newest_first: &[u64]) -> Rings {
@@ -47,6 +47,7 @@ pub(crate) fn situation(ringing: Vec<AlertRing>) -> Situation {
         trouble: None,
         is_gone: false,
         receipts: Vec::new(),
+        shown: Vec::new(),
     };
 
     Situation {
@@ -65,7 +66,7 @@ fn alert(ring: &AlertRing) -> Alert {
     Alert {
         id: ring.alert,
         channel: ChannelName::new("secret").expect("a name"),
-        team: Timestamp(1),
+        team: TeamId(Timestamp(1)),
         group: UserName::anonymous(),
         origin: AlertOrigin::Person,
         key: None,
@@ -75,7 +76,7 @@ fn alert(ring: &AlertRing) -> Alert {
         fired_at: ring.at,
         acknowledged: None,
         resolved: None,
-        policy: EscalationPolicy { steps: Vec::new(), round_s: 1, repeats: 0 },
+        policy: EscalationPolicy { steps: Vec::new(), round_s: 1, repeats: 0, until_answered: false },
         turn: ring.turn,
         round: 0,
         next_step: 0,
@@ -83,6 +84,15 @@ fn alert(ring: &AlertRing) -> Alert {
         ringing: Vec::new(),
         is_unanswered: false,
         changed_at: ring.id,
+        severity: None,
+        is_low: false,
+        silence: None,
+        awaited: None,
+        news_at: Timestamp(0),
+        has_open_news: false,
+        members: Vec::new(),
+        member_count: 0,
+        share: None,
     }
 }
 
@@ -226,15 +236,27 @@ fn a_replaced_test_gets_a_stop_that_the_store_does_not_owe() {
 }
 
 #[test]
-fn a_token_shows_no_more_than_its_ring_and_no_longer() {
-    let title = |situation: Situation, target| {
-        let token = RingToken::new(&situation.user, &ring(1), target);
-        Words::of_token(&ENGLISH, &situation, &token).map(|words| words.title)
-    };
-    let rung = || situation(vec![ring(1)]);
+fn a_token_for_all_covers_the_alerts_that_its_ring_has_counted() {
+    let rung_again = AlertRing { id: Timestamp(8), first_id: Some(Timestamp(1)), ..ring(1) };
+    let test = AlertRing { is_test: true, ..ring(2) };
+    let rung = situation(vec![ring(9), rung_again, ring(5), ring(3), test]);
+    let one = RingToken::new(&rung.user, &ring(5), MAIL);
+    let all = RingToken { is_for_all: true, ..one.clone() };
 
-    assert_eq!(title(rung(), MAIL).as_deref(), Some("A secret"));
-    assert_eq!(title(Situation { hides_mail_text: true, ..rung() }, MAIL).as_deref(), Some("Alert"));
-    assert_eq!(title(rung(), Target { way: RingWay::Ntfy, device: Some(Timestamp(78)) }), None);
-    assert_eq!(title(situation(vec![ring(2)]), MAIL), None);
+    let covered = |token: &RingToken| Vec::from_iter(token.covered(&rung.rings).map(|ring| ring.alert.0.0));
+    assert_eq!([covered(&one), covered(&all)], [vec![5], vec![1, 5, 3]]);
+    assert_eq!(RingToken::open(&setup(1), &all.seal(&setup(1))), Some(all));
+}
+
+#[test]
+fn a_ring_names_the_new_member_and_the_host_unless_texts_are_hidden() {
+    let mut rung = situation(vec![ring(1)]);
+    let alert = &mut rung.rings.alerts[0];
+    alert.card.labels = vec![("source".into(), "db7".into())];
+    alert.members =
+        [("db2", true), ("db1", false)].map(|(name, is_new)| ShownMember { name: name.into(), is_new }).into();
+
+    let text = |situation: &Situation| Words::of_ring(&ENGLISH, situation, &ring(1), MAIL).text;
+    assert_eq!(text(&rung), "New: db2\nIts secret\nsource=db7");
+    assert_eq!(text(&Situation { hides_mail_text: true, ..rung }), "An alert is waiting for you.");
 }

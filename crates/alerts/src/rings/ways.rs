@@ -3,11 +3,12 @@
 use super::ntfy_format;
 use super::pacer::Move;
 use super::pushover::{self, Pushover};
+use super::quota::Quota;
 use super::situation::Situation;
 use super::token::Target;
 use super::words::Words;
-use crate::proposals::secret_text;
-use lockstep_chat::{AlertRing, DeviceAddress, RingWay, Subscribed};
+use crate::proposals::{secret_text, team_now};
+use lockstep_chat::{AlertRing, DeviceAddress, Packed, RingWay, Subscribed, Timestamp};
 use lockstep_gateway::job::lease::Lease;
 use lockstep_gateway::languages::Language;
 use lockstep_gateway::limits::semaphore::KeyedSemaphore;
@@ -17,10 +18,12 @@ use lockstep_outgoing::http::{Client, Method, Response};
 use lockstep_outgoing::push::Pusher;
 use lockstep_outgoing::{Fault, Next, Step};
 use serde_json::json;
+use std::cell::{Cell, RefCell};
 use tokio::sync::{OnceCell, OwnedSemaphorePermit};
 
 const JSON: (&str, &str) = ("content-type", "application/json");
 const SERVICE_PERMITS: usize = 8;
+const QUOTA: &str = "the quota of Pushover";
 
 /// The connections that all people share.
 pub(super) struct Ways<'a> {
@@ -30,6 +33,8 @@ pub(super) struct Ways<'a> {
     services: KeyedSemaphore<RingWay, SERVICE_PERMITS>,
     /// Tests and receipts leave half of a service to the alerts.
     background: KeyedSemaphore<RingWay, { SERVICE_PERMITS / 2 }>,
+    quota: RefCell<Quota>,
+    allowance: Cell<Option<(u64, u64)>>,
 }
 
 struct Delivery<'a> {
@@ -49,6 +54,8 @@ impl<'a> Ways<'a> {
             pusher: OnceCell::new(),
             services: KeyedSemaphore::default(),
             background: KeyedSemaphore::default(),
+            quota: RefCell::default(),
+            allowance: Cell::default(),
         }
     }
 
@@ -82,7 +89,7 @@ impl<'a> Ways<'a> {
     }
 
     pub(super) fn pushover<'s>(&'s self, situation: &'s Situation) -> Pushover<'s> {
-        Pushover { client: &self.client, settings: &situation.setup.settings }
+        Pushover { client: &self.client, settings: &situation.setup.settings, allowance: &self.allowance }
     }
 
     /// Returns Pushover's receipt. `target` must be one of `targets`, except for a stop at Pushover.
@@ -112,17 +119,33 @@ impl<'a> Ways<'a> {
         match &device.address {
             DeviceAddress::WebPush(subscribed) => self.push(subscribed, delivery).await?,
             DeviceAddress::ForeignNtfy { url } => self.ntfy(&secret_text(url), delivery).await?,
-            DeviceAddress::Pushover { key } => {
-                let tag = pushover::tag(device.id, ring.alert);
-                return self
-                    .pushover(situation)
-                    .ring(&secret_text(key), &tag, &api.url, &delivery.words)
-                    .await
-                    .map(Some);
-            }
+            DeviceAddress::Pushover { key } => return self.ring_pushover((device.id, key), delivery).await.map(Some),
             DeviceAddress::Ntfy { .. } => {}
         }
         Ok(None)
+    }
+
+    async fn ring_pushover(
+        &self,
+        (device, key): (Timestamp, &Packed),
+        delivery: Delivery<'_>,
+    ) -> Result<String, Fault> {
+        let Delivery { situation, ring, words, .. } = delivery;
+        let api = self.lease.api;
+        if ring.is_test {
+            let admitted = self.quota.borrow_mut().admit_test(&situation.user, team_now(api));
+            admitted.map_err(|cause| Fault::new("Pushover", Step::Address, cause).then(Next::GiveUp))?;
+        }
+
+        let tag = pushover::tag(device, ring.alert);
+        let receipt = self.pushover(situation).ring(&secret_text(key), &tag, &api.url, &words).await;
+        if let Some((remaining, limit)) = self.allowance.take() {
+            match self.quota.borrow_mut().follow(remaining, limit, team_now(api)) {
+                Some(warning) => api.service.setbacks.fails_finally(QUOTA, warning),
+                None => api.service.setbacks.clear(QUOTA),
+            }
+        }
+        receipt
     }
 
     /// Browsers punish a push that shows nothing. So a stop is a silent notification in the place of the ring.
@@ -134,7 +157,8 @@ impl<'a> Ways<'a> {
         let (path, data) = if stopped.is_some() {
             (&words.path, json!({ "stopped": true }))
         } else {
-            let button = json!({ "acknowledge": words.acknowledge_path, "label": words.button, "count": words.count });
+            let button =
+                json!({ "acknowledge": words.button().path, "label": words.button().label, "count": words.count });
             (&words.ring_path, json!({ "ring": button }))
         };
         let tag = format!("alert-{}", ring.alert);
@@ -168,9 +192,10 @@ impl<'a> Ways<'a> {
 
         let url = &api.url;
         let settings = (language.text("How you are rung", &[]), format!("{url}/settings/rings"));
+        let label = words.button().label.clone();
         let parts = [
             Part::Message { author: words.title.clone(), text: words.text, link: format!("{url}{}", words.path) },
-            Part::Button { label: words.button, link: format!("{url}{}", words.ring_path) },
+            Part::Button { label, link: format!("{url}{}", words.ring_path) },
             Part::Footer(language.text("Replies to this mail reach nobody.", &[]), Some(settings)),
         ];
         let subject = format!("[{}] {}", language.text("On call", &[]), words.title);
@@ -192,7 +217,8 @@ impl<'a> Ways<'a> {
             "count": words.count,
             "test": ring.is_test,
             "url": format!("{url}{}", words.path),
-            "acknowledge_url": stopped.is_none().then(|| format!("{url}{}", words.acknowledge_path)),
+            "acknowledge_url": stopped.is_none().then(|| format!("{url}{}", words.one.path)),
+            "acknowledge_all_url": stopped.is_none().then(|| format!("{url}{}", words.button().path)),
         });
         let bearer = format!("Bearer {}", secret_text(secret));
         let headers = [JSON, ("authorization", bearer.as_str())];

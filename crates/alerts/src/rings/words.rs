@@ -2,53 +2,63 @@
 
 use super::situation::Situation;
 use super::token::{RingToken, Target};
+use crate::proposals::{line, other_labels, shortened};
 use lockstep_chat::{Alert, AlertRing, DeviceAddress, RingWay};
 use lockstep_gateway::languages::Language;
 use lockstep_protocol::walls::{self, Wall};
 use lockstep_text::harmless;
 
-/// With the count before it, the text fits Pushover's 1,024 characters and ntfy's 4,096 bytes.
+/// With the count and the news before it, the text fits Pushover's 1,024 characters and ntfy's 4,096 bytes.
 const TEXT_CHARS_MAX: usize = 500;
+const NEWS_CHARS_MAX: usize = 200;
+
+#[derive(Default)]
+pub(crate) struct Button {
+    pub label: String,
+    /// For a POST.
+    pub path: String,
+}
 
 pub(crate) struct Words {
     pub title: String,
     /// Never empty.
     pub text: String,
-    pub button: String,
     /// The alerts that ring for the person.
     pub count: usize,
     /// The alert's place on the page, which needs a sign-in.
     pub path: String,
-    /// The screen with the button, which needs none.
+    /// The screen with the buttons, which needs none.
     pub ring_path: String,
-    /// For a POST.
-    pub acknowledge_path: String,
+    /// Acknowledges the alert that the ring describes.
+    pub one: Button,
+    /// Acknowledges all that it counts, if that is more than one.
+    pub all: Option<Button>,
 }
 
 impl Words {
     pub(crate) fn of_ring(language: &Language, situation: &Situation, ring: &AlertRing, target: Target) -> Self {
         let mut words = Self::fixed(language, situation);
-        let token = RingToken::new(&situation.user, ring, target).seal(&situation.setup);
-        words.ring_path = format!("/ring#{token}");
-        words.acknowledge_path = format!("/v1/rings/{token}");
+        let token = RingToken::new(&situation.user, ring, target);
+        let mut sealed = token.seal(&situation.setup);
+        words.one.path = format!("/v1/rings/{sealed}");
+
+        if words.count > 1 && !ring.is_test {
+            sealed = RingToken { is_for_all: true, ..token }.seal(&situation.setup);
+            let label = language.text("Acknowledge all {count}", &[("count", &words.count.to_string())]);
+            words.all = Some(Button { label, path: format!("/v1/rings/{sealed}") });
+        }
+        words.ring_path = format!("/ring#{sealed}");
 
         if ring.is_test {
             let text = language.text("This is only a test. Acknowledge it to show that it reaches you.", &[]);
             return Self { title: language.text("Test alert", &[]), text, count: 1, ..words };
         }
 
-        if !hides_text(situation, target)
-            && let Some(alert) = situation.rings.alerts.iter().find(|alert| alert.id == ring.alert)
-        {
-            let _ = Wall::Job.catch(|| words.describe(alert)); // After a panic, the ring goes out with the fixed text.
+        if let Some(alert) = shown_alert(situation, ring, target) {
+            // After a panic, the ring goes out with the fixed text.
+            let _ = Wall::Job.catch(|| words.describe(language, alert));
         }
         words
-    }
-
-    /// A token shows what its ring has shown, but only while the alert rings for that person and device.
-    pub(crate) fn of_token(language: &Language, situation: &Situation, token: &RingToken) -> Option<Self> {
-        let ring = situation.rings.ringing.iter().find(|ring| ring.alert == token.alert)?;
-        (!situation.has_lost(token.target)).then(|| Self::of_ring(language, situation, ring, token.target))
     }
 
     /// It tells nothing of the alert, because the person may have lost the right to read it.
@@ -56,38 +66,56 @@ impl Words {
         Self { text: language.text("This alert no longer rings for you.", &[]), ..Self::fixed(language, situation) }
     }
 
+    /// For a service that has room for one button.
+    pub(crate) fn button(&self) -> &Button {
+        self.all.as_ref().unwrap_or(&self.one)
+    }
+
     fn fixed(language: &Language, situation: &Situation) -> Self {
         let count = situation.rings.ringing.iter().filter(|ring| !ring.is_test).count();
         Self {
             title: language.text("Alert", &[]),
             text: language.plural(count, "An alert is waiting for you.", "{count} alerts are waiting for you.", &[]),
-            button: language.text("Acknowledge", &[]),
             count,
             path: "/alerts".to_owned(),
             ring_path: String::new(),
-            acknowledge_path: String::new(),
+            one: Button { label: language.text("Acknowledge", &[]), path: String::new() },
+            all: None,
         }
     }
 
-    fn describe(&mut self, alert: &Alert) {
+    fn describe(&mut self, language: &Language, alert: &Alert) {
         walls::plant("ring", &alert.card.title);
-        let title = harmless(&alert.card.title).replace('\n', " ");
-        let summary: String = harmless(&alert.card.summary).trim().chars().take(TEXT_CHARS_MAX).collect();
-
         self.path = format!("/c/{}/{}", alert.channel.as_str(), alert.id);
-        if !title.trim().is_empty() {
+        let title = line(&alert.card.title);
+        if !title.is_empty() {
             self.title = title;
         }
-        if !summary.is_empty() {
-            self.text = if self.count > 1 { format!("{}\n{summary}", self.text) } else { summary };
+
+        let mut lines = Vec::new();
+        let new = Vec::from_iter(alert.members.iter().filter(|one| one.is_new).map(|one| line(&one.name)));
+        if !new.is_empty() {
+            lines.push(language.text("New: {names}", &[("names", &shortened(&new.join("; "), NEWS_CHARS_MAX))]));
         }
+
+        let details = harmless(&format!("{}\n{}", alert.card.summary, other_labels(&alert.card))).trim().to_owned();
+        if !details.is_empty() {
+            lines.push(shortened(&details, TEXT_CHARS_MAX));
+        }
+
+        if self.count > 1 || lines.is_empty() {
+            lines.insert(0, std::mem::take(&mut self.text));
+        }
+        self.text = lines.join("\n");
     }
 }
 
-/// The built-in ntfy passes no outside service, so it hides nothing.
-fn hides_text(situation: &Situation, target: Target) -> bool {
+/// `None` if the settings hide texts from the ring's service. The built-in ntfy passes no outside service.
+pub(crate) fn shown_alert<'s>(situation: &'s Situation, ring: &AlertRing, target: Target) -> Option<&'s Alert> {
     let device = target.device.and_then(|id| situation.device(id));
     let is_built_in = device.is_some_and(|device| matches!(device.address, DeviceAddress::Ntfy { .. }));
+    let is_hidden =
+        (situation.hides_push_text && !is_built_in) || (situation.hides_mail_text && target.way == RingWay::Mail);
 
-    (situation.hides_push_text && !is_built_in) || (situation.hides_mail_text && target.way == RingWay::Mail)
+    situation.rings.alerts.iter().find(|alert| alert.id == ring.alert && !is_hidden)
 }

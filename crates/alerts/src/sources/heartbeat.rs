@@ -7,27 +7,43 @@ use super::notice::Notice;
 use super::route;
 use super::webhook::{answer, refuse};
 use actix_web::http::Method;
+use actix_web::web;
 use futures_util::FutureExt;
 use lockstep_chat::{Invalid, ReadOnCallTeams, SourceFormat};
 use lockstep_gateway::endpoint::Route;
 use lockstep_gateway::endpoint::route::{Foreign, ForeignRequest};
 use lockstep_gateway::error::ApiError;
-use lockstep_gateway::http::body;
+use lockstep_gateway::http::body::Parts;
+use lockstep_gateway::state::ClientApi;
+
+const SKIPPED_PART_BYTES: usize = 64 << 10;
+/// Together 64 MiB.
+const SKIPPED_PARTS_MAX: usize = 1 << 10;
 
 pub(super) fn routes() -> Vec<Route> {
     const PING: Foreign = Foreign { serve: |sent| Box::pin(receive(sent).map(answer)), refuse };
-    vec![
-        route("heartbeat", Method::GET, "/heartbeats/{secret}", PING),
-        route("heartbeat_post", Method::POST, "/heartbeats/{secret}", PING),
-    ]
+    let mut post = route("heartbeat_post", Method::POST, "/heartbeats/{secret}", PING);
+    post.spec.takes_file = true;
+    vec![route("heartbeat", Method::GET, "/heartbeats/{secret}", PING), post]
+}
+
+/// Many jobs post their output, and fail if the answer comes before its end. No part of it stays in memory.
+pub(super) async fn skip_body(api: &ClientApi, payload: web::Payload) {
+    let mut parts = Parts::new(payload, SKIPPED_PART_BYTES, &api.limits);
+    for _ in 0..SKIPPED_PARTS_MAX {
+        if !matches!(parts.next().await, Ok(Some(_))) {
+            break;
+        }
+    }
 }
 
 async fn receive(ForeignRequest { api, variables, request, payload }: ForeignRequest<'_>) -> Result<(), ApiError> {
     let secret = variables.get("secret").unwrap_or_default();
     let intake = Intake::admit(api, request, &secret, &[SourceFormat::Heartbeat]).await?;
+    intake.take(Ok(Notice::ping())).await?;
 
-    let notice = body::read(payload, &api.limits).await.map(|_| Notice::ping());
-    intake.take(notice).await.map(drop)
+    skip_body(api, payload).await;
+    Ok(())
 }
 
 /// Pings a heartbeat in the team of another source.

@@ -2,18 +2,17 @@
 
 use super::notice::{self, Notice};
 use crate::compat::v12;
-use crate::proposals::{is_stale, team_now, write_past_changes};
+use crate::proposals::{duty_of, is_stale, team_now, write_past_changes};
 use actix_web::{HttpRequest, web};
 use lockstep_chat::{
-    ALERT_KEY_BYTES_MAX, AlertSource, NoteOnCall, OnCallNote, OnCallRefusal, OnCallTeam, Packed, ReadAlertSource,
-    Refusal, ReportAlertFrom, SourceBy, SourceFormat, SourceReport,
+    ALERT_KEY_BYTES_MAX, AlertId, AlertSource, NoteOnCall, OnCallNote, OnCallRefusal, OnCallTeam, Packed,
+    ReadAlertSource, Refusal, ReportAlertFrom, SourceBy, SourceFormat, SourceReport,
 };
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::http::{body, caller, metered};
 use lockstep_gateway::json::alerts::format_name;
 use lockstep_gateway::limits::key::ClientKey;
-use lockstep_gateway::on_call::duty;
 use lockstep_gateway::parse::json_guard;
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::Timestamp;
@@ -22,6 +21,8 @@ use serde_json::Value;
 const SECRET_BYTES_MAX: usize = 64;
 /// A sender that keeps failing causes one write in this time.
 const ERROR_PAUSE_US: u64 = 10_000_000;
+/// A start that lies further ahead counts as unknown. It would hide each later start, and outlast each end.
+const AHEAD_US_MAX: u64 = 3_600_000_000;
 
 pub(super) async fn read_json(
     api: &ClientApi,
@@ -79,7 +80,7 @@ impl<'a> Intake<'a> {
     }
 
     /// Like `report`. The source's row shows an error of the sender.
-    pub(super) async fn take(&self, notice: Result<Notice, ApiError>) -> Result<Timestamp, ApiError> {
+    pub(super) async fn take(&self, notice: Result<Notice, ApiError>) -> Result<AlertId, ApiError> {
         let reported = match notice {
             Ok(notice) => self.report(notice).await,
             Err(error) => Err(error),
@@ -92,20 +93,26 @@ impl<'a> Intake<'a> {
     }
 
     /// Returns the alert's id, or 0 if the notice concerns none. It retries, because Grafana does not.
-    pub(crate) async fn report(&self, notice: Notice) -> Result<Timestamp, ApiError> {
+    pub(crate) async fn report(&self, notice: Notice) -> Result<AlertId, ApiError> {
         let read = async || Self::read(self.api, SourceBy::Id(self.source.id)).await;
         write_past_changes(self, read, async |intake: &Self| intake.write(&notice).await).await
     }
 
-    async fn write(&self, notice: &Notice) -> Result<Timestamp, ApiError> {
+    async fn write(&self, notice: &Notice) -> Result<AlertId, ApiError> {
+        let duty = duty_of(self.api, &self.team).await;
+        let mut roster = Box::new(notice.roster.clone());
+        for member in roster.firing.iter_mut().filter(|member| member.starts_at.0 > duty.now.0 + AHEAD_US_MAX) {
+            member.starts_at = Timestamp(0);
+        }
+
         let report = SourceReport {
             source: self.source.id,
             key: short_key(&notice.key),
-            duty: duty(&self.team, team_now(self.api)),
+            duty,
             ended: notice.ended.clone(),
             signal: notice.signal.clone(),
         };
-        v12::report(&self.api.service, ReportAlertFrom { sender: notice.sender, report: report.into() }).await
+        v12::report(&self.api.service, ReportAlertFrom { report: report.into(), roster }).await
     }
 
     /// Stores an error for the source's row, unless the cause is an outage or overload.

@@ -6,6 +6,7 @@
 
 mod heartbeat;
 pub(crate) mod intake;
+mod members;
 pub mod notice;
 pub mod opsgenie;
 pub mod pagerduty;

@@ -3,7 +3,7 @@
 //! In doubt, ring: a long field is cut, and an optional field of a wrong type counts as absent.
 
 use crate::proposals::{text_of, tidy};
-use lockstep_chat::{AlertCard, AlertSignal, Invalid};
+use lockstep_chat::{AlertCard, AlertSignal, Invalid, Roster, Severity};
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::parse::{json_guard, names, surrogates};
 use serde_json::Value;
@@ -12,16 +12,20 @@ use serde_json::Value;
 pub struct Notice {
     /// With its source, it identifies an open alert.
     pub key: String,
-    /// Tells the twins of one source apart. Senders that name no address of their own count as one.
-    pub sender: u64,
-    /// The instances that the sender has resolved.
+    pub roster: Roster,
+    /// For cluster version 12: the instances that the sender has resolved.
     pub ended: Vec<u64>,
     pub signal: AlertSignal,
 }
 
 impl Notice {
     pub(crate) fn new(key: &str, signal: AlertSignal) -> Self {
-        Self { key: key.to_owned(), sender: 0, ended: Vec::new(), signal }
+        Self { key: key.to_owned(), roster: Roster::default(), ended: Vec::new(), signal }
+    }
+
+    /// For a format without members.
+    pub(super) fn rated(self, severity: Option<Severity>) -> Self {
+        Self { roster: Roster { severity, ..self.roster }, ..self }
     }
 
     /// For a source that is no heartbeat, it only counts as received.
@@ -48,6 +52,22 @@ pub fn parse(body: &[u8]) -> Result<Value, ApiError> {
 
     let parsed = serde_json::from_str(body.trim_start_matches('\u{feff}'));
     parsed.map_err(|error| ApiError::Malformed(format!("the body must be one JSON object: {error}")))
+}
+
+pub(super) fn hash_of(text: &str) -> u64 {
+    blake3::hash(text.as_bytes()).as_bytes().first_chunk().copied().map_or(0, u64::from_le_bytes)
+}
+
+/// `None` for an unknown word, which counts as high.
+pub(super) fn severity_of(value: &Value) -> Option<Severity> {
+    match value.as_str()?.trim().to_ascii_lowercase().as_str() {
+        "info" | "p5" => Some(Severity::Info),
+        "low" | "p4" => Some(Severity::Low),
+        "warning" | "p3" => Some(Severity::Warning),
+        "high" | "error" | "p2" => Some(Severity::High),
+        "critical" | "p1" => Some(Severity::Critical),
+        _ => None,
+    }
 }
 
 /// `None` for a blank text.

@@ -5,18 +5,18 @@
 //!
 //! Source: opsgenie/opsgenie-oas, and the Python client `opsgenie-sdk`.
 
-use super::heartbeat::ping_by_name;
+use super::heartbeat::{ping_by_name, skip_body};
 use super::intake::{Intake, read_json};
-use super::notice::{Notice, items, pair, pairs, required, shown, text};
+use super::notice::{Notice, items, pair, pairs, required, severity_of, shown, text};
 use super::{refusal, route};
-use crate::proposals::tidy;
+use crate::proposals::{line, shortened, tidy};
 use actix_web::http::header::AUTHORIZATION;
 use actix_web::http::{Method, StatusCode};
 use actix_web::{HttpRequest, HttpResponse};
 use data_encoding::BASE64;
 use futures_util::FutureExt;
 use futures_util::future::LocalBoxFuture;
-use lockstep_chat::{AlertCard, AlertSignal, Invalid, SourceFormat};
+use lockstep_chat::{AlertCard, AlertId, AlertSignal, Invalid, SourceFormat};
 use lockstep_gateway::endpoint::Route;
 use lockstep_gateway::endpoint::route::{Foreign, ForeignRequest};
 use lockstep_gateway::error::ApiError;
@@ -34,11 +34,39 @@ pub enum Action {
     Acknowledge,
     UpdateMessage,
     UpdateDescription,
+    Delete,
+    UnAcknowledge,
+    UpdatePriority,
+    /// Also for tags and details. All three are dropped.
+    AddNote,
 }
 
 impl Action {
-    pub const ALL: [Self; 5] =
-        [Self::Create, Self::Close, Self::Acknowledge, Self::UpdateMessage, Self::UpdateDescription];
+    pub const ALL: [Self; 9] = [
+        Self::Create,
+        Self::Close,
+        Self::Acknowledge,
+        Self::UpdateMessage,
+        Self::UpdateDescription,
+        Self::Delete,
+        Self::UnAcknowledge,
+        Self::UpdatePriority,
+        Self::AddNote,
+    ];
+
+    /// For a request that has no route of its own. `name` is the end of its path.
+    fn of(method: &Method, name: &str) -> Option<Self> {
+        match (method.as_str(), name) {
+            ("POST", "unacknowledge") => Some(Self::UnAcknowledge),
+            ("PUT", "priority") => Some(Self::UpdatePriority),
+            ("POST", "notes") | ("POST" | "DELETE", "tags" | "details") => Some(Self::AddNote),
+            _ => None,
+        }
+    }
+
+    fn has_body(self) -> bool {
+        matches!(self, Self::Create | Self::UpdateMessage | Self::UpdateDescription | Self::UpdatePriority)
+    }
 }
 
 const CREATE: Foreign = Foreign { serve: |sent| serve(sent, Action::Create), refuse };
@@ -46,12 +74,17 @@ const CLOSE: Foreign = Foreign { serve: |sent| serve(sent, Action::Close), refus
 const ACKNOWLEDGE: Foreign = Foreign { serve: |sent| serve(sent, Action::Acknowledge), refuse };
 const MESSAGE: Foreign = Foreign { serve: |sent| serve(sent, Action::UpdateMessage), refuse };
 const DESCRIPTION: Foreign = Foreign { serve: |sent| serve(sent, Action::UpdateDescription), refuse };
+const DELETE: Foreign = Foreign { serve: |sent| serve(sent, Action::Delete), refuse };
+const OTHER: Foreign = Foreign { serve: |sent| Box::pin(other(sent).map(answer)), refuse };
 const POLL: Foreign = Foreign { serve: |sent| Box::pin(poll(sent).map(answer)), refuse };
 const PING: Foreign = Foreign { serve: |sent| Box::pin(ping(sent).map(answer)), refuse };
 
 pub(super) fn routes() -> Vec<Route> {
     let mut request = route("opsgenie_request", Method::GET, "/v2/alerts/requests/{request}", POLL);
     request.spec.statuses = &[StatusCode::OK];
+
+    let mut ping = route("opsgenie_ping_post", Method::POST, "/v2/heartbeats/{name}/ping", PING);
+    ping.spec.takes_file = true;
 
     vec![
         route("opsgenie_create", Method::POST, "/v2/alerts", CREATE),
@@ -60,8 +93,15 @@ pub(super) fn routes() -> Vec<Route> {
         route("opsgenie_message", Method::PUT, "/v2/alerts/{alert}/message", MESSAGE),
         route("opsgenie_description", Method::PUT, "/v2/alerts/{alert}/description", DESCRIPTION),
         request,
+        route("opsgenie_delete", Method::DELETE, "/v2/alerts/{alert}", DELETE),
+        route("opsgenie_list", Method::GET, "/v2/alerts", OTHER),
+        route("opsgenie_get", Method::GET, "/v2/alerts/{alert}", OTHER),
+        route("opsgenie_other_get", Method::GET, "/v2/alerts/{alert}/{action}", OTHER),
+        route("opsgenie_other_post", Method::POST, "/v2/alerts/{alert}/{action}", OTHER),
+        route("opsgenie_other_put", Method::PUT, "/v2/alerts/{alert}/{action}", OTHER),
+        route("opsgenie_other_delete", Method::DELETE, "/v2/alerts/{alert}/{action}", OTHER),
         route("opsgenie_ping", Method::GET, "/v2/heartbeats/{name}/ping", PING),
-        route("opsgenie_ping_post", Method::POST, "/v2/heartbeats/{name}/ping", PING),
+        ping,
     ]
 }
 
@@ -109,15 +149,28 @@ async fn admit<'a>(api: &'a ClientApi, request: &HttpRequest) -> Result<Intake<'
 async fn receive(sent: ForeignRequest<'_>, action: Action) -> Result<HttpResponse, ApiError> {
     let ForeignRequest { api, variables, request, payload } = sent;
     let intake = admit(api, request).await?;
-    let body = if matches!(action, Action::Close | Action::Acknowledge) {
-        body::read(payload, &api.limits).await.map(|_| Value::Null)
-    } else {
+    let body = if action.has_body() {
         read_json(api, request, payload).await
+    } else {
+        body::read(payload, &api.limits).await.map(|_| Value::Null)
     };
 
     let alert = variables.get("alert").unwrap_or_default();
     let id = intake.take(body.and_then(|body| notice(action, &alert, request.query_string(), &body))).await?;
     Ok(accepted("Request will be processed", &request_id(action, id)))
+}
+
+async fn other(sent: ForeignRequest<'_>) -> Result<HttpResponse, ApiError> {
+    let method = sent.request.method();
+    let name = sent.variables.get("action").unwrap_or_default();
+    if let Some(action) = Action::of(method, &name) {
+        return receive(sent, action).await;
+    }
+
+    let call =
+        if name.is_empty() { "reading alerts".to_owned() } else { format!("{method} {}", shortened(&line(&name), 30)) };
+    let reason = format!("Lockstep does not offer {call} of Opsgenie's API; turn that call off at the sender");
+    Err(admit(sent.api, sent.request).await?.noted(Invalid::new("path", reason).into()).await)
 }
 
 async fn poll(sent: ForeignRequest<'_>) -> Result<HttpResponse, ApiError> {
@@ -129,15 +182,13 @@ async fn poll(sent: ForeignRequest<'_>) -> Result<HttpResponse, ApiError> {
 async fn ping(
     ForeignRequest { api, variables, request, payload }: ForeignRequest<'_>,
 ) -> Result<HttpResponse, ApiError> {
-    let intake = admit(api, request).await?;
-    body::read(payload, &api.limits).await?;
-
-    ping_by_name(intake, &variables.get("name").unwrap_or_default()).await?;
+    ping_by_name(admit(api, request).await?, &variables.get("name").unwrap_or_default()).await?;
+    skip_body(api, payload).await;
     Ok(accepted("PONG - Heartbeat received", &fresh_key()))
 }
 
-pub(super) fn request_id(action: Action, alert: Timestamp) -> String {
-    format!("{}-{}", action as usize, alert.0)
+pub(super) fn request_id(action: Action, alert: AlertId) -> String {
+    format!("{}-{}", action as usize, alert.0.0)
 }
 
 pub(super) fn result_of(request_id: &str) -> Option<Value> {
@@ -151,7 +202,9 @@ pub(super) fn result_of(request_id: &str) -> Option<Value> {
         Action::Create => "Created alert",
         Action::Close => "Closed alert",
         Action::Acknowledge => "Acknowledged",
-        Action::UpdateMessage | Action::UpdateDescription => "Updated alert",
+        Action::Delete => "Deleted alert",
+        Action::UnAcknowledge => "UnAcknowledged",
+        Action::UpdateMessage | Action::UpdateDescription | Action::UpdatePriority | Action::AddNote => "Updated alert",
     };
     let id = if exists { alert.to_string() } else { String::new() };
     Some(
@@ -166,9 +219,13 @@ pub fn notice(action: Action, alert: &str, query: &str, body: &Value) -> Result<
     }
 
     let card = tidy(card(body));
+    // Alertmanager sends no priority unless its settings name one, but its labels as details.
+    let severity = severity_of(&body["priority"]).or(severity_of(&body["details"]["severity"]));
     let signal = match action {
-        Action::Create => return Notice::fire(shown(&body["alias"]).as_deref(), card, Vec::new()),
-        Action::Close => AlertSignal::Resolve,
+        Action::Create => return Ok(Notice::fire(shown(&body["alias"]).as_deref(), card, Vec::new())?.rated(severity)),
+        Action::Close | Action::Delete => AlertSignal::Resolve,
+        Action::UnAcknowledge => AlertSignal::Unacknowledge,
+        Action::UpdatePriority | Action::AddNote => AlertSignal::Describe { title: None, summary: None },
         Action::Acknowledge => AlertSignal::Acknowledge,
         Action::UpdateMessage => {
             AlertSignal::Describe { title: Some(card.title).filter(|title| !title.is_empty()), summary: None }
@@ -177,11 +234,12 @@ pub fn notice(action: Action, alert: &str, query: &str, body: &Value) -> Result<
     };
 
     match parameter(query, "identifierType").unwrap_or("id") {
-        "alias" => Ok(Notice::new(alert, signal)),
-        "id" if matches!(action, Action::Close | Action::Acknowledge) => {
+        "alias" => Ok(Notice::new(alert, signal).rated(severity.filter(|_| action == Action::UpdatePriority))),
+        _ if action == Action::AddNote => Ok(Notice::ping()),
+        "id" if matches!(action, Action::Close | Action::Delete | Action::Acknowledge) => {
             // Opsgenie accepts an unknown id, too.
             let Ok(alert) = Timestamp::parse(alert) else { return Ok(Notice::ping()) };
-            Ok(Notice::new("", AlertSignal::ById { alert, resolves: action == Action::Close }))
+            Ok(Notice::new("", AlertSignal::ById { alert: AlertId(alert), resolves: action != Action::Acknowledge }))
         }
         _ => Err(Invalid::new("identifierType", "name the alert by its alias, and send `identifierType=alias`").into()),
     }

@@ -3,7 +3,8 @@
 //! Source: PagerDuty/api-schema, and the Python client `pagerduty`.
 
 use super::intake::{Intake, read_json, short_key};
-use super::notice::{Notice, items, pair, pairs, required, shown, text};
+use super::members::{Listing, sort_labels};
+use super::notice::{Notice, items, pair, pairs, required, severity_of, shown, text};
 use super::{refusal, route};
 use actix_web::HttpResponse;
 use actix_web::http::{Method, StatusCode};
@@ -57,33 +58,83 @@ async fn receive(
 
 pub fn notice(body: &Value) -> Result<Notice, ApiError> {
     let key = shown(&body["dedup_key"]);
-    let signal = match body["event_action"].as_str() {
-        Some("trigger") => return Notice::fire(key.as_deref(), card(body)?, Vec::new()),
-        Some("acknowledge") => AlertSignal::Acknowledge,
-        Some("resolve") => AlertSignal::Resolve,
+    let details = &body["payload"]["custom_details"];
+    let [firing, resolved] = ["firing", "resolved"].map(|list| alerts_in(&details[list]));
+    let count = shown(&details["num_firing"]).and_then(|count| count.parse::<u64>().ok());
+    let unlisted = count.unwrap_or_default().saturating_sub(firing.len() as u64);
+    let listing = Listing::new(firing.iter().collect(), resolved.iter().collect(), unlisted);
+
+    let notice = match body["event_action"].as_str() {
+        Some("trigger") => Notice::fire(key.as_deref(), card(body, &listing)?, Vec::new())?,
+        Some(action @ ("acknowledge" | "resolve")) => {
+            let signal = if action == "resolve" { AlertSignal::Resolve } else { AlertSignal::Acknowledge };
+            Notice::new(required(&Value::from(key), "dedup_key", "the key of the trigger")?, signal)
+        }
         _ => {
             let reason = "`event_action` must be `trigger`, `acknowledge` or `resolve`";
             return Err(Invalid::new("event_action", reason).into());
         }
     };
 
-    Ok(Notice::new(required(&Value::from(key), "dedup_key", "the key of the trigger")?, signal))
+    // Alertmanager sends `error` unless its settings name a severity, so the members know better.
+    let mut roster = listing.roster(&body["client_url"]);
+    if firing.is_empty() {
+        roster.severity = severity_of(&body["payload"]["severity"]);
+    }
+    Ok(Notice { roster, ..notice })
 }
 
-fn card(body: &Value) -> Result<AlertCard, ApiError> {
-    let payload = &body["payload"];
-    let title = required(&payload["summary"], "payload.summary", "the alert's title")?.to_owned();
-    let labels = ["severity", "source", "component", "group", "class"].map(|name| pair(name, &payload[name]));
-
-    let details = &payload["custom_details"];
-    let summary = if details.is_object() {
-        Vec::from_iter(pairs(details).iter().map(|(name, value)| format!("{name}: {}", value.trim()))).join("\n")
-    } else {
-        shown(details).unwrap_or_default()
+/// Alertmanager lists its group in the details: as objects since 0.30, and before that as a text.
+fn alerts_in(list: &Value) -> Vec<Value> {
+    let Some(text) = list.as_str() else {
+        return items(list).iter().filter(|alert| alert["labels"].is_object()).cloned().collect();
     };
 
+    let mut alerts: Vec<Value> = Vec::new();
+    let mut section = "labels";
+    for line in text.lines() {
+        if line == "Labels:" {
+            alerts.push(json!({}));
+            section = "labels";
+        } else if line == "Annotations:" {
+            section = "annotations";
+        } else if let Some(alert) = alerts.last_mut() {
+            if let Some((name, value)) = line.strip_prefix(" - ").and_then(|pair| pair.split_once(" = ")) {
+                alert[section][name] = json!(value);
+            } else if let Some(url) = line.strip_prefix("Source: ") {
+                alert["generatorURL"] = json!(url);
+            }
+        }
+    }
+    alerts
+}
+
+fn card(body: &Value, listing: &Listing<'_>) -> Result<AlertCard, ApiError> {
+    const OF_LISTS: [&str; 4] = ["firing", "resolved", "num_firing", "num_resolved"];
+
+    let payload = &body["payload"];
+    let title = required(&payload["summary"], "payload.summary", "the alert's title")?.to_owned();
+    let fields = ["severity", "source", "component", "group", "class"];
+    let mut labels = Vec::from_iter(fields.into_iter().filter_map(|name| pair(name, &payload[name])));
+
+    let details = &payload["custom_details"];
+    let mut further = pairs(details);
+    let mut lines = Vec::from_iter(shown(details).filter(|_| !details.is_object()));
+    if !listing.newest().is_null() {
+        further.retain(|(name, _)| !OF_LISTS.contains(&name.as_str()));
+        lines = listing.lines(&[]);
+        labels.retain(|(name, _)| name != "severity" && name != "source");
+        labels.extend(listing.common.iter().cloned());
+        sort_labels(&mut labels);
+    }
+    lines.extend(further.iter().map(|(name, value)| format!("{name}: {}", value.trim())));
+
     let link = |link: &Value| pair(text(&link["text"]).unwrap_or("Link"), &link["href"]);
-    let client = pair(text(&body["client"]).unwrap_or("Source"), &body["client_url"]);
-    let links = items(&body["links"]).iter().filter_map(link).chain(client).collect();
-    Ok(AlertCard { title, summary, labels: labels.into_iter().flatten().collect(), links })
+    let own = [
+        pair("Graph", &listing.newest()["generatorURL"]),
+        pair(text(&body["client"]).unwrap_or("Source"), &body["client_url"]),
+    ];
+    let mut links = Vec::from_iter(listing.runbook(&Value::Null));
+    links.extend(items(&body["links"]).iter().filter_map(link).chain(own.into_iter().flatten()));
+    Ok(AlertCard { title, summary: lines.join("\n"), labels, links })
 }

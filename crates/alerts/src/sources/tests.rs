@@ -4,7 +4,7 @@ use super::intake::short_key;
 use super::notice::{Notice, parse};
 use super::opsgenie::{self, Action};
 use super::{pagerduty, webhook};
-use lockstep_chat::{AlertCard, AlertSignal, INSTANCES_MAX, Invalid, OnCallRefusal, Refusal};
+use lockstep_chat::{AlertCard, AlertId, AlertSignal, INSTANCES_MAX, Invalid, OnCallRefusal, Refusal, Severity};
 use lockstep_gateway::error::ApiError;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
@@ -38,11 +38,12 @@ fn a_group_has_one_key_and_each_incident_its_own_instances() {
 
     let (alone, db1) = fired(&story[0]);
     assert_eq!([alone.title, alone.summary], ["Disk of db1 is > 95 % full", ""]);
-    assert_eq!(names(&alone.labels), ["severity", "alertname", "instance"]);
+    assert_eq!(names(&alone.labels), ["severity", "instance", "alertname"]);
     assert_eq!(names(&alone.links), ["Graph", "Alertmanager"]);
 
     let (both, instances) = fired(&story[1]);
-    assert_eq!([both.title, both.summary], ["DiskFull", "Disk of db1 is > 95 % full\nDisk of db2 is > 95 % full"]);
+    assert_eq!(both.title, "DiskFull");
+    assert!(both.summary.contains("Disk of db1 is > 95 % full") && both.summary.contains("Disk of db2 is"));
     assert_eq!(story[3].ended, db1);
     assert_eq!(fired(&story[3]).1, [instances[1]]);
     assert_eq!(story[4].ended, [instances[1]]);
@@ -64,7 +65,7 @@ fn a_partly_known_group_neither_resolves_nor_counts_as_a_repeat() {
         *body.pointer_mut(pointer).expect("a field") = value;
         hook(&body)
     };
-    assert_eq!(changed(4, "/truncatedAlerts", json!(1)).signal, AlertSignal::Ping);
+    assert!(changed(4, "/truncatedAlerts", json!(1)).roster.is_cut);
     assert!(fired(&changed(1, "/truncatedAlerts", json!(u64::MAX))).1.is_empty());
     assert!(fired(&changed(1, "/alerts/1/fingerprint", Value::Null)).1.is_empty());
 
@@ -80,7 +81,7 @@ fn grafana_fires_in_both_of_its_forms() {
     assert_eq!((card.title.as_str(), names(&card.links)), ("Memory", vec!["Dashboard"]));
 
     let old = |state: &str| hook(&json!({ "ruleId": 3, "ruleName": "Load", "state": state }));
-    assert_eq!(fired(&old("no_data")).0.title, "Load");
+    assert_eq!(fired(&old("no_data")).0.title, "No data: Load");
     assert_eq!(old("ok"), Notice::new(&old("alerting").key, AlertSignal::Resolve));
 }
 
@@ -111,11 +112,11 @@ fn opsgenie_names_an_alert_by_its_alias_or_by_the_id_of_a_poll() {
     );
 
     let poll = |alert| opsgenie::result_of(&opsgenie::request_id(Action::Create, alert)).expect("a result");
-    let alert = Timestamp(1_700_000_000_000_001);
+    let alert = AlertId(Timestamp(1_700_000_000_000_001));
     let close = opsgenie::notice(Action::Close, poll(alert)["alertId"].as_str().expect("an id"), "", &Value::Null);
     assert_eq!(close, Ok(Notice::new("", AlertSignal::ById { alert, resolves: true })));
-    assert_eq!(poll(Timestamp(0))["isSuccess"].as_bool(), Some(false));
-    assert_eq!(poll(Timestamp(u64::MAX))["action"], "Create");
+    assert_eq!(poll(AlertId::default())["isSuccess"].as_bool(), Some(false));
+    assert_eq!(poll(AlertId(Timestamp(u64::MAX)))["action"], "Create");
 }
 
 #[test]
@@ -169,4 +170,67 @@ fn a_runbook_of_the_whole_group_is_linked() {
     let mut body = sample(ALERTMANAGER, 0);
     body["commonAnnotations"]["runbook_url"] = json!("https://wiki.example/disk");
     assert_eq!(names(&fired(&hook(&body)).0.links), ["Runbook", "Graph", "Alertmanager"]);
+}
+
+fn member(labels: Value, annotations: Value) -> Value {
+    json!({ "status": "firing", "labels": labels, "annotations": annotations })
+}
+
+fn card_of(alerts: &[Value]) -> (String, String) {
+    let (card, _) = fired(&hook(&json!({ "status": "firing", "groupKey": "k", "alerts": alerts })));
+    (card.title, card.summary)
+}
+
+#[test]
+fn a_card_says_what_is_wrong_and_where() {
+    let down = member(json!({ "alertname": "InstanceDown", "instance": "db7:9100", "job": "node" }), json!({}));
+    assert_eq!(card_of(&[down]), ("InstanceDown".into(), "db7:9100".into()));
+
+    let full = |host: &str, left: &str| {
+        member(json!({ "alertname": "Full", "instance": host }), json!({ "description": left }))
+    };
+    assert_eq!(
+        card_of(&[full("db1", "Only 3% left"), full("db2", "Only 4% left")]).1,
+        "db1: Only 3% left\ndb2: Only 4% left"
+    );
+
+    let rules = ["Load", "Memory"].map(|name| member(json!({ "alertname": name }), json!({})));
+    assert_eq!(card_of(&rules).1, "Load\nMemory");
+}
+
+#[test]
+fn a_card_of_grafana_has_the_value_or_the_failure_of_its_query() {
+    let mut load = member(json!({ "alertname": "Load" }), json!({}));
+    load["values"] = json!({ "B": 6.7 });
+    assert_eq!(card_of(&[load]).1, "B=6.7");
+
+    let notes = json!({ "summary": "The queue disk is full", "Error": "connection refused" });
+    let failed = member(json!({ "alertname": "DatasourceError", "rulename": "Queue" }), notes);
+    assert_eq!(card_of(&[failed]), ("The query failed: Queue".into(), "connection refused".into()));
+
+    let series = json!([{ "metric": "files3.disk_free", "value": 2 }]);
+    let old = hook(&json!({ "ruleId": 3, "ruleName": "Disk", "state": "alerting", "evalMatches": series }));
+    assert_eq!(fired(&old).0.summary, "files3.disk_free: 2");
+}
+
+#[test]
+fn the_details_of_alertmanager_have_the_same_members_as_a_text_and_as_objects() {
+    let labels = json!({ "alertname": "Down", "instance": "db1", "severity": "warning" });
+    let as_objects = json!([member(labels, json!({ "runbook_url": "https://wiki.example/down" }))]);
+    let as_text = json!(
+        "Labels:\n - alertname = Down\n - instance = db1\n - severity = warning\n\
+         Annotations:\n - runbook_url = https://wiki.example/down\nSource: \n"
+    );
+
+    let [one, other] = [as_objects, as_text].map(|firing| {
+        let details = json!({ "firing": firing, "num_firing": "1", "num_resolved": "0", "resolved": "" });
+        let payload = json!({ "summary": "[FIRING:1] Down", "severity": "error", "custom_details": details });
+        pagerduty::notice(&json!({ "event_action": "trigger", "dedup_key": "k", "payload": payload }))
+            .expect("a notice")
+    });
+    assert_eq!(one, other);
+    assert_eq!((one.roster.firing[0].name.as_str(), one.roster.severity), ("db1", Some(Severity::Warning)));
+
+    let (card, _) = fired(&one);
+    assert_eq!((card.summary.as_str(), names(&card.links)), ("db1", vec!["Runbook"]));
 }

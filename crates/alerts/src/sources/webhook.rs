@@ -3,7 +3,8 @@
 //! Source: the packages `notify/webhook` of prometheus/alertmanager, and `receivers/webhook` of grafana/alerting.
 
 use super::intake::{Intake, read_json};
-use super::notice::{Notice, items, pair, pairs, required, text};
+use super::members::{Listing, rule_of, sort_labels};
+use super::notice::{Notice, hash_of, items, pair, pairs, required, severity_of, shown, text};
 use super::{refusal, route};
 use actix_web::HttpResponse;
 use actix_web::http::{Method, StatusCode};
@@ -13,9 +14,6 @@ use lockstep_gateway::endpoint::Route;
 use lockstep_gateway::endpoint::route::{Foreign, ForeignRequest};
 use lockstep_gateway::error::ApiError;
 use serde_json::{Value, json};
-
-/// A card lists this many alerts of a group.
-const LISTED_MAX: usize = 5;
 
 pub(super) fn routes() -> Vec<Route> {
     const HOOK: Foreign = Foreign { serve: |sent| Box::pin(receive(sent).map(answer)), refuse };
@@ -75,18 +73,25 @@ pub fn notice(body: &Value) -> Result<Notice, ApiError> {
     let (resolved, firing): (Vec<&Value>, Vec<&Value>) =
         items(&body["alerts"]).iter().partition(|alert| alert["status"] == "resolved");
 
+    let ended = instances(&resolved, truncated);
+    let fired = instances(&firing, truncated);
+    let listing = Listing::new(firing, resolved, truncated);
+
+    // The sender computes `status` after a cut. So the store resolves nothing that may still fire.
     let notice = if body["status"] == "firing" {
-        Notice::fire(Some(key), card(body, &firing, truncated), instances(&firing, truncated))?
-    } else if truncated > 0 {
-        Notice::ping() // The sender computes `status` after the cut, so a cut alert may still fire.
+        Notice::fire(Some(key), card(body, &listing), fired)?
     } else {
         Notice::new(key, AlertSignal::Resolve)
     };
-    let sender = text(&body["externalURL"]).map_or(0, hash_of);
-    Ok(Notice { sender, ended: instances(&resolved, truncated), ..notice })
+
+    let mut roster = listing.roster(&body["externalURL"]);
+    if roster.firing.is_empty() {
+        roster.severity = severity_of(&body["commonLabels"]["severity"]);
+    }
+    Ok(Notice { roster, ended, ..notice })
 }
 
-/// Empty unless each alert is known. The store ignores a request by this list, so a part of it could lose an alert.
+/// Empty unless each alert is known. Cluster version 12 ignores a request by this list, so a part of it could lose an alert.
 fn instances(alerts: &[&Value], truncated: u64) -> Vec<u64> {
     if truncated > 0 || alerts.len() > INSTANCES_MAX {
         return Vec::new();
@@ -100,60 +105,43 @@ fn instance(alert: &Value) -> Option<u64> {
     Some(hash_of(&format!("{} {starts_at}", text(&alert["fingerprint"])?)))
 }
 
-fn hash_of(text: &str) -> u64 {
-    blake3::hash(text.as_bytes()).as_bytes().first_chunk().copied().map_or(0, u64::from_le_bytes)
-}
+fn title_of(body: &Value, listing: &Listing<'_>) -> String {
+    let newest = listing.newest();
+    if let Some(trouble) = listing.trouble() {
+        return format!("{trouble}: {}", rule_of(newest));
+    }
 
-fn card(body: &Value, firing: &[&Value], truncated: u64) -> AlertCard {
-    let first = firing.first().copied().unwrap_or(&Value::Null);
-    let common = &body["commonAnnotations"];
-    let own = &first["annotations"];
     let titles = [
-        &common["summary"],
+        &body["commonAnnotations"]["summary"],
         &body["commonLabels"]["alertname"],
         &body["title"],
-        &own["summary"],
-        &first["labels"]["alertname"],
+        &newest["annotations"]["summary"],
+        &newest["labels"]["alertname"],
     ];
-    let title = titles.into_iter().find_map(text).unwrap_or_default();
-
-    let mut labels = pairs(&body["commonLabels"]);
-    labels.retain(|(name, value)| value != title && !name.starts_with("__"));
-    labels.sort_by_key(|(name, _)| name != "severity");
-
-    let runbooks = [&own["runbook_url"], &own["runbook"], &common["runbook_url"], &common["runbook"]];
-    let links = [
-        runbooks.into_iter().find_map(|url| pair("Runbook", url)),
-        pair("Graph", &first["generatorURL"]),
-        pair("Dashboard", &first["panelURL"]).or_else(|| pair("Dashboard", &first["dashboardURL"])),
-        pair("Silence", &first["silenceURL"]).or_else(|| pair("Alertmanager", &body["externalURL"])),
-    ];
-
-    let mut lines = Vec::from_iter(text(&common["description"]).or(text(&common["message"])).map(str::to_owned));
-    lines.extend(firing.iter().take(LISTED_MAX).map(|alert| difference(body, alert)));
-    lines.retain(|line| !line.is_empty() && line != title);
-    let unlisted = truncated.saturating_add(firing.len().saturating_sub(LISTED_MAX) as u64);
-    if unlisted > 0 {
-        lines.push(format!("… and {unlisted} more"));
-    }
-
-    AlertCard {
-        title: title.to_owned(),
-        summary: lines.join("\n"),
-        labels,
-        links: links.into_iter().flatten().collect(),
-    }
+    titles.into_iter().find_map(text).unwrap_or_default().to_owned()
 }
 
-/// The words, or else the labels, that tell an alert from the others of its group.
-fn difference(body: &Value, alert: &Value) -> String {
-    let own = |name: &str| text(&alert["annotations"][name]).filter(|_| body["commonAnnotations"][name].is_null());
-    if let Some(words) = own("summary").or(own("description")) {
-        return words.to_owned();
-    }
+fn card(body: &Value, listing: &Listing<'_>) -> AlertCard {
+    let newest = listing.newest();
+    let common = &body["commonAnnotations"];
+    let title = title_of(body, listing);
 
-    let labels = pairs(&alert["labels"]).into_iter().filter(|(name, _)| body["commonLabels"][name].is_null());
-    Vec::from_iter(labels.map(|(name, value)| format!("{name}={value}"))).join(", ")
+    let mut labels = pairs(&body["commonLabels"]);
+    labels.retain(|(name, value)| *value != title && !name.starts_with("__"));
+    sort_labels(&mut labels);
+
+    let links = [
+        listing.runbook(common),
+        pair("Graph", &newest["generatorURL"]),
+        pair("Dashboard", &newest["panelURL"]).or_else(|| pair("Dashboard", &newest["dashboardURL"])),
+        pair("Silence", &newest["silenceURL"]).or_else(|| pair("Alertmanager", &body["externalURL"])),
+    ];
+
+    let words = text(&common["description"]).or(text(&common["message"]));
+    let words = words.filter(|words| *words != title && listing.trouble().is_none());
+    let mut lines = Vec::from_iter(words.map(str::to_owned));
+    lines.extend(listing.lines(&[&title, words.unwrap_or_default()]));
+    AlertCard { summary: lines.join("\n"), title, labels, links: links.into_iter().flatten().collect() }
 }
 
 /// Before version 8, Grafana sent one request for each rule.
@@ -162,14 +150,23 @@ fn of_grafana_7(body: &Value) -> Result<Notice, ApiError> {
     match required(&body["state"], "state", "`alerting` or `ok`")? {
         "ok" => Ok(Notice::new(&key, AlertSignal::Resolve)),
         "paused" | "pending" => Ok(Notice::ping()),
-        _ => {
-            let card = AlertCard {
-                title: text(&body["ruleName"]).unwrap_or_default().to_owned(),
-                summary: text(&body["message"]).unwrap_or_default().to_owned(),
-                labels: pairs(&body["tags"]),
-                links: Vec::from_iter(pair("Graph", &body["ruleUrl"])),
-            };
-            Notice::fire(Some(&key), card, Vec::new())
+        state => {
+            let notice = Notice::fire(Some(&key), card_of_grafana_7(body, state == "no_data"), Vec::new())?;
+            Ok(notice.rated(severity_of(&body["tags"]["severity"])))
         }
+    }
+}
+
+fn card_of_grafana_7(body: &Value, has_no_data: bool) -> AlertCard {
+    let rule = text(&body["ruleName"]).unwrap_or_default();
+    let series = |found: &Value| Some(format!("{}: {}", shown(&found["metric"])?, shown(&found["value"])?));
+    let message = text(&body["message"]).filter(|_| !has_no_data).map(str::to_owned);
+    let lines = Vec::from_iter(items(&body["evalMatches"]).iter().filter_map(series).chain(message));
+
+    AlertCard {
+        title: if has_no_data { format!("No data: {rule}") } else { rule.to_owned() },
+        summary: lines.join("\n"),
+        labels: pairs(&body["tags"]),
+        links: Vec::from_iter(pair("Graph", &body["ruleUrl"])),
     }
 }

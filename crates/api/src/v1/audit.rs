@@ -41,7 +41,7 @@ struct EntryJson<'a> {
 struct DetailsJson<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     token: Option<Id>,
-    /// The name of a new token, of a changed setting, or of a removed process.
+    /// The name of a new token, of a changed setting, of a source of alerts, or of a removed process.
     #[serde(skip_serializing_if = "Option::is_none")]
     name: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -82,6 +82,7 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
             AccountChange::MessageDeleted { id, .. } | AccountChange::FileRemoved { id, .. } => {
                 json.message = Some(Id(*id))
             }
+            AccountChange::OnCall { name, .. } => json.name = name.as_ref().map(|name| name.as_str()),
             AccountChange::Admitted { channel, .. } => json.channel = Some(channel.as_str()),
             AccountChange::RetentionSet { channel, retention_us } => {
                 json.channel = Some(channel.as_str());

@@ -8,7 +8,7 @@ use actix_web::http::Method;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
     AccountAttributes, By, ChangeEmail, EmailChange, Invalid, Password, PeopleRefusal, Proof, ReadAccess, SetPassword,
-    TokenKind, UsePasswordLink, UserName,
+    SetPasswordKeepingDevices, TokenKind, UsePasswordLink, UserName,
 };
 use lockstep_gateway::actions::passwords::check_for_session;
 use lockstep_gateway::actions::passwords::stored;
@@ -38,6 +38,8 @@ pub(super) struct NewPassword {
     one_time_code: Option<String>,
     /// After `second_factor_needed`: the new secret that `one_time_code` belongs to.
     factor_secret: Option<String>,
+    /// With `old`: keeps the devices that ring the caller for alerts, and the link of their shifts. By default they end.
+    keep_ring_devices: Option<bool>,
 }
 
 impl JsonBody for NewPassword {
@@ -65,7 +67,8 @@ impl Endpoint for ChangePassword {
             (Some(secret), _) => use_link(context, &secret, &body.password, offered).await?,
             (None, Some(old)) => {
                 let user = names::user(caller::of(context.api, &request).await?.user.as_deref())?;
-                (user.clone(), replace(context, user, old, &body.password, offered).await?)
+                let keeps_devices = body.keep_ring_devices == Some(true);
+                (user.clone(), replace(context, user, (old, &body.password), offered, keeps_devices).await?)
             }
             (None, None) => {
                 return Err(Invalid::new("old", "is missing: the current password, or a link's secret").into());
@@ -78,16 +81,23 @@ impl Endpoint for ChangePassword {
 async fn replace(
     context: &Context<'_>,
     user: UserName,
-    old: String,
-    new: &str,
+    (old, new): (String, &str),
     offered: Offered<'_>,
+    keeps_devices: bool,
 ) -> Result<(Password, Pass), ApiError> {
     let (_, old) = check_for_session(context, &user, old).await?;
     let old = old.ok_or_else(|| PeopleRefusal::Managed(user.clone()))?;
     let password = context.api.passwords.hash(&user, new).await?;
     let pass = Pass::check(context, &user, offered).await?;
     let set = SetPassword { old: old.clone(), password: password.clone() };
-    if let Err(error) = context.write_as((user.clone(), Proof::Gateway), None, set).await {
+    let owner = (user.clone(), Proof::Gateway);
+    let written = if keeps_devices {
+        context.write_as(owner, None, SetPasswordKeepingDevices { set: set.into() }).await
+    } else {
+        context.write_as(owner, None, set).await
+    };
+
+    if let Err(error) = written {
         let is_replaced = may_have_lost_race(&error) && stored(context, &user).await? != Some(old);
         return Err(if is_replaced { ApiError::WrongPassword } else { error });
     }

@@ -1,8 +1,9 @@
 //! A person acknowledges, resolves or escalates an alert, or answers a test.
 
 use super::records::Duty;
+use super::silences::{self, Answer};
 use super::steps::{self, Cause};
-use super::{index, require_visible, save, trial};
+use super::{require_visible, save, trial};
 use crate::on_call;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
@@ -15,7 +16,7 @@ use crate::table::overlay::Overlay;
 use crate::types::alerts::{Alert, AlertActor};
 use crate::types::events::PersonalList;
 use crate::types::names::{ChannelName, UserName};
-use crate::types::on_call::{OnCallRefusal, RingWay};
+use crate::types::on_call::{AlertId, OnCallRefusal, RingWay};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -23,7 +24,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ActOnAlert {
     /// An acknowledgement may also name the caller's last test.
-    pub alert: Timestamp,
+    pub alert: AlertId,
     pub act: Box<AlertAct>,
 }
 
@@ -34,7 +35,7 @@ pub enum AlertAct {
         way: RingWay,
         /// The caller's device that has rung. It counts as tested from now on.
         device: Option<Timestamp>,
-        /// The `AlertRing::id` of a ring's token. It is spent once anybody has acknowledged after that ring.
+        /// The `AlertRing::id` of a ring's token, or the `Alert::changed_at` that the caller was shown.
         ring: Option<Timestamp>,
     },
     Resolve {
@@ -62,14 +63,18 @@ impl ActOnAlert {
         }
 
         if let AlertAct::Acknowledge { device: Some(id), .. } = *self.act {
-            let is_known = on_call::pager(store, user)?.devices.iter().any(|device| device.id == id);
-            require(is_known, OnCallRefusal::DeviceNotFound.into())?;
+            require_device(store, user, id)?;
         }
         Ok(alert)
     }
 }
 
-fn mark_tested(context: &mut Context<'_, '_, '_>, id: Timestamp) -> Result<()> {
+pub(super) fn require_device(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<(), Failure> {
+    let is_known = on_call::pager(store, user)?.devices.iter().any(|device| device.id == id);
+    require(is_known, OnCallRefusal::DeviceNotFound.into())
+}
+
+pub(super) fn mark_tested(context: &mut Context<'_, '_, '_>, id: Timestamp) -> Result<()> {
     let user = context.user;
     let mut pager = on_call::pager(context.store, user)?;
     if let Some(device) = pager.devices.iter_mut().find(|device| device.id == id) {
@@ -85,13 +90,13 @@ fn change(context: &mut Context<'_, '_, '_>, mut alert: Alert, act: &AlertAct) -
     let user = context.user.clone();
     match act {
         AlertAct::Acknowledge { way, ring, .. } => {
-            let acknowledged_at: Option<Timestamp> = context.store.read(&index::acknowledged_key(alert.id))?;
-            let is_spent = ring.is_some() && *ring < acknowledged_at;
-            if is_spent { Ok(()) } else { steps::acknowledge(context, alert, AlertActor::Person(user, *way)) }
+            let actor = AlertActor::Person(user, *way);
+            silences::acknowledge(context, alert, Answer { actor, seen: *ring, until: None })
         }
         AlertAct::Resolve { way } => steps::resolve(context, alert, AlertActor::Person(user, *way)),
         AlertAct::Escalate { turn, duty } if may_escalate(&alert, *turn) => {
             alert.acknowledged = None;
+            alert.is_low = false;
             steps::advance(context, &mut alert, duty, Cause::Escalation)?;
             save(context, alert)
         }
@@ -106,6 +111,10 @@ impl Operation for ActOnAlert {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::Never;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+
+    fn content_since(&self) -> u16 {
+        if let AlertAct::Escalate { duty, .. } = &*self.act { duty.since() } else { 0 }
+    }
 
     /// A gateway fills in the turn if the client names none, so a retry can have a later one.
     fn request_identity(&self) -> Vec<u8> {

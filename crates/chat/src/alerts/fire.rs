@@ -1,9 +1,10 @@
 //! Fires a due timer. Every gateway may propose it, and only the first one finds it waiting (S9).
 
+use super::group::Incident;
 use super::records::Duty;
 use super::report::{self, HEARTBEAT_KEY};
-use super::steps::{self, Cause, Firing};
-use super::{check_text, find, index, post, rings, save, trial};
+use super::steps::{self, Cause};
+use super::{check_text, deliveries, find, index, post, review, rings, save, silences, trial};
 use crate::inbox::mentions;
 use crate::on_call::{self, AlertTask, AlertTimer};
 use crate::request::context::Context;
@@ -13,10 +14,9 @@ use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
-use crate::types::alerts::AlertCard;
+use crate::types::alerts::{Alert, AlertCard};
 use crate::types::names::{ChannelName, Text, UserName};
-use crate::types::on_call::OnCallRefusal;
-use crate::types::time::Timestamp;
+use crate::types::on_call::{AlertId, OnCallRefusal, SourceId, TeamId};
 use serde::{Deserialize, Serialize};
 
 /// Removes the timer, also if its alert, source or team is gone.
@@ -29,7 +29,7 @@ pub struct FireAlertTimer {
 pub struct DueTimer {
     pub timer: AlertTimer,
     pub duty: Duty,
-    /// The message that the timer may post: about the end of a policy, a missed heartbeat, or leavers.
+    /// The message that the timer may post: an alert, or a notice about the end of a policy, a handover or leavers.
     pub text: Text,
     /// The users whom a notice mentions. They are logged, so that replicas with another parser agree.
     pub mentions: Vec<UserName>,
@@ -41,7 +41,7 @@ impl DueTimer {
         mentions::put(context, channel, &self.mentions)
     }
 
-    fn step<'e>(&'e self, context: &mut Context<'_, '_, 'e>, id: Timestamp) -> Result<()> {
+    fn step<'e>(&'e self, context: &mut Context<'_, '_, 'e>, id: AlertId) -> Result<()> {
         let Some(mut alert) = find(context.store, id)? else { return Ok(()) };
         steps::advance(context, &mut alert, &self.duty, Cause::Timer(self.timer.due_at))?;
         if alert.is_unanswered {
@@ -50,7 +50,35 @@ impl DueTimer {
         save(context, alert)
     }
 
-    fn miss_heartbeat<'e>(&'e self, context: &mut Context<'_, '_, 'e>, id: Timestamp) -> Result<()> {
+    fn change(
+        &self,
+        context: &mut Context<'_, '_, '_>,
+        id: AlertId,
+        change: fn(&mut Context<'_, '_, '_>, &mut Alert, &Duty) -> Result<()>,
+    ) -> Result<()> {
+        let Some(mut alert) = find(context.store, id)? else { return Ok(()) };
+        change(context, &mut alert, &self.duty)?;
+        save(context, alert)
+    }
+
+    fn release<'e>(&'e self, context: &mut Context<'_, '_, 'e>, id: SourceId, key: [u8; 32]) -> Result<()> {
+        let Some(source) = on_call::source(context.store, id)? else { return Ok(()) };
+        let Some(team) = on_call::team(context.store, source.team)? else { return Ok(()) };
+        Incident::read(context.store, (&source, team), key, &self.duty)?.release(context, &self.text)
+    }
+
+    fn review<'e>(&'e self, context: &mut Context<'_, '_, 'e>, id: TeamId) -> Result<()> {
+        let Some(team) = on_call::team(context.store, id)? else { return Ok(()) };
+        if team.revision != self.duty.revision {
+            // The change since the validation may have put another person on call.
+            self.timer.start(context.store);
+        } else if review::go_on(context, &team, &self.duty)? {
+            self.post_notice(context, &team.channel)?;
+        }
+        Ok(())
+    }
+
+    fn miss_heartbeat<'e>(&'e self, context: &mut Context<'_, '_, 'e>, id: SourceId) -> Result<()> {
         let Some(mut source) = on_call::source(context.store, id)? else { return Ok(()) };
         let Some(team) = on_call::team(context.store, source.team)? else { return Ok(()) };
         on_call::set_deadline(context.store, &mut source, None);
@@ -60,11 +88,14 @@ impl DueTimer {
         let card = AlertCard { title: text.as_str().to_owned(), ..AlertCard::default() }.cut();
         match index::by_key(context.store, id, HEARTBEAT_KEY)? {
             Some(alert) => report::fold(context, alert, card),
-            None => report::open(context, team, (&source, HEARTBEAT_KEY), Firing { text, card, duty }),
+            None => {
+                let alert = report::new_alert(context, (&source, team), index::hash_of(HEARTBEAT_KEY), card);
+                steps::open(context, alert, text, duty)
+            }
         }
     }
 
-    fn rearm(&self, store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
+    fn rearm(&self, store: &mut Overlay<'_>, id: SourceId) -> Result<()> {
         if let Some(mut source) = on_call::source(store, id)? {
             report::arm(store, &mut source, self.duty.now);
             on_call::put_source(store, &source);
@@ -72,7 +103,7 @@ impl DueTimer {
         Ok(())
     }
 
-    fn tell_left<'e>(&'e self, context: &mut Context<'_, '_, 'e>, id: Timestamp) -> Result<()> {
+    fn tell_left<'e>(&'e self, context: &mut Context<'_, '_, 'e>, id: TeamId) -> Result<()> {
         let Some(mut team) = on_call::team(context.store, id)? else { return Ok(()) };
         if team.revision != self.duty.revision {
             // The text may lack a person who has left since the validation.
@@ -94,6 +125,10 @@ impl Operation for FireAlertTimer {
     const FULL_DISK: FullDisk<Self> = FullDisk::Never;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
 
+    fn content_since(&self) -> u16 {
+        self.due.duty.since()
+    }
+
     fn text_bytes(&self) -> usize {
         self.due.text.as_str().len()
     }
@@ -111,16 +146,11 @@ impl Operation for FireAlertTimer {
         require(duty.now >= timer.due_at && timer.is_waiting(store)?, OnCallRefusal::Stale.into())?;
         check_text(text.as_str())?;
 
-        let channel = match timer.task {
-            AlertTask::Step { alert, team, .. } => {
-                duty.require_current(store, team)?;
-                index::channel_of(store, alert)?
-            }
-            AlertTask::Heartbeat { team, .. } | AlertTask::TellLeft { team } => {
-                duty.require_current(store, team)?;
-                on_call::team(store, team)?.map(|team| team.channel)
-            }
-            AlertTask::Rearm { .. } | AlertTask::EndTest { .. } | AlertTask::MonthlyTest => None,
+        let Some(team) = timer.task.team() else { return Ok(ChannelName::accounts()) };
+        duty.require_current(store, team)?;
+        let channel = match timer.task.alert() {
+            Some(alert) => index::channel_of(store, alert)?,
+            None => on_call::team(store, team)?.map(|team| team.channel),
         };
         Ok(channel.unwrap_or_else(ChannelName::accounts))
     }
@@ -140,6 +170,11 @@ impl Operation for FireAlertTimer {
             AlertTask::TellLeft { team } => due.tell_left(context, *team)?,
             AlertTask::EndTest { user, test } => rings::stop(context, user, *test, 0)?,
             AlertTask::MonthlyTest => trial::monthly(context, due.duty.now)?,
+            AlertTask::Wake { alert, .. } => due.change(context, *alert, silences::wake)?,
+            AlertTask::Untaken { alert, .. } => due.change(context, *alert, deliveries::judge)?,
+            AlertTask::Release { source, key, .. } => due.release(context, *source, *key)?,
+            AlertTask::Review { team } => due.review(context, *team)?,
+            AlertTask::TellLoss { .. } => {}
         }
         Ok(context.done())
     }

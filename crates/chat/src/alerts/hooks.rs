@@ -4,7 +4,7 @@
 
 use super::records::alert_of;
 use super::timeline::{self, Line};
-use super::{index, prefix, rings, steps, trial};
+use super::{deliveries, index, prefix, rings, steps, trial};
 use crate::on_call;
 use crate::request::context::Context;
 use crate::table::keys::under;
@@ -13,7 +13,7 @@ use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::alerts::{Alert, AlertActor, Happening};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::Note;
-use crate::types::on_call::StepTarget;
+use crate::types::on_call::{AlertId, StepTarget};
 use crate::types::time::Timestamp;
 
 /// Removes the records of an alert that has stopped. The caller removes the note.
@@ -27,6 +27,7 @@ pub(crate) fn remove(store: &mut Overlay<'_>, alert: &Alert) -> Result<()> {
 /// Runs when the message with these notes is deleted. The erasure of its author deletes even an open alert.
 pub(crate) fn stop_and_remove(context: &mut Context<'_, '_, '_>, notes: &[Note]) -> Result<()> {
     let Some(mut alert) = alert_of(notes).cloned() else { return Ok(()) };
+    steps::move_timers(context.store, Some(&alert), None);
     steps::stop(context, &mut alert)?;
     remove(context.store, &alert)
 }
@@ -36,6 +37,7 @@ pub(crate) fn forget(context: &mut Context<'_, '_, '_>, user: &UserName) -> Resu
     for (ring, _) in rings::of(context.store, rings::RINGING, user)? {
         rings::stop(context, user, ring.alert, ring.turn)?;
     }
+    context.store.delete_if_present(deliveries::key(user))?;
     trial::remove(context.store, user).map(drop)
 }
 
@@ -72,8 +74,19 @@ fn names_in(what: &mut Happening) -> Vec<&mut UserName> {
         Happening::Step { target, rung, by, .. } => {
             rung.iter_mut().map(|(name, _)| name).chain(target_name(target)).chain(by.as_mut()).collect()
         }
-        Happening::Acknowledged(actor) | Happening::Resolved(actor) => Vec::from_iter(actor_name(actor)),
-        Happening::Opened | Happening::Repeated(_) | Happening::Unanswered => Vec::new(),
+        Happening::Acknowledged(actor) | Happening::Resolved(actor) | Happening::Snoozed { by: actor, .. } => {
+            Vec::from_iter(actor_name(actor))
+        }
+        Happening::Rang { user, .. } | Happening::Delivery { user, .. } => vec![user],
+        Happening::Opened
+        | Happening::Repeated(_)
+        | Happening::Unanswered
+        | Happening::News { .. }
+        | Happening::Recovered { .. }
+        | Happening::Restarted(_)
+        | Happening::Untaken
+        | Happening::Paused(_)
+        | Happening::Low => Vec::new(),
     }
 }
 
@@ -88,7 +101,7 @@ pub(crate) fn erase_from_note(alert: &mut Alert, user: &UserName) -> bool {
 }
 
 pub(crate) fn erase_from_timeline(store: &mut Overlay<'_>, id: Timestamp, user: &UserName) -> Result<()> {
-    for (key, value) in store.pairs(&timeline::range(id))? {
+    for (key, value) in store.pairs(&timeline::range(AlertId(id)))? {
         let mut line: Line = decode(&key, &value)?;
         if anonymize(names_in(&mut line.entry.what), user) {
             store.put(key, encode(&line));
@@ -113,5 +126,5 @@ pub(crate) fn trace_in(key: &[u8], value: &[u8], user: &UserName) -> Result<Opti
     }
 
     let Line { channel, alert, mut entry } = decode(key, value)?;
-    Ok(anonymize(names_in(&mut entry.what), user).then_some((channel, alert)))
+    Ok(anonymize(names_in(&mut entry.what), user).then_some((channel, alert.0)))
 }

@@ -2,15 +2,17 @@
 //!
 //! The lists are sorted by channel and team. So a reader skips a hidden channel with one seek, however long its history is.
 
-use super::records::{OPEN_ALERTS_MAX, OPEN_PAGES_MAX};
+use super::records::{OPEN_ALERTS_MAX, OPEN_PAGES_MAX, PAGES_SHARE};
 use super::{find, key, prefix};
+use crate::request::context::Context;
 use crate::table::failure::{Failure, require};
 use crate::table::keys::{compose, id_of, under};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::alerts::{Alert, AlertState};
-use crate::types::names::ChannelName;
-use crate::types::on_call::OnCallRefusal;
+use crate::types::feature::Feature;
+use crate::types::names::{ChannelName, UserName};
+use crate::types::on_call::{AlertId, OnCallRefusal, SourceId, TeamId};
 use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
 use std::collections::BTreeSet;
@@ -22,29 +24,49 @@ tagged! {
     /// Enough to count an alert without its note.
     pub struct Listed;
     Channel(channel: ChannelName),
-    Team(team: Timestamp),
+    Team(team: TeamId),
     IsFiring(is_firing: bool) = false,
     IsUnanswered(is_unanswered: bool) = false,
+    IsQuiet(is_quiet: bool) = false,
+    /// 0 before cluster version 13.
+    ChangedAt(changed_at: Timestamp) = Timestamp(0),
 }
 
 /// The prefix of a team's alerts in one channel.
-pub(super) fn section(list: &str, channel: &ChannelName, team: Timestamp) -> Vec<u8> {
-    compose(b'S', &["alert", list, channel.as_str()], Some(team.0))
+pub(super) fn section(list: &str, channel: &ChannelName, team: TeamId) -> Vec<u8> {
+    compose(b'S', &["alert", list, channel.as_str()], Some(team.0.0))
+}
+
+pub(super) fn key_in(section: &[u8], id: AlertId) -> Vec<u8> {
+    [section, &(!id.0.0).to_be_bytes()].concat()
 }
 
 fn listed_key(list: &str, alert: &Alert) -> Vec<u8> {
-    [&section(list, &alert.channel, alert.team)[..], &(!alert.id.0).to_be_bytes()].concat()
+    key_in(&section(list, &alert.channel, alert.team), alert.id)
 }
 
-fn count_key(team: Timestamp, source: Option<Timestamp>) -> Vec<u8> {
-    [&key("count", team)[..], &source.unwrap_or_default().0.to_be_bytes()].concat()
+/// A hash, so that an erasure need not change it.
+pub(super) fn share_of(user: &UserName) -> u64 {
+    xxhash_rust::xxh3::xxh3_64(user.as_str().as_bytes())
 }
 
-fn fold_key(source: Timestamp, hash: &[u8; 32]) -> Vec<u8> {
+fn share_key(team: TeamId, share: u64) -> Vec<u8> {
+    [&key("share", team)[..], &share.to_be_bytes()].concat()
+}
+
+pub(super) fn members_key(id: AlertId) -> Vec<u8> {
+    key("members", id)
+}
+
+fn count_key(team: TeamId, source: Option<SourceId>) -> Vec<u8> {
+    [&key("count", team)[..], &source.unwrap_or_default().0.0.to_be_bytes()].concat()
+}
+
+fn fold_key(source: SourceId, hash: &[u8; 32]) -> Vec<u8> {
     [&key("fold", source)[..], &hash[..]].concat()
 }
 
-pub(super) fn acknowledged_key(id: Timestamp) -> Vec<u8> {
+pub(super) fn acknowledged_key(id: AlertId) -> Vec<u8> {
     key("acknowledged", id)
 }
 
@@ -52,17 +74,21 @@ pub(super) fn hash_of(alert_key: &str) -> [u8; 32] {
     *blake3::hash(alert_key.as_bytes()).as_bytes()
 }
 
-pub(super) fn channel_of(store: &Overlay<'_>, id: Timestamp) -> Result<Option<ChannelName>> {
+pub(super) fn channel_of(store: &Overlay<'_>, id: AlertId) -> Result<Option<ChannelName>> {
     store.read(&key("at", id))
 }
 
 /// The open alert that a source names by this key.
-pub(super) fn by_key(store: &Overlay<'_>, source: Timestamp, alert_key: &str) -> Result<Option<Alert>> {
-    let Some(id) = store.read(&fold_key(source, &hash_of(alert_key)))? else { return Ok(None) };
+pub(super) fn by_key(store: &Overlay<'_>, source: SourceId, alert_key: &str) -> Result<Option<Alert>> {
+    by_hash(store, source, &hash_of(alert_key))
+}
+
+pub(super) fn by_hash(store: &Overlay<'_>, source: SourceId, hash: &[u8; 32]) -> Result<Option<Alert>> {
+    let Some(id) = store.read(&fold_key(source, hash))? else { return Ok(None) };
     find(store, id)
 }
 
-pub(crate) fn has_open(store: &Overlay<'_>, team: Timestamp) -> Result<bool> {
+pub(crate) fn has_open(store: &Overlay<'_>, team: TeamId) -> Result<bool> {
     Ok(!store.first_pairs(&under(&key("count", team), None), 1)?.is_empty())
 }
 
@@ -83,16 +109,28 @@ pub(super) fn heads(store: &Overlay<'_>, list: &str) -> Result<Vec<Listed>> {
     Ok(heads)
 }
 
-pub(super) fn require_capacity(store: &Overlay<'_>, team: Timestamp, source: Option<Timestamp>) -> Result<(), Failure> {
-    let limit = if source.is_some() { OPEN_ALERTS_MAX } else { OPEN_PAGES_MAX };
-    let count = store.read::<u32>(&count_key(team, source))?.unwrap_or_default();
-    require((count as usize) < limit, OnCallRefusal::TooManyAlerts.into())
+fn counted(store: &Overlay<'_>, key: &[u8]) -> Result<usize> {
+    Ok(store.read::<u32>(key)?.unwrap_or_default() as usize)
+}
+
+pub(super) fn require_capacity(store: &Overlay<'_>, team: TeamId, source: SourceId) -> Result<(), Failure> {
+    require(counted(store, &count_key(team, Some(source)))? < OPEN_ALERTS_MAX, OnCallRefusal::TooManyAlerts.into())
+}
+
+/// Without a share, as in cluster version 12, all people have one limit.
+pub(super) fn require_share(store: &Overlay<'_>, team: TeamId, share: Option<u64>) -> Result<(), Failure> {
+    let of_all = counted(store, &count_key(team, None))?;
+    let own = share.map(|share| counted(store, &share_key(team, share))).transpose()?;
+    let has_share = own.is_some_and(|own| own < PAGES_SHARE) && of_all < OPEN_ALERTS_MAX;
+    require(of_all < OPEN_PAGES_MAX || has_share, OnCallRefusal::TooManyAlerts.into())
 }
 
 fn count(store: &mut Overlay<'_>, alert: &Alert, change: i32) -> Result<()> {
-    let key = count_key(alert.team, alert.source());
-    let count = store.read::<u32>(&key)?.unwrap_or_default().saturating_add_signed(change);
-    store.set(key, (count > 0).then(|| encode(&count)));
+    let own = alert.share.map(|share| share_key(alert.team, share));
+    for key in own.into_iter().chain([count_key(alert.team, alert.source())]) {
+        let count = store.read::<u32>(&key)?.unwrap_or_default().saturating_add_signed(change);
+        store.set(key, (count > 0).then(|| encode(&count)));
+    }
     Ok(())
 }
 
@@ -106,20 +144,23 @@ pub(super) fn add(store: &mut Overlay<'_>, alert: &Alert) -> Result<()> {
 }
 
 /// Runs for each change of an alert.
-pub(super) fn list(store: &mut Overlay<'_>, alert: &Alert) {
+pub(super) fn list(context: &mut Context<'_, '_, '_>, alert: &Alert) {
     let listed = Listed {
         channel: alert.channel.clone(),
         team: alert.team,
         is_firing: alert.state() == AlertState::Firing,
         is_unanswered: alert.is_unanswered,
+        is_quiet: alert.is_quiet(),
+        changed_at: if context.has(Feature::RingsAgain) { alert.changed_at } else { Timestamp(0) },
     };
-    store.put(listed_key(if alert.resolved.is_some() { DONE } else { OPEN }, alert), encode(&listed));
+    context.store.put(listed_key(if alert.resolved.is_some() { DONE } else { OPEN }, alert), encode(&listed));
 }
 
 /// Removes the records that only an open alert has.
 pub(super) fn close(store: &mut Overlay<'_>, alert: &Alert) -> Result<()> {
     store.delete(listed_key(OPEN, alert));
     store.delete_if_present(acknowledged_key(alert.id))?;
+    store.delete_if_present(members_key(alert.id))?;
     if let Some((source, hash)) = alert.source().zip(alert.key) {
         store.delete(fold_key(source, &hash));
     }

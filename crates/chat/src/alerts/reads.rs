@@ -2,19 +2,21 @@
 
 use super::index::{self, Listed};
 use super::records::{ALERTS_PAGE_MAX, AlertRing, TestRing, TestRound};
-use super::{find, require_visible, rings, timeline, trial};
+use super::{find, held, require_visible, rings, timeline, trial};
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::kv::{Direction, Result};
-use crate::table::overlay::Overlay;
+use crate::table::overlay::{Overlay, decode};
 use crate::table::{keys, scan};
-use crate::types::alerts::{Alert, TimelineEntry};
+use crate::types::alerts::{Alert, AlertCard, TimelineEntry};
 use crate::types::model::Page;
 use crate::types::names::UserName;
+use crate::types::on_call::{AlertId, SourceId, TeamId};
 use crate::types::time::Timestamp;
 use crate::{accounts, on_call};
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 /// The rings that come with their alerts.
@@ -31,7 +33,7 @@ pub enum AlertList {
 pub struct AlertPage {
     pub alerts: Vec<Alert>,
     /// The `before` of the next page.
-    pub next: Option<Timestamp>,
+    pub next: Option<AlertId>,
     /// The three counts cover all visible open alerts of the chosen teams, whichever list and page was read.
     pub open: u32,
     pub firing: u32,
@@ -42,21 +44,27 @@ pub struct AlertPage {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadAlerts {
     pub list: AlertList,
-    pub team: Option<Timestamp>,
-    pub before: Option<Timestamp>,
+    pub team: Option<TeamId>,
+    pub before: Option<AlertId>,
     /// 0 gives only the counts.
     pub limit: u32,
 }
 
-impl ReadAlerts {
-    fn sections(&self, store: &Overlay<'_>, reader: Reader<'_>, list: &str) -> Result<Vec<Vec<u8>>> {
-        let mut sections = Vec::new();
-        for Listed { channel, team, .. } in index::heads(store, list)? {
-            if self.team.is_none_or(|wanted| wanted == team) && reader.may_see(store, &channel)? {
-                sections.push(index::section(list, &channel, team));
-            }
+fn sections(store: &Overlay<'_>, reader: Reader<'_>, list: &str, wanted: Option<TeamId>) -> Result<Vec<Vec<u8>>> {
+    let mut sections = Vec::new();
+    for Listed { channel, team, .. } in index::heads(store, list)? {
+        if wanted.is_none_or(|wanted| wanted == team) && reader.may_see(store, &channel)? {
+            sections.push(index::section(list, &channel, team));
         }
-        Ok(sections)
+    }
+    Ok(sections)
+}
+
+impl AlertPage {
+    fn count(&mut self, listed: &Listed) {
+        self.open += 1;
+        self.firing += u32::from(listed.is_firing);
+        self.unanswered += u32::from(listed.is_unanswered);
     }
 }
 
@@ -72,32 +80,106 @@ impl Read for ReadAlerts {
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<AlertPage, Failure> {
         let reader = on_call::widened(reader);
         let mut page = AlertPage::default();
-        let open = self.sections(store, reader, index::OPEN)?;
+        let open = sections(store, reader, index::OPEN, self.team)?;
         for section in &open {
             for listed in store.records::<Listed>(&keys::under(section, None))? {
-                page.open += 1;
-                page.firing += u32::from(listed.is_firing);
-                page.unanswered += u32::from(listed.is_unanswered);
+                page.count(&listed);
             }
         }
 
         let sections = match self.list {
             AlertList::Open => open,
-            AlertList::Resolved => self.sections(store, reader, index::DONE)?,
+            AlertList::Resolved => sections(store, reader, index::DONE, self.team)?,
         };
         let limit = ALERTS_PAGE_MAX.min(self.limit as usize);
-        let bounds = Page { limit: self.limit, before: self.before, after: None, ascending: false };
+        let bounds =
+            Page { limit: self.limit, before: self.before.map(Timestamp::from), after: None, ascending: false };
         let mut ids = BTreeSet::<Timestamp>::new();
         for section in sections {
             let range = keys::ids(section, &bounds);
             ids.extend(scan::take(store.kv(), &range, (limit + 1, Direction::Forward), |key, _| keys::id_of(key))?);
         }
 
-        for &id in ids.iter().rev().take(limit) {
+        for id in ids.iter().rev().take(limit).copied().map(AlertId) {
             page.alerts.extend(find(store, id)?);
             page.next = (ids.len() > limit).then_some(id);
         }
         Ok(page)
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OpenAlerts {
+    pub page: AlertPage,
+    /// The last operation that has changed one of all open alerts.
+    pub revision: Timestamp,
+    /// With `ReadOpenAlerts::with_ids`, all of them in their order. The firing ones come first.
+    pub ids: Vec<AlertId>,
+}
+
+/// The open alerts that the caller may see: those that ring, then the quiet ones, then the acknowledged ones.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadOpenAlerts {
+    pub team: Option<TeamId>,
+    /// The `next` of the previous page.
+    pub after: Option<AlertId>,
+    pub limit: u32,
+    pub with_ids: bool,
+}
+
+impl Read for ReadOpenAlerts {
+    type Output = OpenAlerts;
+
+    const COST: Cost = Cost::Scan;
+
+    fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
+        Some(on_call::read_right(caller))
+    }
+
+    fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<OpenAlerts, Failure> {
+        let mut found = OpenAlerts::default();
+        let mut ranked = BTreeSet::new();
+        for section in sections(store, on_call::widened(reader), index::OPEN, self.team)? {
+            for (key, value) in store.pairs(&keys::under(&section, None))? {
+                let listed: Listed = decode(&key, &value)?;
+                let id = keys::id_of(&key)?;
+                found.page.count(&listed);
+                found.revision = found.revision.max(listed.changed_at).max(id);
+                ranked.insert((!listed.is_firing, listed.is_quiet, Reverse(AlertId(id))));
+            }
+        }
+
+        // If the last alert of a page is gone, the next page repeats alerts rather than skip some.
+        let ids = Vec::from_iter(ranked.into_iter().map(|(.., Reverse(id))| id));
+        let start = ids.iter().position(|id| Some(*id) == self.after).map_or(0, |place| place + 1);
+        let limit = ALERTS_PAGE_MAX.min(self.limit as usize);
+        for &id in ids.iter().skip(start).take(limit) {
+            found.page.alerts.extend(find(store, id)?);
+            found.page.next = (ids.len() > start + limit).then_some(id);
+        }
+        Ok(OpenAlerts { ids: if self.with_ids { ids } else { Vec::new() }, ..found })
+    }
+}
+
+/// The card of the firings that wait under a key. For gateways.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadHeldCard {
+    pub source: SourceId,
+    /// Boxed to keep `Query` small.
+    pub key: Box<[u8; 32]>,
+}
+
+impl Read for ReadHeldCard {
+    type Output = Option<AlertCard>;
+
+    const COST: Cost = Cost::Page;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Operator)
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Option<AlertCard>, Failure> {
+        Ok(held::of(store, self.source, &self.key)?.map(|held| held.card))
     }
 }
 
@@ -110,7 +192,7 @@ pub struct AlertStory {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadAlert {
-    pub id: Timestamp,
+    pub id: AlertId,
 }
 
 impl Read for ReadAlert {

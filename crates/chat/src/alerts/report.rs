@@ -1,11 +1,11 @@
 //! The reports of sources. A source and its key identify an open alert, so repeats fold into it.
 //!
-//! Not here: which reports are late copies (`endings.rs`).
+//! Not here: the members of a group (`group.rs`).
 
-use super::endings::Endings;
-use super::records::{ALERT_KEY_BYTES_MAX, Duty, INSTANCES_MAX};
-use super::steps::{self, Firing};
-use super::{check_content, check_text, find, index, require_valid, save, seconds_after, timeline};
+use super::group::{Firing, Incident};
+use super::records::{ALERT_KEY_BYTES_MAX, Duty, INSTANCES_MAX, MEMBER_NAME_CHARS_MAX, Roster};
+use super::silences::{self, Answer};
+use super::{check_content, check_text, find, index, late_copies, require_valid, save, seconds_after, steps, timeline};
 use crate::on_call::{self, AlertSource, OnCallTeam};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
@@ -14,9 +14,10 @@ use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
-use crate::types::alerts::{Alert, AlertActor, AlertCard, AlertOrigin, Happening};
+use crate::types::alerts::{Alert, AlertActor, AlertCard, AlertOrigin, Happening, RestartCause};
+use crate::types::feature::Feature;
 use crate::types::names::{Text, UserName};
-use crate::types::on_call::{OnCallRefusal, SourceFormat};
+use crate::types::on_call::{AlertId, OnCallRefusal, SourceFormat, SourceId};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -24,26 +25,25 @@ use serde::{Deserialize, Serialize};
 /// The key of a missed heartbeat's alert.
 pub(super) const HEARTBEAT_KEY: &str = "";
 
-/// One request of a source. `Done::at` is the id of its alert, or 0 if it has none or is a late copy.
+/// Like [`ReportAlertFrom`], by the rules of cluster version 12. It knows no members, so no repeat rings.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReportAlert {
     pub report: Box<SourceReport>,
 }
 
-/// Like [`ReportAlert`], but an instance that this sender has ended can fire again at once.
+/// One request of a source. `Done::at` is the id of its alert, or 0 if it has none.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReportAlertFrom {
-    /// A hash that tells the twins of one source apart.
-    pub sender: u64,
     pub report: Box<SourceReport>,
+    pub roster: Box<Roster>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct SourceReport {
-    pub source: Timestamp,
+    pub source: SourceId,
     pub key: String,
     pub duty: Duty,
-    /// The resolved instances. An instance is a hash of a fingerprint and a start time. An incomplete list must be empty.
+    /// The resolved instances, for cluster version 12. Each is a hash of a fingerprint and a start. A part of them counts as none.
     pub ended: Vec<u64>,
     pub signal: AlertSignal,
 }
@@ -67,42 +67,25 @@ pub enum AlertSignal {
     Ping,
     /// Acknowledges or resolves an alert of this source.
     ById {
-        alert: Timestamp,
+        alert: AlertId,
         resolves: bool,
     },
+    /// Takes an acknowledgement back.
+    Unacknowledge,
 }
 
 impl SourceReport {
-    fn endings(&self, sender: Option<u64>) -> Endings<'_> {
-        Endings { source: self.source, key: &self.key, sender, now: self.duty.now }
-    }
-
     fn check_sizes(&self) -> Result<(), Failure> {
-        let check_list =
-            |list: &[u64]| require_valid(list.len() <= INSTANCES_MAX, "a report has at most 200 instances");
         require_valid(self.key.len() <= ALERT_KEY_BYTES_MAX, "the key of an alert has at most 1 KiB; shorten it")?;
         check_list(&self.ended)?;
 
-        match &self.signal {
-            AlertSignal::Fire { text, card, instances } => {
-                check_list(instances)?;
-                check_content(text, card)
-            }
-            AlertSignal::Describe { title, summary } => {
-                title.iter().chain(summary).try_for_each(|text| check_text(text))
-            }
-            AlertSignal::Acknowledge | AlertSignal::Resolve | AlertSignal::Ping | AlertSignal::ById { .. } => Ok(()),
+        if let AlertSignal::Fire { text, card, instances } = &self.signal {
+            check_list(instances)?;
+            check_content(text, card)?;
+        } else if let AlertSignal::Describe { title, summary } = &self.signal {
+            title.iter().chain(summary).try_for_each(|text| check_text(text))?;
         }
-    }
-
-    fn is_late_copy(&self, store: &Overlay<'_>, sender: Option<u64>) -> Result<bool> {
-        match &self.signal {
-            AlertSignal::Fire { instances, .. } => self.endings(sender).is_late_firing(store, instances),
-            AlertSignal::Resolve => self.endings(sender).is_late_end(store, &self.ended),
-            AlertSignal::Acknowledge | AlertSignal::Describe { .. } | AlertSignal::Ping | AlertSignal::ById { .. } => {
-                Ok(false)
-            }
-        }
+        Ok(())
     }
 
     fn alert(&self, store: &Overlay<'_>, source: &AlertSource) -> Result<Option<Alert>> {
@@ -114,6 +97,7 @@ impl SourceReport {
             AlertSignal::Ping => index::by_key(store, source.id, HEARTBEAT_KEY),
             AlertSignal::Fire { .. }
             | AlertSignal::Acknowledge
+            | AlertSignal::Unacknowledge
             | AlertSignal::Resolve
             | AlertSignal::Describe { .. } => index::by_key(store, source.id, &self.key),
         }
@@ -123,18 +107,20 @@ impl SourceReport {
         matches!(self.signal, AlertSignal::Fire { .. })
     }
 
+    /// Without a roster, the rules of cluster version 12 hold.
     fn check(
         &self,
         store: &Overlay<'_>,
-        sender: Option<u64>,
+        roster: Option<&Roster>,
     ) -> Result<(AlertSource, OnCallTeam, Option<Alert>), Failure> {
         let source = on_call::source(store, self.source)?.ok_or(Refusal::OnCall(OnCallRefusal::SourceNotFound))?;
         let team = on_call::team(store, source.team)?.ok_or(Refusal::OnCall(OnCallRefusal::SourceNotFound))?;
         self.check_sizes()?;
+        roster.map(check_roster).transpose()?;
 
         let alert = self.alert(store, &source)?;
-        if self.fires() && alert.is_none() && !self.is_late_copy(store, sender)? {
-            index::require_capacity(store, team.id, Some(source.id))?;
+        if self.fires() && alert.is_none() && (roster.is_some() || !late_copies::is_late(store, self)?) {
+            index::require_capacity(store, team.id, source.id)?;
         }
         Ok((source, team, alert))
     }
@@ -145,57 +131,132 @@ impl SourceReport {
         whole_request(b"ReportAlert", &(source, key, ended, signal))
     }
 
-    fn validate(&self, store: &Overlay<'_>, sender: Option<u64>) -> Validated {
-        let (_, team, alert) = self.check(store, sender)?;
+    fn validate(&self, store: &Overlay<'_>, roster: Option<&Roster>) -> Validated {
+        let (_, team, alert) = self.check(store, roster)?;
         // A repeat needs the duty, too, because its alert can be resolved before it applies.
-        if self.fires() {
+        let is_rated = roster.is_some_and(|roster| roster.severity.is_some());
+        if self.fires() || is_rated || self.signal == AlertSignal::Unacknowledge {
             self.duty.require_current(store, team.id)?;
         }
         Ok(alert.map_or(team.channel, |alert| alert.channel))
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>, sender: Option<u64>) -> Result<Done, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>, roster: Option<&Roster>) -> Result<Done, Failure> {
         context.require_newest()?;
-        let Self { key, duty, ended, signal, .. } = self;
-        let (mut source, team, alert) = self.check(context.store, sender)?;
-        let endings = self.endings(sender);
+        let (mut source, team, alert) = self.check(context.store, roster)?;
+        let id = match roster {
+            Some(roster) => self.take(context, (&source, team), alert, roster)?,
+            None => self.take_in_version_12(context, (&source, team), alert)?,
+        };
 
-        let mut id = Timestamp(0);
-        if self.is_late_copy(context.store, sender)? {
-            endings.record_copy(context.store, ended)?;
-        } else {
-            if let Some(alert) = alert {
-                id = alert.id;
-                change(context, alert, signal)?;
-            } else if let AlertSignal::Fire { text, card, .. } = signal {
-                id = context.at;
-                open(context, team, (&source, key.as_str()), Firing { text, card: card.clone(), duty })?;
-            }
-
-            if let AlertSignal::Fire { instances, .. } = signal {
-                endings.forget(context.store, instances)?;
-            }
-            endings.record(context.store, ended)?;
-        }
-
-        if *signal == AlertSignal::Ping {
-            arm(context.store, &mut source, duty.now);
+        if self.signal == AlertSignal::Ping {
+            arm(context.store, &mut source, self.duty.now);
         }
         source.received_at = Some(context.wall);
         source.error = None;
         on_call::put_source(context.store, &source);
-        Ok(Done { at: id })
+        Ok(Done { at: id.unwrap_or_default().0 })
+    }
+
+    fn take<'e>(
+        &'e self,
+        context: &mut Context<'_, '_, 'e>,
+        origin: (&AlertSource, OnCallTeam),
+        alert: Option<Alert>,
+        roster: &Roster,
+    ) -> Result<Option<AlertId>> {
+        let id = alert.as_ref().map(|alert| alert.id);
+        let incident = |store: &Overlay<'_>| Incident::read(store, origin, index::hash_of(&self.key), &self.duty);
+
+        match (&self.signal, alert) {
+            (AlertSignal::Fire { text, card, .. }, _) => {
+                incident(context.store)?.take(context, roster, Some(Firing { text, card: card.clone() }))
+            }
+            (AlertSignal::Resolve, _) => {
+                let incident = incident(context.store)?;
+                let is_late = incident.is_from_version_12() && late_copies::is_late(context.store, self)?;
+                if is_late { Ok(None) } else { incident.take(context, roster, None) }
+            }
+            (AlertSignal::Describe { title, summary }, Some(alert)) if roster.severity.is_some() => {
+                incident(context.store)?.describe(context, described(alert.card, title, summary), roster)?;
+                Ok(id)
+            }
+            (_, Some(alert)) => self.change(context, alert).map(|()| id),
+            (_, None) => Ok(None),
+        }
+    }
+
+    fn take_in_version_12<'e>(
+        &'e self,
+        context: &mut Context<'_, '_, 'e>,
+        origin: (&AlertSource, OnCallTeam),
+        alert: Option<Alert>,
+    ) -> Result<Option<AlertId>> {
+        if late_copies::is_late(context.store, self)? {
+            return Ok(None);
+        }
+
+        let mut id = alert.as_ref().map(|alert| alert.id);
+        if let Some(alert) = alert {
+            self.change(context, alert)?;
+        } else if let AlertSignal::Fire { text, card, .. } = &self.signal {
+            let alert = new_alert(context, origin, index::hash_of(&self.key), card.clone());
+            id = Some(alert.id);
+            steps::open(context, alert, text, &self.duty)?;
+        }
+
+        late_copies::record(context.store, self)?;
+        Ok(id)
+    }
+
+    /// Changes the whole alert, without a look at its members.
+    fn change(&self, context: &mut Context<'_, '_, '_>, mut alert: Alert) -> Result<()> {
+        match &self.signal {
+            AlertSignal::Fire { card, .. } => fold(context, alert, card.clone()),
+            AlertSignal::Acknowledge | AlertSignal::ById { resolves: false, .. } => {
+                silences::acknowledge(context, alert, Answer::OF_SOURCE)
+            }
+            AlertSignal::Unacknowledge if alert.acknowledged.is_some() => {
+                steps::restart(context, &mut alert, &self.duty, RestartCause::Source)?;
+                save(context, alert)
+            }
+            AlertSignal::Unacknowledge => Ok(()),
+            AlertSignal::Resolve | AlertSignal::Ping | AlertSignal::ById { resolves: true, .. } => {
+                steps::resolve(context, alert, AlertActor::Source)
+            }
+            AlertSignal::Describe { title, summary } => {
+                let card = described(alert.card.clone(), title, summary);
+                if card == alert.card { Ok(()) } else { save(context, Alert { card, ..alert }) }
+            }
+        }
     }
 }
 
-pub(super) fn open<'e>(
-    context: &mut Context<'_, '_, 'e>,
-    team: OnCallTeam,
-    (source, key): (&AlertSource, &str),
-    firing: Firing<'e>,
-) -> Result<()> {
+fn check_list<T>(list: &[T]) -> Result<(), Failure> {
+    require_valid(list.len() <= INSTANCES_MAX, "a report has at most 200 instances")
+}
+
+fn check_roster(Roster { firing, resolved, .. }: &Roster) -> Result<(), Failure> {
+    check_list(firing)?;
+    check_list(resolved)?;
+    let fit = firing.iter().chain(resolved).all(|member| member.name.chars().count() <= MEMBER_NAME_CHARS_MAX);
+    require_valid(fit, "the name of a member has at most 80 characters; shorten it")
+}
+
+fn described(old: AlertCard, title: &Option<String>, summary: &Option<String>) -> AlertCard {
+    let title = title.clone().unwrap_or(old.title);
+    let summary = summary.clone().unwrap_or(old.summary);
+    AlertCard { title, summary, ..old }.cut()
+}
+
+pub(super) fn new_alert(
+    context: &Context<'_, '_, '_>,
+    (source, team): (&AlertSource, OnCallTeam),
+    key: [u8; 32],
+    card: AlertCard,
+) -> Alert {
     let origin = AlertOrigin::Source { id: source.id, name: source.name.clone(), format: source.format };
-    steps::open(context, team, (origin, Some(index::hash_of(key))), firing)
+    Alert { key: Some(key), ..steps::new_alert(context, team, origin, card) }
 }
 
 /// A repeat rings nobody.
@@ -214,25 +275,6 @@ pub(super) fn arm(store: &mut Overlay<'_>, source: &mut AlertSource, now: Timest
     }
 }
 
-fn change(context: &mut Context<'_, '_, '_>, alert: Alert, signal: &AlertSignal) -> Result<()> {
-    match signal {
-        AlertSignal::Fire { card, .. } => fold(context, alert, card.clone()),
-        AlertSignal::Acknowledge | AlertSignal::ById { resolves: false, .. } => {
-            steps::acknowledge(context, alert, AlertActor::Source)
-        }
-        AlertSignal::Resolve | AlertSignal::Ping | AlertSignal::ById { resolves: true, .. } => {
-            steps::resolve(context, alert, AlertActor::Source)
-        }
-        AlertSignal::Describe { title, summary } => {
-            let old = alert.card.clone();
-            let title = title.clone().unwrap_or(old.title);
-            let summary = summary.clone().unwrap_or(old.summary);
-            let card = AlertCard { title, summary, ..old }.cut();
-            if card == alert.card { Ok(()) } else { save(context, Alert { card, ..alert }) }
-        }
-    }
-}
-
 impl Operation for ReportAlert {
     type Output = Done;
 
@@ -240,6 +282,10 @@ impl Operation for ReportAlert {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::Never;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+
+    fn content_since(&self) -> u16 {
+        self.report.duty.since().max(Feature::RingsAgain.since_if(self.report.signal == AlertSignal::Unacknowledge))
+    }
 
     fn text_bytes(&self) -> usize {
         encode(self).len()
@@ -283,10 +329,10 @@ impl Operation for ReportAlertFrom {
     }
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
-        self.report.validate(store, Some(self.sender))
+        self.report.validate(store, Some(&self.roster))
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        self.report.apply(context, Some(self.sender))
+        self.report.apply(context, Some(&self.roster))
     }
 }

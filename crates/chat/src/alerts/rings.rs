@@ -16,8 +16,9 @@ use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::{Overlay, encode};
 use crate::types::alerts::Alert;
 use crate::types::events::PersonalList;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
-use crate::types::on_call::RingWay;
+use crate::types::on_call::{AlertId, RingWay};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
@@ -29,8 +30,8 @@ pub(super) const OWED: &str = "owed";
 /// A ring, with the channel of its alert. A test has none.
 type Stored = (AlertRing, Option<ChannelName>);
 
-fn key(list: &str, user: &UserName, alert: Timestamp) -> Vec<u8> {
-    compose(b'S', &["alert", list, user.as_str()], Some(alert.0))
+fn key(list: &str, user: &UserName, alert: AlertId) -> Vec<u8> {
+    compose(b'S', &["alert", list, user.as_str()], Some(alert.0.0))
 }
 
 fn range(list: &str, user: &UserName) -> KeyRange {
@@ -61,25 +62,33 @@ pub(super) fn ways(pager: &Pager) -> Vec<RingWay> {
 }
 
 /// Without an alert, the ring is the test that this operation sends.
-pub(super) fn start(context: &mut Context<'_, '_, '_>, user: &UserName, alert: Option<&Alert>) {
+pub(super) fn start(context: &mut Context<'_, '_, '_>, user: &UserName, alert: Option<&Alert>) -> Result<()> {
+    let id = alert.map_or(AlertId(context.at), |alert| alert.id);
+    let former = going_on(context.store, user, id)?.filter(|_| context.has(Feature::RingsAgain));
     let ring = AlertRing {
-        alert: alert.map_or(context.at, |alert| alert.id),
+        alert: id,
         id: context.at,
         at: context.wall,
         turn: alert.map_or(0, |alert| alert.turn),
         is_test: alert.is_none(),
         is_stop: false,
+        first_id: former.map(|former| former.first_id.unwrap_or(former.id)),
     };
 
     let stored: Stored = (ring, alert.map(|alert| alert.channel.clone()));
     for list in [RINGING, OWED] {
-        context.store.put(key(list, user, stored.0.alert), encode(&stored));
+        context.store.put(key(list, user, id), encode(&stored));
     }
     context.emit_list(user, PersonalList::Rings);
+    Ok(())
+}
+
+pub(super) fn going_on(store: &Overlay<'_>, user: &UserName, alert: AlertId) -> Result<Option<AlertRing>> {
+    Ok(store.read::<Stored>(&key(RINGING, user, alert))?.map(|(ring, _)| ring))
 }
 
 /// Does nothing unless the ring goes on. The stop replaces a ring that is still owed.
-pub(super) fn stop(context: &mut Context<'_, '_, '_>, user: &UserName, alert: Timestamp, turn: u32) -> Result<()> {
+pub(super) fn stop(context: &mut Context<'_, '_, '_>, user: &UserName, alert: AlertId, turn: u32) -> Result<()> {
     let Some((ring, channel)) = context.store.read::<Stored>(&key(RINGING, user, alert))? else { return Ok(()) };
     let stop = AlertRing { id: context.at, at: context.wall, turn, is_stop: true, ..ring };
 
@@ -90,7 +99,7 @@ pub(super) fn stop(context: &mut Context<'_, '_, '_>, user: &UserName, alert: Ti
 }
 
 /// Removes a ring, and owes no stop for it.
-pub(super) fn remove(store: &mut Overlay<'_>, user: &UserName, alert: Timestamp) {
+pub(super) fn remove(store: &mut Overlay<'_>, user: &UserName, alert: AlertId) {
     for list in [RINGING, OWED] {
         store.delete(key(list, user, alert));
     }

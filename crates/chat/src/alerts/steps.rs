@@ -1,64 +1,82 @@
 //! The life of an alert: it opens, advances through its policy, and stops.
 //!
-//! An alert has exactly one timer while it fires and its policy has not ended. Otherwise it has none (S9).
+//! Its timers follow from its note: one for the next step, one for an untaken ring, and one for the end of a silence (S9).
+//!
+//! Not here: the reasons for a new start of the policy (`silences.rs`).
 
 use super::records::Duty;
 use super::{index, post, rings, save, seconds_after, timeline};
-use crate::inbox::arrivals;
-use crate::on_call::{self, AlertTask, AlertTimer, OnCallTeam, RingDevice, STEP_PEOPLE_MAX};
+use crate::inbox::mentions;
+use crate::on_call::{self, AlertTask, AlertTimer, OnCallTeam, STEP_PEOPLE_MAX};
 use crate::request::context::Context;
 use crate::table::kv::Result;
-use crate::table::overlay::{Overlay, encode};
-use crate::types::alerts::{Alert, AlertActor, AlertCard, AlertOrigin, AlertState, Happening};
+use crate::table::overlay::Overlay;
+use crate::types::alerts::{Alert, AlertActor, AlertCard, AlertOrigin, AwaitedRing, Happening};
+use crate::types::alerts::{RestartCause, Severity, Silence, SilenceKind};
+use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::names::{Text, UserName};
-use crate::types::on_call::StepTarget;
+use crate::types::on_call::{AlertId, RingWay, SourceFormat, StepTarget};
 use crate::types::time::Timestamp;
+
+/// The time in which a device must take one of a step's rings.
+const TAKING_SECONDS: u64 = 60;
 
 /// The reason why a policy advances.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Cause {
-    Opening,
+    /// The policy begins, or no device has taken a ring.
+    AtOnce,
     /// The timer with this due time.
     Timer(Timestamp),
     Escalation,
 }
 
-/// The content of a new alert, or of a repeat.
-pub(super) struct Firing<'e> {
-    pub(super) text: &'e Text,
-    pub(super) card: AlertCard,
-    pub(super) duty: &'e Duty,
+fn timers_of(alert: &Alert) -> Vec<AlertTimer> {
+    let Alert { id, team, turn, .. } = *alert;
+    let untaken_at = alert.awaited.map(|ring| ring.due_at).filter(|at| Some(*at) < alert.due_at);
+    let all = [
+        (alert.due_at, AlertTask::Step { alert: id, team, turn }),
+        (untaken_at, AlertTask::Untaken { alert: id, team, turn }),
+        (alert.silence.map(|silence| silence.until), AlertTask::Wake { alert: id, team, turn }),
+    ];
+    all.into_iter().filter_map(|(due_at, task)| Some(AlertTimer { due_at: due_at?, task })).collect()
 }
 
-fn timer_of(alert: &Alert) -> Option<AlertTimer> {
-    let task = AlertTask::Step { alert: alert.id, team: alert.team, turn: alert.turn };
-    alert.due_at.map(|due_at| AlertTimer { due_at, task })
-}
-
-fn end_turn(store: &mut Overlay<'_>, alert: &mut Alert) {
-    if let Some(timer) = timer_of(alert) {
+pub(super) fn move_timers(store: &mut Overlay<'_>, from: Option<&Alert>, to: Option<&Alert>) {
+    let old = from.map(timers_of).unwrap_or_default();
+    let new = to.map(timers_of).unwrap_or_default();
+    for timer in old.iter().filter(|timer| !new.contains(timer)) {
         timer.cancel(store);
     }
+    for timer in new.iter().filter(|timer| !old.contains(timer)) {
+        timer.start(store);
+    }
+}
+
+fn end_turn(alert: &mut Alert) {
     alert.due_at = None;
+    alert.awaited = None;
+    alert.silence = None;
     alert.turn = alert.turn.wrapping_add(1);
     alert.is_unanswered = false;
 }
 
-/// Posts the alert, and fires its first step. Its id is the timestamp of the operation.
-pub(super) fn open<'e>(
-    context: &mut Context<'_, '_, 'e>,
+/// Its id is the timestamp of the operation.
+pub(super) fn new_alert(
+    context: &Context<'_, '_, '_>,
     team: OnCallTeam,
-    (origin, key): (AlertOrigin, Option<[u8; 32]>),
-    firing: Firing<'e>,
-) -> Result<()> {
-    let mut alert = Alert {
-        id: context.at,
+    origin: AlertOrigin,
+    card: AlertCard,
+) -> Alert {
+    Alert {
+        id: AlertId(context.at),
         channel: team.channel,
         team: team.id,
         group: team.group,
         origin,
-        key,
-        card: firing.card,
+        key: None,
+        card,
         opened_at: context.wall,
         count: 1,
         fired_at: context.wall,
@@ -72,22 +90,93 @@ pub(super) fn open<'e>(
         ringing: Vec::new(),
         is_unanswered: false,
         changed_at: context.at,
-    };
+        severity: None,
+        is_low: false,
+        silence: None,
+        awaited: None,
+        news_at: Timestamp(0),
+        has_open_news: false,
+        members: Vec::new(),
+        member_count: 0,
+        share: None,
+    }
+}
 
-    post(context, &alert.channel, firing.text);
+/// Posts a new alert, and begins its policy.
+pub(super) fn open<'e>(context: &mut Context<'_, '_, 'e>, mut alert: Alert, text: &'e Text, duty: &Duty) -> Result<()> {
+    post(context, &alert.channel, text);
     index::add(context.store, &alert)?;
     timeline::add(context, &alert, Happening::Opened)?;
-    advance(context, &mut alert, firing.duty, Cause::Opening)?;
+    begin(context, &mut alert, duty)?;
+
+    if let Some(user) = duty.on_call.clone().filter(|_| alert.is_low) {
+        mentions::put(context, &alert.channel, std::slice::from_ref(&user))?;
+        context.emit(Change::InboxChanged { user });
+    }
     save(context, alert)
 }
 
-/// Fires the next step and starts the next timer, or ends the policy. The caller saves the alert.
+/// Fires the first step, unless the source keeps the alert quiet.
+fn begin(context: &mut Context<'_, '_, '_>, alert: &mut Alert, duty: &Duty) -> Result<()> {
+    let source = alert.source().map(|id| on_call::source(context.store, id)).transpose()?.flatten();
+    let rings_only_high = source.as_ref().is_some_and(|source| source.rings_only_high);
+    alert.is_low = rings_only_high && alert.severity.is_some_and(Severity::is_low);
+
+    if alert.is_low {
+        stop(context, alert)?;
+        timeline::add(context, alert, Happening::Low)
+    } else if let Some(until) = source.and_then(|source| source.pause_at(duty.now)) {
+        stop(context, alert)?;
+        alert.silence = Some(Silence { kind: SilenceKind::Paused, until });
+        timeline::add(context, alert, Happening::Paused(until))
+    } else {
+        advance(context, alert, duty, Cause::AtOnce)
+    }
+}
+
+/// Begins the team's present policy. News also rings the person who had acknowledged. The caller saves the alert.
+pub(super) fn restart(
+    context: &mut Context<'_, '_, '_>,
+    alert: &mut Alert,
+    duty: &Duty,
+    cause: RestartCause,
+) -> Result<()> {
+    let acknowledged = alert.acknowledged.take();
+    if let Some(team) = on_call::team(context.store, alert.team)? {
+        alert.policy = team.policy;
+    }
+    alert.round = 0;
+    alert.next_step = 0;
+
+    timeline::add(context, alert, Happening::Restarted(cause))?;
+    begin(context, alert, duty)?;
+
+    if let Some((AlertActor::Person(owner, _), _)) = acknowledged
+        && cause == RestartCause::News
+        && !alert.is_quiet()
+        && !alert.ringing.contains(&owner)
+        && on_call::can_ring(context.store, &alert.channel, &owner)?
+    {
+        let (ways, _) = ring(context, alert, &owner)?;
+        timeline::add(context, alert, Happening::Rang { user: owner, ways, is_handover: false })?;
+    }
+    Ok(())
+}
+
+/// Fires the next step, or ends the policy. The caller saves the alert.
 pub(super) fn advance(context: &mut Context<'_, '_, '_>, alert: &mut Alert, duty: &Duty, cause: Cause) -> Result<()> {
-    end_turn(context.store, alert);
+    on_call::ensure_review(context, alert.team, duty.on_call.as_ref())?;
     if alert.next_target().is_none() && cause != Cause::Escalation {
+        if alert.has_open_news {
+            return restart(context, alert, duty, RestartCause::News);
+        }
+        end_turn(alert);
         alert.is_unanswered = true;
         return timeline::add(context, alert, Happening::Unanswered);
     }
+
+    end_turn(alert);
+    alert.has_open_news = false;
     if usize::from(alert.next_step) >= alert.policy.steps.len() {
         alert.round = alert.round.saturating_add(1);
         alert.next_step = 0;
@@ -103,10 +192,11 @@ pub(super) fn advance(context: &mut Context<'_, '_, '_>, alert: &mut Alert, duty
         }
     }
 
-    let next_s = alert.policy.steps.get(usize::from(alert.next_step)).map_or(alert.policy.round_s, |step| step.after_s);
-    alert.due_at = Some(next_due(duty.now, u64::from(next_s.saturating_sub(reached_s)), cause));
-    if let Some(timer) = timer_of(alert) {
-        timer.start(context.store);
+    let next_s = alert.policy.steps.get(usize::from(alert.next_step)).map(|step| step.after_s);
+    let gap_s = next_s.unwrap_or(alert.policy.round_s).saturating_sub(reached_s);
+    alert.due_at = Some(next_due(duty.now, gap_s.into(), cause));
+    if next_s.is_some() && context.has(Feature::RingsAgain) {
+        alert.awaited = Some(AwaitedRing { id: context.at, due_at: seconds_after(duty.now, TAKING_SECONDS) });
     }
     Ok(())
 }
@@ -115,14 +205,17 @@ pub(super) fn advance(context: &mut Context<'_, '_, '_>, alert: &mut Alert, duty
 fn next_due(now: Timestamp, gap_s: u64, cause: Cause) -> Timestamp {
     match cause {
         Cause::Timer(due_at) => seconds_after(due_at, gap_s).max(Timestamp(now.0.saturating_add(gap_s * 500_000))),
-        Cause::Opening | Cause::Escalation => seconds_after(now, gap_s),
+        Cause::AtOnce | Cause::Escalation => seconds_after(now, gap_s),
     }
 }
 
-fn people_of(store: &Overlay<'_>, alert: &Alert, target: &StepTarget, duty: &Duty) -> Result<Vec<UserName>> {
+pub(super) fn people_of(store: &Overlay<'_>, alert: &Alert, target: &StepTarget, duty: &Duty) -> Result<Vec<UserName>> {
     let named = match target {
         StepTarget::OnCall => Vec::from_iter(duty.on_call.clone()),
         StepTarget::Person(user) => vec![user.clone()],
+        StepTarget::Next | StepTarget::Team(..) => {
+            Vec::from_iter(duty.others.iter().find(|(named, _)| named == target).map(|(_, user)| user.clone()))
+        }
         StepTarget::Everybody => match on_call::team(store, alert.team)? {
             Some(team) => on_call::members(store, &team)?,
             None => Vec::new(),
@@ -138,6 +231,24 @@ fn people_of(store: &Overlay<'_>, alert: &Alert, target: &StepTarget, duty: &Dut
     Ok(people)
 }
 
+/// Returns the person's ways, and whether one of them counts.
+pub(super) fn ring(
+    context: &mut Context<'_, '_, '_>,
+    alert: &mut Alert,
+    user: &UserName,
+) -> Result<(Vec<RingWay>, bool)> {
+    rings::start(context, user, Some(&*alert))?;
+    if !alert.ringing.contains(user) {
+        alert.ringing.push(user.clone());
+    }
+
+    let pager = on_call::pager(context.store, user)?;
+    let has_webhook = on_call::settings(context.store)?.has_counting_webhook();
+    let mut ways = rings::ways(&pager);
+    ways.extend(has_webhook.then_some(RingWay::Webhook));
+    Ok((ways, has_webhook || pager.has_counting_device()))
+}
+
 /// Returns whether one of the step's people has a device that counts. Everybody replaces a named person who cannot be rung.
 fn fire_step(
     context: &mut Context<'_, '_, '_>,
@@ -146,22 +257,18 @@ fn fire_step(
     duty: &Duty,
     cause: Cause,
 ) -> Result<bool> {
-    if let StepTarget::Person(user) = &target
-        && !on_call::can_ring(context.store, &alert.channel, user)?
-    {
+    let mut people = people_of(context.store, alert, &target, duty)?;
+    if people.is_empty() && target != StepTarget::OnCall {
         target = StepTarget::Everybody;
+        people = people_of(context.store, alert, &target, duty)?;
     }
 
     let mut rung = Vec::new();
     let mut has_device = false;
-    for user in people_of(context.store, alert, &target, duty)? {
-        let pager = on_call::pager(context.store, &user)?;
-        has_device |= pager.devices.iter().any(RingDevice::counts);
-        rings::start(context, &user, Some(&*alert));
-        if !alert.ringing.contains(&user) {
-            alert.ringing.push(user.clone());
-        }
-        rung.push((user, rings::ways(&pager)));
+    for user in people {
+        let (ways, counts) = ring(context, alert, &user)?;
+        has_device |= counts;
+        rung.push((user, ways));
     }
 
     let step = Happening::Step {
@@ -177,35 +284,27 @@ fn fire_step(
     Ok(has_device)
 }
 
-/// Ends the timer and all rings.
+/// Ends the policy and all rings. The caller saves the alert.
 pub(super) fn stop(context: &mut Context<'_, '_, '_>, alert: &mut Alert) -> Result<()> {
-    end_turn(context.store, alert);
+    end_turn(alert);
     for user in std::mem::take(&mut alert.ringing) {
         rings::stop(context, &user, alert.id, alert.turn)?;
     }
     Ok(())
 }
 
-/// Changes only a firing alert, so the first of two people stays its owner.
-pub(super) fn acknowledge(context: &mut Context<'_, '_, '_>, mut alert: Alert, actor: AlertActor) -> Result<()> {
-    if alert.state() != AlertState::Firing {
-        return Ok(());
-    }
-
-    stop(context, &mut alert)?;
-    alert.acknowledged = Some((actor.clone(), context.wall));
-    context.store.put(index::acknowledged_key(alert.id), encode(&context.at));
-    if let AlertActor::Person(user, _) = &actor {
-        arrivals::taken_over(context, user, (&alert.channel, alert.id))?;
-    }
-
-    timeline::add(context, &alert, Happening::Acknowledged(actor))?;
-    save(context, alert)
-}
-
 pub(super) fn resolve(context: &mut Context<'_, '_, '_>, mut alert: Alert, actor: AlertActor) -> Result<()> {
     if alert.resolved.is_some() {
         return Ok(());
+    }
+
+    // The job may still be dead, so its heartbeat must be able to fire again.
+    if let AlertOrigin::Source { id, format: SourceFormat::Heartbeat, .. } = alert.origin
+        && matches!(actor, AlertActor::Person(..))
+        && context.has(Feature::RingsAgain)
+        && on_call::source(context.store, id)?.is_some()
+    {
+        AlertTimer::at_once(AlertTask::Rearm { source: id }).start(context.store);
     }
 
     stop(context, &mut alert)?;

@@ -1,7 +1,9 @@
 //! The fixture of all tests of alerts: one on-call team in a private channel, with one source.
 
 mod access;
+mod news;
 mod policies;
+mod silences;
 mod sources;
 mod upkeep;
 
@@ -11,8 +13,8 @@ use crate::testing::prelude::*;
 struct Night {
     cluster: Cluster,
     channel: ChannelName,
-    team: Timestamp,
-    source: Timestamp,
+    team: TeamId,
+    source: SourceId,
 }
 
 fn second(seconds: u64) -> Timestamp {
@@ -28,7 +30,7 @@ fn firing(instances: &[u64]) -> AlertSignal {
 }
 
 fn act(alert: Timestamp, act: AlertAct) -> ActOnAlert {
-    ActOnAlert { alert, act: act.into() }
+    ActOnAlert { alert: AlertId(alert), act: act.into() }
 }
 
 fn acknowledge(alert: Timestamp) -> ActOnAlert {
@@ -52,12 +54,12 @@ impl Night {
             group: user("ops"),
             channel: channel.clone(),
             rotation: Rotation { people: vec![user("bob")], zone, first_day: 0, minute: 0, days: 7 },
-            policy: EscalationPolicy { steps, round_s: 300, repeats: 1 },
+            policy: EscalationPolicy { steps, round_s: 300, repeats: 1, until_answered: false },
             ring_key: Packed(vec![7; 32]),
         };
-        let team = cluster.done("ada", Proof::Gateway, AddOnCallTeam { team: team.into() });
+        let team = TeamId(cluster.done("ada", Proof::Gateway, AddOnCallTeam { team: team.into() }));
 
-        let mut night = Self { cluster, channel, team, source: Timestamp(0) };
+        let mut night = Self { cluster, channel, team, source: SourceId::default() };
         night.use_source(SourceFormat::Alertmanager, None);
         for owner in owners {
             night.add_device(owner, DeviceAddress::Pushover { key: Packed(owner.repeat(10).into_bytes()) });
@@ -77,7 +79,7 @@ impl Night {
         let name = Label::new(&format!("{format:?}")).expect("a name");
         let secret = Packed(format!("{:032}", self.cluster.at).into_bytes());
         let change = OnCallChange::AddSource { name, format, secret, period_s }.into();
-        self.source = self.by("ada", ChangeOnCallTeam { team: self.team, change });
+        self.source = SourceId(self.by("ada", ChangeOnCallTeam { team: self.team, change }));
     }
 
     fn add_device(&mut self, owner: &str, address: DeviceAddress) -> Timestamp {
@@ -87,7 +89,7 @@ impl Night {
 
     fn duty(&self, now: Timestamp) -> Duty {
         let teams = self.cluster.read("operator", ReadOnCallTeams { team: Some(self.team) }).expect("reads");
-        Duty { now, revision: teams[0].team.revision, on_call: Some(user("bob")) }
+        Duty { now, revision: teams[0].team.revision, on_call: Some(user("bob")), ..Duty::default() }
     }
 
     fn report(&self, key: &str, signal: AlertSignal, ended: &[u64]) -> ReportAlert {
@@ -140,7 +142,7 @@ impl Night {
     }
 
     fn story(&self, id: Timestamp) -> AlertStory {
-        self.cluster.read("operator", ReadAlert { id }).expect("an alert")
+        self.cluster.read("operator", ReadAlert { id: AlertId(id) }).expect("an alert")
     }
 
     /// The round and the number of each step that has fired.
@@ -160,6 +162,6 @@ impl Night {
     }
 
     fn list(&self, name: &str, list: AlertList, before: Option<Timestamp>) -> AlertPage {
-        self.cluster.read(name, ReadAlerts { list, team: None, before, limit: 2 }).expect("reads")
+        self.cluster.read(name, ReadAlerts { list, team: None, before: before.map(AlertId), limit: 2 }).expect("reads")
     }
 }

@@ -6,32 +6,34 @@ use crate::table::keys::{number_of, under};
 use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::alerts::{Alert, Happening, TimelineEntry};
+use crate::types::feature::Feature;
 use crate::types::names::ChannelName;
+use crate::types::on_call::AlertId;
 use crate::types::tagged::tagged;
-use crate::types::time::Timestamp;
 
 pub(super) const LINE: &str = "line";
 
-/// A full timeline takes only `Acknowledged` and `Resolved`.
+/// A full timeline keeps its first 100 entries, and its newest ones.
 const ENTRIES_MAX: u64 = 500;
-/// Each escalation allows another acknowledgement. Beyond this many entries, it replaces the last one.
+const NEWEST_MAX: u64 = 400;
+/// In cluster version 12, it takes only `Acknowledged` and `Resolved`. Beyond this many entries, an acknowledgement replaces the last one.
 const WITH_ACKNOWLEDGEMENTS_MAX: u64 = 600;
 
 tagged! {
     /// It names its message, because an erasure looks at each record alone.
     pub struct Line;
     Channel(channel: ChannelName),
-    Alert(alert: Timestamp),
+    Alert(alert: AlertId),
     Entry(entry: TimelineEntry),
 }
 
 /// Newest first.
-pub(super) fn range(id: Timestamp) -> KeyRange {
+pub(super) fn range(id: AlertId) -> KeyRange {
     under(&key(LINE, id), None)
 }
 
 /// Oldest first.
-pub(super) fn of(store: &Overlay<'_>, id: Timestamp) -> Result<Vec<TimelineEntry>> {
+pub(super) fn of(store: &Overlay<'_>, id: AlertId) -> Result<Vec<TimelineEntry>> {
     Ok(store.records::<Line>(&range(id))?.into_iter().rev().map(|line| line.entry).collect())
 }
 
@@ -48,15 +50,18 @@ pub(super) fn add(context: &mut Context<'_, '_, '_>, alert: &Alert, mut what: Ha
         }
     }
 
-    let acknowledges = matches!(what, Happening::Acknowledged(_));
-    if acknowledges {
+    let key_of = |number: u64| [&key(LINE, alert.id)[..], &(!number).to_be_bytes()].concat();
+    if context.has(Feature::RingsAgain) {
+        if number >= ENTRIES_MAX {
+            context.store.delete(key_of(number - NEWEST_MAX));
+        }
+    } else if matches!(what, Happening::Acknowledged(_)) {
         number = number.min(WITH_ACKNOWLEDGEMENTS_MAX - 1);
+    } else if number >= ENTRIES_MAX && !matches!(what, Happening::Resolved(_)) {
+        return Ok(());
     }
 
-    if number < ENTRIES_MAX || acknowledges || matches!(what, Happening::Resolved(_)) {
-        let entry = TimelineEntry { at: context.wall, what };
-        let line = Line { channel: alert.channel.clone(), alert: alert.id, entry };
-        context.store.put([&key(LINE, alert.id)[..], &(!number).to_be_bytes()].concat(), encode(&line));
-    }
+    let entry = TimelineEntry { at: context.wall, what };
+    context.store.put(key_of(number), encode(&Line { channel: alert.channel.clone(), alert: alert.id, entry }));
     Ok(())
 }

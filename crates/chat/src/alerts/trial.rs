@@ -15,7 +15,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::PersonalList;
 use crate::types::names::{ChannelName, UserName};
-use crate::types::on_call::{OnCallRefusal, RingWay};
+use crate::types::on_call::{AlertId, OnCallRefusal, RingWay, TeamId};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -43,7 +43,7 @@ pub(super) fn put_round(store: &mut Overlay<'_>, round: &TestRound) {
 }
 
 /// Removes the user's test and its timer, but not its ring. Returns its id.
-pub(super) fn remove(store: &mut Overlay<'_>, user: &UserName) -> Result<Option<Timestamp>> {
+pub(super) fn remove(store: &mut Overlay<'_>, user: &UserName) -> Result<Option<AlertId>> {
     let Some((test, timer)) = store.read::<Stored>(&key(user))? else { return Ok(None) };
     timer.cancel(store);
     store.delete(key(user));
@@ -87,20 +87,19 @@ fn test_person(context: &mut Context<'_, '_, '_>, user: &UserName, now: Timestam
     }
 
     let ways = rings::ways(&on_call::pager(context.store, user)?);
-    let test = TestRing { id: context.at, sent_at: context.wall, ways, answer: None };
+    let test = TestRing { id: AlertId(context.at), sent_at: context.wall, ways, answer: None };
     let task = AlertTask::EndTest { user: user.clone(), test: test.id };
     let timer = AlertTimer { due_at: seconds_after(now, TEST_SECONDS), task };
 
     timer.start(context.store);
     context.store.put(key(user), encode(&(test, timer)));
-    rings::start(context, user, None);
-    Ok(())
+    rings::start(context, user, None)
 }
 
 /// Without a team, it tests the people of all teams.
 fn test_teams(
     context: &mut Context<'_, '_, '_>,
-    team: Option<Timestamp>,
+    team: Option<TeamId>,
     by: Option<UserName>,
     now: Timestamp,
 ) -> Result<()> {
@@ -140,7 +139,7 @@ pub struct SendTestAlert {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Tested {
     Person(UserName),
-    Team(Timestamp),
+    Team(TeamId),
     /// The people of all on-call teams.
     Everybody,
 }

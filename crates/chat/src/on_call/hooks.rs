@@ -6,8 +6,9 @@ use crate::on_call::{self, AlertTask, AlertTimer, DeviceAddress, OnCallTeam, ROT
 use crate::request::context::Context;
 use crate::table::keys;
 use crate::table::kv::Result;
-use crate::table::overlay::encode;
+use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::names::UserName;
 use crate::types::on_call::StepTarget;
 use crate::types::time::Timestamp;
@@ -26,6 +27,16 @@ pub(crate) fn remove_devices(context: &mut Context<'_, '_, '_>, user: &UserName)
     let mut pager = on_call::pager(context.store, user)?;
     pager.devices.clear();
     pagers::replace_pager(context, user, pager)
+}
+
+/// Runs after each operation that can cost the user a device. The comparison is with the state before the entry.
+pub(crate) fn follow_devices(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
+    let has_device = |store: &Overlay<'_>| on_call::pager(store, user).map(|pager| pager.has_counting_device());
+    if context.has(Feature::RingsAgain) && has_device(&Overlay::new(context.store.kv()))? && !has_device(context.store)?
+    {
+        AlertTimer::at_once(AlertTask::TellLoss { user: user.clone() }).start(context.store);
+    }
+    Ok(())
 }
 
 /// Takes a leaver out of all schedules and policies. A timer then tells each of those teams.
@@ -48,6 +59,7 @@ pub(crate) fn drop_leaver(context: &mut Context<'_, '_, '_>, user: &UserName) ->
         if team.left.len() < ROTATION_PEOPLE_MAX && !team.left.contains(user) {
             team.left.push(user.clone());
         }
+        on_call::request_review(context, team.id)?;
         save(context, team);
     }
     Ok(())

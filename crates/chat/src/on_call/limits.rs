@@ -1,10 +1,10 @@
 //! The limits of on-call, and the checks that need no store.
 
-use crate::on_call::{Rotation, ShiftOverride};
+use crate::on_call::{Rotation, ShiftOverride, seconds_after};
 use crate::table::failure::Failure;
 use crate::types::on_call::{EscalationPolicy, OnCallRefusal, SourceFormat};
 use crate::types::packed::Packed;
-use crate::types::time::DECIMAL_TIMESTAMP_MAX;
+use crate::types::time::{DECIMAL_TIMESTAMP_MAX, Timestamp};
 
 pub const ON_CALL_TEAMS_MAX: usize = 100;
 pub const ROTATION_PEOPLE_MAX: usize = 50;
@@ -17,7 +17,7 @@ pub const NTFY_SERVERS_MAX: usize = 20;
 /// The most people whom one step rings.
 pub const STEP_PEOPLE_MAX: usize = 100;
 
-const DAY_S: u32 = 86_400;
+pub(crate) const DAY_S: u32 = 86_400;
 const REPEATS_MAX: u8 = 9;
 const ADDRESS_BYTES_MAX: usize = 2_048;
 /// From 1900-01-01 to 2200-01-01, so that no sum of days overflows.
@@ -51,6 +51,16 @@ pub(super) fn check_policy(policy: &EscalationPolicy) -> Result<(), Failure> {
     require_valid(steps.iter().all(|step| step.after_s < policy.round_s), "a round must end after its last step")?;
     require_valid(policy.round_s <= DAY_S, "a round must end within 24 hours")?;
     require_valid(policy.repeats <= REPEATS_MAX, "an escalation policy repeats at most 9 times")
+}
+
+pub(super) fn check_acknowledged(seconds: Option<u32>) -> Result<(), Failure> {
+    let is_valid = seconds.is_none_or(|seconds| (1..=7 * DAY_S).contains(&seconds));
+    require_valid(is_valid, "an acknowledgement lasts 1 second to 7 days")
+}
+
+pub(super) fn check_pause(until: Option<Timestamp>, now: Timestamp) -> Result<(), Failure> {
+    let latest = seconds_after(now, u64::from(35 * DAY_S));
+    require_valid(until.is_none_or(|until| now < until && until <= latest), "a pause must end within the next 35 days")
 }
 
 pub(super) fn check_period(format: SourceFormat, period_s: Option<u32>) -> Result<(), Failure> {

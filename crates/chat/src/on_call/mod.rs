@@ -9,7 +9,10 @@
 //! | `source`, id | the source |
 //! | `sources`, id of a team, id | the id of that source |
 //! | `secret`, hash | the id of the source that has this secret |
-//! | `ended`, id of a source, slot | the hash of a key and an instance that the source has resolved, the time, and the senders |
+//! | `ended`, id of a source, slot | the hash of a key and an instance that the source has resolved in cluster version 12, and the time |
+//! | `over`, id of a source, slot | the end of a member |
+//! | `held`, id of a source, hash of a key | the firings that may be a twin's late copies |
+//! | `review`, id of a team | the person on call at the last look, and the place among the team's open alerts |
 //! | `pager`, user | the user's pager |
 //! | `topic`, hash | the user whose pager has or had this topic |
 //! | `calendar`, hash | the user whose pager has or had this code of a calendar |
@@ -24,6 +27,7 @@ pub mod ops;
 mod pagers;
 pub mod reads;
 pub mod records;
+mod reviews;
 mod sources;
 mod teams;
 mod timers;
@@ -31,6 +35,7 @@ mod timers;
 pub use limits::*;
 pub(crate) use pagers::*;
 pub use records::*;
+pub(crate) use reviews::*;
 pub(crate) use sources::*;
 pub(crate) use teams::*;
 pub use timers::*;
@@ -44,8 +49,8 @@ fn key(word: &str) -> Vec<u8> {
     compose(b'S', &["on-call", word], None)
 }
 
-fn id_key(word: &str, id: Timestamp) -> Vec<u8> {
-    compose(b'S', &["on-call", word], Some(id.0))
+pub(crate) fn id_key(word: &str, id: impl Into<Timestamp>) -> Vec<u8> {
+    compose(b'S', &["on-call", word], Some(id.into().0))
 }
 
 /// The hash keeps the secret out of errors that quote a key, and out of the timing of a lookup.

@@ -2,7 +2,7 @@
 
 use crate::push::Subscribed;
 use crate::types::names::{ChannelName, Label, UserName};
-use crate::types::on_call::{EscalationPolicy, RingWay, SourceFormat};
+use crate::types::on_call::{AlertId, EscalationPolicy, RingWay, SourceFormat, SourceId, TeamId};
 use crate::types::packed::Packed;
 use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
@@ -33,7 +33,7 @@ pub struct ShiftOverride {
 tagged! {
     #[derive(Clone, Debug, PartialEq, Eq, Hash)]
     pub struct OnCallTeam;
-    Id(id: Timestamp),
+    Id(id: TeamId),
     /// The key of the group.
     Group(group: UserName),
     /// The key of the channel.
@@ -46,6 +46,8 @@ tagged! {
     Policy(policy: EscalationPolicy),
     /// The leavers of whom the channel has not been told yet.
     Left(left: Vec<UserName>) = Vec::new(),
+    /// How long an acknowledgement lasts. Without it, only news ends one.
+    AcknowledgedS(acknowledged_s: Option<u32>) = None,
 }
 
 impl OnCallTeam {
@@ -59,8 +61,8 @@ impl OnCallTeam {
 tagged! {
     #[derive(Clone, Debug, PartialEq, Eq, Hash)]
     pub struct AlertSource;
-    Id(id: Timestamp),
-    Team(team: Timestamp),
+    Id(id: SourceId),
+    Team(team: TeamId),
     Name(name: Label),
     Format(format: SourceFormat),
     /// Stored whole, so that the team can copy the address again.
@@ -72,6 +74,33 @@ tagged! {
     ReceivedAt(received_at: Option<Timestamp>) = None,
     /// The last bad request, until a good one comes.
     Error(error: Option<(Timestamp, String)>) = None,
+    RingsOnlyHigh(rings_only_high: bool) = false,
+    /// It can lie in the past.
+    PausedUntil(paused_until: Option<Timestamp>) = None,
+}
+
+impl AlertSource {
+    /// It has no secret yet.
+    pub fn new(id: SourceId, team: TeamId, name: Label, format: SourceFormat) -> Self {
+        Self {
+            id,
+            team,
+            name,
+            format,
+            secret: Packed::default(),
+            period_s: None,
+            due_at: None,
+            received_at: None,
+            error: None,
+            rings_only_high: false,
+            paused_until: None,
+        }
+    }
+
+    /// The end of its running pause.
+    pub fn pause_at(&self, now: Timestamp) -> Option<Timestamp> {
+        self.paused_until.filter(|until| *until > now)
+    }
 }
 
 /// Stored: add new variants at the end.
@@ -129,7 +158,9 @@ tagged! {
     /// The service no longer knows the device. It stays in the list, so that it shows as a problem.
     IsGone(is_gone: bool) = false,
     /// Pushover's open receipts, each with its alert.
-    Receipts(receipts: Vec<(Timestamp, String)>) = Vec::new(),
+    Receipts(receipts: Vec<(AlertId, String)>) = Vec::new(),
+    /// Those receipts again, each with the revision that its ring has shown.
+    Shown(shown: Vec<(Timestamp, String)>) = Vec::new(),
 }
 
 impl RingDevice {
@@ -144,6 +175,7 @@ impl RingDevice {
             trouble: None,
             is_gone: false,
             receipts: Vec::new(),
+            shown: Vec::new(),
         }
     }
 
@@ -165,6 +197,12 @@ tagged! {
     SkipsMail(skips_mail: bool) = false,
 }
 
+impl Pager {
+    pub fn has_counting_device(&self) -> bool {
+        self.devices.iter().any(RingDevice::counts)
+    }
+}
+
 tagged! {
     #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
     pub struct OnCallSettings;
@@ -175,4 +213,24 @@ tagged! {
     WebhookSecret(webhook_secret: Option<Packed>) = None,
     /// The other ntfy servers that people may name.
     NtfyServers(ntfy_servers: Vec<String>) = Vec::new(),
+    WebhookCounts(webhook_counts: bool) = false,
+}
+
+impl OnCallSettings {
+    /// Whether the webhook counts as a device of each person.
+    pub fn has_counting_webhook(&self) -> bool {
+        self.webhook_counts && self.webhook_url.is_some()
+    }
+}
+
+/// A service or an app has accepted a ring, or has refused it for good.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct RingDelivery {
+    pub user: UserName,
+    pub way: RingWay,
+    /// `None` for the webhook.
+    pub device: Option<Timestamp>,
+    /// The `AlertRing::id`.
+    pub ring: Timestamp,
+    pub is_accepted: bool,
 }

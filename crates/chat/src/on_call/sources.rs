@@ -4,15 +4,16 @@ use crate::on_call::{AlertSource, AlertTask, AlertTimer, id_key, range, secret_k
 use crate::table::keys::under;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
+use crate::types::on_call::{SourceId, TeamId};
 use crate::types::packed::Packed;
 use crate::types::time::Timestamp;
 
-pub(crate) fn source(store: &Overlay<'_>, id: Timestamp) -> Result<Option<AlertSource>> {
+pub(crate) fn source(store: &Overlay<'_>, id: SourceId) -> Result<Option<AlertSource>> {
     store.read(&id_key("source", id))
 }
 
 pub(super) fn source_by_secret(store: &Overlay<'_>, secret: &Packed) -> Result<Option<AlertSource>> {
-    let Some(id) = store.read::<Timestamp>(&secret_key("secret", secret))? else { return Ok(None) };
+    let Some(id) = store.read::<SourceId>(&secret_key("secret", secret))? else { return Ok(None) };
     source(store, id)
 }
 
@@ -22,13 +23,13 @@ pub(crate) fn all_sources(store: &Overlay<'_>) -> Result<Vec<AlertSource>> {
 }
 
 fn listed_key(source: &AlertSource) -> Vec<u8> {
-    [&id_key("sources", source.team)[..], &source.id.0.to_be_bytes()].concat()
+    [&id_key("sources", source.team)[..], &source.id.0.0.to_be_bytes()].concat()
 }
 
 /// The oldest first. A due step waits for this, so it reads nothing of other teams.
-pub(super) fn sources_of(store: &Overlay<'_>, team: Timestamp) -> Result<Vec<AlertSource>> {
+pub(super) fn sources_of(store: &Overlay<'_>, team: TeamId) -> Result<Vec<AlertSource>> {
     let mut sources = Vec::new();
-    for id in store.records::<Timestamp>(&under(&id_key("sources", team), None))? {
+    for id in store.records::<SourceId>(&under(&id_key("sources", team), None))? {
         sources.extend(source(store, id)?);
     }
     Ok(sources)
@@ -57,8 +58,26 @@ pub(crate) fn set_deadline(store: &mut Overlay<'_>, source: &mut AlertSource, du
     source.due_at = due_at;
 }
 
-pub(crate) fn ended_key(source: Timestamp, slot: u16) -> Vec<u8> {
-    [&id_key("ended", source)[..], &slot.to_be_bytes()].concat()
+/// Returns whether there was such a record.
+fn delete_all(store: &mut Overlay<'_>, word: &str, source: SourceId) -> Result<bool> {
+    let records = store.pairs(&under(&id_key(word, source), None))?;
+    let is_found = !records.is_empty();
+    for key in records.into_keys() {
+        store.delete(key);
+    }
+    Ok(is_found)
+}
+
+/// Removes the firings that wait, with their timers.
+pub(crate) fn drop_held(store: &mut Overlay<'_>, id: SourceId) -> Result<()> {
+    if delete_all(store, "held", id)? {
+        for timer in store.records::<AlertTimer>(&range("timer"))? {
+            if matches!(timer.task, AlertTask::Release { source, .. } if source == id) {
+                timer.cancel(store);
+            }
+        }
+    }
+    Ok(())
 }
 
 /// The source's alerts stay open.
@@ -66,8 +85,9 @@ pub(super) fn remove_source(store: &mut Overlay<'_>, mut source: AlertSource) ->
     set_deadline(store, &mut source, None);
     AlertTimer::at_once(AlertTask::Rearm { source: source.id }).cancel(store);
 
-    for key in store.pairs(&under(&id_key("ended", source.id), None))?.into_keys() {
-        store.delete(key);
+    drop_held(store, source.id)?;
+    for word in ["ended", "over"] {
+        delete_all(store, word, source.id)?;
     }
     store.delete(secret_key("secret", &source.secret));
     store.delete(listed_key(&source));

@@ -3,19 +3,20 @@
 use crate::accounts::{self, attributes};
 use crate::channels::conversations;
 use crate::groups::{self, Group};
-use crate::on_call::{OnCallTeam, id_key, key, range};
+use crate::on_call::{OnCallSettings, OnCallTeam, id_key, key, range};
 use crate::request::reach::{self, Reader};
 use crate::request::right::Right;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::names::{ChannelName, UserName};
+use crate::types::on_call::TeamId;
 use crate::types::time::Timestamp;
 use std::collections::BTreeSet;
 
 /// Of a larger group, only this many members belong to the team, by name.
 const MEMBERS_MAX: usize = 1_000;
 
-pub(crate) fn team(store: &Overlay<'_>, id: Timestamp) -> Result<Option<OnCallTeam>> {
+pub(crate) fn team(store: &Overlay<'_>, id: TeamId) -> Result<Option<OnCallTeam>> {
     store.read(&id_key("team", id))
 }
 
@@ -26,6 +27,10 @@ pub(crate) fn all_teams(store: &Overlay<'_>) -> Result<Vec<OnCallTeam>> {
 
 pub(crate) fn put_team(store: &mut Overlay<'_>, team: &OnCallTeam) {
     store.put(id_key("team", team.id), encode(team));
+}
+
+pub(crate) fn settings(store: &Overlay<'_>) -> Result<OnCallSettings> {
+    Ok(store.read(&key("settings"))?.unwrap_or_default())
 }
 
 /// A cluster that never had a team needs no scan for this.

@@ -5,6 +5,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::timers::{Queued, Timer};
 use crate::types::names::UserName;
+use crate::types::on_call::{AlertId, SourceId, TeamId};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -13,33 +14,88 @@ use serde::{Deserialize, Serialize};
 pub enum AlertTask {
     /// Fires the alert's next step, or ends its policy.
     Step {
-        alert: Timestamp,
-        team: Timestamp,
+        alert: AlertId,
+        team: TeamId,
         turn: u32,
     },
     /// Opens the alert of a silent heartbeat.
     Heartbeat {
-        source: Timestamp,
-        team: Timestamp,
+        source: SourceId,
+        team: TeamId,
     },
     /// Gives a heartbeat a whole period after a restore.
     Rearm {
-        source: Timestamp,
+        source: SourceId,
     },
     /// Tells the channel of `OnCallTeam::left`.
     TellLeft {
-        team: Timestamp,
+        team: TeamId,
     },
     /// Stops the ring of a test alert.
     EndTest {
         user: UserName,
-        test: Timestamp,
+        test: AlertId,
     },
     MonthlyTest,
+    /// Ends the alert's silence.
+    Wake {
+        alert: AlertId,
+        team: TeamId,
+        turn: u32,
+    },
+    /// Fires the round's next step, unless a device has taken a ring of the last one.
+    Untaken {
+        alert: AlertId,
+        team: TeamId,
+        turn: u32,
+    },
+    /// Lets the held firings of a key ring.
+    Release {
+        source: SourceId,
+        team: TeamId,
+        key: [u8; 32],
+    },
+    /// Looks at the team's open alerts, after a handover or a change of the team.
+    Review {
+        team: TeamId,
+    },
+    /// Tells a person that their last device is lost. The gateway sends the message.
+    TellLoss {
+        user: UserName,
+    },
 }
 
 impl AlertTask {
-    pub(super) fn reschedule(self, store: &mut Overlay<'_>, from: Option<Timestamp>, to: Option<Timestamp>) {
+    /// The team whose duty the task needs.
+    pub fn team(&self) -> Option<TeamId> {
+        match *self {
+            Self::Step { team, .. }
+            | Self::Heartbeat { team, .. }
+            | Self::TellLeft { team }
+            | Self::Wake { team, .. }
+            | Self::Untaken { team, .. }
+            | Self::Release { team, .. }
+            | Self::Review { team } => Some(team),
+            Self::Rearm { .. } | Self::EndTest { .. } | Self::MonthlyTest | Self::TellLoss { .. } => None,
+        }
+    }
+
+    /// The alert that the task changes.
+    pub fn alert(&self) -> Option<AlertId> {
+        match *self {
+            Self::Step { alert, .. } | Self::Wake { alert, .. } | Self::Untaken { alert, .. } => Some(alert),
+            Self::Heartbeat { .. }
+            | Self::Rearm { .. }
+            | Self::TellLeft { .. }
+            | Self::EndTest { .. }
+            | Self::MonthlyTest
+            | Self::Release { .. }
+            | Self::Review { .. }
+            | Self::TellLoss { .. } => None,
+        }
+    }
+
+    pub(crate) fn reschedule(self, store: &mut Overlay<'_>, from: Option<Timestamp>, to: Option<Timestamp>) {
         if let Some(due_at) = from {
             AlertTimer { due_at, task: self.clone() }.cancel(store);
         }

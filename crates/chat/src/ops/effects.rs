@@ -60,6 +60,11 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
         Action::ChangeFactor(changed) if *changed.change == FactorChange::Reset => {
             on_call::hooks::remove_devices(context, &changed.user)?;
         }
+        Action::NoteOnCall(noted) => {
+            if let on_call::ops::OnCallNote::Delivery(delivery) = &*noted.note {
+                delivery.record(context)?;
+            }
+        }
         Action::ChangeOnCallTeam(_) => alerts::hooks::end_tests_without_teams(context)?,
         any_of! {
             Post Star Unstar CreateChannel RemoveChannel RichPost CloseCluster CreatePasswordLink SetPassword
@@ -74,13 +79,29 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
             ChangeGroup FollowClaim ChangePeople UnblockUser ImportGuests ScheduleMessage ChangeScheduled
             ReturnScheduled SetReminder SaveDraft SaveSidebar ChangeEmoji NoteKeywords AddPreview RemovePreview
             MarkThreadUnread SteerCall SetRing AddPiece FinishMessage StopMessage CreateGrant ChangeGrant RecordActivity
-            StorePositions AddOnCallTeam ChangePager ChangeOnCallSettings NoteOnCall ReportAlert
+            StorePositions AddOnCallTeam ChangePager ChangeOnCallSettings ReportAlert
             PageTeam ActOnAlert FireAlertTimer SendTestAlert SettleRings SilenceAlerts
             Vote ClosePoll ChangeBookmarks ChangePasskeys UsePasskey ImportMarks PostFromHost SetWebhookSecret
-            ReportAlertFrom
+            ReportAlertFrom AnswerAlerts SetPasswordKeepingDevices
         } => {}
     }
+
+    if let Some(user) = whose_devices(action, context.user) {
+        on_call::hooks::follow_devices(context, user)?;
+    }
     Ok(follow_removals(context)?)
+}
+
+/// The person whom the action can cost a device that rings. A leaver has no need of one.
+fn whose_devices<'a>(action: &'a Action, caller: &'a UserName) -> Option<&'a UserName> {
+    match action {
+        Action::SetPassword(_) | Action::UsePasswordLink(_) | Action::SignOn(_) => Some(caller),
+        Action::RevokeToken(revoked) => Some(&revoked.user),
+        Action::ChangeFactor(changed) => Some(&changed.user),
+        Action::ChangePasskeys(changed) => Some(&changed.user),
+        Action::ChangePager(changed) => Some(&changed.user),
+        _ => None,
+    }
 }
 
 fn follow_app(context: &mut Context<'_, '_, '_>, bot: &UserName, change: &AppChange) -> Result<(), Failure> {

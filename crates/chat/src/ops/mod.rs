@@ -368,6 +368,8 @@ operations! {
     PostFromHost since 12,
     SetWebhookSecret since 12,
     ReportAlertFrom since 13,
+    AnswerAlerts since 13,
+    SetPasswordKeepingDevices since 13,
 }
 
 impl Action {

@@ -10,7 +10,7 @@ use crate::accounts::join_link::JoinLink;
 use crate::accounts::pictures::Picture;
 use crate::accounts::reads::{AccountPage, AuditPage};
 use crate::accounts::{Account, Token};
-use crate::alerts::reads::{AlertPage, AlertStory, Rings, TestResults};
+use crate::alerts::reads::{AlertPage, AlertStory, OpenAlerts, Rings, TestResults};
 use crate::apps::StoredApp;
 use crate::apps::late::LateEvent;
 use crate::assistants::reads::Assistant;
@@ -58,6 +58,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::team::Team;
 use crate::timers::Timer;
+use crate::types::alerts::AlertCard;
 use crate::types::manifest::Manifest;
 use crate::types::model::{Channel, Message};
 use crate::types::names::{ChannelName, EmailAddress, Label, Password, UserName, WebhookSecret};
@@ -211,6 +212,8 @@ pub enum Found {
     Bookmarks(Vec<Bookmark>),
     WebhookSecrets(Vec<Option<Concealed<WebhookSecret>>>),
     Passkeys(Box<PasskeyState>),
+    OpenAlerts(Box<OpenAlerts>),
+    HeldCard(Box<Option<AlertCard>>),
 }
 
 impl Found {
@@ -529,6 +532,8 @@ boxed_answers! {
     Alert(AlertStory),
     Rings(Rings),
     TestResults(TestResults),
+    OpenAlerts(OpenAlerts),
+    HeldCard(Option<AlertCard>),
 }
 
 impl From<MessagePage> for Found {

@@ -323,6 +323,8 @@ reads! {
     Bookmarks(ReadBookmarks) since 12 unsimulated,
     Passkeys(ReadPasskeys) since 12 unsimulated,
     WebhookSecrets(ReadWebhookSecrets) since 12 unsimulated,
+    OpenAlerts(ReadOpenAlerts) since 13 unsimulated,
+    HeldCard(ReadHeldCard) since 13 unsimulated,
 }
 
 impl Query {

@@ -3,6 +3,7 @@
 use crate::types::caller::TokenKind;
 use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::on_call::OnCallAct;
 use crate::types::people::PeopleAct;
 use crate::types::sign_in::SignInAct;
 use crate::types::time::Timestamp;
@@ -98,6 +99,12 @@ pub enum AccountChange {
         id: Timestamp,
         is_on: bool,
     },
+    /// `team` is the key of its group. `name` is that of a source or a setting.
+    OnCall {
+        team: Option<UserName>,
+        act: OnCallAct,
+        name: Option<Label>,
+    },
 }
 
 /// An act outside of the log, which a command or a gateway reports. Stored on disk: add new variants at the end.
@@ -172,6 +179,7 @@ impl AccountChange {
             Self::Disabled { .. } => "user_disabled",
             Self::SignIn { act, .. } => act.name(),
             Self::People { act, .. } => act.name(),
+            Self::OnCall { act, .. } => act.name(),
             Self::PasswordSet { .. } => "password_set",
             Self::TokenCreated { kind: TokenKind::Browser, .. } => "signed_in",
             Self::TokenCreated { .. } => "token_created",
@@ -216,7 +224,9 @@ impl AccountChange {
             | Self::Reported(Act::Erase | Act::SettingChange { .. } | Act::Removal { .. })
             | Self::Reported(Act::JoinCode | Act::JoinCodeUse { .. } | Act::JoinCodesEnd)
             | Self::Reported(Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore) => None,
-            Self::Reported(Act::SignInPause { user, .. }) | Self::SignIn { user, .. } => user.as_ref(),
+            Self::Reported(Act::SignInPause { user, .. })
+            | Self::SignIn { user, .. }
+            | Self::OnCall { team: user, .. } => user.as_ref(),
             Self::Added { user, .. }
             | Self::Linked { user }
             | Self::AppAdded { user }

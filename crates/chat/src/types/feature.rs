@@ -92,6 +92,8 @@ pub enum Feature {
     CheckedForwards,
     /// All gateways know the refusal for the title of a private channel in the place of a name.
     PrivateTitles,
+    /// An open alert rings again: for news, at a handover, and at the end of a silence. Only a taken ring counts.
+    RingsAgain,
 }
 
 impl Feature {
@@ -122,8 +124,13 @@ impl Feature {
             Self::SearchFilters => 12,
             Self::DueReminders | Self::CheckedForwards => 12,
             Self::SharedIds | Self::Walls | Self::AllOrNothing | Self::AbortMarks => 12,
-            Self::PrivateTitles => 13,
+            Self::PrivateTitles | Self::RingsAgain => 13,
         }
+    }
+
+    /// For `content_since`.
+    pub(crate) fn since_if(self, is_used: bool) -> u16 {
+        if is_used { self.since() } else { 0 }
     }
 
     pub const fn is_in(self, version: u16) -> bool {

@@ -1,8 +1,42 @@
 //! The types that on-call teams and their alerts share.
 
+use crate::types::feature::Feature;
 use crate::types::names::UserName;
 use crate::types::tagged::tagged;
+use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// Each id is the timestamp of the operation that has made its thing, and is stored and shown as that.
+macro_rules! ids {
+    ($($(#[$doc:meta])* $name:ident,)+) => {$(
+        $(#[$doc])*
+        #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+        #[serde(transparent)]
+        pub struct $name(pub Timestamp);
+
+        impl From<$name> for Timestamp {
+            fn from(id: $name) -> Self {
+                id.0
+            }
+        }
+
+        impl fmt::Display for $name {
+            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                self.0.fmt(f)
+            }
+        }
+    )+};
+}
+
+ids! {
+    /// An alert, or a test. An alert has the id of its message.
+    AlertId,
+    /// An on-call team.
+    TeamId,
+    /// A source of alerts.
+    SourceId,
+}
 
 /// The people whom a step rings. Stored: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -10,6 +44,17 @@ pub enum StepTarget {
     OnCall,
     Person(UserName),
     Everybody,
+    /// The person of the rotation's next turn.
+    Next,
+    /// The person on call in another team, which has this group.
+    Team(TeamId, UserName),
+}
+
+impl StepTarget {
+    /// Whether a gateway names its person in `Duty::others`.
+    pub fn is_other(&self) -> bool {
+        matches!(self, Self::Next | Self::Team(..))
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -27,13 +72,20 @@ tagged! {
     RoundS(round_s: u32),
     /// The number of rounds after the first.
     Repeats(repeats: u8),
+    /// The rounds go on beyond `repeats`.
+    UntilAnswered(until_answered: bool) = false,
 }
 
 impl EscalationPolicy {
+    pub(crate) fn since(&self) -> u16 {
+        let is_new = self.until_answered || self.steps.iter().any(|step| step.target.is_other());
+        Feature::RingsAgain.since_if(is_new)
+    }
+
     pub(crate) fn named_people(&self) -> impl Iterator<Item = &UserName> {
         self.steps.iter().filter_map(|step| match &step.target {
             StepTarget::Person(user) => Some(user),
-            StepTarget::OnCall | StepTarget::Everybody => None,
+            StepTarget::OnCall | StepTarget::Everybody | StepTarget::Next | StepTarget::Team(..) => None,
         })
     }
 }
@@ -63,6 +115,43 @@ pub enum RingWay {
     Api,
 }
 
+/// A change of on call, for the audit trail. Stored: add new variants at the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum OnCallAct {
+    TeamAdded,
+    TeamMoved,
+    TeamRemoved,
+    ScheduleChanged,
+    PolicyChanged,
+    SourceAdded,
+    SourceChanged,
+    SecretReplaced,
+    SourcePaused,
+    SourceResumed,
+    SourceRemoved,
+    SettingChanged,
+}
+
+impl OnCallAct {
+    /// A stable name for programs.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::TeamAdded => "on_call_team_added",
+            Self::TeamMoved => "on_call_team_moved",
+            Self::TeamRemoved => "on_call_team_removed",
+            Self::ScheduleChanged => "on_call_schedule_changed",
+            Self::PolicyChanged => "on_call_policy_changed",
+            Self::SourceAdded => "alert_source_added",
+            Self::SourceChanged => "alert_source_changed",
+            Self::SecretReplaced => "alert_source_secret_replaced",
+            Self::SourcePaused => "alert_source_paused",
+            Self::SourceResumed => "alert_source_resumed",
+            Self::SourceRemoved => "alert_source_removed",
+            Self::SettingChanged => "ring_setting_changed",
+        }
+    }
+}
+
 /// Sent between processes: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
 pub enum OnCallRefusal {
@@ -90,7 +179,7 @@ pub enum OnCallRefusal {
     /// The text names the rule.
     #[error("{0}")]
     Invalid(String),
-    #[error("this source or team has too many open alerts; resolve some first")]
+    #[error("this source or person has too many open alerts; resolve some first")]
     TooManyAlerts,
 }
 

@@ -29,6 +29,26 @@ pub fn acknowledge_alert(id: &str) -> Call<Value> {
     Call::new("POST", format!("/v1/alerts/{}/acknowledge", escaped(id)))
 }
 
+/// Acknowledges an alert for up to 24 hours. It needs release 0.6.0, as the next three calls do.
+pub fn snooze_alert(id: &str, seconds: u32) -> Call<Value> {
+    Call::new("POST", format!("/v1/alerts/{}/snooze", escaped(id))).with_body(&json!({ "seconds": seconds }))
+}
+
+/// Up to 100 open alerts, the firing ones first. The answer has their counts and their `revision`.
+pub fn open_alerts(team: Option<&str>, limit: u32) -> Call<Value> {
+    Call::new("GET", "/v1/open-alerts".to_owned()).with("team", team).with("limit", Some(limit))
+}
+
+/// Acknowledges the firing alerts of the list that had this revision.
+pub fn acknowledge_all_alerts(team: Option<&str>, revision: &str) -> Call<Value> {
+    Call::new("POST", "/v1/open-alerts/acknowledge".to_owned()).with("team", team).with("revision", Some(revision))
+}
+
+/// Resolves the alerts of the list that had this revision.
+pub fn resolve_all_alerts(team: Option<&str>, revision: &str) -> Call<Value> {
+    Call::new("POST", "/v1/open-alerts/resolve".to_owned()).with("team", team).with("revision", Some(revision))
+}
+
 /// Ends an alert.
 pub fn resolve_alert(id: &str) -> Call<Value> {
     Call::new("POST", format!("/v1/alerts/{}/resolve", escaped(id)))

@@ -37,6 +37,22 @@ impl Value for Timestamp {
     }
 }
 
+macro_rules! ids {
+    ($($id:ident),+) => {$(
+        impl Value for lockstep_chat::$id {
+            fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+                <Timestamp as Value>::parse(name, text).map(Self)
+            }
+
+            fn schema() -> ObjectBuilder {
+                <Timestamp as Value>::schema()
+            }
+        }
+    )+};
+}
+
+ids!(AlertId, SourceId);
+
 impl Value for UserName {
     fn parse(_: &str, text: &str) -> Result<Self, ApiError> {
         Ok(Self::new(text)?)

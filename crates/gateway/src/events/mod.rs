@@ -30,7 +30,7 @@ use crate::service::{BROKEN_PEER, ClientService};
 use edits::Edits;
 use fanout::{Fanout, StreamId};
 use lockstep_actors::gateway::{ClientRequest, GatewayHandle};
-use lockstep_chat::{Proof, ReadAccess, ReadVisibility, TypedRead, UserName};
+use lockstep_chat::{PersonalList, Proof, ReadAccess, ReadVisibility, TypedRead, UserName};
 use lockstep_protocol::feed::{Buffer, BufferLimits, Change, Consumer, Feed, Follower, Heard, Position};
 use lockstep_protocol::ids::{Index, Millis, ViewNumber};
 use lockstep_protocol::operation::{Answer, OperationError};
@@ -68,6 +68,8 @@ pub(crate) struct Shared {
     state: Mutex<State>,
     /// Changes with each answer of the feed. Only streams without a place in the buffer wait for it.
     news: watch::Sender<()>,
+    /// The last entry that has changed somebody's rings.
+    rings_changed: watch::Sender<Index>,
     is_stopping: AtomicBool,
     stopped: Notify,
     /// Counts the changes of `State::accounts`, so that a delivery needs no lookup there.
@@ -112,6 +114,7 @@ impl Events {
             service,
             state: Mutex::new(state),
             news: watch::Sender::default(),
+            rings_changed: watch::Sender::default(),
             is_stopping: AtomicBool::new(false),
             stopped: Notify::new(),
             account_changes: AtomicU64::new(0),
@@ -125,6 +128,13 @@ impl Events {
     /// The number of open subscriptions.
     pub fn streams(&self) -> usize {
         self.0.state().fanout.len()
+    }
+
+    /// Waits for an entry after `known` that changes somebody's rings. Each call keeps the feed followed for `IDLE_MAX`.
+    pub async fn ring_change_after(&self, known: Index) -> Index {
+        self.0.keep_following(&mut self.0.state());
+        let mut changes = self.0.rings_changed.subscribe();
+        changes.wait_for(|entry| *entry > known).await.map_or(known, |entry| *entry)
     }
 
     /// Starts after `after`, or else now. Needs an actix thread.
@@ -265,6 +275,13 @@ impl Shared {
         async move { fetched.await.ok()? }
     }
 
+    fn keep_following(self: &Arc<Self>, state: &mut State) {
+        state.idle_since = Instant::now();
+        if !std::mem::replace(&mut state.is_followed, true) {
+            actix_rt::spawn(self.clone().run());
+        }
+    }
+
     /// Follows the feed until there has been no client for `IDLE_MAX`.
     async fn run(self: Arc<Self>) {
         let mut pause = PAUSE_MIN;
@@ -299,6 +316,9 @@ impl Shared {
             let frame = Frame::of(feed_event);
             if let Change::UserChanged { user } = frame.change() {
                 profiles.insert(user.clone(), id);
+            }
+            if matches!(frame.change(), Change::ListChanged { list: PersonalList::Rings, .. }) {
+                self.rings_changed.send_replace(id.index);
             }
             if let Some(user) = frame.change().account().and_then(|change| change.user()) {
                 accounts.insert(user.as_str().to_owned(), id.index);
@@ -365,9 +385,7 @@ impl StreamSlot {
         let _slot = shared.slots.take(caller.client_key())?;
         let mut state = shared.state();
         let (id, bell) = state.fanout.add();
-        if !std::mem::replace(&mut state.is_followed, true) {
-            actix_rt::spawn(shared.clone().run());
-        }
+        shared.keep_following(&mut state);
         drop(state);
         Ok(Self { shared: shared.clone(), id, bell, _slot })
     }

@@ -1,12 +1,15 @@
-//! The JSON of an alert, and of its timeline.
+//! The JSON of an alert.
+
+mod timeline;
+
+pub use timeline::AlertDetailsJson;
 
 use super::{Id, Instant};
 use lockstep_chat::{
-    Alert, AlertActor, AlertOrigin, AlertState, AlertStory, Happening, RingWay, SourceFormat, StepTarget, TimelineEntry,
+    Alert, AlertActor, AlertOrigin, AlertState, RingWay, Severity, ShownMember, SilenceKind, SourceFormat, StepTarget,
 };
 use lockstep_protocol::ids::Timestamp;
 use serde::Serialize;
-use std::collections::BTreeSet;
 use std::ops::Not;
 use utoipa::ToSchema;
 
@@ -41,12 +44,32 @@ pub fn state_name(state: AlertState) -> &'static str {
     }
 }
 
-/// The fields `target` and `user` of a step.
-pub(crate) fn target_fields(target: &StepTarget) -> (&'static str, Option<String>) {
-    match target {
-        StepTarget::OnCall => ("on_call", None),
-        StepTarget::Person(user) => ("user", Some(user.to_string())),
-        StepTarget::Everybody => ("everybody", None),
+pub fn severity_name(severity: Severity) -> &'static str {
+    match severity {
+        Severity::Info => "info",
+        Severity::Low => "low",
+        Severity::Warning => "warning",
+        Severity::High => "high",
+        Severity::Critical => "critical",
+    }
+}
+
+pub(crate) struct TargetFields {
+    pub target: &'static str,
+    pub user: Option<String>,
+    pub team: Option<String>,
+}
+
+impl TargetFields {
+    pub(crate) fn of(target: &StepTarget) -> Self {
+        let (target, user, team) = match target {
+            StepTarget::OnCall => ("on_call", None, None),
+            StepTarget::Person(user) => ("user", Some(user.to_string()), None),
+            StepTarget::Everybody => ("everybody", None, None),
+            StepTarget::Next => ("next", None, None),
+            StepTarget::Team(_, group) => ("team", None, Some(group.to_string())),
+        };
+        Self { target, user, team }
     }
 }
 
@@ -88,6 +111,51 @@ pub struct AlertJson {
     acknowledged: Option<AlertDeed>,
     #[serde(skip_serializing_if = "Option::is_none")]
     resolved: Option<AlertDeed>,
+    /// Send it with an answer, which then leaves later news unanswered.
+    revision: Id,
+    /// The highest of its firing members: `info`, `low`, `warning`, `high` or `critical`. Without it, it counts as high.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    severity: Option<&'static str>,
+    /// Whether it rings nobody, because its source rings only for high severities.
+    #[serde(skip_serializing_if = "Not::not")]
+    low: bool,
+    /// The first 10 firing members of its group, the new ones first.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    members: Option<Vec<AlertMember>>,
+    /// The number of all firing members.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    member_count: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    silence: Option<AlertSilence>,
+}
+
+#[derive(Debug, Serialize, ToSchema)]
+struct AlertMember {
+    name: String,
+    /// Whether it came after the opening, and no acknowledgement has covered it.
+    new: bool,
+}
+
+/// At its end, the policy starts again.
+#[derive(Debug, Serialize, ToSchema)]
+struct AlertSilence {
+    /// `acknowledged`, `snoozed`, or `paused` for its source.
+    kind: &'static str,
+    until: Instant,
+}
+
+impl AlertSilence {
+    fn of(alert: &Alert) -> Option<Self> {
+        let silence = alert.silence?;
+        let kind = match silence.kind {
+            SilenceKind::Acknowledged => "acknowledged",
+            SilenceKind::Snoozed => "snoozed",
+            SilenceKind::Paused => "paused",
+        };
+        // An acknowledgement that has left news open ends at once.
+        let acknowledged_at = alert.acknowledged.as_ref().map(|(_, at)| *at).unwrap_or_default();
+        Some(Self { kind, until: Instant(silence.until.max(acknowledged_at)) })
+    }
 }
 
 #[derive(Debug, Serialize, ToSchema)]
@@ -97,19 +165,21 @@ struct AlertLabel {
 }
 
 #[derive(Debug, Serialize, ToSchema)]
-struct AlertLink {
-    title: String,
+pub struct AlertLink {
+    pub title: String,
     /// Always http or https.
-    url: String,
+    pub url: String,
 }
 
 #[derive(Debug, Serialize, ToSchema)]
 struct NextStep {
     at: Instant,
-    /// `on_call`, `everybody` or `user`.
+    /// `on_call`, `everybody`, `user`, `next` or `team`.
     target: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     user: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    team: Option<String>,
 }
 
 #[derive(Debug, Serialize, ToSchema)]
@@ -143,10 +213,12 @@ impl From<&Alert> for AlertJson {
             AlertOrigin::Source { name, format, .. } => (format_name(*format), Some(name.to_string())),
             AlertOrigin::Person => ("page", None),
         };
-        let next_step = alert.due_at.zip(alert.next_target().map(target_fields));
+        let next_step = alert.due_at.zip(alert.next_target().map(TargetFields::of));
+        let member = |ShownMember { name, is_new }: &ShownMember| AlertMember { name: name.clone(), new: *is_new };
+        let has_members = !alert.members.is_empty();
 
         Self {
-            id: Id(alert.id),
+            id: Id(alert.id.0),
             channel: alert.channel.to_string(),
             team: alert.group.to_string(),
             state: state_name(alert.state()),
@@ -161,99 +233,21 @@ impl From<&Alert> for AlertJson {
             fired_at: Instant(alert.fired_at),
             turn: alert.turn,
             ringing: alert.ringing.iter().map(ToString::to_string).collect(),
-            next_step: next_step.map(|(at, (target, user))| NextStep { at: Instant(at), target, user }),
+            next_step: next_step.map(|(at, TargetFields { target, user, team })| NextStep {
+                at: Instant(at),
+                target,
+                user,
+                team,
+            }),
             unanswered: alert.is_unanswered,
             acknowledged: alert.acknowledged.as_ref().map(|(actor, at)| AlertDeed::of(actor, *at)),
             resolved: alert.resolved.as_ref().map(|(actor, at)| AlertDeed::of(actor, *at)),
-        }
-    }
-}
-
-#[derive(Debug, Serialize, ToSchema)]
-#[schema(as = AlertDetails)]
-pub struct AlertDetailsJson {
-    alert: AlertJson,
-    /// The oldest first.
-    timeline: Vec<AlertMoment>,
-}
-
-impl From<&AlertStory> for AlertDetailsJson {
-    fn from(AlertStory { alert, timeline }: &AlertStory) -> Self {
-        Self { alert: alert.into(), timeline: timeline.iter().map(AlertMoment::of).collect() }
-    }
-}
-
-#[derive(Debug, Serialize, ToSchema)]
-struct AlertMoment {
-    at: Instant,
-    /// `fired`, `rang`, `skipped`, `repeated`, `acknowledged`, `unanswered` or `resolved`.
-    r#type: &'static str,
-    /// The person who has acted. For a step, the person who has escalated.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    user: Option<String>,
-    /// Whether the restore of a backup has resolved the alert.
-    #[serde(skip_serializing_if = "Not::not")]
-    restore: bool,
-    /// For a step: `on_call`, `everybody` or `user`.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    target: Option<&'static str>,
-    /// For a step that a timer has fired: when it was due.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    due_at: Option<Instant>,
-    /// The people whom a step has rung.
-    people: Vec<String>,
-    /// The ways by which a step has rung, or by which a person has answered.
-    ways: Vec<&'static str>,
-    /// From 1.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    step: Option<u16>,
-    /// From 1.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    round: Option<u16>,
-    /// The number of repeats in a row.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    count: Option<u32>,
-}
-
-impl AlertMoment {
-    fn of(TimelineEntry { at, what }: &TimelineEntry) -> Self {
-        let plain = |kind: &'static str| Self {
-            at: Instant(*at),
-            r#type: kind,
-            user: None,
-            restore: false,
-            target: None,
-            due_at: None,
-            people: Vec::new(),
-            ways: Vec::new(),
-            step: None,
-            round: None,
-            count: None,
-        };
-        let done = |kind: &'static str, actor: &AlertActor| {
-            let AlertDeed { user, way, restore, .. } = AlertDeed::of(actor, *at);
-            Self { user, restore, ways: Vec::from_iter(way), ..plain(kind) }
-        };
-
-        match what {
-            Happening::Opened => plain("fired"),
-            Happening::Step { round, step, target, rung, is_skipped, due_at, by } => {
-                let ways = BTreeSet::from_iter(rung.iter().flat_map(|(_, ways)| ways).copied());
-                Self {
-                    user: by.as_ref().map(ToString::to_string),
-                    target: Some(target_fields(target).0),
-                    due_at: due_at.map(Instant),
-                    people: rung.iter().map(|(user, _)| user.to_string()).collect(),
-                    ways: ways.into_iter().map(way_name).collect(),
-                    step: Some(u16::from(*step) + 1),
-                    round: Some(u16::from(*round) + 1),
-                    ..plain(if *is_skipped { "skipped" } else { "rang" })
-                }
-            }
-            Happening::Repeated(count) => Self { count: Some(*count), ..plain("repeated") },
-            Happening::Acknowledged(actor) => done("acknowledged", actor),
-            Happening::Resolved(actor) => done("resolved", actor),
-            Happening::Unanswered => plain("unanswered"),
+            revision: Id(alert.changed_at),
+            severity: alert.severity.map(severity_name),
+            low: alert.is_low,
+            members: has_members.then(|| alert.members.iter().map(member).collect()),
+            member_count: has_members.then_some(alert.member_count),
+            silence: AlertSilence::of(alert),
         }
     }
 }

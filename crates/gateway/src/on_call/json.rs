@@ -5,14 +5,17 @@
 use super::readiness::{gaps, unreachable};
 use super::schedule::{Handovers, Shift, date_of, day_of, shift_at, shifts_around};
 use crate::error::ApiError;
-use crate::json::alerts::target_fields;
+use crate::json::alerts::TargetFields;
 use crate::json::quiet::{DAY_MINUTES, clock, minutes};
 use crate::json::{Instant, instant};
 use crate::parse::{instants, names};
 use jiff::civil::Date;
-use lockstep_chat::{EscalationPolicy, Invalid, Label, PolicyStep, Rotation, ShiftOverride, StepTarget, TeamView};
+use lockstep_chat::{
+    EscalationPolicy, Invalid, Label, PolicyStep, Rotation, ShiftOverride, StepTarget, TeamId, TeamView,
+};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
+use std::ops::Not;
 use utoipa::ToSchema;
 
 const DAYS_AHEAD: u64 = 62;
@@ -35,6 +38,9 @@ pub struct OnCallTeamJson {
     /// A later one wins over an earlier one.
     overrides: Vec<OverrideJson>,
     policy: PolicyJson,
+    /// The seconds after which an acknowledged alert rings again. Without it, only news ends an acknowledgement.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    acknowledged_s: Option<u32>,
     /// The person who is on call now.
     #[serde(skip_serializing_if = "Option::is_none")]
     on_call: Option<String>,
@@ -64,6 +70,7 @@ impl OnCallTeamJson {
             rotation: RotationJson::from(&team.rotation),
             overrides: team.overrides.iter().map(OverrideJson::from).collect(),
             policy: PolicyJson::from(&team.policy),
+            acknowledged_s: team.acknowledged_s,
             on_call: shift_at(team, now).user.map(|user| user.to_string()),
             shifts: shifts_around(team, now, DAYS_AHEAD).iter().map(ShiftJson::from).collect(),
             days: (yesterday..=yesterday + STRIP_DAYS).map(|day| Instant(handovers.on(day))).collect(),
@@ -189,6 +196,9 @@ pub struct PolicyJson {
     round_s: u32,
     /// The number of rounds after the first, up to 9.
     repeats: u8,
+    /// Whether the rounds go on beyond `repeats`, until somebody answers.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    until_answered: bool,
 }
 
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
@@ -196,25 +206,31 @@ pub struct PolicyJson {
 struct EscalationStep {
     /// The seconds since the start of the round. The first step has 0.
     after_s: u32,
-    /// `on_call`, `everybody` or `user`.
+    /// `on_call`, `everybody`, `user`, `next` for the next person of the rotation, or `team`.
     target: String,
     /// The handle for the target `user`.
     #[serde(skip_serializing_if = "Option::is_none")]
     user: Option<String>,
+    /// For the target `team`: the key or the handle of the team whose person on call is rung.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    team: Option<String>,
 }
 
 impl EscalationStep {
     fn of(step: &PolicyStep) -> Self {
-        let (target, user) = target_fields(&step.target);
-        Self { after_s: step.after_s, target: target.to_owned(), user }
+        let TargetFields { target, user, team } = TargetFields::of(&step.target);
+        Self { after_s: step.after_s, target: target.to_owned(), user, team }
     }
 
+    /// The caller must look up the id of another team.
     fn parse(&self) -> Result<PolicyStep, ApiError> {
-        let rule = "must be on_call or everybody without a `user`, or user with one";
-        let target = match (self.target.as_str(), &self.user) {
-            ("on_call", None) => StepTarget::OnCall,
-            ("everybody", None) => StepTarget::Everybody,
-            ("user", Some(user)) => StepTarget::Person(names::handle(user)?),
+        let rule = "must be on_call, next or everybody alone, or user with a `user`, or team with a `team`";
+        let target = match (self.target.as_str(), &self.user, &self.team) {
+            ("on_call", None, None) => StepTarget::OnCall,
+            ("next", None, None) => StepTarget::Next,
+            ("everybody", None, None) => StepTarget::Everybody,
+            ("user", Some(user), None) => StepTarget::Person(names::handle(user)?),
+            ("team", None, Some(team)) => StepTarget::Team(TeamId::default(), names::handle(team)?),
             _ => return Err(Invalid::new("target", rule).into()),
         };
         Ok(PolicyStep { after_s: self.after_s, target })
@@ -222,15 +238,17 @@ impl EscalationStep {
 }
 
 impl From<&EscalationPolicy> for PolicyJson {
-    fn from(EscalationPolicy { steps, round_s, repeats }: &EscalationPolicy) -> Self {
-        Self { steps: steps.iter().map(EscalationStep::of).collect(), round_s: *round_s, repeats: *repeats }
+    fn from(policy: &EscalationPolicy) -> Self {
+        let EscalationPolicy { round_s, repeats, until_answered, .. } = *policy;
+        Self { steps: policy.steps.iter().map(EscalationStep::of).collect(), round_s, repeats, until_answered }
     }
 }
 
 impl TryFrom<PolicyJson> for EscalationPolicy {
     type Error = ApiError;
 
-    fn try_from(PolicyJson { steps, round_s, repeats }: PolicyJson) -> Result<Self, ApiError> {
-        Ok(Self { steps: steps.iter().map(EscalationStep::parse).collect::<Result<_, _>>()?, round_s, repeats })
+    fn try_from(PolicyJson { steps, round_s, repeats, until_answered }: PolicyJson) -> Result<Self, ApiError> {
+        let steps = steps.iter().map(EscalationStep::parse).collect::<Result<_, _>>()?;
+        Ok(Self { steps, round_s, repeats, until_answered })
     }
 }

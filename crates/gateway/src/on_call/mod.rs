@@ -8,7 +8,7 @@ mod schedule;
 
 pub use json::{OnCallTeamJson, OverrideJson, PolicyJson, RotationJson};
 pub use readiness::{gaps, is_silent, unreachable};
-pub use schedule::{Shift, default_rotation, duty, shift_at, shifts, shifts_around};
+pub use schedule::{Shift, default_rotation, duty, next_person, shift_at, shifts, shifts_around};
 
 use crate::error::ApiError;
 use lockstep_chat::{OnCallRefusal, Refusal, TeamView, UserName};

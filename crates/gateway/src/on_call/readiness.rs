@@ -5,7 +5,7 @@ use crate::parse::instants::{DAY_US, HOUR_US};
 use lockstep_chat::{Responder, TeamView, UserName};
 use lockstep_protocol::ids::Timestamp;
 
-/// An app of ntfy without a connection polls once an hour.
+/// Only a stream counts as listening. It allows for a flight, or a tunnel.
 const SILENCE_US_MAX: u64 = 2 * HOUR_US;
 const GAPS_AHEAD_US: u64 = 14 * DAY_US;
 

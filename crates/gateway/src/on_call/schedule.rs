@@ -130,9 +130,20 @@ pub fn shifts_around(team: &OnCallTeam, now: Timestamp, days_ahead: u64) -> Vec<
     shifts(team, from, Timestamp(now.0.saturating_add(days_ahead * DAY_US)))
 }
 
-/// For an operation that may fire a step.
+/// For an operation that may fire a step. It lacks the people of other targets.
 pub fn duty(team: &OnCallTeam, now: Timestamp) -> Duty {
-    Duty { now, revision: team.revision, on_call: shift_at(team, now).user }
+    Duty { now, revision: team.revision, on_call: shift_at(team, now).user, ..Duty::default() }
+}
+
+/// The first person of the rotation's later turns who is not on call now.
+pub fn next_person(team: &OnCallTeam, now: Timestamp) -> Option<UserName> {
+    let handovers = Handovers::of(&team.rotation);
+    let on_call = handovers.shift_at(&team.overrides, now).user;
+    let (day, _) = handovers.turn_at(now);
+
+    let mut turns = 1..=team.rotation.people.len() as i64;
+    let person_of = |turn| handovers.turn_at(handovers.on(day + turn * handovers.turn_days())).1;
+    turns.find_map(|turn| person_of(turn).filter(|user| Some(user) != on_call.as_ref()))
 }
 
 /// Weekly on Monday at 09:00, and still without people. Its first turn is the present one.

@@ -34,14 +34,15 @@ fn parse_rotation(json: Value) -> Result<Rotation, ApiError> {
 
 fn team(every: &str, at: &str, zone: &str) -> OnCallTeam {
     OnCallTeam {
-        id: Timestamp(1),
+        id: lockstep_chat::TeamId(Timestamp(1)),
         group: user("ops"),
         channel: ChannelName::new("ops").expect("a name"),
         revision: Timestamp(1),
         rotation: parse_rotation(rotation_json(every, at, zone)).expect("a rotation"),
         overrides: Vec::new(),
-        policy: EscalationPolicy { steps: Vec::new(), round_s: 60, repeats: 0 },
+        policy: EscalationPolicy { steps: Vec::new(), round_s: 60, repeats: 0, until_answered: false },
         left: Vec::new(),
+        acknowledged_s: None,
     }
 }
 

@@ -4,7 +4,7 @@ use super::finding::compact;
 use super::messages::{PAGE_BYTES_MAX, link, time};
 use super::{Outcome, Refused, Session, Tool, limit, optional_id};
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{Alert, AlertList, ReadAlerts, ReadOnCallTeams, TeamView};
+use lockstep_chat::{Alert, AlertId, AlertList, ReadAlerts, ReadOnCallTeams, TeamView};
 use lockstep_gateway::json::Id;
 use lockstep_gateway::json::alerts::AlertJson;
 use lockstep_gateway::on_call::{named, shift_at, unreachable};
@@ -33,7 +33,7 @@ pub struct ListAlerts {
 
 fn card(url: &str, alert: &Alert) -> Value {
     let mut json = json!(AlertJson::from(alert));
-    json["link"] = json!(link(url, &alert.channel, alert.id, &[]));
+    json["link"] = json!(link(url, &alert.channel, alert.id.0, &[]));
     compact(json)
 }
 
@@ -65,9 +65,10 @@ impl Tool for ListAlerts {
             }
         };
 
-        let page = context.read(ReadAlerts { list, team, before, limit: limit(self.limit) }).await?;
+        let page =
+            context.read(ReadAlerts { list, team, before: before.map(AlertId), limit: limit(self.limit) }).await?;
         let mut cards = Vec::from_iter(page.alerts.iter().map(|alert| card(&context.api.url, alert)));
-        let next_cursor = cut(&mut cards, page.next);
+        let next_cursor = cut(&mut cards, page.next.map(Timestamp::from));
 
         let mut result = compact(json!({ "open": page.open, "firing": page.firing, "next_cursor": next_cursor }));
         result["alerts"] = json!(cards);

@@ -1,10 +1,11 @@
 //! Compares the model with the store's alerts, timers and rings.
 
+use super::Alerts;
+use super::people::Person;
 use super::promise::{self, story};
 use super::steps::{Fired, Incident};
-use super::{Alerts, Person};
 use crate::reference::Reference;
-use lockstep_chat::{AlertStory, AlertTask, AlertTimer, Happening, ReadRings, Timestamp, UserName};
+use lockstep_chat::{AlertId, AlertStory, AlertTask, AlertTimer, Happening, ReadRings, UserName};
 use lockstep_protocol::invariant::{Checked, Invariant, require};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
@@ -15,7 +16,7 @@ fn agree<T: PartialEq + Debug>(what: &str, of: &dyn Debug, stored: T, modelled: 
     })
 }
 
-fn compare_alert(store: &Reference, id: Timestamp, incident: &Incident) -> Checked {
+fn compare_alert(store: &Reference, id: AlertId, incident: &Incident) -> Checked {
     let AlertStory { alert, timeline } = story(store, id)?;
     let mut fired = Vec::new();
     for entry in timeline {
@@ -25,22 +26,38 @@ fn compare_alert(store: &Reference, id: Timestamp, incident: &Incident) -> Check
     }
 
     agree("the steps", &id, &fired, &incident.fired)?;
-    agree("the owner", &id, &alert.acknowledged.map(|(actor, _)| actor), &incident.owner)?;
+    agree("the owner", &id, &alert.acknowledged, &incident.owner)?;
+    agree("the silence", &id, alert.silence.map(|silence| (silence.kind, silence.until)), incident.silence)?;
+    agree(
+        "the urgency",
+        &id,
+        (alert.severity.unwrap_or_default(), alert.is_low),
+        (incident.severity.unwrap_or_default(), incident.is_low),
+    )?;
     agree("the resolver", &id, &alert.resolved.map(|(actor, _)| actor), &incident.resolver)?;
     agree("the due time", &id, alert.due_at, incident.due_at)?;
     agree("the turn and the count", &id, (alert.turn, alert.count), (incident.turn, incident.count))
 }
 
 impl Alerts {
-    /// All but those of notices about leavers.
+    /// All but those of notices about leavers and lost devices.
     pub(super) fn timers(&self) -> Vec<AlertTimer> {
         let mut all = Vec::new();
         for (id, source) in &self.sources {
             all.extend(source.timers(*id));
         }
         for (id, incident) in &self.incidents {
-            let task = AlertTask::Step { alert: *id, team: incident.set_up.team, turn: incident.turn };
-            all.extend(incident.due_at.map(|due_at| AlertTimer { due_at, task }));
+            let Incident { team, turn, due_at, awaited, silence, .. } = *incident;
+            all.extend(promise::timers_of(
+                (*id, team, turn),
+                due_at,
+                awaited.map(|(_, at)| at),
+                silence.map(|(_, at)| at),
+            ));
+        }
+        for (&team, set_up) in &self.teams {
+            let due_at = set_up.review.as_ref().and_then(|(_, due_at)| *due_at);
+            all.extend(due_at.map(|due_at| AlertTimer { due_at, task: AlertTask::Review { team } }));
         }
         all
     }
@@ -54,7 +71,7 @@ impl Alerts {
         agree("the open alerts", &store.state.index, BTreeSet::from_iter(listed), BTreeSet::from_iter(open))?;
 
         let mut stored = promise::timers(store);
-        stored.retain(|timer| !matches!(timer.task, AlertTask::TellLeft { .. }));
+        stored.retain(|timer| !matches!(timer.task, AlertTask::TellLeft { .. } | AlertTask::TellLoss { .. }));
         let modelled = self.timers();
         let is_right = stored.len() == modelled.len()
             && modelled.iter().all(|timer| stored.contains(timer))
@@ -65,7 +82,7 @@ impl Alerts {
     /// A person who can no longer read an alert gets only its stop.
     fn compare_rings(&self, store: &Reference, user: &UserName, person: &Person) -> Checked {
         let stored = store.read(ReadRings { user: user.clone() }).unwrap_or_default();
-        let can_ring = |alert: &Timestamp| self.accounts.can_ring(user, &self.incidents[alert].set_up.channel);
+        let can_ring = |alert: &AlertId| self.accounts.can_ring(user, &self.incidents[alert].channel);
 
         let mut rings = person.rings.clone();
         rings.retain(|alert, _| can_ring(alert));

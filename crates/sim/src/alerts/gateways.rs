@@ -1,6 +1,6 @@
 //! The gateways' job in a run of `Workload::Alerts`: each gateway proposes every timer that is due.
 //!
-//! The proposals are ordinary calls, so they race, get lost and come twice. A run ends only when no timer is left.
+//! The proposals are ordinary calls, so they race, get lost and come twice. A run ends only when no timer is near.
 
 use super::promise;
 use crate::draw;
@@ -8,10 +8,13 @@ use crate::followers::GATEWAYS;
 use crate::node::WALL_AT_START;
 use crate::plan::{SECOND, Workload};
 use crate::world::{Event, World};
-use lockstep_chat::Timestamp;
+use lockstep_chat::{AlertTimer, Timestamp};
 
 /// A heartbeat timeout lasts this many seconds of a policy, so that a failover spans several steps.
 const SECONDS_PER_TIMEOUT: u64 = 4;
+
+/// A run does not wait for a later timer, such as the end of a long snooze.
+const NEAR_US: u64 = 15 * SECOND;
 
 /// The calls of each gateway's last round.
 pub(crate) type Proposers = [Vec<usize>; GATEWAYS];
@@ -55,7 +58,11 @@ impl World {
 
     /// S9: after the faults, each alert is acknowledged, is resolved, or reaches the end of its policy.
     pub(crate) fn unfinished_alert(&self) -> Option<String> {
-        let timer = self.checker.reference.as_ref()?.alerts.as_ref()?.timers().pop()?;
+        let model = self.checker.reference.as_ref()?.alerts.as_ref()?;
+        let is_endless = |id| model.incidents[&id].is_endless();
+        let is_near = |timer: &AlertTimer| timer.due_at.0 < self.gateway_time().0 + NEAR_US;
+        let timer =
+            model.timers().into_iter().find(|timer| is_near(timer) && !timer.task.alert().is_some_and(is_endless))?;
         Some(format!("{timer:?} has not fired"))
     }
 }

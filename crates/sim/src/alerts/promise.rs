@@ -2,8 +2,8 @@
 
 use crate::reference::Reference;
 use lockstep_chat::{
-    Alert, AlertList, AlertOrigin, AlertState, AlertStory, AlertTask, AlertTimer, Happening, ReadAlert,
-    ReadAlertTimers, ReadAlerts, TIMERS_MAX, Timestamp,
+    Alert, AlertId, AlertList, AlertOrigin, AlertState, AlertStory, AlertTask, AlertTimer, Happening, ReadAlert,
+    ReadAlertTimers, ReadAlerts, TIMERS_MAX, TeamId, Timestamp,
 };
 use lockstep_protocol::invariant::{Checked, Invariant, Violation, require};
 use std::collections::BTreeSet;
@@ -37,8 +37,22 @@ pub(super) fn open_alerts(store: &Reference) -> Vec<Alert> {
     }
 }
 
-pub(super) fn story(store: &Reference, id: Timestamp) -> Result<AlertStory, Violation> {
+pub(super) fn story(store: &Reference, id: AlertId) -> Result<AlertStory, Violation> {
     store.read(ReadAlert { id }).ok_or_else(|| Violation::new(Invariant::Escalation, format!("alert {id} is lost")))
+}
+
+/// The timers that an alert needs. An untaken ring matters only before the next step.
+pub(super) fn timers_of(
+    (alert, team, turn): (AlertId, TeamId, u32),
+    step_at: Option<Timestamp>,
+    untaken_at: Option<Timestamp>,
+    wake_at: Option<Timestamp>,
+) -> impl Iterator<Item = AlertTimer> {
+    let untaken_at = untaken_at.filter(|at| step_at.is_some_and(|step_at| *at < step_at));
+    let step = step_at.map(|due_at| AlertTimer { due_at, task: AlertTask::Step { alert, team, turn } });
+    let untaken = untaken_at.map(|due_at| AlertTimer { due_at, task: AlertTask::Untaken { alert, team, turn } });
+    let wake = wake_at.map(|due_at| AlertTimer { due_at, task: AlertTask::Wake { alert, team, turn } });
+    [step, untaken, wake].into_iter().flatten()
 }
 
 pub(crate) fn check(store: &Reference) -> Checked {
@@ -53,24 +67,31 @@ pub(crate) fn check(store: &Reference) -> Checked {
             require(keys.insert((id, alert.key)), Invariant::Escalation, || format!("{alert:?} has an open twin"))?;
         }
 
-        let task = AlertTask::Step { alert: alert.id, team: alert.team, turn: alert.turn };
-        needed.extend(alert.due_at.map(|due_at| AlertTimer { due_at, task }));
+        let untaken_at = alert.awaited.map(|ring| ring.due_at);
+        needed.extend(timers_of(
+            (alert.id, alert.team, alert.turn),
+            alert.due_at,
+            untaken_at,
+            alert.silence.map(|one| one.until),
+        ));
     }
 
     let mut waiting = timers(store);
-    waiting.retain(|timer| matches!(timer.task, AlertTask::Step { .. }));
+    waiting.retain(|timer| timer.task.alert().is_some());
     let lost = needed.iter().find(|timer| !waiting.contains(timer));
     let spare = waiting.iter().find(|timer| !needed.contains(timer));
     require(lost.is_none(), Invariant::Escalation, || format!("a step is lost: no timer is {lost:?}"))?;
     require(spare.is_none(), Invariant::Escalation, || format!("a step that must not fire has the timer {spare:?}"))
 }
 
-/// The first rule that an open alert breaks.
+/// The first rule that an open alert breaks. Only the time since the last start has the alert's present policy.
 fn flaw(AlertStory { alert, timeline }: &AlertStory) -> Option<&'static str> {
     let steps = alert.policy.steps.len();
+    let start = timeline.iter().rposition(|entry| matches!(entry.what, Happening::Restarted(_))).unwrap_or(0);
     let mut fired = 0;
     let mut is_owned = false;
-    for entry in timeline {
+    let mut was_quiet = false;
+    for entry in &timeline[start..] {
         match &entry.what {
             Happening::Step { by: None, .. } if is_owned => return Some("a step follows an acknowledgement"),
             Happening::Step { round, step, .. } => {
@@ -81,22 +102,36 @@ fn flaw(AlertStory { alert, timeline }: &AlertStory) -> Option<&'static str> {
                 is_owned = false;
             }
             Happening::Acknowledged(_) if is_owned => return Some("an alert has two owners"),
-            Happening::Acknowledged(_) => is_owned = true,
+            Happening::Acknowledged(_) | Happening::Snoozed { .. } => is_owned = true,
             Happening::Unanswered if is_owned || fired < steps * (usize::from(alert.policy.repeats) + 1) => {
                 return Some("a policy ends too early, or after an acknowledgement");
             }
             Happening::Resolved(_) => return Some("a resolved alert is open"),
-            Happening::Opened | Happening::Repeated(_) | Happening::Unanswered => {}
+            Happening::Low | Happening::Paused(_) => was_quiet = true,
+            Happening::Opened
+            | Happening::Repeated(_)
+            | Happening::Unanswered
+            | Happening::News { .. }
+            | Happening::Recovered { .. }
+            | Happening::Restarted(_)
+            | Happening::Rang { .. }
+            | Happening::Delivery { .. }
+            | Happening::Untaken => {}
         }
     }
 
     let is_firing = alert.state() == AlertState::Firing;
+    let is_urgent = is_firing && !alert.is_quiet();
     let place = usize::from(alert.round) * steps + usize::from(alert.next_step);
     let rules = [
-        (fired > 0, "the opening has fired no step"),
+        (fired > 0 || was_quiet, "the start has fired no step"),
         (place == fired && is_firing != is_owned, "an alert differs from its timeline"),
-        (alert.due_at.is_some() == (is_firing && !alert.is_unanswered), "the next step does not fit the state"),
-        (is_firing || alert.ringing.is_empty(), "an acknowledged alert rings"),
+        (alert.due_at.is_some() == (is_urgent && !alert.is_unanswered), "the next step does not fit the state"),
+        (is_urgent || alert.ringing.is_empty(), "an acknowledged or quiet alert rings"),
+        (
+            !alert.has_open_news || alert.due_at.is_some() || alert.silence.is_some() || alert.is_low,
+            "news will not ring",
+        ),
     ];
     rules.into_iter().find(|(holds, _)| !holds).map(|(_, flaw)| flaw)
 }

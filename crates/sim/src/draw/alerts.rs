@@ -3,16 +3,89 @@
 use super::dice::{Dice, Drawn};
 use crate::plan::SECOND;
 use lockstep_chat::{
-    ActOnAlert, Alert, AlertAct, AlertCard, AlertList, AlertSignal, AlertTimer, DueTimer, Duty, INSTANCES_MAX, JobName,
-    NewPage, OnCallTeam, OperationKind as Kind, ReadAlertTimers, ReadAlerts, ReadRings, RingWay, Settled, SourceFormat,
-    SourceReport, Tested, mentioned,
+    ActOnAlert, Alert, AlertAct, AlertCard, AlertId, AlertList, AlertSignal, AlertTask, AlertTimer, AlertsAnswer,
+    AnswerKind, DueTimer, Duty, GroupMember, INSTANCES_MAX, JobName, NewPage, OnCallTeam, OperationKind as Kind,
+    ReadAlertTimers, ReadAlerts, ReadRings, ReportAlertFrom, RingDelivery, RingWay, Roster, Settled, Severity,
+    SourceFormat, SourceId, SourceReport, TeamId, Tested, Timestamp, mentioned,
 };
 
 impl Dice<'_> {
     /// The store takes the gateway's word for the person on call, so any person will do.
     fn duty(&self, team: &OnCallTeam) -> Duty {
         let on_call = self.mostly().then(|| self.responder());
-        Duty { now: self.clock(), revision: self.or_odd_time(team.revision), on_call }
+        let others = team.policy.steps.iter().filter(|step| step.target.is_other() && self.mostly());
+        let others = others.map(|step| (step.target.clone(), self.responder())).collect();
+        Duty { now: self.clock(), revision: self.or_odd_time(team.revision), on_call, others, shift_end: None }
+    }
+
+    fn alert_id(&self, id: AlertId) -> AlertId {
+        AlertId(self.or_odd_time(id.0))
+    }
+
+    fn severity(&self) -> Option<Severity> {
+        self.pick(&[None, Some(Severity::Warning), Some(Severity::Warning), Some(Severity::Critical)])
+    }
+
+    /// The times are few, so that they often agree.
+    fn group_member(&self, fingerprint: u64) -> GroupMember {
+        GroupMember {
+            fingerprint,
+            starts_at: self.or_odd_time(Timestamp(self.pick(&[0, 1, 1, 1, 1, 3]))),
+            ends_at: self.or_odd_time(Timestamp(self.pick(&[0, 2, 2, 2, 4]))),
+            severity: if fingerprint == 0 { Some(Severity::Warning) } else { self.severity() },
+            name: self.or_odd(self.word(), &["n".repeat(81)]),
+        }
+    }
+
+    pub(super) fn report_with_members(&self) -> Drawn<ReportAlertFrom> {
+        let mut report = self.source_report()?;
+        let fires = matches!(report.signal, AlertSignal::Fire { .. });
+        let mut roster = Roster { sender: self.pick(&[1, 2]), ..Roster::default() };
+        for member in (0..3).map(|fingerprint| self.group_member(fingerprint)) {
+            match self.below(5) {
+                0 | 1 if fires => roster.firing.push(member),
+                0..3 if !fires || !self.mostly() => roster.resolved.push(member),
+                _ => {}
+            }
+        }
+
+        let severities = roster.firing.iter().map(|member| member.severity);
+        let severity =
+            severities.max_by_key(|severity| severity.unwrap_or_default()).unwrap_or_else(|| self.severity());
+        roster.severity = self.or_odd(severity.filter(|_| fires), &[Some(Severity::Info)]);
+        roster.count = self.u32(roster.firing.len() as u32);
+        roster.is_cut = self.or_odd(!fires && !self.mostly(), &[true]);
+
+        if !fires && !self.mostly() {
+            report.signal = AlertSignal::Unacknowledge;
+        }
+        if report.signal != AlertSignal::Ping && self.mostly() {
+            report.key = "group".to_owned();
+        }
+        Ok(ReportAlertFrom { report: report.into(), roster: roster.into() })
+    }
+
+    pub(super) fn alerts_answer(&self) -> Drawn<AlertsAnswer> {
+        let user = self.responder();
+        self.act_as(&user);
+
+        let alert = self.alert()?;
+        let snooze = AnswerKind::Snooze { seconds: self.u32(self.pick(&[2, 7_200])), now: self.clock() };
+        Ok(AlertsAnswer {
+            alerts: vec![self.alert_id(alert.id), self.alert()?.id],
+            kind: self.pick(&[AnswerKind::Acknowledge, AnswerKind::Resolve, snooze, snooze]),
+            seen: self.bool().then(|| self.or_odd_time(self.pick(&[alert.id.0, alert.changed_at]))),
+            way: RingWay::Page,
+            device: self.ring_device(&user).filter(|_| self.bool()),
+        })
+    }
+
+    pub(super) fn ring_delivery(&self) -> RingDelivery {
+        let user = self.responder();
+        let newest =
+            self.reference.read(ReadRings { user: user.clone() }).and_then(|rings| Some(rings.ringing.first()?.id));
+        let ring = self.or_odd_time(newest.unwrap_or_default());
+        RingDelivery { device: self.ring_device(&user), user, way: RingWay::Pushover, ring, is_accepted: self.bool() }
     }
 
     fn alert_card(&self) -> AlertCard {
@@ -50,7 +123,7 @@ impl Dice<'_> {
                 AlertSignal::Acknowledge,
                 AlertSignal::Describe { title: self.bool().then(|| self.word()), summary: Some(self.word()) },
                 AlertSignal::Ping,
-                AlertSignal::ById { alert: self.or_odd_time(self.alert()?.id), resolves: self.bool() },
+                AlertSignal::ById { alert: self.alert_id(self.alert()?.id), resolves: self.bool() },
             )
         };
 
@@ -62,13 +135,13 @@ impl Dice<'_> {
         if signal == AlertSignal::Resolve && !self.mostly() {
             duty.now.0 = duty.now.0.saturating_sub(598 * SECOND);
         }
-        Ok(SourceReport { source: self.or_odd_time(source.id), key, duty, ended, signal })
+        Ok(SourceReport { source: SourceId(self.or_odd_time(source.id.0)), key, duty, ended, signal })
     }
 
     pub(super) fn new_page(&self) -> Drawn<NewPage> {
         let team = self.on_call_team()?.team;
         let duty = self.duty(&team);
-        Ok(NewPage { team: self.or_odd_time(team.id), text: self.text(), card: self.alert_card(), duty })
+        Ok(NewPage { team: TeamId(self.or_odd_time(team.id.0)), text: self.text(), card: self.alert_card(), duty })
     }
 
     pub(super) fn act_on_alert(&self) -> Drawn<ActOnAlert> {
@@ -84,7 +157,7 @@ impl Dice<'_> {
 
         // The first ring has the id of its alert. Its button may be pressed at any later time.
         let alert = self.alert()?;
-        let ring = self.bool().then(|| self.or_odd_time(self.pick(&[alert.id, alert.changed_at])));
+        let ring = self.bool().then(|| self.or_odd_time(self.pick(&[alert.id.0, alert.changed_at])));
         let act = if self.bool() {
             AlertAct::Acknowledge { way, device, ring }
         } else if self.bool() {
@@ -92,7 +165,7 @@ impl Dice<'_> {
         } else {
             AlertAct::Escalate { turn: self.u32(alert.turn), duty: self.duty(&self.on_call_team()?.team) }
         };
-        Ok(ActOnAlert { alert: self.or_odd_time(alert.id), act: act.into() })
+        Ok(ActOnAlert { alert: self.alert_id(alert.id), act: act.into() })
     }
 
     /// The gateway's clock is mostly ahead far enough for the timer to be due.
@@ -111,13 +184,17 @@ impl Dice<'_> {
     }
 
     pub(super) fn proposal(&self, timer: AlertTimer) -> Drawn<DueTimer> {
-        let duty = self.duty(&self.on_call_team()?.team);
+        let mut duty = self.duty(&self.on_call_team()?.team);
+        if matches!(timer.task, AlertTask::Review { .. }) && self.bool() {
+            duty.shift_end = Some(self.or_odd_time(Timestamp(duty.now.0.saturating_add(SECOND))));
+        }
+
         let text = self.text();
         Ok(DueTimer { timer, duty, mentions: mentioned(text.as_str()), text })
     }
 
     pub(super) fn tested(&self) -> Drawn<Tested> {
-        let team = self.or_odd_time(self.on_call_team()?.team.id);
+        let team = TeamId(self.or_odd_time(self.on_call_team()?.team.id.0));
         Ok(self.pick(&[Tested::Person(self.owner()), Tested::Team(team), Tested::Everybody]))
     }
 

@@ -23,14 +23,16 @@ impl Dice<'_> {
     pub(super) fn incident(&self) -> Drawn<Action> {
         self.set_up_on_call()?;
         let kind = match self.below(100) {
-            0..6 => Kind::ReportAlert,
-            6..24 => Kind::ReportAlertFrom,
-            24..52 => Kind::FireAlertTimer,
-            52..72 => Kind::ActOnAlert,
-            72..82 => Kind::SettleRings,
-            82..86 => Kind::ChangeOnCallTeam,
-            86..89 => Kind::ChangePager,
-            89..92 => self.pick(&[Kind::PageTeam, Kind::NoteOnCall, Kind::NoteOnCall, Kind::SilenceAlerts]),
+            0..3 => Kind::ReportAlert,
+            3..27 => Kind::ReportAlertFrom,
+            27..53 => Kind::FireAlertTimer,
+            53..66 => Kind::ActOnAlert,
+            66..70 => Kind::AnswerAlerts,
+            70..76 => Kind::SettleRings,
+            76..84 => Kind::ChangeOnCallTeam,
+            84..86 => Kind::ChangePager,
+            86..92 => Kind::NoteOnCall,
+            92..94 => self.pick(&[Kind::PageTeam, Kind::PageTeam, Kind::SilenceAlerts]),
             _ => return Ok(self.come_or_go()),
         };
         Ok(self.action(kind))

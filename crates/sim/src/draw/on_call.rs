@@ -1,11 +1,12 @@
 //! Draws the arguments of operations on on-call teams, their sources, and the devices that ring.
 
 use super::dice::{Dice, Drawn, valid};
+use crate::plan::SECOND;
 use lockstep_chat::{
-    Action, AlertSource, ChangeOnCallTeam, DeviceAddress, DeviceNews, EscalationPolicy, Label, NewOnCallTeam,
-    OnCallChange, OnCallNote, OnCallSetting, OnCallTeam, OperationKind as Kind, Packed, PagerBy, PagerChange,
-    PolicyStep, ReadGroups, ReadOnCallTeams, ReadPagers, Rotation, ShiftOverride, SourceFormat, StepTarget, TeamView,
-    Timestamp, UserName,
+    Action, AlertId, AlertSource, ChangeOnCallTeam, DeviceAddress, DeviceNews, EscalationPolicy, Feature, Label,
+    NewOnCallTeam, OnCallChange, OnCallNote, OnCallSetting, OnCallTeam, OperationKind as Kind, Packed, PagerBy,
+    PagerChange, PolicyStep, ReadGroups, ReadOnCallTeams, ReadPagers, Rotation, ShiftOverride, SourceFormat, SourceId,
+    StepTarget, TeamId, TeamView, Timestamp, UserName,
 };
 
 pub(super) const RESPONDERS: [&str; 3] = ["u0", "u1", "u2"];
@@ -53,14 +54,23 @@ impl Dice<'_> {
     /// A sound policy ends within 10 s.
     fn policy(&self) -> EscalationPolicy {
         let count: u32 = self.or_odd(self.pick(&[1, 2, 3, 3]), &[0, 11]);
+        let rings_again = Feature::RingsAgain.is_in(self.reference.version);
+        let other = if rings_again { StepTarget::Next } else { StepTarget::OnCall };
+        let other = self.or_odd(other, &[StepTarget::Team(TeamId(self.time()), self.responder())]);
         let step = |after_s| PolicyStep {
             after_s: self.u32(after_s),
-            target: self.pick(&[StepTarget::OnCall, StepTarget::Person(self.responder()), StepTarget::Everybody]),
+            target: self.pick(&[
+                StepTarget::OnCall,
+                StepTarget::Person(self.responder()),
+                StepTarget::Everybody,
+                other.clone(),
+            ]),
         };
         EscalationPolicy {
             steps: (0..count).map(step).collect(),
             round_s: self.u32(count + u32::from(self.bool()) * 2),
             repeats: self.or_odd(u8::from(self.bool()), &[9, u8::MAX]),
+            until_answered: rings_again && self.below(10) == 0,
         }
     }
 
@@ -88,8 +98,14 @@ impl Dice<'_> {
         Ok((self.pick(&sources), team))
     }
 
-    fn source_id(&self) -> Drawn<Timestamp> {
-        Ok(self.or_odd_time(self.alert_source()?.0.id))
+    fn source_id(&self) -> Drawn<SourceId> {
+        Ok(SourceId(self.or_odd_time(self.alert_source()?.0.id.0)))
+    }
+
+    fn pause(&self) -> Drawn<OnCallChange> {
+        let now = self.clock();
+        let until = self.mostly().then(|| self.or_odd_time(Timestamp(now.0.saturating_add(3 * SECOND))));
+        Ok(OnCallChange::Pause { id: self.source_id()?, until, now })
     }
 
     pub(super) fn change_on_call_team(&self) -> Drawn<ChangeOnCallTeam> {
@@ -108,8 +124,11 @@ impl Dice<'_> {
                 now: self.clock(),
             },
             if self.mostly() { OnCallChange::RemoveSource(self.source_id()?) } else { OnCallChange::Remove },
+            OnCallChange::AcknowledgedS(self.mostly().then(|| self.u32(3))),
+            OnCallChange::RingsOnlyHigh { id: self.source_id()?, is_on: self.mostly() },
+            self.pause()?,
         );
-        Ok(ChangeOnCallTeam { team: self.or_odd_time(team.id), change: change.into() })
+        Ok(ChangeOnCallTeam { team: TeamId(self.or_odd_time(team.id.0)), change: change.into() })
     }
 
     pub(super) fn ring_device(&self, user: &UserName) -> Option<Timestamp> {
@@ -153,6 +172,7 @@ impl Dice<'_> {
             OnCallSetting::Webhook(self.mostly().then(|| (Packed(url.into_bytes()), self.secret()))),
             OnCallSetting::NtfyServers(self.list(|_| NTFY_SERVER.to_owned())),
             OnCallSetting::MonthlyTest(self.maybe_time()),
+            OnCallSetting::WebhookCounts(self.bool()),
         ))
     }
 
@@ -161,10 +181,15 @@ impl Dice<'_> {
             return Ok(OnCallNote::SourceError { source: self.source_id()?, error: self.word() });
         }
 
+        if self.below(3) > 0 {
+            return Ok(OnCallNote::Delivery(self.ring_delivery()));
+        }
+
         let user = self.responder();
         let news = one_of!(self;
             DeviceNews::Heard,
-            DeviceNews::Rang { receipt: self.bool().then(|| (self.time(), self.word())) },
+            DeviceNews::Rang { receipt: self.bool().then(|| (AlertId(self.time()), self.word())) },
+            DeviceNews::RangAndShown { alert: AlertId(self.time()), receipt: self.word(), seen: self.time() },
             DeviceNews::Failed(self.word()),
             DeviceNews::Gone,
             DeviceNews::ReceiptEnded(self.word()),

@@ -113,11 +113,23 @@ const RACES: [Corner; 4] = [Corner::Folded, Corner::SecondTimer, Corner::TimerAf
 
 #[test]
 fn s9_alerts_agree_with_their_model() {
-    let seen = histories(Workload::Alerts, NEWEST, 20);
+    histories(Workload::Alerts, 12, 5);
+    let seen = histories(Workload::Alerts, NEWEST, 60);
     let others = [
-        Corner::LateFiring,
+        Corner::Held,
+        Corner::Released,
         Corner::FiredAgain,
-        Corner::LateResolution,
+        Corner::NewsRang,
+        Corner::NewsJoined,
+        Corner::NewsUnseen,
+        Corner::MemberStays,
+        Corner::CohortEnded,
+        Corner::TimedOut,
+        Corner::SnoozeHeld,
+        Corner::Quiet,
+        Corner::Handover,
+        Corner::Untaken,
+        Corner::Taken,
         Corner::MissedHeartbeat,
         Corner::Escalated,
         Corner::Skipped,

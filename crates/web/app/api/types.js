@@ -42,11 +42,17 @@
  *   id: Id,
  *   labels: Array<AlertLabel>,
  *   links: Array<AlertLink>,
+ *   low?: boolean,
+ *   member_count?: number | null,
+ *   members?: Array<AlertMember> | null,
  *   next_step?: NextStep | null,
  *   opened_at: Instant,
  *   origin: string,
  *   resolved?: AlertDeed | null,
+ *   revision: Id,
  *   ringing: Array<string>,
+ *   severity?: string | null,
+ *   silence?: AlertSilence | null,
  *   source?: string | null,
  *   state: string,
  *   team: string,
@@ -105,15 +111,26 @@
 
 /**
  * @typedef {{
+ *   name: string,
+ *   new: boolean,
+ * }} AlertMember
+ */
+
+/**
+ * @typedef {{
  *   at: Instant,
+ *   cause?: string | null,
  *   count?: number | null,
  *   due_at?: Instant | null,
+ *   members?: Array<string> | null,
  *   people: Array<string>,
  *   restore?: boolean,
  *   round?: number | null,
+ *   severity?: string | null,
  *   step?: number | null,
  *   target?: string | null,
  *   type: string,
+ *   until?: Instant | null,
  *   user?: string | null,
  *   ways: Array<string>,
  * }} AlertMoment
@@ -131,9 +148,17 @@
 
 /**
  * @typedef {{
+ *   all?: string | null,
  *   count: number,
  *   rings: Array<AlertRing>,
  * }} AlertRings
+ */
+
+/**
+ * @typedef {{
+ *   kind: string,
+ *   until: Instant,
+ * }} AlertSilence
  */
 
 /**
@@ -144,6 +169,8 @@
  *   key?: string | null,
  *   kind: string,
  *   name: string,
+ *   only_high: boolean,
+ *   paused_until?: Instant | null,
  *   received_at?: Instant | null,
  *   url?: string | null,
  * }} AlertSource
@@ -154,6 +181,8 @@
  *   every_s?: number | null,
  *   name?: string | null,
  *   new_secret?: boolean | null,
+ *   only_high?: boolean | null,
+ *   pause_s?: number | null,
  * }} AlertSourceChange
  */
 
@@ -181,6 +210,13 @@
  *   way?: string | null,
  *   ways: Array<string>,
  * }} AlertTestAnswer
+ */
+
+/**
+ * @typedef {{
+ *   firing: number,
+ *   open: number,
+ * }} AnsweredAlerts
  */
 
 /**
@@ -922,6 +958,7 @@
  *   repeats: number,
  *   round_s: number,
  *   steps: Array<EscalationStep>,
+ *   until_answered?: boolean,
  * }} EscalationPolicy
  */
 
@@ -929,6 +966,7 @@
  * @typedef {{
  *   after_s: number,
  *   target: string,
+ *   team?: string | null,
  *   user?: string | null,
  * }} EscalationStep
  */
@@ -1588,6 +1626,7 @@
 /**
  * @typedef {{
  *   factor_secret?: string | null,
+ *   keep_ring_devices?: boolean | null,
  *   old?: string | null,
  *   one_time_code?: string | null,
  *   password: string,
@@ -1656,6 +1695,12 @@
 
 /**
  * @typedef {{
+ *   seconds: number,
+ * }} NewSnooze
+ */
+
+/**
+ * @typedef {{
  *   name: string,
  *   password?: string | null,
  *   scope?: string | null,
@@ -1699,6 +1744,7 @@
  * @typedef {{
  *   at: Instant,
  *   target: string,
+ *   team?: string | null,
  *   user?: string | null,
  * }} NextStep
  */
@@ -1744,6 +1790,7 @@
 
 /**
  * @typedef {{
+ *   acknowledged_s?: number | null,
  *   channel: string,
  *   days: Array<Instant>,
  *   gaps: Array<Shift>,
@@ -1763,6 +1810,7 @@
 
 /**
  * @typedef {{
+ *   acknowledged_s?: number | null,
  *   channel?: string | null,
  *   policy?: EscalationPolicy | null,
  *   rotation?: Rotation | null,
@@ -1779,6 +1827,16 @@
  * @typedef {{
  *   message: Message,
  * }} OneMessage
+ */
+
+/**
+ * @typedef {{
+ *   alerts: Array<Alert>,
+ *   firing: number,
+ *   next?: Id | null,
+ *   open: number,
+ *   revision?: Id | null,
+ * }} OpenAlerts
  */
 
 /**
@@ -2223,6 +2281,12 @@
 
 /**
  * @typedef {{
+ *   count: number,
+ *   links: Array<AlertLink>,
+ *   opened_at?: Instant | null,
+ *   path: string,
+ *   severity?: string | null,
+ *   team?: string | null,
  *   text: string,
  *   title: string,
  * }} RingPreview
@@ -2240,6 +2304,7 @@
  *   ntfy_servers: Array<string>,
  *   pushover: boolean,
  *   webhook?: string | null,
+ *   webhook_counts: boolean,
  *   webhook_secret?: string | null,
  * }} RingSettings
  */
@@ -2250,6 +2315,7 @@
  *   ntfy_servers?: Array<string> | null,
  *   pushover_token?: string | null,
  *   pushover_url?: string | null,
+ *   webhook_counts?: boolean | null,
  *   webhook_url?: string | null,
  * }} RingSettingsChange
  */
@@ -2261,6 +2327,7 @@
  *   mail: boolean,
  *   ntfy_servers: Array<string>,
  *   pushover: boolean,
+ *   webhook: boolean,
  * }} RingSetup
  */
 

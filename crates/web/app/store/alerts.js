@@ -3,7 +3,7 @@
 // The page gets the events of an alert only for the channels that it follows, so it also polls.
 // Rings do not depend on that: `rings_changed` always reaches their person.
 
-import { getOrNull, request } from "../api/client.js";
+import { getOrNull, request, withQuery } from "../api/client.js";
 import { signal } from "../lib/signal.js";
 import { sleep } from "../lib/time.js";
 import { coalesced } from "./batch.js";
@@ -71,19 +71,25 @@ export function followAlerts() {
   };
 }
 
-/** @typedef {"acknowledge" | "resolve" | "escalate"} Act */
+/** @typedef {"acknowledge" | "snooze" | "resolve" | "escalate"} Act */
 
 /**
  * Nothing is shown before the answer: a person must not take a lost acknowledgement for a stored one.
- * @param {Alert} alert @param {Act} act @returns {Promise<Alert>}
+ * @param {Alert} alert @param {Act} act @param {number} [seconds] of a snooze @returns {Promise<Alert>}
  */
-export async function actOn({ id, turn }, act) {
+export async function actOn({ id, turn, revision }, act, seconds) {
   const after = act === "escalate"
     ? await request("POST", `/v1/alerts/${id}/escalate`, { turn })
-    : await request("POST", `/v1/alerts/${id}/${act}?page=true`);
+    : await request("POST", withQuery(`/v1/alerts/${id}/${act}`, { page: "true", revision }), seconds && { seconds });
 
   await Promise.all([loadRings(), reloadAlerts(), peekMessage(id) && reread(id)]);
   return after;
+}
+
+/** Answers the alerts that a list or a ring has counted. @param {string} path */
+export async function answerAll(path) {
+  await request("POST", path);
+  await Promise.all([loadRings(), reloadAlerts()]);
 }
 
 /** @param {string} id */

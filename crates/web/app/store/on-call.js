@@ -58,10 +58,21 @@ export function dutyAt(team, ms) {
 
 /**
  * The people whom a step rings at a time.
- * @param {OnCallTeam} team @param {{ target: string, user?: string | null }} step @returns {string[]}
+ * @param {OnCallTeam} team @param {{ target: string, user?: string | null, team?: string | null }} step @returns {string[]}
  */
-export function peopleOf(team, { target, user }, ms = Date.now()) {
+export function peopleOf(team, { target, user, team: key }, ms = Date.now()) {
   if (target === "everybody") return team.members;
-  const one = target === "user" ? user : shiftAt(team, ms)?.user;
+  if (target === "next") return nextInRotation(team, ms);
+
+  const holding = target === "team" ? findTeam(key ?? "") : team;
+  const one = target === "user" ? user : holding && shiftAt(holding, ms)?.user;
   return one ? [one] : [];
+}
+
+/** @param {OnCallTeam} team @param {number} ms */
+function nextInRotation(team, ms) {
+  const shift = shiftAt(team, ms);
+  const { people } = team.rotation;
+  const place = people.indexOf(shift?.instead_of ?? shift?.user ?? "") + 1;
+  return [...people.slice(place), ...people.slice(0, place)].filter((user) => user !== shift?.user).slice(0, 1);
 }

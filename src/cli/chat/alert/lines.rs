@@ -31,7 +31,14 @@ fn actor(deed: &Value) -> String {
 pub fn alert(alert: &Value) -> String {
     let [id, team, title] = ["id", "team", "title"].map(|name| field(alert, name));
     let state = match alert["state"].as_str() {
+        Some("acknowledged") if alert["silence"]["kind"] == "snoozed" => {
+            format!("snoozed by {} until {}", actor(&alert["acknowledged"]), time(&alert["silence"], "until"))
+        }
         Some(state @ ("acknowledged" | "resolved")) => format!("{state} by {}", actor(&alert[state])),
+        Some("firing") if alert["low"] == true => "firing, low".to_owned(),
+        Some("firing") if alert["silence"].is_object() => {
+            format!("firing, paused until {}", time(&alert["silence"], "until"))
+        }
         Some("firing") if alert["unanswered"] == true => "firing, unanswered".to_owned(),
         Some("firing") => format!("firing, rings {}", people(&alert["ringing"])),
         _ => field(alert, "state"),
@@ -53,7 +60,12 @@ pub fn details(details: &Value) -> Vec<String> {
         .extend(items(&details["timeline"]).iter().map(|one| format!("{}  {}", time(one, "at"), happening(one, card))));
 
     if let Some(step) = card.get("next_step") {
-        let target = if step["target"] == "on_call" { "the person on call" } else { "everybody" };
+        let target = match step["target"].as_str() {
+            Some("on_call") => "the person on call",
+            Some("next") => "the next person of the rotation",
+            Some("team") => "the person on call in another team",
+            _ => "everybody",
+        };
         let target = safe(step["user"].as_str().unwrap_or(target));
         lines.push(format!("{}  the next step will ring {target}", time(step, "at")));
     }
@@ -77,6 +89,21 @@ fn happening(entry: &Value, card: &Value) -> String {
         Some(kind @ ("acknowledged" | "resolved")) => format!("{kind} by {}", actor(entry)),
         Some("repeated") => format!("fired again ({} x)", field(entry, "count")),
         Some("unanswered") => "the policy ended without an answer".to_owned(),
+        Some(kind @ ("news" | "recovered")) => {
+            let names = items(&entry["members"]).iter().filter_map(Value::as_str).map(safe);
+            let rise = entry["severity"].as_str().map(|severity| format!("now {}", safe(severity)));
+            format!("{kind}: {}", join_non_empty(names.chain(rise), "; "))
+        }
+        Some("restarted") => format!("the policy started again ({})", field(entry, "cause")),
+        Some("snoozed") => format!("snoozed by {} until {}", actor(entry), time(entry, "until")),
+        Some("paused") => format!("the source is paused until {}", time(entry, "until")),
+        Some("low") => "the severity is low, so nobody was rung".to_owned(),
+        Some("handover") => format!("a handover rang {}", people(&entry["people"])),
+        Some("rang_owner") => format!("the news rang its owner {}", people(&entry["people"])),
+        Some(kind @ ("accepted" | "refused")) => {
+            format!("the ring for {} was {kind} by {}", people(&entry["people"]), people(&entry["ways"]))
+        }
+        Some("untaken") => "no device took the ring".to_owned(),
         _ => field(entry, "type"),
     }
 }

@@ -81,7 +81,8 @@ mod tests {
             heard_at: None,
             trouble: Some((Timestamp(2), format!("{url} answered 500"))),
             is_gone: false,
-            receipts: vec![(Timestamp(3), "secret".to_owned())],
+            receipts: vec![(lockstep_chat::AlertId(Timestamp(3)), "secret".to_owned())],
+            shown: vec![(Timestamp(3), "secret".to_owned())],
         });
 
         assert!(shown["name"] == "Phone" && shown["kind"] == "ntfy" && shown["failed_at"].is_string(), "{shown}");
@@ -94,14 +95,15 @@ mod tests {
         let shift = |user: &str| ShiftOverride { user: name(user), from: Timestamp(1), until: Timestamp(2) };
         let zone = Label::new("UTC").expect("a label");
         let team = OnCallTeam {
-            id: Timestamp(1),
+            id: lockstep_chat::TeamId(Timestamp(1)),
             group: name("ops"),
             channel: ChannelName::new("ops").expect("a name"),
             revision: Timestamp(1),
             rotation: Rotation { people: vec![name("bob")], zone, first_day: 0, minute: 0, days: 7 },
             overrides: vec![shift("bob"), shift("ada")],
-            policy: EscalationPolicy { steps: Vec::new(), round_s: 60, repeats: 0 },
+            policy: EscalationPolicy { steps: Vec::new(), round_s: 60, repeats: 0, until_answered: false },
             left: Vec::new(),
+            acknowledged_s: None,
         };
 
         let shown = duties(&team, &name("ada")).expect("she has an override");

@@ -289,6 +289,11 @@ impl Session {
                 self.keep(field, value.as_str().unwrap_or_default());
                 Value::String("a random value".to_owned())
             }
+            // A later release has added this id to an alert. It would shift the numbers of all later ids.
+            Value::Object(mut alert) if alert.contains_key("turn") && alert.contains_key("revision") => {
+                alert.remove("revision");
+                self.replace(field, Value::Object(alert))
+            }
             // Their number depends on the day of the week.
             Value::Array(items) if ["gaps", "shifts"].contains(&field) => {
                 Value::Array(items.into_iter().take(1).map(|item| self.replace(field, item)).collect())

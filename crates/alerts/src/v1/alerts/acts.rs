@@ -1,18 +1,19 @@
-//! People open, acknowledge, resolve and escalate alerts.
+//! People open, acknowledge, snooze, resolve and escalate alerts.
 //!
 //! The log decides a race, and the later act has no effect. So each answer is the alert as it is after the write.
 
-use crate::proposals::{team_now, text_of, tidy, write_past_changes};
+use crate::compat::v12;
+use crate::proposals::{self, team_now, text_of, tidy, write_past_changes};
 use crate::v1::on_call::team_to_change;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    ActOnAlert, AlertAct, AlertCard, Duty, Invalid, NewPage, PageTeam, ReadAlert, ReadOnCallTeams, RingWay, TypedWrite,
+    ActOnAlert, AlertAct, AlertCard, AlertId, AlertsAnswer, AnswerAlerts, AnswerKind, Duty, Invalid, NewPage, PageTeam,
+    ReadAlert, ReadOnCallTeams, RingWay, TeamId, TypedWrite,
 };
 use lockstep_gateway::endpoint::spec::MESSAGE_BYTES;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::alerts::AlertJson;
-use lockstep_gateway::on_call;
 use lockstep_gateway::parse::names;
 use lockstep_protocol::ids::Timestamp;
 use serde::Deserialize;
@@ -21,7 +22,13 @@ use utoipa::ToSchema;
 const ERRORS: &[Code] = &[Code::AlertNotFound, Code::CannotBeRung, Code::ClusterOpen];
 
 pub(super) fn routes() -> Vec<Route> {
-    vec![Route::of::<Open>(), Route::of::<Acknowledge>(), Route::of::<Resolve>(), Route::of::<Escalate>()]
+    vec![
+        Route::of::<Open>(),
+        Route::of::<Acknowledge>(),
+        Route::of::<Snooze>(),
+        Route::of::<Resolve>(),
+        Route::of::<Escalate>(),
+    ]
 }
 
 parameters! {
@@ -31,40 +38,55 @@ parameters! {
     /// Acknowledges an alert, which stops its steps and its rings. If somebody else was first, `acknowledged` names them.
     struct Acknowledge {
         /// The alert's id.
-        id: Timestamp,
+        id: AlertId,
         /// With true, the timeline has the way `page` instead of `api`.
         page: Option<bool>,
+        /// The alert's `revision` that the caller has seen. Later news then rings again. By default, all news is covered.
+        revision: Option<Timestamp>,
+    }
+
+    /// Acknowledges an alert for a time. A higher severity ends that at once, and a new member within an hour.
+    struct Snooze {
+        /// The alert's id.
+        id: AlertId,
+        /// With true, the timeline has the way `page` instead of `api`.
+        page: Option<bool>,
+        /// The alert's `revision` that the caller has seen. Later news then rings again.
+        revision: Option<Timestamp>,
     }
 
     /// Resolves an alert. If its source fires again, that opens a new one.
     struct Resolve {
         /// The alert's id.
-        id: Timestamp,
+        id: AlertId,
         /// With true, the timeline has the way `page` instead of `api`.
         page: Option<bool>,
+        /// The alert's `revision` that the caller has seen. After later news, the alert stays open.
+        revision: Option<Timestamp>,
     }
 
     /// Rings the next step of an alert at once. An acknowledged alert fires again.
     struct Escalate {
         /// The alert's id.
-        id: Timestamp,
+        id: AlertId,
     }
 }
 
-async fn read(context: &Context<'_>, id: Timestamp) -> Result<AlertJson, ApiError> {
+async fn read(context: &Context<'_>, id: AlertId) -> Result<AlertJson, ApiError> {
     Ok(AlertJson::from(&context.read(ReadAlert { id }).await?.alert))
 }
 
 /// Reads as the operator, because the team may have moved to a channel that the caller cannot see.
-async fn duty_of(context: &Context<'_>, team: Timestamp) -> Result<Duty, ApiError> {
+async fn duty_of(context: &Context<'_>, team: TeamId) -> Result<Duty, ApiError> {
     let found = context.api.service.read_as_operator(ReadOnCallTeams { team: Some(team) }).await?.pop();
-    Ok(found.map(|view| on_call::duty(&view.team, team_now(context.api))).unwrap_or_default())
+    let Some(view) = found else { return Ok(Duty::default()) };
+    Ok(proposals::duty_of(context.api, &view.team).await)
 }
 
 /// Tries again if the schedule changes between the read and the write.
 async fn write_with_duty<W: TypedWrite + Clone>(
     context: &Context<'_>,
-    team: Timestamp,
+    team: TeamId,
     known: Duty,
     write: impl Fn(Duty) -> W,
 ) -> Result<W::Answer, ApiError> {
@@ -113,16 +135,16 @@ impl Endpoint for Open {
         let team = view.team.id;
 
         let page = |duty| PageTeam { page: Box::new(NewPage { team, text: text.clone(), card: card.clone(), duty }) };
-        let id = write_with_duty(context, team, on_call::duty(&view.team, team_now(context.api)), page).await?.at;
-        Reply::of(&read(context, id).await?)
+        let id = write_with_duty(context, team, proposals::duty_of(context.api, &view.team).await, page).await?.at;
+        Reply::of(&read(context, AlertId(id)).await?)
     }
 }
 
-fn way(page: Option<bool>) -> RingWay {
+pub(super) fn way(page: Option<bool>) -> RingWay {
     if page == Some(true) { RingWay::Page } else { RingWay::Api }
 }
 
-async fn act_on(context: &Context<'_>, alert: Timestamp, act: AlertAct) -> Result<AlertJson, ApiError> {
+async fn act_on(context: &Context<'_>, alert: AlertId, act: AlertAct) -> Result<AlertJson, ApiError> {
     context.write_past_aborts(ActOnAlert { alert, act: Box::new(act) }).await?;
     read(context, alert).await
 }
@@ -135,7 +157,7 @@ impl Endpoint for Acknowledge {
     type Answer<'a> = AlertJson;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let act = AlertAct::Acknowledge { way: way(self.page), device: None, ring: None };
+        let act = AlertAct::Acknowledge { way: way(self.page), device: None, ring: self.revision };
         Reply::of(&act_on(context, self.id, act).await?)
     }
 }
@@ -148,7 +170,43 @@ impl Endpoint for Resolve {
     type Answer<'a> = AlertJson;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        Reply::of(&act_on(context, self.id, AlertAct::Resolve { way: way(self.page) }).await?)
+        if self.revision.is_none() {
+            return Reply::of(&act_on(context, self.id, AlertAct::Resolve { way: way(self.page) }).await?);
+        }
+
+        v12::resolve(context, self.id, answer(self.id, AnswerKind::Resolve, self.revision, self.page)).await?;
+        Reply::of(&read(context, self.id).await?)
+    }
+}
+
+fn answer(id: AlertId, kind: AnswerKind, seen: Option<Timestamp>, page: Option<bool>) -> AlertsAnswer {
+    AlertsAnswer { alerts: vec![id], kind, seen, way: way(page), device: None }
+}
+
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+struct NewSnooze {
+    /// Up to 24 hours. The policy then starts again.
+    seconds: u32,
+}
+
+impl JsonBody for NewSnooze {
+    const EXAMPLE: &str = r#"{"seconds": 3600}"#;
+}
+
+impl Endpoint for Snooze {
+    const SPEC: Spec = Spec::new("snooze_alert", Method::POST, "/v1/alerts/{id}/snooze", Rights::All)
+        .errors(&[Code::AlertNotFound, Code::CannotBeRung, Code::InvalidOnCall, Code::ClusterOpen])
+        .answer_bytes(MESSAGE_BYTES);
+    type Body = NewSnooze;
+    type Answer<'a> = AlertJson;
+
+    async fn handle(self, context: &Context<'_>, NewSnooze { seconds }: NewSnooze) -> Answered<Self> {
+        let kind = AnswerKind::Snooze { seconds, now: team_now(context.api) };
+        context
+            .write_past_aborts(AnswerAlerts { answer: answer(self.id, kind, self.revision, self.page).into() })
+            .await?;
+        Reply::of(&read(context, self.id).await?)
     }
 }
 

@@ -1,24 +1,30 @@
 //! Lists, shows and exports alerts. An alert is a message, so the readers of its channel see it.
 
 mod acts;
+mod open;
 
 use super::on_call::find_team;
 use crate::export::Export;
 use actix_web::http::Method;
-use lockstep_chat::{AlertList, AlertPage, Page, ReadAlert, ReadAlerts, ReadMessage, ReadReplies, UserName};
+use lockstep_chat::{
+    AlertId, AlertList, AlertPage, Page, ReadAlert, ReadAlerts, ReadMessage, ReadReplies, TeamId, UserName,
+};
 use lockstep_gateway::endpoint::values::Limit;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Route, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::Id;
 use lockstep_gateway::json::alerts::{AlertDetailsJson, AlertJson};
-use lockstep_protocol::ids::Timestamp;
 use serde::Serialize;
 use utoipa::ToSchema;
 
 const REPLIES_PER_READ: u32 = 200;
 
 pub(super) fn routes() -> Vec<Route> {
-    [Route::of::<List>(), Route::of::<Get>(), Route::of::<GetExport>()].into_iter().chain(acts::routes()).collect()
+    [Route::of::<List>(), Route::of::<Get>(), Route::of::<GetExport>()]
+        .into_iter()
+        .chain(acts::routes())
+        .chain(open::routes())
+        .collect()
 }
 
 parameters! {
@@ -31,19 +37,19 @@ parameters! {
         /// The most alerts on the page. A page never has more than 100.
         limit: Limit,
         /// The `next` of the previous page.
-        before: Option<Timestamp>,
+        before: Option<AlertId>,
     }
 
     /// Reads an alert with its timeline.
     struct Get {
         /// The alert's id.
-        id: Timestamp,
+        id: AlertId,
     }
 
     /// Exports an alert as Markdown. The timeline and the replies of its thread are in one list, by time.
     struct GetExport {
         /// The alert's id.
-        id: Timestamp,
+        id: AlertId,
     }
 }
 
@@ -59,21 +65,22 @@ struct AlertListJson {
     firing: u32,
 }
 
+async fn id_of_team(context: &Context<'_>, name: Option<&UserName>) -> Result<Option<TeamId>, ApiError> {
+    let Some(name) = name else { return Ok(None) };
+    Ok(Some(find_team(context, name).await?.team.id))
+}
+
 impl Endpoint for List {
     const SPEC: Spec = Spec::new("alerts", Method::GET, "/v1/alerts", Rights::Read).errors(&[Code::OnCallTeamNotFound]);
     type Body = ();
     type Answer<'a> = AlertListJson;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let team = match &self.team {
-            Some(name) => Some(find_team(context, name).await?.team.id),
-            None => None,
-        };
-
+        let team = id_of_team(context, self.team.as_ref()).await?;
         let read = ReadAlerts { list: self.state, team, before: self.before, limit: self.limit.0 };
         let AlertPage { alerts, next, open, firing, .. } = context.read(read).await?;
         let alerts = alerts.iter().map(AlertJson::from).collect();
-        Reply::of(&AlertListJson { alerts, next: next.map(Id), open, firing })
+        Reply::of(&AlertListJson { alerts, next: next.map(|id| Id(id.0)), open, firing })
     }
 }
 
@@ -95,14 +102,14 @@ struct AlertExport {
     markdown: String,
 }
 
-async fn markdown(context: &Context<'_>, id: Timestamp) -> Result<String, ApiError> {
+async fn markdown(context: &Context<'_>, id: AlertId) -> Result<String, ApiError> {
     let story = context.read(ReadAlert { id }).await?;
-    let author = context.read(ReadMessage { id }).await?.message.user;
+    let author = context.read(ReadMessage { id: id.0 }).await?.message.user;
     let mut export = Export::new(&story, &author);
 
     let mut page = Page { limit: REPLIES_PER_READ, before: None, after: None, ascending: true };
     loop {
-        let replies = context.read(ReadReplies { id, page }).await?;
+        let replies = context.read(ReadReplies { id: id.0, page }).await?;
         for reply in replies.messages.iter() {
             export.add_reply(reply, replies.notes_of(reply.id));
         }

@@ -6,13 +6,14 @@ use super::{team_to_change, teams};
 use crate::proposals::{new_secret, secret_text, team_now};
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    AlertSource, ChangeOnCallTeam, Invalid, Label, OnCallChange, OnCallRefusal, Refusal, SourceFormat, TeamView,
-    UserName,
+    AlertSource, ChangeOnCallTeam, Invalid, Label, OnCallChange, OnCallRefusal, Refusal, SourceFormat, SourceId,
+    TeamView, UserName,
 };
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::alerts::format_name;
 use lockstep_gateway::json::{Id, Instant};
+use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -45,12 +46,12 @@ parameters! {
         team: UserName,
     }
 
-    /// Changes the name, the period or the secret of a source.
+    /// Changes the name, the period or the secret of a source, or when it rings.
     struct Change {
         /// The handle of the team's group.
         team: UserName,
         /// The source's id.
-        id: Timestamp,
+        id: SourceId,
     }
 
     /// Removes a source. Its open alerts stay open.
@@ -58,7 +59,7 @@ parameters! {
         /// The handle of the team's group.
         team: UserName,
         /// The source's id.
-        id: Timestamp,
+        id: SourceId,
     }
 }
 
@@ -83,6 +84,11 @@ struct SourceJson {
     received_at: Option<Instant>,
     #[serde(skip_serializing_if = "Option::is_none")]
     error: Option<SourceError>,
+    /// Whether its alerts of a low severity ring nobody.
+    only_high: bool,
+    /// Until then, its new alerts ring nobody.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    paused_until: Option<Instant>,
 }
 
 /// A refused request. The next good one removes it.
@@ -93,7 +99,8 @@ struct SourceError {
 }
 
 impl SourceJson {
-    fn of(source: &AlertSource, base: &str) -> Self {
+    fn of(source: &AlertSource, api: &ClientApi) -> Self {
+        let base = &api.url;
         let secret = secret_text(&source.secret);
         let (url, key) = match source.format {
             // The store empties the secret for a reader who may not edit.
@@ -106,7 +113,7 @@ impl SourceJson {
         };
 
         Self {
-            id: Id(source.id),
+            id: Id(source.id.0),
             name: source.name.to_string(),
             kind: format_name(source.format),
             url,
@@ -114,6 +121,8 @@ impl SourceJson {
             every_s: source.period_s,
             received_at: source.received_at.map(Instant),
             error: source.error.clone().map(|(at, message)| SourceError { at: Instant(at), message }),
+            only_high: source.rings_only_high,
+            paused_until: source.pause_at(team_now(api)).map(Instant),
         }
     }
 }
@@ -124,8 +133,8 @@ struct AlertSources {
 }
 
 impl AlertSources {
-    fn of(view: &TeamView, base: &str) -> Self {
-        Self { sources: view.sources.iter().map(|source| SourceJson::of(source, base)).collect() }
+    fn of(view: &TeamView, api: &ClientApi) -> Self {
+        Self { sources: view.sources.iter().map(|source| SourceJson::of(source, api)).collect() }
     }
 }
 
@@ -137,7 +146,7 @@ async fn change_team(
 ) -> Result<(Timestamp, AlertSources), ApiError> {
     let team = team_to_change(context, name).await?.team;
     let done = context.write(ChangeOnCallTeam { team: team.id, change: change.into() }).await?;
-    Ok((done.at, AlertSources::of(&teams::read(context, team.id).await?, &context.api.url)))
+    Ok((done.at, AlertSources::of(&teams::read(context, team.id).await?, context.api)))
 }
 
 impl Endpoint for List {
@@ -147,7 +156,7 @@ impl Endpoint for List {
     type Answer<'a> = AlertSources;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        Reply::of(&AlertSources::of(&team_to_change(context, &self.team).await?, &context.api.url))
+        Reply::of(&AlertSources::of(&team_to_change(context, &self.team).await?, context.api))
     }
 }
 
@@ -197,10 +206,36 @@ struct AlertSourceChange {
     every_s: Option<u32>,
     /// The old secret stops working at once.
     new_secret: Option<bool>,
+    /// Whether only `high` and `critical` alerts ring. The others are posted, and reach the inbox of the person on call.
+    only_high: Option<bool>,
+    /// Pauses it for up to 35 days. Its alerts open without rings, and those still open ring at the end. 0 ends a pause.
+    pause_s: Option<u32>,
 }
 
 impl JsonBody for AlertSourceChange {
     const EXAMPLE: &str = r#"{"name": "Prometheus in Frankfurt"}"#;
+}
+
+impl AlertSourceChange {
+    /// Only the last change gets the request's idempotency key. It is the edit, which may make a secret.
+    fn parse(self, id: SourceId, now: Timestamp) -> Result<(Vec<OnCallChange>, OnCallChange), ApiError> {
+        let until = |seconds: u32| (seconds > 0).then(|| Timestamp(now.0 + u64::from(seconds) * 1_000_000));
+        let pause = self.pause_s.map(|seconds| OnCallChange::Pause { id, until: until(seconds), now });
+        let only_high = self.only_high.map(|is_on| OnCallChange::RingsOnlyHigh { id, is_on });
+        let is_edit = self.name.is_some() || self.every_s.is_some() || self.new_secret.is_some();
+
+        let edit = OnCallChange::EditSource {
+            id,
+            name: self.name.map(|name| Label::new(name.trim())).transpose()?,
+            secret: if self.new_secret == Some(true) { Some(new_secret()?) } else { None },
+            period_s: self.every_s,
+            now,
+        };
+
+        let mut changes = Vec::from_iter(pause.into_iter().chain(only_high));
+        let last = if is_edit { edit } else { changes.pop().unwrap_or(edit) };
+        Ok((changes, last))
+    }
 }
 
 impl Endpoint for Change {
@@ -209,14 +244,12 @@ impl Endpoint for Change {
     type Answer<'a> = AlertSources;
 
     async fn handle(self, context: &Context<'_>, change: AlertSourceChange) -> Answered<Self> {
-        let edit = OnCallChange::EditSource {
-            id: self.id,
-            name: change.name.map(|name| Label::new(name.trim())).transpose()?,
-            secret: if change.new_secret == Some(true) { Some(new_secret()?) } else { None },
-            period_s: change.every_s,
-            now: team_now(context.api),
-        };
-        Reply::of(&change_team(context, &self.team, edit).await?.1)
+        let (changes, last) = change.parse(self.id, team_now(context.api))?;
+        for change in changes {
+            let team = team_to_change(context, &self.team).await?.team.id;
+            context.write_with_fresh_key(ChangeOnCallTeam { team, change: change.into() }).await?;
+        }
+        Reply::of(&change_team(context, &self.team, last).await?.1)
     }
 }
 

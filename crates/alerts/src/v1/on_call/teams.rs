@@ -1,11 +1,11 @@
 //! Lists, adds, changes and removes on-call teams.
 
-use super::{news, team_to_change};
+use super::{find_team, news, team_to_change};
 use crate::proposals::team_now;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
     AddOnCallTeam, ChangeOnCallTeam, EscalationPolicy, NewOnCallTeam, OnCallChange, OnCallRefusal, Packed, PolicyStep,
-    ROTATION_PEOPLE_MAX, ReadOnCallTeams, Refusal, Rotation, StepTarget, TeamView, UserName,
+    ROTATION_PEOPLE_MAX, ReadOnCallTeams, Refusal, Rotation, StepTarget, TeamId, TeamView, UserName,
 };
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::endpoint::bodies::only_one;
@@ -28,7 +28,7 @@ parameters! {
     /// Makes a group an on-call team.
     struct Add {}
 
-    /// Changes an on-call team. Its members and the admins may. Open alerts keep their policy, and bar another channel.
+    /// Changes an on-call team. Its members and the admins may. Open alerts keep their policy until it starts again, and bar another channel.
     struct Change {
         /// The key or the handle of the team's group.
         team: UserName,
@@ -53,7 +53,7 @@ async fn list(context: &Context<'_>) -> Result<OnCallJson, ApiError> {
     Ok(OnCallJson { teams: views.iter().map(|view| OnCallTeamJson::of(view, now)).collect() })
 }
 
-pub(super) async fn read(context: &Context<'_>, team: Timestamp) -> Result<TeamView, ApiError> {
+pub(super) async fn read(context: &Context<'_>, team: TeamId) -> Result<TeamView, ApiError> {
     let found = context.read(ReadOnCallTeams { team: Some(team) }).await?.pop();
     found.ok_or_else(|| Refusal::OnCall(OnCallRefusal::TeamNotFound).into())
 }
@@ -62,9 +62,13 @@ pub(super) async fn read(context: &Context<'_>, team: Timestamp) -> Result<TeamV
 pub(super) async fn change_team(
     context: &Context<'_>,
     name: &UserName,
-    change: OnCallChange,
+    mut change: OnCallChange,
 ) -> Result<OnCallTeamJson, ApiError> {
     let before = team_to_change(context, name).await?;
+    if let OnCallChange::Policy(policy) = &mut change {
+        find_other_teams(context, policy, &before.team.policy.steps).await?;
+    }
+
     let done = context.write(ChangeOnCallTeam { team: before.team.id, change: Box::new(change) }).await?;
     let after = read(context, before.team.id).await?;
 
@@ -121,13 +125,31 @@ impl NewTeamJson {
 fn default_policy() -> EscalationPolicy {
     let first = PolicyStep { after_s: 0, target: StepTarget::OnCall };
     let second = PolicyStep { after_s: 300, target: StepTarget::Everybody };
-    EscalationPolicy { steps: vec![first, second], round_s: 900, repeats: 2 }
+    EscalationPolicy { steps: vec![first, second], round_s: 900, repeats: 2, until_answered: false }
+}
+
+/// Gives each step for another team that team's id. A step of the `former` policy may name one that the caller cannot see.
+async fn find_other_teams(
+    context: &Context<'_>,
+    policy: &mut EscalationPolicy,
+    former: &[PolicyStep],
+) -> Result<(), ApiError> {
+    for step in &mut policy.steps {
+        let StepTarget::Team(_, name) = &step.target else { continue };
+        let known = former.iter().find(|old| matches!(&old.target, StepTarget::Team(_, group) if group == name));
+        step.target = match (find_team(context, name).await, known) {
+            (Ok(TeamView { team, .. }), _) => StepTarget::Team(team.id, team.group),
+            (Err(error), Some(old)) if error.code() == Code::OnCallTeamNotFound => old.target.clone(),
+            (Err(error), _) => return Err(error),
+        };
+    }
+    Ok(())
 }
 
 /// Only the stored team tells which members can be rung. A repeated request leaves a changed team alone.
-async fn fill_rotation(context: &Context<'_>, id: Timestamp) -> Result<(), ApiError> {
+async fn fill_rotation(context: &Context<'_>, id: TeamId) -> Result<(), ApiError> {
     let TeamView { team, people, .. } = read(context, id).await?;
-    if team.revision != id {
+    if team.revision != id.0 {
         return Ok(());
     }
 
@@ -157,7 +179,10 @@ impl Endpoint for Add {
         let now = team_now(context.api);
         let has_rotation = body.rotation.is_some();
 
-        let id = context.write(AddOnCallTeam { team: Box::new(body.parse(now)?) }).await?.at;
+        let mut team = Box::new(body.parse(now)?);
+        find_other_teams(context, &mut team.policy, &[]).await?;
+
+        let id = TeamId(context.write(AddOnCallTeam { team }).await?.at);
         if !has_rotation {
             fill_rotation(context, id).await?;
         }
@@ -165,7 +190,7 @@ impl Endpoint for Add {
         let added = read(context, id).await?;
         let mut empty = added.clone();
         empty.team.rotation.people.clear();
-        news::tell(context, &empty, &added, id).await;
+        news::tell(context, &empty, &added, id.0).await;
         Reply::of(&OnCallTeamJson::of(&added, now))
     }
 }
@@ -178,6 +203,8 @@ struct OnCallTeamChange {
     channel: Option<String>,
     rotation: Option<RotationJson>,
     policy: Option<PolicyJson>,
+    /// The seconds after which an acknowledged alert rings again, up to 7 days. With 0, only news ends an acknowledgement.
+    acknowledged_s: Option<u32>,
 }
 
 impl JsonBody for OnCallTeamChange {
@@ -205,6 +232,7 @@ impl Endpoint for Change {
             body.channel.as_deref().map(names::channel).transpose()?.map(OnCallChange::Channel),
             body.rotation.map(Rotation::try_from).transpose()?.map(OnCallChange::Rotation),
             body.policy.map(EscalationPolicy::try_from).transpose()?.map(OnCallChange::Policy),
+            body.acknowledged_s.map(|seconds| OnCallChange::AcknowledgedS((seconds > 0).then_some(seconds))),
         ])?;
         Reply::of(&change_team(context, &self.team, change).await?)
     }

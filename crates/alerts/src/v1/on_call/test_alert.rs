@@ -83,7 +83,7 @@ async fn last_round(context: &Context<'_>) -> Result<AlertTest, ApiError> {
 async fn test_of(context: &Context<'_>, user: &UserName) -> Result<AlertTest, ApiError> {
     let test = context.api.service.read_as_operator(ReadRings { user: user.clone() }).await?.test;
     Ok(AlertTest {
-        id: test.as_ref().map(|test| Id(test.id)),
+        id: test.as_ref().map(|test| Id(test.id.0)),
         at: test.as_ref().map(|test| Instant(test.sent_at)),
         by: Some(context.me()?.to_string()),
         people: test.iter().map(|test| AlertTestAnswerJson::of(user, test)).collect(),

@@ -30,7 +30,7 @@ parameters! {
     /// Turns the caller's rings by mail on or off.
     pub(super) struct Change {}
 
-    /// Adds a device that rings for the caller. It outlives the session, and ends with a new password.
+    /// Adds a device that rings for the caller. It outlives the session, and ends with a new password unless that keeps it.
     pub(super) struct Add {}
 
     /// Ends the rings to a device.
@@ -47,6 +47,8 @@ pub(super) struct RingSetup {
     mail: bool,
     /// Whether an admin has set Pushover up.
     pushover: bool,
+    /// Whether the team's own service for SMS or calls gets each ring, too.
+    webhook: bool,
     /// The other ntfy servers that a device may use.
     ntfy_servers: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -140,6 +142,7 @@ async fn own_setup(context: &Context<'_>) -> Result<RingSetup, ApiError> {
         devices: pager.devices.iter().map(|device| RingDeviceJson::of(context.api, device)).collect(),
         mail: !pager.skips_mail,
         pushover: is_member && settings.pushover_token.is_some(),
+        webhook: is_member && settings.webhook_url.is_some(),
         ntfy_servers: if is_member { settings.ntfy_servers } else { Vec::new() },
         last_test: test.map(|test| AlertTestAnswerJson::of(&user, &test)),
     })

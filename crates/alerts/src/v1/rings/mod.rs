@@ -4,11 +4,11 @@ pub(super) mod devices;
 mod preview;
 mod settings;
 
-use crate::rings::token::RingToken;
+use crate::rings::token::{RingToken, Target};
 use actix_web::http::Method;
 use lockstep_chat::{
-    ActOnAlert, AlertAct, AlertActor, AlertRing, AlertState, By, Caller, OnCallRefusal, Proof, ReadAlert,
-    ReadOnCallSetup, ReadRings, RingWay, Timestamp,
+    ActOnAlert, AlertAct, AlertActor, AlertId, AlertRing, AlertState, By, Caller, OnCallRefusal, Proof, ReadAlert,
+    ReadOnCallSetup, ReadRings, RingWay,
 };
 use lockstep_gateway::endpoint::parameters::Value;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Route, Spec, parameters, values};
@@ -45,10 +45,10 @@ parameters! {
     /// Answers the caller's test alert, from the open page.
     struct AnswerTest {
         /// The test's id.
-        id: Timestamp,
+        id: AlertId,
     }
 
-    /// Acknowledges the alert of one ring, for the person who got that ring. It needs no sign-in.
+    /// Acknowledges the alert of one ring, or all that it has counted, for the person who got that ring. It needs no sign-in.
     struct Acknowledge {
         /// The token from the ring.
         token: Sealed,
@@ -62,6 +62,9 @@ struct AlertRingsJson {
     rings: Vec<AlertRingJson>,
     /// The number of all rings.
     count: usize,
+    /// If several alerts ring: the token for `/v1/rings/{token}` that acknowledges them all.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    all: Option<String>,
 }
 
 #[derive(Serialize, ToSchema)]
@@ -86,13 +89,24 @@ async fn own_rings(context: &Context<'_>) -> Result<AlertRingsJson, ApiError> {
     }
 
     let json = |ring: &AlertRing| AlertRingJson {
-        id: Id(ring.alert),
+        id: Id(ring.alert.0),
         turn: ring.turn,
         test: ring.is_test,
         at: Instant(ring.at),
         alert: found.alerts.iter().find(|alert| alert.id == ring.alert).map(AlertJson::from),
     };
-    Ok(AlertRingsJson { rings: found.ringing.iter().take(SHOWN_MAX).map(json).collect(), count: found.ringing.len() })
+    let mut all = None;
+    let mut alerts = found.ringing.iter().filter(|ring| !ring.is_test);
+    if let (Some(newest), Some(_)) = (alerts.next(), alerts.next()) {
+        let token = RingToken::new(&context.me()?, newest, Target { way: RingWay::Page, device: None });
+        let setup = context.api.service.read_as_operator(ReadOnCallSetup).await?;
+        all = Some(RingToken { is_for_all: true, ..token }.seal(&setup));
+    }
+    Ok(AlertRingsJson {
+        rings: found.ringing.iter().take(SHOWN_MAX).map(json).collect(),
+        count: found.ringing.len(),
+        all,
+    })
 }
 
 impl Endpoint for List {
@@ -136,7 +150,7 @@ impl Value for Sealed {
 
 #[derive(Serialize, ToSchema)]
 struct RingOutcome {
-    /// `acknowledged` or `resolved`. It is `firing` if somebody has acknowledged and escalated the alert since this ring.
+    /// `acknowledged` or `resolved`. It is `firing` if the alert was acknowledged after this ring, and rings again.
     state: &'static str,
     /// The person who was first.
     #[serde(skip_serializing_if = "Option::is_none")]

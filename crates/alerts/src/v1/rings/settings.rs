@@ -35,6 +35,8 @@ pub(super) struct RingSettings {
     webhook_secret: Option<String>,
     ntfy_servers: Vec<String>,
     monthly_test: bool,
+    /// Whether the webhook counts as a device of each person.
+    webhook_counts: bool,
 }
 
 async fn current(api: &ClientApi, shows_secret: bool) -> Result<RingSettings, ApiError> {
@@ -47,6 +49,7 @@ async fn current(api: &ClientApi, shows_secret: bool) -> Result<RingSettings, Ap
         webhook_secret: settings.webhook_secret.as_ref().filter(|_| shows_secret).map(secret_text),
         ntfy_servers: settings.ntfy_servers,
         monthly_test: monthly_test_at.is_some(),
+        webhook_counts: settings.webhook_counts,
     })
 }
 
@@ -74,6 +77,8 @@ pub(super) struct RingSettingsChange {
     ntfy_servers: Option<Vec<String>>,
     /// Whether everybody in an on-call team gets a test each 30 days, at this time of day.
     monthly_test: Option<bool>,
+    /// Whether a step waits for a person whom only the webhook reaches. Turn it on if the webhook wakes people.
+    webhook_counts: Option<bool>,
 }
 
 impl JsonBody for RingSettingsChange {
@@ -144,6 +149,7 @@ async fn changes(api: &ClientApi, wanted: &RingSettingsChange) -> Result<Vec<OnC
         let secret = new_secret()?;
         all.push(OnCallSetting::Webhook(url.map(|url| (Packed(String::from(url).into_bytes()), secret))));
     }
+    all.extend(wanted.webhook_counts.map(OnCallSetting::WebhookCounts));
     if let Some(sent) = &wanted.ntfy_servers {
         all.push(OnCallSetting::NtfyServers(ntfy_servers(api, sent).await?));
     }

@@ -6,7 +6,7 @@ use crate::events::{Subject, Subjects};
 use crate::testing::prelude::*;
 
 fn ids(page: &AlertPage) -> Vec<Timestamp> {
-    page.alerts.iter().map(|alert| alert.id).collect()
+    page.alerts.iter().map(|alert| alert.id.0).collect()
 }
 
 #[test]
@@ -23,19 +23,19 @@ fn a_list_spans_channels_and_a_former_member_sees_and_hears_nothing() {
         ring_key: Packed(vec![7; 32]),
     };
     night.cluster.by("ada", add_group("data")).expect("added");
-    night.team = night.by("ada", AddOnCallTeam { team: team.into() });
+    night.team = TeamId(night.by("ada", AddOnCallTeam { team: team.into() }));
     night.use_source(SourceFormat::Grafana, None);
     let public = night.fire("c");
 
     let newest = night.list("bob", AlertList::Open, None);
     assert_eq!((ids(&newest), newest.open, newest.firing), (vec![public, hidden], 3, 3));
-    let rest = night.list("bob", AlertList::Open, newest.next);
-    assert_eq!((ids(&rest), rest.next), (vec![first], None));
+    let rest = night.list("bob", AlertList::Open, newest.next.map(Timestamp::from));
+    assert_eq!((ids(&rest), rest.next.map(Timestamp::from)), (vec![first], None));
 
     night.cluster.by("bob", RemoveMember { channel: night.channel.clone(), member: user("bob") }).expect("left");
     let seen = night.list("bob", AlertList::Open, None);
-    assert_eq!((ids(&seen), seen.open, seen.next), (vec![public], 1, None));
-    assert_eq!(night.cluster.read("bob", ReadAlert { id: hidden }), Err(OnCallRefusal::AlertNotFound.into()));
+    assert_eq!((ids(&seen), seen.open, seen.next.map(Timestamp::from)), (vec![public], 1, None));
+    assert_eq!(night.cluster.read("bob", ReadAlert { id: AlertId(hidden) }), Err(OnCallRefusal::AlertNotFound.into()));
     assert_eq!(night.cluster.by("bob", acknowledge(hidden)), refused(OnCallRefusal::AlertNotFound.into()));
 
     let rings = night.rings("bob");
@@ -104,7 +104,7 @@ fn an_erasure_removes_the_name_and_stops_the_persons_own_alert() {
 
     let stories = format!("{:?}", [only_rung, owned].map(|id| night.story(id)));
     assert!(stories.contains("anonymous") && !stories.contains("bob"), "{stories}");
-    assert!(night.cluster.read("ada", ReadAlert { id: own }).is_err());
+    assert!(night.cluster.read("ada", ReadAlert { id: AlertId(own) }).is_err());
     assert!(night.rings("eve").ringing.is_empty());
     assert!(!night.timers().iter().any(|timer| matches!(timer.task, AlertTask::Step { .. })));
     assert_eq!(night.list("ada", AlertList::Open, None).open, 2);

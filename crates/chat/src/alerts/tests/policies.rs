@@ -98,7 +98,7 @@ fn s9_a_ring_is_owed_until_the_holder_of_the_lease_has_sent_it() {
 
     assert_eq!(night.cluster.try_it("operator", Proof::Operator, settle(first, later)), refused(Refusal::LeaseLost));
     night.cluster.operate(settle(lease, first));
-    assert_eq!(Vec::from_iter(night.rings("bob").owed.iter().map(|ring| ring.alert)), [later]);
+    assert_eq!(Vec::from_iter(night.rings("bob").owed.iter().map(|ring| ring.alert.0)), [later]);
 
     night.cluster.operate(settle(lease, later));
     assert!(night.owed().is_empty());

@@ -1,4 +1,4 @@
-//! Repeats, late copies, heartbeats, limits, and the restore of a backup.
+//! Repeats, the late copies of cluster version 12, heartbeats, limits, and the restore of a backup.
 
 use super::{Night, card, firing, second};
 use crate::testing::prelude::*;
@@ -51,41 +51,6 @@ fn an_ended_instance_fires_again_after_ten_minutes_and_resolves_again() {
     assert_eq!(night.story(new).alert.state(), AlertState::Resolved);
 }
 
-/// A report about the instance 1 of the group `disk`.
-fn send_from(night: &mut Night, sender: u64, fires: bool) -> Timestamp {
-    let (signal, ended) = if fires { (firing(&[1]), &[][..]) } else { (AlertSignal::Resolve, &[1][..]) };
-    let report = night.report("disk", signal, ended).report;
-    night.cluster.operate(ReportAlertFrom { sender, report })
-}
-
-#[test]
-fn a_firing_rings_at_once_after_the_end_that_its_own_sender_has_reported() {
-    let mut night = Night::new();
-    let old = send_from(&mut night, 1, true);
-    send_from(&mut night, 1, false);
-    assert_eq!(send_from(&mut night, 2, true), Timestamp(0), "the twin is late");
-
-    let new = send_from(&mut night, 1, true);
-    assert!(new > old && night.rings("bob").ringing.len() == 1);
-    assert_eq!(send_from(&mut night, 1, false), new);
-
-    assert_eq!(send_from(&mut night, 2, false), Timestamp(0));
-    assert!(send_from(&mut night, 2, true) > new, "a late end counts for its sender, too");
-}
-
-#[test]
-fn a_firing_rings_if_the_senders_of_its_end_are_unknown() {
-    let mut night = Night::new();
-    night.send("disk", AlertSignal::Resolve, &[1]);
-    send_from(&mut night, 2, false);
-    assert_ne!(send_from(&mut night, 1, true), Timestamp(0), "the end is from before the upgrade");
-
-    for sender in 10..30 {
-        send_from(&mut night, sender, false);
-    }
-    assert_ne!(send_from(&mut night, 29, true), Timestamp(0), "the list of senders is full");
-}
-
 #[test]
 fn an_instance_that_has_ended_in_another_group_still_fires_and_resolves() {
     let mut night = Night::new();
@@ -111,10 +76,10 @@ fn a_source_changes_only_its_own_alerts() {
     let mut night = Night::new();
     let alert = night.fire("disk");
     night.send("disk", AlertSignal::Describe { title: Some("Worse".to_owned()), summary: None }, &[]);
-    night.send("", AlertSignal::ById { alert, resolves: false }, &[]);
+    night.send("", AlertSignal::ById { alert: AlertId(alert), resolves: false }, &[]);
 
     night.use_source(SourceFormat::Opsgenie, None);
-    for signal in [AlertSignal::Resolve, AlertSignal::ById { alert, resolves: true }] {
+    for signal in [AlertSignal::Resolve, AlertSignal::ById { alert: AlertId(alert), resolves: true }] {
         assert_eq!(night.send("disk", signal, &[]), Timestamp(0));
     }
     let alert = night.story(alert).alert;

@@ -5,6 +5,7 @@ use crate::accounts::own_bot::PrepareOwnBot;
 use crate::channels::conversations;
 use crate::groups::{self, Group};
 use crate::jobs::{self, JobName};
+use crate::on_call::ops::audit;
 use crate::on_call::{self, ON_CALL_TEAMS_MAX, OnCallTeam, Rotation, id_key, key, limits};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
@@ -14,7 +15,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
 use crate::types::names::{ChannelName, UserName};
-use crate::types::on_call::{EscalationPolicy, OnCallRefusal};
+use crate::types::on_call::{EscalationPolicy, OnCallAct, OnCallRefusal, PolicyStep, StepTarget, TeamId};
 use crate::types::packed::Packed;
 use serde::{Deserialize, Serialize};
 
@@ -53,6 +54,7 @@ impl AddOnCallTeam {
         limits::check_secret(&new.ring_key)?;
         limits::check_rotation(&new.rotation)?;
         limits::check_policy(&new.policy)?;
+        require_other_teams(store, user, &new.policy, &[])?;
         require_ringable(store, &new.channel, new.rotation.people.iter().chain(new.policy.named_people()))?;
         Ok(group)
     }
@@ -65,6 +67,10 @@ impl Operation for AddOnCallTeam {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|add| &mut add.team.channel);
+
+    fn content_since(&self) -> u16 {
+        self.team.policy.since()
+    }
 
     fn text_bytes(&self) -> usize {
         encode(self).len()
@@ -96,7 +102,7 @@ impl Operation for AddOnCallTeam {
         }
 
         let team = OnCallTeam {
-            id: context.at,
+            id: TeamId(context.at),
             group: group.key,
             channel: self.team.channel.clone(),
             revision: context.at,
@@ -104,9 +110,11 @@ impl Operation for AddOnCallTeam {
             overrides: Vec::new(),
             policy: self.team.policy.clone(),
             left: Vec::new(),
+            acknowledged_s: None,
         };
         on_call::put_team(context.store, &team);
         context.store.put(id_key("group", team.id), encode(&group.created_at));
+        audit(context, Some(&team), OnCallAct::TeamAdded, None)?;
         context.emit(Change::OnCallChanged { channel: team.channel });
         Ok(context.done())
     }
@@ -124,6 +132,23 @@ pub(super) fn require_ringable<'u>(
 ) -> Result<(), Failure> {
     for user in people {
         require(on_call::can_ring(store, channel, user)?, OnCallRefusal::CannotRing(user.clone()).into())?;
+    }
+    Ok(())
+}
+
+/// A step may name only a team that the user sees, unless one of the `former` steps names it already.
+pub(super) fn require_other_teams(
+    store: &Overlay<'_>,
+    user: &UserName,
+    policy: &EscalationPolicy,
+    former: &[PolicyStep],
+) -> Result<(), Failure> {
+    for step in policy.steps.iter().filter(|step| former.iter().all(|old| old.target != step.target)) {
+        if let StepTarget::Team(id, group) = &step.target {
+            let team = on_call::team(store, *id)?.filter(|team| team.group == *group);
+            let team = team.ok_or(OnCallRefusal::TeamNotFound)?;
+            require(conversations::may_see(store, &team.channel, user)?, OnCallRefusal::TeamNotFound.into())?;
+        }
     }
     Ok(())
 }

@@ -1,10 +1,11 @@
-//! Changes or removes an on-call team. Open alerts keep the policy with which they began.
+//! Changes or removes an on-call team. An open alert keeps its policy until that starts again.
 
 use crate::accounts;
 use crate::channels::conversations;
-use crate::on_call::ops::add_team::{require_ringable, require_usable};
-use crate::on_call::{self, AlertSource, AlertTask, AlertTimer, OnCallTeam, Rotation, ShiftOverride};
-use crate::on_call::{OVERRIDES_MAX, TEAM_SOURCES_MAX, id_key, limits, sources, teams};
+use crate::on_call::ops::add_team::{require_other_teams, require_ringable, require_usable};
+use crate::on_call::ops::{audit, change_source};
+use crate::on_call::{self, AlertTask, AlertTimer, OnCallTeam, Rotation, ShiftOverride};
+use crate::on_call::{OVERRIDES_MAX, id_key, limits, reviews, sources, teams};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
@@ -13,8 +14,9 @@ use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, Label, UserName};
-use crate::types::on_call::{EscalationPolicy, OnCallRefusal, SourceFormat};
+use crate::types::on_call::{EscalationPolicy, OnCallAct, OnCallRefusal, SourceFormat, SourceId, TeamId};
 use crate::types::packed::Packed;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
@@ -45,20 +47,32 @@ pub enum OnCallChange {
     },
     /// `None` keeps a value. A new period of an armed heartbeat counts from `now`.
     EditSource {
-        id: Timestamp,
+        id: SourceId,
         name: Option<Label>,
         secret: Option<Packed>,
         period_s: Option<u32>,
         now: Timestamp,
     },
-    RemoveSource(Timestamp),
+    RemoveSource(SourceId),
     /// Only for admins, who need not see the channel. `ops/rules.rs` refuses it while an alert is open.
     Remove,
+    /// `None` lets an acknowledgement last until there is news.
+    AcknowledgedS(Option<u32>),
+    RingsOnlyHigh {
+        id: SourceId,
+        is_on: bool,
+    },
+    /// `None` ends the pause.
+    Pause {
+        id: SourceId,
+        until: Option<Timestamp>,
+        now: Timestamp,
+    },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ChangeOnCallTeam {
-    pub team: Timestamp,
+    pub team: TeamId,
     /// Boxed to keep `Action` small.
     pub change: Box<OnCallChange>,
 }
@@ -87,15 +101,6 @@ impl ChangeOnCallTeam {
         Err(OnCallRefusal::NotInTeam.into())
     }
 
-    fn editable_source(&self, store: &Overlay<'_>, id: Timestamp, user: &UserName) -> Result<AlertSource, Failure> {
-        let source = on_call::source(store, id)?.filter(|source| source.team == self.team);
-        let source = source.ok_or(OnCallRefusal::SourceNotFound)?;
-        if source.format == SourceFormat::Problems {
-            require_admin(store, user)?;
-        }
-        Ok(source)
-    }
-
     /// A person who can no longer be rung may keep a place, so that other changes stay possible.
     fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<OnCallTeam, Failure> {
         let team = self.editable_team(store, user)?;
@@ -113,6 +118,7 @@ impl ChangeOnCallTeam {
             }
             OnCallChange::Policy(policy) => {
                 limits::check_policy(policy)?;
+                require_other_teams(store, user, policy, &team.policy.steps)?;
                 let added = policy.named_people().filter(|user| team.policy.named_people().all(|old| old != *user));
                 require_ringable(store, &team.channel, added)?;
             }
@@ -123,34 +129,12 @@ impl ChangeOnCallTeam {
                 add.iter().try_for_each(limits::check_override)?;
                 require_ringable(store, &team.channel, add.iter().map(|shift| &shift.user))?;
             }
-            OnCallChange::AddSource { name, format, secret, period_s } => {
-                let others = sources::sources_of(store, team.id)?;
-                if *format == SourceFormat::Problems {
-                    require_admin(store, user)?;
-                    let is_first = others.iter().all(|other| other.format != *format);
-                    limits::require_valid(is_first, "this team gets Lockstep's problems already; use that source")?;
-                }
-                limits::require_valid(
-                    others.len() < TEAM_SOURCES_MAX,
-                    "a team has at most 50 sources; remove one first",
-                )?;
-                limits::check_period(*format, *period_s)?;
-                require_unused(store, secret)?;
-                require_free_name(&others, *format, name)?;
-            }
-            OnCallChange::EditSource { id, name, secret, period_s, .. } => {
-                let source = self.editable_source(store, *id, user)?;
-                limits::check_period(source.format, period_s.or(source.period_s))?;
-                if let Some(name) = name.as_ref().filter(|name| **name != source.name) {
-                    require_free_name(&sources::sources_of(store, team.id)?, source.format, name)?;
-                }
-                if let Some(secret) = secret {
-                    require_unused(store, secret)?;
-                }
-            }
-            OnCallChange::RemoveSource(id) => {
-                self.editable_source(store, *id, user)?;
-            }
+            OnCallChange::AcknowledgedS(seconds) => limits::check_acknowledged(*seconds)?,
+            OnCallChange::AddSource { .. }
+            | OnCallChange::EditSource { .. }
+            | OnCallChange::RemoveSource(_)
+            | OnCallChange::RingsOnlyHigh { .. }
+            | OnCallChange::Pause { .. } => change_source::check(store, user, team.id, &self.change)?,
             OnCallChange::Remove => {}
         }
         Ok(team)
@@ -165,6 +149,22 @@ impl Operation for ChangeOnCallTeam {
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Sometimes(Self::named_channel);
 
+    fn content_since(&self) -> u16 {
+        match &*self.change {
+            OnCallChange::Policy(policy) => policy.since(),
+            OnCallChange::AcknowledgedS(_) | OnCallChange::RingsOnlyHigh { .. } | OnCallChange::Pause { .. } => {
+                Feature::RingsAgain.since()
+            }
+            OnCallChange::Channel(_)
+            | OnCallChange::Rotation(_)
+            | OnCallChange::Overrides { .. }
+            | OnCallChange::AddSource { .. }
+            | OnCallChange::EditSource { .. }
+            | OnCallChange::RemoveSource(_)
+            | OnCallChange::Remove => 0,
+        }
+    }
+
     fn text_bytes(&self) -> usize {
         encode(self).len()
     }
@@ -172,7 +172,7 @@ impl Operation for ChangeOnCallTeam {
     fn request_identity(&self) -> Vec<u8> {
         let mut request = self.clone();
         match &mut *request.change {
-            OnCallChange::Overrides { now, .. } => *now = Timestamp(0),
+            OnCallChange::Overrides { now, .. } | OnCallChange::Pause { now, .. } => *now = Timestamp(0),
             OnCallChange::AddSource { secret, .. } => secret.0.clear(),
             OnCallChange::EditSource { secret, now, .. } => {
                 *secret = secret.is_some().then(Packed::default);
@@ -182,7 +182,9 @@ impl Operation for ChangeOnCallTeam {
             | OnCallChange::Rotation(_)
             | OnCallChange::Policy(_)
             | OnCallChange::RemoveSource(_)
-            | OnCallChange::Remove => {}
+            | OnCallChange::Remove
+            | OnCallChange::AcknowledgedS(_)
+            | OnCallChange::RingsOnlyHigh { .. } => {}
         }
         whole_request(b"ChangeOnCallTeam", &request)
     }
@@ -205,67 +207,35 @@ impl Operation for ChangeOnCallTeam {
                 if channel != team.channel {
                     context.emit(Change::OnCallChanged { channel: channel.clone() });
                 }
-                revise(context, OnCallTeam { channel, ..team });
+                revise(context, OnCallTeam { channel, ..team }, OnCallAct::TeamMoved)?;
             }
-            OnCallChange::Rotation(rotation) => revise(context, OnCallTeam { rotation, ..team }),
-            OnCallChange::Policy(policy) => revise(context, OnCallTeam { policy, ..team }),
+            OnCallChange::Rotation(rotation) => {
+                revise(context, OnCallTeam { rotation, ..team }, OnCallAct::ScheduleChanged)?;
+            }
+            OnCallChange::Policy(policy) => revise(context, OnCallTeam { policy, ..team }, OnCallAct::PolicyChanged)?,
+            OnCallChange::AcknowledgedS(acknowledged_s) => {
+                revise(context, OnCallTeam { acknowledged_s, ..team }, OnCallAct::PolicyChanged)?;
+            }
             OnCallChange::Overrides { add, remove, now } => {
                 let overrides = overrides_after(&team, &add, &remove, now);
-                revise(context, OnCallTeam { overrides, ..team });
+                revise(context, OnCallTeam { overrides, ..team }, OnCallAct::ScheduleChanged)?;
             }
-            OnCallChange::AddSource { name, format, secret, period_s } => {
-                let mut source = AlertSource {
-                    id: context.at,
-                    team: team.id,
-                    name,
-                    format,
-                    secret: Packed::default(),
-                    period_s,
-                    due_at: None,
-                    received_at: None,
-                    error: None,
-                };
-                sources::set_secret(context.store, &mut source, &secret)?;
-                sources::insert_source(context.store, &source);
+            OnCallChange::AddSource { .. }
+            | OnCallChange::EditSource { .. }
+            | OnCallChange::RemoveSource(_)
+            | OnCallChange::RingsOnlyHigh { .. }
+            | OnCallChange::Pause { .. } => change_source::apply(context, &team, &self.change)?,
+            OnCallChange::Remove => {
+                audit(context, Some(&team), OnCallAct::TeamRemoved, None)?;
+                remove_team(context, team.id)?;
             }
-            OnCallChange::EditSource { id, name, secret, period_s, now } => {
-                let mut source = self.editable_source(context.store, id, context.user)?;
-                source.name = name.unwrap_or(source.name);
-                if let Some(secret) = secret {
-                    sources::set_secret(context.store, &mut source, &secret)?;
-                }
-                if let Some(period_s) = period_s {
-                    set_period(context.store, &mut source, period_s, now);
-                }
-                on_call::put_source(context.store, &source);
-            }
-            OnCallChange::RemoveSource(id) => {
-                let source = self.editable_source(context.store, id, context.user)?;
-                sources::remove_source(context.store, source)?;
-            }
-            OnCallChange::Remove => remove_team(context, team.id)?,
         }
         Ok(context.done())
     }
 }
 
-fn require_admin(store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
+pub(super) fn require_admin(store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
     require(accounts::is_admin(store, user)? || teams::is_operator(store, user)?, Refusal::AdminNeeded)
-}
-
-fn require_unused(store: &Overlay<'_>, secret: &Packed) -> Result<(), Failure> {
-    limits::check_secret(secret)?;
-    limits::require_valid(
-        sources::source_by_secret(store, secret)?.is_none(),
-        "a source has this secret already; try again",
-    )
-}
-
-/// Opsgenie's ping finds a heartbeat by its name.
-fn require_free_name(others: &[AlertSource], format: SourceFormat, name: &Label) -> Result<(), Failure> {
-    let is_taken =
-        format == SourceFormat::Heartbeat && others.iter().any(|other| other.format == format && other.name == *name);
-    limits::require_valid(!is_taken, "this team has a heartbeat with this name already; choose another name")
 }
 
 /// An override that is added again moves to the end, where it wins.
@@ -279,23 +249,19 @@ fn overrides_after(
     kept.chain(add).filter(|shift| shift.until.0.saturating_add(OVERRIDE_KEPT_US) >= now.0).cloned().collect()
 }
 
-fn revise(context: &mut Context<'_, '_, '_>, team: OnCallTeam) {
+fn revise(context: &mut Context<'_, '_, '_>, team: OnCallTeam, act: OnCallAct) -> Result<()> {
+    audit(context, Some(&team), act, None)?;
+    on_call::request_review(context, team.id)?;
     on_call::put_team(context.store, &OnCallTeam { revision: context.at, ..team });
+    Ok(())
 }
 
-fn set_period(store: &mut Overlay<'_>, source: &mut AlertSource, period_s: u32, now: Timestamp) {
-    if source.due_at.is_some() && source.period_s != Some(period_s) {
-        let due_at = on_call::seconds_after(now, period_s.into());
-        on_call::set_deadline(store, source, Some(due_at));
-    }
-    source.period_s = Some(period_s);
-}
-
-fn remove_team(context: &mut Context<'_, '_, '_>, team: Timestamp) -> Result<()> {
+fn remove_team(context: &mut Context<'_, '_, '_>, team: TeamId) -> Result<()> {
     for source in sources::sources_of(context.store, team)? {
         sources::remove_source(context.store, source)?;
     }
     AlertTimer::at_once(AlertTask::TellLeft { team }).cancel(context.store);
+    reviews::remove_review(context.store, team)?;
     context.store.delete(id_key("group", team));
     context.store.delete(id_key("team", team));
 

@@ -1,13 +1,15 @@
-//! Stores what a gateway has learned about a source or a device.
+//! Stores what a gateway has learned about a source, a device or a ring.
 
-use crate::on_call::{self, RingDevice};
+use crate::on_call::{self, RingDelivery, RingDevice};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::overlay::{Overlay, encode};
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::on_call::{AlertId, SourceId};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -18,8 +20,9 @@ const RECEIPTS_MAX: usize = 20;
 /// Stored: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum OnCallNote {
-    SourceError { source: Timestamp, error: String },
+    SourceError { source: SourceId, error: String },
     Device { user: UserName, device: Timestamp, at: Timestamp, news: DeviceNews },
+    Delivery(RingDelivery),
 }
 
 /// Stored: add new variants at the end.
@@ -29,14 +32,20 @@ pub enum DeviceNews {
     Heard,
     /// Ends the device's trouble. A receipt comes with the id of its alert.
     Rang {
-        receipt: Option<(Timestamp, String)>,
+        receipt: Option<(AlertId, String)>,
     },
     Failed(String),
     Gone,
     ReceiptEnded(String),
+    /// Like `Rang` with a receipt, whose acknowledgement covers the alerts up to the revision `seen`.
+    RangAndShown {
+        alert: AlertId,
+        receipt: String,
+        seen: Timestamp,
+    },
 }
 
-/// Has no effect if the source or the device is gone. It emits no event.
+/// Has no effect if the source or the device is gone. Only a delivery emits events.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct NoteOnCall {
     /// Boxed to keep `Action` small.
@@ -50,6 +59,14 @@ impl Operation for NoteOnCall {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::Never;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+
+    fn content_since(&self) -> u16 {
+        let is_new = matches!(
+            *self.note,
+            OnCallNote::Delivery(_) | OnCallNote::Device { news: DeviceNews::RangAndShown { .. }, .. }
+        );
+        Feature::RingsAgain.since_if(is_new)
+    }
 
     fn text_bytes(&self) -> usize {
         encode(self).len()
@@ -80,8 +97,10 @@ impl Operation for NoteOnCall {
                 if let Some(device) = pager.devices.iter_mut().find(|known| known.id == *device) {
                     learn(device, *at, news);
                     on_call::put_pager(context.store, user, &pager);
+                    on_call::hooks::follow_devices(context, user)?;
                 }
             }
+            OnCallNote::Delivery(_) => {} // It changes alerts, so `ops/effects.rs` applies it.
         }
         Ok(context.done())
     }
@@ -101,10 +120,18 @@ fn learn(device: &mut RingDevice, at: Timestamp, news: &DeviceNews) {
                 device.receipts.remove(0);
             }
         }
+        DeviceNews::RangAndShown { alert, receipt, seen } => {
+            learn(device, at, &DeviceNews::Rang { receipt: Some((*alert, receipt.clone())) });
+            device.shown.retain(|(_, known)| known != receipt);
+            device.shown.push((*seen, cut(receipt)));
+        }
         DeviceNews::Failed(cause) => device.trouble = Some((at, cut(cause))),
         DeviceNews::Gone => device.is_gone = true,
         DeviceNews::ReceiptEnded(receipt) => device.receipts.retain(|(_, known)| known != receipt),
     }
+
+    let RingDevice { receipts, shown, .. } = device;
+    shown.retain(|(_, receipt)| receipts.iter().any(|(_, open)| open == receipt));
 }
 
 fn cut(text: &str) -> String {

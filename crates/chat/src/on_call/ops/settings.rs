@@ -1,13 +1,16 @@
 //! Changes the settings that all on-call teams share.
 
-use crate::on_call::{self, NTFY_SERVERS_MAX, OnCallSettings, key, limits};
+use crate::on_call::ops::audit;
+use crate::on_call::{self, NTFY_SERVERS_MAX, key, limits};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::overlay::{Overlay, encode};
-use crate::types::names::{ChannelName, UserName};
+use crate::types::feature::Feature;
+use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::on_call::OnCallAct;
 use crate::types::packed::Packed;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -24,6 +27,21 @@ pub enum OnCallSetting {
     NtfyServers(Vec<String>),
     /// The time of the first test.
     MonthlyTest(Option<Timestamp>),
+    WebhookCounts(bool),
+}
+
+impl OnCallSetting {
+    /// Its field in the API.
+    fn name(&self) -> &'static str {
+        match self {
+            Self::Pushover(_) => "pushover_token",
+            Self::PushoverUrl(_) => "pushover_url",
+            Self::Webhook(_) => "webhook_url",
+            Self::NtfyServers(_) => "ntfy_servers",
+            Self::MonthlyTest(_) => "monthly_test",
+            Self::WebhookCounts(_) => "webhook_counts",
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -39,6 +57,10 @@ impl Operation for ChangeOnCallSettings {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+
+    fn content_since(&self) -> u16 {
+        Feature::RingsAgain.since_if(matches!(*self.change, OnCallSetting::WebhookCounts(_)))
+    }
 
     fn text_bytes(&self) -> usize {
         encode(self).len()
@@ -77,7 +99,8 @@ impl Operation for ChangeOnCallSettings {
             OnCallSetting::Pushover(None)
             | OnCallSetting::PushoverUrl(None)
             | OnCallSetting::Webhook(None)
-            | OnCallSetting::MonthlyTest(_) => {}
+            | OnCallSetting::MonthlyTest(_)
+            | OnCallSetting::WebhookCounts(_) => {}
         }
         Ok(ChannelName::accounts())
     }
@@ -85,7 +108,7 @@ impl Operation for ChangeOnCallSettings {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
 
-        let mut settings: OnCallSettings = context.store.read(&key("settings"))?.unwrap_or_default();
+        let mut settings = on_call::settings(context.store)?;
         match (*self.change).clone() {
             OnCallSetting::Pushover(token) => settings.pushover_token = token,
             OnCallSetting::PushoverUrl(url) => {
@@ -97,9 +120,11 @@ impl Operation for ChangeOnCallSettings {
             OnCallSetting::Webhook(webhook) => (settings.webhook_url, settings.webhook_secret) = webhook.unzip(),
             OnCallSetting::NtfyServers(urls) => settings.ntfy_servers = urls,
             OnCallSetting::MonthlyTest(due_at) => on_call::set_monthly(context.store, due_at)?,
+            OnCallSetting::WebhookCounts(is_on) => settings.webhook_counts = is_on,
         }
 
         context.store.put(key("settings"), encode(&settings));
+        audit(context, None, OnCallAct::SettingChanged, Label::new(self.change.name()).ok())?;
         Ok(context.done())
     }
 }

@@ -15,7 +15,7 @@ use crate::table::overlay::{Overlay, decode};
 use crate::table::scan;
 use crate::timers::TIMERS_MAX;
 use crate::types::names::UserName;
-use crate::types::on_call::SourceFormat;
+use crate::types::on_call::{SourceFormat, SourceId};
 use crate::types::packed::Packed;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -42,7 +42,7 @@ impl Read for ReadHasOnCall {
 pub enum SourceBy {
     /// Finds no source of `Problems`, so nobody can forge or resolve those from outside.
     Secret(Packed),
-    Id(Timestamp),
+    Id(SourceId),
     /// All sources of this format.
     Problems,
 }
@@ -164,7 +164,7 @@ impl Read for ReadOnCallSetup {
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<OnCallSetup, Failure> {
         Ok(OnCallSetup {
             ring_key: store.read(&key("key"))?,
-            settings: store.read(&key("settings"))?.unwrap_or_default(),
+            settings: on_call::settings(store)?,
             monthly_test_at: on_call::monthly(store)?,
         })
     }

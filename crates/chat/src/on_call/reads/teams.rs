@@ -7,7 +7,7 @@ use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::names::{Label, UserName};
-use crate::types::on_call::RingWay;
+use crate::types::on_call::{RingWay, StepTarget, TeamId};
 use crate::types::people::Reach;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -22,7 +22,7 @@ pub struct TeamView {
     /// False after the group's removal. The team goes on ringing.
     pub has_group: bool,
     pub may_edit: bool,
-    /// The members who can be rung, and all whom the schedule or the policy names. Sorted by name.
+    /// The members who can be rung, and all whom the schedule or the policy can ring. Sorted by name.
     pub people: Vec<Responder>,
     /// Their secrets are empty without `may_edit`.
     pub sources: Vec<AlertSource>,
@@ -49,6 +49,8 @@ pub struct DeviceHealth {
 }
 
 impl DeviceHealth {
+    const WEBHOOK: Self = Self { way: RingWay::Webhook, counts: true, has_trouble: false, heard_at: None };
+
     pub fn of(device: &RingDevice) -> Self {
         Self {
             way: device.address.way(),
@@ -63,7 +65,7 @@ impl DeviceHealth {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadOnCallTeams {
     /// Only this team.
-    pub team: Option<Timestamp>,
+    pub team: Option<TeamId>,
 }
 
 impl Read for ReadOnCallTeams {
@@ -126,17 +128,34 @@ fn view(store: &Overlay<'_>, reader: Reader<'_>, team: OnCallTeam) -> Result<Tea
     })
 }
 
+/// The people in the schedules of the other teams that the policy names.
+fn borrowed_people(store: &Overlay<'_>, team: &OnCallTeam) -> Result<Vec<UserName>> {
+    let mut people = Vec::new();
+    for step in &team.policy.steps {
+        if let StepTarget::Team(id, _) = step.target
+            && let Some(other) = on_call::team(store, id)?
+        {
+            people.extend(other.rotation.people);
+            people.extend(other.overrides.into_iter().map(|shift| shift.user));
+        }
+    }
+    Ok(people)
+}
+
 fn responders(store: &Overlay<'_>, team: &OnCallTeam) -> Result<Vec<Responder>> {
     let members = on_call::members(store, team)?;
+    let borrowed = borrowed_people(store, team)?;
+    let has_webhook = on_call::settings(store)?.has_counting_webhook();
+    let webhook = has_webhook.then_some(DeviceHealth::WEBHOOK);
 
     let mut people = Vec::new();
-    for user in BTreeSet::from_iter(members.iter().chain(team.named_people())) {
+    for user in BTreeSet::from_iter(members.iter().chain(team.named_people()).chain(&borrowed)) {
         let is_member = members.binary_search(user).is_ok();
         people.push(Responder {
             user: user.clone(),
             is_member,
             can_ring: is_member || on_call::can_ring(store, &team.channel, user)?,
-            devices: on_call::pager(store, user)?.devices.iter().map(DeviceHealth::of).collect(),
+            devices: on_call::pager(store, user)?.devices.iter().map(DeviceHealth::of).chain(webhook.clone()).collect(),
         });
     }
     Ok(people)

@@ -21,7 +21,7 @@ fn rotation(people: &[&str]) -> Rotation {
 /// Each step rings bob.
 fn policy(times_s: &[u32]) -> EscalationPolicy {
     let steps = times_s.iter().map(|&after_s| PolicyStep { after_s, target: StepTarget::Person(user("bob")) });
-    EscalationPolicy { steps: steps.collect(), round_s: 900, repeats: 2 }
+    EscalationPolicy { steps: steps.collect(), round_s: 900, repeats: 2, until_answered: false }
 }
 
 fn add_team(group: &str, channel: ChannelName) -> AddOnCallTeam {
@@ -36,7 +36,7 @@ fn add_team(group: &str, channel: ChannelName) -> AddOnCallTeam {
 }
 
 fn change(team: Timestamp, change: OnCallChange) -> ChangeOnCallTeam {
-    ChangeOnCallTeam { team, change: change.into() }
+    ChangeOnCallTeam { team: TeamId(team), change: change.into() }
 }
 
 /// The team `ops` in the empty channel `alerts`. Only bob is in its group.

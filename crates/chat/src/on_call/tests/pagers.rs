@@ -119,7 +119,7 @@ fn a_device_keeps_its_last_trouble_and_its_newest_receipts() {
 
     assert_eq!(note(DeviceNews::Failed("ä".repeat(400))).trouble, Some((at, "ä".repeat(300))));
     for number in 0..25 {
-        assert_eq!(note(DeviceNews::Rang { receipt: Some((at, number.to_string())) }).trouble, None);
+        assert_eq!(note(DeviceNews::Rang { receipt: Some((AlertId(at), number.to_string())) }).trouble, None);
     }
 
     let after = note(DeviceNews::ReceiptEnded("5".into()));

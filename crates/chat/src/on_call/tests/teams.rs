@@ -82,13 +82,14 @@ fn a_team_keeps_its_channel_and_an_open_alert_keeps_its_team_and_message() {
     assert_eq!(cluster.by("ada", RemoveChannel { channel: channel("alerts") }), in_use);
 
     let card = AlertCard { title: "down".into(), ..AlertCard::default() };
-    let page = NewPage { team, text: text("down"), card, duty: Duty { revision: team, ..Duty::default() } };
+    let page =
+        NewPage { team: TeamId(team), text: text("down"), card, duty: Duty { revision: team, ..Duty::default() } };
     let id = cluster.done("bob", Proof::Gateway, PageTeam { page: page.into() });
     assert_eq!(cluster.by("bob", DeleteMessage { id }), in_use);
     assert_eq!(cluster.by("ada", change(team, OnCallChange::Remove)), in_use);
 
     cluster
-        .by("bob", ActOnAlert { alert: id, act: AlertAct::Resolve { way: RingWay::Page }.into() })
+        .by("bob", ActOnAlert { alert: AlertId(id), act: AlertAct::Resolve { way: RingWay::Page }.into() })
         .expect("resolved");
     cluster.by("ada", change(team, OnCallChange::Remove)).expect("removed");
     assert_eq!(cluster.read("bob", ReadHasOnCall), Ok(false));
@@ -128,7 +129,7 @@ fn old_overrides_give_way_to_new_ones() {
 #[test]
 fn a_source_takes_its_secret_and_its_timer_along() {
     let (mut cluster, team) = with_team();
-    let id = cluster.operate(add_source(team, SourceFormat::Heartbeat, 1));
+    let id = SourceId(cluster.operate(add_source(team, SourceFormat::Heartbeat, 1)));
     assert_invalid(cluster.by("bob", add_source(team, SourceFormat::Grafana, 1)), "this secret");
     assert!(timers(&cluster).is_empty());
 
@@ -148,7 +149,7 @@ fn a_source_takes_its_secret_and_its_timer_along() {
         now: Timestamp(MINUTE_US),
     };
     cluster.by("bob", change(team, edit)).expect("edited");
-    let task = AlertTask::Heartbeat { source: id, team };
+    let task = AlertTask::Heartbeat { source: id, team: TeamId(team) };
     assert_eq!(timers(&cluster), [AlertTimer { due_at: Timestamp(3 * MINUTE_US), task }]);
     assert_eq!([1, 2].map(|number| sources_with(&cluster, number)), [0, 1]);
 
@@ -164,7 +165,7 @@ fn a_team_cannot_change_the_source_of_another() {
     let source = cluster.operate(add_source(other, SourceFormat::Grafana, 1));
     assert_eq!(Vec::from_iter(views(&cluster, "ada").iter().map(|view| view.sources.len())), [0, 1]);
 
-    let removal = change(team, OnCallChange::RemoveSource(source));
+    let removal = change(team, OnCallChange::RemoveSource(SourceId(source)));
     assert_eq!(cluster.by("bob", removal), refused(OnCallRefusal::SourceNotFound.into()));
 }
 
@@ -181,7 +182,7 @@ fn a_leaver_drops_out_and_the_team_is_told() {
     assert_eq!(Vec::from_iter(stored.named_people()), [&user("ada")]);
     assert_eq!(stored.policy.steps[0].target, StepTarget::Everybody);
     assert_eq!((stored.revision, stored.left), (revision, vec![user("bob")]));
-    assert_eq!(timers(&cluster), [AlertTimer::at_once(AlertTask::TellLeft { team })]);
+    assert_eq!(timers(&cluster), [AlertTimer::at_once(AlertTask::TellLeft { team: TeamId(team) })]);
 
     cluster.operate(EraseProfile { user: user("bob") });
     assert!(views(&cluster, "ada")[0].team.left.is_empty() && timers(&cluster).is_empty());
@@ -232,7 +233,10 @@ fn the_heartbeats_of_a_team_have_different_names() {
 
     let rename = |name: &str| {
         let name = Some(label(name));
-        change(team, OnCallChange::EditSource { id, name, secret: None, period_s: None, now: Timestamp(0) })
+        change(
+            team,
+            OnCallChange::EditSource { id: SourceId(id), name, secret: None, period_s: None, now: Timestamp(0) },
+        )
     };
     cluster.by("bob", rename("monitor")).expect("its own name");
     cluster.by("bob", rename("backup")).expect("a free name");

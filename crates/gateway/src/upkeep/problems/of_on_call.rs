@@ -6,7 +6,7 @@ use super::{Kind, Problem};
 use crate::json::Instant;
 use crate::on_call::{gaps, is_silent};
 use crate::upkeep::Stored;
-use lockstep_chat::{DeviceHealth, Responder, TeamView};
+use lockstep_chat::{AlertSource, DeviceHealth, Responder, TeamView};
 use lockstep_protocol::ids::Timestamp;
 
 const NAMES_MAX: usize = 10;
@@ -29,6 +29,12 @@ fn names(view: &TeamView, is_affected: &dyn Fn(&Responder) -> bool) -> Option<St
         names.push("and others");
     }
     (!names.is_empty()).then(|| names.join(", "))
+}
+
+/// A source's id is the time of its creation.
+fn has_never_begun(source: &AlertSource, now: Timestamp) -> bool {
+    let is_overdue = |period_s: u32| now.0.saturating_sub(source.id.0.0) > u64::from(period_s) * 1_000_000;
+    source.received_at.is_none() && source.pause_at(now).is_none() && source.period_s.is_some_and(is_overdue)
 }
 
 fn of_team(view: &TeamView, now: Timestamp) -> Vec<Problem> {
@@ -61,6 +67,11 @@ fn of_team(view: &TeamView, now: Timestamp) -> Vec<Problem> {
         add("silent", &format!("has people with a device that fails or no longer listens: {names}"), remedy);
     }
 
+    if let Some(source) = view.sources.iter().find(|source| has_never_begun(source, now)) {
+        let remedy = "Let its job call its address, or remove it. It watches nothing before its first ping";
+        add("heartbeat", &format!("has a heartbeat that has never got a ping: {}", source.name), remedy);
+    }
+
     if !view.has_group {
         add(
             "group",
@@ -75,6 +86,7 @@ fn of_team(view: &TeamView, now: Timestamp) -> Vec<Problem> {
 mod tests {
     use super::*;
     use lockstep_chat::{ChannelName, EscalationPolicy, Label, OnCallTeam, RingWay, Rotation, UserName};
+    use lockstep_chat::{SourceFormat, SourceId, TeamId};
 
     const NOW: Timestamp = Timestamp(1_700_000_000_000_000);
 
@@ -83,14 +95,15 @@ mod tests {
         let [ada, ops] = ["ada", "ops"].map(|name| UserName::new(name).expect("a name"));
         let zone = Label::new("UTC").expect("a label");
         let team = OnCallTeam {
-            id: NOW,
+            id: TeamId(NOW),
             group: ops.clone(),
             channel: ChannelName::new("ops").expect("a name"),
             revision: NOW,
             rotation: Rotation { people: vec![ada.clone()], zone, first_day: 0, minute: 0, days: 7 },
             overrides: Vec::new(),
-            policy: EscalationPolicy { steps: Vec::new(), round_s: 1, repeats: 0 },
+            policy: EscalationPolicy { steps: Vec::new(), round_s: 1, repeats: 0, until_answered: false },
             left: Vec::new(),
+            acknowledged_s: None,
         };
 
         let device = DeviceHealth { way: RingWay::Ntfy, counts: true, has_trouble: false, heard_at: Some(NOW) };
@@ -116,5 +129,18 @@ mod tests {
         assert_eq!(ids(0, |view| view.people[0].devices[0].heard_at = Some(Timestamp(0))), [GAP, "on_call silent ops"]);
         assert_eq!(ids(0, |view| view.people[0].devices[0].has_trouble = true), ["on_call silent ops"]);
         assert_eq!(ids(0, |view| view.has_group = false), ["on_call group ops"]);
+    }
+
+    #[test]
+    fn a_heartbeat_without_a_first_ping_is_a_problem_after_its_period() {
+        fn add(view: &mut TeamView, period_s: u32, received_at: Option<Timestamp>) {
+            let id = SourceId(Timestamp(NOW.0 - 100_000_000));
+            let source =
+                AlertSource::new(id, view.team.id, Label::new("dump").expect("a label"), SourceFormat::Heartbeat);
+            view.sources.push(AlertSource { period_s: Some(period_s), received_at, ..source });
+        }
+
+        assert_eq!(ids(0, |view| add(view, 99, None)), ["on_call heartbeat ops"]);
+        assert_eq!([ids(0, |view| add(view, 101, None)), ids(0, |view| add(view, 99, Some(NOW)))], [[""; 0]; 2]);
     }
 }

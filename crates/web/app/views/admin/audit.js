@@ -40,6 +40,14 @@ const KINDS = [
     t("Exports and backups"),
     "export_started,private_export_started,user_export_started,backup_started,backup_restored",
   ],
+  [
+    t("On call"),
+    "on_call_team_added,on_call_team_moved,on_call_team_removed,on_call_schedule_changed,on_call_policy_changed,ring_setting_changed",
+  ],
+  [
+    t("Sources"),
+    "alert_source_added,alert_source_changed,alert_source_secret_replaced,alert_source_paused,alert_source_resumed,alert_source_removed",
+  ],
   [t("Deletions"), "message_deleted,file_removed,retention_set,erase_started,user_erase_started"],
   [t("Settings and machines"), "setting_changed,sso_set,sso_removed,join_code_created,join_code_used,join_codes_ended"],
 ];

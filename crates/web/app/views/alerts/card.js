@@ -12,8 +12,8 @@ import { channelPath } from "../../store/router.js";
 import { isGuest, me } from "../../store/session.js";
 import { firstName } from "../call/words.js";
 import { Avatar } from "../ui/avatar.js";
-import { act, ActButton, b, MainButton, stateMark } from "./parts.js";
-import { ageOf, dotted, endWords, firedWords, nextWords, ringingWords } from "./words.js";
+import { act, ActButton, anchorsOf, b, MainButton, SnoozeButton, stateMark } from "./parts.js";
+import { ageOf, dotted, endWords, firedWords, newsWords, nextWords, ringingWords, silenceWords } from "./words.js";
 /** @import { Alert } from "../../api/types.js" */
 
 /** The alerts that ring the user, and whose buttons are on the screen, by card. @type {Table<string>} */
@@ -28,15 +28,16 @@ export const pagedMark = ({ origin, team }) =>
   h("span", { class: "meta cut alert-paged" }, t("Paged {team}", { team: `@${findTeam(team)?.handle ?? team}` }));
 
 /** @param {Alert} alert */
-function about({ text, labels, links }) {
+function about(alert) {
+  const { text, labels, links } = alert;
   const tags = labels.map(({ name, value }) => h("span", { class: "tag" }, name, " ", h("b", null, value)));
-  const anchors = links.filter(({ url }) => /^https?:\/\//i.test(url)).map(({ title, url }) =>
-    h("a", { class: "link", href: url, title: url, target: "_blank", rel: "noopener noreferrer" }, title, icon("out"))
-  );
+  const anchors = anchorsOf(links);
+  const news = newsWords(alert);
   const hasMore = tags.length + anchors.length > 0;
-  return (text || hasMore) && h(
+  return (text || news || hasMore) && h(
     "div",
     { class: "alert-about" },
+    news && h("p", { dir: "auto" }, b([news])),
     text && h("p", { dir: "auto" }, text),
     hasMore &&
       h("div", { class: "alert-labels" }, tags, anchors.length > 0 && h("span", { class: "alert-links" }, anchors)),
@@ -54,7 +55,12 @@ function standing(alert, isHead) {
   const name = user ? (isHead ? firstName : nameOf)(user) : alert.source;
   return [
     user && h(Avatar, { handle: user, size: "xs" }),
-    h("span", null, rich("<b>{name}</b>, since {time}", { b, name, time: showSince(at) })),
+    h(
+      "span",
+      null,
+      rich("<b>{name}</b>, since {time}", { b, name, time: showSince(at) }),
+      alert.silence && `. ${silenceWords(alert)}.`,
+    ),
   ];
 }
 
@@ -92,6 +98,7 @@ function Foot({ alert, isHead }) {
       "div",
       { class: "alert-buttons" },
       isFiring && h(ActButton, { key: "resolve", ...resolve }, t("Resolve")),
+      h(SnoozeButton, { key: "snooze", alert, class: "button s alert-plain" }),
       h(ActButton, { key: "escalate", ...escalate }, t("Escalate")),
       h(MainButton, { key: "main", alert }),
     ),

@@ -3,11 +3,12 @@
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { plural, rich, showCapped, t } from "../../lib/language.js";
+import { isSameDay } from "../../lib/time.js";
 import { alertCounts } from "../../store/alerts.js";
 import { allTeams, dutyAt, shiftAt, teamPath, teamsIn } from "../../store/on-call.js";
 import { nameOf } from "../../store/people.js";
 import { me } from "../../store/session.js";
-import { showDayAhead } from "../times/when.js";
+import { showDayAhead, showWhen } from "../times/when.js";
 import { Avatar } from "../ui/avatar.js";
 import { openMenu } from "../ui/menu.js";
 import { openPaging } from "./page.js";
@@ -32,7 +33,9 @@ export function ownDuty() {
   if (!own.length) return;
 
   const end = Math.max(...own.map(({ relief }) => relief ? Date.parse(relief.from) : Infinity));
-  return end === Infinity ? t("You are on call") : t("On call until {day}", { day: showDayAhead(new Date(end)) });
+  if (end === Infinity) return t("You are on call");
+  const at = new Date(end).toISOString();
+  return t("On call until {day}", { day: isSameDay(at, now()) ? showWhen(at, true) : showDayAhead(at) });
 }
 
 /** @param {OnCallTeam[]} teams */

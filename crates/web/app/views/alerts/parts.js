@@ -7,13 +7,15 @@ import { t } from "../../lib/language.js";
 import { actOn } from "../../store/alerts.js";
 import { nameOf } from "../../store/people.js";
 import { me } from "../../store/session.js";
+import { openMenu } from "../ui/menu.js";
 import { attempt, toast } from "../ui/toast.js";
-import { stateName } from "./words.js";
+import { lasted, stateName } from "./words.js";
 /** @import { Alert } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Act } from "../../store/alerts.js" */
 
 const GUARD_MS = 1_000;
+const SNOOZES_S = [900, 3_600, 14_400, 28_800, 86_400];
 
 /** @param {Child[]} text */
 export const b = (text) => h("b", null, text);
@@ -24,13 +26,15 @@ export const stateSign = ({ state }) => icon(state === "firing" ? "warning" : st
 /** @param {Alert} alert */
 export const stateMark = (alert) => h("span", { class: "alert-state" }, stateSign(alert), stateName(alert));
 
-/** Acts, and tells the user if somebody else was faster. @param {Alert} alert @param {Act} what */
-export async function act(alert, what) {
-  const { state, acknowledged } = await actOn(alert, what);
+/** Acts, and tells the user if somebody else was faster. @param {Alert} alert @param {Act} what @param {number} [seconds] */
+export async function act(alert, what, seconds) {
+  const { state, acknowledged, silence } = await actOn(alert, what, seconds);
   const owner = acknowledged?.user;
+  const isUnanswered = what === "resolve" || state === "firing" || (silence && silence.until === acknowledged?.at);
   if (state === "resolved") {
     if (what !== "resolve") toast(t("This alert is resolved already."));
-  } else if (owner && owner !== me()) toast(t("{name} has acknowledged this alert.", { name: nameOf(owner) }));
+  } else if (isUnanswered && what !== "escalate") toast(t("This alert has changed meanwhile. Look at it again."));
+  else if (owner && owner !== me()) toast(t("{name} has acknowledged this alert.", { name: nameOf(owner) }));
 }
 
 /**
@@ -54,6 +58,23 @@ export function ActButton({ class: classes, run, isGuarded, about, children }) {
   const aria = { "aria-busy": isBusy, "aria-disabled": isGuarded, "aria-describedby": about };
   return h("button", { type: "button", class: classes, ...aria, onClick }, children);
 }
+
+/** @param {{ alert: Alert, class: string }} props */
+export function SnoozeButton({ alert, class: classes }) {
+  const label = t("Snooze|alert");
+  const items = SNOOZES_S.map((seconds) => ({
+    label: lasted(seconds),
+    run: () => attempt(act(alert, "snooze", seconds)),
+  }));
+  const onClick = (/** @type {any} */ event) => openMenu(event.currentTarget, { label, items });
+  return h("button", { type: "button", class: classes, "aria-haspopup": "menu", onClick }, label);
+}
+
+/** The links of an alert, such as its runbook. @param {Alert["links"]} links */
+export const anchorsOf = (links) =>
+  links.filter(({ url }) => /^https?:\/\//i.test(url)).map(({ title, url }) =>
+    h("a", { class: "link", href: url, title: url, target: "_blank", rel: "noopener noreferrer" }, title, icon("out"))
+  );
 
 /** Whether `subject` has just changed, so that a click was meant for something else. @param {string} subject */
 function useGuard(subject, first = subject) {

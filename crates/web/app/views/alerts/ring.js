@@ -5,17 +5,17 @@ import { h } from "../../lib/dom.js";
 import { useEffect } from "../../lib/hooks.js";
 import { icon, logo } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
-import { answerTest, followAlerts, ownRings } from "../../store/alerts.js";
+import { answerAll, answerTest, followAlerts, ownRings } from "../../store/alerts.js";
 import { labelOf } from "../../store/channels.js";
 import { ringsAloud } from "../../store/on-call.js";
 import { channelPath } from "../../store/router.js";
 import { teamName } from "../../store/session.js";
 import { openLayer } from "../ui/layer.js";
 import { alertPath, inSight } from "./card.js";
-import { act, RingButton } from "./parts.js";
+import { act, anchorsOf, b, RingButton, SnoozeButton } from "./parts.js";
 import { isSilent, shownRing, toggleSilence } from "./ringing.js";
 import { playRing, unlockSound } from "./sound.js";
-import { ageOf, escalateWords, factsOf, turnWords } from "./words.js";
+import { ageOf, escalateWords, factsOf, newsWords, turnWords } from "./words.js";
 /** @import { Alert, AlertRing } from "../../api/types.js" */
 
 const REPEAT_MS = 3_000;
@@ -48,6 +48,13 @@ function others() {
     h("a", { class: "link", href: "/alerts" }, plural(count, "{count} more alert waits", "{count} more alerts wait"));
 }
 
+/** @param {"s" | "l"} size */
+function allButton(size) {
+  const { all, count } = ownRings.value;
+  const run = () => answerAll(`/v1/rings/${all}`);
+  return all && h(RingButton, { ring: "all", class: `button ${size}`, run }, t("Acknowledge all {count}", { count }));
+}
+
 /** It gives way to the alert's own card. */
 export function RingDock() {
   const ring = shownRing.value;
@@ -66,12 +73,14 @@ export function RingDock() {
       alert && h(RingButton, { ring: ring.id, class: "button s", run: () => act(alert, "escalate") }, t("Escalate")),
       h(RingButton, { ring: ring.id, class: "button s primary", run: () => answer(ring) }, t("Acknowledge")),
     ),
+    allButton("s"),
   );
 }
 
 /** @param {Alert} alert */
 function otherChoices(alert) {
   return [
+    allButton("l") || h(SnoozeButton, { alert, class: "button l" }),
     h(
       RingButton,
       { ring: alert.id, class: "button l", run: () => act(alert, "escalate") },
@@ -102,7 +111,12 @@ function wholeScreen() {
       h("span", { class: "alert-state" }, alert ? t("Firing for {time}", { time: ageOf(alert) }) : kindOf(ring)),
       // The focus is on no button, because the user may be typing.
       h("h2", { dir: "auto", tabindex: -1, autofocus: true }, titleOf(ring)),
-      alert && [h("p", { dir: "auto" }, alert.text), h("p", { class: "meta" }, factsOf(alert))],
+      alert && [
+        newsWords(alert) && h("p", { dir: "auto" }, b([newsWords(alert)])),
+        h("p", { dir: "auto" }, alert.text),
+        h("p", { class: "meta" }, factsOf(alert)),
+        h("span", { class: "alert-links" }, anchorsOf(alert.links)),
+      ],
       others(),
     ),
     h(

@@ -10,9 +10,10 @@ import { paced } from "../../store/alerts.js";
 import { message as messageOf } from "../../store/messages.js";
 import { firstName } from "../call/words.js";
 import { Clock } from "../people/author.js";
+import { showWhen } from "../times/when.js";
 import { attempt } from "../ui/toast.js";
 import { b } from "./parts.js";
-import { dotted, someNames, wayName } from "./words.js";
+import { dotted, severityName, someNames, wayName } from "./words.js";
 /** @import { AlertDetails, AlertMoment } from "../../api/types.js" */
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { IconName } from "../../lib/icons.js" */
@@ -42,10 +43,33 @@ function tellStep({ type, user, people, ways, target, step, round }) {
   return ["ring", rich("Rang <b>{names}</b>", { b, names }), note];
 }
 
+/** @type {Record<string, string>} */
+const CAUSES = {
+  news: t("There is news"),
+  timeout: t("The acknowledgement has timed out"),
+  snooze: t("The snooze has ended"),
+  pause: t("The pause has ended"),
+  source: t("The source took the acknowledgement back"),
+  settings: t("The source now rings for low severities"),
+};
+
+/** @param {AlertMoment} moment */
+const membersOf = ({ members, count }) => listed(members ?? [], count ?? 0);
+
+/** @param {AlertMoment} moment @returns {Told} */
+function tellNews(moment) {
+  const rise = moment.severity ? t("Severity rose to {severity}", { severity: severityName(moment) }) : "";
+  if (!moment.count) return ["warning", b([rise])];
+  const names = moment.members?.length ? membersOf(moment) : moment.count;
+  return ["warning", b([t("New: {names}", { names })]), rise];
+}
+
 /** Null for a type of a later release. @param {AlertMoment} moment @param {string} origin @returns {Told | null} */
 function tell(moment, origin) {
   const name = moment.user ? firstName(moment.user) : origin;
   const way = listed(moment.ways.filter((one) => one !== "page").map(wayName));
+  const names = someNames(moment.people);
+  const until = moment.until ? t("Until {when}", { when: showWhen(moment.until, true) }) : "";
   switch (moment.type) {
     case "fired":
       return ["warning", rich("<b>Fired</b> by {name}", { b, name })];
@@ -68,6 +92,28 @@ function tell(moment, origin) {
         b([moment.restore ? t("Ended by the restore of a backup") : t("{name} resolved it", { name })]),
         way,
       ];
+    case "news":
+      return tellNews(moment);
+    case "recovered":
+      return ["ok", t("Recovered: {names}", { names: membersOf(moment) })];
+    case "restarted":
+      return ["retry", b([t("The policy started again")]), CAUSES[moment.cause ?? ""]];
+    case "snoozed":
+      return ["clock", b([t("{name} snoozed it", { name })]), until];
+    case "paused":
+      return ["mute", t("Its source is paused"), until];
+    case "low":
+      return ["mute", t("Low severity, so nobody is rung")];
+    case "handover":
+      return ["ring", rich("Rang <b>{names}</b>, on call", { b, names }), dotted([t("Handover|of a shift"), way])];
+    case "rang_owner":
+      return ["ring", rich("Rang <b>{names}</b>", { b, names }), dotted([t("Had acknowledged"), way])];
+    case "accepted":
+      return ["check", t("The ring for {names} was accepted by {way}", { names, way })];
+    case "refused":
+      return ["mute", t("The ring for {names} was refused by {way}", { names, way })];
+    case "untaken":
+      return ["mute", b([t("No device took the ring")]), t("The next step fires early")];
     default:
       return null;
   }
@@ -127,8 +173,7 @@ function useDetails(id) {
       if (next && own.isOpen) details.value = next;
     }), [id]);
 
-  const { turn, count, state } = messageOf(id)?.alert ?? {};
-  useEffect(() => void load(), [id, turn, count, state]);
+  useEffect(() => void load(), [id, messageOf(id)?.alert?.revision]);
   useEffect(() => () => own.isOpen = false, [id]);
 }
 

@@ -38,8 +38,30 @@ const WAYS = {
   api: "API",
 };
 
-/** @param {{ state: string }} alert */
-export const stateName = ({ state }) => STATES[state];
+/** @type {Record<string, string>} */
+const SEVERITIES = {
+  info: t("Info|severity"),
+  low: t("Low|severity"),
+  warning: t("Warning|severity"),
+  high: t("High|severity"),
+  critical: t("Critical|severity"),
+};
+
+/** @param {Pick<Alert, "state" | "silence">} alert */
+export const stateName = ({ state, silence }) => silence?.kind === "snoozed" ? t("Snoozed|alert") : STATES[state];
+
+/** @param {{ severity?: string | null }} alert */
+export const severityName = ({ severity }) => severity ? SEVERITIES[severity] ?? severity : "";
+
+/** The end of an acknowledgement, a snooze or a pause. @param {Alert} alert */
+export const silenceWords = ({ silence }) =>
+  silence ? t("Rings again {when}", { when: showWhen(silence.until, true) }) : "";
+
+/** @param {Alert} alert */
+export function newsWords({ members }) {
+  const names = (members ?? []).filter((member) => member.new).map(({ name }) => name);
+  return names.length ? t("New: {names}", { names: names.join("; ") }) : "";
+}
 
 /** @param {string} way */
 export const wayName = (way) => WAYS[way] ?? way;
@@ -59,14 +81,18 @@ export const ageOf = ({ opened_at, resolved }) =>
 export const untilWords = (instant) => t("Until {when}", { when: showWhen(instant, true) });
 
 /** @param {Shift} shift */
-export function gapWords({ from, until }) {
-  if (Date.parse(from) <= now()) return t("Nobody can be rung until {when}", { when: showWhen(until, true) });
+export function gapWords({ from, until, user }) {
+  if (user && Date.parse(from) <= now()) {
+    return t("{name} cannot be rung until {when}", { name: firstName(user), when: showWhen(until, true) });
+  }
+  if (user) return t("{name} cannot be rung from {day}", { name: firstName(user), day: showWeekday(from) });
+  if (Date.parse(from) <= now()) return t("Nobody is on call until {when}", { when: showWhen(until, true) });
 
   // A change of the clocks makes a day one hour longer.
   const isOneDay = (Date.parse(until) - Date.parse(from)) / 1_000 <= DAY_S + 3_600;
   return isOneDay
-    ? t("Nobody can be rung on {day}", { day: showWeekday(from) })
-    : t("Nobody can be rung from {first} to {last}", { first: showWeekday(from), last: showWeekday(until) });
+    ? t("Nobody is on call on {day}", { day: showWeekday(from) })
+    : t("Nobody is on call from {first} to {last}", { first: showWeekday(from), last: showWeekday(until) });
 }
 
 /** @param {string[]} people */
@@ -78,11 +104,13 @@ export const dotted = (parts) => parts.filter(Boolean).join(" · ");
 /** @param {Alert} alert */
 export const firedWords = ({ count }) => count > 1 ? plural(count, "Fired {count} time", "Fired {count} times") : "";
 
-/** "Payments · Grafana · Fired 3 times". @param {Alert} alert */
-export const factsOf = (alert) => dotted([teamTitle(alert.team), alert.source, firedWords(alert)]);
+/** "Critical · Payments · Grafana · Fired 3 times". @param {Alert} alert */
+export const factsOf = (alert) => dotted([severityName(alert), teamTitle(alert.team), alert.source, firedWords(alert)]);
 
 /** @param {Alert} alert */
-export function ringingWords({ ringing, unanswered, team }) {
+export function ringingWords({ ringing, unanswered, team, low, silence }) {
+  if (low) return t("Low severity, so nobody is rung");
+  if (silence?.kind === "paused") return t("Its source is paused");
   if (ringing.includes(me())) return t("Ringing you");
   if (unanswered) return t("Nobody has answered");
 
@@ -97,12 +125,13 @@ export function ringingWords({ ringing, unanswered, team }) {
 /** The one person whom the next step would ring at a time. @param {Alert} alert @param {number} ms */
 function nextPerson({ team: key, next_step: step }, ms) {
   const team = findTeam(key);
-  return team && step?.target === "on_call" ? peopleOf(team, step, ms)[0] : step?.user;
+  return team && step && step.target !== "everybody" ? peopleOf(team, step, ms)[0] : step?.user;
 }
 
 /** @param {Alert} alert */
 export function nextWords(alert) {
-  if (!alert.next_step) return t("No step follows");
+  if (alert.low) return t("It rings if its severity rises");
+  if (!alert.next_step) return silenceWords(alert) || t("No step follows");
 
   const at = Date.parse(alert.next_step.at);
   const time = lasted((at - now()) / 1_000);

@@ -3,17 +3,20 @@
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { plural, rich, t } from "../../lib/language.js";
-import { peopleOf } from "../../store/on-call.js";
+import { allTeams, peopleOf, teamTitle } from "../../store/on-call.js";
 import { nameOf } from "../../store/people.js";
 import { lasted } from "../alerts/words.js";
 import { chosenMark, openMenu } from "../ui/menu.js";
 import { choice, choiceButton, openSearch, personSearch, personValue } from "./choose.js";
-import { addButton, said, teamSection } from "./parts.js";
-import { canAddStep, delaysFor, timesOf, withDelay, withoutStep, withStep } from "./policy.js";
+import { addButton, button, said, teamSection } from "./parts.js";
+import { canAddStep, delaysFor, timesOf, withDelay, withoutStep, withRepeats, withStep } from "./policy.js";
 import { saveTeam } from "./saving.js";
 /** @import { EscalationPolicy, EscalationStep, OnCallTeam } from "../../api/types.js" */
 
-const REPEATS = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];
+const REPEATS = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, Infinity];
+const PROPOSED_S = 14_400;
+/** With 0, only news ends an acknowledgement. */
+const ACKNOWLEDGED_S = [1_800, 3_600, 7_200, PROPOSED_S, 28_800, 86_400, 0];
 
 /** @param {OnCallTeam} team @param {(latest: EscalationPolicy) => EscalationPolicy} change */
 const save = (team, change) => saveTeam(team, ({ policy }) => ({ policy: change(policy) }));
@@ -28,20 +31,22 @@ const delayChoice = (team, place) =>
   }, team.may_edit && ((seconds) => save(team, (policy) => withDelay(policy, place, seconds))));
 
 /** @param {OnCallTeam} team @param {EscalationStep} step @param {number} place */
-function targetChoice(team, { target, user }, place) {
+function targetChoice(team, { target, user, team: other }, place) {
   const label = t("Step {number}", { number: place + 1 });
   /** @type {Record<string, string>} */
   const names = {
     on_call: t("whoever is on call"),
+    next: t("the next person of the rotation"),
     everybody: t("everybody in {group}", { group: `@${team.handle}` }),
   };
-  /** @param {string} target @param {string} [user] */
-  const set = (target, user) =>
+  const ofTeam = (/** @type {string} */ key) => t("whoever is on call in {team}", { team: teamTitle(key) });
+  /** @param {string} target @param {{ user?: string, team?: string }} [whom] */
+  const set = (target, whom) =>
     save(
       team,
       (policy) => ({
         ...policy,
-        steps: policy.steps.map((step, at) => at === place ? { after_s: step.after_s, target, user } : step),
+        steps: policy.steps.map((step, at) => at === place ? { after_s: step.after_s, target, ...whom } : step),
       }),
     );
 
@@ -54,7 +59,12 @@ function targetChoice(team, { target, user }, place) {
           hint: one === target && chosenMark(),
           run: () => set(one),
         })),
-        { label: t("one person…"), run: () => openSearch(anchor, personSearch(team), (user) => set("user", user)) },
+        ...allTeams().map(({ team }) => team).filter((key) => key !== team.team).map((key) => ({
+          label: ofTeam(key),
+          hint: key === other && chosenMark(),
+          run: () => set("team", { team: key }),
+        })),
+        { label: t("one person…"), run: () => openSearch(anchor, personSearch(team), (user) => set("user", { user })) },
         "-",
         team.policy.steps.length > 1 &&
         { label: t("Remove this step"), danger: true, run: () => save(team, (policy) => withoutStep(policy, place)) },
@@ -62,7 +72,7 @@ function targetChoice(team, { target, user }, place) {
     });
   return choiceButton(
     label,
-    user ? personValue(user) : h("span", { class: "cut" }, names[target]),
+    user ? personValue(user) : h("span", { class: "cut" }, other ? ofTeam(other) : names[target]),
     team.may_edit && open,
   );
 }
@@ -78,11 +88,30 @@ function stepLine(team, step, place) {
     place
       ? rich("After {time} ring {whom}", { time: delayChoice(team, place), whom })
       : rich("At once, ring {whom}", { whom }),
-    step.target === "on_call" && team.on_call &&
-      h("span", { class: "meta" }, t("{name}, right now", { name: nameOf(team.on_call) })),
+    !["user", "everybody"].includes(step.target) && people.length > 0 &&
+      h("span", { class: "meta" }, t("{name}, right now", { name: nameOf(people[0]) })),
     step.target === "everybody" &&
       h("span", { class: "meta" }, plural(people.length, "{count} person", "{count} people")),
     people.every((user) => team.unreachable.includes(user)) && said("mute", t("Cannot be rung"), "warn"),
+  );
+}
+
+/** @param {OnCallTeam} team */
+function timeOutLine(team) {
+  const value = team.acknowledged_s ?? 0;
+  const set = (/** @type {number} */ acknowledged_s) => saveTeam(team, () => ({ acknowledged_s }));
+  const when = choice({
+    label: t("How long an acknowledgement lasts"),
+    value,
+    values: [...new Set([...ACKNOWLEDGED_S, value])],
+    show: (seconds) => seconds ? t("after {time}, or for news", { time: lasted(seconds) }) : t("only for news"),
+  }, team.may_edit && set);
+  return h(
+    "li",
+    { class: "on-call-sentence", "data-testid": "time-out" },
+    h("span", { class: "on-call-number" }, icon("clock")),
+    rich("An acknowledged alert rings again {when}", { when }),
+    !value && team.may_edit && button(t("Set 4 hours"), () => set(PROPOSED_S), { class: "button s" }),
   );
 }
 
@@ -92,10 +121,10 @@ export function Escalation({ team }) {
   const time = delayChoice(team, policy.steps.length);
   const often = choice({
     label: t("How often"),
-    value: policy.repeats,
+    value: policy.until_answered ? Infinity : policy.repeats,
     values: REPEATS,
-    show: (count) => plural(count, "once", "{count} times|repeats"),
-  }, may_edit && ((repeats) => save(team, (latest) => ({ ...latest, repeats }))));
+    show: (count) => count === Infinity ? t("until somebody answers") : plural(count, "once", "{count} times|repeats"),
+  }, may_edit && ((count) => save(team, (latest) => withRepeats(latest, count))));
   const action = may_edit && canAddStep(policy) && addButton(t("Add a step"), () => save(team, withStep));
   return teamSection(
     { title: t("Escalation"), text: t("Stops when acknowledged"), action },
@@ -109,6 +138,7 @@ export function Escalation({ team }) {
         h("span", { class: "on-call-number" }, icon("retry")),
         rich("After {time} repeat these steps {often}", { time, often }),
       ),
+      timeOutLine(team),
     ),
   );
 }

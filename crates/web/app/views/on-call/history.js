@@ -15,14 +15,17 @@ import { showDayAhead } from "../times/when.js";
 import { Avatar } from "../ui/avatar.js";
 import { More, usePages } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
-/** @import { Alert, AlertList } from "../../api/types.js" */
+/** @import { Alert, OpenAlerts } from "../../api/types.js" */
 
 /** A list that follows the changes. @param {"open" | "resolved"} state @param {string} team or "" for all */
 export function useAlerts(state, team, limit = 50) {
   const list = usePages(team, async (before, signal) => {
-    /** @type {AlertList} */
-    const { alerts, next, open } = await get(withQuery("/v1/alerts", { state, team, limit, before }), { signal });
-    return { items: alerts, next, total: open };
+    const path = state === "open"
+      ? withQuery("/v1/open-alerts", { team, limit, after: before })
+      : withQuery("/v1/alerts", { state, team, limit, before });
+    /** @type {OpenAlerts} */
+    const { alerts, next, open, firing, revision } = await get(path, { signal });
+    return { items: alerts, next, total: open, firing, revision };
   });
 
   // A reload aborts the running read. In a storm, no read over a slow link would ever end.
@@ -33,7 +36,7 @@ export function useAlerts(state, team, limit = 50) {
     seen.current = changes;
     list.reload();
   }, [changes, list.isLoading]);
-  return list;
+  return /** @type {typeof list & Partial<Pick<OpenAlerts, "firing" | "revision">>} */ (list);
 }
 
 /** @param {Alert} alert */

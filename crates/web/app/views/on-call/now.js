@@ -4,11 +4,13 @@ import { withQuery } from "../../api/client.js";
 import { isPhone } from "../../lib/device.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
-import { rich, showNumber, t } from "../../lib/language.js";
+import { plural, rich, showNumber, t } from "../../lib/language.js";
 import { showSince } from "../../lib/time.js";
+import { answerAll } from "../../store/alerts.js";
 import { alertPath, useSight } from "../alerts/card.js";
-import { b, MainButton, stateSign } from "../alerts/parts.js";
-import { ageOf, factsOf, nextWords, ringingWords, stateName } from "../alerts/words.js";
+import { ActButton, b, MainButton, stateSign } from "../alerts/parts.js";
+import { ageOf, factsOf, nextWords, ringingWords, silenceWords, stateName } from "../alerts/words.js";
+import { confirmed } from "../ui/dialog.js";
 import { More } from "../ui/pages.js";
 import { ownerOf, pastTable, rowProps, useAlerts } from "./history.js";
 import { OnCallNow, OwnShifts, PresentShifts } from "./on-duty.js";
@@ -39,10 +41,34 @@ function OpenRow({ alert }) {
       h(
         "p",
         { class: "meta" },
-        acknowledged ? t("Since {time}", { time: showSince(acknowledged.at) }) : nextWords(alert),
+        acknowledged
+          ? silenceWords(alert) || t("Since {time}", { time: showSince(acknowledged.at) })
+          : nextWords(alert),
       ),
     ),
     h(MainButton, { alert, about: id }),
+  );
+}
+
+/** They name the list's revision, so a later alert rings on. @param {ReturnType<typeof useAlerts>} list @param {string} team */
+function allButtons({ total = 0, firing = 0, revision }, team) {
+  const send = (/** @type {string} */ verb) =>
+    answerAll(withQuery(`/v1/open-alerts/${verb}`, { revision, team, page: "true" }));
+  const resolve = async () => {
+    const title = plural(total, "Resolve {count} alert?", "Resolve {count} alerts?");
+    const text = t("Nobody is rung for them any more, until their sources fire again.");
+    if (await confirmed({ title, text, action: t("Resolve all") })) await send("resolve");
+  };
+  return revision && total > 1 && h(
+    "div",
+    { class: "row end" },
+    h(ActButton, { key: "resolve", class: "button s", run: resolve }, t("Resolve all")),
+    firing > 1 &&
+      h(
+        ActButton,
+        { key: "acknowledge", class: "button s primary", run: () => send("acknowledge") },
+        t("Acknowledge all {count}", { count: firing }),
+      ),
   );
 }
 
@@ -52,7 +78,12 @@ function Open({ team }) {
   return h(
     "section",
     { class: "alert-open", tabindex: -1 },
-    h("h2", null, t("Open|alerts"), " ", list.total ? h("span", { class: "meta" }, showNumber(list.total)) : null),
+    h(
+      "div",
+      { class: "row alert-all" },
+      h("h2", null, t("Open|alerts"), " ", list.total ? h("span", { class: "meta" }, showNumber(list.total)) : null),
+      list.isCurrent && allButtons(list, team),
+    ),
     list.isEmpty && h("p", { class: "box alert-said alert-calm" }, icon("ok"), t("No alert is open.")),
     list.items.length > 0 && h("ul", { class: "box" }, list.items.map((alert) => h(OpenRow, { key: alert.id, alert }))),
     h(More, { list }),

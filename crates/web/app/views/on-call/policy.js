@@ -48,3 +48,7 @@ export const withoutStep = (policy, place) => ({
   ...policy,
   steps: policy.steps.toSpliced(place, 1).map((step, at) => at ? step : { ...step, after_s: 0 }),
 });
+
+/** @param {EscalationPolicy} policy @param {number} count Infinity repeats it until somebody answers */
+export const withRepeats = (policy, count) =>
+  count === Infinity ? { ...policy, until_answered: true } : { ...policy, repeats: count, until_answered: false };

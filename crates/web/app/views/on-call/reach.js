@@ -86,6 +86,8 @@ function otherWays(setup, reload) {
       mail && email &&
         h(RowSwitch, { name: "mail", label: t("Send alerts by mail"), value: setup.mail, save: setMail }),
     ),
+    setup.webhook &&
+      wayRow({ sign: "ring", name: t("SMS and voice"), text: t("Your team’s own service gets each ring for you") }),
   );
 }
 

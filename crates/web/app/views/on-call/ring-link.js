@@ -3,8 +3,10 @@
 import { get, request } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { useState } from "../../lib/hooks.js";
+import { icon, logo } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
-import { Welcome } from "../account/welcome.js";
+import { anchorsOf } from "../alerts/parts.js";
+import { dotted, lasted, severityName } from "../alerts/words.js";
 import { Form } from "../ui/form.js";
 import { usePages } from "../ui/pages.js";
 /** @import { RingOutcome, RingPreview } from "../../api/types.js" */
@@ -14,11 +16,31 @@ import { usePages } from "../ui/pages.js";
 function wordsOf({ state, acknowledged_by: owner }) {
   if (state === "resolved") return { title: t("Resolved"), text: t("This alert is resolved already.") };
   if (state === "firing") {
-    return { title: t("Firing"), text: t("Somebody has escalated this alert since. Open it to acknowledge it again.") };
+    return { title: t("Firing"), text: t("This alert has rung again since. Open it to acknowledge it again.") };
   }
   const text = owner ? t("{name} has acknowledged this alert.", { name: `@${owner}` }) : t("The ringing stops.");
   return { title: t("Acknowledged"), text };
 }
+
+/** @param {RingPreview | undefined} ring */
+function ringingWords(ring) {
+  const time = ring?.opened_at && lasted((Date.now() - Date.parse(ring.opened_at)) / 1_000);
+  return {
+    title: time ? t("Firing for {time}", { time }) : t("Ringing you"),
+    text: t("If you acknowledge, you take the alert on, and nobody else is rung."),
+  };
+}
+
+/** @param {RingPreview} ring */
+const about = (ring) =>
+  h(
+    "div",
+    { class: "alert-preview", "data-testid": "ring-preview" },
+    h("h2", { dir: "auto" }, ring.title),
+    h("p", { dir: "auto" }, ring.text),
+    h("p", { class: "meta" }, dotted([severityName(ring), ring.team && `@${ring.team}`])),
+    h("span", { class: "alert-links" }, anchorsOf(ring.links)),
+  );
 
 /** Key it by the token. @param {{ route: Route }} props */
 export function RingLink({ route: { hash } }) {
@@ -32,14 +54,26 @@ export function RingLink({ route: { hash } }) {
     async (_, signal) => ({ items: [/** @type {RingPreview} */ (await get(path, { signal }))] }),
   );
   const ring = read.items.at(0);
-  const { title, text } = outcome
-    ? wordsOf(outcome)
-    : { title: t("Ringing you"), text: t("If you acknowledge, you take the alert on, and nobody else is rung.") };
+  const count = ring?.count ?? 1;
+  const { title, text } = outcome ? wordsOf(outcome) : ringingWords(ring);
+  const action = count > 1 ? t("Acknowledge all {count}", { count }) : t("Acknowledge");
   return h(
-    Welcome,
-    { title, text: h("span", { role: "status" }, text) },
-    ring && h("p", { "data-testid": "ring-preview" }, h("strong", {}, ring.title), !outcome && [h("br"), ring.text]),
-    !outcome && h(Form, { testid: "acknowledge-ring", action: t("Acknowledge"), large: true, send }),
-    h("a", { class: "button l", href: "/alerts" }, t("Show the alerts")),
+    "main",
+    { class: "alert-call alert-link", "data-state": outcome?.state ?? "firing" },
+    h("div", { class: "row" }, logo()),
+    h(
+      "div",
+      { class: "alert-cause" },
+      h("span", { class: "alert-bell" }, icon(outcome ? "check" : "ring")),
+      h("h1", { class: "alert-state" }, title),
+      ring && about(ring),
+    ),
+    h(
+      "div",
+      { class: "alert-choices" },
+      h("p", { role: "status" }, text),
+      !outcome && h(Form, { testid: "acknowledge-ring", action, large: true, send }),
+      h("a", { class: "button l", href: ring?.path ?? "/alerts" }, t("Open to escalate or snooze")),
+    ),
   );
 }

@@ -80,7 +80,7 @@ function Services() {
     const { webhook_secret } = await thenReload(request("PATCH", SETTINGS_API, change), reload);
     if ("webhook_url" in change) setSecret(webhook_secret ?? "");
   };
-  const { monthly_test, pushover, webhook, ntfy_servers } = answer;
+  const { monthly_test, pushover, webhook, webhook_counts, ntfy_servers } = answer;
   return h(
     "div",
     { class: "on-call-services" },
@@ -119,6 +119,14 @@ function Services() {
       t("Lockstep posts each ring to your own service, which calls the person."),
       secret && h(Secret, { label: t("Each request has this bearer token. You cannot see it again."), secret }),
       secretForm({ label: t("Address of the webhook"), name: "webhook_url", type: "url" }, webhook, save),
+      webhook && h(Setting, {
+        kind: "switch",
+        name: "webhook_counts",
+        label: t("It counts as a device"),
+        hint: t("A step then waits for a person who has no other device. Otherwise the next step rings at once."),
+        value: webhook_counts,
+        save: (webhook_counts) => save({ webhook_counts }),
+      }),
     ),
   );
 }

@@ -4,16 +4,19 @@ import { request } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
-import { lasted } from "../alerts/words.js";
+import { dotted, lasted } from "../alerts/words.js";
 import { showWhen } from "../times/when.js";
 import { confirmed } from "../ui/dialog.js";
 import { copy } from "../ui/form.js";
+import { chosenMark } from "../ui/menu.js";
 import { attempt } from "../ui/toast.js";
 import { useWatch } from "../ui/watch.js";
 import { actionsButton, addButton, button, mayRemove, said, teamSection, useAnswer } from "./parts.js";
 import { teamApi } from "./saving.js";
 import { openSourceForm, showInstructions, showPeriod, SOURCE_KINDS } from "./source-dialogs.js";
 /** @import { AlertSource, OnCallTeam } from "../../api/types.js" */
+
+const PAUSES_S = [3_600, 28_800, 604_800];
 
 /** @param {string} path @param {AlertSource} source */
 async function replaceSecret(path, { id, name }) {
@@ -49,12 +52,32 @@ function address(source) {
 }
 
 /** @param {AlertSource} source */
-function stateOf({ received_at, every_s }) {
+function stateOf({ received_at, every_s, paused_until }) {
+  if (paused_until) {
+    return said("mute", t("Paused until {when}|source", { when: showWhen(paused_until, true) }), "warn");
+  }
   if (!received_at) return said("clock", t("Nothing received yet"));
 
   const seconds = Math.max(0, Math.round((Date.now() - Date.parse(received_at)) / 1_000));
   const text = t("Last received {time} ago", { time: lasted(seconds) });
   return every_s && seconds > every_s ? said("warning", text, "warn") : said("check", text, "good");
+}
+
+/** @param {AlertSource} source @param {(change: object) => unknown} save @returns {import("../ui/menu.js").Item[]} */
+function ringItems({ kind, only_high, paused_until }, save) {
+  const pause = (/** @type {number} */ pause_s) => ({
+    label: pause_s ? t("Pause for {time}", { time: lasted(pause_s) }) : t("End the pause"),
+    run: () => save({ pause_s }),
+  });
+  return [
+    !["heartbeat", "problems"].includes(kind) &&
+    {
+      label: t("Ring only for high severities"),
+      hint: only_high && chosenMark(),
+      run: () => save({ only_high: !only_high }),
+    },
+    ...(paused_until ? [0] : PAUSES_S).map(pause),
+  ];
 }
 
 /** @param {{ source: AlertSource, path: string, mayEdit: boolean, reload: () => unknown }} props */
@@ -66,7 +89,11 @@ function Row({ source, path, mayEdit, reload }) {
     { class: "on-call-source", "data-testid": "source-row", "data-kind": kind },
     icon(isHeartbeat ? "heart" : "pulse"),
     h("b", { class: "cut" }, h("bdi", null, name)),
-    h("span", { class: "muted" }, every_s ? showPeriod(every_s) : SOURCE_KINDS[kind]),
+    h(
+      "span",
+      { class: "muted" },
+      dotted([every_s ? showPeriod(every_s) : SOURCE_KINDS[kind], source.only_high && t("Only high")]),
+    ),
     h("span", { class: "on-call-address" }, address(source)),
     stateOf(source),
     mayEdit && actionsButton(name, [
@@ -74,6 +101,8 @@ function Row({ source, path, mayEdit, reload }) {
       { label: t("Edit"), icon: "edit", run: () => openSourceForm({ path, title: name, isHeartbeat, source }, reload) },
       url &&
       { label: t("Replace the secret"), icon: "key", run: () => attempt(replaceSecret(path, source)).then(reload) },
+      "-",
+      ...ringItems(source, (change) => attempt(request("PATCH", `${path}/${source.id}`, change)).then(reload)),
       "-",
       { label: t("Remove"), icon: "delete", danger: true, run: () => attempt(remove(path, source)).then(reload) },
     ]),

@@ -20,6 +20,9 @@ import { openOverride, openSwap } from "./swap.js";
 /** "Mon 4". For American English, browsers write "4 Mon". */
 const DAY = new Intl.DateTimeFormat(language === "en" ? "en-GB" : locale, { weekday: "short", day: "numeric" });
 
+/** A shift of fewer days has no room for a name or a finger. A line below the strip shows such an override. */
+const NARROW_DAYS = 0.5;
+
 /** @param {OnCallTeam} team @param {ShiftOverride} override @returns {Item} */
 const removal = (team, override) => ({
   label: t("Remove the override"),
@@ -64,6 +67,7 @@ function block(team, shift) {
   const name = user ? nameOf(user) : t("Nobody");
   const label = showShift(shift);
   const width = widthOf(shift, team.days);
+  const isNarrow = width < NARROW_DAYS;
 
   const content = [
     h(
@@ -87,8 +91,15 @@ function block(team, shift) {
     openMenu(anchor, { label, head, items: shiftActions(team, shift) });
   return h(
     "li",
-    { key: from, "aria-current": isRunning(shift) ? "time" : null, style: { "--days": width } },
-    team.may_edit && !isPast ? button(content, open, { ...props, "aria-haspopup": "menu" }) : h("div", props, content),
+    {
+      key: from,
+      "aria-current": isRunning(shift) ? "time" : null,
+      "data-narrow": isNarrow || null,
+      style: { "--days": width },
+    },
+    team.may_edit && !isPast && !isNarrow
+      ? button(content, open, { ...props, "aria-haspopup": "menu" })
+      : h("div", props, content),
   );
 }
 
@@ -100,8 +111,8 @@ function dayLabel({ gaps, days }, day, place) {
   return h("time", { class: "cut", "data-tone": isToday ? "good" : hasGap ? "warn" : null }, text);
 }
 
-/** An override behind the strip's end. @param {OnCallTeam} team @param {ShiftOverride} override */
-const laterOverride = (team, override) =>
+/** An override that the strip cannot show. @param {OnCallTeam} team @param {ShiftOverride} override */
+const overrideLine = (team, override) =>
   h(
     "p",
     { class: "on-call-sentence" },
@@ -113,7 +124,6 @@ const laterOverride = (team, override) =>
 /** @param {{ team: OnCallTeam }} props */
 export function Strip({ team }) {
   const { days, shifts, overrides } = team;
-  const end = Date.parse(days[days.length - 1]);
   return [
     h(
       "div",
@@ -129,6 +139,8 @@ export function Strip({ team }) {
         shifts.filter((shift) => widthOf(shift, days) > 0).map((shift) => block(team, shift)),
       ),
     ),
-    overrides.filter(({ from }) => Date.parse(from) >= end).map((override) => laterOverride(team, override)),
+    overrides.filter((one) => Date.parse(one.until) > Date.now() && widthOf(one, days) < NARROW_DAYS).map((override) =>
+      overrideLine(team, override)
+    ),
   ];
 }

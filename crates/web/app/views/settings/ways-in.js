@@ -2,20 +2,20 @@
 
 import { askOverHttp, get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { plural, t } from "../../lib/language.js";
-import { me } from "../../store/session.js";
+import { listed, plural, t } from "../../lib/language.js";
+import { hasOnCall, me } from "../../store/session.js";
 import { setUpFactor, showRecoveryCodes } from "../account/codes.js";
 import { setPassword } from "../account/new-password.js";
 import { setting } from "../account/parts.js";
 import { askWithPassword, PASSWORD_RULE, passwordField, username } from "../account/password.js";
 import { leaveForProvider, rules } from "../account/single-sign-on.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
-import { Form } from "../ui/form.js";
+import { Check, Form } from "../ui/form.js";
 import { Loading, useLoad } from "../ui/loading.js";
 import { FactRow } from "../ui/setting.js";
 import { isDone } from "../ui/toast.js";
 /** @import { Answer } from "../../api/client.js" */
-/** @import { OwnSignIn } from "../../api/types.js" */
+/** @import { OwnSignIn, RingSetup } from "../../api/types.js" */
 
 function setUp() {
   const more = [username(me()), passwordField(t("Your password"), "current-password")];
@@ -38,6 +38,18 @@ async function turnOff() {
 
 const connect = () => askWithPassword("POST", "/v1/sso", { connect: true, next: "/settings" }).then(leaveForProvider);
 
+/** A new password would end them without a word. The box stands also while the list is not known. */
+function KeptDevices() {
+  const { value } = useLoad("", () => /** @type {Promise<RingSetup>} */ (get("/v1/me/ring-setup")));
+  const names = value?.devices.map(({ name }) => name);
+  return names?.length !== 0 && h(Check, {
+    name: "keep",
+    defaultChecked: true,
+    label: t("Keep the devices that ring me for alerts"),
+    hint: t("{names}. Turn this off if one of them is lost, or is not yours.", { names: listed(names ?? ["…"]) }),
+  });
+}
+
 /** @param {() => void} close */
 const passwordForm = (close) =>
   h(
@@ -47,11 +59,12 @@ const passwordForm = (close) =>
       action: t("Change password"),
       cancel: close,
       blame: { wrong_password: "old" },
-      send: ({ old, password }) => setPassword({ old, password }),
+      send: ({ old, password, keep }) => setPassword({ old, password, keep_ring_devices: keep ? true : undefined }),
     },
     username(me()),
     passwordField(t("Current password"), "current-password", { name: "old" }),
     passwordField(t("New password"), "new-password", { hint: PASSWORD_RULE }),
+    hasOnCall() && h(KeptDevices, null),
   );
 
 function passwordRow() {

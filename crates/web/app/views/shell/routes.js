@@ -16,7 +16,9 @@ export const SignIn = onDemand(() => import("../account/sign-in.js").then(({ Sig
 export const Invitation = onDemand(() => import("../account/invitation.js").then(({ Invitation }) => Invitation));
 export const JoinTeam = onDemand(() => import("../account/join.js").then(({ JoinTeam }) => JoinTeam));
 export const Unsubscribe = onDemand(() => import("../account/unsubscribe.js").then(({ Unsubscribe }) => Unsubscribe));
-export const RingLink = onDemand(() => import("../on-call/ring-link.js").then(({ RingLink }) => RingLink));
+export const RingLink = onDemand(() => import("../on-call/ring-link.js").then(({ RingLink }) => RingLink), [
+  "views/alerts/alerts.css",
+]);
 export const Consent = onDemand(
   () => import("../assistants/consent.js").then(({ Consent }) => Consent),
   ["views/assistants/assistants.css"],

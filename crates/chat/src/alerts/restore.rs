@@ -13,6 +13,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::alerts::AlertActor;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::on_call::AlertId;
 use serde::{Deserialize, Serialize};
 
 /// Resolves all alerts, because a silent open one would swallow the next firing of its key. Devices stay.
@@ -23,7 +24,7 @@ pub struct SilenceAlerts;
 fn resolve_all(context: &mut Context<'_, '_, '_>) -> Result<()> {
     let events = context.events.len();
     for key in context.store.pairs(&under(&prefix(index::OPEN), None))?.into_keys() {
-        if let Some(alert) = find(context.store, id_of(&key)?)? {
+        if let Some(alert) = find(context.store, AlertId(id_of(&key)?))? {
             steps::resolve(context, alert, AlertActor::Restore)?;
             context.events.truncate(events);
         }
@@ -31,9 +32,10 @@ fn resolve_all(context: &mut Context<'_, '_, '_>) -> Result<()> {
     Ok(())
 }
 
-/// Each heartbeat gets a whole period from the time when the cluster serves again.
-fn postpone_heartbeats(store: &mut Overlay<'_>) -> Result<()> {
+/// No held firing rings, and each heartbeat gets a whole period from the time when the cluster serves again.
+fn calm_sources(store: &mut Overlay<'_>) -> Result<()> {
     for mut source in on_call::all_sources(store)? {
+        on_call::drop_held(store, source.id)?;
         if source.due_at.is_some() {
             on_call::set_deadline(store, &mut source, None);
             on_call::put_source(store, &source);
@@ -64,7 +66,7 @@ impl Operation for SilenceAlerts {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        postpone_heartbeats(context.store)?;
+        calm_sources(context.store)?;
         resolve_all(context)?;
         for list in [rings::RINGING, rings::OWED] {
             for key in context.store.pairs(&under(&prefix(list), None))?.into_keys() {

@@ -1,0 +1,208 @@
+//! The members that an open alert has had. They decide what is news, and when the alert ends. No I/O.
+//!
+//! Members that have come in one request form a *cohort*. They are one sender's group, so its end is theirs. Two sites can
+//! share a key, and their cohorts stay apart.
+
+use super::records::{GroupMember, Roster};
+use crate::types::alerts::{Alert, Severity, ShownMember};
+use crate::types::tagged::tagged;
+use crate::types::time::Timestamp;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// Beyond it, a member that has ended is forgotten, or else the one with the earliest start.
+const KNOWN_MAX: usize = 1_000;
+const SHOWN_MAX: usize = 10;
+pub(super) const SENDERS_MAX: usize = 8;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Known {
+    /// With its latest start. While it fires, `ends_at` is the end from which it has returned.
+    member: GroupMember,
+    is_firing: bool,
+    cohort: u64,
+    /// The last sender that has listed it as firing.
+    sender: u64,
+}
+
+impl Known {
+    /// A twin's copy of the last end does not end a member that has returned since.
+    fn is_ended_at(&self, end: Timestamp, sender: u64) -> bool {
+        let is_copy = end <= self.member.ends_at && sender != self.sender;
+        self.is_firing && (end == Timestamp(0) || (self.member.starts_at <= end && !is_copy))
+    }
+}
+
+tagged! {
+    #[derive(Clone, Debug, Default, PartialEq, Eq)]
+    pub struct Members;
+    Known(known: Vec<Known>) = Vec::new(),
+    /// The highest severity so far. `None` before the first firing.
+    Highest(highest: Option<Severity>) = None,
+    /// The last count of each sender.
+    Counts(counts: Vec<(u64, u32)>) = Vec::new(),
+    /// The last report before this record, for an alert from cluster version 12. Earlier starts are no news.
+    Since(since: Timestamp) = Timestamp(0),
+    /// A member was left out or forgotten, so an unknown one may be old.
+    HasGaps(has_gaps: bool) = false,
+}
+
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(super) struct News {
+    pub(super) names: Vec<String>,
+    /// Of all new members, also of unlisted ones.
+    pub(super) count: u32,
+    /// One of them has never fired in this alert.
+    pub(super) has_unseen: bool,
+    pub(super) rise: Option<Severity>,
+}
+
+impl Members {
+    fn place_of(&self, fingerprint: u64) -> Option<usize> {
+        self.known.iter().position(|known| known.member.fingerprint == fingerprint)
+    }
+
+    fn firing(&self) -> impl Iterator<Item = &GroupMember> {
+        self.known.iter().filter(|known| known.is_firing).map(|known| &known.member)
+    }
+
+    pub(super) fn fires(&self, fingerprint: u64) -> bool {
+        self.firing().any(|member| member.fingerprint == fingerprint)
+    }
+
+    pub(super) fn has_firing(&self) -> bool {
+        self.firing().next().is_some()
+    }
+
+    /// Returns the members that have ended. `is_last` says that the request has no firing one.
+    pub(super) fn end(&mut self, roster: &Roster, is_last: bool) -> Vec<GroupMember> {
+        let mut ends = Vec::new();
+        for GroupMember { fingerprint, ends_at, .. } in &roster.resolved {
+            let place = self.place_of(*fingerprint);
+            ends.extend(place.filter(|&at| self.known[at].is_ended_at(*ends_at, roster.sender)).zip(Some(*ends_at)));
+        }
+
+        if is_last && !roster.is_cut {
+            let cohorts = BTreeSet::from_iter(ends.iter().map(|(place, _)| self.known[*place].cohort));
+            let end = ends.iter().map(|(_, end)| *end).max().unwrap_or_default();
+            let is_listed =
+                |known: &Known| roster.resolved.iter().any(|one| one.fingerprint == known.member.fingerprint);
+            for (place, known) in self.known.iter().enumerate() {
+                let is_meant = roster.resolved.is_empty() || (cohorts.contains(&known.cohort) && !is_listed(known));
+                if is_meant && known.is_ended_at(end, roster.sender) {
+                    ends.push((place, end));
+                }
+            }
+        }
+
+        let mut ended = Vec::new();
+        for (place, end) in ends {
+            let known = &mut self.known[place];
+            if std::mem::take(&mut known.is_firing) {
+                known.member.ends_at = end;
+                ended.push(known.member.clone());
+            }
+        }
+        ended
+    }
+
+    /// Takes the firing members of a request. `counts` says whether a severity is news at this source.
+    pub(super) fn fire(&mut self, roster: &Roster, counts: &dyn Fn(Option<Severity>) -> bool) -> News {
+        let mut news = News::default();
+        let latest = self.known.iter().map(|known| known.member.starts_at).max().unwrap_or_default();
+        let mut old_severity = None;
+        for member in &roster.firing {
+            let known = self.place_of(member.fingerprint).map(|place| &self.known[place]);
+            let is_news = match known {
+                Some(known) => !known.is_firing || member.starts_at > known.member.starts_at,
+                None if self.is_from_before(member) => false,
+                None => !(self.has_gaps && roster.is_partial()) || member.starts_at > latest,
+            };
+
+            if !is_news {
+                old_severity = old_severity.max(Some(member.severity.unwrap_or_default()));
+            } else if counts(member.severity) {
+                news.has_unseen |= known.is_none();
+                news.names.push(member.name.clone());
+            }
+            self.keep(member, roster.sender);
+        }
+
+        let added = self.follow_count(roster).filter(|_| counts(roster.severity));
+        news.count = (news.names.len() as u32).max(added.unwrap_or_default());
+        news.has_unseen |= news.count as usize > news.names.len();
+
+        let severity = roster.severity.unwrap_or_default();
+        let highest = self.highest.or(old_severity).unwrap_or(severity);
+        news.rise = (severity > highest && counts(roster.severity)).then_some(severity);
+        self.highest = Some(highest.max(severity));
+
+        self.has_gaps |= roster.is_partial();
+        self.join(roster);
+        news
+    }
+
+    /// Without a start, only the members of the first request count as old.
+    fn is_from_before(&self, member: &GroupMember) -> bool {
+        let has_start = member.starts_at > Timestamp(0);
+        self.since > Timestamp(0) && member.starts_at <= self.since && (has_start || self.highest.is_none())
+    }
+
+    fn keep(&mut self, member: &GroupMember, sender: u64) {
+        if let Some(place) = self.place_of(member.fingerprint) {
+            let known = &mut self.known[place];
+            let starts_at = known.member.starts_at.max(member.starts_at);
+            known.member = GroupMember { starts_at, ends_at: known.member.ends_at, ..member.clone() };
+            known.is_firing = true;
+            known.sender = sender;
+            return;
+        }
+
+        self.known.push(Known { member: member.clone(), is_firing: true, cohort: member.fingerprint, sender });
+        let rank = |place: &usize| (self.known[*place].is_firing, self.known[*place].member.starts_at);
+        if let Some(place) = (0..self.known.len()).min_by_key(rank).filter(|_| self.known.len() > KNOWN_MAX) {
+            self.has_gaps |= self.known.remove(place).is_firing;
+        }
+    }
+
+    /// Returns the growth of a group whose list is not whole. A twin's copy of a count is no growth.
+    fn follow_count(&mut self, roster: &Roster) -> Option<u32> {
+        if roster.count == 0 {
+            return None;
+        }
+
+        let own = self.counts.iter().position(|(sender, _)| *sender == roster.sender);
+        let own = own.map(|place| self.counts.remove(place).1);
+        let former = own.or_else(|| self.counts.iter().map(|(_, count)| *count).max());
+        let is_copy = self.counts.iter().any(|(_, count)| *count == roster.count);
+
+        self.counts.insert(0, (roster.sender, roster.count));
+        self.counts.truncate(SENDERS_MAX);
+        former.filter(|_| roster.is_partial() && !is_copy).map(|former| roster.count.saturating_sub(former))
+    }
+
+    fn join(&mut self, roster: &Roster) {
+        let places = roster.firing.iter().chain(&roster.resolved).filter_map(|one| self.place_of(one.fingerprint));
+        let cohorts = BTreeSet::from_iter(places.map(|place| self.known[place].cohort));
+        let Some(&first) = cohorts.first() else { return };
+        for known in self.known.iter_mut().filter(|known| cohorts.contains(&known.cohort)) {
+            known.cohort = first;
+        }
+    }
+
+    /// Writes the firing members and their severity into the alert. `fired` is the request, if it fires.
+    pub(super) fn show(&self, alert: &mut Alert, fired: Option<&Roster>, news: &[String]) {
+        let was_new = |name: &String| alert.members.iter().any(|shown| shown.is_new && shown.name == *name);
+        let shown = |name: &String| ShownMember { name: name.clone(), is_new: news.contains(name) || was_new(name) };
+        let mut members = Vec::from_iter(self.firing().map(|member| shown(&member.name)));
+        members.sort_by_key(|member| !member.is_new);
+
+        let unlisted = fired.filter(|roster| roster.firing.is_empty() || roster.is_partial());
+        let severities = self.firing().map(|member| member.severity).chain(unlisted.map(|roster| roster.severity));
+        alert.severity = severities.max_by_key(|severity| severity.unwrap_or_default()).unwrap_or(alert.severity);
+        alert.member_count = (members.len() as u32).max(unlisted.map_or(0, |roster| roster.count));
+
+        members.truncate(SHOWN_MAX);
+        alert.members = members;
+    }
+}
