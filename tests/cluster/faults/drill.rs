@@ -101,5 +101,5 @@ fn s9_a_drill_with_alerts_misses_and_doubles_no_step() {
 
     let alerts = &report["alerts"];
     assert!(alerts["sent"] == 60 && alerts["acknowledged"] == 20, "{alerts}");
-    assert!(alerts["steps"].as_u64() >= Some(3 * 40 + 20), "{alerts}");
+    assert!(alerts["steps"].as_u64() >= Some(3 * 60 + 20) && alerts["restarts"].as_u64() >= Some(20), "{alerts}");
 }

@@ -1,9 +1,10 @@
-//! Judges the timelines of alerts by S9: each step fires once, in order and in time, and none after an acknowledgement.
+//! Judges the timelines of alerts by S9: each step fires once, in order and in time, and none during a silence.
+//! Each silence ends, and news rings. The policy then starts again, so a timeline is a series of runs.
 //!
 //! A step is due at the time that the policy gives, or at the cluster's own due time if that is earlier. So a cluster
 //! cannot hide a delay by moving its timer. All processes of a drill share one clock.
 
-use super::team::{STEPS, Step};
+use super::team::{SILENCE, STEPS, Step};
 use crate::drill::report::ms;
 use serde::Serialize;
 use serde_json::Value;
@@ -13,12 +14,16 @@ use std::time::Duration;
 
 /// How many findings are listed. All are counted.
 const TOLD_MAX: usize = 20;
+/// A gateway decides that a silence has ended, and the primary dates the entry. Their readings may be rounded differently.
+const CLOCK_SLACK: Duration = Duration::from_secs(1);
 
 /// An alert that the cluster has confirmed.
 pub struct Sent {
     pub title: String,
-    /// Whether it has also confirmed an acknowledgement.
+    /// Whether it has also confirmed an acknowledgement or a snooze.
     pub is_acknowledged: bool,
+    /// Whether it has also confirmed a higher severity.
+    pub has_news: bool,
 }
 
 /// An alert as the cluster shows it in the end. Times count from 1970.
@@ -32,6 +37,8 @@ struct Moment {
     kind: String,
     at: Duration,
     due_at: Option<Duration>,
+    /// The end of a snooze.
+    until: Option<Duration>,
     /// From 1.
     step: Option<u64>,
     /// Sorted.
@@ -53,13 +60,36 @@ impl Story {
         })
     }
 
+    /// At least one. Each later run begins with its entry `restarted`.
+    fn runs(&self) -> Vec<Run<'_>> {
+        let mut chunks = self.timeline.chunk_by(|_, next| next.kind != "restarted");
+        let first = Run { title: &self.title, begun_at: self.opened_at, timeline: chunks.next().unwrap_or_default() };
+        let later = chunks.map(|timeline| Run { title: &self.title, begun_at: timeline[0].at, timeline });
+        std::iter::once(first).chain(later).collect()
+    }
+
+    fn rings(&self, person: &str) -> bool {
+        self.runs().last().is_some_and(|run| {
+            let mut rung = run.timeline.iter().flat_map(|moment| &moment.people);
+            run.answer().is_none() && rung.any(|name| name == person)
+        })
+    }
+}
+
+/// The part of a timeline from one start of the policy to the next.
+struct Run<'a> {
+    title: &'a str,
+    begun_at: Duration,
+    timeline: &'a [Moment],
+}
+
+impl Run<'_> {
     fn first(&self, kind: &str) -> Option<&Moment> {
         self.timeline.iter().find(|moment| moment.kind == kind)
     }
 
-    fn rings(&self, person: &str) -> bool {
-        let mut rung = self.timeline.iter().flat_map(|moment| &moment.people);
-        self.first("acknowledged").is_none() && rung.any(|name| name == person)
+    fn answer(&self) -> Option<&Moment> {
+        self.timeline.iter().find(|moment| moment.answers())
     }
 }
 
@@ -72,9 +102,14 @@ impl Moment {
             kind: json["type"].as_str()?.to_owned(),
             at: time(&json["at"])?,
             due_at: time(&json["due_at"]),
+            until: time(&json["until"]),
             step: json["step"].as_u64(),
             people,
         })
+    }
+
+    fn answers(&self) -> bool {
+        self.kind == "acknowledged" || self.kind == "snoozed"
     }
 
     /// A step, or the end of the policy.
@@ -88,10 +123,12 @@ impl Moment {
 pub struct Escalations {
     /// Confirmed alerts.
     pub sent: usize,
-    /// Confirmed acknowledgements.
+    /// Confirmed acknowledgements and snoozes.
     pub acknowledged: usize,
     /// Steps that have fired.
     pub steps: usize,
+    /// Policies that have started again.
+    pub restarts: usize,
     /// Confirmed alerts and acknowledgements that are not there.
     pub lost: usize,
     /// Steps that did not ring their people, and policies that did not end.
@@ -167,22 +204,68 @@ impl Escalations {
 
     fn judge(&mut self, sent: &Sent, story: &Story) {
         let Story { title, timeline, .. } = story;
-        match (sent.is_acknowledged, story.first("acknowledged").is_some()) {
+        match (sent.is_acknowledged, timeline.iter().any(Moment::answers)) {
             (true, false) => self.note(Flaw::Lost, title, "its confirmed acknowledgement is not there"),
             (false, true) => self.note(Flaw::Strange, title, "it has an acknowledgement that nobody has sent"),
-            (false, false) if story.first("unanswered").is_none() => {
-                self.note(Flaw::Missed, title, "its policy has not ended")
-            }
             (true, true) | (false, false) => {}
         }
+        self.judge_news(sent, story);
 
+        let runs = story.runs();
+        for (place, run) in runs.iter().enumerate() {
+            self.judge_run(run);
+            match runs.get(place + 1) {
+                Some(next) => self.judge_restart(run, next.begun_at),
+                None if run.answer().is_some() => self.note(Flaw::Missed, title, "its silence has not ended"),
+                None if run.first("unanswered").is_none() => self.note(Flaw::Missed, title, "its policy has not ended"),
+                None => {}
+            }
+        }
+    }
+
+    fn judge_news(&mut self, sent: &Sent, Story { title, timeline, .. }: &Story) {
+        let mut since_news = timeline.iter().skip_while(|moment| moment.kind != "news");
+        let count = since_news.clone().filter(|moment| moment.kind == "news").count();
+        match (sent.has_news, count) {
+            (true, 0) => self.note(Flaw::Lost, title, "its confirmed news is not there"),
+            (true, 1) if !since_news.any(|moment| moment.step.is_some()) => {
+                self.note(Flaw::Missed, title, "its news has not rung")
+            }
+            (true, 1) | (false, 0) => {}
+            (true, _) => self.note(Flaw::Doubled, title, "its news is there twice"),
+            (false, _) => self.note(Flaw::Strange, title, "it has news that nobody has sent"),
+        }
+    }
+
+    /// A run is followed by another one only at the end of its silence, or for news.
+    fn judge_restart(&mut self, run: &Run<'_>, restarted_at: Duration) {
+        self.restarts += 1;
+
+        // A repeated request for a snooze moves its end.
+        let silence_ends_at = run
+            .timeline
+            .iter()
+            .rfind(|moment| moment.answers())
+            .map(|answer| answer.until.unwrap_or(answer.at + SILENCE));
+        if let Some(due_at) = silence_ends_at {
+            self.latest_step_ms = self.latest_step_ms.max(ms(restarted_at.saturating_sub(due_at)));
+        }
+
+        let is_due = silence_ends_at.is_some_and(|due_at| due_at <= restarted_at + CLOCK_SLACK);
+        if !is_due && run.first("news").is_none() {
+            self.note(Flaw::Strange, run.title, "its policy has started again without a cause");
+        }
+    }
+
+    fn judge_run(&mut self, run: &Run<'_>) {
+        let Run { title, timeline, .. } = run;
         for kind in ["acknowledged", "unanswered"] {
             if timeline.iter().filter(|moment| moment.kind == kind).count() > 1 {
                 self.note(Flaw::Doubled, title, &format!("it is {kind} twice"));
             }
         }
 
-        for moment in timeline.iter().skip_while(|moment| moment.kind != "acknowledged") {
+        for moment in timeline.iter().skip_while(|moment| !moment.answers()) {
             if moment.advances() {
                 self.note(Flaw::AfterAcknowledgement, title, &format!("`{}` follows the acknowledgement", moment.kind));
             }
@@ -195,20 +278,20 @@ impl Escalations {
 
         self.steps += numbers.len();
         for (number, step) in (1..).zip(STEPS) {
-            self.judge_step(story, number, step);
+            self.judge_step(run, number, step);
         }
     }
 
-    fn judge_step(&mut self, story: &Story, number: u64, step: &Step) {
-        let Story { title, opened_at, timeline } = story;
-        let due_at = *opened_at + step.after;
+    fn judge_step(&mut self, run: &Run<'_>, number: u64, step: &Step) {
+        let Run { title, begun_at, timeline } = run;
+        let due_at = *begun_at + step.after;
         let mut fired = timeline.iter().filter(|moment| moment.step == Some(number));
 
         let Some(first) = fired.next() else {
             // The first step is in the alert's own entry, so no acknowledgement can come before it.
             let is_passed =
                 number == 1 || timeline.iter().any(|one| one.step > Some(number) || one.kind == "unanswered");
-            let waited_ms = story.first("acknowledged").map(|stop| ms(stop.at.saturating_sub(due_at)));
+            let waited_ms = run.answer().map(|stop| ms(stop.at.saturating_sub(due_at)));
             if is_passed || waited_ms.is_none_or(|waited_ms| waited_ms > self.limit_ms) {
                 self.note(Flaw::Missed, title, &format!("step {number} has not fired"));
             }
@@ -249,10 +332,10 @@ impl Escalations {
 
 impl fmt::Display for Escalations {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { sent, acknowledged, steps, latest_step_ms, limit_ms, told, .. } = self;
+        let Self { sent, acknowledged, steps, restarts, latest_step_ms, limit_ms, told, .. } = self;
         let counts = self.counts().map(|(count, name)| format!("{count} {name}")).join(", ");
 
-        writeln!(f, "alerts: {sent} sent, {acknowledged} acknowledged, {steps} steps; {counts}")?;
+        writeln!(f, "alerts: {sent} sent, {acknowledged} acknowledged, {steps} steps, {restarts} restarts; {counts}")?;
         write!(f, "the latest step was {latest_step_ms} ms late, and the limit is {limit_ms} ms")?;
         told.iter().try_for_each(|finding| write!(f, "\n    {finding}"))
     }

@@ -1,4 +1,5 @@
-//! Promise S9 (`--alerts`): a source opens alerts during the faults, and a third of them are acknowledged.
+//! Promise S9 (`--alerts`): a source opens alerts during the faults, and a third of them are acknowledged
+//! or snoozed. Each of those rings again, when its silence ends or its severity rises.
 //!
 //! Each request is repeated until it is confirmed. So the drill knows which alerts and acknowledgements must exist.
 //! `team` sets up the people, and `checker` judges the timelines.
@@ -20,10 +21,10 @@ use actix_rt::task::JoinHandle;
 use checker::{Sent, Story};
 use fastrand::Rng;
 use futures_util::{StreamExt, TryStreamExt, stream};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::rc::Rc;
 use std::time::{Duration, Instant};
-use team::{PEOPLE, ROUND, STEPS, Team};
+use team::{PEOPLE, ROUND, SILENCE, STEPS, Team};
 use tokio::time::sleep;
 
 /// The alerts that wait for a confirmation, or for the time of their acknowledgement.
@@ -60,6 +61,7 @@ enum Acknowledger {
     Nobody,
     Source,
     Person,
+    Snoozer,
 }
 
 /// The plan for one alert.
@@ -70,20 +72,25 @@ struct Incident {
     acknowledger: Acknowledger,
     /// From the confirmation of the alert.
     acknowledged_after: Duration,
+    /// Whether the severity rises right after the acknowledgement.
+    has_news: bool,
 }
 
 impl Incident {
     fn draw(number: u32, spacing: Duration, random: &mut Rng) -> Self {
-        let acknowledger = match number % 6 {
+        let acknowledger = match number % 9 {
             1 => Acknowledger::Person,
             4 => Acknowledger::Source,
+            7 => Acknowledger::Snoozer,
             _ => Acknowledger::Nobody,
         };
 
         // Gateways look for due steps twice a second, so an acknowledgement at this time races with a step.
         let step = &STEPS[random.usize(..STEPS.len())];
         let acknowledged_after = step.after + Duration::from_millis(random.u64(..400));
-        Self { title: format!("incident {number}"), opens_after: spacing * number, acknowledger, acknowledged_after }
+        let has_news = acknowledger != Acknowledger::Nobody && random.bool();
+        let title = format!("incident {number}");
+        Self { title, opens_after: spacing * number, acknowledger, acknowledged_after, has_news }
     }
 
     async fn play(self, team: &Team, begun: Instant) -> Result<Sent, Failure> {
@@ -92,24 +99,34 @@ impl Incident {
             sleep(self.opens_after.saturating_sub(begun.elapsed()).clamp(LOOK, POLL)).await;
         }
 
-        team.report("trigger", &self.title).await?;
+        team.report("trigger", &self.title, "error").await?;
         let due = sleep(self.acknowledged_after);
         match self.acknowledger {
             Acknowledger::Nobody => {}
             Acknowledger::Source => {
                 due.await;
-                team.report("acknowledge", &self.title).await?;
+                team.report("acknowledge", &self.title, "error").await?;
             }
             // The checker reports an alert that is not in the list.
-            Acknowledger::Person => {
+            Acknowledger::Person | Acknowledger::Snoozer => {
                 if let Some(id) = find(team, &self.title).await? {
                     due.await;
-                    team.ask(PEOPLE[1], "POST", format!("/v1/alerts/{id}/acknowledge"), None).await?;
+                    let (verb, body) = if self.acknowledger == Acknowledger::Snoozer {
+                        ("snooze", Some(json!({ "seconds": SILENCE.as_secs() })))
+                    } else {
+                        ("acknowledge", None)
+                    };
+                    team.ask(PEOPLE[1], "POST", format!("/v1/alerts/{id}/{verb}"), body).await?;
                 }
             }
         }
 
-        Ok(Sent { title: self.title, is_acknowledged: self.acknowledger != Acknowledger::Nobody })
+        if self.has_news {
+            team.report("trigger", &self.title, "critical").await?;
+        }
+
+        let is_acknowledged = self.acknowledger != Acknowledger::Nobody;
+        Ok(Sent { title: self.title, is_acknowledged, has_news: self.has_news })
     }
 }
 
@@ -155,13 +172,13 @@ async fn find(team: &Team, title: &str) -> Result<Option<String>, Failure> {
     Ok(found.and_then(|alert| alert["id"].as_str().map(str::to_owned)))
 }
 
-/// All alerts, once each is acknowledged or at the end of its policy, or is later than the limit allows.
+/// All alerts, once each is at the end of its policy, or is later than the limit allows.
 async fn settled(team: &Team, limit: Duration) -> Result<Vec<Value>, Failure> {
     let begun = Instant::now();
     loop {
         let all = list(team, None).await?;
-        let is_settled = all.iter().all(|alert| alert["state"] != "firing" || alert["unanswered"] == true);
-        if is_settled || begun.elapsed() > limit.saturating_add(ROUND) {
+        let is_settled = all.iter().all(|alert| alert["state"] == "firing" && alert["unanswered"] == true);
+        if is_settled || begun.elapsed() > limit.saturating_add(SILENCE + 2 * ROUND) {
             return Ok(all);
         }
 

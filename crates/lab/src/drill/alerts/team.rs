@@ -33,6 +33,8 @@ pub const STEPS: &[Step] = &[
 ];
 /// The policy has only one round.
 pub const ROUND: Duration = Duration::from_secs(12);
+/// The length of an acknowledgement, and of a snooze.
+pub const SILENCE: Duration = Duration::from_secs(6);
 
 pub struct Team {
     pub shared: Rc<Shared>,
@@ -53,6 +55,10 @@ impl Team {
             team.add_device(person).await?;
         }
 
+        // Only now, so that the tests of the devices do not ring again.
+        let time_out = json!({ "acknowledged_s": SILENCE.as_secs() });
+        team.ask(HOST, "PATCH", format!("/v1/on-call/teams/{NAME}"), Some(time_out)).await?;
+
         let new = json!({ "name": "Drill", "kind": "pagerduty" });
         let source = team.post(HOST, &format!("/v1/on-call/teams/{NAME}/sources"), new).await?;
         Ok(Self { key: source["key"].clone(), ..team })
@@ -72,8 +78,8 @@ impl Team {
     }
 
     /// Sends an event in PagerDuty's format. The title is also the key, so a retry folds into its alert.
-    pub async fn report(&self, action: &str, title: &str) -> Result<(), Failure> {
-        let payload = json!({ "summary": title, "source": "drill", "severity": "critical" });
+    pub async fn report(&self, action: &str, title: &str, severity: &str) -> Result<(), Failure> {
+        let payload = json!({ "summary": title, "source": "drill", "severity": severity });
         let event = json!({ "routing_key": self.key, "event_action": action, "dedup_key": title, "payload": payload });
         self.post(OUTSIDER, "/v2/enqueue", event).await.map(drop)
     }

@@ -1,7 +1,7 @@
 //! Timelines that keep S9, and timelines that each break it in one way.
 
 use super::checker::{Escalations, Sent, Story, check};
-use super::team::{PEOPLE, STEPS};
+use super::team::{PEOPLE, SILENCE, STEPS};
 use serde_json::{Value, json};
 use std::time::Duration;
 
@@ -27,16 +27,25 @@ fn unanswered() -> Vec<Value> {
     vec![step(1, 0), step(2, 5), step(3, 10), moment("unanswered", 12)]
 }
 
+fn again(second: u64) -> Vec<Value> {
+    let steps = [step(1, second), step(2, second + 5), step(3, second + 10)];
+    [&[moment("restarted", second)], &steps[..], &[moment("unanswered", second + 12)]].concat()
+}
+
 fn story(title: &str, timeline: &[Value]) -> Story {
     Story::read(&json!({ "alert": { "title": title, "opened_at": at(0) }, "timeline": timeline })).expect("a story")
 }
 
 fn sent(title: &str, is_acknowledged: bool) -> Sent {
-    Sent { title: title.to_owned(), is_acknowledged }
+    Sent { title: title.to_owned(), is_acknowledged, has_news: false }
 }
 
+/// An acknowledgement gets its time-out, and a second run.
 fn judged(is_acknowledged: bool, timeline: &[Value]) -> Escalations {
-    check(&[sent("a", is_acknowledged)], &[story("a", timeline)], &[], LIMIT)
+    let answer = timeline.iter().rfind(|one| one["type"] == "acknowledged");
+    let second = answer.and_then(|answer| (0..60).find(|second| at(*second) == answer["at"]));
+    let rest = second.map(|second| again(second + SILENCE.as_secs())).unwrap_or_default();
+    check(&[sent("a", is_acknowledged)], &[story("a", &[timeline, &rest].concat())], &[], LIMIT)
 }
 
 fn changed(change: fn(&mut Vec<Value>)) -> Vec<String> {
@@ -56,7 +65,7 @@ fn s9_an_acknowledgement_at_any_step_passes_and_so_does_a_repeat() {
 
         let found = judged(true, &timeline);
         assert_eq!(found.failures(), PASSED);
-        assert_eq!((found.sent, found.acknowledged, found.steps), (1, 1, kept.min(3)));
+        assert_eq!((found.sent, found.acknowledged, found.steps), (1, 1, kept.min(3) + 3));
     }
 }
 
@@ -118,6 +127,25 @@ fn s9_a_moved_timer_hides_no_delay() {
     assert_eq!(failures(20, 5), PASSED);
     assert_eq!(failures(21, 21), ["alerts: a step was 16000 ms late"]);
     assert_eq!(failures(20, 3), ["alerts: a step was 17000 ms late"]);
+}
+
+#[test]
+fn s9_each_silence_ends_at_its_time_or_with_news() {
+    let failures = |has_news: bool, middle: &[Value], rest: &[Value]| {
+        let timeline = [&[step(1, 0)], middle, rest].concat();
+        check(&[Sent { has_news, ..sent("a", true) }], &[story("a", &timeline)], &[], LIMIT).failures()
+    };
+    let acknowledged = [moment("acknowledged", 1)];
+    assert_eq!(failures(false, &acknowledged, &[]), MISSED);
+    assert_eq!(failures(false, &acknowledged, &again(3)), STRANGE);
+    assert_eq!(failures(false, &acknowledged, &again(23)), ["alerts: a step was 16000 ms late"]);
+    assert_eq!(failures(true, &acknowledged, &again(7)), ["alerts: 1 lost"]);
+    assert_eq!(failures(true, &acknowledged, &[again(7), vec![moment("news", 20)]].concat()), MISSED);
+    assert_eq!(failures(true, &[moment("acknowledged", 1), moment("news", 3)], &again(3)), PASSED);
+
+    let snoozed = [json!({ "type": "snoozed", "at": at(1), "until": at(30), "people": [] })];
+    assert_eq!(failures(false, &snoozed, &again(30)), PASSED);
+    assert_eq!(failures(false, &snoozed, &again(7)), STRANGE);
 }
 
 #[test]
