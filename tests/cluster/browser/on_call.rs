@@ -5,10 +5,11 @@ use crate::support::accounts::{closed, operator};
 use crate::support::axe::Audit;
 use crate::support::browser::{Browser, ENTER, LAPTOP, PHONE};
 use crate::support::element::{Element, button, css, field, named};
+use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::http::Request;
 use crate::support::on_call::{OnCall, act, column, group, has, path_of};
-use crate::support::page::{LIVE, accept, url};
+use crate::support::page::{LIVE, PASSWORD, accept, picture, url};
 use crate::support::phone::{self, Phone};
 use serde_json::json;
 
@@ -217,5 +218,63 @@ fn a_member_overrides_and_swaps_shifts() {
     let overrides = stored()["overrides"].take();
     assert_eq!(column(&overrides, "user"), ["ada", "bob"]);
     assert_eq!(overrides[0]["until"], overrides[1]["from"]);
+    finish(bob);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver, and Python's axe-playwright-python"]
+fn a_rings_link_shows_the_runbook_and_acknowledges_without_a_sign_in() {
+    let team = OnCall::start(SMALL_WITH_EDITS);
+    let phone = Phone::of(&team.bob());
+    let mut firing = group("DiskFull", "firing");
+    firing["commonAnnotations"] = json!({ "runbook_url": "https://wiki.example.org/disk" });
+    firing["alerts"][0]["labels"]["instance"] = json!("db1");
+    team.send(&team.add_source("alertmanager")["url"], &firing);
+    let ring = phone.rings("DiskFull");
+
+    let mut bob = Audit::start();
+    bob.browser.open(&format!("{}{}", url(team.cluster.client_ports[0]), path_of(&ring["click"])));
+    bob.browser.wait_for(css("[data-testid=ring-preview]").showing("db1"));
+    inspect(&mut bob, "on-call-ring-link", "[data-testid=ring-preview] a[href='https://wiki.example.org/disk']");
+
+    let id = team.wait_for_alert("DiskFull");
+    assert_eq!(team.alert(&id)["state"], "firing");
+    bob.browser.click(button("Acknowledge"));
+    has(&team.wait_for_state(&id, "acknowledged")["acknowledged"], json!({ "user": "bob" }));
+    finish(bob);
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver, and Python's axe-playwright-python"]
+fn one_click_answers_all_alerts_and_a_new_password_keeps_the_phone() {
+    let team = OnCall::start(SMALL_WITH_EDITS);
+    let mut bob = Audit::start();
+    arrive(&mut bob.browser, &team.cluster, "bob", "/settings");
+    let _phone = Phone::of(&team.bob());
+
+    bob.browser.click(button("Change password"));
+    bob.browser.wait_for(css("dialog").showing("ntfy"));
+    inspect(&mut bob, "on-call-password", "dialog [name=keep]:checked");
+    bob.browser.run(&format!(r#"document.querySelector("[name=old]").value = "{PASSWORD}""#));
+    bob.browser.fill(field("password", "password"), "another horse battery");
+    bob.browser.click(button("Keep them"));
+    assert_eq!(column(&team.bob().does("GET", "/v1/me/ring-setup", &json!(null))["devices"], "kind"), ["ntfy"]);
+
+    bob.browser.click(ALERTS_ROW);
+    for (within, titles) in [(DOCK, ["Mail is slow", "Search is slow"]), ("main", ["Disk is full", "Queue is long"])] {
+        let ids = titles.map(|title| team.page(title));
+        bob.browser.wait_for(ready(within, "Acknowledge all 2"));
+        picture(&mut bob.browser, "on-call-all");
+        bob.browser.click_with_mouse(ready(within, "Acknowledge all 2"));
+        for id in &ids {
+            team.wait_for_state(id, "acknowledged");
+        }
+        bob.browser.wait_for_no(named("button", "Acknowledge all 2"));
+    }
+
+    bob.browser.click(ready("main", "Resolve all"));
+    bob.browser.wait_for(css("dialog").showing("Resolve 4 alerts?"));
+    bob.browser.click(ready("dialog", "Resolve all"));
+    eventually("no open alert", || team.alerts("open").is_empty().then_some(()));
     finish(bob);
 }
