@@ -4,14 +4,15 @@ use super::topic::Topic;
 use crate::proposals::team_now;
 use crate::rings::situation::{Asker, Situation, note, note_delivery, read_rings};
 use actix_web::web;
-use futures_util::StreamExt;
 use futures_util::stream::{self, LocalBoxStream};
+use futures_util::{FutureExt, StreamExt};
 use lockstep_chat::{ChannelName, DeviceNews, PersonalList, Proof, RingDelivery, RingWay, Timestamp, UserName};
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::events::{StreamItem, Subscription, Wanted};
 use lockstep_gateway::limits::key::ClientKey;
 use lockstep_gateway::service::Caller;
 use lockstep_gateway::state::ClientApi;
+use lockstep_net::acceptor;
 use lockstep_protocol::feed::Change;
 use lockstep_protocol::ids::Index;
 use serde_json::Value;
@@ -75,6 +76,8 @@ impl Listener {
     }
 
     fn note_devices(&mut self, situation: &Situation) {
+        // A write still succeeds after the client has closed its side, although nobody may read it.
+        let is_listening = self.is_stream && acceptor::until_gone().now_or_never().is_none();
         let now = team_now(&self.api);
         for topic in &mut self.topics {
             let Some(device) = situation.device(topic.device) else { continue };
@@ -82,7 +85,7 @@ impl Listener {
             if rang_at > device.rang_at {
                 note_later(&self.api, &self.user, device.id, DeviceNews::Rang { receipt: None });
             }
-            if !self.is_stream {
+            if !is_listening {
                 continue;
             }
 

@@ -260,3 +260,16 @@ fn a_ring_names_the_new_member_and_the_host_unless_texts_are_hidden() {
     assert_eq!(text(&rung), "New: db2\nIts secret\nsource=db7");
     assert_eq!(text(&Situation { hides_mail_text: true, ..rung }), "An alert is waiting for you.");
 }
+
+#[test]
+fn a_ring_names_the_firing_member_if_its_card_describes_another_one() {
+    let text = |name: &str| {
+        let mut rung = situation(vec![ring(1)]);
+        let alert = &mut rung.rings.alerts[0];
+        alert.card.labels = vec![("source".into(), "db7".into())];
+        alert.members = vec![ShownMember { name: name.into(), is_new: false }];
+        Words::of_ring(&ENGLISH, &rung, &ring(1), MAIL).text
+    };
+    assert_eq!(text("db1"), "Firing: db1\nIts secret\nsource=db7");
+    assert_eq!(text("db7"), "Its secret\nsource=db7");
+}

@@ -99,6 +99,14 @@ impl Words {
         }
 
         let details = harmless(&format!("{}\n{}", alert.card.summary, other_labels(&alert.card))).trim().to_owned();
+
+        // The card is that of the last firing request, so it may describe only members that have recovered since.
+        let firing = Vec::from_iter(alert.members.iter().map(|one| line(&one.name)));
+        let is_described = |name: &String| details.contains(name) || self.title.contains(name);
+        if new.is_empty() && !firing.is_empty() && !firing.iter().any(is_described) {
+            lines.push(language.text("Firing: {names}", &[("names", &shortened(&firing.join("; "), NEWS_CHARS_MAX))]));
+        }
+
         if !details.is_empty() {
             lines.push(shortened(&details, TEXT_CHARS_MAX));
         }

@@ -2,7 +2,7 @@
 
 use crate::support::accounts::command;
 use crate::support::client_port;
-use crate::support::gate::eventually;
+use crate::support::gate::{WIDE, eventually};
 use crate::support::harness::{Plan, SMALL};
 use crate::support::http::Request;
 use crate::support::mock_server::allowing;
@@ -10,6 +10,8 @@ use crate::support::on_call::{OnCall, SETTINGS, TEAM, act, add_team, column, has
 use crate::support::phone::{Phone, button};
 use crate::support::ring_service::RingService;
 use serde_json::{Value, json};
+use std::io::{BufRead, BufReader, Write};
+use std::net::{Shutdown, TcpStream};
 
 fn hosts(names: &[&str], severity: &str) -> Value {
     let alert = |name: &&str| {
@@ -125,6 +127,26 @@ fn a_step_waits_for_a_webhook_that_counts_and_not_for_a_refused_ring() {
     eventually("the early step", || {
         team.whole_timeline(&id).starts_with("fired rang refused untaken rang").then_some(())
     });
+}
+
+#[test]
+fn a_stream_that_its_client_has_closed_takes_no_ring() {
+    let team = OnCall::start(SMALL);
+    let device = team.bob().does("POST", "/v1/me/ring-devices", &json!({ "kind": "ntfy" }));
+
+    let gateway = team.cluster.client_ports[0];
+    let mut stream = TcpStream::connect(gateway).expect("a connection");
+    stream.set_read_timeout(Some(WIDE)).expect("a time-out");
+    write!(stream, "GET {}/json HTTP/1.1\r\nHost: {gateway}\r\n\r\n", path_of(&device["url"])).expect("written");
+    let mut lines = BufReader::new(&stream).lines().map_while(Result::ok);
+    assert!(lines.any(|line| line.contains(r#""open""#)));
+    stream.shutdown(Shutdown::Write).expect("closed");
+
+    // The gateway would propose the note of a taken ring before it writes the ring, and so before the second page.
+    let id = team.page("Unheard");
+    assert!(lines.any(|line| line.contains("Unheard")));
+    team.page("Later");
+    assert!(!team.whole_timeline(&id).contains("accepted"));
 }
 
 #[test]
