@@ -6,7 +6,7 @@ use crate::support::client_port::{admin, get, send};
 use crate::support::gate::eventually;
 use crate::support::harness::{DEMO, Plan};
 use crate::support::http::{Client, Request};
-use crate::support::on_call::{OnCall, act, group, list, path_of, text};
+use crate::support::on_call::{OnCall, act, add_team, group, list, path_of, text};
 use crate::support::phone::Phone;
 use crate::support::push_service::PushService;
 use crate::support::site::Ended;
@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 use std::net::SocketAddr;
 use std::process::Command;
 use std::sync::Barrier;
+use std::sync::mpsc::{TryRecvError, channel};
 use std::thread::{scope, sleep};
 use std::time::{Duration, Instant};
 
@@ -35,29 +36,78 @@ fn report(client: &mut Client, hook: &Value, title: &str, status: &str) {
     assert_eq!(reply.status, 200, "{}", reply.json);
 }
 
+/// Opens and resolves one alert after the other.
+fn times_to_ring(team: &OnCall, hook: &Value, phone: &Phone, count: usize) -> Vec<Duration> {
+    let mut times = Vec::new();
+    for number in 0..count {
+        let title = format!("Alert {number}");
+        let mut client = team.cluster.client(number % 3);
+        let begun = Instant::now();
+        report(&mut client, hook, &title, "firing");
+        let ring = phone.rings(&title);
+        times.push(begun.elapsed());
+
+        report(&mut client, hook, &title, "resolved");
+        phone.clears(&ring);
+    }
+    times
+}
+
 #[test]
 #[ignore = "measures; run by name"]
 fn bar_from_the_request_to_the_ring() {
     let team = OnCall::start(THREE);
     let phone = Phone::of(&team.bob());
     let hook = team.add_source("alertmanager")["url"].take();
-    let mut times = Vec::new();
 
-    for number in 0..500 {
-        let title = format!("Alert {number}");
-        let mut client = team.cluster.client(number % 3);
-        let begun = Instant::now();
-        report(&mut client, &hook, &title, "firing");
-        let ring = phone.rings(&title);
-        times.push(begun.elapsed());
+    let [median, p99, worst] = spread(times_to_ring(&team, &hook, &phone, 500));
+    println!(
+        "500 alerts, to the ring at an ntfy stream: median {median:.1?}, p99 {p99:.1?}, worst {worst:.1?}; bar 1s"
+    );
+}
 
-        report(&mut client, &hook, &title, "resolved");
-        phone.clears(&ring);
-    }
+#[test]
+#[ignore = "measures; run by name"]
+fn bar_a_colleagues_flood_delays_no_other_team() {
+    let team = OnCall::start(THREE);
+    team.set_policy(&[(0, "on_call")], 3_600);
+    let flooded = Phone::of(&team.bob());
+    let own_hook = team.add_source("alertmanager")["url"].take();
+    let mut client = team.cluster.client(0);
+    (0..ALERTS).for_each(|number| report(&mut client, &own_hook, &format!("Noise {number}"), "firing"));
+
+    add_team(&team.ada(), "data", "incidents", &["ada"]);
+    let phone = Phone::of(&team.ada());
+    let source = json!({ "name": "data", "kind": "alertmanager" });
+    let hook = team.ada().does("POST", "/v1/on-call/teams/data/sources", &source)["url"].take();
+
+    let poll = format!("{}/json?poll=1", flooded.topic);
+    let as_bob = |path, body: Value| Request::with_body("POST", path, &body).with("Authorization", team.bob().1);
+    let floods = [
+        as_bob("/v1/alerts", json!({ "team": "ops", "title": "Noise" })),
+        as_bob("/v1/on-call/test", json!({})),
+        Request::new("GET", &poll),
+    ];
+
+    let times = scope(|threads| {
+        // A flood ends when its sender is dropped, also after a panic.
+        let mut stops = Vec::new();
+        for (number, request) in floods.iter().flat_map(|request| [request; 30]).enumerate() {
+            let mut client = team.cluster.client(number % 3);
+            let (stop, stopped) = channel::<()>();
+            stops.push(stop);
+            threads.spawn(move || {
+                while stopped.try_recv() == Err(TryRecvError::Empty) {
+                    let _ = client.send(request); // A refusal is expected.
+                }
+            });
+        }
+        times_to_ring(&team, &hook, &phone, 100)
+    });
 
     let [median, p99, worst] = spread(times);
     println!(
-        "500 alerts, to the ring at an ntfy stream: median {median:.1?}, p99 {p99:.1?}, worst {worst:.1?}; bar 1s"
+        "100 alerts beside a flood on 90 connections: median {median:.1?}, p99 {p99:.1?}, worst {worst:.1?}; bar 1s"
     );
 }
 
