@@ -73,6 +73,12 @@ impl Recovery {
     }
 }
 
+impl Recovery {
+    pub(crate) fn awaits_idle(&self) -> bool {
+        self.phase == Phase::Idle
+    }
+}
+
 impl World {
     /// Checks the progress, and schedules the next check.
     pub(super) fn check_recovery(&mut self) -> Checked {

@@ -18,14 +18,16 @@ fn agree<T: PartialEq + Debug>(what: &str, of: &dyn Debug, stored: T, modelled: 
 
 fn compare_alert(store: &Reference, id: AlertId, incident: &Incident) -> Checked {
     let AlertStory { alert, timeline } = story(store, id)?;
+    let (entries, is_whole) = promise::without_gap(&timeline);
     let mut fired = Vec::new();
-    for entry in timeline {
-        if let Happening::Step { rung, is_skipped, .. } = entry.what {
-            fired.push(Fired { rung: rung.into_iter().map(|(user, _)| user).collect(), is_skipped });
+    for entry in entries {
+        if let Happening::Step { rung, is_skipped, .. } = &entry.what {
+            fired.push(Fired { rung: rung.iter().map(|(user, _)| user.clone()).collect(), is_skipped: *is_skipped });
         }
     }
 
-    agree("the steps", &id, &fired, &incident.fired)?;
+    let lost = if is_whole { 0 } else { incident.fired.len().saturating_sub(fired.len()) };
+    agree("the steps", &id, &fired[..], &incident.fired[lost..])?;
     agree("the owner", &id, &alert.acknowledged, &incident.owner)?;
     agree("the silence", &id, alert.silence.map(|silence| (silence.kind, silence.until)), incident.silence)?;
     agree(

@@ -44,8 +44,11 @@ impl World {
     fn propose_due(&mut self, gateway: usize, primary: usize) {
         let now = self.gateway_time();
         let Some(reference) = &self.checker.reference else { return };
+        let mut due = promise::timers(reference);
+        due.retain(|timer| timer.due_at <= now && !(self.recovery.awaits_idle() && self.is_endless(timer)));
+
         let mut proposals = Vec::new();
-        for timer in promise::timers(reference).into_iter().filter(|timer| timer.due_at <= now) {
+        for timer in due {
             let key = format!("t{gateway}-{}-{}", self.now, proposals.len());
             proposals.extend(draw::proposal(&mut self.rng, reference, timer, &key, now));
         }
@@ -56,13 +59,18 @@ impl World {
         }
     }
 
+    /// The steps of a policy that repeats until somebody answers would keep the cluster busy for ever.
+    fn is_endless(&self, timer: &AlertTimer) -> bool {
+        let model = self.checker.reference.as_ref().and_then(|reference| reference.alerts.as_ref());
+        let incident = timer.task.alert().and_then(|id| model?.incidents.get(&id));
+        incident.is_some_and(|incident| incident.is_endless())
+    }
+
     /// S9: after the faults, each alert is acknowledged, is resolved, or reaches the end of its policy.
     pub(crate) fn unfinished_alert(&self) -> Option<String> {
         let model = self.checker.reference.as_ref()?.alerts.as_ref()?;
-        let is_endless = |id| model.incidents[&id].is_endless();
         let is_near = |timer: &AlertTimer| timer.due_at.0 < self.gateway_time().0 + NEAR_US;
-        let timer =
-            model.timers().into_iter().find(|timer| is_near(timer) && !timer.task.alert().is_some_and(is_endless))?;
+        let timer = model.timers().into_iter().find(|timer| is_near(timer) && !self.is_endless(timer))?;
         Some(format!("{timer:?} has not fired"))
     }
 }

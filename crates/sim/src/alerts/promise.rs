@@ -3,13 +3,16 @@
 use crate::reference::Reference;
 use lockstep_chat::{
     Alert, AlertId, AlertList, AlertOrigin, AlertState, AlertStory, AlertTask, AlertTimer, Happening, ReadAlert,
-    ReadAlertTimers, ReadAlerts, TIMERS_MAX, TeamId, Timestamp,
+    ReadAlertTimers, ReadAlerts, TIMERS_MAX, TeamId, TimelineEntry, Timestamp,
 };
 use lockstep_protocol::invariant::{Checked, Invariant, Violation, require};
 use std::collections::BTreeSet;
 
 /// Small, so that the checks also turn pages.
 const PAGE_ALERTS: u32 = 5;
+/// A timeline of this length may have lost entries, but none of its newest 400. An endless policy gets there.
+const FULL_ENTRIES: usize = 500;
+const NEWEST_ENTRIES: usize = 400;
 
 pub(super) fn timers(store: &Reference) -> Vec<AlertTimer> {
     let mut all: Vec<AlertTimer> = Vec::new();
@@ -84,18 +87,44 @@ pub(crate) fn check(store: &Reference) -> Checked {
     require(spare.is_none(), Invariant::Escalation, || format!("a step that must not fire has the timer {spare:?}"))
 }
 
-/// The first rule that an open alert breaks. Only the time since the last start has the alert's present policy.
+/// The newest entries that have no gap, and whether they are all.
+pub(super) fn without_gap(timeline: &[TimelineEntry]) -> (&[TimelineEntry], bool) {
+    if timeline.len() < FULL_ENTRIES { (timeline, true) } else { (&timeline[timeline.len() - NEWEST_ENTRIES..], false) }
+}
+
+/// The entries since the last start, which have the alert's present policy, and the number of steps before them.
+///
+/// `None` if the timeline has lost that start and all steps.
+fn present_entries(timeline: &[TimelineEntry], steps: usize) -> Option<(&[TimelineEntry], usize)> {
+    let (entries, is_whole) = without_gap(timeline);
+    let restart = entries.iter().rposition(|entry| matches!(entry.what, Happening::Restarted(_)));
+    if restart.is_some() || is_whole {
+        return Some((&entries[restart.unwrap_or(0)..], 0));
+    }
+
+    entries.iter().enumerate().find_map(|(first, entry)| {
+        let Happening::Step { round, step, .. } = entry.what else { return None };
+        Some((&entries[first..], usize::from(round) * steps + usize::from(step)))
+    })
+}
+
+/// The count of rounds stops at 255.
+fn is_place((round, step): (u8, u8), fired: usize, steps: usize) -> bool {
+    let place = usize::from(round) * steps + usize::from(step);
+    place == fired || (round == u8::MAX && place < fired && place % steps == fired % steps)
+}
+
+/// The first rule that an open alert breaks.
 fn flaw(AlertStory { alert, timeline }: &AlertStory) -> Option<&'static str> {
     let steps = alert.policy.steps.len();
-    let start = timeline.iter().rposition(|entry| matches!(entry.what, Happening::Restarted(_))).unwrap_or(0);
-    let mut fired = 0;
+    let (entries, mut fired) = present_entries(timeline, steps)?;
     let mut is_owned = false;
     let mut was_quiet = false;
-    for entry in &timeline[start..] {
+    for entry in entries {
         match &entry.what {
             Happening::Step { by: None, .. } if is_owned => return Some("a step follows an acknowledgement"),
             Happening::Step { round, step, .. } => {
-                if usize::from(*round) * steps + usize::from(*step) != fired {
+                if !is_place((*round, *step), fired, steps) {
                     return Some("a step is missing or doubled");
                 }
                 fired += 1;
@@ -122,10 +151,10 @@ fn flaw(AlertStory { alert, timeline }: &AlertStory) -> Option<&'static str> {
 
     let is_firing = alert.state() == AlertState::Firing;
     let is_urgent = is_firing && !alert.is_quiet();
-    let place = usize::from(alert.round) * steps + usize::from(alert.next_step);
+    let is_in_step = is_place((alert.round, alert.next_step), fired, steps);
     let rules = [
         (fired > 0 || was_quiet, "the start has fired no step"),
-        (place == fired && is_firing != is_owned, "an alert differs from its timeline"),
+        (is_in_step && is_firing != is_owned, "an alert differs from its timeline"),
         (alert.due_at.is_some() == (is_urgent && !alert.is_unanswered), "the next step does not fit the state"),
         (is_urgent || alert.ringing.is_empty(), "an acknowledged or quiet alert rings"),
         (
@@ -134,4 +163,43 @@ fn flaw(AlertStory { alert, timeline }: &AlertStory) -> Option<&'static str> {
         ),
     ];
     rules.into_iter().find(|(holds, _)| !holds).map(|(_, flaw)| flaw)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lockstep_chat::StepTarget;
+
+    /// The timeline that the store keeps of this many rounds of two steps.
+    fn endless(rounds: usize) -> Vec<TimelineEntry> {
+        let step = |place: usize| Happening::Step {
+            round: u8::try_from(place / 2).unwrap_or(u8::MAX),
+            step: u8::from(place % 2 == 1),
+            target: StepTarget::OnCall,
+            rung: Vec::new(),
+            is_skipped: false,
+            due_at: None,
+            by: None,
+        };
+        let kept = (0..100).chain(2 * rounds - NEWEST_ENTRIES..2 * rounds);
+        kept.map(|place| TimelineEntry { at: Timestamp(0), what: step(place) }).collect()
+    }
+
+    fn is_in_order(timeline: &[TimelineEntry]) -> bool {
+        let (entries, before) = present_entries(timeline, 2).expect("steps");
+        entries.iter().zip(before..).all(|(entry, fired)| {
+            matches!(entry.what, Happening::Step { round, step, .. } if is_place((round, step), fired, 2))
+        })
+    }
+
+    #[test]
+    fn s9_an_endless_policy_is_judged_by_its_newest_steps() {
+        for rounds in [251, 300, 1_000] {
+            let mut timeline = endless(rounds);
+            assert!(is_in_order(&timeline), "{rounds}");
+
+            timeline[450] = timeline[449].clone();
+            assert!(!is_in_order(&timeline), "{rounds}");
+        }
+    }
 }
