@@ -222,11 +222,15 @@ pub(crate) fn revoke_all(
     user: &UserName,
     is_chosen: impl Fn(&TokenKind) -> bool,
 ) -> Result<()> {
-    for token in tokens(store, user)?.iter().filter(|token| is_chosen(&token.kind)) {
-        revoke(store, user, token.id)?;
-    }
     if is_chosen(&TokenKind::Browser) {
         store.delete_if_present(keys::pager(user))?;
+    }
+    revoke_tokens(store, user, is_chosen)
+}
+
+fn revoke_tokens(store: &mut Overlay<'_>, user: &UserName, is_chosen: impl Fn(&TokenKind) -> bool) -> Result<()> {
+    for token in tokens(store, user)?.iter().filter(|token| is_chosen(&token.kind)) {
+        revoke(store, user, token.id)?;
     }
     Ok(())
 }

@@ -100,12 +100,28 @@ impl Operation for CreatePasswordLink {
     }
 }
 
+/// The devices that ring a person.
+pub(crate) enum Devices {
+    Removed,
+    Kept,
+}
+
 /// Sets the caller's password, and revokes the password links, sessions and grants. Tokens of programs stay valid.
-fn set_password(context: &mut Context<'_, '_, '_>, password: &Password) -> Result<Done, Failure> {
+pub(crate) fn set_password(
+    context: &mut Context<'_, '_, '_>,
+    password: &Password,
+    devices: Devices,
+) -> Result<Done, Failure> {
     let mut account = accounts::require_active(context.store, context.user)?;
     account.password = Some(password.clone());
     accounts::put(context.store, context.user, &account);
-    accounts::revoke_all(context.store, context.user, |kind| *kind == TokenKind::Link || kind.is_of_session())?;
+
+    let is_revoked = |kind: &TokenKind| *kind == TokenKind::Link || kind.is_of_session();
+    match devices {
+        Devices::Removed => accounts::revoke_all(context.store, context.user, is_revoked)?,
+        Devices::Kept => accounts::revoke_tokens(context.store, context.user, is_revoked)?,
+    }
+
     let user = context.user.clone();
     audit::add_and_emit(context, AccountChange::PasswordSet { user })
 }
@@ -145,7 +161,7 @@ impl Operation for SetPassword {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
-        set_password(context, &self.password)
+        set_password(context, &self.password, Devices::Removed)
     }
 }
 
@@ -184,7 +200,7 @@ impl Operation for UsePasswordLink {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
-        set_password(context, &self.password)
+        set_password(context, &self.password, Devices::Removed)
     }
 }
 

@@ -1,13 +1,11 @@
 //! A change of password that keeps the ways to ring its person.
 
-use crate::accounts::ops::SetPassword;
-use crate::on_call;
+use crate::accounts::ops::{Devices, SetPassword, set_password};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
-use crate::table::keys;
 use crate::table::overlay::Overlay;
 use crate::types::names::UserName;
 use serde::{Deserialize, Serialize};
@@ -41,13 +39,7 @@ impl Operation for SetPasswordKeepingDevices {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        let user = context.user;
-        let pager = context.store.read(&keys::pager(user))?;
-        let done = self.set.apply(context)?;
-
-        if let Some(pager) = pager {
-            on_call::put_pager(context.store, user, &pager);
-        }
-        Ok(done)
+        self.validate(context.store, context.user)?;
+        set_password(context, &self.set.password, Devices::Kept)
     }
 }
