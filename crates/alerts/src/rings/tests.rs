@@ -7,8 +7,8 @@ use super::situation::Situation;
 use super::token::{RingToken, Target};
 use super::words::Words;
 use lockstep_chat::{
-    Alert, AlertCard, AlertId, AlertOrigin, AlertRing, ChannelName, DeviceAddress, EscalationPolicy, Label,
-    OnCallSetup, Packed, Pager, RingDevice, RingWay, Rings, ShownMember, TeamId, Timestamp, UserName,
+    Alert, AlertCard, AlertId, AlertRing, ChannelName, DeviceAddress, Label, OnCallSetup, Packed, Pager, RingDevice,
+    RingWay, Rings, ShownMember, TeamId, Timestamp, UserName,
 };
 use lockstep_gateway::languages::ENGLISH;
 use lockstep_outgoing::{Fault, Next, Step};
@@ -63,37 +63,10 @@ pub(crate) fn situation(ringing: Vec<AlertRing>) -> Situation {
 }
 
 fn alert(ring: &AlertRing) -> Alert {
-    Alert {
-        id: ring.alert,
-        channel: ChannelName::new("secret").expect("a name"),
-        team: TeamId(Timestamp(1)),
-        group: UserName::anonymous(),
-        origin: AlertOrigin::Person,
-        key: None,
-        card: AlertCard { title: "A\nsecret".into(), summary: "Its se\u{1b}cret".into(), ..AlertCard::default() },
-        opened_at: ring.at,
-        count: 1,
-        fired_at: ring.at,
-        acknowledged: None,
-        resolved: None,
-        policy: EscalationPolicy { steps: Vec::new(), round_s: 1, repeats: 0, until_answered: false },
-        turn: ring.turn,
-        round: 0,
-        next_step: 0,
-        due_at: None,
-        ringing: Vec::new(),
-        is_unanswered: false,
-        changed_at: ring.id,
-        severity: None,
-        is_low: false,
-        silence: None,
-        awaited: None,
-        news_at: Timestamp(0),
-        has_open_news: false,
-        members: Vec::new(),
-        member_count: 0,
-        share: None,
-    }
+    let channel = ChannelName::new("secret").expect("a name");
+    let blank = Alert::blank((ring.alert.0, ring.at), TeamId(Timestamp(1)), channel, UserName::anonymous());
+    let card = AlertCard { title: "A\nsecret".into(), summary: "Its se\u{1b}cret".into(), ..AlertCard::default() };
+    Alert { card, turn: ring.turn, changed_at: ring.id, ..blank }
 }
 
 #[test]

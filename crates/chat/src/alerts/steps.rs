@@ -16,7 +16,7 @@ use crate::types::alerts::{RestartCause, Severity, Silence, SilenceKind};
 use crate::types::events::Change;
 use crate::types::feature::Feature;
 use crate::types::names::{Text, UserName};
-use crate::types::on_call::{AlertId, RingWay, SourceFormat, StepTarget};
+use crate::types::on_call::{RingWay, SourceFormat, StepTarget};
 use crate::types::time::Timestamp;
 
 /// The time in which a device must take one of a step's rings.
@@ -69,37 +69,8 @@ pub(super) fn new_alert(
     origin: AlertOrigin,
     card: AlertCard,
 ) -> Alert {
-    Alert {
-        id: AlertId(context.at),
-        channel: team.channel,
-        team: team.id,
-        group: team.group,
-        origin,
-        key: None,
-        card,
-        opened_at: context.wall,
-        count: 1,
-        fired_at: context.wall,
-        acknowledged: None,
-        resolved: None,
-        policy: team.policy,
-        turn: 0,
-        round: 0,
-        next_step: 0,
-        due_at: None,
-        ringing: Vec::new(),
-        is_unanswered: false,
-        changed_at: context.at,
-        severity: None,
-        is_low: false,
-        silence: None,
-        awaited: None,
-        news_at: Timestamp(0),
-        has_open_news: false,
-        members: Vec::new(),
-        member_count: 0,
-        share: None,
-    }
+    let OnCallTeam { id, channel, group, policy, .. } = team;
+    Alert { origin, card, policy, ..Alert::blank((context.at, context.wall), id, channel, group) }
 }
 
 /// Posts a new alert, and begins its policy.

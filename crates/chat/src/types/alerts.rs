@@ -193,6 +193,41 @@ tagged! {
 }
 
 impl Alert {
+    /// A person's alert without a card and a policy. The operation with this timestamp opens it at the time `wall`.
+    pub fn blank((at, wall): (Timestamp, Timestamp), team: TeamId, channel: ChannelName, group: UserName) -> Self {
+        Self {
+            id: AlertId(at),
+            channel,
+            team,
+            group,
+            origin: AlertOrigin::Person,
+            key: None,
+            card: AlertCard::default(),
+            opened_at: wall,
+            count: 1,
+            fired_at: wall,
+            acknowledged: None,
+            resolved: None,
+            policy: EscalationPolicy { steps: Vec::new(), round_s: 0, repeats: 0, until_answered: false },
+            turn: 0,
+            round: 0,
+            next_step: 0,
+            due_at: None,
+            ringing: Vec::new(),
+            is_unanswered: false,
+            changed_at: at,
+            severity: None,
+            is_low: false,
+            silence: None,
+            awaited: None,
+            news_at: Timestamp(0),
+            has_open_news: false,
+            members: Vec::new(),
+            member_count: 0,
+            share: None,
+        }
+    }
+
     pub fn state(&self) -> AlertState {
         if self.resolved.is_some() {
             AlertState::Resolved
