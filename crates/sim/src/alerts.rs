@@ -229,7 +229,7 @@ impl Alerts {
 
     fn answer(&mut self, user: &UserName, answer: &AlertsAnswer) -> Option<()> {
         self.prove_device(user, answer.device)?;
-        for id in &answer.alerts {
+        for id in BTreeSet::from_iter(&answer.alerts) {
             let incident = self.incidents.get(id)?;
             let has_seen_all = answer.seen.is_none_or(|seen| seen >= incident.news_at);
             let by = AlertActor::Person(user.clone(), answer.way);

@@ -17,6 +17,7 @@ use crate::types::names::{ChannelName, UserName};
 use crate::types::on_call::{AlertId, OnCallRefusal, RingWay};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// It skips the alerts that are gone, or that the caller cannot see.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -48,7 +49,7 @@ pub enum AnswerKind {
 }
 
 impl AlertsAnswer {
-    fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<Vec<AlertId>, Failure> {
+    fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<Vec<Alert>, Failure> {
         require_valid(self.alerts.len() <= ALERTS_PAGE_MAX, "one answer covers at most 100 alerts")?;
         if let AnswerKind::Snooze { seconds, .. } = self.kind {
             require_valid((1..=SNOOZE_SECONDS_MAX).contains(&seconds.into()), "a snooze lasts 1 second to 24 hours")?;
@@ -58,7 +59,7 @@ impl AlertsAnswer {
         }
 
         let mut visible = Vec::new();
-        for &id in &self.alerts {
+        for &id in BTreeSet::from_iter(&self.alerts) {
             if let Some(alert) = find(store, id)?
                 && Reader::user(user).may_see(store, &alert.channel)?
             {
@@ -66,7 +67,7 @@ impl AlertsAnswer {
                     on_call::can_ring(store, &alert.channel, user)?,
                     OnCallRefusal::CannotRing(user.clone()).into(),
                 )?;
-                visible.push(id);
+                visible.push(alert);
             }
         }
         Ok(visible)
@@ -113,10 +114,8 @@ impl Operation for AnswerAlerts {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        for id in self.answer.check(context.store, context.user)? {
-            if let Some(alert) = find(context.store, id)? {
-                self.answer.change(context, alert)?;
-            }
+        for alert in self.answer.check(context.store, context.user)? {
+            self.answer.change(context, alert)?;
         }
 
         if let Some(device) = self.answer.device {
