@@ -141,6 +141,9 @@ fn card(body: &Value, listing: &Listing<'_>) -> AlertCard {
     let words = words.filter(|words| *words != title && listing.trouble().is_none());
     let mut lines = Vec::from_iter(words.map(str::to_owned));
     lines.extend(listing.lines(&[&title, words.unwrap_or_default()]));
+    if body["truncatedAlerts"].as_u64().is_some_and(|count| count > 0) {
+        lines.push("The sender cuts this list, which can hide a further failure. Turn its max_alerts off.".to_owned());
+    }
     AlertCard { summary: lines.join("\n"), title, labels, links: links.into_iter().flatten().collect() }
 }
 

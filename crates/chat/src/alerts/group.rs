@@ -32,6 +32,8 @@ pub(super) struct Incident<'s> {
     /// `None` for a new alert, and for one from cluster version 12.
     stored: Option<Members>,
     members: Members,
+    /// The number of members that the request has ended.
+    ended: u32,
     duty: &'s Duty,
 }
 
@@ -48,7 +50,7 @@ impl<'s> Incident<'s> {
         let members = Option::clone(&stored).unwrap_or_else(|| Members { since, ..Members::default() });
 
         let group = Group { source: source.id, team: team.id, key };
-        Ok(Self { source, team, group, alert, stored, members, duty })
+        Ok(Self { source, team, group, alert, stored, members, ended: 0, duty })
     }
 
     pub(super) fn is_from_version_12(&self) -> bool {
@@ -77,9 +79,12 @@ impl<'s> Incident<'s> {
         }
 
         if self.members.has_firing() || roster.is_cut {
-            if !ended.is_empty() {
+            // The sender calls a cut group resolved even if a member behind the cut has just begun.
+            let count = if roster.is_cut { self.members.follow_count(roster, self.ended) } else { 0 };
+            let news = News { count, has_unseen: count > 0, ..News::default() };
+            if !ended.is_empty() || news != News::default() {
                 self.tell_recovered(context, ended)?;
-                self.save(context, None, News::default())?;
+                self.save(context, None, news)?;
             }
         } else if let Some(alert) = self.alert {
             steps::resolve(context, alert, AlertActor::Source)?;
@@ -118,6 +123,7 @@ impl<'s> Incident<'s> {
     /// Returns the names of the members that have ended.
     fn end(&mut self, store: &mut Overlay<'_>, roster: &Roster, is_last: bool) -> Result<Vec<String>> {
         let ended = self.members.end(roster, is_last);
+        self.ended = ended.len() as u32;
         let when = (roster.sender, self.duty.now);
         for member in &ended {
             self.group.record_end(store, member, true, when)?;
@@ -141,7 +147,7 @@ impl<'s> Incident<'s> {
 
     fn news_of(&mut self, roster: &Roster) -> News {
         let rings_only_high = self.source.rings_only_high;
-        self.members.fire(roster, &|severity| !(rings_only_high && severity.is_some_and(Severity::is_low)))
+        self.members.fire(roster, self.ended, &|severity| !(rings_only_high && severity.is_some_and(Severity::is_low)))
     }
 
     fn fire<'e>(mut self, context: &mut Context<'_, '_, 'e>, roster: &Roster, firing: Firing<'e>) -> Result<AlertId> {

@@ -1,7 +1,7 @@
 //! Holds a firing that may be a twin's late copy. No firing is dropped.
 //!
 //! Two unlinked Alertmanagers send everything twice, in any order. So a firing from another sender, within a minute of
-//! its member's end, waits 6 minutes for that sender's end. Without one, it rings.
+//! its member's end, waits 6 minutes for a further end. Without one, it rings.
 
 use super::members::SENDERS_MAX;
 use super::records::{GroupMember, INSTANCES_MAX, Roster};
@@ -115,12 +115,10 @@ impl Group {
         Ok(())
     }
 
-    /// A held firing ends by its own sender, or by a later end.
+    /// Any sender's end counts. In a linked pair, the first twin answers the other's stale firing with its end again.
     pub(super) fn cancel(&self, store: &mut Overlay<'_>, roster: &Roster) -> Result<()> {
-        let is_ended = |firing: &HeldFiring| {
-            let listed = roster.resolved.iter().find(|one| one.fingerprint == firing.member.fingerprint);
-            listed.is_some_and(|one| firing.sender == roster.sender || one.ends_at > firing.member.ends_at)
-        };
+        let is_ended =
+            |firing: &HeldFiring| roster.resolved.iter().any(|one| one.fingerprint == firing.member.fingerprint);
         self.change(store, |held| held.firings.retain(|firing| !is_ended(firing)))
     }
 

@@ -8,7 +8,8 @@ use crate::types::alerts::{Alert, Severity, ShownMember};
 use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Beyond it, a member that has ended is forgotten, or else the one with the earliest start.
 const KNOWN_MAX: usize = 1_000;
@@ -36,7 +37,8 @@ impl Known {
 tagged! {
     #[derive(Clone, Debug, Default, PartialEq, Eq)]
     pub struct Members;
-    Known(known: Vec<Known>) = Vec::new(),
+    /// By fingerprint.
+    Known(known: BTreeMap<u64, Known>) = BTreeMap::new(),
     /// The highest severity so far. `None` before the first firing.
     Highest(highest: Option<Severity>) = None,
     /// The last count of each sender.
@@ -58,16 +60,12 @@ pub(super) struct News {
 }
 
 impl Members {
-    fn place_of(&self, fingerprint: u64) -> Option<usize> {
-        self.known.iter().position(|known| known.member.fingerprint == fingerprint)
-    }
-
     fn firing(&self) -> impl Iterator<Item = &GroupMember> {
-        self.known.iter().filter(|known| known.is_firing).map(|known| &known.member)
+        self.known.values().filter(|known| known.is_firing).map(|known| &known.member)
     }
 
     pub(super) fn fires(&self, fingerprint: u64) -> bool {
-        self.firing().any(|member| member.fingerprint == fingerprint)
+        self.known.get(&fingerprint).is_some_and(|known| known.is_firing)
     }
 
     pub(super) fn has_firing(&self) -> bool {
@@ -76,29 +74,26 @@ impl Members {
 
     /// Returns the members that have ended. `is_last` says that the request has no firing one.
     pub(super) fn end(&mut self, roster: &Roster, is_last: bool) -> Vec<GroupMember> {
-        let mut ends = Vec::new();
-        for GroupMember { fingerprint, ends_at, .. } in &roster.resolved {
-            let place = self.place_of(*fingerprint);
-            ends.extend(place.filter(|&at| self.known[at].is_ended_at(*ends_at, roster.sender)).zip(Some(*ends_at)));
-        }
+        let listed = BTreeMap::from_iter(roster.resolved.iter().map(|one| (one.fingerprint, one.ends_at)));
+        let mut ends = listed.clone();
+        ends.retain(|one, end| self.known.get(one).is_some_and(|known| known.is_ended_at(*end, roster.sender)));
 
         if is_last && !roster.is_cut {
-            let cohorts = BTreeSet::from_iter(ends.iter().map(|(place, _)| self.known[*place].cohort));
-            let end = ends.iter().map(|(_, end)| *end).max().unwrap_or_default();
-            let is_listed =
-                |known: &Known| roster.resolved.iter().any(|one| one.fingerprint == known.member.fingerprint);
-            for (place, known) in self.known.iter().enumerate() {
-                let is_meant = roster.resolved.is_empty() || (cohorts.contains(&known.cohort) && !is_listed(known));
+            let cohorts = BTreeSet::from_iter(ends.keys().map(|one| self.known[one].cohort));
+            let end = ends.values().copied().max().unwrap_or_default();
+            for (fingerprint, known) in &self.known {
+                let is_meant =
+                    listed.is_empty() || (cohorts.contains(&known.cohort) && !listed.contains_key(fingerprint));
                 if is_meant && known.is_ended_at(end, roster.sender) {
-                    ends.push((place, end));
+                    ends.insert(*fingerprint, end);
                 }
             }
         }
 
         let mut ended = Vec::new();
-        for (place, end) in ends {
-            let known = &mut self.known[place];
-            if std::mem::take(&mut known.is_firing) {
+        for (fingerprint, known) in &mut self.known {
+            if let Some(&end) = ends.get(fingerprint) {
+                known.is_firing = false;
                 known.member.ends_at = end;
                 ended.push(known.member.clone());
             }
@@ -106,13 +101,13 @@ impl Members {
         ended
     }
 
-    /// Takes the firing members of a request. `counts` says whether a severity is news at this source.
-    pub(super) fn fire(&mut self, roster: &Roster, counts: &dyn Fn(Option<Severity>) -> bool) -> News {
+    /// Takes the firing members of a request that has ended `ended` others. `counts` says whether a severity is news.
+    pub(super) fn fire(&mut self, roster: &Roster, ended: u32, counts: &dyn Fn(Option<Severity>) -> bool) -> News {
         let mut news = News::default();
-        let latest = self.known.iter().map(|known| known.member.starts_at).max().unwrap_or_default();
+        let latest = self.known.values().map(|known| known.member.starts_at).max().unwrap_or_default();
         let mut old_severity = None;
         for member in &roster.firing {
-            let known = self.place_of(member.fingerprint).map(|place| &self.known[place]);
+            let known = self.known.get(&member.fingerprint);
             let is_news = match known {
                 Some(known) => !known.is_firing || member.starts_at > known.member.starts_at,
                 None if self.is_from_before(member) => false,
@@ -128,8 +123,11 @@ impl Members {
             self.keep(member, roster.sender);
         }
 
-        let added = self.follow_count(roster).filter(|_| counts(roster.severity));
-        news.count = (news.names.len() as u32).max(added.unwrap_or_default());
+        let added = self.follow_count(roster, ended);
+        news.count = news.names.len() as u32;
+        if counts(roster.severity) {
+            news.count = news.count.max(added);
+        }
         news.has_unseen |= news.count as usize > news.names.len();
 
         let severity = roster.severity.unwrap_or_default();
@@ -139,6 +137,7 @@ impl Members {
 
         self.has_gaps |= roster.is_partial();
         self.join(roster);
+        self.forget_oldest();
         news
     }
 
@@ -149,43 +148,50 @@ impl Members {
     }
 
     fn keep(&mut self, member: &GroupMember, sender: u64) {
-        if let Some(place) = self.place_of(member.fingerprint) {
-            let known = &mut self.known[place];
-            let starts_at = known.member.starts_at.max(member.starts_at);
-            known.member = GroupMember { starts_at, ends_at: known.member.ends_at, ..member.clone() };
-            known.is_firing = true;
-            known.sender = sender;
-            return;
-        }
+        let new = || Known { member: member.clone(), is_firing: true, cohort: member.fingerprint, sender };
+        let known = self.known.entry(member.fingerprint).or_insert_with(new);
 
-        self.known.push(Known { member: member.clone(), is_firing: true, cohort: member.fingerprint, sender });
-        let rank = |place: &usize| (self.known[*place].is_firing, self.known[*place].member.starts_at);
-        if let Some(place) = (0..self.known.len()).min_by_key(rank).filter(|_| self.known.len() > KNOWN_MAX) {
-            self.has_gaps |= self.known.remove(place).is_firing;
+        let starts_at = known.member.starts_at.max(member.starts_at);
+        known.member = GroupMember { starts_at, ends_at: known.member.ends_at, ..member.clone() };
+        known.is_firing = true;
+        known.sender = sender;
+    }
+
+    fn forget_oldest(&mut self) {
+        let Some(spare @ 1..) = self.known.len().checked_sub(KNOWN_MAX) else { return };
+        let rank = |known: &Known| (known.is_firing, known.member.starts_at, known.member.fingerprint);
+        for (is_firing, _, fingerprint) in BTreeSet::from_iter(self.known.values().map(rank)).into_iter().take(spare) {
+            self.known.remove(&fingerprint);
+            self.has_gaps |= is_firing;
         }
     }
 
-    /// Returns the growth of a group whose list is not whole. A twin's copy of a count is no growth.
-    fn follow_count(&mut self, roster: &Roster) -> Option<u32> {
+    /// Returns the members that have joined a group whose list is not whole. A twin's copy of a count adds none.
+    pub(super) fn follow_count(&mut self, roster: &Roster, ended: u32) -> u32 {
         if roster.count == 0 {
-            return None;
+            return 0;
         }
 
         let own = self.counts.iter().position(|(sender, _)| *sender == roster.sender);
         let own = own.map(|place| self.counts.remove(place).1);
         let former = own.or_else(|| self.counts.iter().map(|(_, count)| *count).max());
-        let is_copy = self.counts.iter().any(|(_, count)| *count == roster.count);
+        let is_copy = ended == 0 && self.counts.iter().any(|(_, count)| *count == roster.count);
 
         self.counts.insert(0, (roster.sender, roster.count));
         self.counts.truncate(SENDERS_MAX);
-        former.filter(|_| roster.is_partial() && !is_copy).map(|former| roster.count.saturating_sub(former))
+        match former {
+            Some(former) if roster.is_partial() && !is_copy => {
+                roster.count.saturating_sub(former.saturating_sub(ended))
+            }
+            Some(_) | None => 0,
+        }
     }
 
     fn join(&mut self, roster: &Roster) {
-        let places = roster.firing.iter().chain(&roster.resolved).filter_map(|one| self.place_of(one.fingerprint));
-        let cohorts = BTreeSet::from_iter(places.map(|place| self.known[place].cohort));
+        let listed = roster.firing.iter().chain(&roster.resolved).filter_map(|one| self.known.get(&one.fingerprint));
+        let cohorts = BTreeSet::from_iter(listed.map(|known| known.cohort));
         let Some(&first) = cohorts.first() else { return };
-        for known in self.known.iter_mut().filter(|known| cohorts.contains(&known.cohort)) {
+        for known in self.known.values_mut().filter(|known| cohorts.contains(&known.cohort)) {
             known.cohort = first;
         }
     }
@@ -194,7 +200,9 @@ impl Members {
     pub(super) fn show(&self, alert: &mut Alert, fired: Option<&Roster>, news: &[String]) {
         let was_new = |name: &String| alert.members.iter().any(|shown| shown.is_new && shown.name == *name);
         let shown = |name: &String| ShownMember { name: name.clone(), is_new: news.contains(name) || was_new(name) };
-        let mut members = Vec::from_iter(self.firing().map(|member| shown(&member.name)));
+        let mut firing = Vec::from_iter(self.firing());
+        firing.sort_by_key(|member| (Reverse(member.starts_at), &member.name));
+        let mut members = Vec::from_iter(firing.into_iter().map(|member| shown(&member.name)));
         members.sort_by_key(|member| !member.is_new);
 
         let unlisted = fired.filter(|roster| roster.firing.is_empty() || roster.is_partial());

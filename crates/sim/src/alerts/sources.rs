@@ -122,10 +122,7 @@ impl Source {
     fn follow_ends(&mut self, report: &SourceReport, roster: &Roster, ended: &BTreeMap<u64, (Timestamp, Timestamp)>) {
         let mut all =
             BTreeMap::from_iter(roster.resolved.iter().map(|one| (one.fingerprint, (one.starts_at, one.ends_at))));
-        self.waiting.retain(|one| {
-            let listed = all.get(&one.member.fingerprint).filter(|_| one.key == report.key);
-            listed.is_none_or(|(_, end)| one.sender != roster.sender && *end <= one.member.ends_at)
-        });
+        self.waiting.retain(|one| one.key != report.key || !all.contains_key(&one.member.fingerprint));
 
         all.extend(ended);
         for (fingerprint, (start, end)) in all {

@@ -6,7 +6,7 @@ use crate::support::gate::{WIDE, eventually};
 use crate::support::harness::{Plan, SMALL};
 use crate::support::http::Request;
 use crate::support::mock_server::allowing;
-use crate::support::on_call::{OnCall, SETTINGS, TEAM, act, add_team, column, has, list, path_of, text};
+use crate::support::on_call::{OnCall, SETTINGS, TEAM, act, add_team, column, group, has, list, path_of, text};
 use crate::support::phone::{Phone, button};
 use crate::support::ring_service::RingService;
 use serde_json::{Value, json};
@@ -91,10 +91,12 @@ fn a_low_alert_reaches_only_the_inbox_of_the_person_on_call() {
 #[test]
 fn one_answer_stops_a_storm_and_a_later_alert_rings_on() {
     let team = OnCall::start(SMALL);
-    let storm = || (0..120).for_each(|number| drop(team.page(&format!("Host {number}"))));
+    let source = team.add_source("alertmanager");
     let firing = || team.get("/v1/open-alerts")["firing"].clone();
 
-    storm();
+    for number in 0..200 {
+        team.send(&source["url"], &group(&format!("Host {number}"), "firing"));
+    }
     let token = team.bob().does("GET", "/v1/me/rings", &Value::Null)["all"].clone();
     let later = team.page("Later");
     team.bob().does("POST", &format!("/v1/rings/{}", text(&token)), &Value::Null);
@@ -107,7 +109,7 @@ fn one_answer_stops_a_storm_and_a_later_alert_rings_on() {
     assert_eq!((firing(), team.get("/v1/open-alerts")["alerts"][0]["id"].clone()), (json!(1), json!(last)));
 
     let (is_done, said) = command(&team.cluster, Some(team.bob().1), &["alert", "resolve", "--all"]);
-    assert!(is_done && said.contains("Before: 123 open, 1 firing. Now: 0 open, 0 firing."), "{said}");
+    assert!(is_done && said.contains("Before: 203 open, 1 firing. Now: 0 open, 0 firing."), "{said}");
 }
 
 #[test]

@@ -132,7 +132,6 @@ fn a_firing_of_the_twin_after_a_time_out_rings_after_six_minutes() {
     night.take(0, roster(1, &[DB1], &[]));
     night.take(100, roster(1, &[], &[ended(DB1, 100)]));
     assert_eq!(night.take(110, roster(2, &[DB1], &[])), Timestamp(0));
-    night.take(120, roster(1, &[], &[ended(DB1, 100)]));
 
     night.pass(469);
     assert!(!night.is_rung("bob"));
@@ -141,14 +140,16 @@ fn a_firing_of_the_twin_after_a_time_out_rings_after_six_minutes() {
 }
 
 #[test]
-fn the_late_firing_and_end_of_an_unlinked_twin_ring_nobody() {
-    let mut night = Night::upgraded();
-    night.take(0, roster(1, &[DB1], &[]));
-    night.take(100, roster(1, &[], &[ended(DB1, 100)]));
-    night.take(110, roster(2, &[DB1], &[]));
-    night.take(400, roster(2, &[], &[ended(DB1, 100)]));
+fn the_late_firing_of_a_twin_rings_nobody_if_either_twin_ends_it() {
+    for sender in [1, 2] {
+        let mut night = Night::upgraded();
+        night.take(0, roster(1, &[DB1], &[]));
+        night.take(100, roster(1, &[], &[ended(DB1, 100)]));
+        night.take(110, roster(2, &[DB1], &[]));
+        night.take(400, roster(sender, &[], &[ended(DB1, 100)]));
 
-    assert!(!night.is_rung("bob") && night.timers().is_empty());
+        assert!(!night.is_rung("bob") && night.timers().is_empty());
+    }
 }
 
 #[test]
@@ -228,4 +229,32 @@ fn without_a_whole_list_a_higher_count_is_news_and_no_request_ends_the_alert() {
     night.take(3, cut(2, &[DB1], 6));
     night.take(100, Roster { is_cut: true, ..roster(1, &[], &[ended(DB1, 100), ended(DB2, 100)]) });
     assert_eq!(night.state(id), AlertState::Acknowledged);
+}
+
+#[test]
+fn a_member_that_begins_behind_the_cut_rings_although_the_listed_ones_end() {
+    for (resolved, firing) in [(&[DB1, DB2][..], &[][..]), (&[DB1], &[DB2])] {
+        let mut night = Night::upgraded();
+        let id = night.take(0, roster(1, &[DB1, DB2], &[]));
+        night.acknowledge("bob", id, None);
+
+        let resolved = Vec::from_iter(resolved.iter().map(|host| ended(*host, 100)));
+        night.take(100, Roster { count: firing.len() as u32 + 1, is_cut: true, ..roster(1, firing, &resolved) });
+        assert!(night.is_rung("bob"));
+    }
+}
+
+#[test]
+fn an_alert_forgets_the_members_that_have_ended_first() {
+    let mut night = Night::upgraded();
+    let id = night.take(0, roster(1, &[DB1], &[]));
+    for batch in 0..6 {
+        let hosts = Vec::from_iter((0..199).map(|number| (100 + batch * 200 + number, 50, 0)));
+        night.take(60, roster(1, &[&hosts[..], &[DB1]].concat(), &[]));
+        night.take(70, roster(1, &[DB1], &Vec::from_iter(hosts.iter().map(|host| ended(*host, 70)))));
+    }
+    night.acknowledge("bob", id, None);
+
+    night.take(80, roster(1, &[DB1], &[]));
+    assert!(!night.is_rung("bob"));
 }
