@@ -103,9 +103,8 @@ impl Alerts {
         let agrees = match action {
             Action::ReportAlert(new) => outcome_of(self.report(&new.report, None)) == *outcome,
             Action::ReportAlertFrom(new) => outcome_of(self.report(&new.report, Some(&new.roster))) == *outcome,
-            Action::PageTeam(new) if is_done => {
-                outcome_of(self.open(new.page.team, None, None, &new.page.duty)) == *outcome
-            }
+            Action::PageTeam(new) if is_done => outcome_of(self.page(&new.page, None)) == *outcome,
+            Action::PagePerson(new) if is_done => outcome_of(self.page(&new.page, Some(&new.person))) == *outcome,
             Action::ActOnAlert(act) => self.act(user, act).is_some() == is_done,
             Action::AnswerAlerts(all) if is_done => self.answer(user, &all.answer).is_some(),
             Action::FireAlertTimer(fired) => self.fire(&fired.due).is_some() && is_done,

@@ -318,6 +318,7 @@ draws! { d;
     ReportAlertFrom = d.report_with_members()?,
     AnswerAlerts { answer: d.alerts_answer()?.into() },
     PageTeam { page: d.new_page()?.into() },
+    PagePerson { page: d.new_page()?.into(), person: d.responder() },
     ActOnAlert = d.act_on_alert()?,
     FireAlertTimer { due: d.due_timer()?.into() },
     SendTestAlert { whom: d.tested()?.into(), now: d.clock() },

@@ -9,7 +9,7 @@ use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
 use crate::support::http::Request;
 use crate::support::on_call::{OnCall, act, column, group, has, path_of};
-use crate::support::page::{LIVE, PASSWORD, accept, picture, url};
+use crate::support::page::{LIVE, PASSWORD, accept, picture, picture_in_each_look, url};
 use crate::support::phone::{self, Phone};
 use serde_json::json;
 
@@ -37,6 +37,15 @@ fn arrive(browser: &mut Browser, cluster: &Cluster, user: &str, path: &str) {
 /// A button, once it takes clicks.
 fn ready(within: &str, name: &str) -> Element {
     named(&format!("{within} button:not([aria-disabled=true], [aria-busy=true])"), name)
+}
+
+/// Takes a picture of the open menu.
+fn choose(audit: &mut Audit, menu: impl Into<Element>, item: &str, name: &str) {
+    audit.browser.click(menu);
+    audit.browser.wait_for(css("dialog [role=menu]").showing(item));
+    picture_in_each_look(&mut audit.browser, name);
+    audit.browser.look_like(LAPTOP);
+    audit.browser.click(css("dialog [role=menuitem]").showing(item));
 }
 
 fn finish(mut audit: Audit) {
@@ -86,6 +95,8 @@ fn an_admin_sets_a_team_up_and_is_rung_and_a_member_sees_nothing_before() {
 
     let phone = add_phone(&mut ada, &cluster);
     ada.check(&["go('/admin/on-call')"], "main:has([data-testid=team-row]) [name=pushover_token]");
+    picture_in_each_look(&mut ada.browser, "on-call-admin");
+    ada.browser.look_like(LAPTOP);
     ada.check(&["go('/alerts/teams/ops')", "press('Add a source')"], "[data-testid=source]");
     ada.browser.click(button("Create"));
     ada.check(&[], "[data-testid=source-address]");
@@ -93,6 +104,10 @@ fn an_admin_sets_a_team_up_and_is_rung_and_a_member_sees_nothing_before() {
     ada.browser.click(button("Done"));
     ada.browser.wait_for_no("[data-testid=on-call-notice]");
     inspect(&mut ada, "on-call-team", "[data-testid=source-row][data-kind=alertmanager]");
+    choose(&mut ada, "[data-testid=source-row] [aria-haspopup=menu]", "Pause for 1 h", "on-call-pause");
+    ada.browser.wait_for(css("[data-testid=source-row]").showing("Paused until"));
+    choose(&mut ada, "[data-testid=source-row] [aria-haspopup=menu]", "End the pause", "on-call-paused");
+    ada.browser.wait_for(css("[data-testid=source-row]").showing("Nothing received yet"));
 
     let firing = Request::with_body("POST", path_of(&address), &group("DiskFull", "firing"));
     assert_eq!(cluster.insist(&firing).status, 200);
@@ -116,6 +131,21 @@ fn an_admin_sets_a_team_up_and_is_rung_and_a_member_sees_nothing_before() {
     finish(ada);
 }
 
+fn search_the_history(bob: &mut Audit) {
+    let search = |words: &str| {
+        format!(
+            "const input = document.querySelector('.alert-search input');
+            input.value = '{words}';
+            input.dispatchEvent(new Event('input'));"
+        )
+    };
+
+    bob.browser.run(&search("site mail"));
+    bob.browser.wait_for(css("main").showing("No resolved alert has these words"));
+    bob.browser.run(&search("DOWN site"));
+    inspect(bob, "alert-history", "[data-testid=alert-row][data-state=resolved]");
+}
+
 /// A ring takes the whole screen. If another person takes that alert, the next one follows.
 fn answer_on_a_phone(bob: &mut Audit, team: &OnCall) {
     bob.browser.look_like(PHONE);
@@ -125,6 +155,7 @@ fn answer_on_a_phone(bob: &mut Audit, team: &OnCall) {
     bob.browser.wait_for(css(WHOLE_SCREEN).showing("1 more alert waits").showing("Mail is slow"));
     bob.checks |= 1; // Every second look is a phone.
     bob.check(&[], WHOLE_SCREEN);
+    picture(&mut bob.browser, "on-call-whole-screen");
 
     act(&team.ada(), "acknowledge", &first);
     bob.browser.wait_for(css(WHOLE_SCREEN).showing("Search is slow"));
@@ -168,18 +199,30 @@ fn a_page_rings_and_its_card_and_timeline_follow_it_to_its_end() {
     bob.browser.wait_for(css("[data-type=acknowledged] ~ [data-testid=message]").showing("Rolling back"));
     inspect(&mut bob, "alert-timeline", "[data-testid=alert-timeline]");
 
+    choose(&mut bob, ready("[data-testid=thread]", "Snooze"), "1 h", "alert-snooze");
+    bob.browser.wait_for(css("[data-testid=thread]").showing("Snoozed"));
+
     bob.browser.click(ready("[data-testid=thread]", "Resolve"));
     bob.browser.wait_for(css("[data-testid=alert-moment][data-type=resolved]").showing("bob resolved it"));
     bob.browser.wait_for_no("[data-testid=alerts-count]");
-    assert_eq!(team.timeline(&id), "fired rang rang acknowledged resolved");
+    assert_eq!(team.timeline(&id), "fired rang rang acknowledged snoozed resolved");
 
     bob.check(&["go('/alerts/history')"], "[data-testid=alert-row][data-state=resolved]");
+    search_the_history(&mut bob);
     answer_on_a_phone(&mut bob, &team);
     bob.browser.click(ALERTS_ROW);
     inspect(&mut bob, "alerts", "[data-testid=alert-row][data-state=acknowledged]");
     bob.check(&["press('Page somebody')"], "[data-testid=page-somebody]");
+    bob.browser.run(
+        "const person = document.querySelector('[name=person]');
+        person.value = 'ada';
+        person.dispatchEvent(new Event('change'));",
+    );
+    bob.browser.wait_for(css("[data-testid=page-line]").showing("This rings ada"));
+    inspect(&mut bob, "on-call-page", "[data-testid=page-somebody]");
     bob.browser.fill(field("page-somebody", "title"), "A <b>bold</b> claim");
     bob.browser.wait_for(css("[data-testid=alert-row][data-state=firing]").showing("A <b>bold</b> claim"));
+    assert_eq!(team.alert(&team.wait_for_alert("claim"))["ringing"][0], "ada");
     finish(bob);
 }
 

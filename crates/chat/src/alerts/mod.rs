@@ -47,7 +47,7 @@ pub mod ops {
     pub use crate::alerts::act::{ActOnAlert, AlertAct};
     pub use crate::alerts::answer::{AlertsAnswer, AnswerAlerts, AnswerKind};
     pub use crate::alerts::fire::{DueTimer, FireAlertTimer};
-    pub use crate::alerts::page::{NewPage, PageTeam};
+    pub use crate::alerts::page::{NewPage, PagePerson, PageTeam};
     pub use crate::alerts::report::{AlertSignal, ReportAlert, ReportAlertFrom, SourceReport};
     pub use crate::alerts::restore::SilenceAlerts;
     pub use crate::alerts::rings::{SettleRings, Settled};

@@ -1,8 +1,8 @@
-//! A person opens an alert for an on-call team.
+//! A person opens an alert for an on-call team, or for one of its members.
 
 use super::records::Duty;
-use super::{check_content, index, require_team, steps};
-use crate::on_call::OnCallTeam;
+use super::{check_content, index, require_team, require_valid, steps};
+use crate::on_call::{self, OnCallTeam};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
@@ -12,13 +12,20 @@ use crate::table::overlay::Overlay;
 use crate::types::alerts::{Alert, AlertCard, AlertOrigin};
 use crate::types::feature::Feature;
 use crate::types::names::{Text, UserName};
-use crate::types::on_call::TeamId;
+use crate::types::on_call::{StepTarget, TeamId};
 use serde::{Deserialize, Serialize};
 
 /// The caller becomes the author of the message. The timestamp of the operation is the alert's id.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct PageTeam {
     pub page: Box<NewPage>,
+}
+
+/// Like [`PageTeam`], but the policy's first step rings this member of the team.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct PagePerson {
+    pub page: Box<NewPage>,
+    pub person: UserName,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -34,11 +41,48 @@ fn share_in(version: u16, user: &UserName) -> Option<u64> {
 }
 
 impl NewPage {
-    fn check(&self, store: &Overlay<'_>, user: &UserName, share: Option<u64>) -> Result<OnCallTeam, Failure> {
-        let team = require_team(store, user, self.team)?;
+    /// Returns the team, with the policy of the new alert.
+    fn check(
+        &self,
+        store: &Overlay<'_>,
+        (user, version): (&UserName, u16),
+        person: Option<&UserName>,
+    ) -> Result<OnCallTeam, Failure> {
+        let mut team = require_team(store, user, self.team)?;
         check_content(&self.text, &self.card)?;
-        index::require_share(store, team.id, share)?;
+        index::require_share(store, team.id, share_in(version, user))?;
+
+        if let Some(person) = person {
+            let is_member = on_call::members(store, &team)?.contains(person);
+            require_valid(
+                is_member,
+                "`person` is no member of this team who can be rung; choose one, or leave it out",
+            )?;
+            if let Some(first) = team.policy.steps.first_mut() {
+                first.target = StepTarget::Person(person.clone());
+            }
+        }
         Ok(team)
+    }
+
+    fn validate(&self, store: &Overlay<'_>, caller: (&UserName, u16), person: Option<&UserName>) -> Validated {
+        let team = self.check(store, caller, person)?;
+        self.duty.require_current(store, team.id)?;
+        Ok(team.channel)
+    }
+
+    fn open<'e>(&'e self, context: &mut Context<'_, '_, 'e>, person: Option<&UserName>) -> Result<Done, Failure> {
+        context.require_newest()?;
+        let team = self.check(context.store, (context.user, context.version), person)?;
+
+        let share = share_in(context.version, context.user);
+        let alert = Alert { share, ..steps::new_alert(context, team, AlertOrigin::Person, self.card.clone()) };
+        steps::open(context, alert, &self.text, &self.duty)?;
+        Ok(context.done())
+    }
+
+    fn text_bytes(&self) -> usize {
+        self.text.as_str().len() + self.card.bytes()
     }
 }
 
@@ -55,7 +99,7 @@ impl Operation for PageTeam {
     }
 
     fn text_bytes(&self) -> usize {
-        self.page.text.as_str().len() + self.page.card.bytes()
+        self.page.text_bytes()
     }
 
     fn request_identity(&self) -> Vec<u8> {
@@ -72,19 +116,40 @@ impl Operation for PageTeam {
     }
 
     fn validate_in(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Validated {
-        let team = self.page.check(store, user, share_in(version, user))?;
-        self.page.duty.require_current(store, team.id)?;
-        Ok(team.channel)
+        self.page.validate(store, (user, version), None)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        context.require_newest()?;
-        let share = share_in(context.version, context.user);
-        let team = self.page.check(context.store, context.user, share)?;
+        self.page.open(context, None)
+    }
+}
 
-        let NewPage { text, card, duty, .. } = &*self.page;
-        let alert = Alert { share, ..steps::new_alert(context, team, AlertOrigin::Person, card.clone()) };
-        steps::open(context, alert, text, duty)?;
-        Ok(context.done())
+impl Operation for PagePerson {
+    type Output = Done;
+
+    const GUESTS: Guests<Self> = Guests::Refused;
+    const ASSISTANTS: Assistants<Self> = Assistants::Refused;
+    const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
+    const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+
+    fn text_bytes(&self) -> usize {
+        self.page.text_bytes()
+    }
+
+    fn request_identity(&self) -> Vec<u8> {
+        let NewPage { team, text, card, duty: _ } = &*self.page;
+        whole_request(b"PagePerson", &(team, text, card, &self.person))
+    }
+
+    fn right(&self) -> Right<'_> {
+        Right::Write
+    }
+
+    fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
+        self.page.validate(store, (user, Feature::RingsAgain.since()), Some(&self.person))
+    }
+
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+        self.page.open(context, Some(&self.person))
     }
 }

@@ -82,7 +82,7 @@ pub(super) fn follow(action: &Action, context: &mut Context<'_, '_, '_>) -> Resu
             StorePositions AddOnCallTeam ChangePager ChangeOnCallSettings ReportAlert
             PageTeam ActOnAlert FireAlertTimer SendTestAlert SettleRings SilenceAlerts
             Vote ClosePoll ChangeBookmarks ChangePasskeys UsePasskey ImportMarks PostFromHost SetWebhookSecret
-            ReportAlertFrom AnswerAlerts SetPasswordKeepingDevices
+            ReportAlertFrom AnswerAlerts SetPasswordKeepingDevices PagePerson
         } => {}
     }
 

@@ -370,6 +370,7 @@ operations! {
     ReportAlertFrom since 13,
     AnswerAlerts since 13,
     SetPasswordKeepingDevices since 13,
+    PagePerson since 13,
 }
 
 impl Action {

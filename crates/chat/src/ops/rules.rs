@@ -111,7 +111,7 @@ fn check_account(action: &Action, store: &Overlay<'_>, user: &UserName) -> Resul
             ChangeGrant RecordActivity StorePositions AddOnCallTeam ChangeOnCallTeam ChangePager ChangeOnCallSettings
             NoteOnCall ReportAlert PageTeam ActOnAlert FireAlertTimer SendTestAlert SettleRings SilenceAlerts
             RemoveFile Vote ClosePoll ChangeBookmarks ChangePasskeys UsePasskey ImportMarks PostFromHost SetWebhookSecret
-            ReportAlertFrom AnswerAlerts SetPasswordKeepingDevices
+            ReportAlertFrom AnswerAlerts SetPasswordKeepingDevices PagePerson
         } => Ok(()),
     }
 }

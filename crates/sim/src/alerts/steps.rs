@@ -4,8 +4,8 @@ use super::members::Roll;
 use super::{Alerts, Corner, after};
 use crate::plan::SECOND;
 use lockstep_chat::{
-    AlertActor, AlertId, ChannelName, Duty, EscalationPolicy, Severity, SilenceKind, SourceId, StepTarget, TeamId,
-    Timestamp, UserName,
+    AlertActor, AlertId, ChannelName, Duty, EscalationPolicy, NewPage, Severity, SilenceKind, SourceId, StepTarget,
+    TeamId, Timestamp, UserName,
 };
 use std::collections::BTreeSet;
 
@@ -129,6 +129,18 @@ impl Alerts {
         self.incidents.insert(id, incident);
         self.start(id, duty, false)?;
         Some(id)
+    }
+
+    /// For this one start, the person stands in the team's first step.
+    pub(super) fn page(&mut self, page: &NewPage, person: Option<&UserName>) -> Option<AlertId> {
+        let policy = self.teams.get(&page.team)?.policy.clone();
+        if let Some(person) = person {
+            self.teams.get_mut(&page.team)?.policy.steps.first_mut()?.target = StepTarget::Person(person.clone());
+        }
+
+        let id = self.open(page.team, None, None, &page.duty);
+        self.teams.get_mut(&page.team)?.policy = policy;
+        id
     }
 
     /// Starts the team's policy from its first step, unless the source keeps the alert quiet.

@@ -32,7 +32,7 @@ impl Dice<'_> {
             76..84 => Kind::ChangeOnCallTeam,
             84..86 => Kind::ChangePager,
             86..92 => Kind::NoteOnCall,
-            92..94 => self.pick(&[Kind::PageTeam, Kind::PageTeam, Kind::SilenceAlerts]),
+            92..94 => self.pick(&[Kind::PageTeam, Kind::PagePerson, Kind::SilenceAlerts]),
             _ => return Ok(self.come_or_go()),
         };
         Ok(self.action(kind))

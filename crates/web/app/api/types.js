@@ -1460,6 +1460,7 @@
 
 /**
  * @typedef {{
+ *   person?: string | null,
  *   team: string,
  *   text?: string | null,
  *   title: string,

@@ -7,8 +7,8 @@ use crate::proposals::{self, team_now, text_of, tidy, write_past_changes};
 use crate::v1::on_call::team_to_change;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    ActOnAlert, AlertAct, AlertCard, AlertId, AlertsAnswer, AnswerAlerts, AnswerKind, Duty, Invalid, NewPage, PageTeam,
-    ReadAlert, ReadOnCallTeams, RingWay, TeamId, TypedWrite,
+    ActOnAlert, AlertAct, AlertCard, AlertId, AlertsAnswer, AnswerAlerts, AnswerKind, Duty, Invalid, NewPage,
+    PagePerson, PageTeam, ReadAlert, ReadOnCallTeams, RingWay, TeamId, TypedWrite,
 };
 use lockstep_gateway::endpoint::spec::MESSAGE_BYTES;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
@@ -103,6 +103,8 @@ struct NewAlert {
     title: String,
     /// Plain text. It is cut to 1,000 characters.
     text: Option<String>,
+    /// A member of the team, whom the first step rings instead of its own people.
+    person: Option<String>,
 }
 
 impl JsonBody for NewAlert {
@@ -123,7 +125,13 @@ impl NewAlert {
 impl Endpoint for Open {
     const SPEC: Spec = Spec::new("open_alert", Method::POST, "/v1/alerts", Rights::All)
         .statuses(&[StatusCode::CREATED])
-        .errors(&[Code::OnCallTeamNotFound, Code::TooManyAlerts, Code::OnCallChanged, Code::ClusterOpen])
+        .errors(&[
+            Code::OnCallTeamNotFound,
+            Code::TooManyAlerts,
+            Code::OnCallChanged,
+            Code::InvalidOnCall,
+            Code::ClusterOpen,
+        ])
         .answer_bytes(MESSAGE_BYTES);
     type Body = NewAlert;
     type Answer<'a> = AlertJson;
@@ -134,9 +142,16 @@ impl Endpoint for Open {
         let view = team_to_change(context, &names::handle(&body.team)?).await?;
         let team = view.team.id;
 
-        let page = |duty| PageTeam { page: Box::new(NewPage { team, text: text.clone(), card: card.clone(), duty }) };
-        let id = write_with_duty(context, team, proposals::duty_of(context.api, &view.team).await, page).await?.at;
-        Reply::of(&read(context, AlertId(id)).await?)
+        let known = proposals::duty_of(context.api, &view.team).await;
+        let page = |duty| Box::new(NewPage { team, text: text.clone(), card: card.clone(), duty });
+        let done = if let Some(person) = &body.person {
+            let person = names::handle(person)?;
+            write_with_duty(context, team, known, |duty| PagePerson { page: page(duty), person: person.clone() })
+                .await?
+        } else {
+            write_with_duty(context, team, known, |duty| PageTeam { page: page(duty) }).await?
+        };
+        Reply::of(&read(context, AlertId(done.at)).await?)
     }
 }
 

@@ -129,3 +129,18 @@ fn a_test_lists_its_answers_and_makes_a_device_count() {
     let alert = night.fire("disk");
     assert_eq!(night.steps(alert), [(0, 0)]);
 }
+
+#[test]
+fn a_page_for_a_member_rings_them_first_and_then_follows_the_policy() {
+    let mut night = Night::upgraded();
+    let page = |night: &Night, name| PagePerson { page: night.page().page, person: user(name) };
+    let no_member = "`person` is no member of this team who can be rung; choose one, or leave it out";
+    assert_eq!(night.cluster.by("ada", page(&night, "nobody")), refused(OnCallRefusal::invalid(no_member).into()));
+
+    let id = night.by("ada", page(&night, "eve"));
+    assert!(night.is_rung("eve") && !night.is_rung("bob"));
+    night.pass(60);
+    night.pass(120);
+    assert!(night.is_rung("bob"));
+    assert_eq!(night.steps(id), [(0, 0), (0, 1), (0, 2)]);
+}

@@ -1,4 +1,4 @@
-// A person pages an on-call team: with the command, or in a dialog. Both name whom they will ring.
+// A person pages an on-call team or one of its members: with the command, or in a dialog. Both name whom they will ring.
 
 import { request } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
@@ -17,35 +17,40 @@ import { b } from "./parts.js";
 import { now, someNames } from "./words.js";
 /** @import { OnCallTeam } from "../../api/types.js" */
 
-/** A step whose people cannot be reached is skipped, so the next one rings at once, too. @param {OnCallTeam} team */
-function whom(team) {
-  const steps = team.policy.steps.map((step) => peopleOf(team, step, now()));
+/**
+ * A step whose people cannot be reached is skipped, so the next one rings at once, too.
+ * @param {OnCallTeam} team
+ * @param {string} person who stands in the first step, or ""
+ */
+function whom(team, person) {
+  const steps = team.policy.steps.map((step, place) => (person && !place ? [person] : peopleOf(team, step, now())));
   const last = steps.findIndex((people) => people.some((user) => !team.unreachable.includes(user)));
   const people = [...new Set(steps.slice(0, last < 0 ? undefined : last + 1).flat())];
   const values = { b, names: someNames(people, nameOf), team: team.title };
 
   if (!people.length) return t("Nobody can be rung");
   if (last < 0) return rich("This rings <b>{names}</b> in {team}, but may reach no device", values);
-  return last === 0 && team.policy.steps[0].target === "on_call"
+  return last === 0 && !person && team.policy.steps[0].target === "on_call"
     ? rich("This rings <b>{names}</b>, who is on call in {team}", values)
     : rich("This rings <b>{names}</b> in {team}", values);
 }
 
 /** @param {OnCallTeam | undefined} team */
-const audience = (team) =>
+const audience = (team, person = "") =>
   h(
     "p",
     { class: "alert-said", role: "status", "data-testid": "page-line" },
     icon("ring"),
-    h("span", null, team ? whom(team) : pagingUsage()),
+    h("span", null, team ? whom(team, person) : pagingUsage()),
   );
 
 /** @param {{ channel: string, text: string }} props */
 export const PageLine = ({ channel, text }) => audience(readPaging(text, channel).team);
 
 /** @param {string} team @param {string} title @param {string} text */
-async function page(team, title, text) {
-  const { channel } = await request("POST", "/v1/alerts", { team, title, text: text || undefined });
+async function page(team, title, text, person = "") {
+  const body = { team, title, text: text || undefined, person: person || undefined };
+  const { channel } = await request("POST", "/v1/alerts", body);
   toast(t("The alert is in {channel}.", { channel: labelOf(channel) }));
   reloadAlerts();
 }
@@ -58,23 +63,37 @@ export async function runPaging(typed, channel) {
   await page(team.team, title, text);
 }
 
+/** @param {string} label @param {string} name @param {string} value @param {(value: string) => void} choose @param {string[][]} options */
+function choice(label, name, value, choose, options) {
+  const onChange = (/** @type {any} */ event) => choose(event.target.value);
+  return h(
+    "label",
+    { class: "field" },
+    h("span", { class: "label" }, label),
+    h(
+      "select",
+      { class: "input", name, value, onChange },
+      options.map(([value, text]) => h("option", { value }, text)),
+    ),
+  );
+}
+
 /** @param {string} [first] the key of the team that is chosen at first */
 export const openPaging = (first) =>
   openDialog({ title: t("Page somebody"), testid: "page-somebody" }, (close) => {
     const [key, setKey] = useState(first || allTeams()[0]?.team);
-    const onChange = (/** @type {any} */ event) => setKey(event.target.value);
-    const options = allTeams().map(({ team, title }) => h("option", { value: team }, title));
+    const [chosen, setPerson] = useState("");
+    const members = findTeam(key)?.members ?? [];
+    const person = members.includes(chosen) ? chosen : "";
+
+    const people = [["", t("Whoever the team rings first")], ...members.map((user) => [user, nameOf(user)])];
     return h(
       Form,
-      { action: t("Ring now"), cancel: close, send: ({ title, text }) => page(key, title, text).then(close) },
-      h(
-        "label",
-        { class: "field" },
-        h("span", { class: "label" }, t("Team")),
-        h("select", { class: "input", name: "team", value: key, onChange }, options),
-      ),
+      { action: t("Ring now"), cancel: close, send: ({ title, text }) => page(key, title, text, person).then(close) },
+      choice(t("Team"), "team", key, setKey, allTeams().map(({ team, title }) => [team, title])),
+      choice(t("Person"), "person", person, setPerson, people),
       h(Field, { label: t("What is wrong?"), name: "title", required: true, maxlength: TITLE_MAX }),
       h(Field, { label: t("Details (optional)"), name: "text", maxlength: 1_000 }),
-      audience(findTeam(key)),
+      audience(findTeam(key), person),
     );
   });

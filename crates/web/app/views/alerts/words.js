@@ -164,3 +164,10 @@ export function endWords(alert) {
   if (user) return t("By {name}, after {time}", { name: firstName(user), time });
   return alert.origin === "heartbeat" ? t("Came back after {time}", { time }) : t("After {time}", { time });
 }
+
+/** Whether the card has each typed word, in any case. @param {Alert} alert @param {string} typed */
+export function hasWords({ title, text, source, labels, members }, typed) {
+  const parts = [title, text, source, ...labels.map(({ value }) => value), ...(members ?? []).map(({ name }) => name)];
+  const all = parts.join("\n").toLowerCase();
+  return typed.toLowerCase().split(/\s+/).every((word) => all.includes(word));
+}

@@ -2,24 +2,45 @@
 
 import { get, withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { useEffect, useRef } from "../../lib/hooks.js";
+import { useEffect, useRef, useState } from "../../lib/hooks.js";
 import { locale, plural, t } from "../../lib/language.js";
 import { daysAgo, showSince, showWhole } from "../../lib/time.js";
 import { alertChanges } from "../../store/alerts.js";
 import { teamTitle } from "../../store/on-call.js";
 import { alertPath } from "../alerts/card.js";
 import { stateSign } from "../alerts/parts.js";
-import { ageOf } from "../alerts/words.js";
+import { ageOf, hasWords } from "../alerts/words.js";
 import { firstName } from "../call/words.js";
 import { showDayAhead } from "../times/when.js";
 import { Avatar } from "../ui/avatar.js";
+import { Filter } from "../ui/form.js";
 import { More, usePages } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
 /** @import { Alert, OpenAlerts } from "../../api/types.js" */
 
+/** A search reads this many alerts at once, and this many times before it offers to go on. */
+const SEARCHED = { limit: 100, reads: 10 };
+
+/** @param {string} team @param {string} typed @param {string | undefined} before @param {AbortSignal} signal */
+async function search(team, typed, before, signal) {
+  /** @type {Alert[]} */
+  const items = [];
+  for (let read = 0; read < SEARCHED.reads && items.length < SEARCHED.limit; read++) {
+    const path = withQuery("/v1/alerts", { state: "resolved", team, limit: SEARCHED.limit, before });
+    /** @type {OpenAlerts} */
+    const { alerts, next } = await get(path, { signal });
+    items.push(...alerts.filter((alert) => hasWords(alert, typed)));
+    before = next ?? undefined;
+    if (!before) break;
+  }
+  return { items, next: before };
+}
+
 /** A list that follows the changes. @param {"open" | "resolved"} state @param {string} team or "" for all */
-export function useAlerts(state, team, limit = 50) {
-  const list = usePages(team, async (before, signal) => {
+export function useAlerts(state, team, limit = 50, typed = "") {
+  const list = usePages(`${team} ${typed}`, async (before, signal) => {
+    if (typed) return search(team, typed, before, signal);
+
     const path = state === "open"
       ? withQuery("/v1/open-alerts", { team, limit, after: before })
       : withQuery("/v1/alerts", { state, team, limit, before });
@@ -60,11 +81,12 @@ function showEnd(at) {
 /** @param {Alert} alert */
 function pastRow(alert) {
   const at = alert.resolved?.at ?? alert.fired_at;
+  const team = h("bdi", { class: "cut meta" }, teamTitle(alert.team));
   const link = h(
     "a",
     { class: "row", href: alertPath(alert), title: alert.title },
     h("span", { class: "alert-state" }, stateSign(alert)),
-    h("bdi", { class: "cut" }, alert.title),
+    h("span", { class: "alert-past-title" }, h("bdi", { class: "cut" }, alert.title), team),
   );
   const cells = [
     link,
@@ -94,7 +116,18 @@ export function pastTable(alerts) {
 
 /** @param {{ team: string }} props */
 export function History({ team }) {
-  const list = useAlerts("resolved", team);
-  if (list.isEmpty) return h(Empty, { icon: "siren", title: t("No alert is resolved yet") });
-  return [pastTable(list.items), h(More, { list })];
+  const [typed, setTyped] = useState("");
+  const list = useAlerts("resolved", team, 50, typed.trim());
+  if (list.isEmpty && list.isCurrent && !typed) {
+    return h(Empty, { icon: "siren", title: t("No alert is resolved yet") });
+  }
+
+  const isMissing = list.isCurrent && typed && !list.error && !list.items.length;
+  const missing = list.next ? t("None of the latest alerts has these words") : t("No resolved alert has these words");
+  return [
+    h(Filter, { label: t("Find a resolved alert"), class: "alert-search", value: typed, onInput: setTyped }),
+    pastTable(list.items),
+    isMissing && h(Empty, { icon: "search", title: missing }),
+    h(More, { list, label: typed ? t("Search older alerts") : undefined }),
+  ];
 }
