@@ -127,6 +127,8 @@ impl<'a> Listing<'a> {
         let members =
             |all: &[&Value]| all.iter().filter_map(|alert| self.member_of(alert)).take(INSTANCES_MAX).collect();
         let severities = self.firing.iter().map(|alert| severity_of(&alert["labels"]["severity"]));
+        // The severity of a member behind the cut is unknown, which counts as high.
+        let severities = severities.chain((self.unlisted > 0).then_some(None));
         let count = self.unlisted.saturating_add(self.firing.len() as u64);
         Roster {
             sender: text(sender).map_or(0, hash_of),

@@ -67,6 +67,9 @@ fn a_partly_known_group_neither_resolves_nor_counts_as_a_repeat() {
     };
     assert!(changed(4, "/truncatedAlerts", json!(1)).roster.is_cut);
     assert!(fired(&changed(1, "/truncatedAlerts", json!(1))).0.summary.ends_with("Turn its max_alerts off."));
+    let low = json!([{ "status": "firing", "labels": { "severity": "info" } }]);
+    let cut = json!({ "status": "firing", "groupKey": "a", "alerts": low, "truncatedAlerts": 1 });
+    assert_eq!(hook(&cut).roster.severity, None, "the hidden member may be critical");
     assert!(fired(&changed(1, "/truncatedAlerts", json!(u64::MAX))).1.is_empty());
     assert!(fired(&changed(1, "/alerts/1/fingerprint", Value::Null)).1.is_empty());
 

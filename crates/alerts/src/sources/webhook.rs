@@ -85,7 +85,7 @@ pub fn notice(body: &Value) -> Result<Notice, ApiError> {
     };
 
     let mut roster = listing.roster(&body["externalURL"]);
-    if roster.firing.is_empty() {
+    if roster.firing.is_empty() && !roster.is_cut {
         roster.severity = severity_of(&body["commonLabels"]["severity"]);
     }
     Ok(Notice { roster, ended, ..notice })

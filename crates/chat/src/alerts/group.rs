@@ -84,7 +84,7 @@ impl<'s> Incident<'s> {
             let news = News { count, has_unseen: count > 0, ..News::default() };
             if !ended.is_empty() || news != News::default() {
                 self.tell_recovered(context, ended)?;
-                self.save(context, None, news)?;
+                self.save(context, (count > 0).then_some(roster), news)?;
             }
         } else if let Some(alert) = self.alert {
             steps::resolve(context, alert, AlertActor::Source)?;

@@ -12,8 +12,11 @@ use crate::table::overlay::Overlay;
 use crate::types::alerts::{Alert, AlertCard, AlertOrigin};
 use crate::types::feature::Feature;
 use crate::types::names::{Text, UserName};
-use crate::types::on_call::{StepTarget, TeamId};
+use crate::types::on_call::{EscalationPolicy, PolicyStep, StepTarget, TeamId};
 use serde::{Deserialize, Serialize};
+
+/// The time that a person has for an answer, before the team's policy begins.
+const PERSON_SECONDS: u32 = 300;
 
 /// The caller becomes the author of the message. The timestamp of the operation is the alert's id.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -21,7 +24,7 @@ pub struct PageTeam {
     pub page: Box<NewPage>,
 }
 
-/// Like [`PageTeam`], but the policy's first step rings this member of the team.
+/// Like [`PageTeam`], but a step for this member of the team comes before the team's policy.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct PagePerson {
     pub page: Box<NewPage>,
@@ -38,6 +41,15 @@ pub struct NewPage {
 
 fn share_in(version: u16, user: &UserName) -> Option<u64> {
     Feature::RingsAgain.is_in(version).then(|| index::share_of(user))
+}
+
+fn after_step_for(person: &UserName, mut policy: EscalationPolicy) -> EscalationPolicy {
+    for step in &mut policy.steps {
+        step.after_s = step.after_s.saturating_add(PERSON_SECONDS);
+    }
+    policy.steps.insert(0, PolicyStep { after_s: 0, target: StepTarget::Person(person.clone()) });
+    policy.round_s = policy.round_s.saturating_add(PERSON_SECONDS);
+    policy
 }
 
 impl NewPage {
@@ -58,9 +70,7 @@ impl NewPage {
                 is_member,
                 "`person` is no member of this team who can be rung; choose one, or leave it out",
             )?;
-            if let Some(first) = team.policy.steps.first_mut() {
-                first.target = StepTarget::Person(person.clone());
-            }
+            team.policy = after_step_for(person, team.policy);
         }
         Ok(team)
     }

@@ -1,6 +1,7 @@
 //! Brings a team's open alerts in line with its present state, after each handover and each change of the team.
 //!
 //! The new person on call is rung for each urgent alert that nobody has answered. A notice tells them of all others.
+//! The acknowledgement of a person who has left ends, because nobody looks after that alert.
 
 use super::records::{ALERTS_PAGE_MAX, Duty};
 use super::{find, index, rings, save, seconds_after, silences, steps, timeline};
@@ -8,7 +9,7 @@ use crate::on_call::{self, OnCallTeam, Review};
 use crate::request::context::Context;
 use crate::table::keys::{id_of, under};
 use crate::table::kv::Result;
-use crate::types::alerts::{Alert, AlertState, Happening, RestartCause, Silence, SilenceKind};
+use crate::types::alerts::{Alert, AlertActor, AlertState, Happening, RestartCause, Silence, SilenceKind};
 use crate::types::on_call::{AlertId, StepTarget};
 use crate::types::time::Timestamp;
 
@@ -56,6 +57,10 @@ fn look_at(
         if is_handover || has_lost_all {
             hand_over(context, &mut alert, duty)?;
         }
+    } else if let Some((AlertActor::Person(owner, _), _)) = &alert.acknowledged
+        && !on_call::can_ring(context.store, &alert.channel, owner)?
+    {
+        steps::restart(context, &mut alert, duty, RestartCause::End(SilenceKind::Acknowledged))?;
     } else {
         follow_settings(context, &mut alert, team, duty)?;
     }

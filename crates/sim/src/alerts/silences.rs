@@ -90,6 +90,10 @@ impl Alerts {
                 let is_rung = incident.ringing.iter().any(|user| Some(user) == duty.on_call.as_ref());
                 let is_their_own = is_rung && changed_at.is_some_and(|at| id.0 > at);
                 self.hand_over(id, duty, holder != duty.on_call && !is_their_own)?;
+            } else if let Some((AlertActor::Person(owner, _), _)) = &incident.owner
+                && !self.accounts.can_ring(owner, &incident.channel)
+            {
+                self.start(id, duty, false)?;
             } else {
                 self.follow_settings(id, duty)?;
             }

@@ -4,8 +4,8 @@ use super::members::Roll;
 use super::{Alerts, Corner, after};
 use crate::plan::SECOND;
 use lockstep_chat::{
-    AlertActor, AlertId, ChannelName, Duty, EscalationPolicy, NewPage, Severity, SilenceKind, SourceId, StepTarget,
-    TeamId, Timestamp, UserName,
+    AlertActor, AlertId, ChannelName, Duty, EscalationPolicy, NewPage, PolicyStep, Severity, SilenceKind, SourceId,
+    StepTarget, TeamId, Timestamp, UserName,
 };
 use std::collections::BTreeSet;
 
@@ -131,11 +131,15 @@ impl Alerts {
         Some(id)
     }
 
-    /// For this one start, the person stands in the team's first step.
+    /// For this one start, a step for the person comes 5 minutes before the team's policy.
     pub(super) fn page(&mut self, page: &NewPage, person: Option<&UserName>) -> Option<AlertId> {
         let policy = self.teams.get(&page.team)?.policy.clone();
         if let Some(person) = person {
-            self.teams.get_mut(&page.team)?.policy.steps.first_mut()?.target = StepTarget::Person(person.clone());
+            let first = PolicyStep { after_s: 0, target: StepTarget::Person(person.clone()) };
+            let later = policy.steps.iter().map(|step| PolicyStep { after_s: step.after_s + 300, ..step.clone() });
+            let steps = [first].into_iter().chain(later).collect();
+            self.teams.get_mut(&page.team)?.policy =
+                EscalationPolicy { steps, round_s: policy.round_s + 300, ..policy };
         }
 
         let id = self.open(page.team, None, None, &page.duty);

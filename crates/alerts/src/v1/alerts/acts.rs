@@ -103,7 +103,7 @@ struct NewAlert {
     title: String,
     /// Plain text. It is cut to 1,000 characters.
     text: Option<String>,
-    /// A member of the team, whom the first step rings instead of its own people.
+    /// A member of the team, who is rung first. The team's policy follows after 5 minutes.
     person: Option<String>,
 }
 

@@ -139,8 +139,18 @@ fn a_page_for_a_member_rings_them_first_and_then_follows_the_policy() {
 
     let id = night.by("ada", page(&night, "eve"));
     assert!(night.is_rung("eve") && !night.is_rung("bob"));
-    night.pass(60);
-    night.pass(120);
+    night.pass(300);
     assert!(night.is_rung("bob"));
-    assert_eq!(night.steps(id), [(0, 0), (0, 1), (0, 2)]);
+    assert_eq!(night.steps(id), [(0, 0), (0, 1)]);
+}
+
+#[test]
+fn a_page_for_a_member_without_a_device_rings_the_person_on_call_at_once() {
+    let mut night = Night::with_devices(&["bob"]);
+    night.cluster.upgrade(PagePerson::SINCE);
+    let page = PagePerson { page: night.page().page, person: user("eve") };
+
+    let id = night.by("ada", page);
+    assert_eq!(night.steps(id), [(0, 0), (0, 1)]);
+    assert!(night.is_rung("bob"));
 }

@@ -183,3 +183,14 @@ fn a_heartbeat_that_was_resolved_by_hand_fires_again() {
     night.pass(1_010);
     assert!(night.is_rung("bob"));
 }
+
+#[test]
+fn the_acknowledgement_of_a_leaver_ends() {
+    let mut night = Night::upgraded();
+    let id = night.take(0, roster(1, &[DB1], &[]));
+    night.acknowledge("eve", id, None);
+
+    night.by("ada", DisableUser { user: user("eve") });
+    night.pass(1);
+    assert!(night.is_rung("bob"));
+}

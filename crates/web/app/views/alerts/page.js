@@ -20,10 +20,10 @@ import { now, someNames } from "./words.js";
 /**
  * A step whose people cannot be reached is skipped, so the next one rings at once, too.
  * @param {OnCallTeam} team
- * @param {string} person who stands in the first step, or ""
+ * @param {string} person who is rung before the first step, or ""
  */
 function whom(team, person) {
-  const steps = team.policy.steps.map((step, place) => (person && !place ? [person] : peopleOf(team, step, now())));
+  const steps = [...person ? [[person]] : [], ...team.policy.steps.map((step) => peopleOf(team, step, now()))];
   const last = steps.findIndex((people) => people.some((user) => !team.unreachable.includes(user)));
   const people = [...new Set(steps.slice(0, last < 0 ? undefined : last + 1).flat())];
   const values = { b, names: someNames(people, nameOf), team: team.title };
