@@ -61,6 +61,7 @@ pub use crate::types::alerts::*;
 pub use crate::types::audit::{AccountChange, Act};
 pub use crate::types::caller::{Caller, Proof, Scope, TokenHash, TokenKind};
 pub use crate::types::calls::{CALL_PEOPLE_MAX, CallNote, CallRefusal, CallService, Ring};
+pub use crate::types::codes::Code;
 pub use crate::types::events::{ChannelEdit, PersonalList};
 pub use crate::types::manifest::{CopyName, Manifest, PIECE_BYTES, Piece, PieceHash};
 pub use crate::types::model::*;

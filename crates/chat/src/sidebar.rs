@@ -2,7 +2,7 @@
 
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
@@ -56,6 +56,7 @@ impl Operation for SaveSidebar {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn text_bytes(&self) -> usize {
         encode(&self.0).len()

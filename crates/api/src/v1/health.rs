@@ -22,8 +22,11 @@ parameters! {
 }
 
 impl Endpoint for Healthz {
-    const SPEC: Spec =
-        Spec::new("healthz", Method::GET, "/healthz", Rights::Everybody).answer_bytes(0).lenient().for_any_host();
+    const SPEC: Spec = Spec::new("healthz", Method::GET, "/healthz", Rights::Everybody)
+        .answer_bytes(0)
+        .lenient()
+        .for_any_host()
+        .without_limits();
     type Body = ();
     type Answer<'a> = Health;
 
@@ -41,8 +44,11 @@ parameters! {
 }
 
 impl Endpoint for Readyz {
-    const SPEC: Spec =
-        Spec::new("readyz", Method::GET, "/readyz", Rights::Everybody).answer_bytes(0).lenient().for_any_host();
+    const SPEC: Spec = Spec::new("readyz", Method::GET, "/readyz", Rights::Everybody)
+        .answer_bytes(0)
+        .lenient()
+        .for_any_host()
+        .without_limits();
     type Body = ();
     type Answer<'a> = Health;
 
@@ -73,7 +79,7 @@ impl Answer for MetricsText {
 }
 
 impl Endpoint for Metrics {
-    const SPEC: Spec = Spec::new("metrics", Method::GET, "/metrics", Rights::Everybody).lenient();
+    const SPEC: Spec = Spec::new("metrics", Method::GET, "/metrics", Rights::Everybody).lenient().without_limits();
     type Body = ();
     type Answer<'a> = MetricsText;
 

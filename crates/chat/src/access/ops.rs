@@ -4,7 +4,7 @@ use crate::accounts::{self, audit};
 use crate::channels::conversations;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
@@ -58,6 +58,7 @@ impl Operation for CreateToken {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         [b"t", self.user.as_str().as_bytes(), b"\0", &encode(&self.kind)].concat()
@@ -102,6 +103,7 @@ impl Operation for RecordTokenUse {
     const ASSISTANTS: Assistants<Self> = Assistants::Allowed;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         [&b"y"[..], &self.token.0].concat()
@@ -142,6 +144,7 @@ impl Operation for RevokeToken {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
     const MAY_REVOKE_OWN_TOKEN: bool = true;
 
     fn request_identity(&self) -> Vec<u8> {

@@ -5,7 +5,7 @@
 use crate::accounts::{self, Record, audit};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
@@ -50,6 +50,7 @@ impl Operation for SetJoinLink {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"SetJoinLink", &self.link.as_ref().map(|link| (link.days, link.uses_max)))
@@ -102,6 +103,7 @@ impl Operation for UseJoinLink {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"UseJoinLink", &self.nonce)

@@ -7,7 +7,7 @@ use super::{require_visible, save, trial};
 use crate::on_call;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::read::Reader;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
@@ -111,6 +111,7 @@ impl Operation for ActOnAlert {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::Never;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn content_since(&self) -> u16 {
         if let AlertAct::Escalate { duty, .. } = &*self.act { duty.since() } else { 0 }

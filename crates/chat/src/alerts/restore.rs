@@ -5,7 +5,7 @@ use super::{find, index, prefix, rings, seconds_after, steps};
 use crate::on_call::{self, AlertTask, AlertTimer};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::keys::{id_of, under};
@@ -52,6 +52,7 @@ impl Operation for SilenceAlerts {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::Never;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         b"SilenceAlerts".to_vec()

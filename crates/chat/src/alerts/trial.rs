@@ -6,7 +6,7 @@ use crate::accounts::{self, attributes};
 use crate::on_call::{self, AlertTask, AlertTimer, OnCallTeam};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
@@ -151,6 +151,7 @@ impl Operation for SendTestAlert {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"SendTestAlert", &self.whom)

@@ -6,7 +6,7 @@ use crate::apps::{self, AppProgress, AppRecord, AppSettings, key, late, progress
 use crate::jobs::{self, JobName};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::sign_in::Concealed;
 use crate::table::failure::{Failure, require};
@@ -156,6 +156,7 @@ impl Operation for ChangeApp {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn text_bytes(&self) -> usize {
         self.settings().map_or(0, |settings| settings.json.len())
@@ -221,6 +222,7 @@ impl Operation for SaveAppProgress {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::Never; // A job that cannot save would repeat its deliveries.
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn text_bytes(&self) -> usize {
         self.apps.iter().map(|(.., progress)| progress.finished.len() * size_of::<u64>()).sum()

@@ -10,7 +10,7 @@ use crate::inbox::arrivals;
 use crate::messages::ops::{EditMessage, ExtrasEdit, PostPart, RichPost};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
@@ -153,6 +153,7 @@ impl Operation for PostFromHost {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::AsText;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|own| &mut own.message.post.channel);
+    const NEW_CHANNEL: NewChannel = NewChannel::Possible;
 
     fn text_bytes(&self) -> usize {
         self.message.text_bytes()

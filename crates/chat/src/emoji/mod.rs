@@ -6,7 +6,7 @@ use crate::accounts;
 use crate::accounts::pictures::Picture;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach;
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
@@ -121,6 +121,7 @@ impl Operation for ChangeEmoji {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::AsFileIf(|emoji| matches!(*emoji.change, EmojiChange::Add(_)));
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn content_since(&self) -> u16 {
         match &*self.change {

@@ -11,7 +11,7 @@ use crate::messages::ops::remove_content;
 use crate::provisioning;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::blocks::{self, BlockRef};
 use crate::table::failure::{Failure, require};
@@ -91,6 +91,7 @@ impl Operation for EraseTraces {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::Never;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     /// The work is in the stored messages, so they count with an assumed size.
     fn text_bytes(&self) -> usize {
@@ -165,6 +166,7 @@ impl Operation for EraseProfile {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"EraseProfile", self)

@@ -7,7 +7,7 @@ use super::{follows, marks, reminders};
 use crate::channels::conversations;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::read::Reader;
 use crate::request::right::Right;
 use crate::table::failure::Failure;
@@ -61,6 +61,7 @@ impl Operation for MarkThreadRead {
     const ASSISTANTS: Assistants<Self> = Assistants::Checked(Self::check_grant);
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"MarkThreadRead", self)
@@ -93,6 +94,7 @@ impl Operation for MarkThreadUnread {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"MarkThreadUnread", self)
@@ -134,6 +136,7 @@ impl Operation for FollowThread {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"FollowThread", self)
@@ -175,6 +178,7 @@ impl Operation for SetLevel {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|own| &mut own.channel);
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"SetLevel", self)
@@ -239,6 +243,7 @@ impl Operation for MarkItems {
     const ASSISTANTS: Assistants<Self> = Assistants::Checked(Self::check_grant);
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     /// Each mark weighs like a short text, because it writes several records.
     fn text_bytes(&self) -> usize {

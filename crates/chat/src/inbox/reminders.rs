@@ -6,7 +6,7 @@ use super::sources::{newest_in, readable};
 use super::{keys, marks};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
@@ -101,6 +101,7 @@ impl Operation for SetReminder {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"SetReminder", self)

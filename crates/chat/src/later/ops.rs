@@ -7,7 +7,7 @@ use crate::messages::grant;
 use crate::messages::ops::{PostPart, Ticket};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach::Reader;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
@@ -57,6 +57,7 @@ impl Operation for ScheduleMessage {
     const ASSISTANTS: Assistants<Self> = Assistants::Checked(Self::check_grant);
     const FULL_DISK: FullDisk<Self> = FullDisk::AsText;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Sometimes(Self::channel_mut);
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn content_since(&self) -> u16 {
         match &*self.destination {
@@ -148,6 +149,7 @@ impl Operation for ChangeScheduled {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn text_bytes(&self) -> usize {
         if let ScheduledChange::Edit { text: Some(text), .. } = &*self.change { text.as_str().len() } else { 0 }
@@ -199,6 +201,7 @@ impl Operation for ReturnScheduled {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"ReturnScheduled", self)

@@ -19,7 +19,7 @@ use crate::types::time::Timestamp;
 use std::cell::Cell;
 
 thread_local! {
-    /// Whether a refusal after a write panics.
+    /// Whether a refusal after a write panics, and so does a new channel that its operation has not declared.
     static IS_STRICT: Cell<bool> = const { Cell::new(cfg!(debug_assertions)) };
 }
 
@@ -85,6 +85,11 @@ impl<'e> Applier<'e> {
                 dropped == 0 || !IS_STRICT.get(),
                 "an operation refuses before its first write: {refusal:?} of {action:?}"
             );
+        }
+
+        if IS_STRICT.get() && !action.may_create_channel() {
+            let creates = self.events[savepoint.events..].iter().any(|event| event.change.creates_channel());
+            assert!(!creates, "an operation that creates a channel has `NewChannel::Possible`: {action:?}");
         }
 
         store.release_savepoint();

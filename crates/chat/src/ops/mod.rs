@@ -2,11 +2,8 @@
 //!
 //! The position in the list is the operation's number in the log, on the wire and in backups. So add a line only at
 //! the end, and never move or remove one.
-
-/// A pattern for the remaining operations of a match. Unlike `_`, it makes the compiler ask about a new one.
-macro_rules! any_of {
-    ($($operation:ident)*) => { $(Action::$operation(_))|* };
-}
+//!
+//! A line can name a `rule` and an `effect` that other features add to the operation (`rules.rs`, `effects.rs`).
 
 pub(crate) mod apply;
 mod effects;
@@ -78,6 +75,7 @@ pub use timed::Timed;
 use crate::ops::outcome::Output;
 use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated};
+use crate::request::policy::NewChannel;
 use crate::request::reach::Reader;
 use crate::request::right::Right;
 use crate::table::failure::Failure;
@@ -109,7 +107,7 @@ macro_rules! marked_variant {
 }
 
 macro_rules! operations {
-    ($($operation:ident since $version:literal,)*) => {
+    ($($operation:ident since $version:literal $(rule $rule:ident)? $(effect $effect:ident)?,)*) => {
         /// An operation without its arguments. The simulator draws each one.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum OperationKind {
@@ -192,6 +190,20 @@ macro_rules! operations {
                 match self { $(Self::$operation(operation) => $operation::ASSISTANTS.check(operation, store, reader)),* }
             }
 
+            fn check_rule(&self, store: &Overlay<'_>, user: &UserName) -> Result<(), Failure> {
+                match self { $(Self::$operation(_operation) => { $(rules::$rule(_operation, store, user)?;)? })* }
+                Ok(())
+            }
+
+            fn follow_effect(&self, context: &mut Context<'_, '_, '_>) -> Result<(), Failure> {
+                match self { $(Self::$operation(_operation) => { $(effects::$effect(_operation, context)?;)? })* }
+                Ok(())
+            }
+
+            pub fn may_create_channel(&self) -> bool {
+                match self { $(Self::$operation(_) => $operation::NEW_CHANNEL == NewChannel::Possible),* }
+            }
+
             /// Validates the operation before it is logged, and returns the channel to lock.
             pub fn validate(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Validated {
                 rules::check(self, store, user, version)?;
@@ -238,28 +250,28 @@ macro_rules! operations {
 }
 
 operations! {
-    Post since 8,
+    Post since 8 effect fill_inboxes,
     Star since 8,
     Unstar since 8,
     CreateChannel since 8,
-    RemoveChannel since 9,
-    RichPost since 9,
+    RemoveChannel since 9 rule keep_on_call_channel,
+    RichPost since 9 effect follow_rich_post,
     CloseCluster since 9,
-    AddUser since 9,
-    CreatePasswordLink since 9,
-    DisableUser since 9,
-    SetPassword since 9,
+    AddUser since 9 rule free_handle_of_user effect welcome_user,
+    CreatePasswordLink since 9 rule link_needs_access effect begin_recovery,
+    DisableUser since 9 effect block_in_directory,
+    SetPassword since 9 effect follow_own_devices,
     CreateToken since 9,
-    RevokeToken since 9,
+    RevokeToken since 9 effect end_devices_of_session,
     OpenConversation since 9,
     AddMember since 9,
     RemoveMember since 9,
-    ChangeChannel since 9,
-    ChangeUser since 9,
+    ChangeChannel since 9 rule keep_on_call_channel_open,
+    ChangeUser since 9 rule changeable_user effect own_admin_role,
     RecordTokenUse since 9,
     AddMemberAsOperator since 9,
-    EditMessage since 9,
-    DeleteMessage since 9,
+    EditMessage since 9 rule no_edit_of_open_alert,
+    DeleteMessage since 9 rule keep_open_alert,
     React since 9,
     MarkRead since 9,
     BeginFile since 9,
@@ -269,7 +281,7 @@ operations! {
     BeginImport since 9,
     Import since 9,
     ImportFile since 9,
-    UsePasswordLink since 9,
+    UsePasswordLink since 9 effect end_passkeys_and_devices,
     ExpireAt since 10,
     RecordAct since 10,
     RecordImport since 10,
@@ -279,46 +291,46 @@ operations! {
     MarkImportRead since 10,
     UndoImport since 10,
     ReleaseImport since 10,
-    SetAccountAttribute since 10,
+    SetAccountAttribute since 10 rule no_guest_as_bot effect index_keywords,
     SetChannelAttribute since 10,
     SetPicture since 10,
     SetClosed since 10,
     ChangeTeam since 10,
     AddThumbnail since 10,
-    RichEdit since 10,
+    RichEdit since 10 rule no_rich_edit_of_open_alert,
     MarkThreadRead since 10,
     FollowThread since 10,
     SetLevel since 10,
     MarkItems since 10,
     TakeLease since 10,
     SaveProgress since 10,
-    AddDevice since 10,
+    AddDevice since 10 rule caller_is_person,
     RemoveDevice since 10,
     ProposePushKey since 10,
-    ChangeEmail since 10,
+    ChangeEmail since 10 rule changeable_address,
     MailInvitation since 10,
-    RequestReset since 10,
+    RequestReset since 10 rule no_reset_past_directory,
     FinishLinkMail since 10,
     SetJoinLink since 10,
-    UseJoinLink since 10,
+    UseJoinLink since 10 rule free_handle_of_caller effect welcome_caller,
     WriteVault since 10,
     ChangeSignIn since 10,
-    ChangeFactor since 10,
-    SignOn since 10,
+    ChangeFactor since 10 effect end_devices_at_reset,
+    SignOn since 10 rule account_of_visitor effect follow_own_devices,
     PlaceFile since 10,
-    ChangeApp since 10,
+    ChangeApp since 10 rule free_handle_of_app effect follow_app,
     SaveAppProgress since 10,
     BindName since 11,
     SaveLateEvents since 11,
     SealFile since 11,
     PrepareOwnBot since 11,
     EraseTraces since 11,
-    EraseProfile since 11,
+    EraseProfile since 11 effect erase_person,
     MoveFile since 11,
     Timed since 11,
-    SetReach since 11,
-    AddGuest since 11,
-    LimitApp since 11,
+    SetReach since 11 effect settle_admin,
+    AddGuest since 11 rule free_handle_of_guest,
+    LimitApp since 11 rule free_handle_of_limited_app,
     FireTimer since 11,
     AddGroup since 11,
     ChangeGroup since 11,
@@ -347,10 +359,10 @@ operations! {
     RecordActivity since 11,
     StorePositions since 12,
     AddOnCallTeam since 12,
-    ChangeOnCallTeam since 12,
-    ChangePager since 12,
+    ChangeOnCallTeam since 12 rule keep_team_of_open_alerts effect end_tests,
+    ChangePager since 12 effect follow_devices_of_pager,
     ChangeOnCallSettings since 12,
-    NoteOnCall since 12,
+    NoteOnCall since 12 effect record_delivery,
     ReportAlert since 12,
     PageTeam since 12,
     ActOnAlert since 12,
@@ -358,11 +370,11 @@ operations! {
     SendTestAlert since 12,
     SettleRings since 12,
     SilenceAlerts since 12,
-    RemoveFile since 12,
+    RemoveFile since 12 effect keep_file_from_imports,
     Vote since 12,
     ClosePoll since 12,
     ChangeBookmarks since 12,
-    ChangePasskeys since 12,
+    ChangePasskeys since 12 effect follow_devices_of_passkeys,
     UsePasskey since 12,
     ImportMarks since 12,
     PostFromHost since 12,
@@ -376,16 +388,7 @@ operations! {
 impl Action {
     /// No gateway asks to create the pseudo-channel, but the wire can name it. Its records would halt every replica.
     fn require_real_channel(&self, locked: &ChannelName) -> Result<(), Failure> {
-        let may_create = matches!(
-            self,
-            Self::Post(_)
-                | Self::RichPost(_)
-                | Self::PostFromHost(_)
-                | Self::CreateChannel(_)
-                | Self::BeginImport(_)
-                | Self::ImportConversation(_)
-        );
-        if may_create && *locked == ChannelName::accounts() {
+        if self.may_create_channel() && *locked == ChannelName::accounts() {
             return Err(Refusal::ChannelNotFound(locked.clone()).into());
         }
         Ok(())

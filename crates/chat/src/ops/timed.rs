@@ -6,7 +6,7 @@
 use crate::ops::Action;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::overlay::Overlay;
@@ -31,6 +31,7 @@ impl Operation for Timed {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn text_bytes(&self) -> usize {
         self.action.text_bytes()

@@ -4,7 +4,7 @@ use super::{Keyring, Passkey, PasskeyUse};
 use crate::accounts;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::sign_in;
 use crate::table::failure::{Failure, require};
@@ -73,6 +73,7 @@ impl Operation for ChangePasskeys {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
     const MAY_REVOKE_OWN_TOKEN: bool = true;
 
     fn request_identity(&self) -> Vec<u8> {

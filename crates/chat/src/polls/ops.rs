@@ -3,7 +3,7 @@
 use crate::channels::conversations;
 use crate::request::context::Context;
 use crate::request::operation::{ChangedMessage, MessageToChange, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::overlay::{Overlay, encode};
@@ -44,6 +44,7 @@ impl Operation for Vote {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"Vote", self)
@@ -93,6 +94,7 @@ impl Operation for ClosePoll {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"ClosePoll", self)

@@ -7,7 +7,7 @@ use crate::accounts::pictures::Picture;
 use crate::inbox::keywords;
 use crate::request::context::Context;
 use crate::request::operation::{ChangedMessage, Done, MessageToChange, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
@@ -82,6 +82,7 @@ impl Operation for AddPreview {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::AsFile;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn text_bytes(&self) -> usize {
         self.fetched.preview.bytes() + self.fetched.picture.as_ref().map_or(0, |picture| picture.content.0.len())
@@ -124,6 +125,7 @@ impl Operation for RemovePreview {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"RemovePreview", self)

@@ -6,7 +6,7 @@ use crate::accounts::{self, Token};
 use crate::jobs::{self, JobName};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::read::{Cost, Read, Reader};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
@@ -79,6 +79,7 @@ impl Operation for AddDevice {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     /// The write stores all devices of the user again.
     fn text_bytes(&self) -> usize {
@@ -123,6 +124,7 @@ impl Operation for RemoveDevice {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"RemoveDevice", self)
@@ -181,6 +183,7 @@ impl Operation for ProposePushKey {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         b"ProposePushKey".to_vec()

@@ -71,149 +71,170 @@ use crate::vault::VaultRecord;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The answer to a read. Sent between processes: add new variants at the end.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Found {
+/// Declares `Found`. A variant with `as` also gets its conversions from and to a typed answer:
+///
+/// - `plain`: the answer is the variant's content.
+/// - `unboxed(Answer)`: only `Found` keeps this large answer in a box.
+/// - `fields(Answer)`: the answer is a struct with the variant's fields.
+macro_rules! found {
+    ($($(#[$note:meta])* $variant:ident $content:tt $(as $form:ident $(($answer:ty))?)?,)*) => {
+        /// The answer to a read.
+        #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+        pub enum Found {
+            $($(#[$note])* $variant $content,)*
+        }
+
+        $($(conversions!($form $variant $content $($answer)?);)?)*
+    };
+}
+
+macro_rules! conversions {
+    (plain $variant:ident ($answer:ty)) => {
+        conversions!($answer, answer => Found::$variant(answer), Found::$variant(answer) => answer);
+    };
+    (unboxed $variant:ident $content:tt $answer:ty) => {
+        conversions!($answer, answer => Found::$variant(Box::new(answer)), Found::$variant(answer) => *answer);
+    };
+    (fields $variant:ident { $($field:ident: $type:ty),* } $answer:ty) => {
+        conversions!(
+            $answer,
+            answer => Found::$variant { $($field: answer.$field),* },
+            Found::$variant { $($field),* } => Self { $($field),* }
+        );
+    };
+    ($answer:ty, $typed:pat => $encoded:expr, $found:pat => $decoded:expr) => {
+        impl From<$answer> for Found {
+            fn from($typed: $answer) -> Self {
+                $encoded
+            }
+        }
+
+        impl WireAnswer for $answer {
+            fn decode(found: Found) -> Option<Self> {
+                if let $found = found { Some($decoded) } else { None }
+            }
+        }
+    };
+}
+
+// Sent between processes: add new variants at the end.
+found! {
     /// Messages of one channel, in the requested order.
-    Messages {
-        messages: Messages,
-        has_more: bool,
-    },
+    Messages { messages: Messages, has_more: bool },
     /// Sorted by name.
-    Channels {
-        channels: Vec<Channel>,
-        has_more: bool,
-    },
+    Channels { channels: Vec<Channel>, has_more: bool },
     Message(Message),
     Channel(Channel),
     /// Wraps a result with the notes of its messages.
     WithNotes(Box<Self>, Notes),
     /// Messages of several channels, in the requested order.
-    MessagesAcrossChannels {
-        messages: Vec<Message>,
-        has_more: bool,
-    },
+    MessagesAcrossChannels { messages: Vec<Message>, has_more: bool },
     /// Whether callers must authenticate, and the caller's account.
-    Access {
-        is_closed: bool,
-        account: Option<Account>,
-    },
-    Token(Token),
-    Password(Option<Password>),
+    Access { is_closed: bool, account: Option<Account> },
+    Token(Token) as plain,
+    Password(Option<Password>) as plain,
     /// Sorted by name.
-    Accounts {
-        accounts: Vec<Account>,
-        has_more: bool,
-    },
+    Accounts { accounts: Vec<Account>, has_more: bool },
     Conversations(Vec<Conversation>),
     /// Sorted by name.
-    Members {
-        members: Vec<UserName>,
-        has_more: bool,
-    },
+    Members { members: Vec<UserName>, has_more: bool } as fields(MemberPage),
     /// Newest first.
-    Tokens(Vec<Token>),
+    Tokens(Vec<Token>) as plain,
     /// Newest first.
-    Audit {
-        entries: Vec<AuditEntry>,
-        has_more: bool,
-    },
+    Audit { entries: Vec<AuditEntry>, has_more: bool } as fields(AuditPage),
     /// Wraps a result with the details of its channels.
     WithDetails(Box<Self>, BTreeMap<ChannelName, Details>),
     /// A page whose scan stopped early, at this message. The next page continues from there.
     ScanStoppedAt(Box<Self>, Timestamp),
     /// `received` is the number of bytes stored so far.
-    File {
-        file: File,
-        received: u32,
-    },
-    FilePart(Packed),
+    File { file: File, received: u32 } as fields(FileState),
+    FilePart(Packed) as plain,
     /// Also any other list of conversations. Pinned records of release 2 have this name.
-    ChannelsToExpire(Vec<ChannelName>),
-    Imports(Box<ImportAnswer>),
+    ChannelsToExpire(Vec<ChannelName>) as plain,
+    Imports(Box<ImportAnswer>) as unboxed(ImportAnswer),
     /// Wraps a result with the attributes of its accounts and conversations. No attribute exists before cluster
     /// version 10, so older processes never get this variant.
     WithAttributes(Box<Self>, Box<AttributeLists>),
-    FoundUsers(Matches<FoundUser>),
-    FoundChannels(Matches<FoundChannel>),
-    ChannelName(ChannelName),
-    Closings(Closings),
-    Picture(Picture),
-    Team(Team),
-    TeamName(Option<Label>),
-    Summary(Summary),
+    FoundUsers(Matches<FoundUser>) as plain,
+    FoundChannels(Matches<FoundChannel>) as plain,
+    ChannelName(ChannelName) as plain,
+    Closings(Closings) as plain,
+    Picture(Picture) as plain,
+    Team(Team) as plain,
+    TeamName(Option<Label>) as plain,
+    Summary(Summary) as plain,
     /// Wraps a page with the reason of each message.
     Inbox(Box<Self>, BTreeMap<Timestamp, Reason>),
     /// Wraps a page with the state of each thread.
     Threads(Box<Self>, BTreeMap<Timestamp, ThreadState>),
-    ThreadState(ThreadState),
-    Jobs(BTreeMap<JobName, Job>),
-    Waiting(Vec<(Receiver, Waiting)>),
-    Devices(Vec<Device>),
-    PushKey(Option<PushKey>),
-    LinkMails(Vec<(LinkMail, bool)>),
-    Audience(Vec<Audience>),
-    News(Option<Box<News>>),
-    ChannelKey(ChannelKey),
+    ThreadState(ThreadState) as plain,
+    Jobs(BTreeMap<JobName, Job>) as plain,
+    Waiting(Vec<(Receiver, Waiting)>) as plain,
+    Devices(Vec<Device>) as plain,
+    PushKey(Option<PushKey>) as plain,
+    LinkMails(Vec<(LinkMail, bool)>) as plain,
+    Audience(Vec<Audience>) as plain,
+    News(Option<Box<News>>) as plain,
+    ChannelKey(ChannelKey) as plain,
     /// Wraps a page with the beginning of the next one.
     Hits(Box<Self>, Option<Resume>),
-    JoinLink(Option<JoinLink>),
-    Invitee(Invitee),
-    Vault(Option<VaultRecord>),
-    SignIn(Box<SignInState>),
-    FilePlace(Box<FilePlace>),
-    References(Box<References>),
-    Apps(Vec<StoredApp>),
-    JoinTimes(BTreeMap<ChannelName, Timestamp>),
-    Binding(Option<ChannelName>),
-    LateEvents(Vec<LateEvent>),
-    FileUsage(Box<FileUsage>),
-    Piece(PiecePlace),
-    Manifests(Vec<Manifest>),
-    SessionStart(Timestamp),
-    Groups(Vec<FoundGroup>),
-    Visibility(Box<Visibility>),
-    KnownPeople(Option<BTreeSet<UserName>>),
-    Timers(Vec<Timer>),
-    Leaving(Box<Leaving>),
-    TokenMakers(Vec<Option<UserName>>),
-    Listings(Vec<Listing>),
-    PersonFacts(Vec<PersonFacts>),
-    ChannelFacts(Vec<ChannelFacts>),
-    Flag(bool),
-    User(Option<UserName>),
-    Addresses(Vec<(UserName, EmailAddress)>),
-    ScheduledPage(ScheduledPage),
-    Scheduled(Box<Scheduled>),
-    LaterMarks(LaterMarks),
-    Drafts(DraftPage),
-    Sidebar(Sidebar),
-    Emoji(Vec<CustomEmoji>),
-    Keywords(Vec<(UserName, Vec<Label>)>),
-    PostWork(PostWork),
-    Calls(Calls),
-    Hosting(Box<Hosting>),
-    Assistants(Vec<Assistant>),
-    AssistantPolicy(AssistantPolicy),
-    Changes(Box<OwnChanges>),
-    OwnPage(OwnPage),
-    OnCallTeams(Vec<TeamView>),
-    AlertSources(Vec<(AlertSource, OnCallTeam)>),
-    Pagers(Vec<(UserName, Pager)>),
-    AlertTimers(Vec<AlertTimer>),
-    Alerts(AlertPage),
-    Users(Vec<UserName>),
-    OnCallSetup(Box<OnCallSetup>),
-    Alert(Box<AlertStory>),
-    Rings(Box<Rings>),
-    TestResults(Box<TestResults>),
-    Vote(PollVote),
-    Voters(VoterPage),
-    Bookmarks(Vec<Bookmark>),
-    WebhookSecrets(Vec<Option<Concealed<WebhookSecret>>>),
-    Passkeys(Box<PasskeyState>),
-    OpenAlerts(Box<OpenAlerts>),
-    HeldCard(Box<Option<AlertCard>>),
+    JoinLink(Option<JoinLink>) as plain,
+    Invitee(Invitee) as plain,
+    Vault(Option<VaultRecord>) as plain,
+    SignIn(Box<SignInState>) as plain,
+    FilePlace(Box<FilePlace>) as plain,
+    References(Box<References>) as plain,
+    Apps(Vec<StoredApp>) as plain,
+    JoinTimes(BTreeMap<ChannelName, Timestamp>) as plain,
+    Binding(Option<ChannelName>) as plain,
+    LateEvents(Vec<LateEvent>) as plain,
+    FileUsage(Box<FileUsage>) as plain,
+    Piece(PiecePlace) as plain,
+    Manifests(Vec<Manifest>) as plain,
+    SessionStart(Timestamp) as plain,
+    Groups(Vec<FoundGroup>) as plain,
+    Visibility(Box<Visibility>) as plain,
+    KnownPeople(Option<BTreeSet<UserName>>) as plain,
+    Timers(Vec<Timer>) as plain,
+    Leaving(Box<Leaving>) as plain,
+    TokenMakers(Vec<Option<UserName>>) as plain,
+    Listings(Vec<Listing>) as plain,
+    PersonFacts(Vec<PersonFacts>) as plain,
+    ChannelFacts(Vec<ChannelFacts>) as plain,
+    Flag(bool) as plain,
+    User(Option<UserName>) as plain,
+    Addresses(Vec<(UserName, EmailAddress)>) as plain,
+    ScheduledPage(ScheduledPage) as plain,
+    Scheduled(Box<Scheduled>) as plain,
+    LaterMarks(LaterMarks) as plain,
+    Drafts(DraftPage) as plain,
+    Sidebar(Sidebar) as plain,
+    Emoji(Vec<CustomEmoji>) as plain,
+    Keywords(Vec<(UserName, Vec<Label>)>) as plain,
+    PostWork(PostWork) as plain,
+    Calls(Calls) as plain,
+    Hosting(Box<Hosting>) as plain,
+    Assistants(Vec<Assistant>) as plain,
+    AssistantPolicy(AssistantPolicy) as plain,
+    Changes(Box<OwnChanges>) as plain,
+    OwnPage(OwnPage) as plain,
+    OnCallTeams(Vec<TeamView>) as plain,
+    AlertSources(Vec<(AlertSource, OnCallTeam)>) as plain,
+    Pagers(Vec<(UserName, Pager)>) as plain,
+    AlertTimers(Vec<AlertTimer>) as plain,
+    Alerts(AlertPage) as plain,
+    Users(Vec<UserName>) as plain,
+    OnCallSetup(Box<OnCallSetup>) as unboxed(OnCallSetup),
+    Alert(Box<AlertStory>) as unboxed(AlertStory),
+    Rings(Box<Rings>) as unboxed(Rings),
+    TestResults(Box<TestResults>) as unboxed(TestResults),
+    Vote(PollVote) as plain,
+    Voters(VoterPage) as plain,
+    Bookmarks(Vec<Bookmark>) as plain,
+    WebhookSecrets(Vec<Option<Concealed<WebhookSecret>>>) as plain,
+    Passkeys(Box<PasskeyState>) as plain,
+    OpenAlerts(Box<OpenAlerts>) as unboxed(OpenAlerts),
+    HeldCard(Box<Option<AlertCard>>) as unboxed(Option<AlertCard>),
 }
 
 impl Found {
@@ -341,119 +362,6 @@ impl Complete for Selection {
     }
 }
 
-/// Implements [`WireAnswer`] for types without wrappers: either the whole content of a variant, or a struct with the
-/// variant's fields.
-macro_rules! plain_answers {
-    ($($variant:ident($answer:ty) $({ $($field:ident),* })?,)*) => {
-        $(plain_answers!(@one $variant, $answer, $({ $($field),* })?);)*
-    };
-    (@one $variant:ident, $answer:ty,) => {
-        impl From<$answer> for Found {
-            fn from(answer: $answer) -> Self {
-                Self::$variant(answer)
-            }
-        }
-
-        impl WireAnswer for $answer {
-            fn decode(found: Found) -> Option<Self> {
-                if let Found::$variant(answer) = found { Some(answer) } else { None }
-            }
-        }
-    };
-    (@one $variant:ident, $answer:ty, { $($field:ident),* }) => {
-        impl From<$answer> for Found {
-            fn from(answer: $answer) -> Self {
-                Self::$variant { $($field: answer.$field),* }
-            }
-        }
-
-        impl WireAnswer for $answer {
-            fn decode(found: Found) -> Option<Self> {
-                if let Found::$variant { $($field),* } = found { Some(Self { $($field),* }) } else { None }
-            }
-        }
-    };
-}
-
-plain_answers! {
-    Token(Token),
-    Password(Option<Password>),
-    Members(MemberPage) { members, has_more },
-    Tokens(Vec<Token>),
-    Audit(AuditPage) { entries, has_more },
-    File(FileState) { file, received },
-    FilePlace(Box<FilePlace>),
-    References(Box<References>),
-    FilePart(Packed),
-    ChannelsToExpire(Vec<ChannelName>),
-    FoundUsers(Matches<FoundUser>),
-    FoundChannels(Matches<FoundChannel>),
-    ChannelName(ChannelName),
-    Closings(Closings),
-    Picture(Picture),
-    Team(Team),
-    TeamName(Option<Label>),
-    JoinLink(Option<JoinLink>),
-    Invitee(Invitee),
-    Summary(Summary),
-    ThreadState(ThreadState),
-    Jobs(BTreeMap<JobName, Job>),
-    Waiting(Vec<(Receiver, Waiting)>),
-    Devices(Vec<Device>),
-    PushKey(Option<PushKey>),
-    LinkMails(Vec<(LinkMail, bool)>),
-    SignIn(Box<SignInState>),
-    Audience(Vec<Audience>),
-    News(Option<Box<News>>),
-    ChannelKey(ChannelKey),
-    Vault(Option<VaultRecord>),
-    Apps(Vec<StoredApp>),
-    JoinTimes(BTreeMap<ChannelName, Timestamp>),
-    Binding(Option<ChannelName>),
-    LateEvents(Vec<LateEvent>),
-    FileUsage(Box<FileUsage>),
-    Piece(PiecePlace),
-    Manifests(Vec<Manifest>),
-    SessionStart(Timestamp),
-    Groups(Vec<FoundGroup>),
-    Visibility(Box<Visibility>),
-    KnownPeople(Option<BTreeSet<UserName>>),
-    Timers(Vec<Timer>),
-    Leaving(Box<Leaving>),
-    TokenMakers(Vec<Option<UserName>>),
-    Listings(Vec<Listing>),
-    PersonFacts(Vec<PersonFacts>),
-    ChannelFacts(Vec<ChannelFacts>),
-    Flag(bool),
-    User(Option<UserName>),
-    Addresses(Vec<(UserName, EmailAddress)>),
-    ScheduledPage(ScheduledPage),
-    Scheduled(Box<Scheduled>),
-    LaterMarks(LaterMarks),
-    Drafts(DraftPage),
-    Sidebar(Sidebar),
-    Emoji(Vec<CustomEmoji>),
-    Keywords(Vec<(UserName, Vec<Label>)>),
-    PostWork(PostWork),
-    Calls(Calls),
-    Hosting(Box<Hosting>),
-    Assistants(Vec<Assistant>),
-    AssistantPolicy(AssistantPolicy),
-    Changes(Box<OwnChanges>),
-    OwnPage(OwnPage),
-    OnCallTeams(Vec<TeamView>),
-    AlertSources(Vec<(AlertSource, OnCallTeam)>),
-    Pagers(Vec<(UserName, Pager)>),
-    AlertTimers(Vec<AlertTimer>),
-    Alerts(AlertPage),
-    Users(Vec<UserName>),
-    Vote(PollVote),
-    Voters(VoterPage),
-    Bookmarks(Vec<Bookmark>),
-    WebhookSecrets(Vec<Option<Concealed<WebhookSecret>>>),
-    Passkeys(Box<PasskeyState>),
-}
-
 /// Implements [`WireAnswer`] and [`Complete`] for pages whose messages have one more value.
 macro_rules! annotated_answers {
     ($($variant:ident($value:ty),)*) => {$(
@@ -507,33 +415,6 @@ impl Complete for Hits<Ranked> {
         let cut_at = ranks[..page.messages.len()].last().filter(|_| page.messages.len() < ranks.len());
         Ok(Hits { page, next: cut_at.copied().map(Resume::below).or(self.next) })
     }
-}
-
-/// Implements [`WireAnswer`] for large types, which only `Found` keeps in a box.
-macro_rules! boxed_answers {
-    ($($variant:ident($answer:ty),)*) => {$(
-        impl From<$answer> for Found {
-            fn from(answer: $answer) -> Self {
-                Self::$variant(Box::new(answer))
-            }
-        }
-
-        impl WireAnswer for $answer {
-            fn decode(found: Found) -> Option<Self> {
-                if let Found::$variant(answer) = found { Some(*answer) } else { None }
-            }
-        }
-    )*};
-}
-
-boxed_answers! {
-    Imports(ImportAnswer),
-    OnCallSetup(OnCallSetup),
-    Alert(AlertStory),
-    Rings(Rings),
-    TestResults(TestResults),
-    OpenAlerts(OpenAlerts),
-    HeldCard(Option<AlertCard>),
 }
 
 impl From<MessagePage> for Found {

@@ -1,7 +1,7 @@
 //! The trait of all writes, and their common results.
 
 use crate::request::context::Context;
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::read::Reader;
 use crate::request::right::Right;
 use crate::table::blocks::{self, BlockRef};
@@ -26,6 +26,7 @@ pub trait Operation: Sized {
     const ASSISTANTS: Assistants<Self>;
     const FULL_DISK: FullDisk<Self>;
     const CHANNEL: NamedChannel<Self>;
+    const NEW_CHANNEL: NewChannel;
 
     /// Whether the operation may revoke the caller's own token. A retry must then still learn that it succeeded.
     const MAY_REVOKE_OWN_TOKEN: bool = false;

@@ -79,3 +79,11 @@ impl<O> NamedChannel<O> {
         }
     }
 }
+
+/// Whether the operation may create the channel that it locks. The simulator fails if one does so despite `Never`.
+#[derive(PartialEq, Eq)]
+pub enum NewChannel {
+    Never,
+    /// The primary then refuses the name of the pseudo-channel, whose records would halt every replica.
+    Possible,
+}

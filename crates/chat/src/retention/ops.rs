@@ -3,7 +3,7 @@
 use crate::files::uploads;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, channel_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::retention::{self, Age};
 use crate::table::failure::Failure;
@@ -30,6 +30,7 @@ impl Operation for ExpireAt {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"Z", &self.channel, &self.now.to_string())
@@ -62,6 +63,7 @@ impl Operation for Expire {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"K", &self.channel, "")

@@ -2,7 +2,7 @@
 
 use crate::request::context::Context;
 use crate::request::operation::{ChangedMessage, Operation, Validated};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::read::Reader;
 use crate::request::right::Right;
 use crate::stars;
@@ -29,6 +29,7 @@ impl Operation for Star {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         [&b"s"[..], &self.id.0.to_be_bytes()].concat()
@@ -62,6 +63,7 @@ impl Operation for Unstar {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         [&b"u"[..], &self.id.0.to_be_bytes()].concat()
@@ -94,6 +96,7 @@ impl Operation for ChangeStar {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         [&b"j"[..], &self.id.0.to_be_bytes(), &[u8::from(self.on)]].concat()

@@ -1,5 +1,6 @@
 //! The notes of a streamed message, and the refusals that agents and assistants get.
 
+use crate::types::codes::Code;
 use crate::types::names::{Label, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -60,18 +61,18 @@ pub enum AgentRefusal {
 }
 
 impl AgentRefusal {
-    pub(crate) fn code(&self) -> &'static str {
+    pub(crate) fn code(&self) -> Code {
         match self {
-            Self::ThreadMoved { .. } => "thread_moved",
-            Self::ItemDone(_) => "item_done",
-            Self::Repeated(_) => "nothing_to_change",
-            Self::NotGrowing(_) => "stream_ended",
-            Self::Stopped(_) => "stream_stopped",
-            Self::StillGrowing(_) => "still_streaming",
-            Self::PieceMissing(_) => "piece_missing",
-            Self::StreamFull => "stream_full",
-            Self::Forbidden => "assistant_forbidden",
-            Self::TooManyGrants => "too_many_tokens",
+            Self::ThreadMoved { .. } => Code::ThreadMoved,
+            Self::ItemDone(_) => Code::ItemDone,
+            Self::Repeated(_) => Code::NothingToChange,
+            Self::NotGrowing(_) => Code::StreamEnded,
+            Self::Stopped(_) => Code::StreamStopped,
+            Self::StillGrowing(_) => Code::StillStreaming,
+            Self::PieceMissing(_) => Code::PieceMissing,
+            Self::StreamFull => Code::StreamFull,
+            Self::Forbidden => Code::AssistantForbidden,
+            Self::TooManyGrants => Code::TooManyTokens,
         }
     }
 }

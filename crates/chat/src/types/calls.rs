@@ -1,5 +1,6 @@
 //! A call as its message records it, the team's choice of a service, and the refusals.
 
+use crate::types::codes::Code;
 use crate::types::names::{Label, UserName};
 use crate::types::notes::NAME_OVERHEAD_BYTES;
 use crate::types::time::Timestamp;
@@ -90,15 +91,15 @@ pub enum CallRefusal {
 }
 
 impl CallRefusal {
-    pub(crate) fn code(&self) -> &'static str {
+    pub(crate) fn code(&self) -> Code {
         match self {
-            Self::Off => "calls_off",
-            Self::Changed => "changed_meanwhile",
-            Self::Ended => "call_ended",
-            Self::Full | Self::TooMany => "call_full",
-            Self::Elsewhere => "call_elsewhere",
-            Self::NotInvitable(_) => "user_not_found",
-            Self::Unavailable(_) => "calls_unavailable",
+            Self::Off => Code::CallsOff,
+            Self::Changed => Code::ChangedMeanwhile,
+            Self::Ended => Code::CallEnded,
+            Self::Full | Self::TooMany => Code::CallFull,
+            Self::Elsewhere => Code::CallElsewhere,
+            Self::NotInvitable(_) => Code::UserNotFound,
+            Self::Unavailable(_) => Code::CallsUnavailable,
         }
     }
 }

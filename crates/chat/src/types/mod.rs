@@ -6,6 +6,7 @@ pub(crate) mod attributes;
 pub mod audit;
 pub mod caller;
 pub mod calls;
+pub mod codes;
 pub mod events;
 pub mod feature;
 pub mod index;

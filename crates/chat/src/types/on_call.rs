@@ -1,5 +1,6 @@
 //! The types that on-call teams and their alerts share.
 
+use crate::types::codes::Code;
 use crate::types::feature::Feature;
 use crate::types::names::UserName;
 use crate::types::tagged::tagged;
@@ -133,7 +134,6 @@ pub enum OnCallAct {
 }
 
 impl OnCallAct {
-    /// A stable name for programs.
     pub fn name(self) -> &'static str {
         match self {
             Self::TeamAdded => "on_call_team_added",
@@ -188,19 +188,19 @@ impl OnCallRefusal {
         Self::Invalid(rule.to_owned())
     }
 
-    pub fn code(&self) -> &'static str {
+    pub fn code(&self) -> Code {
         match self {
-            Self::TeamNotFound => "on_call_team_not_found",
-            Self::SourceNotFound => "alert_source_not_found",
-            Self::AlertNotFound => "alert_not_found",
-            Self::DeviceNotFound => "ring_device_not_found",
-            Self::Stale => "on_call_changed",
-            Self::TeamExists => "on_call_team_exists",
-            Self::InUse => "on_call_in_use",
-            Self::NotInTeam => "not_in_on_call_team",
-            Self::CannotRing(_) => "cannot_be_rung",
-            Self::Invalid(_) => "invalid_on_call",
-            Self::TooManyAlerts => "too_many_alerts",
+            Self::TeamNotFound => Code::OnCallTeamNotFound,
+            Self::SourceNotFound => Code::AlertSourceNotFound,
+            Self::AlertNotFound => Code::AlertNotFound,
+            Self::DeviceNotFound => Code::RingDeviceNotFound,
+            Self::Stale => Code::OnCallChanged,
+            Self::TeamExists => Code::OnCallTeamExists,
+            Self::InUse => Code::OnCallInUse,
+            Self::NotInTeam => Code::NotInOnCallTeam,
+            Self::CannotRing(_) => Code::CannotBeRung,
+            Self::Invalid(_) => Code::InvalidOnCall,
+            Self::TooManyAlerts => Code::TooManyAlerts,
         }
     }
 }

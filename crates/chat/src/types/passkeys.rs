@@ -1,5 +1,6 @@
 //! The public parts of a passkey, and the refusals of passkeys.
 
+use crate::types::codes::Code;
 use crate::types::names::UserName;
 use crate::types::packed::Packed;
 use crate::types::refusal::Refusal;
@@ -75,18 +76,17 @@ pub enum PasskeyRefusal {
 }
 
 impl PasskeyRefusal {
-    /// A stable name for programs.
-    pub fn code(self) -> &'static str {
+    pub fn code(self) -> Code {
         match self {
-            Self::NoHost | Self::NoSession | Self::Off => "passkeys_off",
+            Self::NoHost | Self::NoSession | Self::Off => Code::PasskeysOff,
             Self::Unknown | Self::Invalid | Self::OtherSite | Self::Unverified | Self::Copied | Self::Duplicate => {
-                "wrong_passkey"
+                Code::WrongPasskey
             }
-            Self::ChallengeEnded => "challenge_ended",
-            Self::ProviderUp => "provider_up",
-            Self::SignOnTooOld => "sign_on_too_old",
-            Self::TooMany => "too_many_passkeys",
-            Self::NotFound => "passkey_not_found",
+            Self::ChallengeEnded => Code::ChallengeEnded,
+            Self::ProviderUp => Code::ProviderUp,
+            Self::SignOnTooOld => Code::SignOnTooOld,
+            Self::TooMany => Code::TooManyPasskeys,
+            Self::NotFound => Code::PasskeyNotFound,
         }
     }
 }

@@ -1,5 +1,6 @@
 //! The terms of guests, groups and the company's directory, with their refusals and audit entries.
 
+use crate::types::codes::Code;
 use crate::types::names::{ChannelName, UserName};
 use serde::{Deserialize, Serialize};
 
@@ -71,18 +72,17 @@ pub enum PeopleRefusal {
 }
 
 impl PeopleRefusal {
-    /// A stable name for programs.
-    pub fn code(&self) -> &'static str {
+    pub fn code(&self) -> Code {
         match self {
-            Self::Restricted => "restricted",
-            Self::ReadOnly(_) => "channel_read_only",
+            Self::Restricted => Code::Restricted,
+            Self::ReadOnly(_) => Code::ChannelReadOnly,
             Self::GuestAsAdmin(_) | Self::AccessEnded(_) | Self::NoPerson(_) | Self::NoBot(_) | Self::GuestAsBot(_) => {
-                "account_state"
+                Code::AccountState
             }
-            Self::Managed(_) => "managed_by_directory",
-            Self::GroupNotFound(_) => "group_not_found",
-            Self::HandleTaken(_) => "user_exists",
-            Self::TooManyGroups | Self::Duplicate | Self::TooManyHandles | Self::TooManyChannels => "group_conflict",
+            Self::Managed(_) => Code::ManagedByDirectory,
+            Self::GroupNotFound(_) => Code::GroupNotFound,
+            Self::HandleTaken(_) => Code::UserExists,
+            Self::TooManyGroups | Self::Duplicate | Self::TooManyHandles | Self::TooManyChannels => Code::GroupConflict,
         }
     }
 }
@@ -102,7 +102,6 @@ pub enum PeopleAct {
 }
 
 impl PeopleAct {
-    /// A stable name for programs.
     pub fn name(self) -> &'static str {
         match self {
             Self::ReachSet(Reach::Team) => "access_widened",

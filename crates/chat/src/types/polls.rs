@@ -1,5 +1,6 @@
 //! A poll, as its message shows it to every reader.
 
+use crate::types::codes::Code;
 use crate::types::names::{Label, UserName};
 use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
@@ -138,14 +139,14 @@ pub enum PollRefusal {
 }
 
 impl PollRefusal {
-    pub fn code(self) -> &'static str {
+    pub fn code(self) -> Code {
         match self {
-            Self::NotFound => "poll_not_found",
-            Self::Closed => "poll_closed",
-            Self::HasVotes => "poll_has_votes",
-            Self::NotAuthor => "not_author",
-            Self::Options | Self::Combined | Self::Choice => "invalid_argument",
-            Self::ClusterOpen => "cluster_open",
+            Self::NotFound => Code::PollNotFound,
+            Self::Closed => Code::PollClosed,
+            Self::HasVotes => Code::PollHasVotes,
+            Self::NotAuthor => Code::NotAuthor,
+            Self::Options | Self::Combined | Self::Choice => Code::InvalidArgument,
+            Self::ClusterOpen => Code::ClusterOpen,
         }
     }
 }

@@ -1,5 +1,6 @@
 //! The refusals and the audit entries of single sign-on and of the second factor.
 
+use crate::types::codes::Code;
 use crate::types::names::UserName;
 use crate::types::passkeys::PasskeyRefusal;
 use serde::{Deserialize, Serialize};
@@ -16,7 +17,6 @@ pub enum PasswordUse {
 impl PasswordUse {
     pub const ALL: [Self; 3] = [Self::On, Self::Admins, Self::Off];
 
-    /// A stable name for programs.
     pub fn name(self) -> &'static str {
         match self {
             Self::On => "on",
@@ -90,11 +90,10 @@ pub enum SignInRefusal {
 }
 
 impl SignInRefusal {
-    /// A stable name for programs.
-    pub fn code(&self) -> &'static str {
+    pub fn code(&self) -> Code {
         match self {
-            Self::PasswordsOff => "passwords_off",
-            Self::NoProvider | Self::NotConnected => "sso_off",
+            Self::PasswordsOff => Code::PasswordsOff,
+            Self::NoProvider | Self::NotConnected => Code::SsoOff,
             Self::NotAllowed
             | Self::Unverified
             | Self::Removed
@@ -103,13 +102,13 @@ impl SignInRefusal {
             | Self::NoGuest
             | Self::AddressTaken
             | Self::OtherAccount(_)
-            | Self::Stale => "sso_refused",
-            Self::NotRecent => "sign_in_needed",
-            Self::CodeNeeded => "code_needed",
-            Self::FactorNeeded => "second_factor_needed",
-            Self::WrongCode | Self::WrongRecovery | Self::CodeUsed => "wrong_code",
-            Self::Paused { .. } => "too_many_tries",
-            Self::NoFactor | Self::HasFactor => "second_factor_state",
+            | Self::Stale => Code::SsoRefused,
+            Self::NotRecent => Code::SignInNeeded,
+            Self::CodeNeeded => Code::CodeNeeded,
+            Self::FactorNeeded => Code::SecondFactorNeeded,
+            Self::WrongCode | Self::WrongRecovery | Self::CodeUsed => Code::WrongCode,
+            Self::Paused { .. } => Code::TooManyTries,
+            Self::NoFactor | Self::HasFactor => Code::SecondFactorState,
             Self::Passkey(refusal) => refusal.code(),
         }
     }
@@ -137,7 +136,6 @@ pub enum SignInAct {
 }
 
 impl SignInAct {
-    /// A stable name for programs.
     pub fn name(self) -> &'static str {
         match self {
             Self::ProviderSet => "sso_set",

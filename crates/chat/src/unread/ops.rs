@@ -10,7 +10,7 @@ use crate::channels::{conversations, positions, require_granted};
 use crate::inbox::{group_mentions, mentions};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, channel_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach::Reader;
 use crate::request::right::Right;
 use crate::table::failure::Failure;
@@ -42,6 +42,7 @@ impl Operation for MarkRead {
     const ASSISTANTS: Assistants<Self> = Assistants::Checked(Self::check_grant);
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|own| &mut own.channel);
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"f", &self.channel, &self.id.to_string())

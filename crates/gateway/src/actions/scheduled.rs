@@ -26,10 +26,10 @@ fn lasting_cause(failure: &Failure) -> Option<Unsent> {
         Failure::Operation(OperationError::Panicked) => ("internal", "a bug in Lockstep has stopped it".into()),
         Failure::Operation(OperationError::Refused(refusal)) => match refusal {
             Refusal::ScheduledNotFound(_) | Refusal::ChangedMeanwhile | Refusal::NoRoomForTexts => return None,
-            Refusal::Unauthenticated => (refusal.code(), "your access had ended".into()),
-            Refusal::ChannelArchived(_) => (refusal.code(), "the channel was archived".into()),
-            Refusal::People(PeopleRefusal::ReadOnly(_)) => (refusal.code(), "the channel is read-only".into()),
-            other => (other.code(), other.to_string()),
+            Refusal::Unauthenticated => (refusal.code().name(), "your access had ended".into()),
+            Refusal::ChannelArchived(_) => (refusal.code().name(), "the channel was archived".into()),
+            Refusal::People(PeopleRefusal::ReadOnly(_)) => (refusal.code().name(), "the channel is read-only".into()),
+            other => (other.code().name(), other.to_string()),
         },
         _ => return None,
     };

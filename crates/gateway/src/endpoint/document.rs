@@ -2,7 +2,7 @@
 
 use super::route::Erased;
 use super::{Rights, Route, Spec};
-use crate::error::{Code, PROBLEM_JSON, Problem};
+use crate::error::{Code, PROBLEM_JSON, Problem, status_of};
 use crate::parse::names::{KEY_HEADER, USER_HEADER};
 use actix_web::http::{Method, StatusCode};
 use serde_json::json;
@@ -50,7 +50,7 @@ pub fn document(routes: &[Route]) -> OpenApi {
         paths.add_path_operation(spec.path, vec![method(&spec.method)], operation(spec, endpoint, &mut schemas));
     }
     let problem = schemas.add::<Problem<'_>>();
-    let statuses: BTreeSet<_> = COMMON.iter().chain(OF_WRITES).chain(OF_BODIES).map(|code| code.status()).collect();
+    let statuses: BTreeSet<_> = COMMON.iter().chain(OF_WRITES).chain(OF_BODIES).map(|code| status_of(*code)).collect();
     let errors = statuses.into_iter().map(|status| (error_name(status), error_response(status, &problem)));
     let user = ApiKeyValue::with_description(USER_HEADER, "The caller's name. Only an open cluster believes it.");
     let components = ComponentsBuilder::new()
@@ -58,7 +58,7 @@ pub fn document(routes: &[Route]) -> OpenApi {
         .responses_from_iter(errors)
         .security_scheme("token", SecurityScheme::Http(Http::new(HttpAuthScheme::Bearer)))
         .security_scheme("name", SecurityScheme::ApiKey(ApiKey::Header(user)));
-    let row = |code: &Code| json!({ "status": code.status().as_u16(), "code": code.name(), "meaning": code.meaning() });
+    let row = |code: &Code| json!({ "status": code.status(), "code": code.name(), "meaning": code.meaning() });
     let mut document = OpenApiBuilder::new()
         .info(InfoBuilder::new().title("Lockstep").version(env!("CARGO_PKG_VERSION")).description(Some(ABOUT)))
         .paths(paths)
@@ -98,11 +98,11 @@ fn operation(spec: &Spec, endpoint: &Erased, schemas: &mut Schemas) -> Operation
     for status in spec.statuses {
         operation = operation.response(status.as_str(), success(spec, *status, endpoint, schemas));
     }
-    let common: BTreeSet<_> = common_errors(spec, endpoint).map(Code::status).collect();
+    let common: BTreeSet<_> = common_errors(spec, endpoint).map(status_of).collect();
     for status in &common {
         operation = operation.response(status.as_str(), Ref::from_response_name(error_name(*status)));
     }
-    for status in spec.own_errors().map(Code::status).filter(|status| !common.contains(status)) {
+    for status in spec.own_errors().map(status_of).filter(|status| !common.contains(status)) {
         operation = operation.response(status.as_str(), error_response(status, &schemas.add::<Problem<'_>>()));
     }
     operation.build()
@@ -207,7 +207,7 @@ fn error_name(status: StatusCode) -> String {
 }
 
 fn error_response(status: StatusCode, problem: &Ref) -> Response {
-    let codes = Code::ALL.iter().filter(|code| code.status() == status).map(|code| format!("`{}`", code.name()));
+    let codes = Code::ALL.iter().filter(|code| status_of(**code) == status).map(|code| format!("`{}`", code.name()));
     ResponseBuilder::new()
         .description(format!("An error with one of these codes: {}.", codes.collect::<Vec<_>>().join(", ")))
         .content(PROBLEM_JSON, Content::new(Some(problem.clone())))

@@ -41,6 +41,8 @@ pub struct Spec {
     pub is_confirmed: bool,
     /// How much larger than its request an answer can be. A web socket reserves this room.
     pub answer_bytes: u32,
+    /// Whether a request counts for its client's limits of rate, time and memory.
+    pub has_limits: bool,
     pub is_lenient: bool,
     pub is_for_any_site: bool,
     pub is_for_any_host: bool,
@@ -60,6 +62,7 @@ impl Spec {
             errors: &[],
             is_confirmed: false,
             answer_bytes: PAGE_BYTES,
+            has_limits: true,
             is_lenient: false,
             is_for_any_site: false,
             is_for_any_host: false,
@@ -85,6 +88,12 @@ impl Spec {
 
     pub const fn answer_bytes(mut self, bytes: u32) -> Self {
         self.answer_bytes = bytes;
+        self
+    }
+
+    /// Only for a cheap route that must be answered whatever else its client does, such as a health check.
+    pub const fn without_limits(mut self) -> Self {
+        self.has_limits = false;
         self
     }
 

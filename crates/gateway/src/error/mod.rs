@@ -1,19 +1,14 @@
-//! Maps each error to its status and code, and formats it as `application/problem+json` (RFC 9457).
+//! Maps each error of a gateway to its code, and formats it as `application/problem+json` (RFC 9457).
 //!
 //! Programs act on the code, so it never changes. Title and detail are for people and may change. Text from a caller
 //! appears only inside JSON strings, and never in a log line.
 
-mod codes;
-
-pub use codes::Code;
+pub use lockstep_chat::Code;
 
 use actix_web::http::StatusCode;
 use actix_web::http::header::{ALLOW, CONTENT_RANGE, RETRY_AFTER, WWW_AUTHENTICATE};
 use actix_web::{HttpResponse, ResponseError};
-use lockstep_chat::{
-    AgentRefusal, CallRefusal, Invalid, OnCallRefusal, PasskeyRefusal, PeopleRefusal, PollRefusal, Refusal,
-    SignInRefusal,
-};
+use lockstep_chat::{CallRefusal, Invalid, OnCallRefusal, PasskeyRefusal, PeopleRefusal, Refusal, SignInRefusal};
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
 use lockstep_protocol::walls::Panicked;
 use serde::Serialize;
@@ -276,7 +271,7 @@ impl ApiError {
     }
 
     pub fn status(&self) -> StatusCode {
-        self.code().status()
+        status_of(self.code())
     }
 
     pub fn refusal(&self) -> Option<&Refusal> {
@@ -298,7 +293,7 @@ impl ApiError {
 
     pub fn json(&self) -> String {
         let (code, title) = self.row();
-        let status = code.status();
+        let status = status_of(code);
         let code = code.name();
         let news = if let Self::ThreadMoved { replies, has_more } = self { Some((replies, *has_more)) } else { None };
         let problem = Problem {
@@ -322,6 +317,10 @@ impl ApiError {
     }
 }
 
+pub fn status_of(code: Code) -> StatusCode {
+    StatusCode::from_u16(code.status()).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR)
+}
+
 const TAKEN_NAMES: [Code; 6] =
     [Code::UserExists, Code::HandleReserved, Code::NameTaken, Code::EmojiTaken, Code::EmailTaken, Code::AppConflict];
 
@@ -339,8 +338,8 @@ fn operation_row(error: &OperationError) -> (Code, &'static str) {
         OperationError::TooManyStars { .. } => (Code::TooManyStars, "Too many others have starred this message"),
         OperationError::UpgradeUnfinished => (Code::UpgradeUnfinished, "The cluster is being upgraded"),
         OperationError::Refused(refusal) => {
-            let code = refusal_code(refusal);
-            let title = match code.status() {
+            let code = refusal.code();
+            let title = match status_of(code) {
                 StatusCode::BAD_REQUEST if code == Code::InvalidOnCall => "This breaks a rule of on-call",
                 StatusCode::UNAUTHORIZED => "This needs a user who has signed in",
                 StatusCode::FORBIDDEN => "This user may not do this",
@@ -350,173 +349,6 @@ fn operation_row(error: &OperationError) -> (Code, &'static str) {
             };
             (code, title)
         }
-    }
-}
-
-fn refusal_code(refusal: &Refusal) -> Code {
-    match refusal {
-        Refusal::ChannelNotFound(_) | Refusal::OtherName { .. } | Refusal::PrivateTitle { .. } => Code::ChannelNotFound,
-        Refusal::MessageNotFound(_) => Code::MessageNotFound,
-        Refusal::TooManyStars(_) => Code::TooManyStars,
-        Refusal::ChannelNotEmpty(_) => Code::ChannelNotEmpty,
-        Refusal::Unauthenticated => Code::Unauthenticated,
-        Refusal::SignIn(refusal) => sign_in_code(refusal),
-        Refusal::People(refusal) => people_code(refusal),
-        Refusal::Call(refusal) => call_code(refusal),
-        Refusal::Agent(refusal) => agent_code(refusal),
-        Refusal::OnCall(refusal) => on_call_code(refusal),
-        Refusal::Poll(refusal) => poll_code(*refusal),
-        Refusal::BookmarkNotFound(_) => Code::BookmarkNotFound,
-        Refusal::ScheduledNotFound(_) => Code::ScheduledNotFound,
-        Refusal::TooManyKept(_) => Code::TooManyKept,
-        Refusal::ChangedMeanwhile => Code::ChangedMeanwhile,
-        Refusal::EmojiTaken(_) => Code::EmojiTaken,
-        Refusal::EmojiNotFound(_) => Code::EmojiNotFound,
-        Refusal::AdminNeeded => Code::AdminNeeded,
-        Refusal::TokenTooWeak => Code::TokenTooWeak,
-        Refusal::UserNotFound(_) => Code::UserNotFound,
-        Refusal::UserExists(_) => Code::UserExists,
-        Refusal::LastAdmin(_) => Code::LastAdmin,
-        Refusal::TooManyTokens => Code::TooManyTokens,
-        Refusal::TooManyNames | Refusal::Moves(_) => Code::InvalidArgument,
-        Refusal::ChannelArchived(_) => Code::ChannelArchived,
-        Refusal::ClusterOpen => Code::ClusterOpen,
-        Refusal::MembersFixed => Code::MembersFixed,
-        Refusal::TokenNotFound(_) => Code::TokenNotFound,
-        Refusal::NotAuthor(_) => Code::NotAuthor,
-        Refusal::MessageDeleted(_) => Code::MessageDeleted,
-        Refusal::EditedMeanwhile(_) => Code::EditedMeanwhile,
-        Refusal::SourceChanged(_) => Code::SourceChanged,
-        Refusal::TooManyReactions(_) => Code::TooManyReactions,
-        Refusal::ThreadElsewhere(_) => Code::ThreadElsewhere,
-        Refusal::FileNotFound(_) => Code::FileNotFound,
-        Refusal::FileIncomplete(_) => Code::FileIncomplete,
-        Refusal::FileTaken(_) => Code::FileTaken,
-        Refusal::PartMisplaced(..) => Code::PartMisplaced,
-        Refusal::FilesFull | Refusal::NoRoomForFiles => Code::FilesFull,
-        Refusal::NoRoomForTexts => Code::DiskFull,
-        Refusal::FileNotCopied(_) | Refusal::FileUnreadable(_) => Code::TooFewReplicas,
-        Refusal::ChannelTaken(_) => Code::ChannelTaken,
-        Refusal::NothingToChange(_) => Code::NothingToChange,
-        Refusal::TooManyConversations(_) => Code::TooManyConversations,
-        Refusal::HandleReserved(_) => Code::HandleReserved,
-        Refusal::NameTaken(_) => Code::NameTaken,
-        Refusal::NotDirect(_) => Code::NotDirect,
-        Refusal::PictureNotFound(_) => Code::PictureNotFound,
-        Refusal::LeaseLost => Code::Aborted,
-        Refusal::EmailTaken => Code::EmailTaken,
-        Refusal::EmailNotRequested | Refusal::JoinLinkEnded => Code::DeadLink,
-        Refusal::NoEmail(_) => Code::NoEmail,
-        Refusal::AccountInUse(_) => Code::AccountInUse,
-        Refusal::TooManyMails => Code::TooManyMails,
-        Refusal::AppNotFound(_) => Code::AppNotFound,
-        Refusal::AppExists(_) | Refusal::CommandTaken(_) | Refusal::TooManyApps => Code::AppConflict,
-    }
-}
-
-fn agent_code(refusal: &AgentRefusal) -> Code {
-    match refusal {
-        AgentRefusal::ThreadMoved { .. } => Code::ThreadMoved,
-        AgentRefusal::ItemDone(_) => Code::ItemDone,
-        AgentRefusal::Repeated(_) => Code::NothingToChange,
-        AgentRefusal::NotGrowing(_) => Code::StreamEnded,
-        AgentRefusal::Stopped(_) => Code::StreamStopped,
-        AgentRefusal::StillGrowing(_) => Code::StillStreaming,
-        AgentRefusal::PieceMissing(_) => Code::PieceMissing,
-        AgentRefusal::StreamFull => Code::StreamFull,
-        AgentRefusal::Forbidden => Code::AssistantForbidden,
-        AgentRefusal::TooManyGrants => Code::TooManyTokens,
-    }
-}
-
-fn call_code(refusal: &CallRefusal) -> Code {
-    match refusal {
-        CallRefusal::Off => Code::CallsOff,
-        CallRefusal::Changed => Code::ChangedMeanwhile,
-        CallRefusal::Ended => Code::CallEnded,
-        CallRefusal::Full | CallRefusal::TooMany => Code::CallFull,
-        CallRefusal::Elsewhere => Code::CallElsewhere,
-        CallRefusal::NotInvitable(_) => Code::UserNotFound,
-        CallRefusal::Unavailable(_) => Code::CallsUnavailable,
-    }
-}
-
-fn on_call_code(refusal: &OnCallRefusal) -> Code {
-    match refusal {
-        OnCallRefusal::TeamNotFound => Code::OnCallTeamNotFound,
-        OnCallRefusal::SourceNotFound => Code::AlertSourceNotFound,
-        OnCallRefusal::AlertNotFound => Code::AlertNotFound,
-        OnCallRefusal::DeviceNotFound => Code::RingDeviceNotFound,
-        OnCallRefusal::Stale => Code::OnCallChanged,
-        OnCallRefusal::TeamExists => Code::OnCallTeamExists,
-        OnCallRefusal::InUse => Code::OnCallInUse,
-        OnCallRefusal::NotInTeam => Code::NotInOnCallTeam,
-        OnCallRefusal::TooManyAlerts => Code::TooManyAlerts,
-        OnCallRefusal::CannotRing(_) => Code::CannotBeRung,
-        OnCallRefusal::Invalid(_) => Code::InvalidOnCall,
-    }
-}
-
-fn poll_code(refusal: PollRefusal) -> Code {
-    match refusal {
-        PollRefusal::NotFound => Code::PollNotFound,
-        PollRefusal::Closed => Code::PollClosed,
-        PollRefusal::HasVotes => Code::PollHasVotes,
-        PollRefusal::NotAuthor => Code::NotAuthor,
-        PollRefusal::Options | PollRefusal::Combined | PollRefusal::Choice => Code::InvalidArgument,
-        PollRefusal::ClusterOpen => Code::ClusterOpen,
-    }
-}
-
-fn people_code(refusal: &PeopleRefusal) -> Code {
-    use PeopleRefusal as No;
-    match refusal {
-        No::Restricted => Code::Restricted,
-        No::ReadOnly(_) => Code::ChannelReadOnly,
-        No::GuestAsAdmin(_) | No::AccessEnded(_) | No::NoPerson(_) | No::NoBot(_) | No::GuestAsBot(_) => {
-            Code::AccountState
-        }
-        No::Managed(_) => Code::ManagedByDirectory,
-        No::GroupNotFound(_) => Code::GroupNotFound,
-        No::HandleTaken(_) => Code::UserExists,
-        No::TooManyGroups | No::Duplicate | No::TooManyHandles | No::TooManyChannels => Code::GroupConflict,
-    }
-}
-
-fn sign_in_code(refusal: &SignInRefusal) -> Code {
-    use SignInRefusal as No;
-    match refusal {
-        No::PasswordsOff => Code::PasswordsOff,
-        No::NoProvider | No::NotConnected => Code::SsoOff,
-        No::NotAllowed
-        | No::Unverified
-        | No::Removed
-        | No::Protected
-        | No::Invited
-        | No::AddressTaken
-        | No::OtherAccount(_)
-        | No::NoGuest
-        | No::Stale => Code::SsoRefused,
-        No::NotRecent => Code::SignInNeeded,
-        No::CodeNeeded => Code::CodeNeeded,
-        No::FactorNeeded => Code::SecondFactorNeeded,
-        No::WrongCode | No::WrongRecovery | No::CodeUsed => Code::WrongCode,
-        No::Paused { .. } => Code::TooManyTries,
-        No::NoFactor | No::HasFactor => Code::SecondFactorState,
-        No::Passkey(refusal) => passkey_code(*refusal),
-    }
-}
-
-fn passkey_code(refusal: PasskeyRefusal) -> Code {
-    use PasskeyRefusal as No;
-    match refusal {
-        No::NoHost | No::NoSession | No::Off => Code::PasskeysOff,
-        No::Unknown | No::Invalid | No::OtherSite | No::Unverified | No::Copied | No::Duplicate => Code::WrongPasskey,
-        No::ChallengeEnded => Code::ChallengeEnded,
-        No::ProviderUp => Code::ProviderUp,
-        No::SignOnTooOld => Code::SignOnTooOld,
-        No::TooMany => Code::TooManyPasskeys,
-        No::NotFound => Code::PasskeyNotFound,
     }
 }
 

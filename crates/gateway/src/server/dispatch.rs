@@ -99,7 +99,7 @@ async fn within_cpu_share<T>(
     route: &Route,
     work: Pin<&mut impl Future<Output = T>>,
 ) -> T {
-    let Some(cpu) = api.cpu().filter(|_| is_counted(route.spec.path)) else { return work.await };
+    let (Some(cpu), true) = (api.cpu(), route.spec.has_limits) else { return work.await };
     let client =
         || if is_public(route) { caller::address_key(api, request) } else { caller::client_key(api, request).whole() };
     cpu.run(client, caller::confirm_token(api, request), work).await
@@ -113,8 +113,9 @@ fn own_body_limit(route: &Route) -> Option<usize> {
 async fn admit(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) -> Result<(), ApiError> {
     walls::plant("request", request.uri());
     api.limits.check(request, route.and_then(own_body_limit))?;
-    // The route's own path, because a request can spell it in several ways.
-    if is_counted(route.map_or(request.path(), |route| route.spec.path)) {
+    if let Some(route) = route
+        && route.spec.has_limits
+    {
         count(api, request, route).await?;
     }
     match route {
@@ -125,9 +126,8 @@ async fn admit(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) ->
 }
 
 /// Counts a request for the rate of its client.
-async fn count(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) -> Result<(), ApiError> {
+async fn count(api: &ClientApi, request: &HttpRequest, route: &Route) -> Result<(), ApiError> {
     if let Some(token) = caller::unseen_token()
-        && let Some(route) = route
         && route.endpoint().is_some()
         && has_caller(&route.spec)
         && api.rates.is_on(api.service.is_closed())
@@ -145,27 +145,6 @@ fn refusal(route: Option<&Route>, error: ApiError) -> HttpResponse {
         Some(Handler::Foreign(foreign)) => (foreign.refuse)(error),
         Some(Handler::Call(_)) | None => error.error_response(),
     }
-}
-
-/// The limits of rate, time and memory apply to these paths. Health checks must always be answered.
-///
-/// A brace fits the pattern of a route. So the page's own paths below `/alerts` are not counted.
-const COUNTED: [&str; 11] = [
-    "/v1/",
-    "/api/",
-    "/services/",
-    "/hooks/",
-    "/scim/",
-    "/mcp",
-    "/oauth/",
-    "/v2/",
-    "/alerts/{",
-    "/heartbeats/",
-    "/{topics}",
-];
-
-fn is_counted(path: &str) -> bool {
-    COUNTED.iter().any(|counted| path.starts_with(counted))
 }
 
 /// Browsers use only HTTPS for this host for a year. Subdomains are not included: they may belong to others.
@@ -192,10 +171,13 @@ fn add_headers(api: &ClientApi, request: &HttpRequest, response: &mut HttpRespon
     }
 }
 
+/// The page's files have no limits: they cost little, and an office loads hundreds at once.
 fn no_route(site: &Site, request: &HttpRequest) -> Result<HttpResponse, ApiError> {
     if let Some(page) = (site.page.answer)(request, site.api.machine_url.as_ref().map(|_| &*site.api.url)) {
         return Ok(hosts::leave_former_name(&site.api, request).unwrap_or(page));
     }
+
+    site.api.count_request(caller::client_key(&site.api, request), Instant::now())?;
     let allow = site.routes.allowed(request.path()).ok_or(ApiError::NotFound)?;
     if *request.method() == Method::OPTIONS {
         return Ok(site.api.origins.options(request.headers(), &allow));
@@ -211,7 +193,7 @@ async fn answer(
     found: Match<'_>,
     payload: web::Payload,
 ) -> Result<HttpResponse, ApiError> {
-    if found.route.endpoint().is_some() && is_counted(found.route.spec.path) {
+    if found.route.endpoint().is_some() && found.route.spec.has_limits {
         caller::admit(&site.api, request, None)?;
     }
     let is_upload = own_body_limit(found.route).is_some();

@@ -288,7 +288,7 @@ fn judge(names: &Names, status: u16, (view, index): (Option<u64>, Option<u64>), 
         404 => Told::Answered(Answer::NotFound, None),
         409 => Told::Aborted,
         503 => Told::Refused,
-        422 if String::from_utf8_lossy(body).contains(Refusal::NoRoomForTexts.code()) => Told::Refused,
+        422 if String::from_utf8_lossy(body).contains(Refusal::NoRoomForTexts.code().name()) => Told::Refused,
         500.. => Told::Unknown,
         _ => Told::Answered(Answer::Unreadable, None),
     }

@@ -85,7 +85,7 @@ fn code_of_operation(error: &OperationError) -> &'static str {
             Refusal::Agent(AgentRefusal::Stopped(_)) => "stopped_by_user",
             Refusal::Agent(AgentRefusal::StillGrowing(_)) => "streaming_state_conflict",
             Refusal::Agent(AgentRefusal::StreamFull) => "msg_too_long",
-            refusal => refusal.code(),
+            refusal => refusal.code().name(),
         },
     }
 }

@@ -3,7 +3,7 @@
 use crate::accounts::{self, Record, UserChange, audit, links};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
@@ -33,6 +33,7 @@ impl Operation for AddUser {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         [&b"a"[..], &[u8::from(self.is_admin)], self.user.as_str().as_bytes()].concat()
@@ -75,6 +76,7 @@ impl Operation for CreatePasswordLink {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         [b"l", self.user.as_str().as_bytes()].concat()
@@ -142,6 +144,7 @@ impl Operation for SetPassword {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
     const MAY_REVOKE_OWN_TOKEN: bool = true;
 
     /// Omits the hashes, because their random salts differ even for the same password.
@@ -182,6 +185,7 @@ impl Operation for UsePasswordLink {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
     const MAY_REVOKE_OWN_TOKEN: bool = true;
 
     fn request_identity(&self) -> Vec<u8> {
@@ -218,6 +222,7 @@ impl Operation for ChangeUser {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         [&b"e"[..], self.user.as_str().as_bytes(), b"\0", &encode(&self.change)].concat()
@@ -279,6 +284,7 @@ impl Operation for CloseCluster {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         b"k".to_vec()

@@ -5,7 +5,7 @@ use crate::channels::conversations::{self, ChannelChange, DIRECT_MEMBERS_MAX, De
 use crate::channels::{memberships, renames};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, channel_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach;
 use crate::request::reach::Reader;
 use crate::request::right::Right;
@@ -44,6 +44,7 @@ impl Operation for CreateChannel {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|own| &mut own.channel);
+    const NEW_CHANNEL: NewChannel = NewChannel::Possible;
 
     fn content_since(&self) -> u16 {
         self.channel.since()
@@ -125,6 +126,7 @@ impl Operation for OpenConversation {
     const ASSISTANTS: Assistants<Self> = Assistants::Checked(Self::check_grant);
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         let title = self.opening.title.as_ref().map_or("", Label::as_str);
@@ -216,6 +218,7 @@ impl Operation for ChangeChannel {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|own| &mut own.channel);
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         [&b"h"[..], self.channel.as_str().as_bytes(), b"\0", &encode(&self.change)].concat()
@@ -288,6 +291,7 @@ impl Operation for RemoveChannel {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|own| &mut own.channel);
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"r", &self.channel, "")

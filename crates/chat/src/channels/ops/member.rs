@@ -5,7 +5,7 @@ use crate::channels::{conversations, memberships};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, channel_request};
 use crate::request::policy::require_no_guest;
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
@@ -48,6 +48,7 @@ impl Operation for AddMember {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|own| &mut own.channel);
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"m", &self.channel, self.member.as_str())
@@ -93,6 +94,7 @@ impl Operation for AddMemberAsOperator {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"g", &self.channel, self.member.as_str())
@@ -140,6 +142,7 @@ impl Operation for RemoveMember {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|own| &mut own.channel);
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"n", &self.channel, self.member.as_str())

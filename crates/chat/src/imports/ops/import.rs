@@ -6,7 +6,7 @@ use crate::channels::{memberships, renames};
 use crate::imports::listed_files::ListedFile;
 use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated, channel_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
@@ -48,6 +48,7 @@ impl Operation for BeginImport {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Possible;
 
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"q", &self.channel, self.origin.source.as_str())
@@ -184,6 +185,7 @@ impl Operation for Import {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::AsText;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn content_since(&self) -> u16 {
         self.messages.iter().map(ImportedMessage::since).max().unwrap_or_default()

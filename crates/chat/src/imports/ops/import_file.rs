@@ -4,7 +4,7 @@ use crate::files::{self, FILES_MAX};
 use crate::imports;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
@@ -75,6 +75,7 @@ impl Operation for ImportFile {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::AsFile;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn content_since(&self) -> u16 {
         if self.part.content.0.is_empty() { Feature::Manifests.since() } else { self.part.info.since() }

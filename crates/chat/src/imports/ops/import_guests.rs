@@ -4,7 +4,7 @@ use super::{IMPORT_ITEMS_MAX, ImportPeople};
 use crate::imports::records::{self, ImportedPerson};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach;
 use crate::request::right::Right;
 use crate::table::failure::Failure;
@@ -38,6 +38,7 @@ impl Operation for ImportGuests {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn text_bytes(&self) -> usize {
         self.0.text_bytes()

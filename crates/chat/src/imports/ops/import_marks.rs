@@ -5,7 +5,7 @@ use crate::imports::{self, records, require_imported};
 use crate::inbox::marks;
 use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::read::Reader;
 use crate::request::right::Right;
 use crate::stars;
@@ -73,6 +73,7 @@ impl Operation for ImportMarks {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     /// Each mark weighs like a short text, because it writes several records.
     fn text_bytes(&self) -> usize {

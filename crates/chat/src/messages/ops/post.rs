@@ -4,7 +4,7 @@ use crate::channels;
 use crate::channels::{conversations, renames, titles};
 use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated, channel_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach;
 use crate::request::right::Right;
 use crate::table::failure::Failure;
@@ -58,6 +58,7 @@ impl Operation for Post {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::AsText;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|own| &mut own.channel);
+    const NEW_CHANNEL: NewChannel = NewChannel::Possible;
 
     fn content_since(&self) -> u16 {
         self.channel.since()

@@ -8,7 +8,7 @@ use crate::messages::ops::{Post, PostedMessage};
 use crate::messages::{forwards, streams};
 use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach::Reader;
 use crate::request::right::Right;
 use crate::table::failure::Failure;
@@ -235,6 +235,7 @@ impl Operation for RichPost {
     const ASSISTANTS: Assistants<Self> = Assistants::Checked(Self::check_grant);
     const FULL_DISK: FullDisk<Self> = FullDisk::AsText;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|own| &mut own.post.channel);
+    const NEW_CHANNEL: NewChannel = NewChannel::Possible;
 
     fn content_since(&self) -> u16 {
         let since = |part: &PostPart| match part {

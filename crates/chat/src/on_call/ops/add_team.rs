@@ -9,7 +9,7 @@ use crate::on_call::ops::audit;
 use crate::on_call::{self, ON_CALL_TEAMS_MAX, OnCallTeam, Rotation, id_key, key, limits};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::overlay::{Overlay, encode};
@@ -67,6 +67,7 @@ impl Operation for AddOnCallTeam {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|add| &mut add.team.channel);
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn content_since(&self) -> u16 {
         self.team.policy.since()

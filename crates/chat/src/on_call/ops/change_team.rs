@@ -8,7 +8,7 @@ use crate::on_call::{self, AlertTask, AlertTimer, OnCallTeam, Rotation, ShiftOve
 use crate::on_call::{OVERRIDES_MAX, id_key, limits, reviews, sources, teams};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
@@ -148,6 +148,7 @@ impl Operation for ChangeOnCallTeam {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Sometimes(Self::named_channel);
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn content_since(&self) -> u16 {
         match &*self.change {

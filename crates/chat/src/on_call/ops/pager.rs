@@ -3,7 +3,7 @@
 use crate::on_call::{self, DeviceAddress, Pager, RING_DEVICES_MAX, RingDevice, limits, pagers, teams};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::overlay::{Overlay, encode};
@@ -50,6 +50,7 @@ impl Operation for ChangePager {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn text_bytes(&self) -> usize {
         encode(self).len()

@@ -3,7 +3,7 @@
 use crate::accounts::ops::{Devices, SetPassword, set_password};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::overlay::Overlay;
@@ -24,6 +24,7 @@ impl Operation for SetPasswordKeepingDevices {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
     const MAY_REVOKE_OWN_TOKEN: bool = true;
 
     fn request_identity(&self) -> Vec<u8> {

@@ -4,7 +4,7 @@ use crate::on_call::ops::audit;
 use crate::on_call::{self, NTFY_SERVERS_MAX, key, limits};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::overlay::{Overlay, encode};
@@ -57,6 +57,7 @@ impl Operation for ChangeOnCallSettings {
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn content_since(&self) -> u16 {
         Feature::RingsAgain.since_if(matches!(*self.change, OnCallSetting::WebhookCounts(_)))

@@ -10,7 +10,7 @@ use crate::channels::positions::StoredPosition;
 use crate::channels::{conversations, renames};
 use crate::request::context::Context;
 use crate::request::operation::{Operation, Validated, whole_request};
-use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel};
+use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::reach::Granted;
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
@@ -92,6 +92,7 @@ impl Operation for StorePositions {
     // People must read on a full disk, and one reader's many moves must not fail the batch.
     const FULL_DISK: FullDisk<Self> = FullDisk::Never;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
+    const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn text_bytes(&self) -> usize {
         self.moves.iter().map(|one| MOVE_BYTES + one.reader.user.as_str().len() + one.channel.as_str().len()).sum()

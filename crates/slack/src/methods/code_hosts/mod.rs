@@ -18,7 +18,7 @@ use super::request::write;
 use actix_web::http::header::HeaderMap;
 use event::Event;
 use lockstep_chat::{
-    ChannelName, HostCard, HostDelivery, Post, PostFromHost, PostPart, Proof, Refusal, RichPost, Timestamp, Token,
+    ChannelName, Code, HostCard, HostDelivery, Post, PostFromHost, PostPart, Proof, RichPost, Timestamp, Token,
 };
 use lockstep_gateway::state::ClientApi;
 use serde_json::{Map, Value};
@@ -121,7 +121,7 @@ impl Delivery<'_> {
         let delivery = HostDelivery { webhook: self.token.id, digest, card }.into();
         let operation = PostFromHost { message: RichPost { post, with }.into(), delivery };
         match write(&self.api.service, (&self.token.user, self.proof), None, operation).await {
-            Err(refused) if refused.code == Refusal::NothingToChange(self.token.id).code() => Ok(None),
+            Err(refused) if refused.code == Code::NothingToChange.name() => Ok(None),
             written => written.map(|done| Some(done.at)),
         }
     }
