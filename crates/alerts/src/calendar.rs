@@ -1,6 +1,7 @@
 //! A person's shifts as a calendar feed (RFC 5545). Calendar programs cannot sign in, so the path has a secret.
 
 use crate::proposals::team_now;
+use crate::shifts::{Shift, shifts_around};
 use actix_web::http::Method;
 use actix_web::{HttpRequest, HttpResponse, ResponseError};
 use futures_util::future::LocalBoxFuture;
@@ -10,7 +11,6 @@ use lockstep_gateway::endpoint::{Rights, Route, Spec};
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::http::caller;
 use lockstep_gateway::json::instant;
-use lockstep_gateway::on_call::{Shift, shifts_around};
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::Timestamp;
 

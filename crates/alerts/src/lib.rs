@@ -1,6 +1,6 @@
 //! On call, outside the store: the formats of sources, the endpoints, the rings and the jobs.
 //!
-//! Not here: the records and their rules (`lockstep_chat`), and the shifts of a schedule (`lockstep_gateway::on_call`).
+//! Not here: the records and their rules (`lockstep_chat`), and the shifts of a schedule (`crate::shifts`).
 //!
 //! | module | job |
 //! | --- | --- |
@@ -19,8 +19,10 @@ mod compat;
 mod export;
 pub mod jobs;
 mod ntfy;
+pub mod problems;
 mod proposals;
 pub mod rings;
+pub mod shifts;
 pub mod sources;
 pub mod v1;
 

@@ -1,5 +1,6 @@
 //! The parts of an operation that a gateway supplies, because apply cannot: the time, texts and secrets.
 
+use crate::shifts;
 use data_encoding::HEXLOWER;
 use lockstep_actors::wall_clock;
 use lockstep_chat::{
@@ -9,10 +10,9 @@ use lockstep_chat::{
 };
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::on_call;
-use lockstep_gateway::parse::literal::literal;
-use lockstep_gateway::parse::names;
+use lockstep_gateway::http::headers;
 use lockstep_gateway::state::ClientApi;
+use lockstep_parse::literal::literal;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_text::harmless;
 
@@ -50,13 +50,13 @@ pub(crate) async fn write_past_changes<K, T>(
 
 /// The time and the people for an operation that may fire a step. Everybody replaces a person who is missing here.
 pub(crate) async fn duty_of(api: &ClientApi, team: &OnCallTeam) -> Duty {
-    let mut duty = on_call::duty(team, team_now(api));
+    let mut duty = shifts::duty(team, team_now(api));
     for PolicyStep { target, .. } in team.policy.steps.iter().filter(|step| step.target.is_other()) {
         let person = if let StepTarget::Team(id, _) = target {
             let other = api.service.read_as_operator(ReadOnCallTeams { team: Some(*id) }).await.unwrap_or_default();
-            other.first().and_then(|view| on_call::shift_at(&view.team, duty.now).user)
+            other.first().and_then(|view| shifts::shift_at(&view.team, duty.now).user)
         } else {
-            on_call::next_person(team, duty.now)
+            shifts::next_person(team, duty.now)
         };
         duty.others.extend(person.map(|person| (target.clone(), person)));
     }
@@ -127,7 +127,7 @@ pub(crate) fn secret_text(secret: &Packed) -> String {
 pub(crate) async fn tell_once(api: &ClientApi, user: &UserName, occasion: &str, text: Text) -> Result<(), ApiError> {
     let channel = api.service.open_with_own_bot(user).await?;
     let key = format!("{occasion}-{channel}");
-    let owner = names::scoped_key(UserName::own_bot(), Some(key.as_str()))?;
+    let owner = headers::scoped_key(UserName::own_bot(), Some(key.as_str()))?;
     api.service.write_past_aborts(owner, Proof::Operator, Post { channel, text, create_channel: false }).await?;
     Ok(())
 }

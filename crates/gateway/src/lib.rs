@@ -1,6 +1,7 @@
 //! All that the client protocols and the jobs of a gateway share.
 //!
-//! Not here: the protocols (`lockstep_api`, `lockstep_slack`, `lockstep_mcp`, `lockstep_alerts`), and the jobs (`lockstep_jobs`).
+//! Not here: the protocols (`lockstep_api`, `lockstep_slack`, `lockstep_mcp`, `lockstep_alerts`), the jobs (`lockstep_jobs`),
+//! and pure parsers (`lockstep_parse`).
 //!
 //! An open cluster believes the name that a caller claims. A closed cluster requires a proof, such as a token.
 //! `Proof::Claimed` means no proof. With `Proof::Gateway`, the gateway vouches for the user, for example after a
@@ -29,9 +30,7 @@
 //! | [`auth`] | passwords, secrets, origins and proxies |
 //! | [`limits`] | all limits of clients |
 //! | [`repeats`] | the turns of a repeating reminder |
-//! | [`on_call`] | the shifts of on-call teams, and their gaps |
 //! | [`json`] | the JSON that answers and events share |
-//! | [`parse`] | texts and bytes as values |
 //! | [`error`] | errors and their codes |
 
 pub mod actions;
@@ -47,9 +46,7 @@ pub mod json;
 pub mod languages;
 pub mod limits;
 pub mod media;
-pub mod on_call;
 pub mod outgoing;
-pub mod parse;
 pub mod provisioning;
 pub mod repeats;
 pub mod server;

@@ -57,7 +57,7 @@ pub fn next(repeat: &Repeat, after: Timestamp) -> Option<Timestamp> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::parse::instants::rfc_3339;
+    use lockstep_parse::instants::rfc_3339;
 
     fn at(utc: &str) -> Timestamp {
         rfc_3339(&format!("{utc}:00Z")).expect("a time")

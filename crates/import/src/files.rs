@@ -4,7 +4,7 @@
 //! names in another encoding. All of that is the same archive. Nothing is unpacked to the disk.
 
 use crate::unreadable::Unreadable;
-use lockstep_gateway::parse::plain_bytes::characters;
+use lockstep_parse::encodings::characters;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{BufReader, ErrorKind, Read};

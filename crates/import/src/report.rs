@@ -5,7 +5,7 @@ mod program;
 pub use program::Program;
 
 use lockstep_chat::{Difference, ImportedDetail, ImportedMessage, Timestamp, UserName};
-use lockstep_gateway::json::instant;
+use lockstep_parse::instants::instant;
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
 

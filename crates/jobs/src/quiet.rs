@@ -31,7 +31,7 @@ fn is_within((from, to): (u16, u16), local: DateTime) -> Option<bool> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lockstep_gateway::parse::instants::rfc_3339;
+    use lockstep_parse::instants::rfc_3339;
 
     #[test]
     fn quiet_hours_span_midnight_and_follow_summer_time() {

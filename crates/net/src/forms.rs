@@ -1,6 +1,5 @@
-//! The forms of texts that both the settings and requests have: origins, host names, networks and encodings.
+//! The forms of texts that both the settings and requests have: origins, host names and networks.
 
-use encoding_rs::{Encoding, UTF_16BE, UTF_16LE};
 use ipnet::IpNet;
 use std::net::IpAddr;
 use url::{Host, Url};
@@ -24,14 +23,4 @@ pub fn public_name(url: &str) -> Option<String> {
 /// An address, or a network such as `10.1.0.0/16`.
 pub fn network(text: &str) -> Option<IpNet> {
     text.parse().ok().or_else(|| text.parse::<IpAddr>().ok().map(IpNet::from))
-}
-
-/// Detects UTF-16 without a byte order mark. This works if exactly one byte of the first character is 0, as in ASCII
-/// characters.
-pub fn utf_16(body: &[u8]) -> Option<&'static Encoding> {
-    match body {
-        [0, 1..=255, ..] => Some(UTF_16BE),
-        [1..=255, 0, ..] => Some(UTF_16LE),
-        _ => None,
-    }
 }

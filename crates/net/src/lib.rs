@@ -5,7 +5,6 @@
 pub mod acceptor;
 mod connections;
 pub mod forms;
-pub mod json_guard;
 pub mod tls;
 
 pub use connections::Connections;

@@ -4,7 +4,7 @@
 
 use super::SettingsError;
 use encoding_rs::{Encoding, UTF_8};
-use lockstep_net::forms::utf_16;
+use lockstep_parse::encodings::utf_16;
 use std::path::Path;
 
 pub(super) struct Text {

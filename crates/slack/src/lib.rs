@@ -1,7 +1,7 @@
-//! Slack's formats. [`methods`] has its Web API, its sockets and its webhooks. [`archive`] writes
-//! its exports. [`apps`] has commands, interactions and the delivery of events.
+//! Slack's protocols. [`methods`] has its Web API. [`webhooks`] takes the posts of programs and code hosts. [`archive`]
+//! writes its exports. [`apps`] has commands, interactions and the delivery of events.
 //!
-//! `apps` builds on `methods`, and `socket` and `routes` build on both.
+//! `webhooks` and `apps` build on `methods`, and `socket` and `routes` build on all three.
 
 pub mod apps;
 pub mod archive;
@@ -9,5 +9,6 @@ mod compat;
 pub mod methods;
 mod routes;
 mod socket;
+pub mod webhooks;
 
 pub use routes::routes;

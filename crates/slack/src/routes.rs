@@ -3,7 +3,8 @@
 use crate::methods::refused::SlackError;
 use crate::methods::request::SlackRequest;
 use crate::methods::table::{self, Answer};
-use crate::methods::{links, upload, webhook};
+use crate::methods::{links, upload};
+use crate::webhooks;
 use crate::{apps, socket};
 use actix_web::http::{Method, StatusCode};
 use actix_web::{HttpResponse, ResponseError};
@@ -46,7 +47,7 @@ const METHOD: Foreign = Foreign { serve: method, refuse: refuse_method };
 const UPLOAD: Foreign = Foreign { serve: take_file, refuse: |error| upload::refusal(&error.into()) };
 const LINK: Foreign = Foreign { serve: follow_link, refuse: |error| error.error_response() };
 const SOCKET: Foreign = Foreign { serve: open_socket, refuse: |error| error.error_response() };
-const WEBHOOK: Foreign = Foreign { serve: hook, refuse: |error| webhook::refusal(&error.into()) };
+const WEBHOOK: Foreign = Foreign { serve: hook, refuse: |error| webhooks::refusal(&error.into()) };
 
 fn method(ForeignRequest { api, variables, request, payload }: ForeignRequest<'_>) -> LocalBoxFuture<'_, HttpResponse> {
     Box::pin(async move {
@@ -102,5 +103,5 @@ fn open_socket(
 }
 
 fn hook(ForeignRequest { api, variables, request, payload }: ForeignRequest<'_>) -> LocalBoxFuture<'_, HttpResponse> {
-    Box::pin(async move { webhook::answer(api, &variables.get("secret").unwrap_or_default(), request, payload).await })
+    Box::pin(async move { webhooks::answer(api, &variables.get("secret").unwrap_or_default(), request, payload).await })
 }

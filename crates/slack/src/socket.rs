@@ -9,7 +9,6 @@
 mod envelopes;
 
 use crate::apps::socket::{AppSocket, is_of_app};
-use crate::methods::parameters::Parameters;
 use crate::methods::refused::SlackError;
 use crate::methods::request::SlackRequest;
 use crate::methods::table::{Answer, Kind};
@@ -26,9 +25,10 @@ use lockstep_gateway::http::queue::{self, Closed};
 use lockstep_gateway::http::websocket::{self, Incoming, Reader, Writer};
 use lockstep_gateway::limits::key::ClientKey;
 use lockstep_gateway::limits::memory::{Budget, Claim};
-use lockstep_gateway::parse::json_guard;
 use lockstep_gateway::service::Caller;
 use lockstep_gateway::state::ClientApi;
+use lockstep_parse::json_guard;
+use lockstep_parse::slack::parameters::Parameters;
 use lockstep_protocol::feed::FeedEvent;
 use lockstep_protocol::operation::OperationError;
 use lockstep_protocol::walls::Wall;

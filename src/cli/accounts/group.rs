@@ -10,10 +10,10 @@ use lockstep_api::v1::groups::GroupJson;
 use lockstep_chat::{
     AddGroup, GroupChange, GroupOrigin, GroupRole, Label, NewGroup, ReadGroupMembers, ReadGroups, Source, UserName,
 };
-use lockstep_gateway::parse::names;
-use lockstep_gateway::parse::names::group_handle;
 use lockstep_gateway::service::groups::GroupEditor;
 use lockstep_gateway::service::operator;
+use lockstep_parse::names;
+use lockstep_parse::names::group_handle;
 use serde_json::{Value, json};
 use std::process::ExitCode;
 

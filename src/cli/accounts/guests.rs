@@ -14,7 +14,7 @@ use lockstep_chat::{
     UserName, Window,
 };
 use lockstep_gateway::json::instant;
-use lockstep_gateway::parse::{days, names};
+use lockstep_parse::{days, names};
 use serde_json::json;
 
 #[derive(Debug, Args)]

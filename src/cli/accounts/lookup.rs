@@ -3,7 +3,7 @@
 use crate::cli::common::Failure;
 use crate::cli::common::operator::Operator;
 use lockstep_chat::{Account, PAGE_MAX, Profile, ReadAccounts, UserName};
-use lockstep_gateway::parse::names::page_of_account;
+use lockstep_parse::names::page_of_account;
 
 /// The account that an operator means. `Bob` means `bob`, unless both exist.
 pub async fn account(operator: &Operator, handle: &str) -> Result<Account, Failure> {

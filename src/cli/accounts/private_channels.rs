@@ -7,7 +7,7 @@ use lockstep_chat::{
     ChannelName, Conversation, Details, Label, ReadChannel, ReadChannelKey, ReadPrivateChannels, UserName,
 };
 use lockstep_console::output::complain;
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use serde_json::{Value, json};
 
 /// All private channels, each with its first members who are not disabled. `None` before cluster version 10.

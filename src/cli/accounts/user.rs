@@ -19,7 +19,7 @@ use lockstep_chat::{
     UserName,
 };
 use lockstep_console::typed_path;
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;

@@ -76,7 +76,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
 mod tests {
     use super::*;
     use crate::cli::common::terminal::moment;
-    use lockstep_gateway::parse::instants;
+    use lockstep_parse::instants;
 
     #[test]
     fn a_time_is_read_as_messages_show_it() {

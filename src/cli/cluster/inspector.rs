@@ -90,7 +90,7 @@ impl Inspector {
                         json!(JobList::new(&crate::jobs::specs(), &stored, warnings, &report)),
                         json!(MachineList::new(&report, &stored, &Findings { dns, ..Findings::default() })),
                     ]),
-                    _ => fields.push(json!({ "problems": problems::all(&report, None, dns, now()) })),
+                    _ => fields.push(json!({ "problems": problems::of_report(&report, dns, now()) })),
                 }
                 fields
             }

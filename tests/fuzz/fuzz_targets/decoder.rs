@@ -11,7 +11,7 @@ mod tags;
 
 use libfuzzer_sys::fuzz_target;
 use lockstep_fuzz::child;
-use lockstep_gateway::parse::images::shown_size;
+use lockstep_parse::images::shown_size;
 use picture::Thumbnail;
 use std::io::Cursor;
 use std::ops::RangeInclusive;

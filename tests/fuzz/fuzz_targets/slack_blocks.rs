@@ -10,7 +10,7 @@ use actix_web::test::TestRequest;
 use libfuzzer_sys::fuzz_target;
 use lockstep_fuzz::port::Port;
 use lockstep_fuzz::team::ADA;
-use lockstep_slack::methods::blocks;
+use lockstep_parse::slack::blocks;
 use serde_json::{Value, json};
 
 const LISTS: [&str; 2] = ["blocks", "attachments"];

@@ -16,10 +16,14 @@ use jiff::tz::TimeZone;
 use libfuzzer_sys::fuzz_target;
 use lockstep_chat::{PICTURE_BYTES_MAX, Text};
 use lockstep_fuzz::client::NEWEST;
-use lockstep_gateway::parse::file_type::{IMAGES, kind_of, served_type};
-use lockstep_gateway::parse::markdown::{Sender, converted, text_of};
-use lockstep_gateway::parse::media_type::MediaType;
-use lockstep_gateway::parse::{days, instants, names, people_list, plain_bytes};
+use lockstep_parse::file_type::{IMAGES, kind_of, served_type};
+use lockstep_parse::markdown::{Sender, converted, text_of};
+use lockstep_parse::media_type::MediaType;
+use lockstep_parse::days;
+use lockstep_parse::instants;
+use lockstep_parse::names;
+use lockstep_parse::people_list;
+use lockstep_gateway::http::gzip;
 use lockstep_outgoing::mail::is_sender;
 use lockstep_outgoing::push::Subscription;
 use lockstep_slack::apps::manifest::Draft;
@@ -52,7 +56,7 @@ fn emoji_zip(bytes: &[u8]) {
 fn gzip(bytes: &[u8]) {
     const BYTES_MAX: usize = 4 << 10;
     // It only yields between its steps, so it needs no runtime.
-    let mut unpacking = pin!(plain_bytes::unpacked(bytes, BYTES_MAX, |_| Ok(())));
+    let mut unpacking = pin!(gzip::unpacked(bytes, BYTES_MAX, |_| Ok(())));
     let unpacked = std::iter::repeat_with(|| unpacking.as_mut().now_or_never()).flatten().next();
     assert!(unpacked.and_then(Result::ok).unwrap_or_default().len() <= BYTES_MAX);
 }

@@ -7,7 +7,7 @@ use lockstep_chat::{
 use lockstep_gateway::compat::if_supported;
 use lockstep_gateway::endpoint::Context;
 use lockstep_gateway::error::{ApiError, Failure};
-use lockstep_gateway::parse::names;
+use lockstep_gateway::http::headers;
 use lockstep_gateway::service::{ClientService, own_bot};
 
 /// Version 12 takes each firing of an ended instance for a late copy.
@@ -30,7 +30,7 @@ pub(crate) async fn acknowledge(
     user: &UserName,
     answer: AlertsAnswer,
 ) -> Result<(), ApiError> {
-    let owner = || names::scoped_key(user.clone(), None);
+    let owner = || headers::scoped_key(user.clone(), None);
     let all = AnswerAlerts { answer: answer.clone().into() };
     if if_supported(service.write_past_aborts(owner()?, Proof::Operator, all).await)?.is_none() {
         for alert in answer.alerts {

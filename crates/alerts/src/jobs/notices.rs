@@ -8,8 +8,8 @@ use lockstep_chat::{
 };
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::json::instant;
-use lockstep_gateway::parse::literal::literal;
 use lockstep_gateway::state::ClientApi;
+use lockstep_parse::literal::literal;
 use lockstep_text::harmless;
 
 /// For a timer that posts nothing, or whose own text cannot be made. It fires all the same.

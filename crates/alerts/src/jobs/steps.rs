@@ -5,6 +5,7 @@
 
 use super::notices;
 use crate::proposals::{duty_of, is_stale, team_now};
+use crate::shifts::shift_at;
 use actix_web::{rt, web};
 use futures_util::{StreamExt, stream};
 use lockstep_actors::gateway::ClusterReport;
@@ -15,7 +16,6 @@ use lockstep_chat::{
 };
 use lockstep_gateway::error::{ApiError, Failure};
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
-use lockstep_gateway::on_call::shift_at;
 use lockstep_gateway::service::own_bot;
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::Stored;

@@ -3,9 +3,9 @@
 use super::words::Words;
 use crate::proposals::secret_text;
 use lockstep_chat::{AlertId, OnCallSettings, Timestamp};
-use lockstep_gateway::parse::json_guard;
 use lockstep_outgoing::http::{Client, Method, Response};
 use lockstep_outgoing::{Fault, Next, Step};
+use lockstep_parse::json_guard;
 use serde_json::Value;
 use std::cell::Cell;
 use url::form_urlencoded::Serializer;

@@ -3,7 +3,7 @@
 //! The holder of the lease counts in memory. A takeover begins anew, which costs one further share at most.
 
 use lockstep_chat::{Timestamp, UserName};
-use lockstep_gateway::parse::instants::DAY_US;
+use lockstep_parse::instants::DAY_US;
 use std::collections::BTreeMap;
 
 /// For each person and day.

@@ -9,7 +9,7 @@ use lockstep_chat::{
 };
 use lockstep_gateway::auth::mail_keys::MailKeys;
 use lockstep_gateway::error::ApiError;
-use lockstep_gateway::parse::names;
+use lockstep_gateway::http::headers;
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::Index;
 
@@ -68,7 +68,7 @@ impl RingToken {
     pub(crate) async fn acknowledge(&self, api: &ClientApi) -> Result<(), ApiError> {
         let Target { way, device } = self.target;
         let act = Box::new(AlertAct::Acknowledge { way, device, ring: Some(self.ring) });
-        let owner = names::scoped_key(self.user.clone(), None)?;
+        let owner = headers::scoped_key(self.user.clone(), None)?;
         api.service.write_past_aborts(owner, Proof::Operator, ActOnAlert { alert: self.alert, act }).await?;
         if !self.is_for_all {
             return Ok(());

@@ -13,8 +13,8 @@ use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::http::{body, caller, metered};
 use lockstep_gateway::json::alerts::format_name;
 use lockstep_gateway::limits::key::ClientKey;
-use lockstep_gateway::parse::json_guard;
 use lockstep_gateway::state::ClientApi;
+use lockstep_parse::json_guard;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::Value;
 

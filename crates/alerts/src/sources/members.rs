@@ -3,7 +3,7 @@
 use super::notice::{hash_of, pair, pairs, severity_of, shown, text};
 use crate::proposals::{line, shortened};
 use lockstep_chat::{GroupMember, INSTANCES_MAX, MEMBER_NAME_CHARS_MAX, Roster, Timestamp};
-use lockstep_gateway::parse::instants;
+use lockstep_parse::instants;
 use serde_json::Value;
 use std::cmp::Reverse;
 

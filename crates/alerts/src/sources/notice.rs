@@ -5,7 +5,8 @@
 use crate::proposals::{text_of, tidy};
 use lockstep_chat::{AlertCard, AlertSignal, Invalid, Roster, Severity};
 use lockstep_gateway::error::ApiError;
-use lockstep_gateway::parse::{json_guard, names, surrogates};
+use lockstep_gateway::http::headers;
+use lockstep_parse::{json_guard, surrogates};
 use serde_json::Value;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,7 +41,7 @@ impl Notice {
             card.title = "An alert without a title".to_owned();
         }
 
-        let key = key.map_or_else(names::fresh_key, str::to_owned);
+        let key = key.map_or_else(headers::fresh_key, str::to_owned);
         Ok(Self::new(&key, AlertSignal::Fire { text: text_of(&card)?, card, instances }))
     }
 }

@@ -21,7 +21,7 @@ use lockstep_gateway::endpoint::Route;
 use lockstep_gateway::endpoint::route::{Foreign, ForeignRequest};
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::http::body;
-use lockstep_gateway::parse::names::fresh_key;
+use lockstep_gateway::http::headers::fresh_key;
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};

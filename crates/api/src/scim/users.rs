@@ -10,9 +10,9 @@ use lockstep_chat::{
     ChangePeople, Listing, PeopleRefusal, Person, PersonChange, ReadListings, Refusal, Source, UserName,
 };
 use lockstep_gateway::error::Failure;
-use lockstep_gateway::parse::names;
 use lockstep_gateway::provisioning::{self, label, wished_handle};
 use lockstep_gateway::upkeep::directory::Directory;
+use lockstep_parse::names;
 use lockstep_protocol::operation::OperationError;
 use serde_json::{Value, json};
 

@@ -11,7 +11,7 @@ use lockstep_gateway::endpoint::values::{Cursor, Limit};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::channels::ChannelJson;
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -12,7 +12,7 @@ use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, R
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::channels::retention_days;
 use lockstep_gateway::json::{Id, Instant};
-use lockstep_gateway::parse::names::{self};
+use lockstep_parse::names::{self};
 use serde::{Deserialize, Serialize};
 use std::ops::Not;
 use utoipa::ToSchema;
@@ -192,8 +192,12 @@ impl Endpoint for Open {
     type Answer<'a> = OpenedConversation<'a>;
 
     async fn handle(self, context: &Context<'_>, new: NewConversation) -> Answered<Self> {
-        let members =
-            new.members.iter().map(|member| names::handle(member)).chain([context.me()]).collect::<Result<_, _>>()?;
+        let members = new
+            .members
+            .iter()
+            .map(|member| Ok(names::handle(member)?))
+            .chain([context.me()])
+            .collect::<Result<_, _>>()?;
         let title = names::line("title", new.title.as_deref(), Label::new)?;
         if title.is_none() && new.title.is_some() {
             return Err(Invalid::new("title", "is empty; leave it out for a direct conversation").into());

@@ -9,8 +9,8 @@ use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, R
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::{Id, Instant};
 use lockstep_gateway::outgoing::push::{Notification, host_of, subscription};
-use lockstep_gateway::parse::names;
 use lockstep_outgoing::{Fault, Next};
+use lockstep_parse::names;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::json;

@@ -13,7 +13,7 @@ use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spe
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::Instant;
 use lockstep_gateway::json::channels::ChannelJson;
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use serde::Serialize;
 use utoipa::ToSchema;
 use utoipa::openapi::schema::{ObjectBuilder, Type};

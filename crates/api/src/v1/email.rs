@@ -15,7 +15,7 @@ use lockstep_gateway::endpoint::{
 };
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::limits::key::subscriber;
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 use utoipa::openapi::Content;

@@ -8,7 +8,7 @@ use lockstep_gateway::endpoint::values;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::emoji::picture_path;
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use lockstep_text::emoji_of;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

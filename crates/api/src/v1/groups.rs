@@ -11,8 +11,8 @@ use lockstep_gateway::endpoint::bodies::present;
 use lockstep_gateway::endpoint::values::{Cursor, Limit};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::parse::names::{self, group_handle};
 use lockstep_gateway::service::groups::GroupEditor;
+use lockstep_parse::names::{self, group_handle};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

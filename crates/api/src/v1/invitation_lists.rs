@@ -7,7 +7,7 @@ use lockstep_chat::{AddUser, ChangeUser, CreatePasswordLink, Invitee, ReadInvite
 use lockstep_gateway::actions::passwords::confirm_admin;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::ApiError;
-use lockstep_gateway::parse::people_list::{self, Person};
+use lockstep_parse::people_list::{self, Person};
 use serde::{Deserialize, Serialize};
 use std::collections::HashSet;
 use utoipa::ToSchema;

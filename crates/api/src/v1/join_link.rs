@@ -10,7 +10,7 @@ use lockstep_gateway::auth::secrets;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Http, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::Instant;
-use lockstep_gateway::parse::instants::DAY_US;
+use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

@@ -178,7 +178,7 @@ impl MachineList {
         let machines = machines::all(report, &stored.bulletins.names).into_iter();
         Self {
             machines: machines.map(|machine| MachineJson::new(machine, report, findings)).collect(),
-            problems: problems::all(report, Some(stored), findings.dns.clone(), now()),
+            problems: problems::all(report, Some(stored), findings.dns.clone(), now(), lockstep_alerts::problems::all),
             settings: SettingsJson::new(stored),
             last_backup_at: stored.last_backup_at(report).map(Instant),
         }

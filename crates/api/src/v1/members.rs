@@ -5,7 +5,7 @@ use lockstep_chat::{AddMember, ChannelName, MemberPage, ReadMembers, Refusal, Re
 use lockstep_gateway::endpoint::values::{Cursor, Limit};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

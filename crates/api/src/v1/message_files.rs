@@ -12,7 +12,7 @@ use lockstep_gateway::endpoint::spec::MESSAGE_BYTES;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Http, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::messages::FileJson;
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::packed::Packed;
 use serde::Deserialize;

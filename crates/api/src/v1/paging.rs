@@ -16,7 +16,7 @@ use lockstep_gateway::endpoint::values::{Cursor, Limit};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, parameters};
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::json::messages::{self, MessageJson};
-use lockstep_gateway::parse::instants;
+use lockstep_parse::instants;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize, Serializer};
 use utoipa::ToSchema;

@@ -16,7 +16,7 @@ use lockstep_gateway::auth::{mail_keys, secrets};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Http, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::http::caller;
-use lockstep_gateway::parse::names;
+use lockstep_gateway::http::headers;
 use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -66,7 +66,7 @@ impl Endpoint for ChangePassword {
         let (user, (password, pass)) = match (body.secret, body.old) {
             (Some(secret), _) => use_link(context, &secret, &body.password, offered).await?,
             (None, Some(old)) => {
-                let user = names::user(caller::of(context.api, &request).await?.user.as_deref())?;
+                let user = headers::user(caller::of(context.api, &request).await?.user.as_deref())?;
                 let keeps_devices = body.keep_ring_devices == Some(true);
                 (user.clone(), replace(context, user, (old, &body.password), offered, keeps_devices).await?)
             }

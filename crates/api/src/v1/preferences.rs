@@ -8,7 +8,7 @@ use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::accounts::AttributesJson;
 use lockstep_gateway::json::quiet::{QuietDaysJson, QuietHoursJson};
 use lockstep_gateway::languages::Languages;
-use lockstep_gateway::parse::instants;
+use lockstep_parse::instants;
 use serde::Deserialize;
 use utoipa::ToSchema;
 

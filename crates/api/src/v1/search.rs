@@ -12,7 +12,7 @@ use lockstep_gateway::endpoint::parameters::Value;
 use lockstep_gateway::endpoint::values::text;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::parse::search_terms::{Matching, narrowed};
+use lockstep_parse::search_terms::{Matching, narrowed};
 use lockstep_protocol::operation::OperationError;
 use utoipa::openapi::schema::{ObjectBuilder, Type};
 
@@ -171,7 +171,7 @@ async fn by_time(context: &Context<'_>, read: FindMessages) -> Answered<Search> 
 mod tests {
     use super::*;
     use lockstep_chat::{ChannelName, Refusal, UserName};
-    use lockstep_gateway::parse::names::direct_name;
+    use lockstep_parse::names::direct_name;
 
     #[test]
     fn only_a_missing_direct_conversation_counts_as_no_hits() {

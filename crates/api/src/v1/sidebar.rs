@@ -5,7 +5,7 @@ use lockstep_chat::{Invalid, Label, ReadSidebar, SaveSidebar, Section, Sidebar};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::Id;
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use utoipa::ToSchema;

@@ -11,7 +11,7 @@ use lockstep_gateway::endpoint::spec::MESSAGE_BYTES;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::Id;
-use lockstep_gateway::parse::{markdown, names};
+use lockstep_parse::{markdown, names};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::num::NonZeroU32;

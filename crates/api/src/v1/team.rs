@@ -9,7 +9,7 @@ use lockstep_chat::{
 use lockstep_gateway::endpoint::bodies::{only_one, present};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use serde::{Deserialize, Serialize};
 use std::ops::Not;
 use url::Url;

@@ -16,11 +16,12 @@ use lockstep_gateway::endpoint::document::Schemas;
 use lockstep_gateway::endpoint::{Answered, Body, Context, Endpoint, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::http::body::{Parts, media_type};
+use lockstep_gateway::http::headers;
+use lockstep_gateway::http::headers::{KEY_HEADER, fresh_key};
 use lockstep_gateway::json::messages::FileJson;
 use lockstep_gateway::limits::request::announced_bytes;
-use lockstep_gateway::parse::file_type::{BYTES, kind_of, or_by_name};
-use lockstep_gateway::parse::names::{self, KEY_HEADER, fresh_key};
 use lockstep_gateway::service::files::StoredFile;
+use lockstep_parse::file_type::{BYTES, kind_of, or_by_name};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
 use lockstep_protocol::packed::Packed;
@@ -142,7 +143,7 @@ pub(super) async fn store(
 ) -> Result<File, ApiError> {
     let uploader = Uploader { context, me: context.me()? };
     let begun = BeginFile { channel, info: info.clone().into(), bytes_max: context.api.file_limits.get().max_bytes };
-    let key = names::scoped_key(context.me()?, context.key)?.key;
+    let key = headers::scoped_key(context.me()?, context.key)?.key;
 
     let (id, known) = uploader.begin_or_resume(&begun, key.as_str()).await?;
     uploader.add(id, known, first, rest).await.map_err(|error| with_upload_key(error, key))?;

@@ -15,8 +15,8 @@ use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, R
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::Instant;
 use lockstep_gateway::json::accounts::{AttributesJson, KindJson};
-use lockstep_gateway::parse::{instants, names};
 use lockstep_gateway::service::webhook_account::refuse_handle;
+use lockstep_parse::{instants, names};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -2,8 +2,8 @@
 
 use crate::auth::secrets;
 use crate::error::ApiError;
-use crate::parse::names::direct_name;
 use lockstep_chat::{ChannelName, DIRECT_MEMBERS_MAX, Invalid, OpenConversation, Opening};
+use lockstep_parse::names::direct_name;
 
 /// The most members that a new private channel may have, including its creator. More can be added later.
 const MEMBERS_MAX: usize = 100;

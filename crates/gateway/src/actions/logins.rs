@@ -6,10 +6,10 @@ use super::passwords::stored;
 use crate::auth::passwords::Verdict;
 use crate::endpoint::Context;
 use crate::error::ApiError;
-use crate::parse::names;
 use crate::provisioning::ldap::{self, SyncError};
 use crate::upkeep::directory::Directory;
 use lockstep_chat::{Label, Listing, ReadAddressOwner, ReadListings, Source, UserName};
+use lockstep_parse::names;
 
 /// A handle, a login of LDAP, or an address. `Ada` means `ada`, unless `Ada` has a password. Such an account keeps a
 /// name from the time of the open cluster.
@@ -22,7 +22,7 @@ pub async fn resolve_login(context: &Context<'_>, typed: &str) -> Result<UserNam
             let login = Label::new(typed.trim()).map_err(|_| ApiError::WrongPassword)?;
             return with_login(context, login.as_str()).await?.ok_or(ApiError::WrongPassword);
         }
-        Err(invalid) => return Err(invalid),
+        Err(invalid) => return Err(invalid.into()),
     };
     let lower = UserName::new(&typed.as_str().to_ascii_lowercase())?;
     for user in [&typed, &lower] {

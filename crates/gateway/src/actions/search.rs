@@ -5,12 +5,13 @@
 use crate::compat::v9;
 use crate::endpoint::Context;
 use crate::error::ApiError;
-use crate::parse::names;
-use crate::parse::search_terms::{self, Matching, Named, Searcher, named, narrowed};
 use jiff::tz::TimeZone;
+use lockstep_actors::wall_clock;
 use lockstep_chat::{
     FindChannels, FindUsers, Invalid, Label, Period, Proof, ReadJoined, Term, UserFilter, Window, fold,
 };
+use lockstep_parse::names;
+use lockstep_parse::search_terms::{self, Matching, Named, Searcher, named, narrowed};
 
 /// Equal names come first, and two are enough to see that a name is ambiguous.
 const WINDOW: Window = Window { skip: 0, limit: 10 };
@@ -99,7 +100,8 @@ pub async fn terms_of(
     zone: &TimeZone,
     matching: Matching,
 ) -> Result<(Vec<Term>, Period), ApiError> {
-    let searcher = Searcher { me: &|| context.me(), direct_name: names::direct_name, zone, matching };
+    let searcher =
+        Searcher { me: &|| context.me(), direct_name: names::direct_name, zone, now: wall_clock::now(), matching };
     let (terms, period) = search_terms::terms(&replaced(context, &narrowed(typed)).await?, &searcher)?;
 
     // A search does not believe a claimed name, so these filters would silently find nothing.

@@ -2,11 +2,11 @@
 
 use crate::auth::secrets;
 use crate::error::ApiError;
-use crate::parse::instants::DAY_US;
 use blake3::{Hash, derive_key, keyed_hash};
 use data_encoding::BASE64URL_NOPAD as BASE64;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{EmailAddress, LinkKind, Nonce, UserName};
+use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use serde::Serialize;
 use serde::de::DeserializeOwned;

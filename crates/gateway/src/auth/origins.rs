@@ -8,8 +8,7 @@
 //! it. A listed website never acts as the browser's user: `caller.rs` ignores the cookies of its requests.
 
 use crate::error::ApiError;
-use crate::parse::media_type::MediaType;
-use crate::parse::names::{KEY_HEADER, USER_HEADER};
+use crate::http::headers::{KEY_HEADER, USER_HEADER};
 use actix_web::HttpResponse;
 use actix_web::http::header::{
     ACCESS_CONTROL_ALLOW_CREDENTIALS, ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS,
@@ -17,6 +16,7 @@ use actix_web::http::header::{
     HeaderName, HeaderValue, ORIGIN, VARY,
 };
 use lockstep_net::forms::{origin, public_name};
+use lockstep_parse::media_type::MediaType;
 use std::sync::Arc;
 
 /// Set by browsers alone; no page can change it.

@@ -4,7 +4,7 @@
 
 use super::{Answered, Endpoint, Reply, Site};
 use crate::error::ApiError;
-use crate::parse::names;
+use crate::http::headers;
 use crate::service::Caller;
 use crate::state::ClientApi;
 use actix_web::web;
@@ -56,7 +56,7 @@ impl<'a> Context<'a> {
 
     /// The caller's name, or `anonymous`.
     pub fn me(&self) -> Result<UserName, ApiError> {
-        names::user(self.named()?.user.as_deref())
+        headers::user(self.named()?.user.as_deref())
     }
 
     /// The id of the token that the caller has sent.
@@ -135,7 +135,7 @@ impl<'a> Context<'a> {
 
     /// Like `write`, for a write with conditions. If one fails only in `apply`, the next try gets its refusal.
     pub async fn write_past_aborts<W: TypedWrite + Clone>(&self, write: W) -> Result<W::Answer, ApiError> {
-        let owner = names::scoped_key(self.me()?, self.key)?;
+        let owner = headers::scoped_key(self.me()?, self.key)?;
         let key = owner.key.clone();
         let written = self.api.service.write_past_aborts(owner, self.caller.proof, write).await;
         let (answer, receipt) = written.map_err(|failure| ApiError::of_write(failure, key))?;
@@ -150,7 +150,7 @@ impl<'a> Context<'a> {
         key: Option<&str>,
         write: W,
     ) -> Result<W::Answer, ApiError> {
-        let owner = names::scoped_key(user, key)?;
+        let owner = headers::scoped_key(user, key)?;
         let key = owner.key.clone();
         let written = self.api.service.write(owner, proof, write).await;
         let (answer, receipt) = written.map_err(|failure| ApiError::of_write(failure, key))?;

@@ -3,10 +3,10 @@
 use super::parameters::Value;
 use crate::error::ApiError;
 use crate::json::inbox::{REASONS, reason_name};
-use crate::parse::names;
 use crate::signals::ClientId;
 use jiff::tz::TimeZone;
 use lockstep_chat::{AlertList, ChannelName, Emoji, FileName, Invalid, PAGE_MAX, Reason, UserName};
+use lockstep_parse::names;
 use lockstep_protocol::feed::{ParsePositionError, Position};
 use lockstep_protocol::ids::Timestamp;
 use utoipa::openapi::schema::{ObjectBuilder, Type};
@@ -18,7 +18,7 @@ pub fn text(example: &str) -> ObjectBuilder {
 
 impl Value for ChannelName {
     fn parse(_: &str, text: &str) -> Result<Self, ApiError> {
-        names::channel(text)
+        Ok(names::channel(text)?)
     }
 
     fn schema() -> ObjectBuilder {
@@ -29,7 +29,7 @@ impl Value for ChannelName {
 /// The id of a message, a file or a token.
 impl Value for Timestamp {
     fn parse(_: &str, text: &str) -> Result<Self, ApiError> {
-        names::id(text)
+        Ok(names::id(text)?)
     }
 
     fn schema() -> ObjectBuilder {

@@ -9,6 +9,7 @@ use actix_web::http::StatusCode;
 use actix_web::http::header::{ALLOW, CONTENT_RANGE, RETRY_AFTER, WWW_AUTHENTICATE};
 use actix_web::{HttpResponse, ResponseError};
 use lockstep_chat::{CallRefusal, Invalid, OnCallRefusal, PasskeyRefusal, PeopleRefusal, Refusal, SignInRefusal};
+use lockstep_parse::encodings::Undecodable;
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
 use lockstep_protocol::walls::Panicked;
 use serde::Serialize;
@@ -437,6 +438,12 @@ impl From<SignInRefusal> for ApiError {
 impl From<Invalid> for ApiError {
     fn from(invalid: Invalid) -> Self {
         Self::InvalidArgument(invalid)
+    }
+}
+
+impl From<Undecodable> for ApiError {
+    fn from(Undecodable(reason): Undecodable) -> Self {
+        Self::Malformed(reason)
     }
 }
 

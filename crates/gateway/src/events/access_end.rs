@@ -1,10 +1,10 @@
 //! Notices that the caller of a stream has lost access through time alone. No event announces that.
 
 use super::StreamSlot;
-use crate::parse::instants::HOUR_US;
 use crate::service::{Caller, ClientService};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::ReadAccess;
+use lockstep_parse::instants::HOUR_US;
 use std::future::pending;
 use std::time::Duration;
 use tokio::task::JoinHandle;

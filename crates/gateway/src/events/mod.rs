@@ -22,9 +22,9 @@ pub use scope::{NAMED_MAX, Wanted};
 pub use subscription::{StreamItem, Subscription};
 
 use crate::error::ApiError;
+use crate::http::headers;
 use crate::limits::memory::Budget;
 use crate::limits::slots::{Slot, Slots};
-use crate::parse::names;
 use crate::service::Caller;
 use crate::service::{BROKEN_PEER, ClientService};
 use edits::Edits;
@@ -238,7 +238,7 @@ impl Shared {
             self.ask(caller.attach_or_anonymous(ReadAccess)?, entry).await?;
             return Ok(Joined::default());
         }
-        let user = names::user(caller.user.as_deref())?;
+        let user = headers::user(caller.user.as_deref())?;
         let (visibility, as_of) = self.visibility(caller.asks_as(&user, ReadVisibility), entry, needs_inbox).await?;
         Ok(Joined::new(user, visibility, as_of))
     }

@@ -3,16 +3,16 @@
 //! Not here: parsing the body (`posted.rs`).
 
 use crate::error::ApiError;
+use crate::http::gzip::{is_packed, unpacked};
 use crate::http::{caller, metered};
 use crate::limits::request::ClientLimits;
-use crate::parse::media_type::MediaType;
-use crate::parse::plain_bytes::{is_packed, unpacked};
 use crate::state::ClientApi;
 use actix_web::error::PayloadError;
 use actix_web::http::header::CONTENT_TYPE;
 use actix_web::{HttpRequest, web};
 use bytes::{Bytes, BytesMut};
 use futures_util::StreamExt;
+use lockstep_parse::media_type::MediaType;
 use std::time::Duration;
 
 pub fn media_type(request: &HttpRequest) -> MediaType<'_> {

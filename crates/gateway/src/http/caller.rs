@@ -10,10 +10,10 @@
 use crate::auth::secrets::{TOKEN_PREFIX, hash, without_slack_prefix};
 use crate::error::{ApiError, Failure};
 use crate::http::cookies;
+use crate::http::headers;
+use crate::http::headers::{USER_HEADER, single};
 use crate::limits::key::{ClientKey, subscriber};
 use crate::limits::memory::Budget;
-use crate::parse::names;
-use crate::parse::names::{USER_HEADER, single};
 use crate::service::Caller;
 use crate::service::webhook_account::refuse_handle;
 use crate::state::ClientApi;
@@ -61,7 +61,7 @@ pub async fn of<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<Caller<
     let token = token(api, headers).filter(|(_, is_from_cookie)| !(is_by_proxy && *is_from_cookie));
     let Some((hash, needs_origin_check)) = token else {
         if is_by_proxy {
-            refuse_handle(&names::user(named)?)?;
+            refuse_handle(&headers::user(named)?)?;
             // The proxy adds the name to each request of a browser, as the browser adds a cookie.
             return Ok(Caller { user: named.map(Cow::Borrowed), proof: Proof::Gateway, needs_origin_check: true });
         }

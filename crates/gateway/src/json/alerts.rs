@@ -54,14 +54,14 @@ pub fn severity_name(severity: Severity) -> &'static str {
     }
 }
 
-pub(crate) struct TargetFields {
+pub struct TargetFields {
     pub target: &'static str,
     pub user: Option<String>,
     pub team: Option<String>,
 }
 
 impl TargetFields {
-    pub(crate) fn of(target: &StepTarget) -> Self {
+    pub fn of(target: &StepTarget) -> Self {
         let (target, user, team) = match target {
             StepTarget::OnCall => ("on_call", None, None),
             StepTarget::Person(user) => ("user", Some(user.to_string()), None),

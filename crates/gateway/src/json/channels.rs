@@ -1,8 +1,8 @@
 //! The JSON of a channel.
 
 use super::Instant;
-use crate::parse::instants::DAY_US;
 use lockstep_chat::{Channel, ChannelName, DescribedChannel, Details, Label, Purpose, Topic};
+use lockstep_parse::instants::DAY_US;
 use serde::Serialize;
 use std::ops::Not;
 use utoipa::ToSchema;

@@ -5,10 +5,10 @@ use super::calls::CallJson;
 use super::plain_json::{self, PlainStr};
 use super::polls::PollJson;
 use super::{Id, Instant};
-use crate::parse::json_guard::has_reserved_key;
 use lockstep_chat::{
     ChannelName, File, FileInfo, Forward, Growing, Label, Message, Note, Preview, Reaction, StreamEnd, UserName,
 };
+use lockstep_parse::json_guard::has_reserved_key;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
 use serde::Serialize;

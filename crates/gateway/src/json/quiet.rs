@@ -1,22 +1,22 @@
 //! The JSON of the hours in which a user gets no notification.
 
-use crate::parse::names;
 use lockstep_chat::{Invalid, QuietDays, QuietHours};
+use lockstep_parse::names;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
 const DAYS: [&str; 7] = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"];
-pub(crate) const DAY_MINUTES: u16 = 24 * 60;
+pub const DAY_MINUTES: u16 = 24 * 60;
 
 /// The minutes after midnight, up to `24:00`.
-pub(crate) fn minutes(text: &str) -> Option<u16> {
+pub fn minutes(text: &str) -> Option<u16> {
     let (hour, minute) = text.trim().split_once(':')?;
     let (hour, minute): (u8, u8) = (hour.parse().ok()?, minute.parse().ok()?);
     Some(u16::from(hour) * 60 + u16::from(minute)).filter(|all| minute < 60 && *all <= DAY_MINUTES)
 }
 
-pub(crate) fn clock(minutes: u16) -> String {
+pub fn clock(minutes: u16) -> String {
     format!("{:02}:{:02}", minutes / 60, minutes % 60)
 }
 

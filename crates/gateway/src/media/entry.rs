@@ -2,7 +2,7 @@
 
 use super::roll_call::{Roll, RollCall, ask_all, next_reply, own_presence, unavailable};
 use crate::error::{ApiError, Failure};
-use crate::parse::names;
+use crate::http::headers;
 use crate::signals::calls::{Applicant, Presence, Reply, Request, Welcome};
 use crate::state::ClientApi;
 use lockstep_chat::{
@@ -93,7 +93,7 @@ impl Entry<'_> {
         let post = Post { channel: self.channel.clone(), text: Text::new(TEXT)?, create_channel: false };
         let post = RichPost { post: post.into(), with: vec![PostPart::Call(server)] };
         let caller = &self.applicant.caller;
-        lost_race(self.api.service.write(names::scoped_key(caller.user.clone(), None)?, caller.proof, post).await)
+        lost_race(self.api.service.write(headers::scoped_key(caller.user.clone(), None)?, caller.proof, post).await)
     }
 
     /// The server that the call should have.

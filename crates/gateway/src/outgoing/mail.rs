@@ -1,7 +1,7 @@
 //! Writes the text and the HTML of a mail from one list of parts. Only this file writes HTML, and it escapes all parts.
 
+use crate::http::headers::fresh_key;
 use crate::languages::{ENGLISH, Language};
-use crate::parse::names::fresh_key;
 use lockstep_outgoing::Fault;
 use lockstep_outgoing::mail::{Mail, Mailer};
 use lockstep_text::harmless;

@@ -6,13 +6,13 @@ mod group_handles;
 pub mod ldap;
 
 use crate::error::Failure;
-use crate::parse::names;
 use crate::service::groups::GroupEditor;
 use crate::service::{ClientService, operator};
 use lockstep_chat::{
     ChangePeople, Group, GroupChange, GroupOrigin, LABEL_CHARS_MAX, Label, Listing, NewGroup, PEOPLE_STEP_MAX,
     PersonChange, ReadGroups, ReadListings, Source, UserName,
 };
+use lockstep_parse::names;
 
 /// The beginning of a directory's text, on one line.
 pub fn label(text: &str) -> Option<Label> {

@@ -9,8 +9,8 @@
 use crate::endpoint::Spec;
 use crate::error::ApiError;
 use crate::http::caller;
+use crate::http::headers;
 use crate::limits::arrivals::{Arrivals, Joined, Place};
-use crate::parse::names;
 use crate::service::{Caller, ClientService};
 use crate::state::ClientApi;
 use actix_web::HttpRequest;
@@ -84,7 +84,7 @@ async fn wait_in_line(
     arrival: Arrival,
 ) -> Result<(), ApiError> {
     let Some(name) = caller.proven() else { return Ok(()) };
-    let user = names::user(Some(name))?;
+    let user = headers::user(Some(name))?;
     if arrival == Arrival::First {
         api.arrival_batcher.wait(&user).await;
     }

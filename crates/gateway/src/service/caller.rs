@@ -2,8 +2,8 @@
 
 use super::ClientService;
 use crate::error::{ApiError, Failure};
+use crate::http::headers;
 use crate::limits::key::ClientKey;
-use crate::parse::names;
 use lockstep_chat::{
     By, Caller as QueryCaller, Found, PeopleRefusal, Proof, Query, ReadAccess, Refusal, TokenHash, TokenKind,
     TypedRead, UserName,
@@ -86,7 +86,7 @@ impl Caller<'_> {
     /// Attaches the caller even without a proof. Such a caller is anonymous, because reads do not depend on an unproven
     /// name. `ReadAccess` needs this: it checks the right to read only if it has a caller.
     pub fn attach_or_anonymous<R>(&self, read: R) -> Result<By<R>, ApiError> {
-        Ok(self.asks_as(&names::user(self.proven())?, read))
+        Ok(self.asks_as(&headers::user(self.proven())?, read))
     }
 }
 

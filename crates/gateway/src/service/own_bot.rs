@@ -2,8 +2,8 @@
 
 use super::ClientService;
 use crate::error::Failure;
-use crate::parse::names::direct_name;
 use lockstep_chat::{Caller, ChannelName, OpenConversation, Opening, PrepareOwnBot, Proof, UserName};
+use lockstep_parse::names::direct_name;
 
 pub fn caller() -> Caller {
     Caller { user: UserName::own_bot(), proof: Proof::Operator }

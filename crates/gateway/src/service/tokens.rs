@@ -6,12 +6,12 @@
 //! Not here: whether a token is revoked. The primary decides that for each request.
 
 use crate::error::Failure;
-use crate::parse::instants::HOUR_US;
-use crate::parse::names;
+use crate::http::headers;
 use crate::service::ClientService;
 use crate::service::batcher::Batcher;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Proof, ReadToken, RecordTokenUse, Refusal, Token, TokenHash, TokenKind, UserName};
+use lockstep_parse::instants::HOUR_US;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::walls::lock_cache;
 use std::collections::HashMap;
@@ -194,7 +194,7 @@ impl ClientService {
 
         self.tokens.uses.wait(&known.user).await;
         self.batcher.wait(&known.user).await;
-        if let Ok(owner) = names::scoped_key(known.user.clone(), None) {
+        if let Ok(owner) = headers::scoped_key(known.user.clone(), None) {
             // After a failure, the gateway checks again soon.
             let _ = self.write(owner, Proof::Token(token), RecordTokenUse { token: token.into() }).await;
         }

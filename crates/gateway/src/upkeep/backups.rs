@@ -4,9 +4,9 @@
 //! gateway that has failed pauses, so the others get their turn.
 
 use super::settings::BackupPlan;
-use crate::parse::instants::{DAY_US, HOUR_US};
 use crate::service::vault::Vaulted;
 use lockstep_chat::{Trouble, VaultName};
+use lockstep_parse::instants::{DAY_US, HOUR_US};
 use lockstep_protocol::ids::{ClusterId, Timestamp};
 use lockstep_repository::{Catalog, Made};
 use serde::{Deserialize, Serialize};

@@ -1,9 +1,9 @@
 //! The settings and the state of SCIM, LDAP, and the provider's groups. `crate::provisioning` acts on them.
 
-use crate::parse::instants::DAY_US;
 use crate::service::vault::Vaulted;
 use lockstep_chat::{TokenHash, UserName, VaultName};
 use lockstep_outgoing::ldap::Server;
+use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

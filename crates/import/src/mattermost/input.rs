@@ -6,7 +6,7 @@ use crate::report::Report;
 use crate::unreadable::Unreadable;
 use encoding_rs_io::DecodeReaderBytesBuilder;
 use flate2::read::MultiGzDecoder;
-use lockstep_net::forms::utf_16;
+use lockstep_parse::encodings::utf_16;
 use lockstep_text::without_accents;
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read};

@@ -10,11 +10,11 @@ use lockstep_chat::{
     ChannelName, Emoji, FILES_MAX, FileName, IMPORT_ITEMS_MAX, Import, ImportMarks, ImportedDetail, ImportedMark,
     ImportedMessage, LISTED_FILES_MAX, ListedFile, MimeType, Text, Timestamp, UserName,
 };
-use lockstep_gateway::parse::file_type::{BYTES, or_by_name};
-use lockstep_gateway::parse::json_guard::{has_reserved_key, tree_bytes};
-use lockstep_gateway::parse::markdown::escaped;
-use lockstep_slack::methods::content::Content;
-use lockstep_slack::methods::parameters::Parameters;
+use lockstep_parse::file_type::{BYTES, or_by_name};
+use lockstep_parse::json_guard::{has_reserved_key, tree_bytes};
+use lockstep_parse::markdown::escaped;
+use lockstep_parse::slack::content::Content;
+use lockstep_parse::slack::parameters::Parameters;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;

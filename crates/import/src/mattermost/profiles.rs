@@ -8,7 +8,7 @@ use crate::names::{first, label};
 use crate::state::people::Person;
 use crate::steps::{Step, Steps};
 use lockstep_chat::{AccountAttribute, AccountKind, SetAccountAttribute, UserName};
-use lockstep_gateway::parse::names::custom_emoji;
+use lockstep_parse::names::custom_emoji;
 
 /// Mattermost shrinks its pictures to far less.
 const PICTURE_BYTES_MAX: u64 = 16 << 20;

@@ -1,7 +1,7 @@
 //! The fields of an export that the import uses. Times are milliseconds, and 0 means never.
 
 use lockstep_chat::{DECIMAL_TIMESTAMP_MAX, Timestamp};
-use lockstep_gateway::parse::surrogates;
+use lockstep_parse::surrogates;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;

@@ -4,8 +4,8 @@
 
 use super::emoji::toned;
 use lockstep_chat::{ChannelName, UserName, slack};
-use lockstep_gateway::parse::markdown::{escaped, of_person};
-use lockstep_slack::methods::markdown::convert_attachment;
+use lockstep_parse::markdown::{escaped, of_person};
+use lockstep_parse::slack::markdown::convert_attachment;
 use lockstep_text::{Span, SpanKind, rewritten};
 use serde_json::Value;
 use std::borrow::Cow;

@@ -6,7 +6,7 @@ use super::{OURS, strings, text};
 use crate::export::{Kind, Source};
 use crate::names::label;
 use lockstep_chat::{Details, Origin, Topic, UserName};
-use lockstep_slack::archive::LISTS;
+use lockstep_parse::slack::archive::LISTS;
 use serde_json::Value;
 use std::collections::BTreeMap;
 

@@ -9,11 +9,11 @@ use lockstep_chat::{
     Extras, FILES_MAX, FileName, ImportedDetail, ImportedMessage, LISTED_FILES_MAX, ListedFile, Text, Timestamp,
     UserName, slack,
 };
-use lockstep_gateway::parse::json_guard::has_reserved_key;
-use lockstep_gateway::parse::{names, post_options, surrogates};
-use lockstep_slack::methods::blocks::has_known_type;
-use lockstep_slack::methods::content::Content;
-use lockstep_slack::methods::parameters::Parameters;
+use lockstep_parse::json_guard::has_reserved_key;
+use lockstep_parse::slack::blocks::has_known_type;
+use lockstep_parse::slack::content::Content;
+use lockstep_parse::slack::parameters::Parameters;
+use lockstep_parse::{names, post_options, surrogates};
 use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
 use std::collections::HashSet;

@@ -12,7 +12,7 @@ mod root;
 mod survey;
 pub mod walk;
 
-use lockstep_slack::archive::{OURS, UPLOADS, text};
+use lockstep_parse::slack::archive::{OURS, UPLOADS, text};
 
 /// The strings of a list.
 fn strings(list: &serde_json::Value) -> impl Iterator<Item = &str> {

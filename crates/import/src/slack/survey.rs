@@ -9,7 +9,7 @@ use crate::files::Files;
 use crate::state::as_of_max;
 use crate::unreadable::Unreadable;
 use lockstep_chat::{ImportLink, Timestamp};
-use lockstep_slack::archive::LISTS;
+use lockstep_parse::slack::archive::LISTS;
 use serde_json::Value;
 use serde_json::value::RawValue;
 use std::collections::{BTreeMap, BTreeSet};

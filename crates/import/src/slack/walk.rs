@@ -11,7 +11,7 @@ use crate::state::State;
 use crate::state::people::Person;
 use crate::steps::{Batch, Step, Steps};
 use lockstep_chat::{ChannelName, IMPORT_ITEMS_MAX, Import, UserName};
-use lockstep_slack::archive::LISTS;
+use lockstep_parse::slack::archive::LISTS;
 use lockstep_text::without_accents;
 use serde_json::Value;
 use serde_json::value::RawValue;

@@ -9,7 +9,7 @@ use lockstep_chat::{
     ChannelName, FILE_BYTES_DEFAULT, ImportedDetail, ImportedMessage, TEXT_CHARS_MAX, TOPIC_CHARS_MAX, Text, Timestamp,
     Topic, UserName,
 };
-use lockstep_gateway::parse::instants::DAY_US;
+use lockstep_parse::instants::DAY_US;
 use people::People;
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -2,9 +2,9 @@
 
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::ReadManifests;
-use lockstep_gateway::parse::instants::DAY_US;
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::files::bucket::{BucketCheck, BucketChoice, BucketError, FileBucket};
+use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use std::time::Duration;
 use tokio::time::Instant;

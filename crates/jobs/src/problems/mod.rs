@@ -100,7 +100,7 @@ async fn share_setbacks(turn: &Turn<'_>, report: &ClusterReport, stored: &Stored
 /// Also keeps the findings for this gateway's endpoints and metrics.
 fn find(api: &ClientApi, report: &ClusterReport, stored: Option<&Stored>) -> Vec<Problem> {
     let dns = api.watched.findings().dns.clone();
-    let found = problems::all(report, stored, dns, now());
+    let found = problems::all(report, stored, dns, now(), lockstep_alerts::problems::all);
     let machines = machines::all(report, &BTreeMap::new());
 
     let mut findings = api.watched.findings();

@@ -10,9 +10,9 @@ use lockstep_actors::wall_clock::now;
 use lockstep_chat::{ExpireAt, ReadDue};
 use lockstep_gateway::error::Failure;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
-use lockstep_gateway::parse::instants::DAY_US;
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::setbacks::{Item, bug_apart};
+use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use std::time::{Duration, Instant};
 

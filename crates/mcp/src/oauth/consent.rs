@@ -15,7 +15,7 @@ use lockstep_chat::{
 use lockstep_gateway::auth::seals::Sealed;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code, Failure};
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use url::Url;

@@ -8,7 +8,7 @@ use lockstep_chat::{
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::{Id, Instant};
-use lockstep_gateway::parse::{instants, names};
+use lockstep_parse::{instants, names};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

@@ -9,8 +9,8 @@ use lockstep_actors::wall_clock::now;
 use lockstep_chat::{CreateGrant, ReadToken, RevokeToken};
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::error::{ApiError, Failure};
+use lockstep_gateway::http::headers;
 use lockstep_gateway::http::{body, caller};
-use lockstep_gateway::parse::names;
 use lockstep_gateway::state::ClientApi;
 use ring::digest::{SHA256, digest};
 use serde_json::{Value, json};
@@ -79,7 +79,7 @@ pub(super) async fn exchange(
 
     let secret = secrets::generate_token()?;
     let hash = secrets::hash(&secret);
-    let key = names::scoped_key(caller.user.clone(), Some(&blake3::hash(sealed.as_bytes()).to_hex()))?;
+    let key = headers::scoped_key(caller.user.clone(), Some(&blake3::hash(sealed.as_bytes()).to_hex()))?;
     let create = CreateGrant { token: hash.into(), consent: consent.into() };
     let (created, _) = api.service.write_past_aborts(key, caller.proof, create).await.map_err(refused)?;
     match api.service.read(ReadToken { hash }).await {
@@ -87,7 +87,7 @@ pub(super) async fn exchange(
         Err(failure) if failure.is_unauthenticated() => {
             // A thief may have been the first. So that token ends, too (RFC 6749, section 4.1.2).
             let revoke = RevokeToken { user: caller.user.clone(), id: created.at };
-            let _ = api.service.write_past_aborts(names::scoped_key(caller.user, None)?, caller.proof, revoke).await;
+            let _ = api.service.write_past_aborts(headers::scoped_key(caller.user, None)?, caller.proof, revoke).await;
             Err(invalid_grant("the code was used before; connect again"))
         }
         Err(failure) => Err(refused(failure)),

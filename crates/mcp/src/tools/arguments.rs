@@ -1,7 +1,7 @@
 //! Reads arguments in the forms that models write, because each refusal costs them a turn. The schemas name the exact form.
 
 use lockstep_chat::{Emoji, Invalid, Text};
-use lockstep_gateway::parse::{markdown, names};
+use lockstep_parse::{markdown, names};
 use serde::de::{Deserializer, Error, Visitor};
 use std::fmt;
 

@@ -14,8 +14,8 @@ use lockstep_gateway::actions::search::terms_of;
 use lockstep_gateway::endpoint::parameters::Value as _;
 use lockstep_gateway::error::Failure;
 use lockstep_gateway::json::Id;
-use lockstep_gateway::parse::names;
-use lockstep_gateway::parse::search_terms::Matching;
+use lockstep_parse::names;
+use lockstep_parse::search_terms::Matching;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use utoipa::ToSchema;
@@ -214,7 +214,10 @@ impl Tool for ReadPerson {
             .as_deref()
             .map(|handle| handle.trim().trim_start_matches('@'))
             .filter(|handle| !handle.is_empty());
-        let user = named.map_or_else(|| session.context.me(), names::handle)?;
+        let user = match named {
+            Some(name) => names::handle(name)?,
+            None => session.context.me()?,
+        };
         let window = Window { skip: 0, limit: 1 };
         let find =
             FindUsers { words: None, names: Some(vec![user.clone()]), filter: UserFilter::All, channel: None, window };

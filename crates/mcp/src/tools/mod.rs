@@ -17,7 +17,7 @@ use lockstep_chat::{Activity, ChannelName, Invalid, Label, Token, TokenKind};
 use lockstep_gateway::endpoint::Context;
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::limits::memory::Budget;
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use lockstep_protocol::ids::Timestamp;
 use serde::Serialize;
 use serde::de::DeserializeOwned;

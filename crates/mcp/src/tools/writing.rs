@@ -2,6 +2,7 @@
 
 use super::messages::{Replies, link, time};
 use super::{Outcome, Refused, Session, Tool, arguments, id, optional_id};
+use lockstep_actors::wall_clock;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
     Action, AgentRefusal, ChannelName, Destination, Invalid, Label, MARKED_MAX, Mark, MarkItems, MarkThreadRead, Note,
@@ -10,9 +11,10 @@ use lockstep_chat::{
 use lockstep_gateway::actions::conversations::open_operation;
 use lockstep_gateway::actions::messages::missed_replies;
 use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::http::headers;
 use lockstep_gateway::json::Id;
-use lockstep_gateway::parse::instants::due_at;
-use lockstep_gateway::parse::names;
+use lockstep_parse::instants::due_at;
+use lockstep_parse::names;
 use lockstep_protocol::ids::Timestamp;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -29,7 +31,7 @@ impl Session<'_> {
 
     async fn write<W: TypedWrite + Clone>(&self, key: Option<&str>, write: W) -> Result<W::Answer, ApiError> {
         let key = key.filter(|key| !key.is_empty()).map(|key| self.digest(key.as_bytes()).to_hex());
-        let owner = names::scoped_key(self.context.me()?, key.as_deref())?;
+        let owner = headers::scoped_key(self.context.me()?, key.as_deref())?;
         Ok(self.context.api.service.write_past_aborts(owner, self.context.caller.proof, write).await?.0)
     }
 
@@ -170,7 +172,7 @@ impl Tool for ScheduleMessage {
     async fn run(self, session: &Session<'_>) -> Result<Outcome, Refused> {
         /// A model often has a wrong idea of the date. Its message must not go out at once for that.
         const PAST_US_MAX: u64 = 120_000_000;
-        let due_at = due_at(&self.at)?;
+        let due_at = due_at(&self.at, wall_clock::now())?;
         if due_at.0.saturating_add(PAST_US_MAX) < now().0 {
             return Err(Invalid::new("at", format!("has passed; it is {} now", time(now()))).into());
         }

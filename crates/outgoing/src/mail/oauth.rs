@@ -3,7 +3,7 @@
 use crate::fault::{Fault, Step};
 use crate::http::{Client, Method, Policy};
 use crate::secret::Secret;
-use lockstep_net::json_guard;
+use lockstep_parse::json_guard;
 use serde::{Deserialize, Serialize};
 use std::time::{Duration, Instant};
 use tokio::sync::Mutex;

@@ -1,6 +1,6 @@
 //! The claims about a person, in the spellings of different providers.
 
-use lockstep_net::json_guard;
+use lockstep_parse::json_guard;
 use serde_json::{Map, Value};
 
 /// Microsoft Entra sends the second claim instead of the first.

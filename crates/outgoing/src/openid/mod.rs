@@ -13,7 +13,7 @@ use crate::addresses::is_loopback;
 use crate::fault::{Fault, Step};
 use crate::http::{self, Method, Policy};
 use data_encoding::{BASE64, BASE64URL_NOPAD};
-use lockstep_net::json_guard;
+use lockstep_parse::json_guard;
 use openidconnect::core::{CoreAuthenticationFlow, CoreClient, CoreClientAuthMethod, CoreProviderMetadata};
 use openidconnect::{
     ClientId, CsrfToken, HttpRequest, HttpResponse, IssuerUrl, Nonce, PkceCodeChallenge, PkceCodeVerifier, RedirectUrl,

@@ -6,7 +6,7 @@
 use super::ANSWER_BYTES_MAX;
 use crate::fault::{Fault, Next, Step};
 use crate::http::{Client, Method, Policy};
-use lockstep_net::json_guard;
+use lockstep_parse::json_guard;
 use std::time::Duration;
 use tokio::sync::watch;
 

@@ -4,7 +4,7 @@
 
 use super::{Claims, OpenId};
 use data_encoding::BASE64URL_NOPAD;
-use lockstep_net::json_guard;
+use lockstep_parse::json_guard;
 use openidconnect::core::{CoreJsonWebKey, CoreJwsSigningAlgorithm};
 use openidconnect::{JsonWebKey, JwsSigningAlgorithm};
 use serde::Deserialize;

@@ -7,8 +7,6 @@
 //! No public function is generic: it would be compiled in the program, which the profile `release` does not optimise.
 
 use super::content::Content;
-use super::{LISTS, OURS, UPLOADS};
-use crate::methods::content::current;
 use crate::methods::json::{Renderer, user};
 use crate::methods::view::{View, referred};
 use lockstep_actors::files::FileFolder;
@@ -18,7 +16,9 @@ use lockstep_chat::{
     ReadReplies, Referred, TypedRead, UserName, is_deleted, slack,
 };
 use lockstep_gateway::json::polls::PollJson;
-use lockstep_gateway::parse::instants::DAY_US;
+use lockstep_parse::instants::DAY_US;
+use lockstep_parse::slack::archive::{self, LISTS, OURS, UPLOADS};
+use lockstep_parse::slack::content::current;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
 use lockstep_protocol::storage::kv::{ReadKv, TableError};
@@ -262,7 +262,7 @@ impl<'k> Writer<'k> {
             json[OURS]["text"] = json!(message.text);
         }
         let mentioned = people_in_angles(message.text)
-            .chain(people_in_angles(super::text(&json, "text")))
+            .chain(people_in_angles(archive::text(&json, "text")))
             .filter_map(|handle| UserName::new(&handle).ok());
         self.users.extend(message.starred_by.iter().cloned().chain(mentioned));
         json["ts"] = json!(ts.to_string());
@@ -310,7 +310,7 @@ impl<'k> Writer<'k> {
                 let name = &name[name.len().saturating_sub(200)..];
                 // Importers take the name from the message. The prefix keeps a `channels.json` from looking like a
                 // list.
-                let path = format!("{UPLOADS}/{}/file-{name}", super::text(&shown[position], "id"));
+                let path = format!("{UPLOADS}/{}/file-{name}", archive::text(&shown[position], "id"));
                 self.zip.start_file(path, SimpleFileOptions::default())?;
                 content.write(&mut self.zip, self.progress)?;
             }

@@ -1,13 +1,13 @@
 //! `assistant.threads.*` and `agents.sessions.*`: an agent's status line, and the questions that it suggests.
 
-use super::content::list;
 use super::refused::SlackError;
 use super::request::{SlackRequest, channel};
 use super::table::Answer;
 use lockstep_chat::{CheckWriter, ReadMessage, thread_of};
 use lockstep_gateway::error::ApiError;
-use lockstep_gateway::parse::names;
 use lockstep_gateway::signals::{Prompt, StatusPlace};
+use lockstep_parse::names;
+use lockstep_parse::slack::content::list;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
 use std::time::Instant;

@@ -1,9 +1,6 @@
 //! `chat.*`: messages are posted, edited and deleted.
 
-use super::content::{self, Content, current};
 use super::links::permalink;
-use super::markdown::convert_block;
-use super::parameters::Parameters;
 use super::refused::SlackError;
 use super::request::{SlackRequest, addressee, key_of};
 use super::table::Answer;
@@ -13,7 +10,10 @@ use lockstep_chat::{
     Outcome, Post, PostPart, RichPost, Text, TypedWrite, WrittenMessage, edited_at, slack, thread_of,
 };
 use lockstep_gateway::actions::messages::may_edit;
-use lockstep_gateway::parse::markdown::{Sender, converted};
+use lockstep_parse::markdown::{Sender, converted};
+use lockstep_parse::slack::content::{self, Content, current};
+use lockstep_parse::slack::markdown::convert_block;
+use lockstep_parse::slack::parameters::Parameters;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Map, Value, json};
 
@@ -52,7 +52,7 @@ impl AnyPost {
     }
 
     /// Lets the post create its public channel, or restore a removed one.
-    pub(super) fn creating_channel(mut self) -> Self {
+    pub(crate) fn creating_channel(mut self) -> Self {
         if let Action::Post(post) = &mut self.0 {
             post.create_channel = true;
         } else if let Action::RichPost(rich) = &mut self.0 {
@@ -128,7 +128,7 @@ impl SlackRequest<'_> {
         let content =
             Content::changed(self.without_markdown().await?.as_ref().unwrap_or(&self.parameters), old, extras)?;
         match content.require_whole(&self.parameters) {
-            Err(refused) if self.is_bot().await? => Err(refused),
+            Err(refused) if self.is_bot().await? => Err(refused.into()),
             _ => Ok(content),
         }
     }

@@ -12,8 +12,8 @@ use lockstep_chat::{
     slack,
 };
 use lockstep_gateway::actions::conversations::open_operation;
-use lockstep_gateway::parse::names;
-use lockstep_gateway::parse::names::direct_name;
+use lockstep_parse::names;
+use lockstep_parse::names::direct_name;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

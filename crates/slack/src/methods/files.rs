@@ -1,9 +1,7 @@
 //! `files.*`. A client asks for an address, sends the bytes there (`upload.rs`), and then names the channel.
 
 use super::chat::posted;
-use super::content::Content;
 use super::links::{compact, expand};
-use super::parameters::Parameters;
 use super::refused::SlackError;
 use super::request::{SlackRequest, key_of};
 use super::table::Answer;
@@ -13,8 +11,10 @@ use lockstep_chat::{
     BeginFile, Called, Caller, ChannelName, FILES_MAX, FileInfo, FileName, FilePlace, MimeType, PlaceFile, PostPart,
     Proof, ReadFilePlace, slack,
 };
-use lockstep_gateway::parse::file_type::{BYTES, kind_of, or_by_name};
-use lockstep_gateway::parse::media_type::MediaType;
+use lockstep_parse::file_type::{BYTES, kind_of, or_by_name};
+use lockstep_parse::media_type::MediaType;
+use lockstep_parse::slack::content::Content;
+use lockstep_parse::slack::parameters::Parameters;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
 

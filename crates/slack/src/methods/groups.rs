@@ -10,10 +10,10 @@ use lockstep_chat::{
     AddGroup, Group, GroupChange, GroupOrigin, Label, NewGroup, PeopleRefusal, ReadGroups, Source, UserName,
 };
 use lockstep_gateway::error::ApiError;
-use lockstep_gateway::parse::names;
-use lockstep_gateway::parse::names::group_handle;
 use lockstep_gateway::provisioning::new_group;
 use lockstep_gateway::service::groups::GroupEditor;
+use lockstep_parse::names;
+use lockstep_parse::names::group_handle;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

@@ -11,7 +11,7 @@ use lockstep_chat::{
     MessagePage, Note, NotedMessage, PAGE_MAX, Page, ReadMessage, ReadReplies, ReadWithoutHiddenReplies, TypedRead,
     thread_of,
 };
-use lockstep_gateway::parse::json_guard;
+use lockstep_parse::json_guard;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
 

@@ -1,7 +1,6 @@
 //! Messages, channels and users in Slack's JSON. Each field has the type in Slack's documentation, because some clients
 //! reject a whole page for one wrong type.
 
-use super::content::current;
 use super::links::compact;
 use super::{SECOND_US, TEAM};
 use lockstep_actors::wall_clock::now;
@@ -9,6 +8,7 @@ use lockstep_chat::{
     AccountKind, Channel, ChannelAttributes, ChannelName, DescribedChannel, Details, File, Forward, Label, Note,
     Preview, Profile, Purpose, Reach, Reaction, Setter, Topic, UserName, is_deleted, slack,
 };
+use lockstep_parse::slack::content::current;
 use lockstep_protocol::page::MessageRef;
 use serde_json::{Map, Value, json};
 

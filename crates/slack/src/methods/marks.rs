@@ -10,7 +10,7 @@ use super::request::{SlackRequest, channel};
 use super::table::Answer;
 use super::view;
 use lockstep_chat::{ChangeStar, ChannelName, Message, PAGE_MAX, Page, React, ReadStars, ReadStarsOf, slack};
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::page::MessageRef;
 use serde_json::{Value, json};

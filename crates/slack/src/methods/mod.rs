@@ -10,18 +10,13 @@
 //! - Channels and users have ids (`lockstep_chat::slack`).
 //!
 //! Reading order: `request` (one request), `table` (all methods), then a file for each group of methods.
-//! `destination` finds the channel of a post. `content` splits a post into a text and extras; `plain` turns blocks and
-//! attachments into text. `webhook` is for programs that only post, and `code_hosts` reads GitHub and its kin.
+//! `destination` finds the channel of a post, and `lockstep_parse::slack` reads its content.
 //! Sockets and apps get `events`. `json` renders records, and `view` adds the forms that bots expect.
 
 pub mod assistant;
-pub mod blocks;
 pub(crate) mod chat;
-mod code_hosts;
-pub mod content;
 mod conversations;
-mod destination;
-mod discord;
+pub(crate) mod destination;
 pub(crate) mod envelopes;
 pub mod events;
 mod files;
@@ -30,11 +25,9 @@ mod history;
 pub mod json;
 mod later;
 pub(crate) mod links;
-pub mod markdown;
 mod marks;
 mod members;
 pub mod parameters;
-mod plain;
 mod profile;
 pub mod refused;
 pub(crate) mod request;
@@ -44,7 +37,6 @@ pub(crate) mod table;
 pub mod upload;
 mod users;
 pub mod view;
-pub mod webhook;
 
 /// The id of the only team.
 pub const TEAM: &str = lockstep_chat::slack::TEAM;

@@ -4,7 +4,7 @@ use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
 use lockstep_chat::{AccountAttribute, Label, SetAccountAttribute, slack};
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
 

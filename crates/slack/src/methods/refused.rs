@@ -5,6 +5,7 @@ use actix_web::http::header::RETRY_AFTER;
 use lockstep_chat::{AgentRefusal, Invalid, PeopleRefusal, Refusal};
 use lockstep_gateway::compat::Unsupported;
 use lockstep_gateway::error::{ApiError, Failure, brief};
+use lockstep_parse::slack::Rejected;
 use lockstep_protocol::operation::OperationError;
 use lockstep_protocol::walls::Panicked;
 use serde_json::json;
@@ -125,6 +126,12 @@ impl From<Failure> for SlackError {
 impl From<Panicked> for SlackError {
     fn from(panicked: Panicked) -> Self {
         ApiError::from(panicked).into()
+    }
+}
+
+impl From<Rejected> for SlackError {
+    fn from(Rejected { code, detail }: Rejected) -> Self {
+        Self::because(code, detail)
     }
 }
 

@@ -1,7 +1,6 @@
 //! One request of a Slack client: its parameters, its caller, and how it reads and writes.
 
 use super::json::Renderer;
-use super::parameters::Parameters;
 use super::refused::SlackError;
 use super::view::{self, View};
 use actix_web::HttpRequest;
@@ -12,11 +11,14 @@ use lockstep_chat::{
 use lockstep_gateway::auth::secrets::{self, TOKEN_PREFIX};
 use lockstep_gateway::error::Failure;
 use lockstep_gateway::http::caller;
+use lockstep_gateway::http::headers;
+use lockstep_gateway::http::headers::{KEY_HEADER, fresh_key, single};
 use lockstep_gateway::limits::memory::Budget;
-use lockstep_gateway::parse::names::{self, KEY_HEADER, fresh_key, single};
 use lockstep_gateway::service::Caller;
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::state::ClientApi;
+use lockstep_parse::names::{self};
+use lockstep_parse::slack::parameters::Parameters;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{IdempotencyKey, ScopedKey};
 use std::borrow::Cow;
@@ -72,7 +74,7 @@ async fn caller_of(
     api.origins.refuse_cross_site(request.headers())?;
     let user = match token.strip_prefix(OPEN) {
         Some("") => None,
-        Some(name) if name.starts_with('-') => Some(Cow::Owned(names::user(Some(&name[1..]))?.as_str().to_owned())),
+        Some(name) if name.starts_with('-') => Some(Cow::Owned(headers::user(Some(&name[1..]))?.as_str().to_owned())),
         Some(_) | None => {
             let reason = "no token of this cluster; create one with `lockstep token create`. In an open cluster, `open-ada` stands for ada";
             return Err(SlackError::because("invalid_auth", reason));
@@ -84,7 +86,7 @@ async fn caller_of(
 impl<'a> SlackRequest<'a> {
     pub async fn of(api: &'a ClientApi, request: &HttpRequest, parameters: Parameters) -> Result<Self, SlackError> {
         let caller = caller_of(api, request, &parameters).await?;
-        let me = names::user(caller.user.as_deref())?;
+        let me = headers::user(caller.user.as_deref())?;
         let key = single(request.headers(), KEY_HEADER)?;
         let host = single(request.headers(), "Host")?.map(str::to_owned);
         let budget = caller::admit(api, request, caller.client_key())?;

@@ -6,10 +6,12 @@ use super::request::SlackRequest;
 use super::table::Answer;
 use super::view::referred;
 use jiff::tz::TimeZone;
+use lockstep_actors::wall_clock;
 use lockstep_chat::{FindMessages, Hits, MessagePage, PAGE_MAX, Period};
+use lockstep_gateway::error::ApiError;
 use lockstep_gateway::limits::memory::Claim;
-use lockstep_gateway::parse::names::direct_name;
-use lockstep_gateway::parse::search_terms::{Matching, Searcher, terms};
+use lockstep_parse::names::direct_name;
+use lockstep_parse::search_terms::{Matching, Searcher, terms};
 use serde_json::json;
 use std::collections::BTreeMap;
 
@@ -31,7 +33,13 @@ impl SlackRequest<'_> {
             String::from_iter(query.split(' ').map(|word| with_names(word).unwrap_or_else(|| word.to_owned()) + " "));
         let (terms, period) = terms(
             &typed,
-            &Searcher { me: &|| Ok(self.me.clone()), direct_name, zone: &TimeZone::UTC, matching: Matching::Prefix },
+            &Searcher {
+                me: &|| Ok::<_, ApiError>(self.me.clone()),
+                direct_name,
+                zone: &TimeZone::UTC,
+                now: wall_clock::now(),
+                matching: Matching::Prefix,
+            },
         )?;
         let mut read = FindMessages { terms, period, ids: Period::default(), limit: PAGE_MAX, resume: Box::default() };
         let mut pages = Vec::new();

@@ -4,10 +4,6 @@
 //! Cluster version 10 has no streamed messages. There, the message grows by edits, and its extras mark it.
 
 use super::chat::extras_of;
-use super::content::{Content, packed};
-use super::markdown::convert_block;
-use super::parameters::Parameters;
-use super::plain::shown;
 use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
@@ -18,7 +14,11 @@ use lockstep_chat::{
 };
 use lockstep_gateway::actions::messages::may_edit;
 use lockstep_gateway::error::Failure;
-use lockstep_gateway::parse::{markdown, names};
+use lockstep_parse::slack::content::{Content, packed};
+use lockstep_parse::slack::markdown::convert_block;
+use lockstep_parse::slack::parameters::Parameters;
+use lockstep_parse::slack::plain::shown;
+use lockstep_parse::{markdown, names};
 use serde_json::{Map, Value, json};
 use std::slice::from_ref;
 
@@ -35,7 +35,7 @@ struct Added {
 }
 
 fn list(parameters: &Parameters, name: &str, wrong: &'static str) -> Result<Vec<Value>, SlackError> {
-    Ok(super::content::list(parameters, name, wrong)?.unwrap_or_default())
+    Ok(lockstep_parse::slack::content::list(parameters, name, wrong)?.unwrap_or_default())
 }
 
 fn text_of(blocks: &[Value]) -> String {
@@ -47,7 +47,7 @@ fn joined(mut blocks: Vec<Value>, mut more: Vec<Value>) -> Result<Vec<Value>, Sl
     more.iter_mut().for_each(convert_block);
     blocks.extend(more);
     let alone = Parameters(Map::from_iter([("text".to_owned(), "…".into()), ("blocks".to_owned(), json!(blocks))]));
-    Content::of(&alone)?.require_whole(&alone).map(|()| blocks)
+    Ok(Content::of(&alone)?.require_whole(&alone).map(|()| blocks)?)
 }
 
 impl Added {
@@ -90,7 +90,7 @@ impl Added {
         fields.retain(|name, _| name != "blocks" && name != "attachments");
         let blocks = self.all_blocks(&mut extras)?;
         extras.extend((is_marked || !blocks.is_empty()).then(|| (KEY.to_owned(), json!({ "blocks": blocks }))));
-        Content::changed(&Parameters(fields), old, extras)
+        Ok(Content::changed(&Parameters(fields), old, extras)?)
     }
 
     fn stopped(&self, old: &NotedMessage, sent: &Parameters) -> Result<Content, SlackError> {
@@ -110,14 +110,14 @@ impl Added {
         let (controls, texts): (Vec<_>, Vec<_>) =
             blocks.iter().cloned().partition(|one| text_of(from_ref(one)).is_empty());
         if raw == NO_TEXT_YET || texts.is_empty() {
-            return with(&text, &blocks);
+            return Ok(with(&text, &blocks)?);
         }
         // Blocks with a text replace the message's text, so the answer becomes a block, too.
         let section = json!({ "type": "section", "text": { "type": "mrkdwn", "text": text } });
         match with(&text, &[&[section], &blocks[..]].concat()) {
             Ok(whole) if whole.has_blocks() => Ok(whole),
             // A long answer does not fit into the extras. The text has room for the words of the blocks.
-            _ => with(&format!("{text}\n{}", text_of(&texts)), &controls).or_else(|_| with(&text, &controls)),
+            _ => Ok(with(&format!("{text}\n{}", text_of(&texts)), &controls).or_else(|_| with(&text, &controls))?),
         }
     }
 }

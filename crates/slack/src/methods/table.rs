@@ -1,17 +1,18 @@
 //! The table of methods, and the methods `api.test`, `auth.test`, `team.info` and those that open a socket.
 
-use super::parameters::Parameters;
 use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::{TEAM, TEAM_DOMAIN, TEAM_NAME};
+use crate::methods::parameters;
 use actix_web::{HttpRequest, web};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{CustomEmoji, ReadAccess, ReadTeamName, slack};
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::http::caller;
 use lockstep_gateway::json::emoji::picture_path;
-use lockstep_gateway::parse::json_guard;
 use lockstep_gateway::state::ClientApi;
+use lockstep_parse::json_guard;
+use lockstep_parse::slack::parameters::Parameters;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
@@ -33,7 +34,7 @@ pub async fn call(
     payload: web::Payload,
     answer: impl AsyncFnOnce(&SlackRequest<'_>) -> Answer,
 ) -> Answer {
-    let parameters = Parameters::of(api, request, payload).await?;
+    let parameters = parameters::of(api, request, payload).await?;
     if method == "api.test" {
         caller::confirm_token(api, request).await;
         caller::admit(api, request, None)?;

@@ -6,8 +6,8 @@ use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
 use lockstep_chat::{EmailAddress, PAGE_MAX, Profile, ReadAccess, ReadAccounts, Referred, UserName, slack};
-use lockstep_gateway::parse::json_guard;
-use lockstep_gateway::parse::names::page_of_account;
+use lockstep_parse::json_guard;
+use lockstep_parse::names::page_of_account;
 use serde_json::{Value, json};
 
 impl SlackRequest<'_> {

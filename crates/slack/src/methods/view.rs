@@ -2,7 +2,6 @@
 //!
 //! A bot gets Slack's exact forms. Other readers keep the forms of release 0.2.0, and get only further fields.
 
-use super::blocks;
 use super::json::{self, Renderer};
 use super::links::permalink;
 use super::refused::SlackError;
@@ -11,6 +10,7 @@ use lockstep_chat::{
     thread_of,
 };
 use lockstep_gateway::state::ClientApi;
+use lockstep_parse::slack::blocks;
 use lockstep_protocol::page::MessageRef;
 use lockstep_text::{MENTIONED_MAX, Span, SpanKind, parse, strict};
 use serde_json::{Value, json};

@@ -6,10 +6,10 @@ use clap::Args;
 use lockstep_console::output::say;
 use lockstep_console::typed_path;
 use lockstep_gateway::outgoing::mail;
-use lockstep_gateway::parse::names;
 use lockstep_gateway::upkeep::settings::MAIL;
 use lockstep_jobs::problems::admins::Admins;
 use lockstep_outgoing::mail::{Mailer, OAuthClient, Security, Server, SignIn, is_sender};
+use lockstep_parse::names;
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]

@@ -11,10 +11,10 @@ use lockstep_chat::{
     ImportedPart, ImportedPerson, ListedFile, Origin, Outcome, Refusal, ReleaseImport, SourceChange, Text,
     UpdateImported, UserName,
 };
-use lockstep_gateway::parse::file_type::kind_of;
-use lockstep_gateway::parse::media_type::MediaType;
 use lockstep_import::report::Report;
 use lockstep_import::steps::{Step, Upload};
+use lockstep_parse::file_type::kind_of;
+use lockstep_parse::media_type::MediaType;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::packed::Packed;
 use std::cell::RefCell;

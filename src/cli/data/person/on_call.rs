@@ -3,13 +3,13 @@
 //! It has no topic, key, push address or calendar link. The holder of a topic could read and acknowledge alerts.
 
 use lockstep_actors::engine::Frozen;
+use lockstep_alerts::shifts::OverrideJson;
 use lockstep_chat::export::read;
 use lockstep_chat::{
     OnCallTeam, PagerBy, ReadOnCallTeams, ReadPagers, ReadRings, RingDevice, StepTarget, TestRing, UserName,
 };
 use lockstep_gateway::json::alerts::way_name;
 use lockstep_gateway::json::instant;
-use lockstep_gateway::on_call::OverrideJson;
 use lockstep_protocol::storage::kv::TableError;
 use serde_json::{Value, json};
 

@@ -66,7 +66,7 @@ pub(super) async fn tell_of_long_wait(
         tokio::time::sleep(ROUND).await;
         let mut found = Vec::new();
         if started.try_recv() == Err(TryRecvError::Empty) {
-            found = problems::all(&service.cluster().await, None, None, now());
+            found = problems::of_report(&service.cluster().await, None, now());
             found.retain(|problem| problem.kind == Kind::NoQuorum);
         } else if outage.is_settled() {
             return;

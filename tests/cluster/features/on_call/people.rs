@@ -9,7 +9,7 @@ use crate::support::phone::{Phone, button};
 use crate::support::push_service::PushService;
 use crate::support::times::in_seconds;
 use lockstep_chat::UserName;
-use lockstep_gateway::parse::names::direct_name;
+use lockstep_parse::names::direct_name;
 use serde_json::{Value, json};
 
 const NONE: &Value = &Value::Null;

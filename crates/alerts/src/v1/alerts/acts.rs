@@ -14,7 +14,7 @@ use lockstep_gateway::endpoint::spec::MESSAGE_BYTES;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::alerts::AlertJson;
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use lockstep_protocol::ids::Timestamp;
 use serde::Deserialize;
 use utoipa::ToSchema;

@@ -6,10 +6,10 @@ mod sources;
 mod teams;
 pub(crate) mod test_alert;
 
+use crate::shifts::named;
 use lockstep_chat::{ReadOnCallTeams, TeamView, UserName};
 use lockstep_gateway::endpoint::{Context, Route};
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::on_call::named;
 
 /// The errors of any change of a team.
 pub(crate) const EDIT_ERRORS: &[Code] =

@@ -3,15 +3,15 @@
 //! Each gets a direct message, because the bot is no member of a team's private channel.
 
 use crate::proposals::{team_now, tell_once};
+use crate::shifts::{shift_at, shifts};
 use lockstep_chat::{OnCallTeam, TeamView, Text, UserName};
 use lockstep_gateway::actions::bot_words::language_of;
 use lockstep_gateway::endpoint::Context;
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::json::Instant;
 use lockstep_gateway::languages::Language;
-use lockstep_gateway::on_call::{shift_at, shifts};
-use lockstep_gateway::parse::instants::DAY_US;
-use lockstep_gateway::parse::literal::literal;
+use lockstep_parse::instants::DAY_US;
+use lockstep_parse::literal::literal;
 use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeMap;
 use std::time::Duration;

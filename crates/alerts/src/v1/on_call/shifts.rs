@@ -5,12 +5,12 @@
 use super::EDIT_ERRORS;
 use super::teams::change_team;
 use crate::proposals::{new_secret, secret_text, team_now};
+use crate::shifts::{OnCallTeamJson, OverrideJson};
 use crate::v1::rings::devices::own_pager;
 use actix_web::http::Method;
 use lockstep_chat::{ChangePager, Invalid, OVERRIDES_MAX, OnCallChange, PagerChange, Refusal, ShiftOverride, UserName};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::on_call::{OnCallTeamJson, OverrideJson};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

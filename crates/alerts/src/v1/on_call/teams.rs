@@ -2,6 +2,7 @@
 
 use super::{find_team, news, team_to_change};
 use crate::proposals::team_now;
+use crate::shifts::{OnCallTeamJson, PolicyJson, RotationJson, default_rotation, named};
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
     AddOnCallTeam, ChangeOnCallTeam, EscalationPolicy, NewOnCallTeam, OnCallChange, OnCallRefusal, Packed, PolicyStep,
@@ -11,8 +12,7 @@ use lockstep_gateway::auth::secrets;
 use lockstep_gateway::endpoint::bodies::only_one;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::on_call::{OnCallTeamJson, PolicyJson, RotationJson, default_rotation, named};
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

@@ -11,7 +11,7 @@ use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, R
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::alerts::way_name;
 use lockstep_gateway::json::{Id, Instant};
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

@@ -3,6 +3,7 @@
 use super::settings::pushover_key;
 use crate::proposals::{new_secret, secret_text, team_now};
 use crate::rings::ntfy_format::allowed_topic;
+use crate::shifts::is_silent;
 use crate::v1::on_call::test_alert::AlertTestAnswerJson;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
@@ -13,9 +14,8 @@ use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, R
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::alerts::way_name;
 use lockstep_gateway::json::{Id, Instant, qr};
-use lockstep_gateway::on_call::is_silent;
-use lockstep_gateway::parse::names;
 use lockstep_gateway::state::ClientApi;
+use lockstep_parse::names;
 use serde::{Deserialize, Serialize};
 use std::ops::Not;
 use utoipa::ToSchema;

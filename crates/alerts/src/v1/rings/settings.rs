@@ -7,8 +7,8 @@ use lockstep_chat::{
 };
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::parse::instants::DAY_US;
 use lockstep_gateway::state::ClientApi;
+use lockstep_parse::instants::DAY_US;
 use serde::{Deserialize, Serialize};
 use url::Url;
 use utoipa::ToSchema;

@@ -89,7 +89,7 @@ impl<'a> From<&'a ClusterReport> for ClusterJson<'a> {
             stalls: StallJson::all(report),
             disk_problem: DiskProblemJson::of(report),
             backlogs: BacklogJson::all(report),
-            problems: problems::all(report, None, None, now()),
+            problems: problems::of_report(report, None, now()),
         }
     }
 }

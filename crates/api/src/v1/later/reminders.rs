@@ -1,11 +1,12 @@
 //! Sets and lists the reminders of messages.
 
 use actix_web::http::Method;
+use lockstep_actors::wall_clock;
 use lockstep_chat::{LaterMarks, ReadLaterMarks, SetReminder};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
 use lockstep_gateway::error::Code;
 use lockstep_gateway::json::{Id, Instant};
-use lockstep_gateway::parse::instants::due_at;
+use lockstep_parse::instants::due_at;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -90,7 +91,7 @@ impl Endpoint for Set {
     type Answer<'a> = Reminder;
 
     async fn handle(self, context: &Context<'_>, ReminderTime { at }: ReminderTime) -> Answered<Self> {
-        let due_at = Some(due_at(&at)?);
+        let due_at = Some(due_at(&at, wall_clock::now())?);
         context.write(SetReminder { id: self.id, due_at }).await?;
         Reply::of(&Reminder { message: Id(self.id), at: due_at.map(Instant) })
     }

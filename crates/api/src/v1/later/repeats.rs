@@ -1,8 +1,8 @@
 //! The rule of a repeating reminder, in requests and answers.
 
 use lockstep_chat::{Invalid, Repeat, RepeatUnit, Timestamp};
-use lockstep_gateway::parse::names;
 use lockstep_gateway::repeats;
+use lockstep_parse::names;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

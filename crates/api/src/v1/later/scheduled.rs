@@ -4,6 +4,7 @@ use super::repeats::RepeatJson;
 use crate::v1::messages::WrittenJson;
 use crate::v1::paging::Place;
 use actix_web::http::{Method, StatusCode};
+use lockstep_actors::wall_clock;
 use lockstep_chat::{
     ChangeScheduled, ChannelName, Destination, Invalid, PostPart, ReadScheduled, ReadScheduledPage, ReminderPlan,
     ScheduleMessage, Scheduled, ScheduledChange, ScheduledPage, Text, Unsent,
@@ -13,9 +14,9 @@ use lockstep_gateway::endpoint::values::{Cursor, Limit};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::{Id, Instant};
-use lockstep_gateway::parse::instants::due_at;
-use lockstep_gateway::parse::names;
-use lockstep_gateway::parse::post_options::PostOptions;
+use lockstep_parse::instants::due_at;
+use lockstep_parse::names;
+use lockstep_parse::post_options::PostOptions;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::ops::Not;
@@ -178,7 +179,8 @@ struct ScheduledId {
 }
 
 async fn schedule(context: &Context<'_>, text: &str, at: &str, to: Destination) -> Result<ScheduledId, ApiError> {
-    let schedule = ScheduleMessage { due_at: due_at(at)?, text: Text::new(text)?, destination: to.into() };
+    let schedule =
+        ScheduleMessage { due_at: due_at(at, wall_clock::now())?, text: Text::new(text)?, destination: to.into() };
     Ok(ScheduledId { id: Id(context.write(schedule).await?.at) })
 }
 
@@ -212,7 +214,7 @@ impl Endpoint for Schedule {
     type Answer<'a> = ScheduledId;
 
     async fn handle(self, context: &Context<'_>, new: NewScheduled) -> Answered<Self> {
-        let parts = PostOptions::of_post(new.thread, new.broadcast, new.files).parts()?;
+        let parts = PostOptions::of_post(new.thread, new.broadcast, new.files).parts(wall_clock::now())?;
         Reply::of(&schedule(context, &new.text, &new.at, Destination::Conversation(self.channel, parts)).await?)
     }
 }
@@ -237,7 +239,7 @@ impl NewReminder {
             return Ok(Destination::Reminder);
         }
 
-        let first = due_at(&self.at)?;
+        let first = due_at(&self.at, wall_clock::now())?;
         let channel = self.channel.as_deref().map(names::channel).transpose()?;
         let repeat = self.repeat.as_ref().map(|rule| rule.starting(first)).transpose()?;
         Ok(Destination::Planned(Box::new(ReminderPlan { channel, repeat })))
@@ -289,7 +291,10 @@ impl Endpoint for Change {
 
     async fn handle(self, context: &Context<'_>, patch: ScheduledPatch) -> Answered<Self> {
         let text = patch.text.as_deref().map(Text::new).transpose()?;
-        let change = ScheduledChange::Edit { text, due_at: patch.at.as_deref().map(due_at).transpose()? };
+        let change = ScheduledChange::Edit {
+            text,
+            due_at: patch.at.as_deref().map(|at| due_at(at, wall_clock::now())).transpose()?,
+        };
         context.write(ChangeScheduled { id: self.id, change: change.into() }).await?;
         Reply::of(&ScheduledId { id: Id(self.id) })
     }

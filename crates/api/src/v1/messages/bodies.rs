@@ -3,16 +3,17 @@
 
 use actix_web::HttpRequest;
 use actix_web::http::header::{CONTENT_ENCODING, HeaderMap};
+use lockstep_actors::wall_clock;
 use lockstep_chat::{ExtrasEdit, KnownEdit, PostPart, Text};
 use lockstep_gateway::endpoint::bodies::{Source, json_body};
 use lockstep_gateway::endpoint::document::Schemas;
 use lockstep_gateway::endpoint::ignored::shortened;
 use lockstep_gateway::endpoint::{Body, Context};
 use lockstep_gateway::error::ApiError;
-use lockstep_gateway::parse::markdown;
-use lockstep_gateway::parse::polls::NewPollJson;
-use lockstep_gateway::parse::post_options::{OF_EDIT, OF_POST};
-use lockstep_gateway::parse::posted::{self, Posted};
+use lockstep_gateway::http::posted::{self, Posted};
+use lockstep_parse::markdown;
+use lockstep_parse::polls::NewPollJson;
+use lockstep_parse::post_options::{OF_EDIT, OF_POST};
 use utoipa::ToSchema;
 use utoipa::openapi::Required;
 use utoipa::openapi::request_body::RequestBody;
@@ -63,7 +64,7 @@ impl Body for NewMessage {
     async fn read(context: &Context<'_>, source: Source<'_>) -> Result<Self, ApiError> {
         let Posted { text, options, .. } = read(context, source, OF_POST).await?;
         let text = if options.is_markdown()? { markdown::text_of(text.as_str())? } else { text };
-        Ok(Self { text, parts: options.parts()? })
+        Ok(Self { text, parts: options.parts(wall_clock::now())? })
     }
 
     fn describe(schemas: &mut Schemas) -> Option<RequestBody> {

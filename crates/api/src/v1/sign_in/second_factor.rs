@@ -9,7 +9,7 @@ use lockstep_gateway::actions::passwords::{check, confirm_admin};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::qr;
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

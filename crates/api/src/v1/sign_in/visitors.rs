@@ -1,10 +1,10 @@
 //! Reads a person out of the provider's claims, and applies the allowed domains and groups.
 
 use lockstep_chat::{CLAIMED_GROUPS_MAX, EmailAddress, NewGroup, Provider, Source, SubjectHash, TokenHash, Visitor};
-use lockstep_gateway::parse::names;
 use lockstep_gateway::provisioning::{label, new_group, wished_handle};
 use lockstep_gateway::upkeep::directory::SignOnOptions;
 use lockstep_outgoing::openid::Claims;
+use lockstep_parse::names;
 use std::collections::BTreeSet;
 
 /// A private Google account can have a company's address, and keeps it for ever. Only managed accounts have `hd`.

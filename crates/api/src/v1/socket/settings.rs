@@ -8,7 +8,7 @@ use lockstep_chat::{Invalid, Proof, Scope, TokenKind, UserName};
 use lockstep_gateway::endpoint::Context;
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::events::Subscription;
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;

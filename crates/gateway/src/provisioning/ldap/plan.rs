@@ -1,9 +1,9 @@
 //! Compares the server's lists with the store, and decides whether a sync must stop.
 
-use crate::parse::names;
 use crate::provisioning::{label, wished_handle};
 use lockstep_chat::{EmailAddress, Group, GroupRole, Label, Listing, Person, PersonChange, TEAM_GROUPS_MAX, UserName};
 use lockstep_outgoing::ldap::{LdapGroup, LdapPerson};
+use lockstep_parse::names;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A sync may always remove this many people or groups, and else up to a tenth.

@@ -4,7 +4,7 @@
 
 use super::{PATIENCE, POLL, RETRY, refused};
 use crate::error::Failure;
-use crate::parse::names::fresh_key;
+use crate::http::headers::fresh_key;
 use crate::service::ClientService;
 use bytes::{Bytes, BytesMut};
 use futures_util::future::join_all;

@@ -2,9 +2,9 @@
 
 use super::{Edit, Item, Setbacks};
 use crate::error::Failure;
-use crate::parse::instants::DAY_US;
 use crate::service::ClientService;
 use lockstep_actors::wall_clock::now;
+use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::operation::OperationError;
 use lockstep_protocol::walls::{self, Panicked, Wall, lock_cache};
 use std::collections::BTreeMap;

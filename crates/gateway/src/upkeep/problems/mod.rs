@@ -4,7 +4,6 @@
 
 mod of_jobs;
 mod of_machines;
-mod of_on_call;
 mod of_services;
 mod of_uploads;
 
@@ -113,8 +112,19 @@ impl Problem {
     }
 }
 
-/// The gravest first. `dns` is the finding of `dns::TeamName`.
-pub fn all(report: &ClusterReport, stored: Option<&Stored>, dns: Option<String>, now: Timestamp) -> Vec<Problem> {
+/// The problems that need no quorum.
+pub fn of_report(report: &ClusterReport, dns: Option<String>, now: Timestamp) -> Vec<Problem> {
+    all(report, None, dns, now, |_, _| Vec::new())
+}
+
+/// The gravest first. `dns` is the finding of `dns::TeamName`, and `of_on_call` is `lockstep_alerts::problems::all`.
+pub fn all(
+    report: &ClusterReport,
+    stored: Option<&Stored>,
+    dns: Option<String>,
+    now: Timestamp,
+    of_on_call: fn(&Stored, Timestamp) -> Vec<Problem>,
+) -> Vec<Problem> {
     let machines = machines::all(report, &stored.map(|stored| stored.bulletins.names.clone()).unwrap_or_default());
     let shortage = stored.and_then(|stored| of_uploads::shortage(&stored.settings, now));
     let mut all = of_machines::all(report, &machines);
@@ -132,7 +142,7 @@ pub fn all(report: &ClusterReport, stored: Option<&Stored>, dns: Option<String>,
         all.push(Problem::new(Kind::Dns, "", cause, remedy));
     }
     if let Some(stored) = stored.filter(|stored| !stored.is_rehearsal) {
-        all.extend(of_on_call::all(stored, now));
+        all.extend(of_on_call(stored, now));
         of_jobs::add(&mut all, &stored.setbacks, &machines::live_gateways(report));
     }
     all.sort_by_key(|problem| problem.kind as usize);

@@ -2,7 +2,6 @@
 
 use super::{Kind, Problem};
 use crate::json::instant;
-use crate::parse::instants::DAY_US;
 use crate::service::files::bucket::BucketChoice;
 use crate::upkeep::Stored;
 use crate::upkeep::chores::{BACKUP, CERTIFICATE};
@@ -11,6 +10,7 @@ use crate::upkeep::machines::{live_gateways, live_processes};
 use crate::upkeep::settings::{BackupPlan, FILES, MAIL};
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_chat::{JobName, Trouble, UserName};
+use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeSet;
 

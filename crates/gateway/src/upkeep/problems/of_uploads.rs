@@ -1,9 +1,9 @@
 //! The problems of uploads: refusals for lack of space, and limits that differ between the machines.
 
 use super::{Kind, Problem};
-use crate::parse::instants::HOUR_US;
 use crate::service::files::Shortage;
 use crate::upkeep::settings::{FILES, TeamSettings};
+use lockstep_parse::instants::HOUR_US;
 use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeSet;
 

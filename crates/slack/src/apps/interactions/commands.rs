@@ -3,13 +3,13 @@
 use super::responses::{Grant, Original, Place};
 use super::{Person, charge, invalid_answer, needed};
 use crate::apps::app::App;
-use crate::methods::parameters::Parameters;
 use crate::methods::refused::SlackError;
 use crate::methods::view::View;
 use crate::methods::{TEAM, TEAM_DOMAIN};
 use lockstep_chat::{ChannelName, Invalid, Label, ReadApps, ReadMessage, Referred, Text, UserName, slack};
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::parse::names;
+use lockstep_parse::names;
+use lockstep_parse::slack::parameters::Parameters;
 use lockstep_text::{MENTIONED_MAX, SpanKind, parse};
 use serde_json::json;
 

@@ -3,7 +3,6 @@
 use super::charge_for;
 use super::responses::Place;
 use crate::apps::app::read_as;
-use crate::methods::content::{Content, current};
 use crate::methods::refused::SlackError;
 use crate::methods::request::SlackRequest;
 use crate::methods::table::Answer;
@@ -13,6 +12,7 @@ use lockstep_gateway::error::ApiError;
 use lockstep_gateway::json::Id;
 use lockstep_gateway::signals::{Serial, Shown, Step, Surface, Verdict};
 use lockstep_gateway::state::ClientApi;
+use lockstep_parse::slack::content::{Content, current};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::json;

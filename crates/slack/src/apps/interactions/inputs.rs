@@ -2,11 +2,11 @@
 
 use super::{Person, list_of, text_of};
 use crate::apps::app::App;
-use crate::methods::blocks;
 use lockstep_chat::slack;
 use lockstep_gateway::auth::seals::Sealed;
 use lockstep_gateway::error::ApiError;
-use lockstep_gateway::parse::{json_guard, names};
+use lockstep_parse::slack::blocks;
+use lockstep_parse::{json_guard, names};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 

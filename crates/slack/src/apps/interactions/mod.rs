@@ -19,9 +19,9 @@ use lockstep_chat::{Invalid, PeopleRefusal, ReadAccess, ReadApps, UserName, slac
 use lockstep_gateway::endpoint::parameters::Value as _;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::parse::json_guard;
 use lockstep_gateway::signals::{ClientId, Serial, Step, Verdict};
 use lockstep_gateway::state::ClientApi;
+use lockstep_parse::json_guard;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use serde_json::{Value, json};

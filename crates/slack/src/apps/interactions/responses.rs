@@ -3,11 +3,10 @@
 use super::{ephemeral, try_use};
 use crate::apps::app::{App, read_as};
 use crate::methods::chat::posted;
-use crate::methods::content::Content;
-use crate::methods::parameters::Parameters;
+use crate::methods::parameters;
 use crate::methods::refused::SlackError;
 use crate::methods::request::{SlackRequest, write};
-use crate::methods::webhook;
+use crate::webhooks;
 use actix_web::HttpResponse;
 use actix_web::http::Method;
 use lockstep_chat::{ChannelName, CheckWriter, Proof, ReadChannel, Refusal, Text, UserName, slack};
@@ -20,6 +19,8 @@ use lockstep_gateway::limits::key::ClientKey;
 use lockstep_gateway::service::Caller;
 use lockstep_gateway::signals::Serial;
 use lockstep_gateway::state::ClientApi;
+use lockstep_parse::slack::content::Content;
+use lockstep_parse::slack::parameters::Parameters;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
@@ -244,7 +245,7 @@ async fn receive(ForeignRequest { api, variables, request, payload }: ForeignReq
         return Err(SlackError::new("expired_url"));
     }
     caller::admit(api, request, Some(client_key(&grant.app)))?;
-    let sent = Parameters::of_webhook(api, request, payload).await?;
+    let sent = parameters::of_webhook(api, request, payload).await?;
     if !try_use(api, &grant.user, grant.id, USES_MAX).await? {
         return Err(SlackError::new("used_url"));
     }
@@ -258,13 +259,13 @@ async fn serve(request: ForeignRequest<'_>) -> HttpResponse {
             HttpResponse::NotFound().content_type("text/plain").body(code)
         }
         Err(error) if error.code == "ratelimited" => error.response(),
-        Err(error) => webhook::refusal(&error),
+        Err(error) => webhooks::refusal(&error),
     }
 }
 
 pub(in crate::apps) fn route() -> Route {
     let foreign =
-        Foreign { serve: |request| Box::pin(serve(request)), refuse: |error| webhook::refusal(&error.into()) };
+        Foreign { serve: |request| Box::pin(serve(request)), refuse: |error| webhooks::refusal(&error.into()) };
     let spec = Spec::new("response_url", Method::POST, "/responses/{seal}", Rights::Everybody).for_any_host();
     Route { spec, handler: Handler::Foreign(foreign) }
 }

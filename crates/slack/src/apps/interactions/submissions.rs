@@ -6,8 +6,8 @@ use crate::apps::app::App;
 use crate::methods::refused::SlackError;
 use crate::methods::table::Answer;
 use lockstep_gateway::error::ApiError;
-use lockstep_gateway::parse::json_guard;
 use lockstep_gateway::signals::{Serial, Step, Surface};
+use lockstep_parse::json_guard;
 use serde_json::{Value, json};
 use std::time::Duration;
 

@@ -3,15 +3,16 @@
 use super::ephemeral::Kept;
 use super::{charge_for, list_of, text_of, try_use};
 use crate::apps::app::ACK_TIMEOUT;
+use crate::methods::TEAM;
 use crate::methods::json::app_id;
 use crate::methods::refused::SlackError;
 use crate::methods::request::SlackRequest;
 use crate::methods::table::Answer;
-use crate::methods::{TEAM, blocks};
 use lockstep_chat::{ChannelName, CheckWriter, UserName, slack};
 use lockstep_gateway::auth::seals::Sealed;
 use lockstep_gateway::signals::{ClientId, Serial, Shown, Step, Surface, Verdict};
 use lockstep_gateway::state::ClientApi;
+use lockstep_parse::slack::blocks;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::HashSet;

@@ -1,0 +1,148 @@
+//! Incoming webhooks: `POST /services/T/B/SECRET` as in Slack, and `POST /hooks/SECRET` as in Mattermost.
+//! Slack's oldest form has the secret in the query: `POST /services/hooks/incoming-webhook?token=SECRET`.
+//!
+//! A webhook is a token that can only post. The answers use the short texts and the statuses that alerting tools
+//! expect. Some tools give up on 429 but retry on 503, so a rate-limited request gets 503.
+//!
+//! Source: Slack's change log of 2016-05-17, "Changes to errors for incoming webhooks".
+
+mod code_hosts;
+mod discord;
+
+use crate::methods::chat::posted;
+use crate::methods::parameters;
+use crate::methods::refused::SlackError;
+use crate::methods::request::{addressee, channel, key_of, write};
+use crate::methods::view::is_bot;
+use actix_web::http::StatusCode;
+use actix_web::http::header::RETRY_AFTER;
+use actix_web::{HttpRequest, HttpResponse, web};
+use code_hosts::{Host, signatures};
+use lockstep_chat::{ChannelName, Opening, Proof, TokenKind, UserName};
+use lockstep_gateway::actions::conversations::open_operation;
+use lockstep_gateway::auth::secrets::{self, TOKEN_PREFIX};
+use lockstep_gateway::http::headers::{KEY_HEADER, single};
+use lockstep_gateway::http::{body, caller};
+use lockstep_gateway::limits::key::ClientKey;
+use lockstep_gateway::service::Caller;
+use lockstep_gateway::state::ClientApi;
+use lockstep_parse::markdown::Sender;
+use lockstep_parse::slack::content::Content;
+use lockstep_parse::slack::markdown;
+use lockstep_parse::slack::parameters::Parameters;
+
+const PLAIN: &str = "text/plain; charset=utf-8";
+/// The header with the cause of a refusal. The body cannot hold it, because senders compare the whole body.
+const DETAIL_HEADER: &str = "Lockstep-Detail";
+/// A cause may quote the request, and proxies limit the size of headers.
+const DETAIL_CHARS_MAX: usize = 300;
+
+pub async fn answer(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web::Payload) -> HttpResponse {
+    match post(api, secret, request, payload).await {
+        Ok(()) => HttpResponse::Ok().content_type(PLAIN).body("ok"),
+        Err(refused) => refusal(&refused),
+    }
+}
+
+async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web::Payload) -> Result<(), SlackError> {
+    let in_query = request.query_string().split('&').find_map(|pair| pair.strip_prefix("token="));
+    let secret = in_query.filter(|_| secret.is_empty()).unwrap_or(secret);
+    let hash = secrets::hash(&format!("{TOKEN_PREFIX}{secret}"));
+    let token = api.service.resolve_token(hash).await?;
+    let TokenKind::Webhook { channel: own } = &token.kind else { return Err(SlackError::new("invalid_auth")) };
+    caller::admit(api, request, Some(ClientKey::Webhook(hash)))?;
+
+    let body = body::read_plain(api, request, payload).await?;
+    let check_signature = || signatures::check(api, (token.id, hash), request.headers(), &body);
+    let proof = if signatures::is_check_due(request.headers()) { check_signature().await? } else { Proof::Token(hash) };
+    // A signature does not cover the query.
+    let query = if matches!(proof, Proof::Signed(_)) { "" } else { request.query_string() };
+    let sent = parameters::of_bytes(api, request, query, body.clone()).await?.with_payload_unpacked()?;
+    if let Some(host) = Host::of(request.headers(), &sent) {
+        let Some(event) = host.read(sent)? else {
+            // Without a write, only the cache has seen the token. A ping must tell of a revoked webhook.
+            api.service.valid_token(hash).await?;
+            return Ok(());
+        };
+        let digest = host.digest(request.headers(), &body);
+        return code_hosts::Delivery { api, token: &token, proof, channel: own, digest }.post(&event).await;
+    }
+
+    let is_of_discord = ["content", "embeds"].iter().any(|name| sent.0.contains_key(*name));
+    let is_markdown = is_of_discord || request.path().starts_with("/hooks/");
+    let mut sent = Parameters(discord::read(sent.0));
+    markdown::convert(&mut sent.0, if is_markdown { Sender::OfMarkdown } else { Sender::OfSlack });
+    // A name marks the message as a program's, so that bots do not answer it.
+    sent.0.entry("username").or_insert_with(|| token.user.as_str().into());
+    // The webhook of a private channel ignores `channel`. Otherwise its messages could reach a public channel.
+    let to = sent.text("channel").filter(|_| !own.is_private());
+    let content = Content::of_webhook(&sent);
+    let (to, proof) = match to.and_then(addressee) {
+        Some(user) if content.is_ok() => {
+            // The primary does not see the token of this post.
+            check_signature().await?;
+            (direct(api, (&token.user, Proof::Token(hash)), user).await?, Proof::Gateway)
+        }
+        Some(_) => return Ok(content.map(drop)?),
+        None => (to.map_or_else(|| Ok(own.clone()), channel)?, proof),
+    };
+    let restores = to == *own && !own.is_private();
+    let post = posted((to, sent.text("thread_ts")), sent.is_true("reply_broadcast"), content?)?;
+    // The creator of a channel may remove it while it is empty. That must not end its webhook.
+    let post = if restores { post.creating_channel() } else { post };
+    // Idempotency keys belong to a user, and webhooks can share one user. The token's id keeps their keys apart.
+    let key = single(request.headers(), KEY_HEADER)?.map(|key| key_of(own, &format!("{} {key}", token.id)));
+    let written = write(&api.service, (&token.user, proof), key.as_deref(), post).await.map(drop);
+    if written.as_ref().is_err_and(|refused| refused.code == "missing_scope") {
+        // A missing signature has a refusal of its own.
+        check_signature().await?;
+    }
+    written
+}
+
+/// Opens the webhook's conversation with a user. A webhook under a person's name must not write into theirs.
+async fn direct(api: &ClientApi, (me, proof): (&UserName, Proof), user: UserName) -> Result<ChannelName, SlackError> {
+    api.service.may_enter(&Caller { proof, ..Caller::default() }).await?;
+    if *me != UserName::webhook() && !is_bot(api, me).await? {
+        return Err(SlackError::because(
+            "channel_not_found",
+            "only the webhook of a bot can write to a user; name a channel",
+        ));
+    }
+    let open = open_operation(Opening { title: None, members: vec![me.clone(), user] })?;
+    let opened = write(&api.service, (me, Proof::Gateway), None, open).await;
+    Ok(opened.map_err(|refused| refused.replace_code("user_not_found", "channel_not_found"))?.channel.name)
+}
+
+pub fn refusal(refused: &SlackError) -> HttpResponse {
+    let (status, text) = match refused.code {
+        "invalid_json" | "json_not_object" | "invalid_form_data" | "invalid_post_type" | "request_timeout" => {
+            (StatusCode::BAD_REQUEST, "invalid_payload")
+        }
+        "invalid_signature" => (StatusCode::FORBIDDEN, "invalid_signature"),
+        "invalid_auth" => (StatusCode::NOT_FOUND, "no_service"),
+        "channel_not_found" => (StatusCode::NOT_FOUND, "channel_not_found"),
+        "missing_scope" | "restricted_action" => (StatusCode::FORBIDDEN, "action_prohibited"),
+        "is_archived" => (StatusCode::GONE, "channel_is_archived"),
+        "service_unavailable" | "ratelimited" | "fatal_error" => {
+            (StatusCode::SERVICE_UNAVAILABLE, "service_unavailable")
+        }
+        "internal_error" => (StatusCode::INTERNAL_SERVER_ERROR, "rollup_error"),
+        code => (StatusCode::BAD_REQUEST, code),
+    };
+    let mut response = HttpResponse::build(status);
+    if status == StatusCode::SERVICE_UNAVAILABLE {
+        response.insert_header((RETRY_AFTER, 1));
+    }
+    response.insert_header((DETAIL_HEADER, cause(refused))).content_type(PLAIN).body(text)
+}
+
+/// The cause of a refusal, in the characters that a header allows.
+fn cause(refused: &SlackError) -> String {
+    let detail = match refused.code {
+        "invalid_auth" => "no webhook has this address; create one with `lockstep webhook create`",
+        code => refused.detail.as_deref().unwrap_or(code),
+    };
+    let visible = |character: char| if character.is_ascii_graphic() || character == ' ' { character } else { '?' };
+    detail.chars().take(DETAIL_CHARS_MAX).map(visible).collect()
+}
