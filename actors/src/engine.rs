@@ -184,7 +184,7 @@ impl Engine {
     pub fn open(directory: &Path, faults: FaultPlan) -> Result<Self, TableError> {
         create_private(directory).map_err(at(directory))?;
         let lock = DirectoryLock::take(directory)?;
-        crate::storage::guard::make_room_for_start(directory);
+        crate::storage::guard::make_space_for_start(directory);
         let place = directory.join("engine");
         if !place.try_exists().map_err(at(&place))? {
             create(directory, &place)?;

@@ -23,6 +23,7 @@ use actix::Recipient;
 use actix_rt::ArbiterHandle;
 use lockstep_protocol::backup::{Copied, CopyFrom};
 use lockstep_protocol::change::Change;
+use lockstep_protocol::disk_level::DiskLevel;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Address, Hash, Incarnation, Index, Millis, Peer, RequestId, ViewNumber, Voter};
 use lockstep_protocol::machine::{Limits, Note, Setup, Timing};
@@ -30,7 +31,6 @@ use lockstep_protocol::message::Envelope;
 use lockstep_protocol::node::Machines;
 use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::operator::OperatorRequest;
-use lockstep_protocol::room::Room;
 use lockstep_protocol::route::{self, Delivery, EnvelopeRefused};
 use lockstep_protocol::status::NodeStatus;
 use lockstep_protocol::storage::kv::TableError;
@@ -193,7 +193,7 @@ impl Opened {
             executor.halt("a thread ended before its actor started");
         }
         let told = executor.clone();
-        let on_change = move |room| told.tell(Note::Room { room });
+        let on_change = move |disk_level| told.tell(Note::DiskLevel { disk_level });
         let start_eraser = |_| Eraser::start(storage.clone(), config.data_dir.clone(), executor.me.incarnation);
         let eraser = Arc::new(Mutex::new(executor.me.voter.node().map(start_eraser).transpose()?));
         storage.guard_disk(config.data_dir, config.budgets.reserve_bytes, on_change);
@@ -422,8 +422,8 @@ impl Node {
         self.executor.observer.view()
     }
 
-    pub fn room(&self) -> Room {
-        self.executor.observer.room()
+    pub fn disk_level(&self) -> DiskLevel {
+        self.executor.observer.disk_level()
     }
 
     pub fn storage(&self) -> &StorageHandle {

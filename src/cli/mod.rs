@@ -29,7 +29,7 @@ use accounts::{app, audit, auth, emoji, group, retain, token, user, webhook};
 use chat::{alert, channels, conversations, edit, history, inbox, post, react, replies, search, star, stars, tail};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use cluster::{abort, health, init, mail, members, process, recover, renew, retry, set, shutdown, status, verify, why};
-use common::{Failure, block_on};
+use common::{CommandError, block_on};
 use data::{backup, erase, export, import, repair, restore};
 use lab::{company, demo};
 use lockstep_console::output::{self, complain};
@@ -226,7 +226,7 @@ pub fn main() -> ExitCode {
     }
 }
 
-fn run(command: Command) -> Result<ExitCode, Failure> {
+fn run(command: Command) -> Result<ExitCode, CommandError> {
     match command {
         Command::Demo(arguments) => demo::run(&arguments),
         Command::Serve(arguments) => serve::run(&arguments),
@@ -266,7 +266,7 @@ fn run(command: Command) -> Result<ExitCode, Failure> {
         Command::Sim(arguments) => Ok(sim::run(&arguments)),
         Command::Bench(arguments) => match arguments.company() {
             Some(plan) => company::run(&plan),
-            None => block_on(bench::run(*arguments)).map_err(Failure::from),
+            None => block_on(bench::run(*arguments)).map_err(CommandError::from),
         },
         Command::Post(arguments) => block_on(post::run(arguments)),
         Command::History(arguments) => block_on(history::run(arguments)),

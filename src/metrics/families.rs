@@ -11,7 +11,7 @@ use lockstep_actors::{gateway, metrics};
 use lockstep_gateway::upkeep::problems::Kind;
 use lockstep_peer::lanes::LANES;
 use lockstep_protocol::change::KINDS;
-use lockstep_protocol::room::Room;
+use lockstep_protocol::disk_level::DiskLevel;
 use lockstep_protocol::tally;
 use lockstep_protocol::walls::Wall;
 use prometheus::proto::MetricType;
@@ -165,8 +165,8 @@ families! {
         ];
         DISK_SIZE = GAUGE("lockstep_disk_size_bytes", "The size of the disk on which the data directory lies");
         DISK_FREE = GAUGE("lockstep_disk_free_bytes", "Free space on the disk of the data directory");
-        DISK_ROOM = GAUGE("lockstep_disk_room", "1 for the level of this node's disk") by [
-            label("room", "`low` is a warning. The later levels stop uploads, and then messages", &Room::NAMES),
+        DISK_LEVEL = GAUGE("lockstep_disk_room", "1 for the level of this node's disk") by [
+            label("room", "`low` is a warning. The later levels stop uploads, and then messages", &DiskLevel::NAMES),
         ];
         MISSING_FILES = GAUGE("lockstep_missing_files", "Files whose copy at this data node is missing or damaged") by [
             label("state", "the node is fetching them, or no replica has them intact", &["lacking", "lost"]),

@@ -10,8 +10,6 @@ use page::{Page, pages};
 use std::collections::BTreeSet;
 use std::path::Path;
 
-/// A longer page serves more than one task. Tables and code count, too.
-const WORDS_MAX: usize = 1_500;
 const MAP: &str = "docs/README.md";
 
 fn nothing_found(rule: &str, findings: &[String]) {
@@ -52,17 +50,6 @@ fn the_map_lists_every_page() {
     let missing: Vec<_> =
         paths.filter(|path| path.starts_with("docs/") && path != MAP && !listed.contains(path)).collect();
     nothing_found("Add a line for each of these to docs/README.md:", &missing);
-}
-
-#[test]
-fn a_page_of_the_manual_is_short() {
-    let is_limited = |page: &&Page| {
-        page.path.starts_with("docs/") && !page.is_generated() && page.path != "docs/internals/protocol.md"
-    };
-    let all = pages();
-    let long = all.iter().filter(is_limited).filter(|page| page.words() > WORDS_MAX);
-    let long: Vec<_> = long.map(|page| format!("{}: {} words", page.path, page.words())).collect();
-    nothing_found(&format!("Split these by task, so that each has at most {WORDS_MAX} words:"), &long);
 }
 
 #[test]

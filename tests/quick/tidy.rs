@@ -12,6 +12,7 @@ mod circles;
 mod compat;
 mod jobs;
 pub mod source;
+mod words;
 use source::{Function, Source};
 
 /// Lines from `fn` to the closing brace, both counted.
@@ -197,51 +198,6 @@ fn http_handlers_hold_no_rule() {
     }
     assert!(endpoints > 100, "only {endpoints} handlers of endpoints were found");
     nothing_found("A handler parses, asks, answers, in 20 lines:", &findings);
-}
-
-/// Words that identifiers must not contain, with their replacements. [`FOREIGN_IDENTIFIERS`] are exempt.
-const BANNED_WORDS: &[(&str, &str)] = &[
-    ("slave", "replica"),
-    ("master", "primary"),
-    ("leader", "primary"),
-    ("epoch", "view"),
-    ("checkpoint", "snapshot"),
-    ("persisted", "durable"),
-    ("router", "gateway"),
-    ("giver", "source"),
-    ("taker", "joiner"),
-    ("birth", "bootstrap"),
-];
-const FOREIGN_IDENTIFIERS: &[&str] = &["UNIX_EPOCH"];
-
-#[test]
-fn one_word_has_one_meaning() {
-    let mut findings = Vec::new();
-    for source in all_sources().iter().filter(|source| source.path != "tests/quick/tidy.rs") {
-        for identifier in source.identifiers() {
-            let words = words_of(&identifier);
-            for (banned, instead) in BANNED_WORDS.iter().filter(|(banned, _)| words.iter().any(|w| w == banned)) {
-                if !FOREIGN_IDENTIFIERS.contains(&identifier.as_str()) {
-                    findings.push(format!("{}: `{identifier}` says {banned}, say {instead}", source.path));
-                }
-            }
-        }
-    }
-    nothing_found("These words have another name here:", &findings);
-}
-
-/// `setOffline`, `SET_OFFLINE` and `set_offline` are `set`, `offline`; a plural is its singular.
-fn words_of(identifier: &str) -> Vec<String> {
-    let mut spaced = String::new();
-    let mut was_lower = false;
-    for c in identifier.chars() {
-        if c.is_uppercase() && was_lower {
-            spaced.push('_');
-        }
-        was_lower = c.is_lowercase();
-        spaced.extend(c.to_lowercase());
-    }
-    spaced.split('_').map(|word| word.strip_suffix('s').unwrap_or(word).to_owned()).collect()
 }
 
 /// The numbers of the lines on which a sentence of a `//` comment begins with a vague subject.

@@ -109,15 +109,15 @@ impl Freezer {
 
 impl Compaction {
     /// Whether the new tables fit into this room, beside the old ones.
-    pub fn fits(&self, room_bytes: u64) -> Result<bool, TableError> {
-        if self.keyspace.disk_space() <= room_bytes {
+    pub fn fits(&self, space_bytes: u64) -> Result<bool, TableError> {
+        if self.keyspace.disk_space() <= space_bytes {
             return Ok(true);
         }
         let mut live_bytes = 0;
         for pair in self.keyspace.iter() {
             let (key, value) = pair.into_inner().map_err(engine_error)?;
             live_bytes += (key.len() + value.len()) as u64;
-            if live_bytes > room_bytes {
+            if live_bytes > space_bytes {
                 return Ok(false);
             }
         }

@@ -6,7 +6,7 @@
 //!
 //! Small drift is not corrected, because it only makes timestamps less exact.
 
-use super::heard::{COMMANDS, make_room};
+use super::heard::{COMMANDS, make_space};
 use crate::lock;
 use crate::wall_clock;
 use lockstep_protocol::ids::{Millis, Now, Timestamp};
@@ -82,7 +82,7 @@ impl Clock {
         let mut others = lock(&self.others);
         if let Some(known) = others.get_mut(name) {
             *known = (origin, now);
-        } else if make_room(&mut others, |(_, at)| at.elapsed() < REPORT_LIFETIME) {
+        } else if make_space(&mut others, |(_, at)| at.elapsed() < REPORT_LIFETIME) {
             others.insert(name.to_owned(), (origin, now));
         }
         if self.origin.load(Ordering::Relaxed).saturating_sub(origin) > FAR_US {
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn expired_clocks_make_room_for_new_ones() {
+    fn expired_clocks_make_space_for_new_ones() {
         let clock = Clock::default();
         let others = || clock.others.lock().expect("no panic");
         (0..=crate::runtime::heard::NAMES_MAX).for_each(|number| clock.hear(&number.to_string(), wall_clock::now().0));

@@ -39,7 +39,7 @@ impl Contact {
 }
 
 /// Whether another name fits. A full map first evicts its expired names.
-pub(crate) fn make_room<K: Ord, V>(names: &mut BTreeMap<K, V>, is_recent: impl Fn(&V) -> bool) -> bool {
+pub(crate) fn make_space<K: Ord, V>(names: &mut BTreeMap<K, V>, is_recent: impl Fn(&V) -> bool) -> bool {
     if names.len() >= NAMES_MAX {
         names.retain(|_, value| is_recent(value));
     }
@@ -65,7 +65,7 @@ impl Heard {
         let mut voters = lock(&self.voters);
         if let Some(last) = voters.get_mut(&from.voter).filter(|last| last.address.as_ref() == Some(&from.address)) {
             (last.version, last.at) = (version, Instant::now());
-        } else if voters.contains_key(&from.voter) || make_room(&mut voters, Contact::is_recent) {
+        } else if voters.contains_key(&from.voter) || make_space(&mut voters, Contact::is_recent) {
             let last = Contact { version, at: Instant::now(), address: Some(from.address.clone()), url: None };
             voters.insert(from.voter.clone(), last);
         }
@@ -82,7 +82,7 @@ impl Heard {
             if last.url.as_deref() != url {
                 last.url = url.map(str::to_owned);
             }
-        } else if make_room(&mut callers, Contact::is_recent) {
+        } else if make_space(&mut callers, Contact::is_recent) {
             let url = url.map(str::to_owned);
             callers.insert(from.to_owned(), Contact { version, at: Instant::now(), address: None, url });
         }
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn expired_names_make_room_for_new_ones() {
+    fn expired_names_make_space_for_new_ones() {
         let heard = Heard::new(Vec::new());
         let contact = |id| {
             heard.peer_message(&peer(id), FIRST);

@@ -191,13 +191,13 @@ pub(crate) mod tests {
         let mailboxes = Mailboxes::new(std::array::from_fn(|_| recorder.clone().recipient()));
         let serving = |n| vec![MachineName::Reads.gets(Input::Note(Note::Serving { view: ViewNumber(n) }))];
         // The actor does not run until this test awaits.
-        let room = (1..=MAILBOX_MESSAGES_MAX as u64).take_while(|n| mailboxes.try_deliver(serving(*n))).count();
-        let room = room as u64;
-        assert!(room < MAILBOX_MESSAGES_MAX as u64, "it is full");
-        (1..=9).for_each(|n| mailboxes.deliver(serving(room + n)));
+        let space = (1..=MAILBOX_MESSAGES_MAX as u64).take_while(|n| mailboxes.try_deliver(serving(*n))).count();
+        let space = space as u64;
+        assert!(space < MAILBOX_MESSAGES_MAX as u64, "it is full");
+        (1..=9).for_each(|n| mailboxes.deliver(serving(space + n)));
         assert!(!mailboxes.try_deliver(serving(1)));
         actix_rt::time::sleep(std::time::Duration::from_millis(10)).await;
-        let expected: Vec<_> = (1..=room + 9).map(serving).collect();
+        let expected: Vec<_> = (1..=space + 9).map(serving).collect();
         assert_eq!(got.try_iter().collect::<Vec<_>>(), expected, "all of them, in order");
     }
 

@@ -4,9 +4,9 @@
 //! the machines never do. Their own state is fetched only on demand, so it does not slow down writes.
 
 use crate::gateway::Leading;
+use lockstep_protocol::disk_level::DiskLevel;
 use lockstep_protocol::ids::{Peer, ViewNumber};
 use lockstep_protocol::machine::Note;
-use lockstep_protocol::room::Room;
 use lockstep_protocol::version::FIRST;
 use lockstep_protocol::view::View;
 use std::collections::BTreeMap;
@@ -24,7 +24,7 @@ pub struct Observer {
 struct State {
     view: Option<Arc<View>>,
     serving: Option<ViewNumber>,
-    room: Room,
+    disk_level: DiskLevel,
     changes: BTreeMap<&'static str, u64>,
 }
 
@@ -45,8 +45,8 @@ impl Observer {
     }
 
     /// How full this node's disk is.
-    pub fn room(&self) -> Room {
-        self.state.borrow().room
+    pub fn disk_level(&self) -> DiskLevel {
+        self.state.borrow().disk_level
     }
 
     /// Completes when the last view has another primary than `me`.
@@ -73,7 +73,7 @@ impl Observer {
             Note::ViewChanged { view } => self.state.send_modify(|state| state.on_view(view)),
             Note::Serving { view } => self.state.send_modify(|state| state.serving = Some(*view)),
             Note::NotServing { .. } => self.state.send_modify(|state| state.serving = None),
-            Note::Room { room } => self.state.send_modify(|state| state.room = *room),
+            Note::DiskLevel { disk_level } => self.state.send_modify(|state| state.disk_level = *disk_level),
             Note::Version { version } => self.version.store(*version, Ordering::Relaxed),
             _ => {} // No other note changes the published state.
         }

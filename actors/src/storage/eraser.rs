@@ -37,11 +37,11 @@ const READERS: &str = "the end of a backup or a join";
 const TABLES: &str = "the engine to write its tables";
 
 #[derive(Debug, thiserror::Error)]
-enum Failure {
+enum PassError {
     #[error("the node stops")]
     Stopped,
     #[error("the disk has too little room to write the data anew; free some space")]
-    NoRoom,
+    NoSpace,
     #[error("it has waited too long for {0}")]
     Waited(&'static str),
     #[error(transparent)]
@@ -92,7 +92,7 @@ fn time_until_pass(last: Timestamp, now: Timestamp, period: Duration) -> Duratio
 }
 
 impl Pass<'_> {
-    fn repeat(&self, period: Duration, failure: &Mutex<Option<EraseFailure>>) -> Result<(), Failure> {
+    fn repeat(&self, period: Duration, failure: &Mutex<Option<EraseFailure>>) -> Result<(), PassError> {
         let mut due = Instant::now() + time_until_pass(self.last_pass(), now(), period);
         let mut tried = Timestamp(0);
         loop {
@@ -112,7 +112,7 @@ impl Pass<'_> {
             tried = start.request;
             let reason = match self.run(&start) {
                 Ok(()) => None,
-                Err(Failure::Stopped) => return Err(Failure::Stopped),
+                Err(PassError::Stopped) => return Err(PassError::Stopped),
                 Err(failure) => Some(failure.to_string()),
             };
             due = Instant::now() + if reason.is_some() { RETRY } else { time_until_pass(start.at, now(), period) };
@@ -138,7 +138,7 @@ impl Pass<'_> {
         start: &Start,
         reason: Option<String>,
         failure: &Mutex<Option<EraseFailure>>,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), PassError> {
         let request = start.request;
         *crate::lock(failure) = reason.clone().map(|reason| EraseFailure { request, reason });
         if let Some(reason) = reason {
@@ -153,7 +153,7 @@ impl Pass<'_> {
         self.on_storage(move |storage| storage.record_erased(request))
     }
 
-    fn start(&self) -> Result<Start, Failure> {
+    fn start(&self) -> Result<Start, PassError> {
         self.on_storage(|storage| {
             let backlog = storage.backlog();
             Ok(Start {
@@ -166,14 +166,14 @@ impl Pass<'_> {
     }
 
     /// The steps that need little room come first, because they may free some.
-    fn run(&self, start: &Start) -> Result<(), Failure> {
+    fn run(&self, start: &Start) -> Result<(), PassError> {
         self.pause(REQUESTED_GRACE)?;
         // One step's failure must not keep the data of the others.
         let files = self.wait_for(READERS, || Ok(sweep(self.storage.files(), &self.engine.freeze())?.is_complete));
-        let index = self.storage.erase_in_index().ok_or(Failure::Stopped)?;
+        let index = self.storage.erase_in_index().ok_or(PassError::Stopped)?;
         self.cut_log(start.applied)?;
-        if self.room_bytes() < JOURNAL_BYTES {
-            return Err(Failure::NoRoom);
+        if self.space_bytes() < JOURNAL_BYTES {
+            return Err(PassError::NoSpace);
         }
         self.replace_journals()?;
         for table in [Table::Meta, Table::Store] {
@@ -182,11 +182,11 @@ impl Pass<'_> {
         files.and(Ok(index?))
     }
 
-    fn compact(&self, table: Table) -> Result<(), Failure> {
+    fn compact(&self, table: Table) -> Result<(), PassError> {
         for compaction in self.engine.compactions(table) {
             self.pause(STEP_PAUSE)?;
-            if !compaction.fits(self.room_bytes())? {
-                return Err(Failure::NoRoom);
+            if !compaction.fits(self.space_bytes())? {
+                return Err(PassError::NoSpace);
             }
             let former = compaction.run()?;
             // The next keyspace may need the room of these tables.
@@ -195,12 +195,12 @@ impl Pass<'_> {
         Ok(())
     }
 
-    fn room_bytes(&self) -> u64 {
+    fn space_bytes(&self) -> u64 {
         guard::free_bytes(self.directory).saturating_sub(MARGIN_BYTES)
     }
 
     /// Afterwards, no snapshot of the engine is older than the cut.
-    fn cut_log(&self, before: Index) -> Result<(), Failure> {
+    fn cut_log(&self, before: Index) -> Result<(), PassError> {
         self.wait_for("the end of a join", || {
             Ok(self.on_storage(move |storage| Ok(storage.cut_log(before)))? >= before)
         })?;
@@ -221,12 +221,12 @@ impl Pass<'_> {
         })
     }
 
-    fn replace_journals(&self) -> Result<(), Failure> {
+    fn replace_journals(&self) -> Result<(), PassError> {
         let former = self.engine.journals()?;
         let end = Instant::now() + WAIT_MAX;
         while self.engine.journals()?.last() == former.last() {
-            if self.room_bytes() == 0 || Instant::now() > end {
-                return Err(Failure::NoRoom);
+            if self.space_bytes() == 0 || Instant::now() > end {
+                return Err(PassError::NoSpace);
             }
             self.pause(STEP_PAUSE)?;
             self.on_engine(Engine::pad_journal)?;
@@ -235,7 +235,7 @@ impl Pass<'_> {
     }
 
     /// Each write-out adds tables. So the pauses grow while a long backup holds the engine up.
-    fn write_out_until(&self, what: &'static str, is_done: impl Fn() -> bool) -> Result<(), Failure> {
+    fn write_out_until(&self, what: &'static str, is_done: impl Fn() -> bool) -> Result<(), PassError> {
         self.wait_for(what, || {
             if !is_done() {
                 self.on_engine(Engine::write_out_all)?;
@@ -244,32 +244,32 @@ impl Pass<'_> {
         })
     }
 
-    fn wait_for(&self, what: &'static str, is_done: impl Fn() -> Result<bool, Failure>) -> Result<(), Failure> {
+    fn wait_for(&self, what: &'static str, is_done: impl Fn() -> Result<bool, PassError>) -> Result<(), PassError> {
         let begun = Instant::now();
         while !is_done()? {
             if begun.elapsed() > WAIT_MAX {
-                return Err(Failure::Waited(what));
+                return Err(PassError::Waited(what));
             }
             self.pause((begun.elapsed() / 4).max(POLL / 4))?;
         }
         Ok(())
     }
 
-    fn pause(&self, time: Duration) -> Result<(), Failure> {
-        if self.stop.recv_timeout(time) == Err(RecvTimeoutError::Timeout) { Ok(()) } else { Err(Failure::Stopped) }
+    fn pause(&self, time: Duration) -> Result<(), PassError> {
+        if self.stop.recv_timeout(time) == Err(RecvTimeoutError::Timeout) { Ok(()) } else { Err(PassError::Stopped) }
     }
 
     fn on_storage<T: Send + 'static>(
         &self,
         step: impl FnOnce(&mut Storage<Engine>) -> Result<T, TableError> + Send + 'static,
-    ) -> Result<T, Failure> {
-        self.storage.update_blocking(step).ok_or(Failure::Stopped)
+    ) -> Result<T, PassError> {
+        self.storage.update_blocking(step).ok_or(PassError::Stopped)
     }
 
     fn on_engine<T: Send + 'static>(
         &self,
         step: impl FnOnce(&mut Engine) -> Result<T, TableError> + Send + 'static,
-    ) -> Result<T, Failure> {
+    ) -> Result<T, PassError> {
         self.on_storage(|storage| step(storage.kv_mut()))
     }
 }

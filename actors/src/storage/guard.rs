@@ -4,10 +4,10 @@
 //! decide which writes the disk still takes. The reserve is deleted when half the margin for texts is gone, so that
 //! deletions and starts still find room. It returns with that margin.
 //!
-//! Not here: refusing writes (`lockstep_protocol::room`).
+//! Not here: refusing writes (`lockstep_protocol::disk_level`).
 
 use crate::engine::threads::Background;
-use lockstep_protocol::room::Room;
+use lockstep_protocol::disk_level::DiskLevel;
 use lockstep_protocol::storage::kv::TableError;
 use rustix::fs::{FallocateFlags, fallocate, statvfs};
 use std::fs::{self, File};
@@ -45,12 +45,12 @@ impl Disk {
     }
 
     /// The spare bytes below which a level begins. A small disk gets shares of its size.
-    fn margin_bytes(self, room: Room) -> u64 {
-        match room {
-            Room::Enough => u64::MAX,
-            Room::Low => (5 << 30).min(self.size_bytes / 4),
-            Room::NoFiles => (1 << 30).min(self.size_bytes / 5),
-            Room::NoTexts => (64 << 20).min(self.size_bytes / 20),
+    fn margin_bytes(self, disk_level: DiskLevel) -> u64 {
+        match disk_level {
+            DiskLevel::Enough => u64::MAX,
+            DiskLevel::Low => (5 << 30).min(self.size_bytes / 4),
+            DiskLevel::NoFiles => (1 << 30).min(self.size_bytes / 5),
+            DiskLevel::NoTexts => (64 << 20).min(self.size_bytes / 20),
         }
     }
 
@@ -59,9 +59,9 @@ impl Disk {
         (self.size_bytes / 5).max(START_BYTES).min(self.size_bytes / 2)
     }
 
-    fn room(self, spare_bytes: u64) -> Room {
-        let levels = [Room::NoTexts, Room::NoFiles, Room::Low];
-        levels.into_iter().find(|room| spare_bytes < self.margin_bytes(*room)).unwrap_or_default()
+    fn disk_level(self, spare_bytes: u64) -> DiskLevel {
+        let levels = [DiskLevel::NoTexts, DiskLevel::NoFiles, DiskLevel::Low];
+        levels.into_iter().find(|disk_level| spare_bytes < self.margin_bytes(*disk_level)).unwrap_or_default()
     }
 }
 
@@ -76,7 +76,7 @@ pub fn reserve_bytes(directory: &Path) -> u64 {
 }
 
 /// A start may need the reserve earlier than a running node.
-pub(crate) fn make_room_for_start(directory: &Path) {
+pub(crate) fn make_space_for_start(directory: &Path) {
     if Disk::of(directory).is_some_and(|disk| disk.free_bytes < reserve_bytes(directory)) {
         release(directory);
     }
@@ -114,15 +114,15 @@ struct Guard {
 
 impl Guard {
     /// Takes or releases the reserve, and returns the level of the disk.
-    fn check(&mut self, disk: Disk) -> Room {
+    fn check(&mut self, disk: Disk) -> DiskLevel {
         let wanted_bytes = self.reserve_bytes_max.min(disk.reserve_bytes_max());
         let held_bytes = reserve_bytes(&self.directory);
         let spare_bytes = disk.free_bytes.saturating_add(held_bytes).saturating_sub(wanted_bytes);
         let length = self.directory.join(RESERVE).metadata().map_or(0, |file| file.len());
-        let room = disk.room(spare_bytes);
-        if spare_bytes < disk.margin_bytes(Room::NoTexts) / 2 {
+        let disk_level = disk.disk_level(spare_bytes);
+        if spare_bytes < disk.margin_bytes(DiskLevel::NoTexts) / 2 {
             release(&self.directory);
-        } else if room < Room::NoTexts
+        } else if disk_level < DiskLevel::NoTexts
             && length != wanted_bytes
             && self.can_reserve
             && let Err(error) = reserve(&self.directory, wanted_bytes)
@@ -131,39 +131,39 @@ impl Guard {
             log::warn!("{}: no space can be reserved for a full disk: {error}", self.directory.display());
             self.can_reserve = false;
         }
-        room
+        disk_level
     }
 }
 
-/// Starts the thread. It calls `on_change` whenever the level changes; the first level is `Room::Enough`.
+/// Starts the thread. It calls `on_change` whenever the level changes; the first level is `DiskLevel::Enough`.
 pub(super) fn start(
     directory: PathBuf,
     reserve_bytes_max: u64,
-    on_change: impl Fn(Room) + Send + 'static,
+    on_change: impl Fn(DiskLevel) + Send + 'static,
 ) -> Result<Background<()>, TableError> {
     let mut guard = Guard { directory, reserve_bytes_max, can_reserve: true };
     Background::start("disk-guard", move |stop| {
-        let mut known = Room::Enough;
+        let mut known = DiskLevel::Enough;
         let mut pause_ms = 0;
         while stop.recv_timeout(Duration::from_millis(pause_ms)) == Err(RecvTimeoutError::Timeout) {
             pause_ms = PAUSE_MS_MAX;
             let Some(disk) = Disk::of(&guard.directory) else { continue };
             pause_ms = (disk.free_bytes / FILL_BYTES_PER_MS).clamp(PAUSE_MS_MIN, PAUSE_MS_MAX);
-            let room = guard.check(disk);
-            if std::mem::replace(&mut known, room) != room {
-                log::warn!("{}: {}", guard.directory.display(), describe(room));
-                on_change(room);
+            let disk_level = guard.check(disk);
+            if std::mem::replace(&mut known, disk_level) != disk_level {
+                log::warn!("{}: {}", guard.directory.display(), describe(disk_level));
+                on_change(disk_level);
             }
         }
     })
 }
 
-fn describe(room: Room) -> &'static str {
-    match room {
-        Room::Enough => "the disk has enough room again",
-        Room::Low => "the disk is filling up",
-        Room::NoFiles => "the disk has no room for files",
-        Room::NoTexts => "the disk has no room for messages",
+fn describe(disk_level: DiskLevel) -> &'static str {
+    match disk_level {
+        DiskLevel::Enough => "the disk has enough room again",
+        DiskLevel::Low => "the disk is filling up",
+        DiskLevel::NoFiles => "the disk has no room for files",
+        DiskLevel::NoTexts => "the disk has no room for messages",
     }
 }
 
@@ -174,20 +174,20 @@ mod tests {
     const MIB: u64 = 1 << 20;
 
     #[test]
-    fn the_reserve_is_released_late_and_its_room_is_not_given_to_texts() {
+    fn the_reserve_is_released_late_and_its_space_is_not_given_to_texts() {
         let folder = tempfile::tempdir().expect("a folder");
         let mut guard = Guard { directory: folder.path().into(), reserve_bytes_max: 16 * MIB, can_reserve: true };
         let mut with_free = |mib: u64| {
-            let room = guard.check(Disk { size_bytes: 100 << 30, free_bytes: mib * MIB });
-            (room, reserve_bytes(folder.path()) / MIB)
+            let disk_level = guard.check(Disk { size_bytes: 100 << 30, free_bytes: mib * MIB });
+            (disk_level, reserve_bytes(folder.path()) / MIB)
         };
-        assert_eq!(with_free(10_000), (Room::Enough, 16));
-        assert_eq!(with_free(5_000), (Room::Low, 16));
-        assert_eq!(with_free(1_000), (Room::NoFiles, 16));
-        assert_eq!(with_free(63), (Room::NoTexts, 16));
-        assert_eq!(with_free(31), (Room::NoTexts, 0));
-        assert_eq!(with_free(63 + 16), (Room::NoTexts, 0));
-        assert_eq!(with_free(64 + 16), (Room::NoFiles, 16));
+        assert_eq!(with_free(10_000), (DiskLevel::Enough, 16));
+        assert_eq!(with_free(5_000), (DiskLevel::Low, 16));
+        assert_eq!(with_free(1_000), (DiskLevel::NoFiles, 16));
+        assert_eq!(with_free(63), (DiskLevel::NoTexts, 16));
+        assert_eq!(with_free(31), (DiskLevel::NoTexts, 0));
+        assert_eq!(with_free(63 + 16), (DiskLevel::NoTexts, 0));
+        assert_eq!(with_free(64 + 16), (DiskLevel::NoFiles, 16));
     }
 
     #[test]

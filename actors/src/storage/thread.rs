@@ -18,10 +18,10 @@ use crate::metrics::StorageMetrics;
 use lockstep_chat::table::memo::Memo;
 use lockstep_index::{IndexSize, IndexUpdater, Published};
 use lockstep_protocol::change::Change;
+use lockstep_protocol::disk_level::DiskLevel;
 use lockstep_protocol::feed::{self, Consumer, Feed, Position};
 use lockstep_protocol::ids::{Hash, Incarnation, Index, Timestamp, Voter};
 use lockstep_protocol::machine::Limits;
-use lockstep_protocol::room::Room;
 use lockstep_protocol::storage::kv::{Assisted, Kv, TableError};
 use lockstep_protocol::storage::{BacklogSummary, Recovered, Storage, StorageError, StorageEvent, StorageRequest};
 use lockstep_protocol::store;
@@ -58,7 +58,7 @@ const GROUP_REQUESTS_MAX: usize = 256;
 const GROUP_PAGES_MAX: usize = 32;
 
 #[allow(clippy::large_enum_variant, reason = "the large one is the usual one")]
-enum Call {
+enum Order {
     Serve(StorageRequest),
     Inspection(Inspection),
     Stop,
@@ -106,7 +106,7 @@ impl Freezes {
 /// Sends requests to the storage thread. Clones share the thread.
 #[derive(Clone)]
 pub struct StorageHandle {
-    calls: Sender<Call>,
+    calls: Sender<Order>,
     thread: Arc<Mutex<Option<JoinHandle<()>>>>,
     metrics: Arc<StorageMetrics>,
     applied: watch::Receiver<Index>,
@@ -123,7 +123,7 @@ impl StorageHandle {
     /// Queues a request. Requests are served in order. Does nothing after the storage has ended.
     pub fn ask(&self, request: StorageRequest) {
         // If the thread has ended, it was stopped on purpose or has reported its failure.
-        let _ = self.calls.send(Call::Serve(request));
+        let _ = self.calls.send(Order::Serve(request));
     }
 
     /// The last applied view changes, oldest first. Empty after the storage has ended.
@@ -240,7 +240,7 @@ impl StorageHandle {
     }
 
     fn inspect(&self, inspect: Inspection) {
-        let _ = self.calls.send(Call::Inspection(inspect)); // If the thread has ended, the reply channel closes.
+        let _ = self.calls.send(Order::Inspection(inspect)); // If the thread has ended, the reply channel closes.
     }
 
     /// The thread reads this clock before each later group with a validation or a query.
@@ -252,7 +252,12 @@ impl StorageHandle {
     }
 
     /// Guards the disk until the storage ends.
-    pub(crate) fn guard_disk(&self, directory: PathBuf, reserve_bytes: u64, on_change: impl Fn(Room) + Send + 'static) {
+    pub(crate) fn guard_disk(
+        &self,
+        directory: PathBuf,
+        reserve_bytes: u64,
+        on_change: impl Fn(DiskLevel) + Send + 'static,
+    ) {
         self.inspect(Box::new(move |thread| {
             thread.guard = Some(guard::start(directory, reserve_bytes, on_change)?);
             Ok(())
@@ -279,7 +284,7 @@ impl StorageHandle {
     /// Stops the storage for all handles. Waits until all requests are served and flushed, and the directory is
     /// released. Waiting queries over all channels get no answer. Must not be called on the storage thread.
     pub fn stop(self) {
-        let _ = self.calls.send(Call::Stop);
+        let _ = self.calls.send(Order::Stop);
         // The lock is held during the join, so that another handle's `stop` waits too.
         let mut thread = lock(&self.thread);
         if let Some(thread) = thread.take() {
@@ -390,7 +395,7 @@ struct StorageThread {
 }
 
 impl StorageThread {
-    fn serve_all(&mut self, waiting: &Receiver<Call>) -> Result<(), TableError> {
+    fn serve_all(&mut self, waiting: &Receiver<Order>) -> Result<(), TableError> {
         loop {
             let (mut requests, inspections, is_last) = next_group(waiting);
             assert!(requests.len() + inspections.len() <= GROUP_REQUESTS_MAX, "a group is within its size limit");
@@ -448,19 +453,19 @@ impl StorageThread {
 }
 
 /// Waits for a request, and takes those queued after it. The flag is true if the thread must stop afterwards.
-fn next_group(waiting: &Receiver<Call>) -> (Vec<StorageRequest>, Vec<Inspection>, bool) {
+fn next_group(waiting: &Receiver<Order>) -> (Vec<StorageRequest>, Vec<Inspection>, bool) {
     let mut requests = Vec::new();
     let mut inspections = Vec::new();
     let mut pages = 0;
-    let first = waiting.recv().unwrap_or(Call::Stop); // All handles were dropped.
+    let first = waiting.recv().unwrap_or(Order::Stop); // All handles were dropped.
     for call in std::iter::once(first).chain(waiting.try_iter()) {
         match call {
-            Call::Serve(request) => {
+            Order::Serve(request) => {
                 pages += usize::from(matches!(&request, StorageRequest::Query { query, .. } if query.is_page()));
                 requests.push(request);
             }
-            Call::Inspection(inspect) => inspections.push(inspect),
-            Call::Stop => return (requests, inspections, true),
+            Order::Inspection(inspect) => inspections.push(inspect),
+            Order::Stop => return (requests, inspections, true),
         }
         if requests.len() + inspections.len() >= GROUP_REQUESTS_MAX || pages >= GROUP_PAGES_MAX {
             break;

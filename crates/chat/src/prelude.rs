@@ -24,7 +24,7 @@ pub use crate::imports::records::{EMPTIED, ImportProgress, ImportedArchive, Impo
 pub use crate::imports::update::Difference;
 pub use crate::inbox::choices::Level;
 pub use crate::inbox::keywords::{KEYWORD_USERS_MAX, KEYWORDS_MAX};
-pub use crate::inbox::mentions::{Called, mentioned};
+pub use crate::inbox::mentions::{Mentions, mentioned};
 pub use crate::inbox::rules::{Item, Reason};
 pub use crate::jobs::{Job, JobName, Lease, Progress, RECEIVERS_MAX, Receiver, Saved, Trouble, Waiting};
 pub use crate::later::plan::{ReminderPlan, Repeat, RepeatUnit};
@@ -60,7 +60,7 @@ pub use crate::types::agents::{AgentRefusal, Growing, NO_TEXT_YET, StreamEnd};
 pub use crate::types::alerts::*;
 pub use crate::types::audit::{AccountChange, Act};
 pub use crate::types::caller::{Caller, Proof, Scope, TokenHash, TokenKind};
-pub use crate::types::calls::{CALL_PEOPLE_MAX, CallNote, CallRefusal, CallService, Ring};
+pub use crate::types::calls::{CALL_PEOPLE_MAX, CallInvitation, CallNote, CallRefusal, CallService};
 pub use crate::types::codes::Code;
 pub use crate::types::events::{ChannelEdit, PersonalList};
 pub use crate::types::manifest::{CopyName, Manifest, PIECE_BYTES, Piece, PieceHash};

@@ -118,7 +118,7 @@ impl IndexUpdater {
 
     /// Removes the words of deleted and edited messages from the disk. If a merge cannot do that, the whole index goes.
     pub fn erase(&mut self, store: Option<&dyn ReadKv>) -> std::io::Result<()> {
-        if store.is_some_and(|store| self.has_room() && self.merge_removals(store).unwrap_or(false)) {
+        if store.is_some_and(|store| self.has_space() && self.merge_removals(store).unwrap_or(false)) {
             return Ok(());
         }
         self.writer = None;
@@ -154,7 +154,7 @@ impl IndexUpdater {
 
     fn work(&mut self, store: &dyn ReadKv, now: Instant) -> Result<(bool, Duration)> {
         let must_wait = self.is_burst(store, now)? && now < *self.burst_since.get_or_insert(now) + BURST_MAX;
-        if !self.has_room() {
+        if !self.has_space() {
             return Ok((false, INTERVAL));
         }
         let writer = match &mut self.writer {
@@ -173,7 +173,7 @@ impl IndexUpdater {
         Ok((false, if must_wait { INTERVAL } else { Duration::ZERO }))
     }
 
-    fn has_room(&mut self) -> bool {
+    fn has_space(&mut self) -> bool {
         let disk = self.folder.parent().and_then(|directory| nix::sys::statvfs::statvfs(directory).ok());
         let is_full =
             disk.is_some_and(|disk| disk.blocks_available().saturating_mul(disk.fragment_size()) < RESERVE_MIB << 20);

@@ -5,7 +5,7 @@
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::Trouble;
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn, until_stored};
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::state::ClientApi;
@@ -61,7 +61,7 @@ impl Job for BackupJob {
         Status::with_trouble(!stored.is_rehearsal, stored.backups.problem.as_ref().map(|(_, trouble)| trouble))
     }
 
-    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, Failure> {
+    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
         if api.outgoing.policy.is_rehearsal() {
             return Ok(false);
         }
@@ -89,7 +89,7 @@ impl BackupJob {
         Self { gateway, make, owed: None }
     }
 
-    async fn find_owed(&self, service: &ClientService) -> Result<Option<Owed>, Failure> {
+    async fn find_owed(&self, service: &ClientService) -> Result<Option<Owed>, ServiceError> {
         let Some(plan) = service.read_vault::<TeamSettings>().await?.backups else { return Ok(None) };
         let Some(cluster) = service.cluster_id().await else { return Ok(None) };
 
@@ -106,10 +106,10 @@ impl BackupJob {
         Ok(Some(Owed { plan, cluster, live }))
     }
 
-    async fn claim(&self, owed: Owed, service: &ClientService) -> Result<Option<Attempt>, Failure> {
+    async fn claim(&self, owed: Owed, service: &ClientService) -> Result<Option<Attempt>, ServiceError> {
         let Owed { plan, cluster, live } = owed;
         let gateway = self.gateway.as_str();
-        let id = getrandom::u64().map_err(|_| Failure::Internal("the system gives no random numbers"))?;
+        let id = getrandom::u64().map_err(|_| ServiceError::Internal("the system gives no random numbers"))?;
 
         let take = |backups: &mut Backups| {
             let is_mine = backups.is_due(&plan, cluster, gateway, now()) && backups.claim((gateway, id), &live, now());

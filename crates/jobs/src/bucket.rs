@@ -8,7 +8,7 @@ use check::Checker;
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Manifest, Piece, PiecePlace, ReadManifests, Refusal};
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::files::bucket::{BucketChoice, BucketError, FileBucket, Phase};
@@ -53,7 +53,7 @@ impl Job for BucketJob {
         Status::new(stored.bucket.settings.is_some(), stored.bucket.trouble.clone())
     }
 
-    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, Failure> {
+    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
         let (choice, chosen_at) = api.service.read_with_time::<BucketChoice>().await?;
 
         self.chosen = if choice.settings.is_some() { chosen_at.map(|at| (choice, at)) } else { None };
@@ -69,7 +69,7 @@ impl Job for BucketJob {
             Err(BucketError::Damaged(id)) => {
                 Some(format!("it has lost or changed file {id}. Run `lockstep repair`, or delete its message"))
             }
-            Err(BucketError::Cluster(Failure::Operation(OperationError::Refused(Refusal::NoRoomForFiles)))) => {
+            Err(BucketError::Cluster(ServiceError::Operation(OperationError::Refused(Refusal::NoRoomForFiles)))) => {
                 Some("the disks have no room for its files".to_owned())
             }
             Err(BucketError::Cluster(failure)) => return Err(failure.into()),
@@ -84,7 +84,7 @@ impl Job for BucketJob {
 }
 
 fn is_refused(result: &Result<(), BucketError>, refusal: Refusal) -> bool {
-    matches!(result, Err(BucketError::Cluster(Failure::Operation(OperationError::Refused(given)))) if *given == refusal)
+    matches!(result, Err(BucketError::Cluster(ServiceError::Operation(OperationError::Refused(given)))) if *given == refusal)
 }
 
 impl BucketJob {
@@ -168,7 +168,7 @@ impl BucketJob {
         read.map(drop)
     }
 
-    async fn page(&self, is_in_bucket: bool, after: Timestamp) -> Result<Vec<Manifest>, Failure> {
+    async fn page(&self, is_in_bucket: bool, after: Timestamp) -> Result<Vec<Manifest>, ServiceError> {
         self.service.read_as_operator(ReadManifests { is_in_bucket, after }).await
     }
 

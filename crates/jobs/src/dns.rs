@@ -1,6 +1,6 @@
 //! Checks that the DNS leads people to each machine.
 
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::dns::TeamName;
@@ -15,7 +15,7 @@ impl Job for DnsJob {
     const RUNNER: Runner = Runner::EveryGateway;
     const SCHEDULE: Schedule = Schedule::AfterPause(Duration::from_secs(300));
 
-    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, Failure> {
+    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
         Ok(!api.outgoing.policy.is_rehearsal())
     }
 

@@ -3,7 +3,7 @@
 //! Not here: the sync, which a sign-in needs too (`lockstep_gateway::provisioning::ldap`).
 
 use lockstep_actors::gateway::ClusterReport;
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
 use lockstep_gateway::provisioning::ldap::{SyncError, sync_team};
 use lockstep_gateway::state::ClientApi;
@@ -30,7 +30,7 @@ impl Job for LdapJob {
         stored.directory.ldap.as_ref().map_or(Status::Off, |ldap| Status::new(true, ldap.problem.clone()))
     }
 
-    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, Failure> {
+    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
         let Directory { ldap, .. } = api.service.read_vault().await?;
 
         // The command that turns LDAP on runs the first sync, which is the longest one.
@@ -43,7 +43,7 @@ impl Job for LdapJob {
 
     async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
         let synced = sync_team(&turn.api.service, false).await;
-        if let Err(SyncError::Cluster(failure @ Failure::Operation(OperationError::NotPrimary { .. }))) = synced {
+        if let Err(SyncError::Cluster(failure @ ServiceError::Operation(OperationError::NotPrimary { .. }))) = synced {
             return Err(failure.into());
         }
 

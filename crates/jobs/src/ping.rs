@@ -1,7 +1,7 @@
 //! Tells an outside service that the cluster serves. The settings can be read only with a quorum, so an outage stops that.
 
 use lockstep_actors::gateway::ClusterReport;
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::Stored;
@@ -24,7 +24,7 @@ impl Job for PingJob {
         Status::new(stored.settings.ping.is_some(), None)
     }
 
-    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, Failure> {
+    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
         self.address = api.service.read_vault::<TeamSettings>().await?.ping;
         Ok(self.address.is_some())
     }

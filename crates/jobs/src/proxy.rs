@@ -1,6 +1,6 @@
 //! Checks the proxy for outgoing requests, so that the admins hear of its failure before a ring needs it.
 
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
 use lockstep_gateway::state::ClientApi;
 use lockstep_outgoing::http::Proxy;
@@ -26,7 +26,7 @@ impl Job for ProxyJob {
     const RUNNER: Runner = Runner::EveryGateway;
     const SCHEDULE: Schedule = Schedule::Every(Duration::from_secs(5));
 
-    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, Failure> {
+    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
         Ok(!api.outgoing.policy.is_rehearsal() && self.due_at <= Instant::now())
     }
 

@@ -13,7 +13,7 @@ use lockstep_gateway::languages::Language;
 use lockstep_gateway::limits::semaphore::KeyedSemaphore;
 use lockstep_gateway::outgoing::push::{Notification, host_of};
 use lockstep_outgoing::push::Pusher;
-use lockstep_outgoing::{Fault, Next, Step};
+use lockstep_outgoing::{Next, OutgoingError, Step};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::walls::{self, Panicked, Wall};
 use serde_json::json;
@@ -37,7 +37,7 @@ struct Refusals(RefCell<BTreeMap<Timestamp, Instant>>);
 
 impl Refusals {
     /// Notes the result of a push, and tells whether to forget the device.
-    fn ends(&self, device: Timestamp, fault: Option<&Fault>, now: Instant) -> bool {
+    fn ends(&self, device: Timestamp, fault: Option<&OutgoingError>, now: Instant) -> bool {
         let mut all = self.0.borrow_mut();
         let ends = match fault {
             Some(fault) if fault.step == Step::SignIn => now - *all.entry(device).or_insert(now) >= REFUSED_FOR,
@@ -142,7 +142,7 @@ impl Push<'_> {
         (!has_ended && !is_quiet(&news.profile.attributes, now())).then_some((device, news))
     }
 
-    fn watch_service(&self, user: &UserName, host: &str, fault: Option<&Fault>) {
+    fn watch_service(&self, user: &UserName, host: &str, fault: Option<&OutgoingError>) {
         let setbacks = &self.lease.api.service.setbacks;
         if let Some(fault) = fault {
             if fault.next != Next::Forget && self.outages.add(user, host) {
@@ -153,7 +153,7 @@ impl Push<'_> {
         }
     }
 
-    async fn send(&self, device: &Device, missed: &Missed, news: &News) -> Result<(), Fault> {
+    async fn send(&self, device: &Device, missed: &Missed, news: &News) -> Result<(), OutgoingError> {
         let Some(item) = missed.excerpts.last() else { return Ok(()) };
         let language = self.lease.api.outgoing.languages.get(news.profile.attributes.spoken());
         // A bad text must not silence a ring.
@@ -178,7 +178,7 @@ impl Medium for Push<'_> {
         Duration::ZERO
     }
 
-    async fn deliver(&self, task: &ReceiverTask<'_>, span: &mut Span) -> Result<Delivered, Fault> {
+    async fn deliver(&self, task: &ReceiverTask<'_>, span: &mut Span) -> Result<Delivered, OutgoingError> {
         let Some((device, mut news)) = self.news(task, span).await else { return Ok(Delivered::Nothing) };
         let mut read_at = Instant::now();
         let host = host_of(&device.subscribed);
@@ -231,7 +231,7 @@ mod tests {
     fn a_device_is_forgotten_after_days_of_refusals_without_a_success() {
         let refusals = Refusals::default();
         let begun = Instant::now();
-        let refused = Fault::new("push.example", Step::SignIn, "403");
+        let refused = OutgoingError::new("push.example", Step::SignIn, "403");
         let ends = |(days, is_refused): (u64, bool)| {
             refusals.ends(Timestamp(1), is_refused.then_some(&refused), begun + Duration::from_secs(days * 86_400))
         };

@@ -2,7 +2,7 @@
 
 use lockstep_gateway::job::lease::Lease;
 use lockstep_gateway::outgoing::Counts;
-use lockstep_outgoing::{Fault, Next};
+use lockstep_outgoing::{Next, OutgoingError};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -24,7 +24,7 @@ pub(super) struct Retry<'a> {
 
 impl<'a> Retry<'a> {
     /// Records a fault. `None` if the delivery is given up.
-    pub(super) fn after(before: Option<Self>, fault: &Fault, lease: &'a Lease<'_>) -> Option<Self> {
+    pub(super) fn after(before: Option<Self>, fault: &OutgoingError, lease: &'a Lease<'_>) -> Option<Self> {
         lease.record_fault(fault);
         let counts = lease.counts();
         let now = Instant::now();

@@ -6,7 +6,7 @@
 use futures_util::{StreamExt, stream};
 use lockstep_chat::{FireTimer, ReadTimers, Refusal, TIMERS_MAX, Task, Timer, UserName};
 use lockstep_gateway::actions::scheduled::send_if_due;
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::setbacks::{Item, bug_apart};
@@ -64,7 +64,7 @@ impl Round {
     }
 
     /// Reads all timers up to `now`, before any of them fires. `page` has the earliest ones.
-    async fn read(service: &ClientService, mut page: Vec<Timer>, now: Timestamp) -> Result<Self, Failure> {
+    async fn read(service: &ClientService, mut page: Vec<Timer>, now: Timestamp) -> Result<Self, ServiceError> {
         let mut round = Self::default();
         loop {
             page.retain(|timer| timer.due_at <= now);
@@ -81,7 +81,7 @@ impl Round {
     }
 
     /// Returns whether a queue can go on at once. A timer that fails holds up only its own queue, until the next round.
-    async fn serve(self, time_max: Duration, fire: impl AsyncFn(Timer) -> Result<(), Failure>) -> bool {
+    async fn serve(self, time_max: Duration, fire: impl AsyncFn(Timer) -> Result<(), ServiceError>) -> bool {
         let begun = Instant::now();
         stream::iter(self.ends).for_each_concurrent(AT_ONCE_MAX, async |timer| drop(fire(timer).await)).await;
 
@@ -108,8 +108,8 @@ impl Round {
 }
 
 /// The end of a right is never set aside: each round tries it again.
-async fn fire(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), Failure> {
-    const PANICKED: Result<(), Failure> = Err(Failure::Operation(OperationError::Panicked));
+async fn fire(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), ServiceError> {
+    const PANICKED: Result<(), ServiceError> = Err(ServiceError::Operation(OperationError::Panicked));
     let once = async || {
         walls::plant("timer", &timer);
         fire_once(api, timer.clone(), now).await
@@ -133,12 +133,12 @@ async fn fire(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), Failu
 }
 
 /// Also succeeds if another gateway was faster.
-async fn fire_once(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), Failure> {
+async fn fire_once(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), ServiceError> {
     if let Task::Send(user, id) = &timer.task {
         return send_if_due(api, user, *id, now).await;
     }
     match api.service.write_as_operator(FireTimer { timer: timer.into() }).await {
-        Ok(_) | Err(Failure::Operation(OperationError::Aborted | OperationError::Refused(Refusal::LeaseLost))) => {
+        Ok(_) | Err(ServiceError::Operation(OperationError::Aborted | OperationError::Refused(Refusal::LeaseLost))) => {
             Ok(())
         }
         Err(failure) => Err(failure),
@@ -146,7 +146,7 @@ async fn fire_once(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), 
 }
 
 /// Returns whether due timers remain.
-async fn fire_due(api: &ClientApi, reading: &mut Option<(Timestamp, Instant)>) -> Result<bool, Failure> {
+async fn fire_due(api: &ClientApi, reading: &mut Option<(Timestamp, Instant)>) -> Result<bool, ServiceError> {
     let service = &api.service;
     let page = service.read_as_operator(ReadTimers { after: None }).await?;
     let Some(first) = page.first() else { return Ok(false) };
@@ -201,7 +201,7 @@ mod tests {
         let times = RefCell::new(Vec::new());
         let fire = async |timer: Timer| {
             times.borrow_mut().push(timer.due_at.0);
-            if failing == Some(timer.due_at.0) { Err(Failure::Internal("planted")) } else { Ok(()) }
+            if failing == Some(timer.due_at.0) { Err(ServiceError::Internal("planted")) } else { Ok(()) }
         };
         let goes_on = round.serve(time_max, fire).now_or_never().expect("nothing waits");
         (times.take(), goes_on)

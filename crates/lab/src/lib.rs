@@ -15,29 +15,29 @@ pub mod sim;
 /// An error message for the user.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
-pub struct Failure(String);
+pub struct LabError(String);
 
-impl Failure {
+impl LabError {
     pub fn new(text: impl Into<String>) -> Self {
         Self(text.into())
     }
 }
 
-impl From<lockstep_client::Error> for Failure {
+impl From<lockstep_client::Error> for LabError {
     fn from(error: lockstep_client::Error) -> Self {
         Self(error.to_string())
     }
 }
 
-impl From<lockstep_console::NoSignals> for Failure {
+impl From<lockstep_console::NoSignals> for LabError {
     fn from(error: lockstep_console::NoSignals) -> Self {
         Self(error.to_string())
     }
 }
 
 /// Random bytes, as hexadecimal digits.
-pub fn random_hex(bytes: usize) -> Result<String, Failure> {
+pub fn random_hex(bytes: usize) -> Result<String, LabError> {
     let mut random = vec![0; bytes];
-    getrandom::fill(&mut random).map_err(|e| Failure::new(format!("the system gives no randomness: {e}")))?;
+    getrandom::fill(&mut random).map_err(|e| LabError::new(format!("the system gives no randomness: {e}")))?;
     Ok(random.iter().map(|byte| format!("{byte:02x}")).collect())
 }

@@ -1,7 +1,7 @@
 //! A request to `/mcp`: checks its origin and its token, and runs its method.
 
 use crate::oauth;
-use crate::protocol::{self, Fault, REFUSED, Request};
+use crate::protocol::{self, REFUSED, Request, RpcError};
 use crate::tools::{self, Session};
 use actix_web::http::Method;
 use actix_web::http::header::{ALLOW, HeaderValue, ORIGIN, RETRY_AFTER, WWW_AUTHENTICATE};
@@ -11,7 +11,7 @@ use lockstep_chat::{Proof, ReadAssistantPolicy, Refusal, Token, TokenKind};
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::endpoint::route::{Foreign, ForeignRequest, Handler};
 use lockstep_gateway::endpoint::{Context, Rights, Route, Site, Spec};
-use lockstep_gateway::error::{ApiError, Code, Failure};
+use lockstep_gateway::error::{ApiError, Code, ServiceError};
 use lockstep_gateway::http::headers::{USER_HEADER, single};
 use lockstep_gateway::http::{body, caller};
 use lockstep_gateway::service::Caller;
@@ -39,7 +39,7 @@ pub fn routes() -> Vec<Route> {
 
 fn refuse(error: ApiError) -> HttpResponse {
     let data = Some(json!({ "code": error.code().name() }));
-    let mut response = Fault { status: error.status(), code: REFUSED, message: error.detail(), data }.response(None);
+    let mut response = RpcError { status: error.status(), code: REFUSED, message: error.detail(), data }.response(None);
     if let Some(seconds) = error.retry_after_s() {
         response.headers_mut().insert(RETRY_AFTER, seconds.into());
     }
@@ -61,7 +61,7 @@ fn serve(ForeignRequest { api, request, payload, .. }: ForeignRequest<'_>) -> Lo
 
 /// No cookie counts here, so no website can act as its visitor. An open cluster believes a name, as everywhere.
 async fn identify<'a>(api: &ClientApi, request: &'a HttpRequest) -> Result<(Caller<'a>, Option<Token>), ApiError> {
-    let unknown = || Failure::Operation(Refusal::Unauthenticated.into()).into();
+    let unknown = || ServiceError::Operation(Refusal::Unauthenticated.into()).into();
     let Some(secret) = caller::bearers(request.headers()).next() else {
         let user = single(request.headers(), USER_HEADER)?.map(Cow::Borrowed);
         return if api.service.refresh_is_closed().await {
@@ -114,7 +114,11 @@ async fn check_token(session: &Session<'_>) -> Result<(), ApiError> {
     }
 }
 
-async fn run(session: &Session<'_>, asked: &Request<'_>, is_current: bool) -> Result<Result<Value, Fault>, ApiError> {
+async fn run(
+    session: &Session<'_>,
+    asked: &Request<'_>,
+    is_current: bool,
+) -> Result<Result<Value, RpcError>, ApiError> {
     if asked.method == "tools/call" {
         return tools::call(session, asked.tool()).await;
     }
@@ -130,7 +134,7 @@ async fn run(session: &Session<'_>, asked: &Request<'_>, is_current: bool) -> Re
             "serverInfo": protocol::server_info(), "instructions": INSTRUCTIONS,
         }),
         ("ping", false) => json!({}),
-        (method, _) => return Ok(Err(Fault::unknown_method(method, is_current))),
+        (method, _) => return Ok(Err(RpcError::unknown_method(method, is_current))),
     };
     if is_current {
         result["ttlMs"] = json!(LIST_LIFE_MS);

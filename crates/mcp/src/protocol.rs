@@ -60,14 +60,14 @@ struct Meta {
     revision: Option<String>,
 }
 
-pub struct Fault {
+pub struct RpcError {
     pub status: StatusCode,
     pub code: i32,
     pub message: String,
     pub data: Option<Value>,
 }
 
-impl Fault {
+impl RpcError {
     fn of_request(code: i32, message: impl Into<String>) -> Self {
         Self { status: StatusCode::BAD_REQUEST, code, message: message.into(), data: None }
     }
@@ -101,26 +101,30 @@ fn header<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
     headers.get(name).map(|value| value.to_str().unwrap_or_default())
 }
 
-fn require_header(headers: &HeaderMap, name: &str, expected: &str) -> Result<(), Fault> {
+fn require_header(headers: &HeaderMap, name: &str, expected: &str) -> Result<(), RpcError> {
     let sent = header(headers, name).unwrap_or_default();
     let encoded = sent.strip_prefix("=?base64?").and_then(|rest| rest.strip_suffix("?="));
     let sent = encoded.and_then(|text| BASE64.decode(text.as_bytes()).ok()).unwrap_or_else(|| sent.into());
-    let fault = || Fault::of_request(HEADER_MISMATCH, format!("the header {name} must be {expected}, as in the body"));
+    let fault =
+        || RpcError::of_request(HEADER_MISMATCH, format!("the header {name} must be {expected}, as in the body"));
     (sent == expected.as_bytes()).then_some(()).ok_or_else(fault)
 }
 
 impl<'a> Request<'a> {
-    pub fn parse(body: &'a [u8]) -> Result<Self, Fault> {
+    pub fn parse(body: &'a [u8]) -> Result<Self, RpcError> {
         let rule = r#"send one JSON-RPC request, such as {"jsonrpc": "2.0", "id": 1, "method": "tools/list"}"#;
         if body.trim_ascii_start().starts_with(b"[") {
-            return Err(Fault::of_request(INVALID_REQUEST, format!("this server takes no batch; {rule}")));
+            return Err(RpcError::of_request(INVALID_REQUEST, format!("this server takes no batch; {rule}")));
         }
         let request: Self = serde_json::from_slice(body).map_err(|error| {
-            Fault::of_request(if error.is_data() { INVALID_REQUEST } else { PARSE_ERROR }, format!("{rule}: {error}"))
+            RpcError::of_request(
+                if error.is_data() { INVALID_REQUEST } else { PARSE_ERROR },
+                format!("{rule}: {error}"),
+            )
         })?;
         let has_plain_id = request.id.is_none_or(|id| !id.get().starts_with(['{', '[', 't', 'f']));
         let is_valid = request.jsonrpc == "2.0" && has_plain_id;
-        if is_valid { Ok(request) } else { Err(Fault::of_request(INVALID_REQUEST, rule)) }
+        if is_valid { Ok(request) } else { Err(RpcError::of_request(INVALID_REQUEST, rule)) }
     }
 
     /// The name of the tool, and its arguments as JSON.
@@ -131,7 +135,7 @@ impl<'a> Request<'a> {
     }
 
     /// Checks the headers, and returns whether the request has the current revision.
-    pub fn check(&self, headers: &HeaderMap) -> Result<bool, Fault> {
+    pub fn check(&self, headers: &HeaderMap) -> Result<bool, RpcError> {
         const REVISION: &str = "MCP-Protocol-Version";
         let in_body = self.params.as_ref().and_then(|params| params.meta.as_ref()?.revision.as_deref());
         let in_header = header(headers, REVISION);
@@ -142,13 +146,13 @@ impl<'a> Request<'a> {
         in_body.map(|revision| require_header(headers, REVISION, revision)).transpose()?;
         if in_header != Some(CURRENT) {
             let data = Some(json!({ "supported": revisions(), "requested": in_header }));
-            return Err(Fault {
+            return Err(RpcError {
                 data,
-                ..Fault::of_request(UNSUPPORTED_REVISION, "choose a revision out of `supported`")
+                ..RpcError::of_request(UNSUPPORTED_REVISION, "choose a revision out of `supported`")
             });
         }
         let missing =
-            || Fault::of_request(INVALID_PARAMS, "params._meta needs io.modelcontextprotocol/protocolVersion");
+            || RpcError::of_request(INVALID_PARAMS, "params._meta needs io.modelcontextprotocol/protocolVersion");
         in_body.ok_or_else(missing)?;
         require_header(headers, "Mcp-Method", &self.method)?;
         (self.method == "tools/call").then(|| require_header(headers, "Mcp-Name", self.tool().0)).transpose()?;

@@ -1,7 +1,7 @@
 //! Divides the rate of one receiver's link between the videos. All rates are in bit/s.
 
 /// A better layer must fit with this much to spare, in percent. Else a link at the limit would switch back and forth.
-const HEADROOM: u64 = 15;
+const MARGIN_PERCENT: u64 = 15;
 
 /// A video that a receiver could get.
 #[derive(Clone, Debug)]
@@ -16,7 +16,7 @@ pub(crate) struct Offer {
 impl Offer {
     fn cost(&self, step: usize) -> Option<u64> {
         let (layer, rate) = *self.layers.get(step)?;
-        Some(if Some(layer) > self.current { rate + rate * HEADROOM / 100 } else { rate })
+        Some(if Some(layer) > self.current { rate + rate * MARGIN_PERCENT / 100 } else { rate })
     }
 
     pub(crate) fn rate_max(&self) -> u64 {

@@ -15,14 +15,14 @@ pub const OFFER_BYTES_MAX: usize = 48 << 10;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct SessionId(pub u64);
 
-/// Sessions with the same room hear each other.
+/// Sessions with the same key hear each other.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct RoomId(pub u64);
+pub struct CallKey(pub u64);
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Admission {
     pub session: SessionId,
-    pub room: RoomId,
+    pub call: CallKey,
     pub user: String,
     /// The browser's SDP.
     pub offer: String,

@@ -6,7 +6,7 @@
 //! | [`process`] | the loop that connects the port, the gateway and the server |
 //! | `port` | the UDP and TCP sockets |
 //! | `server` | all sessions, and the addresses that have proven one. From here on, no module does I/O or reads a clock |
-//! | `room` | the people of one call, and what each of them gets |
+//! | `call` | the people of one call, and what each of them gets |
 //! | `member` | one person in a call: their page's state, their sources and their slots |
 //! | `peer` | the WebRTC connection of one person |
 //! | `voices`, `loudness`, `video`, `cameras`, `budget` | choose the sources for a receiver's slots |
@@ -18,6 +18,7 @@
 //! Not here: rights, and the choice of a call's server (`lockstep_gateway::media`).
 
 mod budget;
+mod call;
 mod cameras;
 #[cfg(any(test, feature = "client"))]
 pub mod client;
@@ -30,7 +31,6 @@ mod pairing;
 mod peer;
 mod port;
 pub mod process;
-mod room;
 mod server;
 pub mod signalling;
 mod slot;

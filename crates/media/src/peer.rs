@@ -67,7 +67,7 @@ pub(crate) struct Peer {
     addresses: Vec<SocketAddr>,
     streams: Streams,
     clock: SenderClock,
-    /// The cipher counts a stream's packets from 0, so a late joiner cannot get the numbers of the room.
+    /// The cipher counts a stream's packets from 0, so a late joiner cannot get the numbers of the call.
     voices: [Slot; VOICE_SLOTS],
     opus: PayloadParams,
     vp8: Option<PayloadParams>,

@@ -1,10 +1,10 @@
 //! All sessions of the process, and the addresses that have proven one. A packet from elsewhere changes nothing.
 
-use crate::control::{Admission, Instruction, Report, RoomId, SessionId};
+use crate::call::Call;
+use crate::control::{Admission, CallKey, Instruction, Report, SessionId};
 use crate::crypto;
 use crate::member::Member;
 use crate::peer::Peer;
-use crate::room::Room;
 use crate::signalling::{Ending, Notice};
 use std::collections::{BTreeMap, HashMap};
 use std::net::{IpAddr, SocketAddr};
@@ -38,9 +38,9 @@ pub(crate) struct Outbox {
 }
 
 struct Session {
-    room: RoomId,
+    call: CallKey,
     links: usize,
-    /// A dismissed member has left its room, and ends at this time.
+    /// A dismissed member has left its call, and ends at this time.
     lingering: Option<(Member, Instant)>,
 }
 
@@ -48,7 +48,7 @@ type Routes = HashMap<Link, (SessionId, Option<IpAddr>)>;
 
 pub(crate) struct Server {
     config: RtcConfig,
-    rooms: BTreeMap<RoomId, Room>,
+    calls: BTreeMap<CallKey, Call>,
     sessions: BTreeMap<SessionId, Session>,
     routes: Routes,
     plans_at: Instant,
@@ -72,7 +72,7 @@ impl Server {
     pub(crate) fn new(now: Instant) -> Result<Self, String> {
         Ok(Self {
             config: crypto::config().map_err(|error| format!("cannot make a certificate: {error}"))?,
-            rooms: BTreeMap::new(),
+            calls: BTreeMap::new(),
             sessions: BTreeMap::new(),
             routes: Routes::new(),
             plans_at: now,
@@ -87,7 +87,7 @@ impl Server {
     fn member(&mut self, id: SessionId) -> Option<&mut Member> {
         match self.sessions.get_mut(&id)? {
             Session { lingering: Some((member, _)), .. } => Some(member),
-            Session { room, .. } => self.rooms.get_mut(room)?.members.get_mut(&id),
+            Session { call, .. } => self.calls.get_mut(call)?.members.get_mut(&id),
         }
     }
 
@@ -105,14 +105,14 @@ impl Server {
     fn admit(&mut self, admission: &Admission, now: Instant) -> Result<String, String> {
         let (peer, answer) = Peer::accept(self.config.clone(), admission, now)?;
         let member = Member::new(admission.user.clone(), peer, now);
-        self.rooms.entry(admission.room).or_default().members.insert(admission.session, member);
-        self.sessions.insert(admission.session, Session { room: admission.room, links: 0, lingering: None });
+        self.calls.entry(admission.call).or_default().members.insert(admission.session, member);
+        self.sessions.insert(admission.session, Session { call: admission.call, links: 0, lingering: None });
         Ok(answer)
     }
 
     fn dismiss(&mut self, id: SessionId, reason: Ending, now: Instant) {
         if let Some(session) = self.sessions.get_mut(&id)
-            && let Some(mut member) = self.rooms.get_mut(&session.room).and_then(|room| room.remove(id))
+            && let Some(mut member) = self.calls.get_mut(&session.call).and_then(|call| call.remove(id))
         {
             member.peer.tell(&Notice::End { reason }, now);
             session.lingering = Some((member, now + LINGER));
@@ -123,8 +123,8 @@ impl Server {
         let owner = self.routes.get(&link).map(|(owner, _)| *owner);
         let Some(id) = named_session(bytes).or(owner) else { return };
         let is_new = owner != Some(id);
-        let has_room = self.sessions.get(&id).is_some_and(|session| !is_new || session.links < LINKS_MAX);
-        let Some(member) = self.member(id).filter(|_| has_room) else { return };
+        let has_space = self.sessions.get(&id).is_some_and(|session| !is_new || session.links < LINKS_MAX);
+        let Some(member) = self.member(id).filter(|_| has_space) else { return };
         if member.peer.receive(link, bytes, now) {
             member.heard_at = now;
             self.routes.insert(link, (id, own_ip));
@@ -136,21 +136,21 @@ impl Server {
     }
 
     fn drain(&mut self, id: SessionId, now: Instant) {
-        let Self { sessions, rooms, routes, outbox, .. } = self;
+        let Self { sessions, calls, routes, outbox, .. } = self;
         let send = &mut |transmit| queue(routes, outbox, transmit);
         match sessions.get_mut(&id) {
             Some(Session { lingering: Some((member, _)), .. }) => while member.peer.next(send, now).is_some() {},
-            Some(Session { room, .. }) => {
-                let Some(room) = rooms.get_mut(room) else { return };
+            Some(Session { call, .. }) => {
+                let Some(call) = calls.get_mut(call) else { return };
                 // Silence tells a page that its packets do not arrive.
-                let is_lost = room.members.get(&id).is_some_and(|member| member.is_lost(now));
+                let is_lost = call.members.get(&id).is_some_and(|member| member.is_lost(now));
                 let send = &mut |transmit| {
                     if !is_lost {
                         send(transmit)
                     }
                 };
-                while let Some(incoming) = room.members.get_mut(&id).and_then(|member| member.peer.next(send, now)) {
-                    room.receive(id, incoming, now);
+                while let Some(incoming) = call.members.get_mut(&id).and_then(|member| member.peer.next(send, now)) {
+                    call.receive(id, incoming, now);
                 }
             }
             None => {}
@@ -158,9 +158,9 @@ impl Server {
     }
 
     fn deadlines(&self) -> impl Iterator<Item = (SessionId, Instant)> {
-        let in_rooms = self.rooms.values().flat_map(|room| &room.members);
+        let in_calls = self.calls.values().flat_map(|call| &call.members);
         let leaving = self.sessions.iter().filter_map(|(id, session)| Some((id, &session.lingering.as_ref()?.0)));
-        in_rooms.chain(leaving).map(|(id, member)| (*id, member.peer.due))
+        in_calls.chain(leaving).map(|(id, member)| (*id, member.peer.due))
     }
 
     /// Does all that is due, and returns the time of the next work.
@@ -168,7 +168,7 @@ impl Server {
         if now >= self.plans_at {
             self.plans_at = now + PLAN_INTERVAL;
             self.sweep(now);
-            self.rooms.values_mut().for_each(|room| room.plan(now));
+            self.calls.values_mut().for_each(|call| call.plan(now));
         }
         for (id, _) in Vec::from_iter(self.deadlines().filter(|(_, due)| *due <= now)) {
             if let Some(member) = self.member(id) {
@@ -183,7 +183,7 @@ impl Server {
     fn sweep(&mut self, now: Instant) {
         let is_gone = |session: &Session| session.lingering.as_ref().is_some_and(|(_, until)| now >= *until);
         let mut over = Vec::from_iter(self.sessions.iter().filter(|(_, session)| is_gone(session)).map(|(id, _)| *id));
-        for (&session, member) in self.rooms.values_mut().flat_map(|room| &mut room.members) {
+        for (&session, member) in self.calls.values_mut().flat_map(|call| &mut call.members) {
             let has_hung_up = member.page_state().hang_up;
             if has_hung_up || !member.peer.is_alive() || member.absence(now) > SILENCE_MAX {
                 self.outbox.reports.push(Report::Left { session, has_hung_up });
@@ -194,20 +194,20 @@ impl Server {
             }
         }
         for id in over {
-            let Some(Session { room, .. }) = self.sessions.remove(&id) else { continue };
-            self.rooms.get_mut(&room).and_then(|room| room.remove(id));
+            let Some(Session { call, .. }) = self.sessions.remove(&id) else { continue };
+            self.calls.get_mut(&call).and_then(|call| call.remove(id));
             self.routes.retain(|_, (owner, _)| *owner != id);
         }
-        self.rooms.retain(|_, room| !room.members.is_empty());
+        self.calls.retain(|_, call| !call.members.is_empty());
     }
 
     #[cfg(test)]
-    pub(crate) fn room(&mut self, id: RoomId) -> &mut Room {
-        self.rooms.entry(id).or_default()
+    pub(crate) fn call(&mut self, id: CallKey) -> &mut Call {
+        self.calls.entry(id).or_default()
     }
 
     #[cfg(test)]
     pub(crate) fn is_empty(&self) -> bool {
-        self.rooms.is_empty() && self.sessions.is_empty() && self.routes.is_empty()
+        self.calls.is_empty() && self.sessions.is_empty() && self.routes.is_empty()
     }
 }

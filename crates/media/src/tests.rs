@@ -3,7 +3,7 @@
 mod video;
 
 use crate::client::{Client, Received};
-use crate::control::{Admission, Instruction, Report, RoomId, SessionId};
+use crate::control::{Admission, CallKey, Instruction, Report, SessionId};
 use crate::peer::Incoming;
 use crate::server::Server;
 use crate::signalling::{Ending, Notice, PageState, View};
@@ -44,14 +44,14 @@ struct Guest {
     travelling: VecDeque<(Instant, Vec<u8>)>,
 }
 
-struct Call {
+struct Scene {
     now: Instant,
     server: Server,
     /// The index is the mark and the session.
     guests: Vec<Guest>,
 }
 
-impl Call {
+impl Scene {
     fn with(all: &[PageState]) -> Self {
         let now = Instant::now();
         let mut call = Self { now, server: Server::new(now).expect("a server"), guests: Vec::new() };
@@ -60,19 +60,19 @@ impl Call {
         call
     }
 
-    fn offer(&mut self, room: u64, offer: String) -> Result<String, String> {
+    fn offer(&mut self, call: u64, offer: String) -> Result<String, String> {
         let session = SessionId(self.guests.len() as u64);
         let user = format!("user{}", session.0);
-        let admission = Admission { session, room: RoomId(room), user, offer, addresses: vec![server_address()] };
+        let admission = Admission { session, call: CallKey(call), user, offer, addresses: vec![server_address()] };
         self.server.execute(Instruction::Admit(admission), self.now);
         let Some(Report::Answer(_, answer)) = self.server.outbox.reports.pop() else { panic!("no answer") };
         answer
     }
 
-    fn join(&mut self, room: u64, page_state: PageState) {
+    fn join(&mut self, call: u64, page_state: PageState) {
         let mark = self.guests.len() as u8;
         let (mut client, offer) = Client::new(address(mark), mark, self.now);
-        let answer = self.offer(room, offer).expect("a valid offer");
+        let answer = self.offer(call, offer).expect("a valid offer");
         client.accept(&answer);
         client.page_state = page_state;
         self.guests.push(Guest {
@@ -98,7 +98,7 @@ impl Call {
                 self.server.receive((Protocol::Udp, address(mark as u8)), None, &bytes, now);
             }
             if let Some(estimate) = guest.estimate {
-                let member = self.server.room(RoomId(1)).members.get_mut(&SessionId(mark as u64));
+                let member = self.server.call(CallKey(1)).members.get_mut(&SessionId(mark as u64));
                 member.expect("a member").peer.estimate = estimate;
             }
         }
@@ -135,7 +135,7 @@ fn pictures(received: &Received) -> Vec<(u8, bool, u8)> {
 
 #[test]
 fn a_person_hears_the_others_of_the_call_and_nobody_else() {
-    let mut call = Call::with(&[SPEAKS, SPEAKS, LISTENS]);
+    let mut call = Scene::with(&[SPEAKS, SPEAKS, LISTENS]);
     call.guests[2].client.ignores_mute = true;
     call.join(2, SPEAKS);
     let heard = call.run(1_000);
@@ -145,7 +145,7 @@ fn a_person_hears_the_others_of_the_call_and_nobody_else() {
 
 #[test]
 fn a_loud_speaker_displaces_the_quietest_noise_and_only_the_heard_are_named() {
-    let mut call = Call::with(&[SPEAKS, SPEAKS, SPEAKS, SPEAKS, LISTENS]);
+    let mut call = Scene::with(&[SPEAKS, SPEAKS, SPEAKS, SPEAKS, LISTENS]);
     for (guest, level_db) in call.guests.iter_mut().zip([-20, -20, -24, -20, -21]) {
         guest.client.level_db = level_db;
     }
@@ -163,7 +163,7 @@ fn a_loud_speaker_displaces_the_quietest_noise_and_only_the_heard_are_named() {
 
 #[test]
 fn a_late_joiner_gets_the_screen_at_once_and_a_new_screen_replaces_it() {
-    let mut call = Call::with(&[PageState { screen: true, ..LISTENS }, LISTENS]);
+    let mut call = Scene::with(&[PageState { screen: true, ..LISTENS }, LISTENS]);
     call.run(2_000);
     call.join(1, LISTENS);
     assert!(matches!(pictures(&call.run(500)[2])[..], [(0, true, _), ..]));
@@ -177,7 +177,7 @@ fn a_late_joiner_gets_the_screen_at_once_and_a_new_screen_replaces_it() {
 
 #[test]
 fn a_weak_link_keeps_its_sound_harms_nobody_else_and_gets_its_pictures_back() {
-    let mut call = Call::with(&[PageState { camera: true, ..SPEAKS }, LISTENS, LISTENS]);
+    let mut call = Scene::with(&[PageState { camera: true, ..SPEAKS }, LISTENS, LISTENS]);
     call.run(8_000);
     assert_eq!(pictures(&call.run(500)[1]), [(0, false, 2)]);
     call.guests[1].rate = 500_000;
@@ -193,14 +193,14 @@ fn a_weak_link_keeps_its_sound_harms_nobody_else_and_gets_its_pictures_back() {
 #[test]
 fn a_page_gets_only_the_pictures_that_it_shows() {
     let viewer = |view| PageState { view, ..LISTENS };
-    let mut call = Call::with(&[PageState { camera: true, ..LISTENS }, viewer(View::None), viewer(View::Small)]);
+    let mut call = Scene::with(&[PageState { camera: true, ..LISTENS }, viewer(View::None), viewer(View::Small)]);
     let seen = call.run(3_000);
     assert_eq!([pictures(&seen[1]), pictures(&seen[2])], [vec![], vec![(0, false, 0)]]);
 }
 
 #[test]
 fn a_dismissed_person_learns_why_and_then_gets_no_packet() {
-    let mut call = Call::with(&[SPEAKS, SPEAKS]);
+    let mut call = Scene::with(&[SPEAKS, SPEAKS]);
     call.server.execute(Instruction::Dismiss(SessionId(1), Ending::Removed), call.now);
     let last = call.run(400);
     assert_eq!(last[1].notices.last(), Some(&Notice::End { reason: Ending::Removed }));
@@ -210,7 +210,7 @@ fn a_dismissed_person_learns_why_and_then_gets_no_packet() {
 
 #[test]
 fn the_gateway_learns_how_a_session_has_ended_and_nothing_of_it_stays() {
-    let mut call = Call::with(&[SPEAKS, SPEAKS]);
+    let mut call = Scene::with(&[SPEAKS, SPEAKS]);
     call.guests[0].client.page_state.hang_up = true;
     call.guests[1].is_heard = false;
     call.run(11_000);
@@ -228,7 +228,7 @@ fn the_gateway_learns_how_a_session_has_ended_and_nothing_of_it_stays() {
 
 #[test]
 fn a_person_whose_packets_do_not_arrive_gets_none_either() {
-    let mut call = Call::with(&[SPEAKS, SPEAKS]);
+    let mut call = Scene::with(&[SPEAKS, SPEAKS]);
     call.guests[1].is_heard = false;
     call.run(1_600);
     assert_eq!(call.run(3_000)[1].datagrams, 0);
@@ -236,11 +236,11 @@ fn a_person_whose_packets_do_not_arrive_gets_none_either() {
 
 #[test]
 fn a_late_joiner_hears_a_voice_whose_packets_have_outrun_16_bits() {
-    let mut call = Call::with(&[SPEAKS]);
-    let speak = |call: &mut Call, sequence| {
+    let mut call = Scene::with(&[SPEAKS]);
+    let speak = |call: &mut Scene, sequence| {
         let counters = Counters { sequence, ..Counters::default() };
         let sound = Sound { counters, opus: [9].into(), earlier: None, level: None, captured_at: call.now };
-        call.server.room(RoomId(1)).receive(SessionId(0), Incoming::Sound(sound), call.now);
+        call.server.call(CallKey(1)).receive(SessionId(0), Incoming::Sound(sound), call.now);
     };
     (1..=80).for_each(|number| speak(&mut call, 900 * number));
     call.join(1, LISTENS);
@@ -251,7 +251,7 @@ fn a_late_joiner_hears_a_voice_whose_packets_have_outrun_16_bits() {
 
 #[test]
 fn a_damaged_packet_gets_no_answer_and_no_route() {
-    let mut call = Call::with(&[SPEAKS, LISTENS]);
+    let mut call = Scene::with(&[SPEAKS, LISTENS]);
     call.join(1, SPEAKS);
     call.guests[2].client.advance(call.now + Duration::from_millis(50));
     let (_, check) = call.guests[2].client.outgoing.first().cloned().expect("a connectivity check");
@@ -272,7 +272,7 @@ fn a_damaged_packet_gets_no_answer_and_no_route() {
 
 #[test]
 fn a_faulty_offer_is_refused() {
-    let mut call = Call::with(&[]);
+    let mut call = Scene::with(&[]);
     let (_, offer) = Client::new(address(0), 0, call.now);
     let longer = format!("{offer}m=audio 9 UDP/TLS/RTP/SAVPF 111\r\n");
     for faulty in [String::new(), "é\0".to_owned(), longer, offer.replace("a=fingerprint", "a=x")] {

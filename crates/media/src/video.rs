@@ -75,7 +75,7 @@ impl Fragment {
         }
     }
 
-    /// `None` if the sender's descriptor has no room for the counters. Browsers leave room.
+    /// `None` if the sender's descriptor has no space for the counters. Browsers leave some.
     pub(crate) fn patch(&self, counters: Counters) -> Option<Vp8Patch> {
         let patch = self.descriptor.patch().picture_id(counters.picture);
         let has_base = self.descriptor.tl0_pic_idx().is_some();

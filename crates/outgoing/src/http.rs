@@ -16,7 +16,7 @@ pub use http::Method;
 pub use proxy::{Proxy, ProxySettings};
 
 use crate::addresses::is_public;
-use crate::fault::{Fault, Next, Step};
+use crate::error::{Next, OutgoingError, Step};
 use bytes::Bytes;
 use futures_util::stream::BoxStream;
 use futures_util::{StreamExt, TryStreamExt};
@@ -149,13 +149,13 @@ impl Policy {
             || self.exceptions().iter().any(|allowed| allowed.eq_ignore_ascii_case(&format!("{host}:{port}")))
     }
 
-    pub(crate) fn refuse_rehearsal(&self, host: &str) -> Result<(), Fault> {
+    pub(crate) fn refuse_rehearsal(&self, host: &str) -> Result<(), OutgoingError> {
         let rule = "this server is a rehearsal, so it contacts no other server (outgoing.rehearsal)";
-        if self.is_rehearsal { Err(Fault::new(host, Step::Address, rule).then(Next::GiveUp)) } else { Ok(()) }
+        if self.is_rehearsal { Err(OutgoingError::new(host, Step::Address, rule).then(Next::GiveUp)) } else { Ok(()) }
     }
 
     /// Checks the form of an address.
-    fn parse(&self, address: &str) -> Result<Url, Fault> {
+    fn parse(&self, address: &str) -> Result<Url, OutgoingError> {
         let url = Url::parse(address).ok();
         let host = url.as_ref().and_then(Url::host_str).unwrap_or("the address").to_owned();
         let is_allowed = |url: &Url| {
@@ -163,12 +163,13 @@ impl Policy {
             !has_user && (url.scheme() == "https" || (url.scheme() == "http" && self.exempts(url)))
         };
         let rule = "must be an address with https://, and without a user name";
-        url.filter(is_allowed).ok_or_else(|| Fault::new(&host, Step::Address, rule).then(Next::GiveUp))
+        url.filter(is_allowed).ok_or_else(|| OutgoingError::new(&host, Step::Address, rule).then(Next::GiveUp))
     }
 
-    async fn resolve(&self, host: &str, port: u16) -> Result<Vec<SocketAddr>, Fault> {
+    async fn resolve(&self, host: &str, port: u16) -> Result<Vec<SocketAddr>, OutgoingError> {
         self.refuse_rehearsal(host)?;
-        let unknown = |error| Fault::new(host, Step::Address, format!("the gateway cannot look the name up: {error}"));
+        let unknown =
+            |error| OutgoingError::new(host, Step::Address, format!("the gateway cannot look the name up: {error}"));
         let all = Vec::from_iter(lookup_host((host.trim_matches(['[', ']']), port)).await.map_err(unknown)?);
         if self.is_exception(host, port) || all.iter().all(|address| is_public(address.ip())) {
             return Ok(all);
@@ -176,18 +177,18 @@ impl Policy {
         let rule = format!(
             "is not public; an operator can add \"{host}:{port}\" with `lockstep set allowed-hosts`, or to outgoing.allowed_hosts"
         );
-        Err(Fault::new(host, Step::Address, rule).then(Next::GiveUp))
+        Err(OutgoingError::new(host, Step::Address, rule).then(Next::GiveUp))
     }
 
     /// Refuses an address that no request may go to. A name that is unknown now passes. It makes no connection.
-    pub async fn check(&self, address: &str) -> Result<(), Fault> {
+    pub async fn check(&self, address: &str) -> Result<(), OutgoingError> {
         let url = self.parse(address)?;
         let host = url.host_str().unwrap_or_default();
         let port = url.port_or_known_default().unwrap_or_default();
         self.refuse_private(host, port, CONNECT_TIMEOUT).await
     }
 
-    async fn refuse_private(&self, host: &str, port: u16, patience: Duration) -> Result<(), Fault> {
+    async fn refuse_private(&self, host: &str, port: u16, patience: Duration) -> Result<(), OutgoingError> {
         match timeout(patience, self.resolve(host, port)).await {
             Ok(Err(fault)) if fault.next == Next::GiveUp => Err(fault),
             _ => Ok(()),
@@ -222,7 +223,7 @@ pub struct Response {
 }
 
 type Pool = legacy::Client<Connector, Full<Bytes>>;
-type Body = BoxStream<'static, Result<Bytes, Fault>>;
+type Body = BoxStream<'static, Result<Bytes, OutgoingError>>;
 
 /// A client for one thread. It keeps its connections open.
 pub struct Client {
@@ -269,7 +270,7 @@ impl Client {
         (method, url): (Method, &Url),
         headers: &[(&str, &str)],
         body: Bytes,
-    ) -> Result<http::Response<Body>, Fault> {
+    ) -> Result<http::Response<Body>, OutgoingError> {
         let host = url.host_str().unwrap_or_default().to_owned();
         let mut request = http::Request::builder().uri(&url[..Position::AfterQuery]).header(USER_AGENT, "Lockstep");
         if method == Method::POST || method == Method::PUT {
@@ -290,16 +291,18 @@ impl Client {
         }
 
         let request = request.method(method).body(Full::from(body));
-        let request = request.map_err(|error| Fault::new(&host, Step::Address, format!("no request fits: {error}")))?;
+        let request =
+            request.map_err(|error| OutgoingError::new(&host, Step::Address, format!("no request fits: {error}")))?;
         let response = self.begin(url, request).await.map_err(|error| fault_of(&host, &error))?;
         if let Some(proxy) = forwarder
             && response.status().as_u16() == 407
         {
-            return Err(Fault::new(&host, Step::Connection, proxy.wants_credentials()));
+            return Err(OutgoingError::new(&host, Step::Connection, proxy.wants_credentials()));
         }
 
-        let broken =
-            move |error| Fault::new(&host, Step::Answer, format!("its answer broke off: {}", root_cause(&error)));
+        let broken = move |error| {
+            OutgoingError::new(&host, Step::Answer, format!("its answer broke off: {}", root_cause(&error)))
+        };
         Ok(response.map(|body| body.into_data_stream().map_err(broken).boxed()))
     }
 
@@ -309,18 +312,18 @@ impl Client {
         address: &str,
         headers: &[(&'static str, &str)],
         body: Vec<u8>,
-    ) -> Result<Response, Fault> {
+    ) -> Result<Response, OutgoingError> {
         self.send((Method::POST, address), headers, body, ANSWER_BYTES_MAX).await
     }
 
     /// Tells an outside service that the cluster serves. The fault names only the host, because the path is a secret.
-    pub async fn ping(&self, address: &str) -> Result<(), Fault> {
+    pub async fn ping(&self, address: &str) -> Result<(), OutgoingError> {
         let Response { host, status, .. } =
             self.send((Method::GET, address), &[], Vec::new(), ANSWER_BYTES_MAX).await?;
         let url = self.policy.parse(address)?;
         let also = self.policy.forwarder(&url).map(|proxy| format!(", and {proxy}, which may have answered itself"));
         let cause = format!("it answers with status {status}; check the address{}", also.unwrap_or_default());
-        (200..300).contains(&status).then_some(()).ok_or_else(|| Fault::new(&host, Step::Answer, cause))
+        (200..300).contains(&status).then_some(()).ok_or_else(|| OutgoingError::new(&host, Step::Answer, cause))
     }
 
     /// Reads the first `bytes_max` bytes of the answer.
@@ -330,7 +333,7 @@ impl Client {
         headers: &[(&str, &str)],
         body: Vec<u8>,
         bytes_max: usize,
-    ) -> Result<Response, Fault> {
+    ) -> Result<Response, OutgoingError> {
         let url = self.policy.parse(address)?;
         let host = url.host_str().unwrap_or_default();
         let exchange = async {
@@ -356,7 +359,7 @@ impl Client {
         let silent = || {
             let proxy = url.port_or_known_default().and_then(|port| self.policy.proxy_for(host, port));
             let way = proxy.map(|proxy| format!(" through {proxy}")).unwrap_or_default();
-            Fault::new(host, Step::Answer, format!("no answer came within {} s{way}", TIMEOUT.as_secs()))
+            OutgoingError::new(host, Step::Answer, format!("no answer came within {} s{way}", TIMEOUT.as_secs()))
         };
         timeout(TIMEOUT, exchange).await.unwrap_or_else(|_| Err(silent()))
     }
@@ -383,8 +386,8 @@ pub(crate) fn root_cause<'e>(error: &'e (dyn Error + 'static)) -> &'e (dyn Error
     error.source().map_or(error, root_cause)
 }
 
-fn fault_of(host: &str, error: &legacy::Error) -> Fault {
-    let broken = || Fault::new(host, Step::Connection, format!("the connection broke: {}", root_cause(error)));
+fn fault_of(host: &str, error: &legacy::Error) -> OutgoingError {
+    let broken = || OutgoingError::new(host, Step::Connection, format!("the connection broke: {}", root_cause(error)));
     root_cause(error).downcast_ref().cloned().unwrap_or_else(broken)
 }
 
@@ -409,7 +412,7 @@ mod tests {
     }
 
     /// The result of a request to a server that sends these bytes, and then ends its stream.
-    async fn answered(answer: &str) -> Result<Response, Fault> {
+    async fn answered(answer: &str) -> Result<Response, OutgoingError> {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let host = listener.local_addr().expect("an address").to_string();
         let serve = async {

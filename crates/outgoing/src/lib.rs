@@ -5,7 +5,7 @@
 pub mod acme;
 mod addresses;
 pub mod bucket;
-mod fault;
+mod error;
 pub mod http;
 pub mod ldap;
 pub mod mail;
@@ -18,5 +18,5 @@ mod secret;
 pub mod turn;
 
 pub use addresses::is_loopback;
-pub use fault::{Fault, Next, Step};
+pub use error::{Next, OutgoingError, Step};
 pub use secret::Secret;

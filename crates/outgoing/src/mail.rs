@@ -6,7 +6,7 @@ mod server;
 pub use oauth::OAuthClient;
 pub use server::{Security, Server, SignIn, is_sender};
 
-use crate::fault::{Fault, Next, Step};
+use crate::error::{Next, OutgoingError, Step};
 use crate::http::Policy;
 use lettre::message::header::{HeaderName, HeaderValue};
 use lettre::message::{Mailbox, MultiPart};
@@ -105,7 +105,7 @@ impl Mailer {
         &self.server
     }
 
-    async fn transport(&self) -> Result<AsyncSmtpTransport<Tokio1Executor>, Fault> {
+    async fn transport(&self) -> Result<AsyncSmtpTransport<Tokio1Executor>, OutgoingError> {
         self.policy.refuse_rehearsal(self.host())?;
         let builder = self.transport.clone();
         let builder = match &self.server.sign_in {
@@ -139,36 +139,37 @@ impl Mailer {
         Ok(builder.multipart(MultiPart::alternative_plain_html(mail.text, mail.html))?)
     }
 
-    pub async fn send(&self, mail: Mail) -> Result<(), Fault> {
-        let invalid =
-            |error| Fault::new(self.host(), Step::Address, format!("the receiver's address is invalid: {error}"));
+    pub async fn send(&self, mail: Mail) -> Result<(), OutgoingError> {
+        let invalid = |error| {
+            OutgoingError::new(self.host(), Step::Address, format!("the receiver's address is invalid: {error}"))
+        };
         let message = self.message(mail).map_err(|error| invalid(error).then(Next::GiveUp))?;
         self.in_time(self.transport().await?.send(message)).await
     }
 
     /// Connects and signs in, but sends no mail.
-    pub async fn test_connection(&self) -> Result<(), Fault> {
+    pub async fn test_connection(&self) -> Result<(), OutgoingError> {
         self.in_time(self.transport().await?.test_connection()).await
     }
 
     async fn in_time<T>(
         &self,
         talk: impl Future<Output = Result<T, lettre::transport::smtp::Error>>,
-    ) -> Result<(), Fault> {
+    ) -> Result<(), OutgoingError> {
         let Ok(result) = tokio::time::timeout(TIMEOUT, talk).await else {
             let seconds = TIMEOUT.as_secs();
             let cause = format!("port {} gave no answer in {seconds} s; check mail.port and mail.security", self.port);
-            return Err(Fault::new(self.host(), Step::Answer, self.advice(&cause)));
+            return Err(OutgoingError::new(self.host(), Step::Answer, self.advice(&cause)));
         };
         result.map(drop).map_err(|error| self.explain(&error))
     }
 
     /// Only an unknown receiver is final. The operator can still correct all other causes.
-    fn explain(&self, error: &lettre::transport::smtp::Error) -> Fault {
+    fn explain(&self, error: &lettre::transport::smtp::Error) -> OutgoingError {
         let host = self.host();
         let port = self.port;
         let said = error.to_string();
-        let fault = |step, advice: &str| Fault::new(host, step, format!("{} ({said})", self.advice(advice)));
+        let fault = |step, advice: &str| OutgoingError::new(host, step, format!("{} ({said})", self.advice(advice)));
         match error.status().map(u16::from) {
             // Exchange Online says so for a mailbox and for a whole tenant.
             Some(535) if said.contains("5.7.139") => fault(

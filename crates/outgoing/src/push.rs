@@ -1,6 +1,6 @@
 //! Web Push: the request (RFC 8030), its encryption (RFC 8291), and the sender's signature (RFC 8292).
 
-use crate::fault::{Fault, Next, Step};
+use crate::error::{Next, OutgoingError, Step};
 use crate::http::{Client, Response};
 use data_encoding::BASE64URL_NOPAD as BASE64;
 use ring::rand::SystemRandom;
@@ -99,10 +99,18 @@ impl Pusher {
     }
 
     /// A push replaces an undelivered one with the same `topic`.
-    pub async fn send(&self, to: &Subscription<'_>, topic: [u8; 24], payload: &[u8], now_s: u64) -> Result<(), Fault> {
+    pub async fn send(
+        &self,
+        to: &Subscription<'_>,
+        topic: [u8; 24],
+        payload: &[u8],
+        now_s: u64,
+    ) -> Result<(), OutgoingError> {
         let origin = Url::parse(to.endpoint).map(|url| url.origin().ascii_serialization()).unwrap_or_default();
         let Some((body, authorization)) = to.encrypted(payload).zip(self.authorization(origin, now_s)) else {
-            return Err(Fault::new("the gateway", Step::Address, "cannot encrypt or sign a push").then(Next::GiveUp));
+            return Err(
+                OutgoingError::new("the gateway", Step::Address, "cannot encrypt or sign a push").then(Next::GiveUp)
+            );
         };
         let headers = [
             ("authorization", authorization.as_str()),
@@ -116,7 +124,7 @@ impl Pusher {
     }
 }
 
-fn judge(Response { host, status, retry_after, text, .. }: Response) -> Result<(), Fault> {
+fn judge(Response { host, status, retry_after, text, .. }: Response) -> Result<(), OutgoingError> {
     let retry = Next::Retry(retry_after);
     let (step, meaning, next) = match status {
         200..300 => return Ok(()),
@@ -126,7 +134,7 @@ fn judge(Response { host, status, retry_after, text, .. }: Response) -> Result<(
         408 | 429 | 500.. => (Step::Answer, "is busy or down", retry),
         _ => (Step::Answer, "refuses the push", retry),
     };
-    Err(Fault::new(&host, step, format!("the push service {meaning} ({})", format!("{status} {text}").trim()))
+    Err(OutgoingError::new(&host, step, format!("the push service {meaning} ({})", format!("{status} {text}").trim()))
         .then(next))
 }
 

@@ -32,10 +32,10 @@ pub(crate) fn report(node: &Node, directory: &Path) -> Option<DiskReport> {
 
 /// The size and free space of the disk that holds `directory`. Blocks if the disk hangs.
 pub fn disk_usage(directory: &Path) -> Option<DiskUsage> {
-    let room = statvfs(directory).ok()?;
-    let block_bytes = room.fragment_size();
+    let disk_level = statvfs(directory).ok()?;
+    let block_bytes = disk_level.fragment_size();
     let bytes = |blocks: u64| blocks.saturating_mul(block_bytes);
-    Some(DiskUsage { size_bytes: bytes(room.blocks()), free_bytes: bytes(room.blocks_available()) })
+    Some(DiskUsage { size_bytes: bytes(disk_level.blocks()), free_bytes: bytes(disk_level.blocks_available()) })
 }
 
 /// The disk usage of a directory and its subdirectories. Skips files that vanish during the scan. Blocks if the disk

@@ -328,12 +328,12 @@ impl LaneTask {
         beat.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut is_open = line.push(first.count, first.body());
         while is_open {
-            let has_room = line.unwritten == 0;
+            let has_space = line.unwritten == 0;
             is_open = tokio::select! {
                 biased;
                 event = line.next() => self.on_event(&mut line, event),
                 _ = beat.tick() => line.ping(self.patience()),
-                next = self.envelopes.recv(), if has_room => {
+                next = self.envelopes.recv(), if has_space => {
                     let Some(first) = next else { return false };
                     // Yield, so that messages from the same event share a bundle, such as a commit and the next entry.
                     queue_again().await;

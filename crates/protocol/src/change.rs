@@ -34,9 +34,13 @@ pub enum Symptom {
     Restarted,
 }
 
+#[doc(hidden)] // For the programs in `tests/fixtures`, which old releases compile too.
+pub type Fault = LeaveCause;
+
 /// Why a voter is to be left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub enum Fault {
+#[serde(rename = "Fault")]
+pub enum LeaveCause {
     /// Its connection was refused or reset while its answer was awaited.
     Reset,
     /// No heartbeat came for `ms`. A heartbeat does not count if it names another view or reports missing answers.
@@ -55,7 +59,7 @@ pub enum Fault {
     Lagging { part: Option<Part>, ms: u64 },
 }
 
-impl Fault {
+impl LeaveCause {
     /// whether the voter is only slow, and does not count as dead.
     pub fn is_slowness(self, timing: &Timing) -> bool {
         match self {
@@ -101,7 +105,7 @@ pub enum Reason {
     /// the primary is suspected. `Cause::seen` has the observations.
     PrimaryLost { primary: NodeId },
     /// the primary leaves out a voter that has failed.
-    SetOffline { voter: Voter, fault: Fault },
+    SetOffline { voter: Voter, fault: LeaveCause },
     ///
     NodeJoined { node: NodeId },
     ///
@@ -162,7 +166,7 @@ impl Reason {
 
     /// the part for which this reason sets a node aside.
     pub fn slow_part(&self) -> Option<Part> {
-        let (Self::SetOffline { fault: Fault::Lagging { part, .. }, .. }
+        let (Self::SetOffline { fault: LeaveCause::Lagging { part, .. }, .. }
         | Self::HandedOver { leaves: Some(Leave::Lags(part)), .. }) = self
         else {
             return None;
@@ -273,7 +277,7 @@ impl fmt::Display for Symptom {
     }
 }
 
-impl fmt::Display for Fault {
+impl fmt::Display for LeaveCause {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Reset => f.write_str("stopped or crashed (connection reset)"),
@@ -482,7 +486,7 @@ mod tests {
             Reason::Recovered { from: ViewNumber(1), made: ViewNumber(1_001) },
             Reason::Restored { backup: Timestamp(0), made: ViewNumber(1_001) },
             Reason::PrimaryLost { primary: from },
-            Reason::SetOffline { voter: voter.clone(), fault: Fault::Storage },
+            Reason::SetOffline { voter: voter.clone(), fault: LeaveCause::Storage },
             Reason::NodeJoined { node: to },
             Reason::WitnessJoined { name: WitnessName::new("w1") },
             Reason::HandedOver { from, to, leaves: None },

@@ -17,7 +17,7 @@
 //! - `leaving.rs`: hand-over, removal and drain.
 //! - `view_stats.rs`: the choice of the next entry, and the statistics of a view change.
 //! - `slow.rs`: the replicas that writes wait for.
-//! - `room.rs`: disks that fill up.
+//! - `disk_level.rs`: disks that fill up.
 //! - `upgrade.rs`: raising the cluster version.
 //!
 //! Not here: this node's own vote, which is cast like any other (`replica.rs`), and deciding the next view
@@ -26,11 +26,11 @@
 //! Source: Gray, "Notes on Data Base Operating Systems", 1978, for two-phase commit; Liskov, Cowling, "Viewstamped
 //! Replication Revisited", 2012, for a primary that first finishes its log.
 
+mod disk_level;
 mod flight;
 mod lead;
 mod leaving;
 mod queue;
-mod room;
 mod sending;
 mod slow;
 #[cfg(test)]
@@ -52,12 +52,12 @@ use crate::status::{NodeStatus, Role};
 use crate::storage::{StorageEvent, StorageRequest, Verdict};
 use crate::tally::Tally;
 use crate::view::View;
+use disk_level::DiskLevels;
 use flight::{Flight, Stage};
 use leaving::Leaving;
 use lockstep_chat::Feature;
 use lockstep_chat::{Outcome, Proof, Refusal};
 use queue::{Clients, Pending, Queue};
-use room::Rooms;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use upgrade::Upgrade;
@@ -127,7 +127,7 @@ pub struct Coordinator {
     unlogged: UnloggedStats,
     tally: Tally,
     leaving: Leaving,
-    rooms: Rooms,
+    disk_levels: DiskLevels,
     upgrade: Upgrade,
 }
 
@@ -161,7 +161,7 @@ impl Coordinator {
             unlogged: UnloggedStats::default(),
             tally: Tally::default(),
             leaving: Leaving::default(),
-            rooms: Rooms::default(),
+            disk_levels: DiskLevels::default(),
             upgrade: Upgrade::default(),
         }
     }
@@ -259,10 +259,10 @@ impl Coordinator {
             return;
         }
         self.keys_clock_base.get_or_insert((keys_at, now.elapsed));
-        let room = self.room(now);
-        let no_room = |operation: &Operation| room.refusal(|| operation.action.growth(), self.upgrade.version);
+        let disk_level = self.disk_level(now);
+        let no_space = |operation: &Operation| disk_level.refusal(|| operation.action.growth(), self.upgrade.version);
         let refused =
-            self.queue.on_verdicts((round, verdicts), no_room, now.elapsed.plus(self.timing.lock_timeout_ms), out);
+            self.queue.on_verdicts((round, verdicts), no_space, now.elapsed.plus(self.timing.lock_timeout_ms), out);
         for (pending, verdict) in refused {
             let answer = match verdict {
                 Verdict::Known(outcome, index) => self.answer(Some(outcome), index),
@@ -303,7 +303,7 @@ impl Coordinator {
             let mut operation = pending.operation.clone().with_proof(Proof::Claimed);
             // Ids only grow (R-3), so they can be ahead of the wall clock, for example after it was set back.
             let is_ahead = at.0 > now.wall.0.saturating_add(AHEAD_US_MAX);
-            operation.action.enrich_with(pending.called.clone(), self.upgrade.version, is_ahead.then_some(now.wall));
+            operation.action.enrich_with(pending.mentions.clone(), self.upgrade.version, is_ahead.then_some(now.wall));
             logged.push(LoggedOperation { operation, channel: channel.clone(), at });
         }
         let keys_at = self.keys_clock(now);
@@ -451,8 +451,8 @@ impl Machine for Coordinator {
             Input::Note(Note::HandOver { to: None }) => self.on_stop(now, out),
             Input::Note(Note::HandOver { to }) => self.hand_over(now, to, None, out),
             Input::Peer(from, P::Stopping { view }) => self.on_stopping(&from, view),
-            Input::Note(Note::Room { room }) => self.on_own_room(now, room, out),
-            Input::Peer(from, P::RoomIs { room }) => self.on_room_report(now, &from, room),
+            Input::Note(Note::DiskLevel { disk_level }) => self.on_own_disk_level(now, disk_level, out),
+            Input::Peer(from, P::RoomIs { disk_level }) => self.on_disk_report(now, &from, disk_level),
             Input::Peer(from, P::TakeOver { view }) => self.on_take_over(now, &from, view, out),
             Input::Note(Note::Pace { delay_ms }) => self.pace_ms = delay_ms,
             Input::Operator { request, call } => self.on_operator(now, request, call, out),
@@ -474,7 +474,7 @@ impl Machine for Coordinator {
         let locks = if idle { self.queue.deadline() } else { None };
         let paced = Some(self.paced_until).filter(|_| idle && self.may_send() && self.queue.is_ready());
         let stats_due_at = self.unlogged.deadline().filter(|_| self.may_log_stats());
-        let waits = [self.campaign_until, self.leaving.retry_at, self.awaits_learner_until, self.rooms.report_at];
+        let waits = [self.campaign_until, self.leaving.retry_at, self.awaits_learner_until, self.disk_levels.report_at];
         [flight, locks, paced, stats_due_at].into_iter().chain(waits).flatten().filter(|at| at.0 < u64::MAX).min()
     }
 
@@ -492,8 +492,8 @@ impl Machine for Coordinator {
         if self.leaving.retry_at.is_some_and(|at| at <= now.elapsed) {
             self.evict_leavers(now, out);
         }
-        if self.rooms.report_at.is_some_and(|at| at <= now.elapsed) {
-            self.report_room(now, out);
+        if self.disk_levels.report_at.is_some_and(|at| at <= now.elapsed) {
+            self.report_disk_level(now, out);
         }
     }
 
@@ -539,7 +539,7 @@ impl Machine for Coordinator {
             status.role = Role::Primary;
         }
         status.members = self.leaving.members.clone();
-        status.room = self.rooms.own;
+        status.disk_level = self.disk_levels.own;
         status.replicas_min = self.limits.replicas_min;
         let in_flight = self.committing.iter().chain(&self.flight).filter_map(|flight| flight.clients.as_ref());
         let sent = in_flight.map(|clients| clients.operations.len()).sum::<usize>();

@@ -25,7 +25,7 @@
 //! - Writes: [`lock`], [`replica`], [`coordinator`], [`store`].
 //! - Reads and events: [`read`], [`feed`].
 //! - Failures: [`heartbeat`], [`election`], [`campaign`]. Slow machines: [`delay`], [`probation`].
-//!   Full disks: [`room`].
+//!   Full disks: [`disk_level`].
 //! - New nodes: [`bootstrap`], [`sync`]. A new address: [`moving`].
 //! - Reports for operators: [`status`], [`outlook`], [`tally`], [`verify`], [`backup`].
 //! - The checks of the simulator, which is the crate `lockstep-sim`: [`invariant`].
@@ -42,6 +42,7 @@ pub mod change;
 pub mod client_request;
 pub mod coordinator;
 pub mod delay;
+pub mod disk_level;
 pub mod election;
 pub mod feed;
 pub mod heartbeat;
@@ -60,7 +61,6 @@ pub mod outlook;
 pub mod probation;
 pub mod read;
 pub mod replica;
-pub mod room;
 pub mod route;
 pub mod status;
 pub mod storage;
@@ -74,5 +74,10 @@ pub mod version;
 pub mod view;
 pub mod walls;
 pub mod wire;
+
+#[doc(hidden)] // For the programs in `tests/fixtures`, which old releases compile too.
+pub mod room {
+    pub use crate::disk_level::DiskLevel as Room;
+}
 
 pub use lockstep_chat::types::{packed, page};

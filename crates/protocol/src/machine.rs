@@ -5,8 +5,9 @@
 //!
 //! Not here: the receivers of a [`Note`] (`route.rs`), and carrying out effects (the actors, or the simulator).
 
-use crate::change::{Decision, Fault, Leave, Reason, Suspicion};
+use crate::change::{Decision, Leave, LeaveCause, Reason, Suspicion};
 use crate::delay::Wait;
+use crate::disk_level::DiskLevel;
 use crate::ids::{Address, Hash, Index, Millis, NodeId, Now, Peer, RequestId, SessionId, Timestamp, ViewNumber, Voter};
 use crate::lock::{LockOwner, Mode, Resource};
 use crate::log::Entry;
@@ -14,7 +15,6 @@ use crate::member::Members;
 use crate::message::{PeerMessage, SyncFrom};
 use crate::operation::{Answer, Operation};
 use crate::operator::OperatorRequest;
-use crate::room::Room;
 use crate::status::NodeStatus;
 use crate::storage::{StorageEvent, StorageRequest};
 use crate::version::KnownVersions;
@@ -207,11 +207,11 @@ pub enum Note {
     /// Heartbeat to replica: flush something, unless a write is under way.
     TestDisk,
     /// Heartbeat to coordinator: this replica stands out as slow. It may be the primary.
-    SetAside { view: ViewNumber, node: NodeId, fault: Fault },
+    SetAside { view: ViewNumber, node: NodeId, fault: LeaveCause },
     /// Heartbeat to sync, once an interval: the learners whose clean period is over.
     Clean { view: ViewNumber, nodes: BTreeSet<NodeId> },
     /// The guard of the disk to coordinator, after each change: how full this node's disk is.
-    Room { room: Room },
+    DiskLevel { disk_level: DiskLevel },
 }
 
 impl Note {

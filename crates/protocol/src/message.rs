@@ -5,11 +5,11 @@
 
 use crate::change::{Decision, Symptom};
 use crate::delay::OwnDelays;
+use crate::disk_level::DiskLevel;
 use crate::ids::{
     Address, Attempt, Ballot, ClusterId, Hash, Incarnation, Index, Millis, Peer, SessionId, Timestamp, ViewNumber,
 };
 use crate::log::Entry;
-use crate::room::Room;
 use crate::view::View;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -182,7 +182,7 @@ pub enum PeerMessage {
     /// R-31, secondary to primary, from cluster version 11 on: this process was asked to stop, so its end is no crash.
     Stopping { view: ViewNumber },
     /// R-33, secondary to primary, from cluster version 11 on: how full the sender's disk is.
-    RoomIs { room: Room },
+    RoomIs { disk_level: DiskLevel },
     /// R-34, joiner to primary, from cluster version 11 on: like `GiveEntries`, but the joiner has a backlog. So the
     /// source must not lock the store for it.
     Follow { session: SessionId, after: Index },

@@ -5,7 +5,7 @@
 //!
 //! Not here: measuring the clean period (`delay/`), and keeping a learner out until it ends (`sync/source.rs`).
 
-use crate::change::{Fault, LIST_MAX, Leave, Reason, Symptom};
+use crate::change::{LIST_MAX, Leave, LeaveCause, Reason, Symptom};
 use crate::ids::{Address, NodeId, Peer, Timestamp, Voter};
 use crate::machine::Timing;
 use crate::view::{Seat, View, machine_of};
@@ -88,7 +88,7 @@ impl View {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Failure {
+enum Lapse {
     Crash,
     /// Writes have waited for a node that was alive.
     Stall,
@@ -110,31 +110,33 @@ pub(crate) fn add_records(before: &View, next: &mut View, timing: &Timing) {
     }
     for (&node, seat) in &before.replicas {
         let Some(failure) = failure_of(node, next) else { continue };
-        let first = u8::from(failure == Failure::Stall);
+        let first = u8::from(failure == Lapse::Stall);
         let probations = records.get(&node).map_or(first, |record| record.probations.saturating_add(1));
         records.insert(node, Record { node, seat: seat.clone(), probations, has_returned: false, at });
     }
     let reasons = &mut Arc::make_mut(&mut next.cause).reasons;
-    let room = LIST_MAX.saturating_sub(reasons.len());
-    reasons.extend(records.into_values().take(room).map(Reason::Faulted));
+    let space = LIST_MAX.saturating_sub(reasons.len());
+    reasons.extend(records.into_values().take(space).map(Reason::Faulted));
 }
 
 /// The failure of a replica that led to the view `next`, if any.
-fn failure_of(node: NodeId, next: &View) -> Option<Failure> {
+fn failure_of(node: NodeId, next: &View) -> Option<Lapse> {
     let cause = &next.cause;
     let is_stall = |(_, sign): &(Voter, Symptom)| matches!(sign, Symptom::Silent { .. } | Symptom::SteppedDown);
     let failure = |reason: &Reason| match reason {
         // If the primary was elected again, the others had failed, and not the primary.
         Reason::PrimaryLost { primary } if *primary == node && next.primary != node => {
-            Some(if cause.seen.iter().any(is_stall) { Failure::Stall } else { Failure::Crash })
+            Some(if cause.seen.iter().any(is_stall) { Lapse::Stall } else { Lapse::Crash })
         }
         Reason::SetOffline { voter, fault } if voter.node() == Some(node) => match fault {
-            Fault::Slow { .. } | Fault::Late { .. } | Fault::Lagging { .. } => Some(Failure::Stall),
-            Fault::Reset | Fault::Silent { .. } | Fault::Storage | Fault::Malformed | Fault::Gap => {
-                Some(Failure::Crash)
-            }
+            LeaveCause::Slow { .. } | LeaveCause::Late { .. } | LeaveCause::Lagging { .. } => Some(Lapse::Stall),
+            LeaveCause::Reset
+            | LeaveCause::Silent { .. }
+            | LeaveCause::Storage
+            | LeaveCause::Malformed
+            | LeaveCause::Gap => Some(Lapse::Crash),
         },
-        Reason::HandedOver { from, leaves: Some(Leave::Lags(_)), .. } if *from == node => Some(Failure::Stall),
+        Reason::HandedOver { from, leaves: Some(Leave::Lags(_)), .. } if *from == node => Some(Lapse::Stall),
         Reason::Founded
         | Reason::Recovered { .. }
         | Reason::Restored { .. }
@@ -147,7 +149,7 @@ fn failure_of(node: NodeId, next: &View) -> Option<Failure> {
         | Reason::Left { .. }
         | Reason::Faulted(_) => None,
     };
-    let unheard = cause.unheard.contains(&Voter::Replica(node)).then_some(Failure::Crash);
+    let unheard = cause.unheard.contains(&Voter::Replica(node)).then_some(Lapse::Crash);
     cause.reasons.iter().filter_map(failure).chain(unheard).max()
 }
 
@@ -159,7 +161,7 @@ mod tests {
     use crate::testing::{node, view};
 
     const MINUTE_US: u64 = 60_000_000;
-    const STALL: Fault = Fault::Lagging { part: None, ms: 500 };
+    const STALL: LeaveCause = LeaveCause::Lagging { part: None, ms: 500 };
 
     fn follow(before: &View, minute: u64, replicas: &[u32], reason: Reason) -> View {
         let mut next = view(before.number.0 + 1, 3, replicas, 0);
@@ -168,7 +170,7 @@ mod tests {
         next
     }
 
-    fn fails(before: &View, minute: u64, fault: Fault) -> View {
+    fn fails(before: &View, minute: u64, fault: LeaveCause) -> View {
         follow(before, minute, &[2, 3], Reason::SetOffline { voter: node(1).voter, fault })
     }
 
@@ -185,7 +187,7 @@ mod tests {
         let mut whole = view(1, 3, &[1, 2, 3], 0);
         assert_eq!(period_s(&fails(&whole, 0, STALL)), 30);
         for expected in [0, 30, 60, 120, 240, 480, 900, 900] {
-            let without = fails(&whole, 0, Fault::Reset);
+            let without = fails(&whole, 0, LeaveCause::Reset);
             assert_eq!((period_s(&without), without.learners().count()), (expected, usize::from(expected > 0)));
             whole = returns(&without, 0);
             assert_eq!(whole.learners().count(), 0);

@@ -235,7 +235,7 @@ pub fn note(note: Note) -> Vec<Delivery> {
         Note::CampaignFailed { .. } => &[Coordinator, Election],
         Note::LogPosition { .. } | Note::Draining { .. } => &[Heartbeat, Sync],
         Note::Lead { .. } | Note::Silent { .. } | Note::HandOver { .. } | Note::Decided { .. } => &[Coordinator],
-        Note::Applying { .. } | Note::Pace { .. } | Note::SetAside { .. } | Note::Room { .. } => &[Coordinator],
+        Note::Applying { .. } | Note::Pace { .. } | Note::SetAside { .. } | Note::DiskLevel { .. } => &[Coordinator],
         Note::Version { .. } => &[Campaign, Heartbeat, Coordinator],
         Note::Waited { .. } | Note::Flushed { .. } => &[Heartbeat],
         Note::Campaign { .. } | Note::ChangeView { .. } | Note::HandOverNow { .. } => &[Campaign],

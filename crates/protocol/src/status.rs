@@ -1,9 +1,9 @@
 //! A node's status for operators: a summary of the machines' state. No machine reads it back.
 
 use crate::delay::{NodeDelays, Stall};
+use crate::disk_level::DiskLevel;
 use crate::ids::{Address, Index, Millis, NodeId, SessionId, ViewNumber, Voter};
 use crate::member::Members;
-use crate::room::Room;
 use crate::tally::Tally;
 use crate::view::View;
 use serde::{Deserialize, Serialize};
@@ -89,7 +89,8 @@ pub struct NodeStatus {
     pub stalls: Vec<Stall>,
     /// How full this node's disk is.
     #[serde(default)]
-    pub room: Room,
+    #[serde(rename = "room")]
+    pub disk_level: DiskLevel,
     /// Only on the primary, and not sent: a joiner that is not on probation. Uploads go to this node, too.
     #[serde(skip)]
     pub joiner: Option<Address>,

@@ -38,7 +38,7 @@ use crate::operation::{Operation, OperationError};
 use crate::version::{FIRST, LAYOUT_FIRST, NEWEST};
 use crate::view::View;
 use lockstep_chat::table::kv::TableError;
-use lockstep_chat::{Called, ChannelName, Found, Outcome, Query};
+use lockstep_chat::{ChannelName, Found, Mentions, Outcome, Query};
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -89,7 +89,7 @@ pub struct Recovered {
 pub enum Verdict {
     /// The operation may enter a batch, and locks this channel. Account operations lock a pseudo-channel.
     /// The mentions of its text go into the log with it.
-    Valid(ChannelName, Called),
+    Valid(ChannelName, Mentions),
     /// A repeated request: the first result and its entry.
     Known(Outcome, Index),
     /// The error is not stored under the idempotency key.

@@ -206,10 +206,10 @@ fn validate_one(
     }
 
     if let Some(channel) = action.known_valid(hints, &owner.user) {
-        return Ok(Verdict::Valid(channel.clone(), action.called()));
+        return Ok(Verdict::Valid(channel.clone(), action.mentions()));
     }
     Ok(match Failure::separate_fatal(action.validate(store, &owner.user, version))? {
-        Ok(channel) => Verdict::Valid(channel, action.called()),
+        Ok(channel) => Verdict::Valid(channel, action.mentions()),
         Err(refusal) => Verdict::Failed(refusal.into()),
     })
 }

@@ -1,13 +1,13 @@
 //! The reasons why a repository cannot be written or read.
 
-use lockstep_outgoing::Fault;
+use lockstep_outgoing::OutgoingError;
 use std::io;
 use std::path::PathBuf;
 
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]
-    Bucket(#[from] Fault),
+    Bucket(#[from] OutgoingError),
     #[error("{0}")]
     Address(String),
     #[error("{0}: {1}{advice}", advice = advice(.1))]

@@ -22,7 +22,7 @@ pub(crate) struct Folder {
 }
 
 /// Fails unless the disk of `folder` has room for these bytes, and for its reserve. Blocks.
-pub fn require_room(folder: &Path, bytes: u64) -> Result<(), Error> {
+pub fn require_space(folder: &Path, bytes: u64) -> Result<(), Error> {
     let disk = rustix::fs::statvfs(folder).map_err(|error| Error::Folder(folder.to_owned(), error.into()))?;
     let [size_bytes, free_bytes] = [disk.f_blocks, disk.f_bavail].map(|blocks| blocks.saturating_mul(disk.f_frsize));
     // Some file systems in user space report no size.
@@ -76,7 +76,7 @@ impl Folder {
 
     pub fn put(&self, name: &str, bytes: &[u8]) -> Result<(), Error> {
         self.require_mark()?;
-        require_room(&self.path, bytes.len() as u64)?;
+        require_space(&self.path, bytes.len() as u64)?;
         let path = self.path.join(name);
         let parent = path.parent().unwrap_or(&self.path);
         let write = || {

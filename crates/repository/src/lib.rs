@@ -19,7 +19,7 @@ mod writer;
 
 pub use catalog::{Catalog, Made};
 pub use error::Error;
-pub use folder::require_room;
+pub use folder::require_space;
 pub use keys::{PublicKey, RecoveryKey};
 pub use objects::PART_BYTES_MAX;
 pub use place::{Place, Repository};

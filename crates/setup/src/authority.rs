@@ -7,7 +7,7 @@
 //! All certificates have the default validity of `rcgen`, from 1975 to 4096. Apple limits the lifetime only of those
 //! that begin after July 2019.
 
-use crate::Failure;
+use crate::SetupError;
 use rcgen::{
     BasicConstraints, CertificateParams, CidrSubnet, DnType, ExtendedKeyUsagePurpose, GeneralSubtree, IsCa, Issuer,
     KeyPair, KeyUsagePurpose, NameConstraints,
@@ -27,8 +27,8 @@ pub struct Authority {
 }
 
 impl Authority {
-    pub fn new(gateway_hosts: &[&str]) -> Result<Self, Failure> {
-        let wrong = |error: rcgen::Error| Failure::new(format!("no certificate can be made: {error}"));
+    pub fn new(gateway_hosts: &[&str]) -> Result<Self, SetupError> {
+        let wrong = |error: rcgen::Error| SetupError::new(format!("no certificate can be made: {error}"));
         let mut parameters = CertificateParams::default();
         parameters.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         parameters.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
@@ -49,7 +49,7 @@ impl Authority {
     }
 
     /// A certificate for the process `name` on a host, and its key.
-    pub fn issue(&self, name: &str, host: &str) -> Result<(String, String), Failure> {
+    pub fn issue(&self, name: &str, host: &str) -> Result<(String, String), SetupError> {
         issue(&self.issuer, name, host)
     }
 }
@@ -63,16 +63,16 @@ pub(crate) struct Signer {
 
 impl Signer {
     /// A certificate for the server on a host, and its key.
-    pub fn issue(&self, host: &str) -> Result<(String, String), Failure> {
+    pub fn issue(&self, host: &str) -> Result<(String, String), SetupError> {
         let issuer = KeyPair::from_pem(&self.key).and_then(|key| Issuer::from_ca_cert_pem(&self.certificate, key));
         let damaged =
-            |error| Failure(format!("the authority's files are damaged: {error}. Copy them from another machine"));
+            |error| SetupError(format!("the authority's files are damaged: {error}. Copy them from another machine"));
         issue(&issuer.map_err(damaged)?, "server", host)
     }
 }
 
-fn issue(issuer: &Issuer<'_, KeyPair>, name: &str, host: &str) -> Result<(String, String), Failure> {
-    let wrong = |error: rcgen::Error| Failure::new(format!("cannot create a certificate for {host}: {error}"));
+fn issue(issuer: &Issuer<'_, KeyPair>, name: &str, host: &str) -> Result<(String, String), SetupError> {
+    let wrong = |error: rcgen::Error| SetupError::new(format!("cannot create a certificate for {host}: {error}"));
     let mut parameters = CertificateParams::new(vec![host.to_owned()]).map_err(wrong)?;
     // OpenSSL would check an IP address here against the constraints for host names.
     parameters.distinguished_name.push(DnType::CommonName, format!("Lockstep {name}"));

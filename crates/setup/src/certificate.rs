@@ -1,6 +1,6 @@
 //! Checks a certificate that the operator gave. Its authority may be private, so only the name and the dates count.
 
-use crate::Failure;
+use crate::SetupError;
 use crate::network::host_of;
 use lockstep_actors::wall_clock::now_s;
 use lockstep_net::tls::{Certified, certificates, server_name};
@@ -10,14 +10,14 @@ use tokio_rustls::rustls::client::verify_server_name;
 use tokio_rustls::rustls::server::ParsedCertificate;
 
 /// Passes if this machine shows no given certificate.
-pub fn check(settings: &Settings) -> Result<(), Failure> {
+pub fn check(settings: &Settings) -> Result<(), SetupError> {
     let gateway = &settings.gateway;
     let Some(files) = settings.gateway_tls().filter(|_| !gateway.name.is_empty()) else { return Ok(()) };
-    files.server().map_err(Failure)?;
-    let wrong = |problem: &str| Failure(format!("the certificate {} {problem}", files.certificate.display()));
+    files.server().map_err(SetupError)?;
+    let wrong = |problem: &str| SetupError(format!("the certificate {} {problem}", files.certificate.display()));
     // Comments in a PEM file may have any encoding.
     let text = |file: &Path| String::from_utf8_lossy(&std::fs::read(file).unwrap_or_default()).into_owned();
-    let validity = Certified::from_pem(&text(&files.certificate), &text(&files.key)).map_err(Failure)?.validity;
+    let validity = Certified::from_pem(&text(&files.certificate), &text(&files.key)).map_err(SetupError)?.validity;
     if now_s() < validity.start {
         return Err(wrong("is not valid yet. Check this machine's clock"));
     }
@@ -28,18 +28,18 @@ pub fn check(settings: &Settings) -> Result<(), Failure> {
 }
 
 /// Checks that a given certificate has the team's name, and this machine's own.
-pub(crate) fn check_names(settings: &Settings) -> Result<(), Failure> {
+pub(crate) fn check_names(settings: &Settings) -> Result<(), SetupError> {
     // A proxy may know this server by another name.
     let is_shown = !settings.gateway.name.is_empty() && settings.gateway.forwarding_proxies.is_empty();
     let Some(files) = settings.gateway_tls().filter(|_| is_shown) else { return Ok(()) };
-    let chain = certificates(&files.certificate).map_err(Failure)?;
+    let chain = certificates(&files.certificate).map_err(SetupError)?;
     let own = chain.first().and_then(|own| ParsedCertificate::try_from(own).ok());
     let has = |host: &str| {
         own.as_ref().zip(server_name(host).ok()).is_some_and(|(own, name)| verify_server_name(own, &name).is_ok())
     };
     let urls = Vec::from_iter([settings.gateway.url.clone()].into_iter().chain(settings.machine_url()));
     let Some(host) = urls.iter().filter_map(|url| host_in(url)).find(|host| !has(host)) else { return Ok(()) };
-    Err(Failure(format!(
+    Err(SetupError(format!(
         "the certificate {} is not for {host}. Correct the host, or give a certificate that has it as an alternative name",
         files.certificate.display()
     )))

@@ -1,6 +1,6 @@
 //! The folder with all files of a server: settings, secret, certificates and data. Only its owner can read it.
 
-use crate::Failure;
+use crate::SetupError;
 use crate::authority::Signer;
 use lockstep_actors::storage::guard::RESERVE;
 use lockstep_gateway::upkeep::contacts::Contacts;
@@ -46,7 +46,7 @@ impl Folder {
         (settings.ends_with(SETTINGS_FILE) && folder.0.join(AUTHORITY_KEY).exists()).then_some(folder)
     }
 
-    pub fn mark_founded(&self) -> Result<(), Failure> {
+    pub fn mark_founded(&self) -> Result<(), SetupError> {
         self.write(FOUNDED, "This server has had data. While this file exists, it founds no empty cluster.\n")
     }
 
@@ -54,7 +54,7 @@ impl Folder {
         self.0.join(FOUNDED).exists()
     }
 
-    pub fn keep_certificate(&self, pem: &str) -> Result<(), Failure> {
+    pub fn keep_certificate(&self, pem: &str) -> Result<(), SetupError> {
         self.write(ORDERED, pem)
     }
 
@@ -63,7 +63,7 @@ impl Folder {
         Certified::from_pem(&pem, &pem).ok()
     }
 
-    pub fn keep_contacts(&self, contacts: &Contacts) -> Result<(), Failure> {
+    pub fn keep_contacts(&self, contacts: &Contacts) -> Result<(), SetupError> {
         if contacts.mail.is_none() && !self.0.join(CONTACTS).exists() {
             return Ok(());
         }
@@ -75,12 +75,12 @@ impl Folder {
     }
 
     /// Fails if the data are gone, and no other data node can have a copy.
-    pub fn require_data(&self, settings: &Settings) -> Result<(), Failure> {
+    pub fn require_data(&self, settings: &Settings) -> Result<(), SetupError> {
         let data = &settings.node.data_dir;
         if self.is_founded() && crate::plan::is_single(settings) && !data.join("engine").exists() {
             let data = data.display();
             let mark = self.path(FOUNDED);
-            return Err(Failure(format!(
+            return Err(SetupError(format!(
                 "this server has had data, but {data} has none. Put them back, or run `lockstep restore BACKUP`. \
                  To begin with an empty team, delete {mark} and the folder `witness` beside it"
             )));
@@ -89,7 +89,7 @@ impl Folder {
     }
 
     /// Moves directories into a new folder, and returns it. `None` if they are all empty.
-    pub fn set_aside(&self, directories: &[&Path]) -> Result<Option<PathBuf>, Failure> {
+    pub fn set_aside(&self, directories: &[&Path]) -> Result<Option<PathBuf>, SetupError> {
         let used = Vec::from_iter(directories.iter().filter(|dir| Self(dir.to_path_buf()).require_empty().is_err()));
         if used.is_empty() {
             return Ok(None);
@@ -99,7 +99,7 @@ impl Folder {
         for dir in used {
             let _ = fs::remove_file(dir.join(RESERVE)); // It holds no data, and a start makes it again.
             fs::rename(dir, aside.join(dir.file_name().unwrap_or_default())).map_err(|error| {
-                Failure(format!(
+                SetupError(format!(
                     "{} cannot be moved: {error}. Move its files away, and repeat the command",
                     dir.display()
                 ))
@@ -109,7 +109,7 @@ impl Folder {
     }
 
     /// After a restore or a recovery, the other machines have another history, which this one must not follow.
-    pub fn forget_other_seeds(&self, settings: &Settings) -> Result<(), Failure> {
+    pub fn forget_other_seeds(&self, settings: &Settings) -> Result<(), SetupError> {
         let mut changes = Changes::default();
         changes.set("cluster.seeds", vec![settings.node_address().to_string()]);
         self.change_settings(&changes)
@@ -128,11 +128,11 @@ impl Folder {
         self.0.join(name).display().to_string()
     }
 
-    pub(crate) fn signer(&self) -> Result<Signer, Failure> {
+    pub(crate) fn signer(&self) -> Result<Signer, SetupError> {
         Ok(Signer { certificate: read(&self.0.join(AUTHORITY))?, key: read(&self.0.join(AUTHORITY_KEY))? })
     }
 
-    pub(crate) fn require_empty(&self) -> Result<(), Failure> {
+    pub(crate) fn require_empty(&self) -> Result<(), SetupError> {
         let is_empty = match fs::read_dir(&self.0) {
             Ok(entries) => entries.flatten().all(|entry| entry.file_name() == "lost+found"),
             Err(error) if error.kind() == ErrorKind::NotFound => true,
@@ -147,29 +147,29 @@ impl Folder {
             true => "has a server already, which `lockstep serve` or `lockstep service install` starts",
             false => "is not empty",
         };
-        Err(Failure(format!(
+        Err(SetupError(format!(
             "{} {problem}. Nothing was changed. For a new server, name an empty folder with --dir",
             self.0.display()
         )))
     }
 
     /// The server's own user could not open the files that root writes.
-    pub fn require_own(&self) -> Result<(), Failure> {
+    pub fn require_own(&self) -> Result<(), SetupError> {
         if self.settings().metadata().is_ok_and(|file| file.uid() != geteuid().as_raw()) {
             let next = "Run the command as that user, or use `sudo lockstep service install`";
-            return Err(Failure(format!("the server in {} belongs to another user. {next}", self.0.display())));
+            return Err(SetupError(format!("the server in {} belongs to another user. {next}", self.0.display())));
         }
         Ok(())
     }
 
     /// Creates the folder, and keeps other servers out until the result is dropped.
-    pub fn lock(&self) -> Result<File, Failure> {
+    pub fn lock(&self) -> Result<File, SetupError> {
         let made = DirBuilder::new().recursive(true).mode(0o700).create(&self.0);
         let is_writable = made.and_then(|()| tempfile::tempfile_in(&self.0));
         let folder = is_writable.and_then(|_| File::open(&self.0)).map_err(|error| self.unusable(&error))?;
         match folder.try_lock() {
             Ok(()) => Ok(folder),
-            Err(TryLockError::WouldBlock) => Err(Failure(format!(
+            Err(TryLockError::WouldBlock) => Err(SetupError(format!(
                 "the server in {} runs already, or is being restored; stop it first",
                 self.0.display()
             ))),
@@ -177,12 +177,12 @@ impl Folder {
         }
     }
 
-    pub fn change_settings(&self, changes: &Changes) -> Result<(), Failure> {
+    pub fn change_settings(&self, changes: &Changes) -> Result<(), SetupError> {
         self.write(SETTINGS_FILE, &changes.applied_to(&self.settings(), HEAD)?)
     }
 
     /// Replaces a file durably, in one step. It follows no link, because root writes into the service's folder.
-    pub(crate) fn write(&self, name: &str, text: &str) -> Result<(), Failure> {
+    pub(crate) fn write(&self, name: &str, text: &str) -> Result<(), SetupError> {
         let path = self.0.join(name);
         if fs::read(&path).is_ok_and(|old| old == text.as_bytes()) {
             return Ok(());
@@ -199,11 +199,11 @@ impl Folder {
         written.map_err(|error| self.unusable(&error))
     }
 
-    fn unusable(&self, error: &io::Error) -> Failure {
-        Failure(format!("{}: {error}. Use sudo, or name a folder that you can write with --dir", self.0.display()))
+    fn unusable(&self, error: &io::Error) -> SetupError {
+        SetupError(format!("{}: {error}. Use sudo, or name a folder that you can write with --dir", self.0.display()))
     }
 }
 
-pub(crate) fn read(path: &Path) -> Result<String, Failure> {
-    fs::read_to_string(path).map_err(|error| Failure(format!("{} cannot be read: {error}", path.display())))
+pub(crate) fn read(path: &Path) -> Result<String, SetupError> {
+    fs::read_to_string(path).map_err(|error| SetupError(format!("{} cannot be read: {error}", path.display())))
 }

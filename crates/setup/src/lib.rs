@@ -19,32 +19,32 @@ pub mod service;
 /// A sentence for the operator, with the next step.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
-pub struct Failure(String);
+pub struct SetupError(String);
 
-impl Failure {
+impl SetupError {
     fn new(text: impl Into<String>) -> Self {
         Self(text.into())
     }
 }
 
-impl From<lockstep_settings::SettingsError> for Failure {
+impl From<lockstep_settings::SettingsError> for SetupError {
     fn from(error: lockstep_settings::SettingsError) -> Self {
         Self(error.to_string())
     }
 }
 
-impl From<lockstep_gateway::error::Failure> for Failure {
-    fn from(failure: lockstep_gateway::error::Failure) -> Self {
+impl From<lockstep_gateway::error::ServiceError> for SetupError {
+    fn from(failure: lockstep_gateway::error::ServiceError) -> Self {
         Self(lockstep_gateway::error::ApiError::from(failure).detail())
     }
 }
 
 /// Bytes from the system's secure generator.
-pub fn random<const BYTES: usize>() -> Result<[u8; BYTES], Failure> {
-    lockstep_gateway::auth::secrets::random().map_err(|error| Failure(error.detail()))
+pub fn random<const BYTES: usize>() -> Result<[u8; BYTES], SetupError> {
+    lockstep_gateway::auth::secrets::random().map_err(|error| SetupError(error.detail()))
 }
 
 /// The secret of a new cluster: 32 random bytes, in hexadecimal.
-pub fn generate_secret() -> Result<String, Failure> {
+pub fn generate_secret() -> Result<String, SetupError> {
     Ok(data_encoding::HEXLOWER.encode(&random::<32>()?))
 }

@@ -1,6 +1,6 @@
 //! The addresses and ports of this machine.
 
-use crate::Failure;
+use crate::SetupError;
 use std::io::ErrorKind;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, UdpSocket};
 
@@ -42,13 +42,13 @@ pub fn host_of(address: &str) -> &str {
 }
 
 /// `other_way` says how to do without this port.
-pub fn listen(address: SocketAddr, other_way: &str) -> Result<TcpListener, Failure> {
+pub fn listen(address: SocketAddr, other_way: &str) -> Result<TcpListener, SetupError> {
     TcpListener::bind(address).map_err(|error| {
         let remedy = match error.kind() {
             ErrorKind::PermissionDenied => "Use `sudo lockstep service install`",
             ErrorKind::AddrInUse => "Stop the program that has this port",
             _ => "Give this machine that address",
         };
-        Failure(format!("cannot listen on {address}: {error}. {remedy}, or {other_way}"))
+        SetupError(format!("cannot listen on {address}: {error}. {remedy}, or {other_way}"))
     })
 }

@@ -2,7 +2,7 @@
 //!
 //! A name includes the cluster, so a new or restored cluster never removes the backups of another one.
 
-use crate::Failure;
+use crate::SetupError;
 use crate::folder::Folder;
 use jiff::civil::Date;
 use jiff::tz::Offset;
@@ -42,17 +42,17 @@ fn mount_point(path: &Path) -> PathBuf {
 }
 
 /// Records the file system that holds the backups now.
-pub fn remember_disk(folder: &Folder, dir: &Path) -> Result<(), Failure> {
+pub fn remember_disk(folder: &Folder, dir: &Path) -> Result<(), SetupError> {
     folder.write(BACKUP_DISK, &format!("{}\n{}", dir.display(), mount_point(dir).display()))
 }
 
 /// Fails if the file system of the last backup is not mounted. The next one would fill the disk below its mount point.
-pub fn require_disk(folder: &Folder, dir: &Path) -> Result<(), Failure> {
+pub fn require_disk(folder: &Folder, dir: &Path) -> Result<(), SetupError> {
     let record = folder.0.join(BACKUP_DISK);
     let known = fs::read_to_string(&record).unwrap_or_default();
     match known.split_once('\n') {
         Some((same, disk)) if Path::new(same) == dir && mount_point(Path::new(disk)) != Path::new(disk) => {
-            Err(Failure(format!(
+            Err(SetupError(format!(
                 "{disk} is not mounted. Mount it. To put the backups on the disk below it, delete {}",
                 record.display()
             )))

@@ -7,7 +7,7 @@ use crate::flags::{Machine, Part, Serve};
 use crate::folder::{self, AUTHORITY, AUTHORITY_KEY, Folder};
 use crate::network::{self, LOOPBACK, METRICS_OFFSET, WITNESS_OFFSET, address, host_of};
 use crate::portable::Portable;
-use crate::{Failure, certificate, generate_secret, join};
+use crate::{SetupError, certificate, generate_secret, join};
 use lockstep_net::tls::{TlsFiles, certificates};
 use lockstep_settings::{Changes, Settings, certifiable_host};
 use std::net::{IpAddr, SocketAddr};
@@ -26,7 +26,7 @@ pub struct Plan {
 
 impl Plan {
     /// For a new server, or for the next start of an existing one.
-    pub fn of(flags: &Serve) -> Result<Self, Failure> {
+    pub fn of(flags: &Serve) -> Result<Self, SetupError> {
         let folder = flags.machine.folder();
         let mut plan = if folder.has_server() { Self::existing(folder)? } else { Self::first(folder)? };
         let old = plan.settings()?;
@@ -41,7 +41,7 @@ impl Plan {
     }
 
     /// For a new server that takes the place of lost ones.
-    pub fn restored(flags: &Machine, portable: Portable) -> Result<Self, Failure> {
+    pub fn restored(flags: &Machine, portable: Portable) -> Result<Self, SetupError> {
         let mut plan = Self::first(flags.folder())?;
         plan.adopt(portable)?;
         let is_public = !plan.settings()?.gateway.url.is_empty();
@@ -50,7 +50,7 @@ impl Plan {
         Ok(plan)
     }
 
-    fn first(folder: Folder) -> Result<Self, Failure> {
+    fn first(folder: Folder) -> Result<Self, SetupError> {
         folder.require_empty()?;
         let Authority { certificate, key, .. } = Authority::new(&[])?;
         let secret = generate_secret()?;
@@ -60,7 +60,7 @@ impl Plan {
     }
 
     /// Takes the settings of another machine, with copies of their files.
-    pub(crate) fn adopt(&mut self, Portable { settings, files }: Portable) -> Result<(), Failure> {
+    pub(crate) fn adopt(&mut self, Portable { settings, files }: Portable) -> Result<(), SetupError> {
         self.changes.0.extend(settings.0);
         for (key, text) in files {
             self.add_file(
@@ -76,11 +76,11 @@ impl Plan {
         Ok(())
     }
 
-    fn existing(folder: Folder) -> Result<Self, Failure> {
+    fn existing(folder: Folder) -> Result<Self, SetupError> {
         let secret = Settings::load_any(&folder.settings())?.0.cluster.secret_file;
         if secret.canonicalize().ok() != folder.0.join("secret").canonicalize().ok() {
             let (file, secret) = (folder.settings(), secret.display());
-            return Err(Failure(format!(
+            return Err(SetupError(format!(
                 "{} names {secret}, which is in another folder. After a move, correct all its paths",
                 file.display()
             )));
@@ -112,17 +112,17 @@ impl Plan {
     }
 
     /// As they will be.
-    pub fn settings(&self) -> Result<Settings, Failure> {
+    pub fn settings(&self) -> Result<Settings, SetupError> {
         Ok(self.changes.preview(self.folder.has_server().then(|| self.folder.settings()).as_deref())?)
     }
 
     /// Chooses between an ordered certificate, a given one, and a proxy.
-    fn publish(&mut self, url: &str, flags: &Serve, old: &Settings, own: IpAddr) -> Result<(), Failure> {
+    fn publish(&mut self, url: &str, flags: &Serve, old: &Settings, own: IpAddr) -> Result<(), SetupError> {
         let has_tls = flags.proxy.is_empty();
         let had_tls = old.acme.enabled || old.gateway_tls().is_some();
         let orders = has_tls && flags.certificate.is_none();
         if orders && certifiable_host(url).is_none() {
-            return Err(Failure(format!(
+            return Err(SetupError(format!(
                 "no authority issues a certificate for {url}. Use a name in the DNS, add --certificate or --proxy, or leave the host out"
             )));
         }
@@ -157,20 +157,20 @@ impl Plan {
         Ok(())
     }
 
-    fn set_authority(&mut self, flags: &Serve) -> Result<(), Failure> {
+    fn set_authority(&mut self, flags: &Serve) -> Result<(), SetupError> {
         for (key, text) in [("acme.directory", &flags.acme_directory), ("acme.email", &flags.acme_email)] {
             text.iter().for_each(|text| self.changes.set(key, text.as_str()));
         }
         flags.http_port.into_iter().for_each(|port| self.changes.set("acme.http_port", port));
         if let Some(file) = &flags.trust {
-            certificates(file).map_err(Failure)?;
+            certificates(file).map_err(SetupError)?;
             self.add_file("outgoing.tls_authority", "trusted.pem", folder::read(file)?);
         }
         Ok(())
     }
 
     /// Gives the machine its addresses, and a certificate for them.
-    pub(crate) fn place(&mut self, host: &str, flags: &Machine) -> Result<(), Failure> {
+    pub(crate) fn place(&mut self, host: &str, flags: &Machine) -> Result<(), SetupError> {
         let old = self.settings()?;
         let port = flags.peer_port.unwrap_or(old.node.listen.port());
         if host != host_of(&old.node.address) || port != old.node.listen.port() {
@@ -210,7 +210,7 @@ impl Plan {
     }
 
     /// The caller holds the folder's lock. The settings come last, because they mark a whole folder.
-    pub fn write(&self) -> Result<(), Failure> {
+    pub fn write(&self) -> Result<(), SetupError> {
         self.files.iter().try_for_each(|(name, text)| self.folder.write(name, text))?;
         self.folder.change_settings(&self.changes)
     }
@@ -222,7 +222,7 @@ pub fn is_single(settings: &Settings) -> bool {
 }
 
 /// A server without a host name opens no port to other machines. Only a single server follows a changed address.
-fn usual_host(flags: &Serve, old: &Settings) -> Result<String, Failure> {
+fn usual_host(flags: &Serve, old: &Settings) -> Result<String, SetupError> {
     let ip = old.node.listen.ip();
     let is_single = is_single(old);
     if is_single && ip == LOOPBACK && flags.url.is_some() && old.gateway.url.is_empty() {
@@ -232,7 +232,7 @@ fn usual_host(flags: &Serve, old: &Settings) -> Result<String, Failure> {
         return Ok(host_of(old.node_address().as_str()).to_owned());
     }
     let lost = || {
-        Failure(format!(
+        SetupError(format!(
             "this machine no longer has the address {ip}. Give it back, or name the new one with --address"
         ))
     };
@@ -253,7 +253,7 @@ pub fn ports(settings: &Settings) -> Vec<(SocketAddr, &'static str)> {
 }
 
 /// Checks the ports that a server with the `old` settings does not hold, so that it can run meanwhile.
-pub fn check_new_ports(old: &Settings, new: &Settings) -> Result<(), Failure> {
+pub fn check_new_ports(old: &Settings, new: &Settings) -> Result<(), SetupError> {
     let held = Vec::from_iter(ports(old).iter().map(|(address, _)| address.port()));
     for (address, other_way) in ports(new) {
         if !held.contains(&address.port()) || !network::is_own(address.ip()) {
@@ -263,7 +263,7 @@ pub fn check_new_ports(old: &Settings, new: &Settings) -> Result<(), Failure> {
     Ok(())
 }
 
-pub fn check_ports(settings: &Settings) -> Result<(), Failure> {
+pub fn check_ports(settings: &Settings) -> Result<(), SetupError> {
     let all = ports(settings).into_iter().map(|(address, other_way)| network::listen(address, other_way));
     all.collect::<Result<Vec<_>, _>>().map(drop)
 }

@@ -1,6 +1,6 @@
 //! The settings of a machine that hold for any machine of its team. A join copies them, and a backup keeps them.
 
-use crate::Failure;
+use crate::SetupError;
 use crate::folder;
 use lockstep_settings::Changes;
 use serde::{Deserialize, Serialize};
@@ -45,7 +45,7 @@ pub struct Portable {
 }
 
 impl Portable {
-    pub fn of(file: &Path) -> Result<Self, Failure> {
+    pub fn of(file: &Path) -> Result<Self, SetupError> {
         let mut portable = Self { settings: Changes::of(file)?, files: BTreeMap::new() };
         portable.drop_keys(&OWN);
         for (key, value) in &portable.settings.0 {

@@ -2,7 +2,7 @@
 //!
 //! A service has other variables than the shell that installs it. So `environment` stores their present values.
 
-use crate::Failure;
+use crate::SetupError;
 use clap::builder::TypedValueParser;
 use clap::error::ErrorKind;
 use clap::{Arg, Args, Command};
@@ -64,8 +64,8 @@ impl ProxyFlags {
     }
 
     /// For a command that runs without a settings file.
-    pub fn proxy(&self) -> Result<Option<Proxy>, Failure> {
-        self.settings().as_ref().map(Proxy::new).transpose().map_err(Failure)
+    pub fn proxy(&self) -> Result<Option<Proxy>, SetupError> {
+        self.settings().as_ref().map(Proxy::new).transpose().map_err(SetupError)
     }
 
     /// The password file has no flag. It stays with its proxy, and must reach no other one.

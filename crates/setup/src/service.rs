@@ -1,6 +1,6 @@
 //! The folder of the installed service. Its unit is the only record of it.
 
-use crate::Failure;
+use crate::SetupError;
 use crate::flags::Machine;
 use crate::folder::Folder;
 use std::path::{Path, PathBuf};
@@ -27,26 +27,26 @@ fn folder_in(unit: &str) -> Option<PathBuf> {
 }
 
 /// A machine has one service, so another folder would take the team's server off the network.
-pub fn refuse_other_folder(flags: &Machine) -> Result<(), Failure> {
+pub fn refuse_other_folder(flags: &Machine) -> Result<(), SetupError> {
     match folder() {
         Some(old) if old.has_server() && old.0.canonicalize().ok() != flags.folder().0.canonicalize().ok() => {
-            Err(Failure(format!(
+            Err(SetupError(format!(
                 "the service has its server in {}. Nothing was changed. Leave --dir out. \
                  To replace that server, first run `systemctl disable --now lockstep`, and delete {UNIT_FILE}",
                 old.0.display()
             )))
         }
         None if flags.dir.is_none() && Path::new(UNIT_FILE).exists() => {
-            Err(Failure(format!("the server's folder cannot be read from {UNIT_FILE}. Name it with --dir")))
+            Err(SetupError(format!("the server's folder cannot be read from {UNIT_FILE}. Name it with --dir")))
         }
         Some(_) | None => Ok(()),
     }
 }
 
 /// An upgrade must not found an empty team because a disk is not mounted.
-pub fn refuse_lost_folder(flags: &Machine) -> Result<(), Failure> {
+pub fn refuse_lost_folder(flags: &Machine) -> Result<(), SetupError> {
     folder().filter(|old| flags.dir.is_none() && !old.has_server()).map_or(Ok(()), |old| {
-        Err(Failure(format!(
+        Err(SetupError(format!(
             "the service's folder {} has no server. Mount its disk. For a new or moved server, name the folder with --dir",
             old.0.display()
         )))

@@ -36,15 +36,15 @@ use lockstep_protocol::route::{self, Delivery};
 use lockstep_protocol::version::FIRST;
 
 #[derive(Clone, Debug, PartialEq)]
-enum CallKind {
+enum RequestKind {
     Write { operation: Operation, is_reuse: bool },
     Read(Query),
 }
 
 /// One call with all its retries.
 #[derive(Clone, Debug)]
-struct Call {
-    kind: CallKind,
+struct ClientRequest {
+    kind: RequestKind,
     /// The number of the latest attempt.
     attempt: u32,
     is_done: bool,
@@ -68,7 +68,7 @@ struct Gateway {
 
 #[derive(Debug)]
 pub(super) struct Clients {
-    calls: Vec<Option<Call>>,
+    calls: Vec<Option<ClientRequest>>,
     channels: Vec<ChannelName>,
     pub(super) users: Vec<UserName>,
     /// Message ids from earlier answers.
@@ -126,23 +126,23 @@ impl Clients {
         // The probe tests the cluster, not the permissions.
         let proof = if plan.has_accounts { Proof::Operator } else { Proof::Claimed };
         let operation = Operation::new(ScopedKey::new("pulse", &format!("p{call}")).ok()?, action).with_proof(proof);
-        let kind = CallKind::Write { operation, is_reuse: false };
+        let kind = RequestKind::Write { operation, is_reuse: false };
         let gateway = host.map(|host| Gateway { host, has_heard: true, hinted: ViewNumber(0) });
         let target = self.believed;
-        self.calls.push(Some(Call { kind, attempt: 0, is_done: false, probe: Some(now), target, gateway }));
+        self.calls.push(Some(ClientRequest { kind, attempt: 0, is_done: false, probe: Some(now), target, gateway }));
         Some(call)
     }
 
-    fn draw(&self, plan: &Plan, call: usize, (version, oracle): (u16, &Oracle)) -> Option<CallKind> {
+    fn draw(&self, plan: &Plan, call: usize, (version, oracle): (u16, &Oracle)) -> Option<RequestKind> {
         let mut rng = Rng::with_seed(plan.calls[call].dice);
         let access = &oracle.access;
         let has_accounts = plan.has_accounts && version > FIRST;
         if rng.u32(0..1_000) >= plan.writes_permille {
             if version > FIRST && rng.u8(0..6) == 0 {
-                return Some(CallKind::Read(self.draw_inbox(&mut rng, has_accounts)));
+                return Some(RequestKind::Read(self.draw_inbox(&mut rng, has_accounts)));
             }
             let query = self.draw_query(&mut rng, oracle)?;
-            return Some(CallKind::Read(if has_accounts { self.draw_reader(&mut rng, query) } else { query }));
+            return Some(RequestKind::Read(if has_accounts { self.draw_reader(&mut rng, query) } else { query }));
         }
         // A double or a loss needs three writes about one scheduled message, so every fourth run has mostly such writes.
         let wants_later = version >= ScheduleMessage::SINCE && plan.calls[0].dice % 4 == 1 && rng.u8(0..4) > 0;
@@ -169,15 +169,15 @@ impl Clients {
         if plan.limits.idempotency_retention_us >= Limits::default().idempotency_retention_us
             && rng.u8(0..40) == 0
             && let Some(first) = self.answered.get(rng.usize(0..self.answered.len().max(1)))
-            && let Some(Some(Call { kind: CallKind::Write { operation, .. }, .. })) = self.calls.get(*first)
+            && let Some(Some(ClientRequest { kind: RequestKind::Write { operation, .. }, .. })) = self.calls.get(*first)
             && !operation.action.is_same_request(&action)
             && operation.proof == proof
         {
             let operation = Operation::new(operation.owner.clone(), action).with_proof(proof);
-            return Some(CallKind::Write { operation, is_reuse: true });
+            return Some(RequestKind::Write { operation, is_reuse: true });
         }
         let owner = ScopedKey::new(user.as_str(), &format!("k{call}")).ok()?;
-        Some(CallKind::Write { operation: Operation::new(owner, action).with_proof(proof), is_reuse: false })
+        Some(RequestKind::Write { operation: Operation::new(owner, action).with_proof(proof), is_reuse: false })
     }
 
     /// Draws a call of a run without the oracle. A refused write shows little under faults, so most are drawn again.
@@ -187,21 +187,21 @@ impl Clients {
         plan: &Plan,
         call: usize,
         now: Timestamp,
-    ) -> Result<Option<CallKind>, Violation> {
+    ) -> Result<Option<RequestKind>, Violation> {
         let rng = &mut Rng::with_seed(plan.calls[call].dice);
         if !Feature::People.is_in(reference.version) {
             return Ok(None);
         }
         if rng.u8(0..8) == 0 {
             let query = self.draw_query(rng, &Oracle::default()).map(|query| self.draw_reader(rng, query));
-            return Ok(if rng.bool() { query } else { Some(self.draw_inbox(rng, true)) }.map(CallKind::Read));
+            return Ok(if rng.bool() { query } else { Some(self.draw_inbox(rng, true)) }.map(RequestKind::Read));
         }
 
         for _ in 0..DRAWS_MAX {
             if let Some((operation, _)) = draw::write(rng, reference, &format!("k{call}"), now)
                 && (reference.accepts(&operation, now)? || rng.u8(0..8) == 0)
             {
-                return Ok(Some(CallKind::Write { operation, is_reuse: false }));
+                return Ok(Some(RequestKind::Write { operation, is_reuse: false }));
             }
         }
         Ok(None)
@@ -322,11 +322,12 @@ impl World {
             None => self.clients.draw(&self.plan, call, known),
         };
         let Some(mut kind) = drawn else { return Ok(()) };
-        if let CallKind::Write { operation: Operation { action: Action::SealFile(seal), .. }, .. } = &mut kind {
+        if let RequestKind::Write { operation: Operation { action: Action::SealFile(seal), .. }, .. } = &mut kind {
             self.send_copies(seal);
         }
         let target = self.draw_target();
-        self.clients.calls[call] = Some(Call { kind, attempt: 0, is_done: false, probe: None, target, gateway: None });
+        self.clients.calls[call] =
+            Some(ClientRequest { kind, attempt: 0, is_done: false, probe: None, target, gateway: None });
         self.try_call(call);
         Ok(())
     }
@@ -334,8 +335,15 @@ impl World {
     /// Begins a write that the plan does not list, and returns its call.
     pub(super) fn write_at(&mut self, target: usize, operation: Operation) -> usize {
         let call = self.clients.calls.len();
-        let kind = CallKind::Write { operation, is_reuse: false };
-        self.clients.calls.push(Some(Call { kind, attempt: 0, is_done: false, probe: None, target, gateway: None }));
+        let kind = RequestKind::Write { operation, is_reuse: false };
+        self.clients.calls.push(Some(ClientRequest {
+            kind,
+            attempt: 0,
+            is_done: false,
+            probe: None,
+            target,
+            gateway: None,
+        }));
         self.try_call(call);
         call
     }
@@ -410,11 +418,11 @@ impl World {
         }
         let call = Some((call, attempt));
         match open.kind.clone() {
-            CallKind::Write { operation, is_reuse } => {
+            RequestKind::Write { operation, is_reuse } => {
                 let asked = self.checker.write_came(&operation, is_reuse);
                 self.submit(node, Request { call, asked }, |id| route::submit(id, operation));
             }
-            CallKind::Read(query) => {
+            RequestKind::Read(query) => {
                 let asked = self.checker.read_came(&query);
                 self.submit(node, Request { call, asked }, |id| route::query(id, query));
             }
@@ -491,7 +499,7 @@ impl World {
             return;
         }
         // A client that lost the answer repeats the request much later, at any node.
-        if matches!(open.kind, CallKind::Write { .. }) && self.conditions.repeat_ppm > 0 && self.rng.u8(0..12) == 0 {
+        if matches!(open.kind, RequestKind::Write { .. }) && self.conditions.repeat_ppm > 0 && self.rng.u8(0..12) == 0 {
             let attempt = open.attempt;
             let wait = self.rng.u64(0..=3 * self.plan.timeout_us());
             let node = self.draw_target();

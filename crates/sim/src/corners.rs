@@ -6,7 +6,7 @@ use super::checker::Asked;
 use super::coverage::Case;
 use super::world::World;
 use lockstep_chat::Action;
-use lockstep_protocol::change::{Fault, Leave, Reason};
+use lockstep_protocol::change::{Leave, LeaveCause, Reason};
 use lockstep_protocol::ids::{ViewNumber, Voter};
 use lockstep_protocol::log::Batch;
 use lockstep_protocol::machine::Note;
@@ -73,7 +73,7 @@ impl World {
         let reasons = &view.cause.reasons;
         let hands_over = reasons.iter().any(|reason| matches!(reason, Reason::HandedOver { .. }));
         let is_slow = |reason: &Reason| {
-            matches!(reason, Reason::SetOffline { fault: Fault::Late { .. } | Fault::Lagging { .. }, .. })
+            matches!(reason, Reason::SetOffline { fault: LeaveCause::Late { .. } | LeaveCause::Lagging { .. }, .. })
         };
         let is_slow = reasons.iter().any(is_slow);
         self.coverage.add(Case::Views);

@@ -174,7 +174,7 @@ draws! { d;
     SetClosed { channel: d.or_odd_channel(&earlier!(d, OpenConversation).0.channel), is_closed: d.bool() },
     ChangeTeam { change: d.team_change().into() },
     AddThumbnail { id: d.whole_file()?, image: d.bytes(2).into(), bytes_max: d.u64(1_000) },
-    RichEdit { edit: d.edit()?.into(), called: d.called().into() },
+    RichEdit { edit: d.edit()?.into(), mentions: d.mentions().into() },
     MarkThreadRead { thread: d.message()?, id: d.message()? },
     FollowThread { thread: d.message()?, is_followed: d.bool() },
     SetLevel { channel: d.channel(), level: d.pick(&[chat::Level::Mentions, chat::Level::All, chat::Level::Mute]) },
@@ -290,7 +290,7 @@ draws! { d;
     AddPiece { id: d.stream()?, piece: d.piece().into() },
     FinishMessage {
         id: d.stream()?,
-        last: chat::FinalText { pieces: d.u32(d.bool().into()), text: d.text(), extras: d.extras_edit(), called: d.called() }
+        last: chat::FinalText { pieces: d.u32(d.bool().into()), text: d.text(), extras: d.extras_edit(), mentions: d.mentions() }
             .into(),
     },
     StopMessage { id: d.stream()? },

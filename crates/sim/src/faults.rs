@@ -217,7 +217,11 @@ impl World {
 
     fn fail_disk(&mut self, node: usize, write: bool, away_us: u64) {
         if self.nodes[node].process.is_some() {
-            self.nodes[node].disk.fail_next(if write { sim_disk::Fault::Write } else { sim_disk::Fault::Flush });
+            self.nodes[node].disk.fail_next(if write {
+                sim_disk::DiskFault::Write
+            } else {
+                sim_disk::DiskFault::Flush
+            });
             self.nodes[node].disk_away = Some(away_us);
         }
     }
@@ -376,7 +380,7 @@ impl World {
             self.coverage.add(Case::TornGroups);
             let count = self.rng.usize(1..=process.disk_queue.len());
             let asked = process.disk_queue.drain(..count).collect();
-            known.disk.fail_next(if self.rng.bool() { sim_disk::Fault::Write } else { sim_disk::Fault::Flush });
+            known.disk.fail_next(if self.rng.bool() { sim_disk::DiskFault::Write } else { sim_disk::DiskFault::Flush });
             // The process is dead, so no machine gets the result.
             let _unheard = process.storage.perform(asked);
         }

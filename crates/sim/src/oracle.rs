@@ -280,7 +280,7 @@ impl Oracle {
     fn rich_edit(&mut self, index: Index, logged: &LoggedOperation, rich: &RichEdit) -> Option<Outcome> {
         let outcome = self.edit((index, logged), rich.edit.id, Some(&rich.edit))?;
         if outcome != Outcome::Aborted {
-            self.call_after_edit((index, logged.at), rich.edit.id, &rich.called)?;
+            self.call_after_edit((index, logged.at), rich.edit.id, &rich.mentions)?;
         }
         Some(outcome)
     }

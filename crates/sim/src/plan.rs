@@ -257,7 +257,7 @@ pub struct Lasting {
 
 /// One client call. Its details are drawn from the seed `dice` when it begins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Call {
+pub struct PlannedRequest {
     pub at_us: u64,
     pub dice: u64,
 }
@@ -320,7 +320,7 @@ pub struct Plan {
     /// Sorted by time.
     pub faults: Vec<(u64, Fault)>,
     /// Sorted by time.
-    pub calls: Vec<Call>,
+    pub calls: Vec<PlannedRequest>,
     pub workload: Workload,
     pub writes_permille: u32,
     pub channels: u32,
@@ -363,7 +363,7 @@ impl Plan {
         if has_accounts {
             // Much has to happen before a member can be removed, and more before an alert rings.
             let count = if workload == Workload::Alerts { 200 } else { 100 };
-            let more = (0..count).map(|_| Call { at_us: rng.u64(0..faults_end_us), dice: rng.u64(..) });
+            let more = (0..count).map(|_| PlannedRequest { at_us: rng.u64(0..faults_end_us), dice: rng.u64(..) });
             calls.extend(more);
             calls.sort_by_key(|call| call.at_us);
         }
@@ -488,17 +488,17 @@ fn starts(rng: &mut Rng, nodes: usize, seeds: usize, end: u64) -> Vec<u64> {
     (0..nodes).map(|node| rng.u64(0..latest(node).max(1))).collect()
 }
 
-fn calls(rng: &mut Rng, end: u64) -> Vec<Call> {
+fn calls(rng: &mut Rng, end: u64) -> Vec<PlannedRequest> {
     let count = rng.u64(15..=50);
     // Some come in bursts, so that batches form and locks are waited for.
     let bursts = rng.bool();
     let mut at = 0;
-    let mut calls: Vec<Call> = (0..count)
+    let mut calls: Vec<PlannedRequest> = (0..count)
         .map(|_| {
             if !bursts || rng.u8(0..4) == 0 {
                 at = rng.u64(0..end);
             }
-            Call { at_us: at, dice: rng.u64(..) }
+            PlannedRequest { at_us: at, dice: rng.u64(..) }
         })
         .collect();
     calls.sort_by_key(|call| call.at_us);
@@ -506,7 +506,7 @@ fn calls(rng: &mut Rng, end: u64) -> Vec<Call> {
 }
 
 /// Calls that begin together race, and they share the cost of a batch.
-fn gather(calls: &mut [Call]) {
+fn gather(calls: &mut [PlannedRequest]) {
     for place in 0..calls.len() {
         calls[place].at_us = calls[place - place % 4].at_us;
     }

@@ -156,7 +156,7 @@ impl World {
         let unlisted = self.nodes.iter().find(|node| node.is_data() && !node.gone && !view.lists(&node.me));
         let witnesses = self.nodes.iter().filter(|node| !node.is_data() && view.lists(&node.me)).count();
         let lives = self.nodes.iter().filter(|node| !node.is_data() && !node.gone).count();
-        let room = (view.replicas.len() - 1).min(lives);
+        let space = (view.replicas.len() - 1).min(lives);
         let primary = self.primary().filter(|index| self.nodes[*index].serving() == Some(view.number));
         let removed = view.voters().find(|peer| self.checker.is_removed(peer));
         match (unlisted, behind, primary) {
@@ -164,7 +164,9 @@ impl World {
             (Some(node), _, _) => Some(format!("{} is not listed in view {}", node.me.voter, view.number)),
             (None, Some(node), _) => Some(format!("{} does not act in view {}", node.me.voter, view.number)),
             (None, None, None) => Some(format!("no primary serves in view {}", view.number)),
-            (None, None, Some(_)) if witnesses < room => Some(format!("{witnesses} witnesses are listed, not {room}")),
+            (None, None, Some(_)) if witnesses < space => {
+                Some(format!("{witnesses} witnesses are listed, not {space}"))
+            }
             (None, None, Some(_)) => None,
         }
     }

@@ -46,7 +46,7 @@ pub(super) enum Event {
     /// The node's links to the core are cut or healed. `round` and `cycle` are as in `Flap`.
     Blink { node: usize, round: u32, cycle: (u64, u64), is_cut: bool },
     /// A call begins.
-    Call { call: usize },
+    PlannedRequest { call: usize },
     /// A post begins at the gateway beside this node (`bars.rs`).
     #[cfg(test)]
     Probe { host: usize },

@@ -269,7 +269,7 @@ impl Stage {
 
     /// The disk fails at its next write.
     pub fn break_disk(&mut self, node: usize) {
-        self.nodes[node].disk.fail_next(lockstep_protocol::storage::sim_disk::Fault::Write);
+        self.nodes[node].disk.fail_next(lockstep_protocol::storage::sim_disk::DiskFault::Write);
     }
 
     /// Sets the node's wall clock `ahead` microseconds ahead.

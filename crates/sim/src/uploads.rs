@@ -14,7 +14,7 @@ const INCOMPLETE_US: u64 = 30 * 60 * 1_000_000;
 const DAY_US: u64 = 24 * 3_600 * 1_000_000;
 /// The largest file size and the smallest total quota that clients draw, in bytes.
 const SIZE_MAX: u64 = 19;
-const ROOM_MIN: u64 = 30;
+const SPACE_MIN: u64 = 30;
 
 /// A file, and when its parts came.
 #[derive(Clone, Debug)]
@@ -152,8 +152,8 @@ impl Uploads {
             return false;
         }
         let missing = upload.info.bytes - upload.received(index);
-        let has_room = upload.bytes_max.is_none_or(|max| used + u64::from(missing) <= max);
-        if upload.sealed.is_none() && if missing > 0 { has_room } else { seal.is_operator } {
+        let has_space = upload.bytes_max.is_none_or(|max| used + u64::from(missing) <= max);
+        if upload.sealed.is_none() && if missing > 0 { has_space } else { seal.is_operator } {
             upload.sealed = Some((index, seal.manifest.name()));
         }
         upload.sealed.is_some_and(|(_, name)| name == seal.manifest.name())
@@ -255,7 +255,7 @@ impl Uploads {
                             .chain(upload.sealed.map(|(index, _)| index))
                     })
                     .filter(|index| *index > floor);
-                std::iter::once(floor).chain(changes).any(|at| self.bytes(at) + SIZE_MAX > ROOM_MIN)
+                std::iter::once(floor).chain(changes).any(|at| self.bytes(at) + SIZE_MAX > SPACE_MIN)
             }
             _ => false,
         }

@@ -144,7 +144,7 @@ impl World {
             self.at(at, Event::Fault(fault));
         }
         for call in 0..self.plan.calls.len() {
-            self.at(self.plan.calls[call].at_us, Event::Call { call });
+            self.at(self.plan.calls[call].at_us, Event::PlannedRequest { call });
         }
         self.at(self.plan.faults_end_us, Event::CheckRecovery);
         self.at(self.plan.upgrade_at_us, Event::Upgrade { times: UPGRADE_TIMES });
@@ -214,7 +214,7 @@ impl World {
             Event::Flap { node, round, cycle, times } => self.flap(node, round, cycle, times),
             Event::Blink { node, round, cycle, is_cut } => self.blink(node, round, cycle, is_cut),
             Event::Unlock { node, life, owner } => self.deliver(node, life, route::note(Note::Release { owner })),
-            Event::Call { call } => self.call(call)?,
+            Event::PlannedRequest { call } => self.call(call)?,
             Event::ProposeSteps => self.propose_steps(),
             #[cfg(test)]
             Event::Probe { host } => self.probe(Some(host)),

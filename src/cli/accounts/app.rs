@@ -5,7 +5,7 @@ use super::target::{Output, Target};
 use crate::cli::common::operator::Operator;
 use crate::cli::common::requests::refusal;
 use crate::cli::common::terminal::{field, moment, print};
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand};
 use lockstep_chat::{
     Action, AppChange, AppSecrets, ChangeApp, LimitApp, ReachChange, ReadAccess, ReadApps, SetReach, UserName,
@@ -100,10 +100,10 @@ struct Flags {
 }
 
 impl Flags {
-    fn draft(&self, settings: Settings) -> Result<Draft, Failure> {
+    fn draft(&self, settings: Settings) -> Result<Draft, CommandError> {
         let text = |path: &PathBuf| {
             std::fs::read_to_string(path)
-                .map_err(|error| Failure::new(format!("cannot read {}: {error}", path.display())))
+                .map_err(|error| CommandError::new(format!("cannot read {}: {error}", path.display())))
         };
         let mut draft = match &self.manifest {
             Some(path) => Draft::of_manifest(&text(path)?)?,
@@ -131,7 +131,7 @@ impl Flags {
         self.reach.as_ref().map(|reach| if reach == "team" { ReachJson::Team } else { ReachJson::Invited })
     }
 
-    async fn guest_rule(&self, operator: &Operator, name: &UserName) -> Result<GuestRule, Failure> {
+    async fn guest_rule(&self, operator: &Operator, name: &UserName) -> Result<GuestRule, CommandError> {
         Ok(GuestRule::new(&operator.service(), name, self.guests.as_ref().map(|word| word == "allow")).await?)
     }
 
@@ -145,16 +145,16 @@ impl Flags {
 }
 
 impl Named {
-    async fn find(&self, operator: &Operator) -> Result<(UserName, Settings), Failure> {
+    async fn find(&self, operator: &Operator) -> Result<(UserName, Settings), CommandError> {
         let name = parse_handle(&self.name)?;
         let found = operator.read(ReadApps::Named(name.clone())).await?.pop();
         let found = found
-            .ok_or_else(|| Failure::new(format!("there is no app {name}; `lockstep app list` shows the names")))?;
+            .ok_or_else(|| CommandError::new(format!("there is no app {name}; `lockstep app list` shows the names")))?;
         Ok((name, KnownApp::from(found.record).settings))
     }
 }
 
-pub fn run(App { what, target }: &App) -> Result<ExitCode, Failure> {
+pub fn run(App { what, target }: &App) -> Result<ExitCode, CommandError> {
     let (answer, lines) = block_on(async {
         let operator = &target.operator()?;
         match what {
@@ -196,21 +196,21 @@ pub fn run(App { what, target }: &App) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-async fn change(operator: &Operator, name: &UserName, change: AppChange, result: &str) -> Result<Output, Failure> {
+async fn change(operator: &Operator, name: &UserName, change: AppChange, result: &str) -> Result<Output, CommandError> {
     operator.write(ChangeApp { name: name.clone(), change: change.into() }).await?;
     Ok((json!({ "name": name }), vec![format!("{name} {result}")]))
 }
 
-async fn allow(operator: &Operator, name: &UserName, settings: &Settings) -> Result<Output, Failure> {
+async fn allow(operator: &Operator, name: &UserName, settings: &Settings) -> Result<Output, CommandError> {
     let urls = Vec::from_iter(settings.urls().cloned());
     if urls.is_empty() {
-        return Err(Failure::new(format!("{name} uses Socket Mode, so it has no address to allow")));
+        return Err(CommandError::new(format!("{name} uses Socket Mode, so it has no address to allow")));
     }
     let result = format!("gets requests at {urls:?}");
     change(operator, name, AppChange::Allow(urls), &result).await
 }
 
-async fn add(operator: &Operator, name: Option<&str>, flags: &Flags, invites: bool) -> Result<Output, Failure> {
+async fn add(operator: &Operator, name: Option<&str>, flags: &Flags, invites: bool) -> Result<Output, CommandError> {
     let draft = flags.draft(Settings::default())?;
     let mut warnings = Vec::new();
     let is_limited = is_limited(flags.reach(), invites, &mut warnings)?;
@@ -237,7 +237,7 @@ async fn with_secrets(
     name: &UserName,
     make: impl FnOnce(AppSecrets) -> AppChange,
     is_limited: bool,
-) -> Result<Output, Failure> {
+) -> Result<Output, CommandError> {
     let (shown, secrets) = Credentials::generate(&operator.url_for_links().await)?;
     let change = ChangeApp { name: name.clone(), change: make(secrets).into() };
     operator.write(if is_limited { Action::from(LimitApp { change: change.into() }) } else { change.into() }).await?;

@@ -4,7 +4,7 @@ use super::lines::rows;
 use super::lookup::parse_handle;
 use super::target::Target;
 use crate::cli::common::terminal::{field, join_non_empty, moment, print};
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use clap::Args;
 use lockstep_api::v1::audit::{AuditList, Moment, Types};
 use lockstep_console::output::complain;
@@ -43,7 +43,7 @@ fn time(typed: &str) -> Result<Timestamp, String> {
 }
 
 /// Shows the audit trail, the newest entry last.
-pub fn audit(arguments: &Audit) -> Result<ExitCode, Failure> {
+pub fn audit(arguments: &Audit) -> Result<ExitCode, CommandError> {
     let Audit { limit, all, user, types, since, until, target } = arguments;
     let user = user.as_deref().map(parse_handle).transpose()?;
     let filter =

@@ -6,7 +6,7 @@ use super::sign_in;
 use super::target::Target;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::print;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand};
 use lockstep_chat::{AddUser, CloseCluster, UserName};
 use serde_json::json;
@@ -29,7 +29,7 @@ enum AuthCommand {
 }
 
 /// Closes the cluster, so that callers must authenticate, or changes how they do.
-pub fn auth(arguments: &Auth) -> Result<ExitCode, Failure> {
+pub fn auth(arguments: &Auth) -> Result<ExitCode, CommandError> {
     let Auth { what, target } = arguments;
     if let AuthCommand::Rules(command) = what {
         let (answer, lines) = block_on(sign_in::run(command, target))?;
@@ -43,7 +43,7 @@ pub fn auth(arguments: &Auth) -> Result<ExitCode, Failure> {
 }
 
 /// Adds the first admin, and then closes the cluster. Returns the admin's password link, or None if the user exists.
-pub async fn close_with_first_admin(operator: &Operator, admin: &str) -> Result<Option<String>, Failure> {
+pub async fn close_with_first_admin(operator: &Operator, admin: &str) -> Result<Option<String>, CommandError> {
     let user = UserName::handle(admin)?;
     let add = |link| AddUser { user: user.clone(), is_admin: true, link };
     let link =

@@ -5,14 +5,14 @@ mod files;
 use super::target::Target;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{print, safe};
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use crate::cli::compat::v11::is_name_too_new;
 use clap::{Args, Subcommand};
 use files::Source;
 use lockstep_api::v1::emoji::{EmojiList, addition, alias_of};
 use lockstep_api::v1::pictures::small_picture;
 use lockstep_chat::{ChangeEmoji, Emoji, EmojiChange, ReadEmoji, Refusal};
-use lockstep_gateway::error::{ApiError, Failure as CallFailure};
+use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_gateway::service::operator::caller;
 use lockstep_parse::names;
 use lockstep_protocol::operation::OperationError;
@@ -70,7 +70,7 @@ fn change_for(file: &str, content: Result<Vec<u8>, String>) -> Result<ChangeEmoj
     addition(name, EmojiChange::Add(picture)).map_err(|_| "a standard emoji has this name; rename the file".to_owned())
 }
 
-async fn add(operator: &Operator, path: &Path) -> Result<Report, Failure> {
+async fn add(operator: &Operator, path: &Path) -> Result<Report, CommandError> {
     let mut source = Source::open(path)?;
     let mut report = Report::default();
     for (index, file) in source.names().into_iter().enumerate() {
@@ -88,7 +88,7 @@ async fn add(operator: &Operator, path: &Path) -> Result<Report, Failure> {
         }
         match operator.service().write_by(&caller(), change).await {
             Ok(_) => report.added.push(name),
-            Err(CallFailure::Operation(OperationError::Refused(Refusal::EmojiTaken(_)))) => report.present.push(name),
+            Err(ServiceError::Operation(OperationError::Refused(Refusal::EmojiTaken(_)))) => report.present.push(name),
             Err(failure) if is_name_too_new(&failure) => {
                 report
                     .refused
@@ -108,7 +108,7 @@ fn show(Report { added, present, refused }: &Report, is_json: bool) -> ExitCode 
     if refused.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-pub fn run(Arguments { what, target }: &Arguments) -> Result<ExitCode, Failure> {
+pub fn run(Arguments { what, target }: &Arguments) -> Result<ExitCode, CommandError> {
     block_on(async {
         let operator = target.operator()?;
         operator.require_version(ChangeEmoji::SINCE).await?;

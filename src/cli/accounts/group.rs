@@ -4,7 +4,7 @@ use super::lookup::account;
 use super::target::{Output, Target};
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{field, join_non_empty, print};
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand};
 use lockstep_api::v1::groups::GroupJson;
 use lockstep_chat::{
@@ -77,7 +77,7 @@ struct Flags {
     role: Option<String>,
 }
 
-async fn users(operator: &Operator, handles: &[String]) -> Result<Vec<UserName>, Failure> {
+async fn users(operator: &Operator, handles: &[String]) -> Result<Vec<UserName>, CommandError> {
     let mut all = Vec::new();
     for handle in handles {
         all.push(account(operator, handle.trim()).await?.user);
@@ -87,7 +87,7 @@ async fn users(operator: &Operator, handles: &[String]) -> Result<Vec<UserName>,
 
 impl Flags {
     /// The channels come before the role, because a new guest keeps them.
-    async fn changes(&self, operator: &Operator) -> Result<Vec<GroupChange>, Failure> {
+    async fn changes(&self, operator: &Operator) -> Result<Vec<GroupChange>, CommandError> {
         let title = self.title.as_deref().map(|title| names::line("title", Some(title), Label::new)).transpose()?;
         let channels = self
             .channels
@@ -122,12 +122,12 @@ fn line(group: &Value) -> String {
     join_non_empty(parts, "  ")
 }
 
-async fn listed(operator: &Operator, read: ReadGroups) -> Result<Output, Failure> {
+async fn listed(operator: &Operator, read: ReadGroups) -> Result<Output, CommandError> {
     let all = Vec::from_iter(operator.read(read).await?.into_iter().map(|found| json!(GroupJson::from(found))));
     Ok((json!({ "groups": all }), all.iter().map(line).collect()))
 }
 
-async fn carry_out(operator: &Operator, what: &GroupCommand) -> Result<Output, Failure> {
+async fn carry_out(operator: &Operator, what: &GroupCommand) -> Result<Output, CommandError> {
     let (GroupCommand::Add { named, .. }
     | GroupCommand::Change { named, .. }
     | GroupCommand::Members(named)
@@ -171,7 +171,7 @@ async fn carry_out(operator: &Operator, what: &GroupCommand) -> Result<Output, F
     listed(operator, ReadGroups::Named(group)).await
 }
 
-pub fn run(Arguments { what, target }: &Arguments) -> Result<ExitCode, Failure> {
+pub fn run(Arguments { what, target }: &Arguments) -> Result<ExitCode, CommandError> {
     let (answer, lines) = block_on(async { carry_out(&target.operator()?, what).await })?;
     print(target.json, &answer, lines);
     Ok(ExitCode::SUCCESS)

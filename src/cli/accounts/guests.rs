@@ -2,7 +2,7 @@
 
 use super::leavers::secret_lines;
 use super::target::Output;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use clap::Args;
 use jiff::tz::TimeZone;
@@ -32,11 +32,11 @@ impl GuestFlags {
         self.channels.is_none() && self.until.is_none()
     }
 
-    pub fn access(&self) -> Result<GuestAccess, Failure> {
+    pub fn access(&self) -> Result<GuestAccess, CommandError> {
         let names = self.channels.as_ref().map(|all| all.iter().filter(|name| !name.is_empty()));
         let channels: Option<Vec<_>> = names.map(|all| all.map(|name| names::channel(name)).collect()).transpose()?;
         if channels.as_ref().is_some_and(|all| all.len() > GUEST_CHANNELS_MAX) {
-            return Err(Failure::usage(format!(
+            return Err(CommandError::usage(format!(
                 "--channels has {GUEST_CHANNELS_MAX} channels at most; leave some out"
             )));
         }
@@ -44,7 +44,7 @@ impl GuestFlags {
             let text =
                 days::parse(typed, &TimeZone::UTC, now()).map_or_else(|| typed.to_owned(), |day| instant(day.end));
             end_of_access(&text)
-                .map_err(|_| Failure::usage("--until must be a day that has not passed, such as 2030-04-30"))
+                .map_err(|_| CommandError::usage("--until must be a day that has not passed, such as 2030-04-30"))
         };
         Ok(GuestAccess {
             channels,
@@ -53,7 +53,7 @@ impl GuestFlags {
     }
 }
 
-pub async fn make_guest(operator: &Operator, user: UserName, flags: &GuestFlags) -> Result<Output, Failure> {
+pub async fn make_guest(operator: &Operator, user: UserName, flags: &GuestFlags) -> Result<Output, CommandError> {
     let mut access = flags.access()?;
     if flags.until.is_none() {
         let window = Window { skip: 0, limit: 1 };

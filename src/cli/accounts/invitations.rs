@@ -3,7 +3,7 @@
 //! A link is shown only once. So a step that fails after its creation is only a warning.
 
 use super::target::Output;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use lockstep_chat::{
     AccountAttribute, AccountKind, Action, AddGuest, AddUser, ChangeEmail, ChangeUser, EmailAddress, EmailChange,
@@ -26,16 +26,16 @@ impl Link {
         operator: &Operator,
         user: &UserName,
         action: impl FnOnce(Box<TokenHash>) -> A,
-    ) -> Result<Self, Failure> {
+    ) -> Result<Self, CommandError> {
         let nonce = mail_keys::nonce()?;
         let secret = operator.mail_keys.link_secret(LinkKind::Invitation, &nonce);
         operator.write(action(secrets::hash(&secret).into())).await?;
         Ok(Self { user: user.clone(), address: secrets::link(&operator.url_for_links().await, user, &secret), nonce })
     }
 
-    async fn mail(&self, operator: &Operator) -> Result<(), Failure> {
+    async fn mail(&self, operator: &Operator) -> Result<(), CommandError> {
         if !operator.try_read(ReadJobs).await?.is_some_and(|jobs| jobs.contains_key(&JobName::Mail)) {
-            return Err(Failure::new("no gateway has the setting `mail.host`, or it is still starting"));
+            return Err(CommandError::new("no gateway has the setting `mail.host`, or it is still starting"));
         }
         operator.write(MailInvitation { user: self.user.clone(), nonce: self.nonce.into() }).await.map(drop)
     }
@@ -64,7 +64,7 @@ pub async fn add_bot(
     operator: &Operator,
     (user, is_admin): (UserName, bool),
     name: Option<Label>,
-) -> Result<Output, Failure> {
+) -> Result<Output, CommandError> {
     // Fails during an upgrade, before an account without its kind exists.
     operator.read(ReadJobs).await?;
     // Nobody learns this link.
@@ -84,7 +84,7 @@ pub async fn add_user(
     (user, is_admin): (UserName, bool),
     guest: Option<GuestAccess>,
     (name, email): (Option<Label>, Option<EmailAddress>),
-) -> Result<Output, Failure> {
+) -> Result<Output, CommandError> {
     refuse_handle(&user)?;
     let add = |link| {
         let add = AddUser { user: user.clone(), is_admin, link };
@@ -95,7 +95,7 @@ pub async fn add_user(
     };
     let link = Link::create(operator, &user, add).await?;
     let complete = async |lack: &str, action: Action| {
-        let warn = |failure: &Failure| {
+        let warn = |failure: &CommandError| {
             complain(format_args!("lockstep: {user} has no {lack} yet; set it with `lockstep user change`: {failure}"));
         };
         operator.write(action).await.inspect_err(warn).is_ok()

@@ -2,7 +2,7 @@
 
 use super::private_channels;
 use super::target::Output;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::field;
 use lockstep_api::v1::leavers::Removal;
@@ -26,7 +26,7 @@ pub fn secret_lines(user: &UserName, removal: &Value) -> Vec<String> {
     removal["secrets"].as_array().into_iter().flatten().map(|secret| secret_line(user, secret)).collect()
 }
 
-pub async fn disable_user(operator: &Operator, user: UserName) -> Result<Output, Failure> {
+pub async fn disable_user(operator: &Operator, user: UserName) -> Result<Output, CommandError> {
     let channels = private_channels::all(operator).await?.unwrap_or_default();
     let leaving = operator.try_read(ReadLeaving { user: user.clone() }).await?;
     let ended = json!(leaving.as_deref().map(Removal::from));

@@ -1,12 +1,12 @@
 //! Finds the account that an operator means.
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use lockstep_chat::{Account, PAGE_MAX, Profile, ReadAccounts, UserName};
 use lockstep_parse::names::page_of_account;
 
 /// The account that an operator means. `Bob` means `bob`, unless both exist.
-pub async fn account(operator: &Operator, handle: &str) -> Result<Account, Failure> {
+pub async fn account(operator: &Operator, handle: &str) -> Result<Account, CommandError> {
     let typed = parse_handle(handle)?;
     if let Some(account) = find_account(operator, &typed).await? {
         return Ok(account);
@@ -14,24 +14,24 @@ pub async fn account(operator: &Operator, handle: &str) -> Result<Account, Failu
     // The store has no index that ignores case.
     let mut all = all_profiles(operator).await?.into_iter().map(|profile| profile.account);
     all.find(|one| one.user.as_str().eq_ignore_ascii_case(typed.as_str()))
-        .ok_or_else(|| Failure::new(format!("there is no user {typed}; `lockstep user list` shows the handles")))
+        .ok_or_else(|| CommandError::new(format!("there is no user {typed}; `lockstep user list` shows the handles")))
 }
 
-pub async fn active(operator: &Operator, handle: &str) -> Result<UserName, Failure> {
+pub async fn active(operator: &Operator, handle: &str) -> Result<UserName, CommandError> {
     let Account { user, is_disabled, .. } = account(operator, handle).await?;
     match is_disabled {
-        true => Err(Failure::new(format!(
+        true => Err(CommandError::new(format!(
             "{user} is disabled; `lockstep user reset {user}` makes the account active again"
         ))),
         false => Ok(user),
     }
 }
 
-pub fn parse_handle(handle: &str) -> Result<UserName, Failure> {
+pub fn parse_handle(handle: &str) -> Result<UserName, CommandError> {
     Ok(UserName::new(handle.trim_start_matches('@'))?)
 }
 
-pub async fn all_profiles(operator: &Operator) -> Result<Vec<Profile>, Failure> {
+pub async fn all_profiles(operator: &Operator) -> Result<Vec<Profile>, CommandError> {
     let mut all: Vec<Profile> = Vec::new();
     loop {
         let after = all.last().map(|last| last.account.user.clone());
@@ -43,11 +43,11 @@ pub async fn all_profiles(operator: &Operator) -> Result<Vec<Profile>, Failure> 
     }
 }
 
-async fn find_account(operator: &Operator, user: &UserName) -> Result<Option<Account>, Failure> {
+async fn find_account(operator: &Operator, user: &UserName) -> Result<Option<Account>, CommandError> {
     let page = operator.read(page_of_account(user)).await?;
     Ok(page.profiles.into_iter().map(|profile| profile.account).find(|account| account.user == *user))
 }
 
-pub async fn is_known(operator: &Operator, user: &UserName) -> Result<bool, Failure> {
+pub async fn is_known(operator: &Operator, user: &UserName) -> Result<bool, CommandError> {
     Ok(find_account(operator, user).await?.is_some())
 }

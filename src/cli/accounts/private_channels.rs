@@ -1,6 +1,6 @@
 //! The private channels, as operators see them: titles and members, never messages.
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::safe;
 use lockstep_chat::{
@@ -11,7 +11,7 @@ use lockstep_parse::names;
 use serde_json::{Value, json};
 
 /// All private channels, each with its first members who are not disabled. `None` before cluster version 10.
-pub async fn all(operator: &Operator) -> Result<Option<Vec<Conversation>>, Failure> {
+pub async fn all(operator: &Operator) -> Result<Option<Vec<Conversation>>, CommandError> {
     let mut all: Vec<Conversation> = Vec::new();
     loop {
         let after = all.last().map(|last| last.channel.name.clone());
@@ -61,7 +61,7 @@ impl Candidate<'_> {
 }
 
 /// The channel of the running cluster that an operator means. See [`choose`].
-pub async fn find(operator: &Operator, typed: &str) -> Result<Option<ChannelName>, Failure> {
+pub async fn find(operator: &Operator, typed: &str) -> Result<Option<ChannelName>, CommandError> {
     let named = match name_in(typed) {
         Some(name) if name.is_private() => return Ok(Some(name)),
         Some(name) => {
@@ -84,7 +84,7 @@ pub fn choose<'a>(
     typed: &str,
     named: Option<ChannelName>,
     known: impl Iterator<Item = Candidate<'a>>,
-) -> Result<Option<ChannelName>, Failure> {
+) -> Result<Option<ChannelName>, CommandError> {
     if typed.trim().starts_with('#') || named.as_ref().is_some_and(ChannelName::is_private) {
         return Ok(named);
     }
@@ -101,7 +101,7 @@ pub fn choose<'a>(
             ));
             Ok(Some(one.name.clone()))
         }
-        (None, _) => Err(Failure::new(format!(
+        (None, _) => Err(CommandError::new(format!(
             "several private channels have this title; give the generated name of one:\n{lines}"
         ))),
         // Any member can choose a title, so a title must not stop a script that names a public channel.
@@ -116,9 +116,11 @@ pub fn choose<'a>(
 }
 
 /// Like `find`, for a channel that must exist.
-pub async fn named(operator: &Operator, typed: &str) -> Result<ChannelName, Failure> {
+pub async fn named(operator: &Operator, typed: &str) -> Result<ChannelName, CommandError> {
     let lists = "`lockstep channels` lists the public ones, and `lockstep user channels` the private ones";
-    find(operator, typed).await?.ok_or_else(|| Failure::new(format!("there is no channel {}; {lists}", safe(typed))))
+    find(operator, typed)
+        .await?
+        .ok_or_else(|| CommandError::new(format!("there is no channel {}; {lists}", safe(typed))))
 }
 
 /// The channels that need attention because this user is disabled, each with the reason.

@@ -3,7 +3,7 @@
 use super::private_channels;
 use super::target::Target;
 use crate::cli::common::terminal::print;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use clap::Args;
 use lockstep_chat::{ChangeChannel, ChannelChange};
 use lockstep_parse::instants::DAY_US;
@@ -22,7 +22,7 @@ pub struct Retain {
 }
 
 /// Sets how long a channel keeps its messages.
-pub fn retain(arguments: &Retain) -> Result<ExitCode, Failure> {
+pub fn retain(arguments: &Retain) -> Result<ExitCode, CommandError> {
     let Retain { channel, days, target } = arguments;
     let channel = block_on(async { private_channels::named(&target.operator()?, channel).await })?;
     let retention_us = (*days > 0).then(|| days * DAY_US);

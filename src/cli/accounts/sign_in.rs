@@ -1,7 +1,7 @@
 //! The commands of `lockstep auth` for single sign-on and the second factor. They need no gateway and no provider.
 
 use super::target::{Output, Target};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::safe;
 use clap::{Args, Subcommand};
@@ -94,8 +94,8 @@ fn domain(text: &str) -> Result<String, &'static str> {
     address.map(|address| address.as_str().replacen("a@", "", 1)).map_err(|_| "must be a domain such as example.com")
 }
 
-fn secret(path: &Path) -> Result<String, Failure> {
-    let failure = |reason: &str| Failure::new(format!("--client-secret-file {}: {reason}", path.display()));
+fn secret(path: &Path) -> Result<String, CommandError> {
+    let failure = |reason: &str| CommandError::new(format!("--client-secret-file {}: {reason}", path.display()));
     let text = std::fs::File::open(path).and_then(|file| std::io::read_to_string(file.take(SECRET_BYTES_MAX)));
     let text = text.map_err(|error| failure(&error.to_string()))?;
     let secret = text.trim_start_matches('\u{feff}').trim();
@@ -103,9 +103,9 @@ fn secret(path: &Path) -> Result<String, Failure> {
     is_secret.then(|| secret.to_owned()).ok_or_else(|| failure("must hold only the secret, as one line below 4 KiB"))
 }
 
-async fn provider(sso: &Sso, target: &Target) -> Result<Provider, Failure> {
+async fn provider(sso: &Sso, target: &Target) -> Result<Provider, CommandError> {
     let issuer = sso.issuer.trim().trim_end_matches("/.well-known/openid-configuration");
-    let url = issuer_url(issuer).map_err(|fault| Failure::new(fault.to_string()))?;
+    let url = issuer_url(issuer).map_err(|fault| CommandError::new(fault.to_string()))?;
     let provider = Provider {
         name: Label::new(sso.name.as_deref().or(url.host_str()).unwrap_or_default())?,
         issuer: issuer.to_owned(),
@@ -121,7 +121,7 @@ async fn provider(sso: &Sso, target: &Target) -> Result<Provider, Failure> {
     if !sso.unchecked {
         let next = "Nothing is changed. Correct the issuer, or add --unchecked if only the gateways can reach it";
         let found = discover(&target.settings()?.outgoing()?.policy, &provider).await;
-        found.map_err(|fault| Failure::new(format!("{fault}. {next}")))?;
+        found.map_err(|fault| CommandError::new(format!("{fault}. {next}")))?;
     }
     Ok(provider)
 }
@@ -164,7 +164,7 @@ impl Command {
 }
 
 /// Groups that no longer follow the provider pass to the admins.
-async fn set_options(operator: &Operator, options: SignOnOptions) -> Result<(), Failure> {
+async fn set_options(operator: &Operator, options: SignOnOptions) -> Result<(), CommandError> {
     let service = operator.service();
     if service.read_vault_or_empty::<Directory>().await?.sign_on != options {
         service.change_vault(|directory: &mut Directory| directory.sign_on = options.clone()).await?;
@@ -175,10 +175,10 @@ async fn set_options(operator: &Operator, options: SignOnOptions) -> Result<(), 
     Ok(service.release_provider().await?)
 }
 
-pub async fn run(command: &Command, target: &Target) -> Result<Output, Failure> {
+pub async fn run(command: &Command, target: &Target) -> Result<Output, CommandError> {
     let operator = &target.operator()?;
     if !operator.is_closed().await? {
-        return Err(Failure::new("the cluster is open, so nobody must sign in; close it with `lockstep auth on`"));
+        return Err(CommandError::new("the cluster is open, so nobody must sign in; close it with `lockstep auth on`"));
     }
     let change = match command {
         Command::Show => None,

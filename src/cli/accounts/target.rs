@@ -3,7 +3,7 @@
 use super::lookup::account;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SettingsFile;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use crate::settings::Settings;
 use clap::Args;
 use lockstep_chat::{Action, TypedRead, UserName};
@@ -27,30 +27,30 @@ pub struct Target {
 }
 
 impl Target {
-    pub fn operator(&self) -> Result<Operator, Failure> {
+    pub fn operator(&self) -> Result<Operator, CommandError> {
         // Without settings, these commands have ended with exit code 1 since 0.2.0.
-        let config = self.config.find().map_err(|failure| Failure::new(failure.text))?;
+        let config = self.config.find().map_err(|failure| CommandError::new(failure.text))?;
         Operator::new(&config, Duration::from_secs(self.patience))
     }
 
-    pub fn config(&self) -> Result<PathBuf, Failure> {
+    pub fn config(&self) -> Result<PathBuf, CommandError> {
         self.config.find()
     }
 
-    pub fn settings(&self) -> Result<Settings, Failure> {
+    pub fn settings(&self) -> Result<Settings, CommandError> {
         Ok(Settings::load_any(&self.config.find()?)?.0)
     }
 
     /// Executes an operation, and returns its timestamp.
-    pub fn write(&self, action: impl Into<Action>) -> Result<Timestamp, Failure> {
+    pub fn write(&self, action: impl Into<Action>) -> Result<Timestamp, CommandError> {
         block_on(async { self.operator()?.write(action).await })
     }
 
-    pub fn read<R: TypedRead>(&self, asked: R) -> Result<R::Answer, Failure> {
+    pub fn read<R: TypedRead>(&self, asked: R) -> Result<R::Answer, CommandError> {
         block_on(async { self.operator()?.read(asked).await })
     }
 
-    pub fn user(&self, handle: &str) -> Result<UserName, Failure> {
+    pub fn user(&self, handle: &str) -> Result<UserName, CommandError> {
         block_on(async { Ok(account(&self.operator()?, handle).await?.user) })
     }
 }

@@ -4,7 +4,7 @@ use super::lines::{rows, seen};
 use super::lookup::active;
 use super::target::Target;
 use crate::cli::common::terminal::{field, join_non_empty, moment, print};
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand, ValueEnum};
 use lockstep_api::v1::tokens::TokenList;
 use lockstep_chat::{CreateToken, Label, ReadTokens, RevokeToken, Scope, TokenKind};
@@ -57,7 +57,7 @@ enum TokenCommand {
     },
 }
 
-pub fn token(arguments: &Token) -> Result<ExitCode, Failure> {
+pub fn token(arguments: &Token) -> Result<ExitCode, CommandError> {
     let Token { what, target } = arguments;
     match what {
         TokenCommand::Create { handle, name, scope } => {
@@ -80,7 +80,7 @@ pub fn token(arguments: &Token) -> Result<ExitCode, Failure> {
             print(target.json, &page, rows(&page["tokens"], token_line));
         }
         TokenCommand::Revoke { handle, id } => {
-            let token = Timestamp::parse(id).map_err(|reason| Failure::new(format!("{id}: {reason}")))?;
+            let token = Timestamp::parse(id).map_err(|reason| CommandError::new(format!("{id}: {reason}")))?;
             target.write(RevokeToken { user: target.user(handle)?, id: token })?;
             print(target.json, &json!({ "id": id, "revoked": true }), [format!("token {id} is revoked")]);
         }

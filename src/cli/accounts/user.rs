@@ -9,7 +9,7 @@ use super::private_channels;
 use super::target::{Output, Target};
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{field, join_non_empty, moment, print};
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use crate::cli::data::person;
 use clap::{Args, Subcommand};
 use lockstep_api::v1::users::UserList;
@@ -155,7 +155,7 @@ enum Access {
     },
 }
 
-pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
+pub fn user(arguments: &User) -> Result<ExitCode, CommandError> {
     let User { what, target } = arguments;
     let (answer, lines) = match what {
         UserCommand::Export { handle, file } => export_user(target, handle, file)?,
@@ -167,7 +167,7 @@ pub fn user(arguments: &User) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn export_user(target: &Target, handle: &str, file: &Path) -> Result<Output, Failure> {
+fn export_user(target: &Target, handle: &str, file: &Path) -> Result<Output, CommandError> {
     // Without the version, the audit trail could not name the person.
     block_on(async { target.operator()?.require_version(EraseProfile::SINCE).await })?;
     let user = target.user(handle)?;
@@ -176,17 +176,17 @@ fn export_user(target: &Target, handle: &str, file: &Path) -> Result<Output, Fai
     Ok((json!({ "handle": user.as_str(), "messages": messages, "files": files }), vec![line]))
 }
 
-async fn erase_user(target: &Target, handle: &str, is_confirmed: bool) -> Result<Output, Failure> {
+async fn erase_user(target: &Target, handle: &str, is_confirmed: bool) -> Result<Output, CommandError> {
     let operator = target.operator()?;
     let account = account(&operator, handle).await?;
     let user = &account.user;
     if *user == UserName::own_bot() {
-        return Err(Failure::new(format!(
+        return Err(CommandError::new(format!(
             "{user} is no person. Its messages are the admins' record of problems and changes"
         )));
     }
     if !is_confirmed {
-        return Err(Failure::usage(format!(
+        return Err(CommandError::usage(format!(
             "this deletes all messages, files and reactions of {user} for good, also in other people's conversations. Add --yes"
         )));
     }
@@ -201,7 +201,7 @@ async fn erase_user(target: &Target, handle: &str, is_confirmed: bool) -> Result
     Ok((json!({ "handle": user.as_str(), "messages": messages }), lines))
 }
 
-fn manage(what: &Manage, target: &Target) -> Result<Output, Failure> {
+fn manage(what: &Manage, target: &Target) -> Result<Output, CommandError> {
     let (name, address) = match what {
         Manage::Add { display_name, email, .. } | Manage::Change { display_name, email, .. } => {
             let email = email.as_deref().filter(|text| !text.trim().is_empty());
@@ -213,7 +213,7 @@ fn manage(what: &Manage, target: &Target) -> Result<Output, Failure> {
         let operator = &target.operator()?;
         match what {
             Manage::Add { guest: false, flags, .. } if !flags.is_empty() => {
-                Err(Failure::usage("--channels and --until need --guest"))
+                Err(CommandError::usage("--channels and --until need --guest"))
             }
             Manage::Add { handle, admin, earlier, bot, guest, flags, .. } => {
                 let handle = handle.trim_start_matches('@');
@@ -258,7 +258,7 @@ fn manage(what: &Manage, target: &Target) -> Result<Output, Failure> {
             }
             Manage::Channels => {
                 let all = private_channels::all(operator).await?;
-                let all = all.ok_or_else(Failure::needs_upgrade)?;
+                let all = all.ok_or_else(CommandError::needs_upgrade)?;
                 let answer = json!({ "channels": all.iter().map(private_channels::json).collect::<Vec<_>>() });
                 Ok((answer, all.iter().map(private_channels::line).collect()))
             }
@@ -272,21 +272,21 @@ fn manage(what: &Manage, target: &Target) -> Result<Output, Failure> {
     })
 }
 
-fn label(name: Option<&str>) -> Result<Option<Label>, Failure> {
+fn label(name: Option<&str>) -> Result<Option<Label>, CommandError> {
     Ok(name.map(str::trim).filter(|name| !name.is_empty()).map(Label::new).transpose()?)
 }
 
-async fn reset_factor(operator: &Operator, user: UserName) -> Result<Output, Failure> {
+async fn reset_factor(operator: &Operator, user: UserName) -> Result<Output, CommandError> {
     operator.write(ChangeFactor { user: user.clone(), change: FactorChange::Reset.into() }).await?;
     report_reset(operator, &user, "second factor").await
 }
 
-async fn reset_passkeys(operator: &Operator, user: UserName) -> Result<Output, Failure> {
+async fn reset_passkeys(operator: &Operator, user: UserName) -> Result<Output, CommandError> {
     operator.write(ChangePasskeys { user: user.clone(), change: PasskeyChange::Reset.into() }).await?;
     report_reset(operator, &user, "passkey").await
 }
 
-async fn report_reset(operator: &Operator, user: &UserName, removed: &str) -> Result<Output, Failure> {
+async fn report_reset(operator: &Operator, user: &UserName, removed: &str) -> Result<Output, CommandError> {
     let mut lines = vec![format!("{user} has no {removed} now, and is signed out")];
 
     if operator.try_read(ReadHasOnCall).await? == Some(true) {
@@ -296,7 +296,7 @@ async fn report_reset(operator: &Operator, user: &UserName, removed: &str) -> Re
     Ok((json!({ "handle": user.as_str() }), lines))
 }
 
-async fn set_access(target: &Target, what: &Access) -> Result<Output, Failure> {
+async fn set_access(target: &Target, what: &Access) -> Result<Output, CommandError> {
     let operator = target.operator()?;
     let (Access::Guest { handle, .. } | Access::Member { handle } | Access::Unblock { handle }) = what;
     let user = account(&operator, handle).await?.user;

@@ -7,7 +7,7 @@ use super::private_channels;
 use super::target::Target;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::print;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand};
 use data_encoding::HEXLOWER;
 use lockstep_chat::{
@@ -58,15 +58,15 @@ struct SecretChange {
     remove: bool,
 }
 
-pub fn run(Webhook { what, target }: &Webhook) -> Result<ExitCode, Failure> {
+pub fn run(Webhook { what, target }: &Webhook) -> Result<ExitCode, CommandError> {
     match what {
         WebhookCommand::Create { channel, user } => create(target, channel, user),
         WebhookCommand::Secret(change) => change_secret(target, change),
     }
 }
 
-fn change_secret(target: &Target, change: &SecretChange) -> Result<ExitCode, Failure> {
-    let id = Timestamp::parse(&change.id).map_err(|reason| Failure::new(format!("{}: {reason}", change.id)))?;
+fn change_secret(target: &Target, change: &SecretChange) -> Result<ExitCode, CommandError> {
+    let id = Timestamp::parse(&change.id).map_err(|reason| CommandError::new(format!("{}: {reason}", change.id)))?;
     let drawn = if change.stdin || change.remove { None } else { Some(HEXLOWER.encode(&secrets::random::<32>()?)) };
     let text = if change.stdin { Some(read_secret()?) } else { drawn.clone() };
     let secret = text.map(|text| WebhookSecret::new(text.trim())).transpose()?.map(Concealed);
@@ -78,15 +78,15 @@ fn change_secret(target: &Target, change: &SecretChange) -> Result<ExitCode, Fai
     Ok(ExitCode::SUCCESS)
 }
 
-fn read_secret() -> Result<String, Failure> {
+fn read_secret() -> Result<String, CommandError> {
     const LINE_BYTES_MAX: u64 = 4 << 10;
     let mut line = String::new();
     let read = std::io::stdin().lock().take(LINE_BYTES_MAX).read_line(&mut line);
-    read.map_err(|error| Failure::new(format!("cannot read the secret from standard input: {error}")))?;
+    read.map_err(|error| CommandError::new(format!("cannot read the secret from standard input: {error}")))?;
     Ok(line)
 }
 
-fn create(target: &Target, channel: &str, user: &str) -> Result<ExitCode, Failure> {
+fn create(target: &Target, channel: &str, user: &str) -> Result<ExitCode, CommandError> {
     let token = secrets::generate_token()?;
     let (id, url, channel, user) = block_on(async {
         let operator = target.operator()?;
@@ -95,7 +95,7 @@ fn create(target: &Target, channel: &str, user: &str) -> Result<ExitCode, Failur
         let user = if is_missing { default } else { active(&operator, user).await? };
         let channel = find_or_create(&operator, channel).await?;
         let not_in = || {
-            Failure::new(format!(
+            CommandError::new(format!(
                 "{user} is not in the private channel {channel}; name a member with --user, or add {user} with `lockstep user admit`"
             ))
         };
@@ -123,10 +123,10 @@ fn create(target: &Target, channel: &str, user: &str) -> Result<ExitCode, Failur
 }
 
 /// A name that is neither a channel nor a title becomes a new public channel.
-async fn find_or_create(operator: &Operator, typed: &str) -> Result<ChannelName, Failure> {
+async fn find_or_create(operator: &Operator, typed: &str) -> Result<ChannelName, CommandError> {
     if let Some(known) = private_channels::find(operator, typed).await? {
         if known.is_private() && !typed.contains(known.as_str()) && !is_made_by_admin(operator, &known).await? {
-            return Err(Failure::new(format!(
+            return Err(CommandError::new(format!(
                 "{known} is a private channel with this title, and no admin created it. Check its members with \
                  `lockstep user channels`, and name it as {known}. For a public channel, write its name with #"
             )));
@@ -140,7 +140,7 @@ async fn find_or_create(operator: &Operator, typed: &str) -> Result<ChannelName,
 }
 
 /// Any other creator of a private channel could have chosen its title to catch the webhook's messages.
-async fn is_made_by_admin(operator: &Operator, channel: &ChannelName) -> Result<bool, Failure> {
+async fn is_made_by_admin(operator: &Operator, channel: &ChannelName) -> Result<bool, CommandError> {
     let all = private_channels::all(operator).await?.unwrap_or_default();
     let Some(listed) = all.into_iter().find(|listed| listed.channel.name == *channel) else { return Ok(false) };
     let names = Some(vec![listed.channel.created_by]);
@@ -149,7 +149,7 @@ async fn is_made_by_admin(operator: &Operator, channel: &ChannelName) -> Result<
     Ok(operator.read(admins).await?.total > 0)
 }
 
-async fn is_member(operator: &Operator, channel: &ChannelName, user: &UserName) -> Result<bool, Failure> {
+async fn is_member(operator: &Operator, channel: &ChannelName, user: &UserName) -> Result<bool, CommandError> {
     let joined = operator.read(ReadJoined { user: user.clone() }).await?;
     Ok(joined.iter().any(|listed| listed.conversation.channel.name == *channel))
 }

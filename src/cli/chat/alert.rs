@@ -5,7 +5,7 @@
 mod lines;
 
 use super::api::Target;
-use crate::cli::common::{Failure, terminal};
+use crate::cli::common::{CommandError, terminal};
 use clap::{Args, Subcommand};
 use lockstep_chat::ALERTS_PAGE_MAX;
 use lockstep_client::call::{self, Call};
@@ -122,7 +122,7 @@ struct Writer {
     target: Target,
 }
 
-pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     match arguments.what {
         AlertCommand::List(wanted) => list(wanted).await,
         AlertCommand::Show(Named { id, target }) => show(&target, call::alert(&id), lines::details).await,
@@ -147,7 +147,7 @@ fn handle(typed: &str) -> &str {
 
 impl Writer {
     /// Prints and returns the alert as it is after the write.
-    async fn send(self, call: Call<Value>) -> Result<Value, Failure> {
+    async fn send(self, call: Call<Value>) -> Result<Value, CommandError> {
         let alert = self.target.writer()?.ask(&call.with_key(self.key)).await?;
         terminal::print(self.target.json, &alert, [lines::alert(&alert)]);
         Ok(alert)
@@ -159,7 +159,7 @@ impl Answer {
         self,
         one: fn(&str) -> Call<Value>,
         all: fn(Option<&str>, &str) -> Call<Value>,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), CommandError> {
         if let Some(id) = &self.id {
             return self.writer.send(one(id)).await.map(drop);
         }
@@ -173,7 +173,7 @@ impl Answer {
         let after = match list["revision"].as_str() {
             Some(revision) => client.ask(&all(team, revision)).await?,
             None if list["open"] == 0 => json!({ "open": 0, "firing": 0 }),
-            None => return Err(Failure::new("--all needs a finished upgrade; answer each alert by its id")),
+            None => return Err(CommandError::new("--all needs a finished upgrade; answer each alert by its id")),
         };
         let mut shown = Vec::from_iter(lines::items(&list["alerts"]).iter().map(lines::alert));
         shown.push(format!("Before: {}. Now: {}.", counts(&list), counts(&after)));
@@ -182,20 +182,22 @@ impl Answer {
     }
 }
 
-async fn escalate(Act { id, writer }: Act) -> Result<(), Failure> {
+async fn escalate(Act { id, writer }: Act) -> Result<(), CommandError> {
     if writer.send(call::escalate_alert(&id)).await?["state"] == "resolved" {
-        return Err(Failure::new("the alert is resolved, so it rings nobody. `lockstep alert page` opens a new one"));
+        return Err(CommandError::new(
+            "the alert is resolved, so it rings nobody. `lockstep alert page` opens a new one",
+        ));
     }
     Ok(())
 }
 
-async fn show(target: &Target, call: Call<Value>, lines: fn(&Value) -> Vec<String>) -> Result<(), Failure> {
+async fn show(target: &Target, call: Call<Value>, lines: fn(&Value) -> Vec<String>) -> Result<(), CommandError> {
     let answer = target.reader()?.ask(&call).await?;
     terminal::print(target.json, &answer, lines(&answer));
     Ok(())
 }
 
-async fn list(List { resolved, team, limit, target }: List) -> Result<(), Failure> {
+async fn list(List { resolved, team, limit, target }: List) -> Result<(), CommandError> {
     let client = target.reader()?;
     let state = if resolved { "resolved" } else { "open" };
     let mut alerts: Vec<Value> = Vec::new();

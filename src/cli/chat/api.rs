@@ -1,6 +1,6 @@
 //! The arguments that all client commands share: the gateways, the user, and how long to retry.
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::terminal::{self, safe};
 use clap::Args;
 use lockstep_client::call::Call;
@@ -44,14 +44,14 @@ impl Target {
     }
 
     /// Changes a message, and prints the result.
-    pub async fn change(&self, call: Call<OneMessage>, key: Option<String>) -> Result<ExitCode, Failure> {
+    pub async fn change(&self, call: Call<OneMessage>, key: Option<String>) -> Result<ExitCode, CommandError> {
         let answer = self.writer()?.ask(&call.with_key(key).as_json()).await?;
         terminal::print(self.json, &answer, [terminal::message(&answer["message"])]);
         Ok(ExitCode::SUCCESS)
     }
 
     /// A client for writes. It waits for a gateway that is still starting.
-    pub fn writer(&self) -> Result<Client, Failure> {
+    pub fn writer(&self) -> Result<Client, CommandError> {
         let patience_s = self.patience.unwrap_or(TIMEOUT_S);
         let client = Client::of(Gateway::named_or_default(self.gateway.as_deref())?);
         let client = client.patient_for(Duration::from_secs(patience_s)).telling(move |error| {
@@ -71,7 +71,7 @@ impl Target {
     }
 
     /// A client for reads. It fails quickly if no gateway runs, unless `--patience` is given.
-    pub fn reader(&self) -> Result<Client, Failure> {
+    pub fn reader(&self) -> Result<Client, CommandError> {
         let client = self.writer()?;
         if self.patience.is_some() {
             return Ok(client);
@@ -89,7 +89,7 @@ pub async fn all_pages(
     client: &Client,
     list: &str,
     page: impl Fn(Option<&str>) -> Call<Value>,
-) -> Result<Vec<Value>, Failure> {
+) -> Result<Vec<Value>, CommandError> {
     let (mut all, mut cursor) = (Vec::new(), None::<String>);
     loop {
         let mut answer = client.ask(&page(cursor.as_deref())).await?;
@@ -109,7 +109,7 @@ fn addresses(typed: &str) -> Result<String, Error> {
     Ok(typed.to_owned())
 }
 
-impl From<Error> for Failure {
+impl From<Error> for CommandError {
     fn from(error: Error) -> Self {
         let key = match &error {
             Error::Unavailable { in_doubt: Some(key), .. } => key.as_str(),

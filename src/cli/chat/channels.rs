@@ -1,7 +1,7 @@
 //! `lockstep channels`: lists the channels by name, creates one, or changes one.
 
 use super::api::{Target, all_pages};
-use crate::cli::common::{Failure, terminal};
+use crate::cli::common::{CommandError, terminal};
 use clap::Args;
 use lockstep_client::{ChannelChange, call};
 use serde_json::{Value, json};
@@ -46,7 +46,7 @@ impl Changes {
     }
 }
 
-pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { channel, create, changes, target } = arguments;
     if let Some(name) = create {
         let answer = target.writer()?.ask(&call::create_channel(&name).as_json()).await?;

@@ -1,7 +1,7 @@
 //! `lockstep conversations`: lists the caller's conversations, begins a private one, or changes its members.
 
 use super::api::{Target, all_pages};
-use crate::cli::common::{Failure, terminal};
+use crate::cli::common::{CommandError, terminal};
 use clap::Args;
 use lockstep_client::call;
 use serde_json::{Value, json};
@@ -27,7 +27,7 @@ pub struct Arguments {
     target: Target,
 }
 
-pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { channel, create, members, add, remove, target } = arguments;
     if let Some(channel) = channel {
         let change = match (&add, &remove) {

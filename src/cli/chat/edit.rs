@@ -2,7 +2,7 @@
 
 use super::api::Target;
 use super::post;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use clap::Args;
 use lockstep_client::call;
 use std::process::ExitCode;
@@ -31,12 +31,12 @@ pub struct Delete {
     target: Target,
 }
 
-pub async fn edit(arguments: Edit) -> Result<ExitCode, Failure> {
+pub async fn edit(arguments: Edit) -> Result<ExitCode, CommandError> {
     let Edit { id, text, key, target } = arguments;
     target.change(call::edit(&id, &post::text_of(text)?), key).await
 }
 
-pub async fn delete(arguments: Delete) -> Result<ExitCode, Failure> {
+pub async fn delete(arguments: Delete) -> Result<ExitCode, CommandError> {
     let Delete { id, key, target } = arguments;
     target.change(call::delete(&id), key).await
 }

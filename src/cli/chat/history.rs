@@ -1,7 +1,7 @@
 //! `lockstep history`: shows the messages of a channel, the latest last.
 
 use super::api::Target;
-use crate::cli::common::{Failure, terminal};
+use crate::cli::common::{CommandError, terminal};
 use clap::Args;
 use lockstep_client::call;
 use serde_json::Value;
@@ -65,7 +65,7 @@ fn instant(typed: &str) -> String {
     if utc.parse::<jiff::Timestamp>().is_ok() { utc } else { typed.to_owned() }
 }
 
-pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { channel, page, target } = arguments;
     let call = call::history(&channel, &page.asked()).as_json();
     page.print(target.json, &target.reader()?.ask(&call).await?, terminal::message);

@@ -1,7 +1,7 @@
 //! `lockstep inbox`: shows the messages that are new for the caller, the latest last. It marks nothing as seen.
 
 use super::api::Target;
-use crate::cli::common::{Failure, terminal};
+use crate::cli::common::{CommandError, terminal};
 use clap::Args;
 use lockstep_client::call;
 use serde_json::{Value, json};
@@ -36,7 +36,7 @@ fn line(item: &Value) -> String {
     format!("{label}  {}", terminal::message_with_channel(&item["message"]))
 }
 
-pub async fn run(Arguments { saved, done, limit, target }: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(Arguments { saved, done, limit, target }: Arguments) -> Result<ExitCode, CommandError> {
     if let Some(id) = done {
         let answer = target.writer()?.ask(&call::done(&id, true)).await?;
         terminal::print(target.json, &answer, [format!("{} is done.", terminal::safe(&id))]);

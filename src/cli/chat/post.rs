@@ -1,7 +1,7 @@
 //! `lockstep post`: posts a message.
 
 use super::api::Target;
-use crate::cli::common::{Failure, terminal};
+use crate::cli::common::{CommandError, terminal};
 use crate::cli::{Command, CommandLine};
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Args, CommandFactory, Parser};
@@ -73,14 +73,16 @@ pub fn refusal(typed: &[OsString], mut error: clap::Error) -> clap::Error {
     }
 }
 
-pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { channel, text, thread, broadcast, files, key, target } = arguments;
     let (text, client) = (text_of(text)?, target.writer()?);
     // A retry must find the same files, so their keys are derived from the message's key.
     let key = key.or_else(|| (!files.is_empty()).then(fresh_key));
     let mut beside = PostOptions { thread, broadcast, files: Vec::new() };
     if files.len() > FILES_MAX {
-        return Err(Failure::new(format!("a message has at most {FILES_MAX} files; post the others in a second one")));
+        return Err(CommandError::new(format!(
+            "a message has at most {FILES_MAX} files; post the others in a second one"
+        )));
     }
     let bytes_max = file_bytes_max(&client, &files).await?;
     let contents = files.iter().map(|path| content_of(path, bytes_max)).collect::<Result<Vec<_>, _>>()?;
@@ -105,7 +107,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
 }
 
 /// The size limit of a file. Only large files, and pipes of unknown size, are worth a request.
-async fn file_bytes_max(client: &Client, files: &[PathBuf]) -> Result<u64, Failure> {
+async fn file_bytes_max(client: &Client, files: &[PathBuf]) -> Result<u64, CommandError> {
     let small = u64::from(SMALL_FILE_BYTES_MAX);
     if !files.iter().filter_map(|path| path.metadata().ok()).any(|file| !file.is_file() || file.len() > small) {
         return Ok(small);
@@ -118,7 +120,7 @@ async fn file_bytes_max(client: &Client, files: &[PathBuf]) -> Result<u64, Failu
 }
 
 /// Reads a file to attach, but no more than a message can take.
-fn content_of(path: &Path, bytes_max: u64) -> Result<Vec<u8>, Failure> {
+fn content_of(path: &Path, bytes_max: u64) -> Result<Vec<u8>, CommandError> {
     let mut content = Vec::new();
     let read =
         std::fs::File::open(path).and_then(|file| file.take(bytes_max.saturating_add(1)).read_to_end(&mut content));
@@ -131,18 +133,18 @@ fn content_of(path: &Path, bytes_max: u64) -> Result<Vec<u8>, Failure> {
         }
         Ok(_) => return Ok(content),
     };
-    Err(Failure::new(format!("{} {problem}", path.display())))
+    Err(CommandError::new(format!("{} {problem}", path.display())))
 }
 
 /// The text of an argument, or of the standard input.
-pub fn text_of(typed: String) -> Result<String, Failure> {
+pub fn text_of(typed: String) -> Result<String, CommandError> {
     Ok(clean(if typed == "-" { read_input()? } else { typed }))
 }
 
-fn read_input() -> Result<String, Failure> {
+fn read_input() -> Result<String, CommandError> {
     let mut text = String::new();
     let read = std::io::stdin().lock().read_to_string(&mut text);
-    read.map_err(|e| Failure::new(format!("the standard input cannot be read as text: {e}")))?;
+    read.map_err(|e| CommandError::new(format!("the standard input cannot be read as text: {e}")))?;
     // Some programs begin their output with a byte order mark.
     let text = text.strip_prefix('\u{feff}').unwrap_or(&text);
     Ok(text.strip_suffix('\n').unwrap_or(text).to_owned())

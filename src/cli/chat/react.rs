@@ -1,7 +1,7 @@
 //! `lockstep react`: reacts to a message, or takes the reaction back.
 
 use super::api::Target;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use clap::Args;
 use lockstep_client::call;
 use std::process::ExitCode;
@@ -23,7 +23,7 @@ pub struct Arguments {
     target: Target,
 }
 
-pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { id, name, remove, key, target } = arguments;
     target.change(call::react(&id, &name, !remove), key).await
 }

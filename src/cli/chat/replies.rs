@@ -2,7 +2,7 @@
 
 use super::api::Target;
 use super::history::Page;
-use crate::cli::common::{Failure, terminal};
+use crate::cli::common::{CommandError, terminal};
 use clap::Args;
 use lockstep_client::call;
 use std::process::ExitCode;
@@ -17,7 +17,7 @@ pub struct Arguments {
     target: Target,
 }
 
-pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { id, page, target } = arguments;
     page.print(
         target.json,

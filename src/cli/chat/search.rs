@@ -1,7 +1,7 @@
 //! `lockstep search`: finds messages by their words, the latest last.
 
 use super::api::Target;
-use crate::cli::common::{Failure, terminal};
+use crate::cli::common::{CommandError, terminal};
 use clap::Args;
 use lockstep_client::call;
 use serde_json::{Value, json};
@@ -22,7 +22,7 @@ pub struct Arguments {
     target: Target,
 }
 
-pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { words, limit, before, target } = arguments;
     let (words, client) = (words.join(" "), target.reader()?);
     let mut page = call::Page { limit: Some(limit), before, ..call::Page::default() };

@@ -1,7 +1,7 @@
 //! `lockstep star`: stars a message, or takes the star back.
 
 use super::api::Target;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use clap::Args;
 use lockstep_client::call;
 use std::process::ExitCode;
@@ -20,7 +20,7 @@ pub struct Arguments {
     target: Target,
 }
 
-pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { id, remove, key, target } = arguments;
     target.change(call::star(&id, !remove), key).await
 }

@@ -3,7 +3,7 @@
 
 use super::api::Target;
 use super::history::Page;
-use crate::cli::common::{Failure, terminal};
+use crate::cli::common::{CommandError, terminal};
 use clap::Args;
 use lockstep_client::call;
 use serde_json::Value;
@@ -22,7 +22,7 @@ pub struct Arguments {
     target: Target,
 }
 
-pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { channel, by, page, target } = arguments;
     let asked = page.asked();
     let (call, line): (_, fn(&Value) -> String) = match channel {

@@ -1,7 +1,7 @@
 //! `lockstep tail`: follows channels in the terminal, through failovers of data nodes and gateways.
 
 use super::api::Target;
-use crate::cli::common::{Failure, terminal};
+use crate::cli::common::{CommandError, terminal};
 use clap::Args;
 use lockstep_client::Event;
 use lockstep_console::output::{complain, say, until_gone};
@@ -20,7 +20,7 @@ pub struct Arguments {
 }
 
 /// Prints events until the process is stopped or its output is closed.
-pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { channels, after, target } = arguments;
     let channels: Vec<&str> = channels.iter().map(String::as_str).collect();
     let mut events = target.reader()?.follow(&channels, after.as_deref());

@@ -3,7 +3,7 @@
 //! The operator carries the statements between the stopped nodes. `crates/protocol/src/storage/abort.rs` has the rules.
 
 use super::recover::{become_owner, open_engine};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::settings_file::{self, Wanted};
 use crate::settings::{Role, Settings};
 use clap::Args;
@@ -26,13 +26,13 @@ pub struct Arguments {
     config: Option<PathBuf>,
 }
 
-impl From<AbortError> for Failure {
+impl From<AbortError> for CommandError {
     fn from(error: AbortError) -> Self {
         Self::new(error.to_string())
     }
 }
 
-pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
+pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let given = arguments.statements.iter().zip(1..).map(|(word, number)| parse(word, number));
     let given = given.collect::<Result<Vec<_>, _>>()?;
     let config = settings_file::find(arguments.config.as_deref(), Wanted::DataNode)?;
@@ -53,9 +53,9 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn parse(word: &str, number: usize) -> Result<Statement, Failure> {
+fn parse(word: &str, number: usize) -> Result<Statement, CommandError> {
     let statement = BASE32_NOPAD.decode(word.as_bytes()).ok().and_then(|bytes| unseal(&bytes).ok());
-    statement.ok_or_else(|| Failure::usage(format!("statement {number} is damaged. Copy it again, as one word")))
+    statement.ok_or_else(|| CommandError::usage(format!("statement {number} is damaged. Copy it again, as one word")))
 }
 
 /// Names no content, which may be private. The standard output is left to the statement.

@@ -10,7 +10,7 @@
 use crate::cli::common::peer_key::peer_key;
 use crate::cli::common::settings_file::{self, Wanted};
 use crate::cli::common::terminal::safe;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use crate::settings::{Role, Settings};
 use clap::Args;
 use lockstep_actors::gateway::{Leading, NodePort};
@@ -36,7 +36,7 @@ pub struct Arguments {
     config: Option<PathBuf>,
 }
 
-pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
+pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let (settings, role) = Settings::load_any(&settings_file::find(arguments.config.as_deref(), Wanted::Process)?)?;
     let said = match role {
         Role::Gateway => block_on(gateway(settings.gateway.listen)),
@@ -52,24 +52,24 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-async fn gateway(listen: SocketAddr) -> Result<String, Failure> {
+async fn gateway(listen: SocketAddr) -> Result<String, CommandError> {
     let client = Client::new(&here(listen).to_string())?.asking_once(TIMEOUT);
-    client.ask(&call::ready()).await.map_err(|error| Failure::new(safe(&error.to_string())))?;
+    client.ask(&call::ready()).await.map_err(|error| CommandError::new(safe(&error.to_string())))?;
     Ok("ready".to_owned())
 }
 
-async fn node(address: Address, key: PeerKey) -> Result<String, Failure> {
+async fn node(address: Address, key: PeerKey) -> Result<String, CommandError> {
     let asked = RequestClient::new(&key, "health", None).leading(&address, ViewNumber(u64::MAX));
     let answer = tokio::time::timeout(TIMEOUT, asked).await;
-    let answer = answer.map_err(|_| Failure::new(format!("{address}: no answer in {} s", TIMEOUT.as_secs())))?;
-    describe(&answer.map_err(|error| Failure::new(format!("{address}: {error}")))?)
+    let answer = answer.map_err(|_| CommandError::new(format!("{address}: no answer in {} s", TIMEOUT.as_secs())))?;
+    describe(&answer.map_err(|error| CommandError::new(format!("{address}: {error}")))?)
 }
 
-fn describe(leading: &Leading) -> Result<String, Failure> {
+fn describe(leading: &Leading) -> Result<String, CommandError> {
     match (leading.cluster, leading.serving) {
         (Some(cluster), Some(view)) => Ok(format!("of cluster {cluster}, primary in view {view}")),
         (Some(cluster), None) => Ok(format!("of cluster {cluster}, not the primary")),
-        (None, _) => Err(Failure::new("the node answers, but belongs to no cluster yet")),
+        (None, _) => Err(CommandError::new("the node answers, but belongs to no cluster yet")),
     }
 }
 

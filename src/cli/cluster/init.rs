@@ -3,7 +3,7 @@
 //!
 //! Each process has a folder with all of its files. The folder has the same path on the machine where the process runs.
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::settings_file::SETTINGS_FILE;
 use crate::cli::server::unit::{PROGRAMS, UNPRIVILEGED_PORT_MIN, Unit, installed_program};
 use clap::Args;
@@ -104,12 +104,12 @@ struct Member {
     own: String,
 }
 
-pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
+pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { dir, nodes, gateways } = arguments;
     refuse_duplicates(nodes, gateways)?;
     let dir = std::path::absolute(dir).map_err(|error| failed(dir, &error))?;
     if fs::read_dir(&dir).is_ok_and(|mut entries| entries.next().is_some()) {
-        return Err(Failure::new(format!("{} is not empty; name a new folder", dir.display())));
+        return Err(CommandError::new(format!("{} is not empty; name a new folder", dir.display())));
     }
     let members = members(&dir, nodes, gateways);
     let secret = lockstep_setup::generate_secret()?;
@@ -144,12 +144,12 @@ fn all_endpoints(nodes: &[HostPort], gateways: &[HostPort]) -> Vec<HostPort> {
     nodes.iter().chain(gateways).cloned().chain(gateways.iter().map(witness)).collect()
 }
 
-fn refuse_duplicates(nodes: &[HostPort], gateways: &[HostPort]) -> Result<(), Failure> {
+fn refuse_duplicates(nodes: &[HostPort], gateways: &[HostPort]) -> Result<(), CommandError> {
     let mut all = all_endpoints(nodes, gateways);
     while let Some(one) = all.pop() {
         if all.contains(&one) {
             let address = one.address(one.port);
-            return Err(Failure::new(format!(
+            return Err(CommandError::new(format!(
                 "two processes would use {address}; give them ports, such as {}",
                 one.address(one.port.saturating_add(1))
             )));
@@ -208,12 +208,12 @@ fn settings(folder: &Path, member: &Member, seeds: &[String]) -> String {
     )
 }
 
-fn failed(path: &Path, error: &dyn Display) -> Failure {
-    Failure::new(format!("{} cannot be written: {error}", path.display()))
+fn failed(path: &Path, error: &dyn Display) -> CommandError {
+    CommandError::new(format!("{} cannot be written: {error}", path.display()))
 }
 
 /// Writes a new file that only its owner can read.
-fn write(path: &Path, text: &str) -> Result<(), Failure> {
+fn write(path: &Path, text: &str) -> Result<(), CommandError> {
     let written = || {
         if let Some(folder) = path.parent() {
             fs::DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
@@ -225,7 +225,7 @@ fn write(path: &Path, text: &str) -> Result<(), Failure> {
 }
 
 /// Creates the top folder with the one file that everybody may read. The services must be able to pass through it.
-fn write_public(dir: &Path, authority: &Authority) -> Result<(), Failure> {
+fn write_public(dir: &Path, authority: &Authority) -> Result<(), CommandError> {
     let file = dir.join(CLIENTS_FILE);
     let is_new = !dir.exists();
     let written = || {

@@ -4,7 +4,7 @@
 //! cluster's secret. Both ways give the JSON of the client API.
 
 use crate::cli::chat::api::Target;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::{self, Wanted};
 use clap::Args;
@@ -47,7 +47,7 @@ pub enum Inspector {
 }
 
 impl Inspector {
-    pub fn new(Connection { config, target }: &Connection) -> Result<Self, Failure> {
+    pub fn new(Connection { config, target }: &Connection) -> Result<Self, CommandError> {
         let patience = Duration::from_secs(target.patience.unwrap_or(TIMEOUT_S));
         let has_settings = || settings_file::is_variable_set() || settings_file::finds_only_a_server();
         if config.is_none() && (target.names_gateway() || !has_settings()) {
@@ -58,7 +58,7 @@ impl Inspector {
     }
 
     /// As `GET /v1/cluster`.
-    pub async fn cluster(&self) -> Result<Value, Failure> {
+    pub async fn cluster(&self) -> Result<Value, CommandError> {
         match self {
             Self::Gateways(client) => client.ask(&call::cluster().as_json()).await.map_err(with_config_hint),
             Self::PeerPorts(operator) => {
@@ -112,22 +112,22 @@ impl Inspector {
     }
 
     /// As `GET /v1/cluster/changes`.
-    pub async fn changes(&self, limit: u32) -> Result<Value, Failure> {
+    pub async fn changes(&self, limit: u32) -> Result<Value, CommandError> {
         match self {
             Self::Gateways(client) => client.ask(&call::changes(limit).as_json()).await.map_err(with_config_hint),
             Self::PeerPorts(operator) => {
                 // The report also finds the data nodes that the seeds do not name.
                 let report = operator.report_when(|report| report.view.is_some()).await;
                 let changes = operator.gateway.view_changes(limit as usize).await;
-                Ok(json!(ChangesJson::from(&changes.ok_or_else(|| Failure::unavailable(&report))?[..])))
+                Ok(json!(ChangesJson::from(&changes.ok_or_else(|| CommandError::unavailable(&report))?[..])))
             }
         }
     }
 }
 
-fn with_config_hint(error: Error) -> Failure {
-    Failure::new(format!(
+fn with_config_hint(error: Error) -> CommandError {
+    CommandError::new(format!(
         "{}. With --config FILE, this command needs no gateway and no token. On a machine of the cluster, --config alone finds the file",
-        Failure::from(error)
+        CommandError::from(error)
     ))
 }

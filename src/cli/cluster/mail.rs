@@ -1,7 +1,7 @@
 //! `lockstep mail test`: sends one mail with a gateway's settings, and names what is wrong. Without a quorum, a
 //! server uses its last copy of the team's settings.
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::{self, Wanted};
 use crate::settings::{Role, Settings};
@@ -37,14 +37,16 @@ enum MailCommand {
     },
 }
 
-pub async fn run(Arguments { what: MailCommand::Test { address, config } }: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(
+    Arguments { what: MailCommand::Test { address, config } }: Arguments,
+) -> Result<ExitCode, CommandError> {
     let address = names::email(&address)?;
     let file = settings_file::find(config.as_deref(), Wanted::Gateway)?;
     let settings = Settings::load(Some(&file), Role::Gateway)?;
     let outgoing = settings.outgoing()?;
     let mailer = match outgoing.mailer {
         Some(own) => own,
-        None => Mailer::of_team(team_server(&file).await?, outgoing.policy).map_err(Failure::new)?,
+        None => Mailer::of_team(team_server(&file).await?, outgoing.policy).map_err(CommandError::new)?,
     };
     let url = settings.gateway_url();
     mail::test(&mailer, Some(address.as_str()), &url).await?;
@@ -60,10 +62,10 @@ pub async fn run(Arguments { what: MailCommand::Test { address, config } }: Argu
     Ok(ExitCode::SUCCESS)
 }
 
-async fn team_server(file: &Path) -> Result<Server, Failure> {
-    let read = async { Ok::<_, Failure>(Operator::new(file, PATIENCE)?.service().read_vault_or_empty().await?) };
+async fn team_server(file: &Path) -> Result<Server, CommandError> {
+    let read = async { Ok::<_, CommandError>(Operator::new(file, PATIENCE)?.service().read_vault_or_empty().await?) };
     let off = |rest: &str| {
-        Failure::new(format!(
+        CommandError::new(format!(
             "{}: mail is off{rest}. Run `lockstep set mail`, or set `mail.host` and `mail.from`",
             file.display()
         ))

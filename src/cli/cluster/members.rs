@@ -10,7 +10,7 @@
 use crate::cli::common::operator::{NODE_TIMEOUT, Operator, POLL_INTERVAL};
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::safe;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use clap::Args;
 use lockstep_actors::gateway::{ClientRequest, ClusterReport, GatewayHandle, NodePort};
 use lockstep_chat::{Act, Label};
@@ -71,7 +71,7 @@ pub struct Upgrade {
 }
 
 /// Removes a node for good.
-pub fn remove(arguments: &Remove) -> Result<ExitCode, Failure> {
+pub fn remove(arguments: &Remove) -> Result<ExitCode, CommandError> {
     block_on(async {
         let operator = Operator::of(&arguments.target)?;
         let voters = match &arguments.machine {
@@ -94,14 +94,14 @@ pub fn remove(arguments: &Remove) -> Result<ExitCode, Failure> {
 }
 
 /// Starts or ends the drain of a node.
-pub fn drain(arguments: &Drain) -> Result<ExitCode, Failure> {
+pub fn drain(arguments: &Drain) -> Result<ExitCode, CommandError> {
     let said = block_on(async { Operator::of(&arguments.target)?.drain(arguments.node, !arguments.end).await })?;
     say(said);
     Ok(ExitCode::SUCCESS)
 }
 
 /// Finishes an upgrade: raises the cluster version.
-pub fn upgrade(arguments: &Upgrade) -> Result<ExitCode, Failure> {
+pub fn upgrade(arguments: &Upgrade) -> Result<ExitCode, CommandError> {
     let said = block_on(async { Operator::of(&arguments.target)?.upgrade().await })?;
     say(said);
     Ok(ExitCode::SUCCESS)
@@ -119,12 +119,12 @@ fn data_node(text: &str) -> Result<NodeId, String> {
 }
 
 impl Operator {
-    pub(super) fn of(target: &Target) -> Result<Self, Failure> {
+    pub(super) fn of(target: &Target) -> Result<Self, CommandError> {
         Self::new(&target.config.find()?, Duration::from_secs(target.patience))
     }
 
     /// The data nodes come first, so that a refusal leaves the machine whole.
-    async fn voters_on(&self, typed: &str) -> Result<Vec<Voter>, Failure> {
+    async fn voters_on(&self, typed: &str) -> Result<Vec<Voter>, CommandError> {
         let bulletins: Bulletins = self.service().read_vault_or_empty().await?;
         let report = self.gateway.cluster().await;
         let all = machines::all(&report, &bulletins.names);
@@ -132,10 +132,10 @@ impl Operator {
             |machine: &&Machine<'_>| [&machine.host, &machine.name].iter().any(|name| name.eq_ignore_ascii_case(typed));
         let Some(machine) = all.iter().find(is_meant) else {
             let known = Vec::from_iter(all.iter().map(Machine::title)).join(", ");
-            return Err(Failure::new(safe(&format!("the cluster has no machine {typed}. It has {known}"))));
+            return Err(CommandError::new(safe(&format!("the cluster has no machine {typed}. It has {known}"))));
         };
         if all.iter().all(|other| other.host == machine.host || other.nodes.is_empty()) {
-            return Err(Failure::new(safe(&format!(
+            return Err(CommandError::new(safe(&format!(
                 "{} has all copies of the data. First add another machine",
                 machine.title()
             ))));
@@ -144,7 +144,7 @@ impl Operator {
         let is_down = |machine: &Machine<'_>| machine.state() == State::Down;
         if let Some(dead) = all.iter().find(|other| is_down(other)).filter(|_| !is_down(machine)) {
             let (dead, typed) = (dead.title(), machine.title());
-            return Err(Failure::new(safe(&format!(
+            return Err(CommandError::new(safe(&format!(
                 "{typed} runs, but {dead} does not answer. First start or remove that one"
             ))));
         }
@@ -167,7 +167,7 @@ impl Operator {
     }
 
     /// Makes the data nodes forget a gateway that never voted. Returns None if they know no such gateway.
-    async fn forget(&self, name: String) -> Option<Result<String, Failure>> {
+    async fn forget(&self, name: String) -> Option<Result<String, CommandError>> {
         let is_heard = |report: &ClusterReport| report.gateway_contacts().any(|gateway| gateway.name == name);
         let runs =
             |report: &ClusterReport| is_heard(report) && report.missing_gateways().iter().all(|one| one.name != name);
@@ -175,7 +175,9 @@ impl Operator {
         let begin = Instant::now();
         let report = self.report_when(|report| !runs(report) || begin.elapsed() > NODE_TIMEOUT).await;
         if runs(&report) {
-            return Some(Err(Failure::new(format!("{name} still runs, and has no vote to remove. Stop it first"))));
+            return Some(Err(CommandError::new(format!(
+                "{name} still runs, and has no vote to remove. Stop it first"
+            ))));
         }
         // The data nodes forget a silent gateway, but not the data node of the same server.
         let twin = name.strip_prefix("gateway-").and_then(|number| data_node(number).ok()).map(Voter::Replica);
@@ -205,7 +207,7 @@ impl Operator {
         self.service().change_vault(|chores: &mut Chores| chores.forget(process)).await.unwrap_or(false)
     }
 
-    async fn remove(&self, voter: Voter) -> Result<String, Failure> {
+    async fn remove(&self, voter: Voter) -> Result<String, CommandError> {
         let answer = self.call(ClientRequest::Operator(OperatorRequest::Remove { voter: voter.clone() })).await?;
         if let Answer::Operator(OperatorAnswer::Refused(OperatorRefusal::Unknown { voter: Voter::Witness(name) })) =
             &answer
@@ -227,12 +229,12 @@ impl Operator {
         Ok(format!("{voter} is removed for good, and out of view {}: {}{rest}", view.number, copies(&view)))
     }
 
-    async fn upgrade(&self) -> Result<String, Failure> {
+    async fn upgrade(&self) -> Result<String, CommandError> {
         // A primary of the first release does not know this request.
         let report = self.gateway.cluster().await;
         if let Some(old) = report.primary().filter(|primary| primary.speaks < NEWEST) {
             let voter = &old.me.voter;
-            return Err(Failure::new(format!(
+            return Err(CommandError::new(format!(
                 "{voter} still runs an older program, and is the primary. Restart it with the new one"
             )));
         }
@@ -242,7 +244,7 @@ impl Operator {
         ))
     }
 
-    pub async fn drain(&self, id: NodeId, on: bool) -> Result<String, Failure> {
+    pub async fn drain(&self, id: NodeId, on: bool) -> Result<String, CommandError> {
         let voter = Voter::Replica(id);
         let address = self.address_of(&voter).await?;
         self.tell_node(&voter, &address, OperatorRequest::Drain { on }).await?;
@@ -262,14 +264,14 @@ impl Operator {
         voter: &Voter,
         address: &Address,
         call: OperatorRequest,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), CommandError> {
         let asked = self.port.call(address, ViewNumber(u64::MAX), ClientRequest::Operator(call));
         let answer = tokio::time::timeout(NODE_TIMEOUT, asked).await;
-        let answer = answer.map_err(|_| Failure::new(format!("{voter} does not answer at {address}")))?;
-        require_success(answer.map_err(|failed| Failure::new(format!("{voter} at {address}: {failed}")))?.answer)
+        let answer = answer.map_err(|_| CommandError::new(format!("{voter} does not answer at {address}")))?;
+        require_success(answer.map_err(|failed| CommandError::new(format!("{voter} at {address}: {failed}")))?.answer)
     }
 
-    async fn address_of(&self, voter: &Voter) -> Result<Address, Failure> {
+    async fn address_of(&self, voter: &Voter) -> Result<Address, CommandError> {
         let report = self.gateway.cluster().await;
         let is_it = |node: &&lockstep_actors::gateway::NodeAnswer| node.voter.as_ref() == Some(voter);
         if let Some(node) = report.nodes.iter().find(is_it) {
@@ -285,13 +287,13 @@ impl Operator {
             }
         }
         if report.view.is_none() {
-            return Err(Failure::unavailable(&report));
+            return Err(CommandError::unavailable(&report));
         }
-        Err(Failure::new(format!("{voter} was not found; `lockstep status` lists the nodes")))
+        Err(CommandError::new(format!("{voter} was not found; `lockstep status` lists the nodes")))
     }
 
     /// Waits until a primary serves in a view without `voter`.
-    async fn wait_until_out_of_view(&self, voter: &Voter, timeout_advice: &str) -> Result<Arc<View>, Failure> {
+    async fn wait_until_out_of_view(&self, voter: &Voter, timeout_advice: &str) -> Result<Arc<View>, CommandError> {
         let begin = Instant::now();
         loop {
             let report = self.gateway.cluster().await;
@@ -300,7 +302,9 @@ impl Operator {
             }
             if begin.elapsed() > self.patience {
                 let waited = self.patience.as_secs();
-                return Err(Failure::new(format!("{voter} is still in the view after {waited} s: {timeout_advice}")));
+                return Err(CommandError::new(format!(
+                    "{voter} is still in the view after {waited} s: {timeout_advice}"
+                )));
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         }
@@ -313,9 +317,9 @@ pub fn served(report: &ClusterReport) -> Option<Arc<View>> {
     status.view.clone().filter(|view| status.serving == Some(view.number))
 }
 
-fn require_success(answer: Answer) -> Result<(), Failure> {
+fn require_success(answer: Answer) -> Result<(), CommandError> {
     match answer {
-        Answer::Operator(OperatorAnswer::Refused(refusal)) => Err(Failure::new(format!("refused: {refusal}"))),
+        Answer::Operator(OperatorAnswer::Refused(refusal)) => Err(CommandError::new(format!("refused: {refusal}"))),
         Answer::Operator(
             OperatorAnswer::Removed
             | OperatorAnswer::Draining
@@ -323,8 +327,8 @@ fn require_success(answer: Answer) -> Result<(), Failure> {
             | OperatorAnswer::Upgraded { .. }
             | OperatorAnswer::Prepared { .. },
         ) => Ok(()),
-        Answer::Failed(error) => Err(Failure::new(format!("{error}; it is safe to run the command again"))),
-        Answer::Written(..) | Answer::Read(..) => Err(Failure::unexpected_answer()),
+        Answer::Failed(error) => Err(CommandError::new(format!("{error}; it is safe to run the command again"))),
+        Answer::Written(..) | Answer::Read(..) => Err(CommandError::unexpected_answer()),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::cli::common::interruption::on_interruption;
 use crate::cli::common::peer_key::peer_key_at;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use crate::gateway::{self, GatewayPlan};
 use crate::node::{EXIT_REMOVED, NodePlan, Stopped};
 use crate::settings::{Role, Settings};
@@ -42,38 +42,40 @@ pub struct Arguments {
 }
 
 /// Runs a data node until it is told to stop.
-pub fn node(arguments: &Arguments) -> Result<ExitCode, Failure> {
+pub fn node(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let (settings, _pid_file) = begin(arguments, Role::Node)?;
     refuse_unfinished_restore(&settings.node.data_dir)?;
-    let stopped = block_on(crate::node::run(node_plan(&settings)?, settings.metrics_listen())).map_err(Failure::new)?;
+    let stopped =
+        block_on(crate::node::run(node_plan(&settings)?, settings.metrics_listen())).map_err(CommandError::new)?;
     Ok(exit_code(stopped))
 }
 
 /// Runs a gateway until it is told to stop.
-pub fn gateway(arguments: &Arguments) -> Result<ExitCode, Failure> {
+pub fn gateway(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let (settings, _pid_file) = begin(arguments, Role::Gateway)?;
     let plan = gateway_plan(&settings, &arguments.config)?;
     let outgoing = settings.outgoing()?;
     let stopped =
         block_on(gateway::run(plan, |handle| gateway::mount(gateway::client_api(handle, &settings, outgoing))));
-    Ok(exit_code(stopped.map_err(Failure::new)?))
+    Ok(exit_code(stopped.map_err(CommandError::new)?))
 }
 
 /// Runs the media process of a gateway, until that gateway ends.
-pub fn media(listen: std::net::SocketAddr) -> Result<ExitCode, Failure> {
+pub fn media(listen: std::net::SocketAddr) -> Result<ExitCode, CommandError> {
     // A terminal and systemd signal this process with its gateway, which needs it until the calls have moved.
     on_interruption(|| {})?;
 
-    lockstep_media::process::run(listen).map_err(|error| Failure::new(format!("the media process ends: {error}")))?;
+    lockstep_media::process::run(listen)
+        .map_err(|error| CommandError::new(format!("the media process ends: {error}")))?;
     Ok(ExitCode::SUCCESS)
 }
 
-pub fn decode(page_type: Option<&str>) -> Result<ExitCode, Failure> {
+pub fn decode(page_type: Option<&str>) -> Result<ExitCode, CommandError> {
     if cfg!(debug_assertions) && std::env::var_os("LOCKSTEP_TEST_ENDLESS_DECODER").is_some() {
         std::thread::sleep(std::time::Duration::from_secs(60));
     }
 
-    decoder::run(page_type).map_err(|error| Failure::new(format!("the decoder of previews ends: {error}")))?;
+    decoder::run(page_type).map_err(|error| CommandError::new(format!("the decoder of previews ends: {error}")))?;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -81,11 +83,11 @@ pub fn decode(page_type: Option<&str>) -> Result<ExitCode, Failure> {
 pub const DRAFT: &str = "restoring";
 
 /// The node would begin an empty cluster, which looks as if the backup had been empty.
-pub fn refuse_unfinished_restore(data_dir: &std::path::Path) -> Result<(), Failure> {
+pub fn refuse_unfinished_restore(data_dir: &std::path::Path) -> Result<(), CommandError> {
     let draft = data_dir.join(DRAFT);
     if draft.exists() && !data_dir.join("engine").exists() {
         let (shown, draft) = (data_dir.display(), draft.display());
-        return Err(Failure::new(format!(
+        return Err(CommandError::new(format!(
             "a restore into {shown} is not finished; run `lockstep restore` again, or remove {draft} to start without data"
         )));
     }
@@ -99,12 +101,12 @@ pub fn exit_code(stopped: Stopped) -> ExitCode {
     }
 }
 
-pub fn node_plan(settings: &Settings) -> Result<NodePlan, Failure> {
+pub fn node_plan(settings: &Settings) -> Result<NodePlan, CommandError> {
     let config = voter_config(settings, settings.node_voter(), settings.node_address(), &settings.node.data_dir);
     Ok(NodePlan { config, listen: settings.node.listen, key: peer_key_at(settings, Some(settings.node_address()))? })
 }
 
-pub fn gateway_plan(settings: &Settings, file: &Path) -> Result<GatewayPlan, Failure> {
+pub fn gateway_plan(settings: &Settings, file: &Path) -> Result<GatewayPlan, CommandError> {
     let witness_address = settings.witness_voter().map(|_| settings.witness_address());
     let key = peer_key_at(settings, witness_address.clone())?;
     let witness = settings.witness_voter().map(|voter| NodePlan {
@@ -161,7 +163,7 @@ fn voter_config(settings: &Settings, voter: Voter, address: Address, data_dir: &
     }
 }
 
-fn begin(arguments: &Arguments, role: Role) -> Result<(Settings, Option<PidFile>), Failure> {
+fn begin(arguments: &Arguments, role: Role) -> Result<(Settings, Option<PidFile>), CommandError> {
     let mut settings = Settings::load(Some(&arguments.config), role)?;
     prepare(&mut settings, role);
     let pid_file = arguments.pid_file.as_deref().map(PidFile::write).transpose()?;
@@ -206,8 +208,8 @@ struct PidFile {
 }
 
 impl PidFile {
-    fn write(path: &Path) -> Result<Self, Failure> {
-        let failed = |error: &dyn Display| Failure::new(format!("the pid file {}: {error}", path.display()));
+    fn write(path: &Path) -> Result<Self, CommandError> {
+        let failed = |error: &dyn Display| CommandError::new(format!("the pid file {}: {error}", path.display()));
         let file = File::options().read(true).write(true).create(true).truncate(false).open(path);
         let mut file = file.map_err(|error| failed(&error))?;
         file.try_lock().map_err(|error| match error {

@@ -9,7 +9,7 @@
 
 mod newer_backup;
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::settings_file::{self, Wanted};
 use crate::settings::{Role, Settings};
 use clap::Args;
@@ -47,14 +47,14 @@ pub struct Arguments {
     config: Option<PathBuf>,
 }
 
-impl From<StorageError> for Failure {
+impl From<StorageError> for CommandError {
     fn from(error: StorageError) -> Self {
         Self::new(error.to_string())
     }
 }
 
 /// Asks on the terminal, and recovers or changes nothing.
-pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
+pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let config = settings_file::find(arguments.config.as_deref(), Wanted::DataNode)?;
     let settings = Settings::load(Some(&config), Role::Node)?;
     become_owner(&settings.node.data_dir)?;
@@ -66,12 +66,12 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
 }
 
 /// Even a look at the data writes files, and the node could not open those of root. So root acts as the directory's owner.
-pub(super) fn become_owner(data_dir: &Path) -> Result<(), Failure> {
+pub(super) fn become_owner(data_dir: &Path) -> Result<(), CommandError> {
     let Some(about) = data_dir.metadata().ok().filter(|about| geteuid().is_root() && about.uid() != 0) else {
         return Ok(());
     };
     setgid(about.gid().into()).and_then(|()| setuid(about.uid().into())).map_err(|error| {
-        Failure::new(format!("cannot act as the owner of {}: {error}; run this as that user", data_dir.display()))
+        CommandError::new(format!("cannot act as the owner of {}: {error}; run this as that user", data_dir.display()))
     })
 }
 
@@ -81,10 +81,10 @@ fn recover(
     config: &Path,
     input: &mut impl BufRead,
     output: &mut impl Write,
-) -> Result<ExitCode, Failure> {
+) -> Result<ExitCode, CommandError> {
     let (mut storage, recovered) = open(&settings.node.data_dir, settings.node_voter(), &settings.limits())?;
     let plan = Plan::new(&recovered, NodeId(settings.node.id), settings.node_address())?;
-    let said = |e: std::io::Error| Failure::new(format!("cannot use the terminal: {e}"));
+    let said = |e: std::io::Error| CommandError::new(format!("cannot use the terminal: {e}"));
     for line in &plan.lines {
         writeln!(output, "{line}").map_err(said)?;
     }
@@ -112,36 +112,37 @@ fn recover(
 }
 
 /// Opens the storage of a stopped data node.
-pub fn open(data_dir: &Path, voter: Voter, limits: &Limits) -> Result<(Storage<Engine>, Recovered), Failure> {
+pub fn open(data_dir: &Path, voter: Voter, limits: &Limits) -> Result<(Storage<Engine>, Recovered), CommandError> {
     Ok(Storage::open(open_engine(data_dir)?, voter, fresh_incarnation()?, limits)?)
 }
 
 /// Unlike `open`, it applies no entry.
-pub(super) fn open_engine(data_dir: &Path) -> Result<Engine, Failure> {
+pub(super) fn open_engine(data_dir: &Path) -> Result<Engine, CommandError> {
     refuse_empty(data_dir)?;
     crate::cli::cluster::process::refuse_unfinished_restore(data_dir)?;
     Ok(Engine::open(data_dir, FaultPlan::default()).map_err(StorageError::from)?)
 }
 
 /// Opening a missing or empty directory would create a new store.
-fn refuse_empty(data_dir: &Path) -> Result<(), Failure> {
+fn refuse_empty(data_dir: &Path) -> Result<(), CommandError> {
     let shown = data_dir.display();
-    let mut entries = std::fs::read_dir(data_dir).map_err(|e| Failure::new(format!("{shown} cannot be read: {e}")))?;
+    let mut entries =
+        std::fs::read_dir(data_dir).map_err(|e| CommandError::new(format!("{shown} cannot be read: {e}")))?;
     entries
         .find(|entry| {
             !entry.as_ref().is_ok_and(|entry| entry.file_name() == INDEX_FOLDER || entry.file_name() == RESERVE)
         })
         .map(|_| ())
-        .ok_or_else(|| Failure::new(format!("{shown} is empty: there is nothing to recover")))
+        .ok_or_else(|| CommandError::new(format!("{shown} is empty: there is nothing to recover")))
 }
 
 /// A random id for a data directory, so that peers can recognize an emptied node. `Storage::open` uses it only for an
 /// empty directory, as in a restore.
-pub fn fresh_incarnation() -> Result<Incarnation, Failure> {
+pub fn fresh_incarnation() -> Result<Incarnation, CommandError> {
     Ok(Incarnation(u64::from_le_bytes(lockstep_setup::random()?)))
 }
 
-pub fn write_vote<K: Kv>(storage: &mut Storage<K>, vote: PaxosState) -> Result<(), Failure> {
+pub fn write_vote<K: Kv>(storage: &mut Storage<K>, vote: PaxosState) -> Result<(), CommandError> {
     let write = WriteId(1);
     let events = storage.perform(vec![StorageRequest::WritePaxosState { write, vote }]).map_err(StorageError::from)?;
     let durable =
@@ -149,7 +150,7 @@ pub fn write_vote<K: Kv>(storage: &mut Storage<K>, vote: PaxosState) -> Result<(
     if durable {
         Ok(())
     } else {
-        Err(Failure::new("the storage did not confirm the write; check the disk, and try again"))
+        Err(CommandError::new("the storage did not confirm the write; check the disk, and try again"))
     }
 }
 
@@ -161,9 +162,9 @@ struct Plan {
 }
 
 impl Plan {
-    fn new(recovered: &Recovered, me: NodeId, address: Address) -> Result<Self, Failure> {
+    fn new(recovered: &Recovered, me: NodeId, address: Address) -> Result<Self, CommandError> {
         let Some(old) = &recovered.vote else {
-            return Err(Failure::new("this node never was in a cluster: there is nothing to recover"));
+            return Err(CommandError::new("this node never was in a cluster: there is nothing to recover"));
         };
         let incarnation = recovered.identity.incarnation;
         let last = &old.view;
@@ -303,7 +304,7 @@ mod tests {
         }
     }
 
-    fn converse(settings: &Settings, typed: &str) -> (Result<ExitCode, Failure>, String) {
+    fn converse(settings: &Settings, typed: &str) -> (Result<ExitCode, CommandError>, String) {
         let mut output = Vec::new();
         let done = recover(settings, Path::new("node.toml"), &mut typed.as_bytes(), &mut output);
         (done, String::from_utf8(output).expect("text"))

@@ -1,6 +1,6 @@
 //! `lockstep renew`: makes the gateways order their certificates now, for example after a revocation.
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::safe;
@@ -19,11 +19,11 @@ pub struct Arguments {
     config: SettingsFile,
 }
 
-pub async fn run(Arguments { config }: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(Arguments { config }: Arguments) -> Result<ExitCode, CommandError> {
     let service = Operator::new(&config.find()?, PATIENCE)?.service();
     let hosts = BTreeSet::from_iter(service.change_vault(Certificates::ask_for_renewal).await?);
     if hosts.is_empty() {
-        return Err(Failure::new(
+        return Err(CommandError::new(
             "this cluster has ordered no certificate. To renew one of your own, see docs/run/tls.md",
         ));
     }

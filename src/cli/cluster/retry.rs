@@ -1,7 +1,7 @@
 //! `lockstep retry`: lists the items that jobs have set aside, and lets the jobs try them again.
 
 use super::members::Target;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use clap::Args;
 use lockstep_console::output::say;
@@ -21,7 +21,7 @@ pub struct Arguments {
     target: Target,
 }
 
-pub async fn run(Arguments { list, forget, target }: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(Arguments { list, forget, target }: Arguments) -> Result<ExitCode, CommandError> {
     let change = |setbacks: &mut Setbacks| {
         let items = setbacks.items.clone();
         if forget {

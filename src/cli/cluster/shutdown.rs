@@ -3,7 +3,7 @@
 
 use super::members::{Target, served};
 use crate::cli::common::operator::Operator;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use crate::cli::compat::v10::can_prepare_shutdown;
 use clap::Args;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
@@ -23,7 +23,7 @@ pub struct Arguments {
     target: Target,
 }
 
-pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
+pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     say(block_on(async {
         let operator = Operator::of(&arguments.target)?;
         if arguments.end { end(&operator).await } else { prepare(&operator).await }
@@ -31,15 +31,15 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-async fn prepare(operator: &Operator) -> Result<String, Failure> {
+async fn prepare(operator: &Operator) -> Result<String, CommandError> {
     let report = operator.report_when(|report| served(report).is_some()).await;
-    let view = served(&report).ok_or_else(|| Failure::unavailable(&report))?;
+    let view = served(&report).ok_or_else(|| CommandError::unavailable(&report))?;
     if !report.primary().is_some_and(can_prepare_shutdown) {
-        return Err(Failure::new("this command needs a finished upgrade. Run `lockstep upgrade` first"));
+        return Err(CommandError::new("this command needs a finished upgrade. Run `lockstep upgrade` first"));
     }
     if let Err(failure) = keep(operator, &view).await {
         drop(end(operator).await); // A node that misses this forgets the preparation by itself.
-        return Err(Failure::new(format!("{failure}. Nothing is prepared; repeat the command")));
+        return Err(CommandError::new(format!("{failure}. Nothing is prepared; repeat the command")));
     }
     Ok(format!(
         "Stop the machines within {} minutes, in any order. The chat stops with the first one. {}.\n\
@@ -49,16 +49,16 @@ async fn prepare(operator: &Operator) -> Result<String, Failure> {
     ))
 }
 
-async fn keep(operator: &Operator, view: &View) -> Result<(), Failure> {
+async fn keep(operator: &Operator, view: &View) -> Result<(), CommandError> {
     for Peer { voter, address, .. } in view.replica_peers() {
         operator.tell_node(&voter, &address, OperatorRequest::PrepareShutdown { on: true }).await?;
     }
     // A new view ends the preparation.
     let is_kept = served(&operator.gateway.cluster().await).is_some_and(|now| now.number == view.number);
-    is_kept.then_some(()).ok_or_else(|| Failure::new("the view has changed meanwhile"))
+    is_kept.then_some(()).ok_or_else(|| CommandError::new("the view has changed meanwhile"))
 }
 
-async fn end(operator: &Operator) -> Result<String, Failure> {
+async fn end(operator: &Operator) -> Result<String, CommandError> {
     let report = operator.gateway.cluster().await;
     let mut told = Vec::new();
     for node in report.reports().filter(|node| node.me.voter.node().is_some()) {
@@ -70,7 +70,7 @@ async fn end(operator: &Operator) -> Result<String, Failure> {
         told.push(node.me.voter.to_string());
     }
     if told.is_empty() {
-        return Err(Failure::unavailable(&report));
+        return Err(CommandError::unavailable(&report));
     }
     Ok(format!("The preparation has ended at {}. The cluster goes on without stopped machines.", told.join(", ")))
 }

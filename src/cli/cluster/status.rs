@@ -7,13 +7,13 @@ mod screen;
 mod storage;
 
 use super::inspector::{Connection, Inspector};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::interruption::INTERRUPTED;
 use crate::cli::common::terminal::{field, print};
 use clap::Args;
 use lockstep_console::output::{self, complain};
 use lockstep_gateway::upkeep::chores::{BACKUP, CERTIFICATE};
-use lockstep_protocol::room::Room;
+use lockstep_protocol::disk_level::DiskLevel;
 use serde_json::Value;
 use std::cell::Cell;
 use std::io::IsTerminal;
@@ -74,7 +74,7 @@ impl Health {
         if cluster["outlook"]["too_few_copies"] == true {
             return Self::NoWrites;
         }
-        if cluster["disk_problem"]["room"] == Room::NoTexts.name() {
+        if cluster["disk_problem"]["room"] == DiskLevel::NoTexts.name() {
             return Self::DisksFull;
         }
         let all_in = nodes.iter().all(|state| state == "primary" || state == "replica");
@@ -110,7 +110,7 @@ impl Health {
     }
 }
 
-pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let inspector = match Inspector::new(&arguments.connection) {
         Ok(inspector) => inspector,
         Err(failure) => return Ok(not_serving(&failure)),
@@ -128,20 +128,23 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     tokio::select! {
         ended = screens => ended,
         interrupted = tokio::signal::ctrl_c() => {
-            interrupted.map_err(|error| Failure::new(format!("cannot install a signal handler: {error}")))?;
+            interrupted.map_err(|error| CommandError::new(format!("cannot install a signal handler: {error}")))?;
             Ok(code.get())
         }
     }
 }
 
-fn not_serving(failure: &Failure) -> ExitCode {
+fn not_serving(failure: &CommandError) -> ExitCode {
     complain(format_args!("lockstep: {failure}"));
     ExitCode::from(Health::NotServing.code())
 }
 
 /// Asks again while a quorum answers but no primary serves. Gateways hold the requests during such a view change, so it is no
 /// outage unless it lasts.
-async fn after_view_change(wait: Duration, ask: impl AsyncFn() -> Result<Value, Failure>) -> Result<Value, Failure> {
+async fn after_view_change(
+    wait: Duration,
+    ask: impl AsyncFn() -> Result<Value, CommandError>,
+) -> Result<Value, CommandError> {
     let mut cluster = ask().await?;
     let end = Instant::now() + wait;
     while Health::of(&cluster) == Health::NotServing && cluster["outlook"]["can_serve"] == true && Instant::now() < end
@@ -153,7 +156,7 @@ async fn after_view_change(wait: Duration, ask: impl AsyncFn() -> Result<Value, 
 }
 
 /// One screen, and its exit code.
-async fn once(inspector: &Inspector, arguments: &Arguments, clear: &str) -> Result<ExitCode, Failure> {
+async fn once(inspector: &Inspector, arguments: &Arguments, clear: &str) -> Result<ExitCode, CommandError> {
     let mut answer = match after_view_change(VIEW_CHANGE_WAIT, async || inspector.cluster().await).await {
         Ok(answer) => answer,
         Err(failure) => {

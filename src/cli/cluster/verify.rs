@@ -10,7 +10,7 @@
 mod all;
 mod files;
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::{print, safe};
@@ -56,7 +56,7 @@ pub struct Arguments {
     json: bool,
 }
 
-pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let config = arguments.config.find()?;
     let key = arguments.key_file.as_deref().map(|file| recovery_key(Some(file))).transpose()?;
     let patience = Duration::from_secs(arguments.patience);
@@ -92,9 +92,9 @@ struct Report {
 }
 
 impl Run {
-    async fn report(&self) -> Result<Report, Failure> {
+    async fn report(&self) -> Result<Report, CommandError> {
         let cluster = self.operator.gateway.cluster().await;
-        let Some(view) = cluster.view.clone() else { return Err(Failure::unavailable(&cluster)) };
+        let Some(view) = cluster.view.clone() else { return Err(CommandError::unavailable(&cluster)) };
         let mut addresses = replica_addresses(&cluster, &view);
         let (index, tickets) = self.freeze(&mut addresses, last_applied(&cluster)).await?;
         let held = self.scan(&addresses, &tickets).await;
@@ -111,7 +111,7 @@ impl Run {
         &self,
         addresses: &mut BTreeMap<NodeId, ReplicaAddress>,
         mut at: Index,
-    ) -> Result<(Index, BTreeMap<NodeId, u64>), Failure> {
+    ) -> Result<(Index, BTreeMap<NodeId, u64>), CommandError> {
         for _ in 0..ROUNDS_MAX {
             let asked = addresses.iter().filter_map(|(id, address)| Some((*id, address.as_ref().ok()?)));
             let asked = asked.map(|(id, address)| {
@@ -134,7 +134,7 @@ impl Run {
                 Target::Again(later) => at = later,
             }
         }
-        Err(Failure::new("the replicas could not be read at one index; try again when there are fewer writes"))
+        Err(CommandError::new("the replicas could not be read at one index; try again when there are fewer writes"))
     }
 
     async fn scan(

@@ -2,7 +2,7 @@
 //! node, or a missing quorum.
 
 use super::inspector::{Connection, Inspector};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::terminal::{field, print};
 use clap::Args;
 use lockstep_console::output::say;
@@ -18,7 +18,7 @@ pub struct Arguments {
     connection: Connection,
 }
 
-pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { limit, connection } = arguments;
     let inspector = Inspector::new(&connection)?;
     let answer = inspector.changes(limit).await?;

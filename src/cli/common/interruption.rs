@@ -1,6 +1,6 @@
 //! Lets a long command react to Ctrl-C.
 
-use super::Failure;
+use super::CommandError;
 use lockstep_console::Stops;
 use std::sync::mpsc::channel;
 
@@ -8,7 +8,7 @@ use std::sync::mpsc::channel;
 pub const INTERRUPTED: u8 = 130;
 
 /// From now on, Ctrl-C, SIGTERM and SIGHUP run `react` on another thread, once. They do not end the process.
-pub fn on_interruption(react: impl FnOnce() + Send + 'static) -> Result<(), Failure> {
+pub fn on_interruption(react: impl FnOnce() + Send + 'static) -> Result<(), CommandError> {
     let (sender, installed) = channel();
     // The caller may be within a runtime, and may block it.
     std::thread::spawn(move || {

@@ -1,6 +1,6 @@
 //! The parts that several groups of commands share. This folder imports no command.
 
-mod failure;
+mod error;
 pub mod interruption;
 pub mod operator;
 pub mod peer_key;
@@ -9,7 +9,7 @@ pub mod secret;
 pub mod settings_file;
 pub mod terminal;
 
-pub use failure::Failure;
+pub use error::CommandError;
 
 /// Runs one asynchronous command on this thread.
 pub fn block_on<T>(future: impl Future<Output = T>) -> T {

@@ -1,7 +1,7 @@
 //! The client of the peer ports that all commands with `--config` use. It finds the nodes, and explains why a cluster
 //! does not answer.
 
-use super::Failure;
+use super::CommandError;
 use super::peer_key::peer_key;
 use super::terminal::safe;
 use crate::settings::Settings;
@@ -50,7 +50,7 @@ pub struct Operator {
 
 impl Operator {
     /// Takes the data nodes, the credentials and the limits of files from the settings of any process.
-    pub fn new(config: &Path, patience: Duration) -> Result<Self, Failure> {
+    pub fn new(config: &Path, patience: Duration) -> Result<Self, CommandError> {
         let (settings, _) = Settings::load_any(config)?;
         let key = peer_key(&settings)?;
         let config = GatewayConfig {
@@ -84,7 +84,7 @@ impl Operator {
     }
 
     /// The limits that hold at this machine.
-    pub async fn file_limits(&self) -> Result<FileLimits, Failure> {
+    pub async fn file_limits(&self) -> Result<FileLimits, CommandError> {
         Ok(self.own_file_limits.over(self.service().read_vault_or_empty::<TeamSettings>().await?.files))
     }
 
@@ -110,15 +110,15 @@ impl Operator {
     }
 
     /// Sends a request to the primary. If there is none until the patience ends, the error names the cause.
-    pub async fn call(&self, call: ClientRequest) -> Result<Answer, Failure> {
+    pub async fn call(&self, call: ClientRequest) -> Result<Answer, CommandError> {
         self.call_telling(call, |notice| complain(format_args!("lockstep: {notice}"))).await
     }
 
-    async fn call_telling(&self, call: ClientRequest, tell: impl Fn(String)) -> Result<Answer, Failure> {
+    async fn call_telling(&self, call: ClientRequest, tell: impl Fn(String)) -> Result<Answer, CommandError> {
         let notice = async {
             tokio::time::sleep(NOTICE_AFTER).await;
             if !self.gateway.ready().await && self.patience > 2 * NOTICE_AFTER && !self.has_told_of_wait.replace(true) {
-                let cause = Failure::unavailable(&self.gateway.cluster().await);
+                let cause = CommandError::unavailable(&self.gateway.cluster().await);
                 tell(format!("{cause}; retrying for {} s", self.patience.as_secs()));
             }
             std::future::pending().await
@@ -129,7 +129,7 @@ impl Operator {
         };
         self.has_told_of_wait.set(false);
         if matches!(answer, Answer::Failed(OperationError::NotPrimary { .. })) {
-            return Err(Failure::unavailable(&self.gateway.cluster().await));
+            return Err(CommandError::unavailable(&self.gateway.cluster().await));
         }
         Ok(answer)
     }
@@ -168,7 +168,7 @@ impl Operator {
     }
 }
 
-impl Failure {
+impl CommandError {
     /// Explains why a cluster with this report does not serve.
     pub fn unavailable(report: &ClusterReport) -> Self {
         let states = report.nodes.iter().filter_map(|node| match &node.report {

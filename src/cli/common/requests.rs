@@ -1,6 +1,6 @@
 //! Typed reads and writes with the rights of an operator, and the words for their failures.
 
-use super::Failure;
+use super::CommandError;
 use super::operator::Operator;
 use lockstep_actors::gateway::ClientRequest;
 use lockstep_chat::{Act, Action, Outcome, Query, ReadAccess, Refusal, TypedRead};
@@ -14,7 +14,7 @@ use std::time::Duration;
 const RECORD_TIMEOUT: Duration = Duration::from_secs(10);
 
 impl Operator {
-    pub async fn write(&self, action: impl Into<Action>) -> Result<Timestamp, Failure> {
+    pub async fn write(&self, action: impl Into<Action>) -> Result<Timestamp, CommandError> {
         match self.call(ClientRequest::write(as_operator::operation(action))).await? {
             Answer::Written(Outcome::Done(at), _) => Ok(at),
             Answer::Written(Outcome::Channel { channel, .. }, _) => Ok(channel.created_at),
@@ -22,16 +22,16 @@ impl Operator {
         }
     }
 
-    pub async fn ask(&self, query: Query) -> Result<Answer, Failure> {
+    pub async fn ask(&self, query: Query) -> Result<Answer, CommandError> {
         self.call(ClientRequest::Read(query.by(as_operator::caller()))).await
     }
 
-    pub async fn read<R: TypedRead>(&self, read: R) -> Result<R::Answer, Failure> {
+    pub async fn read<R: TypedRead>(&self, read: R) -> Result<R::Answer, CommandError> {
         decoded::<R>(self.ask(read.into()).await?)
     }
 
     /// Whether callers must prove who they are.
-    pub async fn is_closed(&self) -> Result<bool, Failure> {
+    pub async fn is_closed(&self) -> Result<bool, CommandError> {
         Ok(self.read(ReadAccess).await?.is_closed)
     }
 
@@ -54,19 +54,21 @@ impl Operator {
     }
 }
 
-pub fn decoded<R: TypedRead>(answer: Answer) -> Result<R::Answer, Failure> {
+pub fn decoded<R: TypedRead>(answer: Answer) -> Result<R::Answer, CommandError> {
     let Answer::Read(found, _) = answer else { return Err(refusal(answer)) };
-    R::decode(found).ok_or_else(Failure::unexpected_answer)
+    R::decode(found).ok_or_else(CommandError::unexpected_answer)
 }
 
-pub fn refusal(answer: Answer) -> Failure {
+pub fn refusal(answer: Answer) -> CommandError {
     match answer {
-        Answer::Failed(OperationError::Refused(refusal @ Refusal::UserExists(_))) => Failure::new(refusal.to_string()),
-        Answer::Failed(error) if error.is_retryable() => {
-            Failure::new(format!("{error}; it is safe to run the command again"))
+        Answer::Failed(OperationError::Refused(refusal @ Refusal::UserExists(_))) => {
+            CommandError::new(refusal.to_string())
         }
-        Answer::Failed(error) => Failure::new(error.to_string()),
-        Answer::Written(Outcome::Aborted, _) => Failure::new("the write was aborted; try again"),
-        Answer::Written(..) | Answer::Read(..) | Answer::Operator(_) => Failure::unexpected_answer(),
+        Answer::Failed(error) if error.is_retryable() => {
+            CommandError::new(format!("{error}; it is safe to run the command again"))
+        }
+        Answer::Failed(error) => CommandError::new(error.to_string()),
+        Answer::Written(Outcome::Aborted, _) => CommandError::new("the write was aborted; try again"),
+        Answer::Written(..) | Answer::Read(..) | Answer::Operator(_) => CommandError::unexpected_answer(),
     }
 }

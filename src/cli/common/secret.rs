@@ -1,6 +1,6 @@
 //! Reads a password or a key. No flag takes one, because other users of the machine can see command lines.
 
-use super::Failure;
+use super::CommandError;
 use lockstep_outgoing::Secret;
 use std::io::{BufRead, IsTerminal, Read};
 use std::path::Path;
@@ -8,7 +8,7 @@ use std::path::Path;
 const LINE_BYTES_MAX: u64 = 64 << 10;
 
 /// From `file`, or else from the terminal without an echo, or else as one line of the standard input.
-pub fn read(file: Option<&Path>, what: &str, flag: &str) -> Result<Secret, Failure> {
+pub fn read(file: Option<&Path>, what: &str, flag: &str) -> Result<Secret, CommandError> {
     let input = std::io::stdin();
     let mut line = String::new();
     let typed = match file {
@@ -20,6 +20,6 @@ pub fn read(file: Option<&Path>, what: &str, flag: &str) -> Result<Secret, Failu
             .read_line(&mut line)
             .map(|_| line.trim_end_matches(['\r', '\n']).to_owned()),
     };
-    let missing = || Failure::usage(format!("{what} is missing. Type it, or name a file with it in {flag}"));
+    let missing = || CommandError::usage(format!("{what} is missing. Type it, or name a file with it in {flag}"));
     typed.ok().filter(|text| !text.trim().is_empty()).map(Secret).ok_or_else(missing)
 }

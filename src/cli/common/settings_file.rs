@@ -3,7 +3,7 @@
 //! A command never guesses between two clusters or two processes. It names a file that `--config` did not name on the
 //! standard error, before it acts: `sudo` drops the variable, and a forgotten variable may name another cluster.
 
-use super::Failure;
+use super::CommandError;
 use clap::Args;
 use lockstep_console::output::complain;
 use lockstep_console::{expand_path, typed_path};
@@ -29,7 +29,7 @@ pub struct SettingsFile {
 }
 
 impl SettingsFile {
-    pub fn find(&self) -> Result<PathBuf, Failure> {
+    pub fn find(&self) -> Result<PathBuf, CommandError> {
         find(self.config.as_deref(), Wanted::Cluster)
     }
 
@@ -60,7 +60,7 @@ fn variable() -> Option<PathBuf> {
     std::env::var_os(VARIABLE).filter(|path| !path.is_empty()).map(PathBuf::from)
 }
 
-pub fn find(flag: Option<&Path>, wanted: Wanted) -> Result<PathBuf, Failure> {
+pub fn find(flag: Option<&Path>, wanted: Wanted) -> Result<PathBuf, CommandError> {
     /// Some commands connect twice.
     static SAID: Once = Once::new();
     let (file, origin) = match (flag, variable()) {
@@ -72,7 +72,7 @@ pub fn find(flag: Option<&Path>, wanted: Wanted) -> Result<PathBuf, Failure> {
     Ok(file)
 }
 
-fn in_usual_places(wanted: Wanted) -> Result<PathBuf, Failure> {
+fn in_usual_places(wanted: Wanted) -> Result<PathBuf, CommandError> {
     SearchPaths { server: Folder::usual(), installed: INSTALLED.as_ref(), demo: DEMO.as_ref() }.find(wanted)
 }
 
@@ -81,15 +81,15 @@ pub fn finds_only_a_server() -> bool {
     in_usual_places(Wanted::Cluster).is_ok_and(|file| file == Folder::usual().settings())
 }
 
-fn named_by_variable(file: PathBuf) -> Result<PathBuf, Failure> {
-    let file = expand_path(file).map_err(|reason| Failure::usage(format!("variable {VARIABLE}: {reason}")))?;
+fn named_by_variable(file: PathBuf) -> Result<PathBuf, CommandError> {
+    let file = expand_path(file).map_err(|reason| CommandError::usage(format!("variable {VARIABLE}: {reason}")))?;
     let problem = match file.metadata() {
         Ok(found) if found.is_dir() => "is a folder",
         Err(error) if error.kind() == ErrorKind::NotFound => "does not exist",
         Ok(_) | Err(_) => return Ok(file),
     };
     let next = "Set it to the settings file of a node or gateway, or unset it";
-    Err(Failure::usage(format!("variable {VARIABLE} names {}, which {problem}. {next}", file.display())))
+    Err(CommandError::usage(format!("variable {VARIABLE} names {}, which {problem}. {next}", file.display())))
 }
 
 struct SearchPaths<'a> {
@@ -100,7 +100,7 @@ struct SearchPaths<'a> {
 }
 
 impl SearchPaths<'_> {
-    fn find(&self, wanted: Wanted) -> Result<PathBuf, Failure> {
+    fn find(&self, wanted: Wanted) -> Result<PathBuf, CommandError> {
         let (mut found, is_denied) = self.installed();
         match wanted {
             Wanted::Cluster => found = found.into_iter().take(1).chain(self.demo()).collect(),
@@ -115,11 +115,13 @@ impl SearchPaths<'_> {
             [] => {
                 let rights = if is_denied { "Some folders there cannot be read: use sudo. " } else { "" };
                 let tried = self.tried(wanted);
-                Err(Failure::usage(format!("found no settings: {VARIABLE} is not set, and {tried}. {rights}{next}")))
+                Err(CommandError::usage(format!(
+                    "found no settings: {VARIABLE} is not set, and {tried}. {rights}{next}"
+                )))
             }
             several => {
                 let files: Vec<_> = several.iter().map(|file| file.display().to_string()).collect();
-                Err(Failure::usage(format!("found several settings: {}. {next}", files.join(" and "))))
+                Err(CommandError::usage(format!("found several settings: {}. {next}", files.join(" and "))))
             }
         }
     }

@@ -1,7 +1,7 @@
 //! Cluster version 10, of release 0.3.0.
 
 use super::v9::import_failure;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::data::import::cluster::Cluster;
 use lockstep_actors::gateway::ClientRequest;
 use lockstep_actors::gateway::NodeReport;
@@ -20,7 +20,7 @@ pub fn has_manifests(version: u16) -> bool {
 
 impl Cluster {
     /// Version 10 also lacks groups, and the read of addresses.
-    pub async fn has_guests_and_manifests(&self) -> Result<bool, Failure> {
+    pub async fn has_guests_and_manifests(&self) -> Result<bool, CommandError> {
         match self.try_read(ReadAddresses { users: Vec::new() }).await? {
             Ok(_) => Ok(true),
             Err(OperationError::UpgradeUnfinished) => Ok(false),

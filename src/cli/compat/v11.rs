@@ -1,6 +1,6 @@
 //! Cluster version 11, of release 0.4.0. The names of its emoji are ASCII.
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::data::import::cluster::Cluster;
 use lockstep_chat::{Feature, Import, ImportQuery, ImportedDetail, ImportedMessage, ReadImports};
 use lockstep_gateway::compat::Unsupported;
@@ -17,7 +17,7 @@ pub fn is_name_too_new(failure: &impl Unsupported) -> bool {
 
 impl Cluster {
     /// Leaves out the reactions that the cluster cannot store yet. It asks only if the messages have any.
-    pub async fn fit_reactions(&self, import: &mut Import, report: &mut Report) -> Result<(), Failure> {
+    pub async fn fit_reactions(&self, import: &mut Import, report: &mut Report) -> Result<(), CommandError> {
         let has_wide = |message: &&ImportedMessage| message.with.iter().any(is_wide_reaction);
         let Some(sample) = import.messages.iter().find(has_wide) else { return Ok(()) };
         let query = ImportQuery::Differences { channel: import.channel.clone(), messages: vec![sample.clone()] };

@@ -16,7 +16,7 @@ use crate::backup::{BackupError, Summary, Writer, folder_of, read};
 use crate::cli::common::interruption::{INTERRUPTED, on_interruption};
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::{moment, print};
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand};
 use lockstep_chat::Act;
 use lockstep_console::typed_path;
@@ -86,14 +86,14 @@ enum BackupCommand {
     },
 }
 
-impl From<BackupError> for Failure {
+impl From<BackupError> for CommandError {
     fn from(error: BackupError) -> Self {
         Self::new(error.to_string())
     }
 }
 
 /// Makes a backup, or checks one.
-pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
+pub fn run(arguments: &Backup) -> Result<ExitCode, CommandError> {
     let Backup { what, file, now, check_all, since, level, config, last_resort, patience, json } = arguments;
     if let Some(BackupCommand::Check { files, opening, outgoing }) = what {
         let (summary, subject) = match &files[..] {
@@ -101,7 +101,7 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
                 (summary, 0) => (summary, "the backup is whole".to_owned()),
                 (summary, lost) => (summary, format!("the backup has all messages, but lacks {lost} of its files")),
             },
-            [file] => (read(file, |_| Ok::<_, Failure>(()))?, format!("{} is whole", file.display())),
+            [file] => (read(file, |_| Ok::<_, CommandError>(()))?, format!("{} is whole", file.display())),
             _ => (check_chain(files)?, format!("the {} backups are whole, and follow each other", files.len())),
         };
         print(*json, &summary_json(&summary), [format!("{subject}: {}", describe(&summary))]);
@@ -112,15 +112,15 @@ pub fn run(arguments: &Backup) -> Result<ExitCode, Failure> {
         block_on(nightly::request_and_wait(&config.find()?, patience, *check_all))?;
         return Ok(ExitCode::SUCCESS);
     }
-    let Some(file) = file else { return Err(Failure::usage("name the file to write")) };
+    let Some(file) = file else { return Err(CommandError::usage("name the file to write")) };
     if file == Path::new("-") {
-        return Err(Failure::new(
+        return Err(CommandError::new(
             "a backup cannot go to the standard output, because a failure would leave half a backup there. Name a \
              file, and copy it afterwards",
         ));
     }
     let config = &config.find()?;
-    let since = since.as_ref().map(|earlier| read(earlier, |_| Ok::<_, Failure>(()))).transpose()?;
+    let since = since.as_ref().map(|earlier| read(earlier, |_| Ok::<_, CommandError>(()))).transpose()?;
     let backup = FileBackup {
         level: *level,
         since: since.as_ref(),
@@ -159,7 +159,7 @@ impl<'a> FileBackup<'a> {
     }
 
     /// Writes the file, and tells the cluster. Also returns its size.
-    pub fn make(&self, config: &Path) -> Result<(Summary, u64), Failure> {
+    pub fn make(&self, config: &Path) -> Result<(Summary, u64), CommandError> {
         block_on(async {
             let source = Source::freeze_within(config, self.patience, Act::Backup, self.is_last_resort);
             let source = self.unless_stopped(source).await?;
@@ -169,12 +169,12 @@ impl<'a> FileBackup<'a> {
         })
     }
 
-    async fn unless_stopped<T>(&self, work: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
+    async fn unless_stopped<T>(&self, work: impl Future<Output = Result<T, CommandError>>) -> Result<T, CommandError> {
         let text = "the backup was interrupted, and its unfinished file is removed".to_owned();
-        self.stop.run_until_cancelled(work).await.ok_or(Failure { text, exit_code: INTERRUPTED })?
+        self.stop.run_until_cancelled(work).await.ok_or(CommandError { text, exit_code: INTERRUPTED })?
     }
 
-    async fn write(&self, source: &Source) -> Result<(Summary, u64), Failure> {
+    async fn write(&self, source: &Source) -> Result<(Summary, u64), CommandError> {
         // Without a primary, only the whole store tells where each file is now.
         let earlier = self.since.filter(|earlier| earlier.head.cluster == source.view.cluster && source.is_current);
         let since = earlier.map(|earlier| (earlier.end.index, earlier.end.hash));
@@ -186,10 +186,10 @@ impl<'a> FileBackup<'a> {
         let (parts, writer) = spawn_writer(Writer::create(self.file, &head, source.version, self.level)?);
         let put = async |record| {
             if self.keeps_reserve {
-                lockstep_repository::require_room(folder_of(self.file), 0)?;
+                lockstep_repository::require_space(folder_of(self.file), 0)?;
             }
             // The writer ends early only after a failure, and returns that error itself.
-            parts.send(record).map_err(|_| Failure::new("the file cannot be written"))
+            parts.send(record).map_err(|_| CommandError::new("the file cannot be written"))
         };
         let copy = async {
             let copied = match first.zip(since) {
@@ -200,7 +200,7 @@ impl<'a> FileBackup<'a> {
         };
         let copied = source.during(self.unless_stopped(copy)).await;
         drop(parts);
-        let writer = writer.join().map_err(|_| Failure::new("the thread that writes the file has failed"))??;
+        let writer = writer.join().map_err(|_| CommandError::new("the thread that writes the file has failed"))??;
         let copied = copied?;
         let (end, bytes) = writer.finish(copied.last, copied.content)?;
         Ok((Summary { head, end }, bytes))
@@ -208,14 +208,14 @@ impl<'a> FileBackup<'a> {
 }
 
 /// Reads all files, and checks that each follows the previous one. Returns the summary of all together.
-pub fn check_chain(files: &[PathBuf]) -> Result<Summary, Failure> {
+pub fn check_chain(files: &[PathBuf]) -> Result<Summary, CommandError> {
     let mut last: Option<Summary> = None;
     for file in files {
-        let next = read(file, |_| Ok::<_, Failure>(()))?;
+        let next = read(file, |_| Ok::<_, CommandError>(()))?;
         let before = last.as_ref().map(|last| (last.end.index, last.end.hash));
         if next.head.since != before {
             let shown = file.display();
-            return Err(Failure::new(match (next.head.since, before) {
+            return Err(CommandError::new(match (next.head.since, before) {
                 (Some((index, _)), None) => {
                     format!("{shown} has only the changes after entry {index}: name the whole backup before it first")
                 }
@@ -233,7 +233,7 @@ pub fn check_chain(files: &[PathBuf]) -> Result<Summary, Failure> {
         }
         last = Some(next);
     }
-    let Summary { head, end } = last.ok_or_else(|| Failure::new("name a backup"))?;
+    let Summary { head, end } = last.ok_or_else(|| CommandError::new("name a backup"))?;
     Ok(Summary { head: Head { since: None, ..head }, end })
 }
 

@@ -5,7 +5,7 @@
 mod backups;
 pub mod leftovers;
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::{NODE_TIMEOUT, Operator, POLL_INTERVAL};
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::{print, safe};
@@ -84,7 +84,7 @@ impl State {
     }
 }
 
-pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let patience = Duration::from_secs(arguments.patience);
     let config = arguments.config.find()?;
     let operator = Operator::new(&config, patience.min(Duration::from_secs(60)))?;
@@ -129,7 +129,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
     Ok(if is_enough { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-async fn sweep_bucket(operator: &Operator) -> Result<(), Failure> {
+async fn sweep_bucket(operator: &Operator) -> Result<(), CommandError> {
     let service = operator.service();
     let choice: BucketChoice = service.read_vault().await?;
     if choice.settings.is_some() {

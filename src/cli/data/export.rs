@@ -13,7 +13,7 @@ use crate::cli::common::interruption::{INTERRUPTED, on_interruption};
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::{print, safe};
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand};
 use lockstep_chat::export::{ExportedConversation, list, read};
 use lockstep_chat::{Act, FilePlace, ReadChannelKey, ReadFilePlace, UserName};
@@ -67,7 +67,7 @@ struct ExportArguments {
     json: bool,
 }
 
-impl From<ExportError> for Failure {
+impl From<ExportError> for CommandError {
     fn from(error: ExportError) -> Self {
         match error {
             ExportError::Stopped => Self {
@@ -79,7 +79,7 @@ impl From<ExportError> for Failure {
     }
 }
 
-pub fn run(arguments: &Export) -> Result<ExitCode, Failure> {
+pub fn run(arguments: &Export) -> Result<ExitCode, CommandError> {
     let (ExportCommand::Slack(wanted) | ExportCommand::Jsonl(wanted)) = &arguments.what;
     let (channels, messages) =
         into_file(&wanted.file, |copy, file, stop| write(&arguments.what, wanted, copy, file, stop))?;
@@ -91,9 +91,9 @@ pub fn run(arguments: &Export) -> Result<ExitCode, Failure> {
 /// Gives `write` an empty folder for a copy of the store, and a file. The file gets its name only when it is whole.
 pub(super) fn into_file<T>(
     path: &Path,
-    write: impl FnOnce(&Path, File, &CancellationToken) -> Result<T, Failure>,
-) -> Result<T, Failure> {
-    let taken = || Failure::new(format!("{}: the file exists; choose another name", path.display()));
+    write: impl FnOnce(&Path, File, &CancellationToken) -> Result<T, CommandError>,
+) -> Result<T, CommandError> {
+    let taken = || CommandError::new(format!("{}: the file exists; choose another name", path.display()));
     if path.symlink_metadata().is_ok() {
         return Err(taken());
     }
@@ -116,11 +116,11 @@ pub(super) fn into_file<T>(
 
 /// A private folder for the copy of the store and the unfinished file. It is beside the file, because the system's
 /// folder for temporary files is often in memory.
-fn work_folder(file: &Path) -> Result<TempDir, Failure> {
+fn work_folder(file: &Path) -> Result<TempDir, CommandError> {
     let mut folder = tempfile::Builder::new();
     let folder = folder.prefix("lockstep-export-").permissions(fs::Permissions::from_mode(0o700));
     let folder = folder.tempdir_in(folder_of(file));
-    folder.map_err(|error| Failure::new(format!("{}: {error}; choose another name", file.display())))
+    folder.map_err(|error| CommandError::new(format!("{}: {error}; choose another name", file.display())))
 }
 
 pub(super) struct ExportProgress<'s> {
@@ -144,7 +144,7 @@ fn write(
     copy: &Path,
     file: File,
     stop: &CancellationToken,
-) -> Result<(usize, u64), Failure> {
+) -> Result<(usize, u64), CommandError> {
     let is_exported = |place: &FilePlace| {
         let is_allowed = place.message.as_ref().is_some_and(|(channel, _)| wanted.private || !channel.is_private());
         is_allowed && matches!(what, ExportCommand::Slack(_))
@@ -173,7 +173,7 @@ fn write(
 }
 
 /// Empty if no gateway runs. The archive then has only the paths of its files.
-async fn gateway_url(wanted: &ExportArguments) -> Result<String, Failure> {
+async fn gateway_url(wanted: &ExportArguments) -> Result<String, CommandError> {
     Ok(Operator::new(&wanted.config.find()?, Duration::from_secs(2))?.gateway_url().await.unwrap_or_default())
 }
 
@@ -182,7 +182,7 @@ pub(super) async fn copy_to(
     directory: &Path,
     source: &Source,
     is_needed: impl Fn(&FilePlace) -> bool,
-) -> Result<Installer, Failure> {
+) -> Result<Installer, CommandError> {
     let mut installer = Installer::begin(directory, Voter::Replica(NodeId(1)), Incarnation(1), &Limits::default())?;
     let phase = Phase::open("copying the store", "parts");
     let copy = async {
@@ -205,7 +205,7 @@ fn chosen(
     kv: &dyn ReadKv,
     all: Vec<ExportedConversation>,
     wanted: &ExportArguments,
-) -> Result<Vec<ExportedConversation>, Failure> {
+) -> Result<Vec<ExportedConversation>, CommandError> {
     let names = wanted.channel.iter().map(|typed| {
         let missing = || {
             let next = if wanted.private {
@@ -213,7 +213,7 @@ fn chosen(
             } else {
                 "private ones need --private"
             };
-            Failure::new(format!("there is no channel {}; {next}", safe(typed)))
+            CommandError::new(format!("there is no channel {}; {next}", safe(typed)))
         };
         let known =
             all.iter().map(|one| Candidate { name: &one.channel.name, details: &one.details, members: &one.members });

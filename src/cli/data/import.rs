@@ -23,7 +23,7 @@ mod undo;
 mod writer;
 
 use crate::cli::common::terminal::print;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use arguments::{Common, Mattermost, Slack};
 use clap::{Args, Subcommand};
 use cluster::{Cluster, REQUESTS_AT_ONCE, at_once};
@@ -65,7 +65,7 @@ enum ImportCommand {
 }
 
 /// The exit code is 0 if everything came, 1 with losses, and 2 if the command stopped.
-pub fn run(Import { command }: &Import) -> Result<ExitCode, Failure> {
+pub fn run(Import { command }: &Import) -> Result<ExitCode, CommandError> {
     let ended = match command {
         ImportCommand::Slack(arguments) => {
             block_on(sources::slack(arguments)).map(|report| show(&arguments.common, &report))
@@ -101,7 +101,7 @@ async fn import(
     mut export: Box<dyn Export>,
     prepared: Prepared,
     arguments: &Common,
-) -> Result<Report, Failure> {
+) -> Result<Report, CommandError> {
     let mut writer = Writer::new(cluster);
     if arguments.dry_run {
         let moves = prepared.targets.iter().filter_map(|to| Some((to.channel.clone(), to.former.first()?.clone())));
@@ -130,7 +130,7 @@ async fn people_and_conversations(
     writer: &Writer<'_>,
     state: &mut State,
     Prepared { record, targets, .. }: &Prepared,
-) -> Result<(), Failure> {
+) -> Result<(), CommandError> {
     if let Some(archive) = record {
         cluster.write(RecordImport { archive: archive.clone().into() }).await?;
     }
@@ -174,7 +174,7 @@ async fn messages(
     mut export: Box<dyn Export>,
     channels: Vec<(String, Option<ChannelName>)>,
     verb: &str,
-) -> Result<Report, Failure> {
+) -> Result<Report, CommandError> {
     let (total, unit) = export.size();
     let phase = Phase::of(format!("{verb} {unit}"), total);
     writer.is_outdated = export.state().is_outdated;
@@ -186,5 +186,5 @@ async fn messages(
     }
     writer.flush_all().await?;
     let report = reading.join().ok().flatten().map(|report| writer.complete(report));
-    report.filter(Report::adds_up).ok_or_else(|| Failure::new("the import missed some messages; run it again"))
+    report.filter(Report::adds_up).ok_or_else(|| CommandError::new("the import missed some messages; run it again"))
 }

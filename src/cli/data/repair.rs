@@ -3,7 +3,7 @@
 //! Only bytes with the hash of a live piece are written, so any backup will do. The recovery key stays in this process.
 
 use super::repository::{Access, parts_of, recovery_key};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SettingsFile;
 use bytes::Bytes;
@@ -39,12 +39,14 @@ pub struct Arguments {
     config: SettingsFile,
 }
 
-pub async fn run(Arguments { address, key_file, access, config }: &Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(Arguments { address, key_file, access, config }: &Arguments) -> Result<ExitCode, CommandError> {
     let operator = Operator::new(&config.find()?, PATIENCE)?;
     let service = operator.service();
     let choice: BucketChoice = service.read_vault_or_empty().await?;
     if !choice.may_have_files() {
-        return Err(Failure::new("this team has no files in a bucket. For the machines' files, run `lockstep verify`"));
+        return Err(CommandError::new(
+            "this team has no files in a bucket. For the machines' files, run `lockstep verify`",
+        ));
     }
 
     let place = match address {
@@ -63,7 +65,7 @@ pub async fn run(Arguments { address, key_file, access, config }: &Arguments) ->
     say(format_args!("Repaired files: {}.", found - gaps.len()));
     if !gaps.is_empty() {
         let next = "Try another key or address, or delete their messages";
-        return Err(Failure::new(format!("no backup gives these files: {}. {next}", names(&gaps))));
+        return Err(CommandError::new(format!("no backup gives these files: {}. {next}", names(&gaps))));
     }
     say("All files in the bucket are whole.");
     Ok(ExitCode::SUCCESS)
@@ -76,7 +78,7 @@ pub fn names(gaps: &[Gap]) -> String {
 }
 
 /// Drops the gaps that are filled, or whose file has left the bucket.
-pub async fn drop_closed(bucket: &FileBucket, gaps: &mut Vec<Gap>) -> Result<(), Failure> {
+pub async fn drop_closed(bucket: &FileBucket, gaps: &mut Vec<Gap>) -> Result<(), CommandError> {
     for gap in std::mem::take(gaps) {
         let Some(&(piece, _)) = gap.pieces.first() else { continue };
         if bucket.is_needed(piece).await? {
@@ -95,16 +97,22 @@ pub struct BackupSource {
 
 impl BackupSource {
     /// The default place is the team's.
-    pub async fn new(service: &ClientService, place: Option<Place>, key_file: Option<&Path>) -> Result<Self, Failure> {
+    pub async fn new(
+        service: &ClientService,
+        place: Option<Place>,
+        key_file: Option<&Path>,
+    ) -> Result<Self, CommandError> {
         let plan = service.read_vault::<TeamSettings>().await?.backups;
         let Some(place) = place.or(plan.map(|plan| plan.place)) else {
-            return Err(Failure::new("this team has no nightly backups. `lockstep repair ADDRESS` takes earlier ones"));
+            return Err(CommandError::new(
+                "this team has no nightly backups. `lockstep repair ADDRESS` takes earlier ones",
+            ));
         };
         Ok(Self { place, policy: service.policy.clone(), key: recovery_key(key_file)? })
     }
 
     /// Leaves the gaps that no backup fills. The newest one may lack just the parts that the bucket has lost.
-    pub async fn fill(&self, bucket: &FileBucket, gaps: &mut Vec<Gap>) -> Result<(), Failure> {
+    pub async fn fill(&self, bucket: &FileBucket, gaps: &mut Vec<Gap>) -> Result<(), CommandError> {
         if gaps.is_empty() {
             return Ok(());
         }
@@ -125,17 +133,17 @@ impl BackupSource {
 }
 
 /// An earlier backup may be whole, or have another key.
-fn unless_unusable<T>(result: Result<T, Error>) -> Result<Option<T>, Failure> {
+fn unless_unusable<T>(result: Result<T, Error>) -> Result<Option<T>, CommandError> {
     match result {
         Err(error) if error.is_damage() || matches!(error, Error::WrongKey(_) | Error::Later(_)) => {
-            complain(format_args!("lockstep: warning: {}", Failure::from(error)));
+            complain(format_args!("lockstep: warning: {}", CommandError::from(error)));
             Ok(None)
         }
         result => Ok(Some(result?)),
     }
 }
 
-async fn fill_from(reader: &Reader, bucket: &FileBucket, gap: &mut Gap) -> Result<(), Failure> {
+async fn fill_from(reader: &Reader, bucket: &FileBucket, gap: &mut Gap) -> Result<(), CommandError> {
     for (name, pieces) in parts_of(&gap.manifest) {
         if !gap.pieces.iter().any(|(lost, _)| pieces.contains(lost)) {
             continue;

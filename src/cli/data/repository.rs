@@ -2,7 +2,7 @@
 
 use super::backup::{Put, manifests_in};
 use crate::backup::{Summary, read_from};
-use crate::cli::common::{Failure, block_on, secret};
+use crate::cli::common::{CommandError, block_on, secret};
 use clap::Args;
 use futures_util::{StreamExt, stream};
 use lockstep_chat::{Manifest, PIECE_BYTES, Packed, Piece};
@@ -63,20 +63,20 @@ pub struct Access {
 }
 
 impl Access {
-    pub async fn place(&self, typed: &Path, policy: &Policy) -> Result<Place, Failure> {
+    pub async fn place(&self, typed: &Path, policy: &Policy) -> Result<Place, CommandError> {
         if !is_url(typed) {
             let path = std::path::absolute(typed).ok().filter(|path| path.to_str().is_some());
-            let path = path.ok_or_else(|| Failure::usage("choose a folder whose path is UTF-8"))?;
+            let path = path.ok_or_else(|| CommandError::usage("choose a folder whose path is UTF-8"))?;
             return Ok(Place::Folder(path.components().collect()));
         }
         self.bucket(&typed.to_string_lossy(), policy).await.map(Place::Bucket)
     }
 
-    pub async fn bucket(&self, typed: &str, policy: &Policy) -> Result<BucketSettings, Failure> {
-        let address = BucketAddress::parse(typed).map_err(Failure::usage)?;
+    pub async fn bucket(&self, typed: &str, policy: &Policy) -> Result<BucketSettings, CommandError> {
+        let address = BucketAddress::parse(typed).map_err(CommandError::usage)?;
         let variable = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
         let key_id = self.access_key.clone().or_else(|| variable("AWS_ACCESS_KEY_ID"));
-        let key_id = key_id.ok_or_else(|| Failure::usage("a bucket needs credentials. Add --access-key ID"))?;
+        let key_id = key_id.ok_or_else(|| CommandError::usage("a bucket needs credentials. Add --access-key ID"))?;
         let secret = match variable("AWS_SECRET_ACCESS_KEY").filter(|_| self.secret_file.is_none()) {
             Some(secret) => secret,
             None => secret::read(self.secret_file.as_deref(), "the secret of the access key", "--secret-file")?.0,
@@ -85,7 +85,7 @@ impl Access {
         let mut settings =
             BucketSettings { address, region, key_id: key_id.trim().into(), secret: Secret(secret.trim().into()) };
         if self.region.is_none()
-            && let Some(wanted) = Bucket::new(&settings, policy).map_err(Failure::usage)?.wanted_region().await
+            && let Some(wanted) = Bucket::new(&settings, policy).map_err(CommandError::usage)?.wanted_region().await
         {
             settings.region = wanted;
         }
@@ -122,9 +122,9 @@ pub struct Opened {
 }
 
 impl Opening {
-    pub async fn open(&self, address: &Path, outgoing: &ProxyFlags) -> Result<Opened, Failure> {
+    pub async fn open(&self, address: &Path, outgoing: &ProxyFlags) -> Result<Opened, CommandError> {
         let authorities =
-            self.trust.as_deref().map(lockstep_net::tls::certificates).transpose().map_err(Failure::new)?;
+            self.trust.as_deref().map(lockstep_net::tls::certificates).transpose().map_err(CommandError::new)?;
         let policy = Policy::new(Vec::new(), authorities.unwrap_or_default()).through(outgoing.proxy()?);
         let place = self.access.place(address, &policy).await?;
         let repository = Repository::new(&place, &policy)?;
@@ -147,11 +147,11 @@ impl Opening {
         Ok(Opened { skips_damage, ..Opened::new(reader, &name, &place) })
     }
 
-    fn choose(&self, all: &[BackupName], place: &Place) -> Result<BackupName, Failure> {
+    fn choose(&self, all: &[BackupName], place: &Place) -> Result<BackupName, CommandError> {
         let wanted = self.at.as_deref().unwrap_or_default().trim().replace(':', "-").replace(' ', "T");
         let times = Vec::from_iter(all.iter().map(|name| name.time.as_str())).join(", ");
         all.iter().rfind(|name| format!("{name}.age").starts_with(&wanted)).cloned().ok_or_else(|| {
-            Failure::new(match times.as_str() {
+            CommandError::new(match times.as_str() {
                 "" => format!("{place} has no backup. Name the address that `lockstep set backups` was given"),
                 _ => format!("{place} has no backup of that day or time. It has {times}"),
             })
@@ -160,21 +160,21 @@ impl Opening {
 }
 
 /// Without a file, it is asked for.
-pub fn recovery_key(file: Option<&Path>) -> Result<RecoveryKey, Failure> {
+pub fn recovery_key(file: Option<&Path>) -> Result<RecoveryKey, CommandError> {
     let text = secret::read(file, "the recovery key", "--key-file")?;
     RecoveryKey::find_in(&text.0).ok_or_else(|| {
-        Failure::usage("that is no recovery key. It begins with AGE-SECRET-KEY-1; look for a typing error")
+        CommandError::usage("that is no recovery key. It begins with AGE-SECRET-KEY-1; look for a typing error")
     })
 }
 
-fn with_damage_hint(error: lockstep_repository::Error) -> Failure {
+fn with_damage_hint(error: lockstep_repository::Error) -> CommandError {
     let next = if error.is_damage() {
         ". Try --skip-damaged-files, or an earlier backup with --at TIME. If the cluster still runs, \
          `lockstep backup --now --check-all` makes a whole one"
     } else {
         ""
     };
-    Failure::new(format!("{}{next}", Failure::from(error)))
+    CommandError::new(format!("{}{next}", CommandError::from(error)))
 }
 
 impl Opened {
@@ -183,14 +183,14 @@ impl Opened {
     }
 
     /// Decrypts the store and all files. Also returns how many files are left out.
-    pub async fn check(&self) -> Result<(Summary, u64), Failure> {
+    pub async fn check(&self) -> Result<(Summary, u64), CommandError> {
         let (summary, manifests) = self.check_store(&self.fetch_store(&std::env::temp_dir()).await?)?;
         self.read_files(&manifests, async |_| Ok(())).await.map(|left_out| (summary, left_out))
     }
 
     /// The settings in the file of the machine that made the backup.
-    pub fn settings(&self) -> Result<Portable, Failure> {
-        let unknown = |_| Failure::new(format!("{} has settings of a later release", self.title.display()));
+    pub fn settings(&self) -> Result<Portable, CommandError> {
+        let unknown = |_| CommandError::new(format!("{} has settings of a later release", self.title.display()));
         serde_json::from_value(self.reader.settings().clone()).map_err(unknown)
     }
 
@@ -199,9 +199,9 @@ impl Opened {
     }
 
     /// Decrypts the store into a file without a name, on the disk of `folder`.
-    pub async fn fetch_store(&self, folder: &Path) -> Result<File, Failure> {
+    pub async fn fetch_store(&self, folder: &Path) -> Result<File, CommandError> {
         let failed =
-            |error| Failure::new(format!("{}: {error}. The backup's store needs room there", folder.display()));
+            |error| CommandError::new(format!("{}: {error}. The backup's store needs room there", folder.display()));
         let mut file = tempfile::tempfile_in(folder).map_err(failed)?;
         let mut number = 0;
         while let Some(part) = self.reader.store_part(number).await.map_err(with_damage_hint)? {
@@ -214,14 +214,14 @@ impl Opened {
     pub fn read_store(
         &self,
         mut file: &File,
-        visit: impl FnMut(Record) -> Result<(), Failure>,
-    ) -> Result<Summary, Failure> {
-        file.rewind().map_err(|error| Failure::new(format!("{}: {error}", self.title.display())))?;
+        visit: impl FnMut(Record) -> Result<(), CommandError>,
+    ) -> Result<Summary, CommandError> {
+        file.rewind().map_err(|error| CommandError::new(format!("{}: {error}", self.title.display())))?;
         read_from(file, &self.title, visit)
     }
 
     /// Checks the store, and lists its files.
-    pub fn check_store(&self, file: &File) -> Result<(Summary, Vec<Manifest>), Failure> {
+    pub fn check_store(&self, file: &File) -> Result<(Summary, Vec<Manifest>), CommandError> {
         let mut manifests = Vec::new();
         let summary = self.read_store(file, |record| manifests_in(&record).map(|found| manifests.extend(found)))?;
         Ok((summary, manifests))
@@ -229,7 +229,7 @@ impl Opened {
 
     /// Compares each piece with its hash. A file that was lost before the backup only causes a warning.
     /// Returns how many files are left out.
-    pub async fn read_files(&self, manifests: &[Manifest], mut put: impl Put) -> Result<u64, Failure> {
+    pub async fn read_files(&self, manifests: &[Manifest], mut put: impl Put) -> Result<u64, CommandError> {
         let parts =
             manifests.iter().flat_map(|manifest| parts_of(manifest).into_iter().map(move |part| (manifest, part)));
         let fetch =
@@ -251,7 +251,7 @@ impl Opened {
             };
             let mut chunks = part.chunks(PIECE_BYTES as usize);
             for piece in pieces {
-                let damaged = || Failure::new(format!("{} has wrong bytes for file {id}", self.title.display()));
+                let damaged = || CommandError::new(format!("{} has wrong bytes for file {id}", self.title.display()));
                 let bytes = chunks.next().filter(|bytes| piece.matches(bytes)).ok_or_else(damaged)?;
                 put(Record::Piece(piece, Packed(bytes.to_vec()), piece.number as usize + 1 == hashes.len())).await?;
             }
@@ -261,6 +261,6 @@ impl Opened {
 }
 
 /// Decrypts all of one backup.
-pub fn check(address: &Path, opening: &Opening, outgoing: &ProxyFlags) -> Result<(Summary, u64), Failure> {
+pub fn check(address: &Path, opening: &Opening, outgoing: &ProxyFlags) -> Result<(Summary, u64), CommandError> {
     block_on(async { opening.open(address, outgoing).await?.check().await })
 }

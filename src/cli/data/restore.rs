@@ -16,7 +16,7 @@ use crate::cli::cluster::process::DRAFT;
 use crate::cli::cluster::recover::{VIEWS_SKIPPED, fresh_incarnation, single_node_view, write_vote};
 use crate::cli::common::settings_file::{self, Wanted};
 use crate::cli::common::terminal::print;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use crate::settings::{Changes, Role, Settings};
 use clap::Args;
 use installer::NameConflict;
@@ -86,12 +86,12 @@ struct Founded {
     changes: Changes,
 }
 
-pub fn run(arguments: &Restore) -> Result<ExitCode, Failure> {
+pub fn run(arguments: &Restore) -> Result<ExitCode, CommandError> {
     block_on(arguments.restore())
 }
 
 impl Restore {
-    async fn restore(&self) -> Result<ExitCode, Failure> {
+    async fn restore(&self) -> Result<ExitCode, CommandError> {
         let opened = match &self.files[..] {
             [address] if repository::is_address(address) => {
                 Some(self.opening.open(address, &self.machine.outgoing).await?)
@@ -115,7 +115,7 @@ impl Restore {
             None => refuse_used(directory, "stop its node, and move its files away")?,
         }
         let draft = replaced.map_or(directory, |folder| &folder.0).join(DRAFT);
-        let discard = |failure: Failure| {
+        let discard = |failure: CommandError| {
             let _ = remove(&draft); // The next restore tries again.
             failure.writing_in(directory)
         };
@@ -140,14 +140,14 @@ impl Restore {
         (settings, config): (&mut Settings, &Path),
         origin: &Origin<'_>,
         last: &Summary,
-    ) -> Result<Founded, Failure> {
+    ) -> Result<Founded, CommandError> {
         let server = Folder::of(config);
         let mut changes = Changes::default();
         let mut installer = fill(settings, draft, origin)?;
         if let Some(NameConflict { cause, free_id, gateway }) = installer.name_conflict(settings)? {
             if server.is_none() {
                 let next = format!("choose another node.id in the settings, such as {free_id}, and restore again");
-                return Err(Failure::new(format!("{cause}; {next}")));
+                return Err(CommandError::new(format!("{cause}; {next}")));
             }
             complain(format_args!("lockstep: {cause}, so this server is node {free_id}"));
             changes.set("node.id", free_id);
@@ -177,7 +177,7 @@ impl Restore {
     }
 
     /// On a machine without settings, first makes the folder of a server.
-    fn settings_file(&self, portable: Option<&Portable>) -> Result<PathBuf, Failure> {
+    fn settings_file(&self, portable: Option<&Portable>) -> Result<PathBuf, CommandError> {
         let folder = self.machine.folder();
         if self.machine.dir.is_none() && !self.rehearsal {
             match settings_file::find(self.config.as_deref(), Wanted::DataNode) {
@@ -193,7 +193,7 @@ impl Restore {
             folder.mark_founded()?; // A failed restore must not leave a server that starts with an empty team.
         } else if self.rehearsal && !Settings::load_any(&folder.settings())?.0.outgoing.rehearsal {
             let next = "For a rehearsal, name an empty folder with --dir";
-            return Err(Failure::new(format!("{} has a real server. {next}", folder.0.display())));
+            return Err(CommandError::new(format!("{} has a real server. {next}", folder.0.display())));
         }
         Ok(folder.settings())
     }
@@ -255,17 +255,17 @@ impl Restore {
 }
 
 /// A server that existed before the restore keeps its own settings.
-fn differences(portable: &Portable, config: &Path) -> Result<Option<String>, Failure> {
+fn differences(portable: &Portable, config: &Path) -> Result<Option<String>, CommandError> {
     let keys = Some(portable.differences(&Portable::of(config)?).join(", ")).filter(|keys| !keys.is_empty());
     Ok(keys.map(|keys| format!("The machine that made the backup had other values for these settings: {keys}.")))
 }
 
-fn move_into_place(draft: &Path, directory: &Path, config: &Path) -> Result<(), Failure> {
+fn move_into_place(draft: &Path, directory: &Path, config: &Path) -> Result<(), CommandError> {
     // A draft inside the directory keeps the node from starting with only a part of the data.
     let inside = directory.join(DRAFT);
     let created = fs::DirBuilder::new().recursive(true).mode(0o700).create(directory);
     let moved = created.and_then(|()| fs::rename(draft, &inside));
-    moved.map_err(|error| Failure::new(format!("{}: {error}; run the restore again", inside.display())))?;
+    moved.map_err(|error| CommandError::new(format!("{}: {error}; run the restore again", inside.display())))?;
 
     let draft = inside.as_path();
     let is_root = fs::metadata(draft).is_ok_and(|made| made.uid() == 0);
@@ -273,7 +273,10 @@ fn move_into_place(draft: &Path, directory: &Path, config: &Path) -> Result<(), 
     remove(draft)?;
     if is_root {
         chown_tree(directory, config).map_err(|error| {
-            Failure::new(format!("{}: {error}; give the directory to the user that runs the node", directory.display()))
+            CommandError::new(format!(
+                "{}: {error}; give the directory to the user that runs the node",
+                directory.display()
+            ))
         })?;
     }
     Ok(())
@@ -293,7 +296,7 @@ fn chown_tree(path: &Path, config: &Path) -> std::io::Result<()> {
 }
 
 /// From here on, the server does not start until a restore has succeeded. Its witness belongs to the former cluster.
-fn clear_server(folder: &Folder, settings: &Settings, replace: bool) -> Result<(), Failure> {
+fn clear_server(folder: &Folder, settings: &Settings, replace: bool) -> Result<(), CommandError> {
     let mut old = vec![settings.witness.data_dir.as_path()];
     match refuse_used(&settings.node.data_dir, "add --replace, which moves the present data aside") {
         Err(_) if replace => old.insert(0, &settings.node.data_dir),
@@ -306,7 +309,7 @@ fn clear_server(folder: &Folder, settings: &Settings, replace: bool) -> Result<(
     Ok(folder.forget_other_seeds(settings)?)
 }
 
-fn refuse_used(directory: &Path, remedy: &str) -> Result<(), Failure> {
+fn refuse_used(directory: &Path, remedy: &str) -> Result<(), CommandError> {
     // An interrupted restore may have moved its files already. Its engine moves last.
     if directory.join(DRAFT).join("engine").exists() && !directory.join("engine").exists() {
         remove(&directory.join(lockstep_actors::files::FOLDER))?;
@@ -314,27 +317,27 @@ fn refuse_used(directory: &Path, remedy: &str) -> Result<(), Failure> {
     let mut names = fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.file_name());
     match names.all(|name| name == DRAFT || name == "lost+found") {
         true => Ok(()),
-        false => Err(Failure::new(format!("{} must be empty: {remedy}", directory.display()))),
+        false => Err(CommandError::new(format!("{} must be empty: {remedy}", directory.display()))),
     }
 }
 
-fn remove(folder: &Path) -> Result<(), Failure> {
+fn remove(folder: &Path) -> Result<(), CommandError> {
     match fs::remove_dir_all(folder) {
         Err(error) if error.kind() != ErrorKind::NotFound => {
-            Err(Failure::new(format!("{}: {error}", folder.display())))
+            Err(CommandError::new(format!("{}: {error}", folder.display())))
         }
         _ => Ok(()),
     }
 }
 
-fn fill(settings: &Settings, draft: &Path, origin: &Origin<'_>) -> Result<Installer, Failure> {
+fn fill(settings: &Settings, draft: &Path, origin: &Origin<'_>) -> Result<Installer, CommandError> {
     remove(draft)?;
     let mut installer = Installer::begin(draft, settings.node_voter(), fresh_incarnation()?, &settings.limits())?;
     origin.install_store(&mut installer).map(|()| installer)
 }
 
 /// Removes the other machines of the former cluster, and the results of all chores. This server reports its own again.
-fn forget_others(installer: &mut Installer, settings: &Settings) -> Result<(), Failure> {
+fn forget_others(installer: &mut Installer, settings: &Settings) -> Result<(), CommandError> {
     let kv = installer.storage.kv_mut();
     let members = store::members(kv).map_err(StorageError::from)?;
     let mut others = BTreeSet::from_iter(members.iter().filter(|one| !one.removed).map(|one| one.peer.voter.clone()));
@@ -344,7 +347,7 @@ fn forget_others(installer: &mut Installer, settings: &Settings) -> Result<(), F
 }
 
 /// Adds no entry to a backup without on-call teams, so that its content stays exact.
-fn silence_alerts(installer: &mut Installer) -> Result<(), Failure> {
+fn silence_alerts(installer: &mut Installer) -> Result<(), CommandError> {
     if export::read(installer.storage.kv_mut(), &ReadHasOnCall).map_err(StorageError::from)? == Ok(true) {
         installer.operate(SilenceAlerts.into())?;
     }
@@ -357,7 +360,7 @@ fn bootstrap(
     settings: &Settings,
     last: &Summary,
     sign_out: bool,
-) -> Result<(ClusterId, bool), Failure> {
+) -> Result<(ClusterId, bool), CommandError> {
     // The entry is in the log from the start, so that no session works even for a moment.
     let is_signed_out = sign_out && installer.operate(RecordAct { act: Act::Restore.into() }.into())?;
     let view = first_view(settings, installer.incarnation, last)?;
@@ -366,7 +369,7 @@ fn bootstrap(
     Ok((cluster, is_signed_out))
 }
 
-fn first_view(settings: &Settings, incarnation: Incarnation, last: &Summary) -> Result<View, Failure> {
+fn first_view(settings: &Settings, incarnation: Incarnation, last: &Summary) -> Result<View, CommandError> {
     let cluster = u128::from_le_bytes(lockstep_setup::random()?);
     let me = NodeId(settings.node.id);
     let address = settings.node_address();

@@ -15,7 +15,7 @@ mod earlier;
 use crate::cli::accounts::auth::close_with_first_admin;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SETTINGS_FILE;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use clap::Args;
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_client::Client;
@@ -62,18 +62,18 @@ pub struct Arguments {
 }
 
 /// Runs the demo until it is told to stop.
-pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
+pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { dir, data_nodes, gateways, port_offset, .. } = arguments;
     let layout = Layout::new(dir, *data_nodes, *gateways, *port_offset);
     make_dir(&layout.dir)?;
     let _lock = lock(&layout)?;
     refuse_survivors(&layout)?;
     if arguments.fresh {
-        layout.clear().map_err(|e| Failure::new(format!("{} cannot be cleared: {e}", layout.dir.display())))?;
+        layout.clear().map_err(|e| CommandError::new(format!("{} cannot be cleared: {e}", layout.dir.display())))?;
     }
     refuse_ports_in_use(&layout)?;
     write_secret(&layout.secret())?;
-    layout.write_configs().map_err(|e| Failure::new(format!("the settings cannot be written: {e}")))?;
+    layout.write_configs().map_err(|e| CommandError::new(format!("the settings cannot be written: {e}")))?;
     link_settings(&layout);
     earlier::refuse_without_quorum(&layout, *port_offset)?;
     block_on(supervise(&layout, arguments.accounts))
@@ -96,12 +96,12 @@ fn link_settings(layout: &Layout) {
     }
 }
 
-fn refuse_ports_in_use(layout: &Layout) -> Result<(), Failure> {
+fn refuse_ports_in_use(layout: &Layout) -> Result<(), CommandError> {
     for member in &layout.members {
         for (what, port) in member.ports() {
             let name = &member.name;
             let taken = |e| {
-                Failure::new(format!(
+                CommandError::new(format!(
                     "{name} needs port {port} of 127.0.0.1 for its {what}: {e}. Use --port-offset 200 or another \
                      number to move all ports of the demo"
                 ))
@@ -112,7 +112,7 @@ fn refuse_ports_in_use(layout: &Layout) -> Result<(), Failure> {
     Ok(())
 }
 
-async fn supervise(layout: &Layout, has_accounts: bool) -> Result<ExitCode, Failure> {
+async fn supervise(layout: &Layout, has_accounts: bool) -> Result<ExitCode, CommandError> {
     let mut stops = Stops::new()?;
     let mut children = Children::default();
     let started = start(layout, &mut children);
@@ -132,13 +132,13 @@ async fn supervise(layout: &Layout, has_accounts: bool) -> Result<ExitCode, Fail
     served.map(|()| ExitCode::SUCCESS)
 }
 
-fn start(layout: &Layout, children: &mut Children) -> Result<(), Failure> {
+fn start(layout: &Layout, children: &mut Children) -> Result<(), CommandError> {
     say(format_args!("Starting in {}:", layout.dir.display()));
     layout.members.iter().try_for_each(|member| Ok(children.start(layout, member)?))
 }
 
 /// Waits until the cluster serves, says so, and then watches; ends only with a failure.
-async fn serve(layout: &Layout, children: &mut Children, has_accounts: bool) -> Result<(), Failure> {
+async fn serve(layout: &Layout, children: &mut Children, has_accounts: bool) -> Result<(), CommandError> {
     say("Waiting until it serves ...");
     wait_until_ready(layout, children).await?;
     let operator = Operator::new(&layout.members[0].config, START)?;
@@ -153,20 +153,20 @@ async fn serve(layout: &Layout, children: &mut Children, has_accounts: bool) -> 
             say(format_args!("\n{name} runs again."));
         }
         if children.is_empty() {
-            return Err(Failure::new("every process has ended"));
+            return Err(CommandError::new("every process has ended"));
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
-async fn wait_until_ready(layout: &Layout, children: &mut Children) -> Result<(), Failure> {
+async fn wait_until_ready(layout: &Layout, children: &mut Children) -> Result<(), CommandError> {
     let begun = Instant::now();
     let mut waited_for: Vec<&Member> = layout.gateways().collect();
     while let Some(gateway) = waited_for.last() {
         if let Some((name, how)) = children.reap().first() {
             let log = layout.log(name);
             let removed = rejoin_advice(layout, name);
-            return Err(Failure::new(format!(
+            return Err(CommandError::new(format!(
                 "{name} {how} before the cluster served; its last lines:\n{}{}",
                 tail(&log),
                 removed.map(|way| format!("\n{way}")).unwrap_or_default()
@@ -174,7 +174,7 @@ async fn wait_until_ready(layout: &Layout, children: &mut Children) -> Result<()
         }
         if begun.elapsed() > START {
             let logs = layout.dir.join("*/log");
-            return Err(Failure::new(format!(
+            return Err(CommandError::new(format!(
                 "the cluster does not serve after {} s; see {}",
                 START.as_secs(),
                 logs.display()
@@ -190,7 +190,7 @@ async fn wait_until_ready(layout: &Layout, children: &mut Children) -> Result<()
 }
 
 /// A client for one gateway, without retries.
-fn client(gateway: &Member) -> Result<Client, Failure> {
+fn client(gateway: &Member) -> Result<Client, CommandError> {
     Ok(Client::new(&gateway.url())?.asking_once(ANSWER))
 }
 

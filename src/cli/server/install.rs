@@ -8,7 +8,7 @@
 use super::unit::{USER, Unit, installed_program};
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SETTINGS_FILE;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use crate::settings::{Role, Settings};
 use clap::Args;
 use lockstep_console::output::say;
@@ -44,11 +44,11 @@ struct Service {
     port_min: u16,
 }
 
-pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
+pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     install_folders(&arguments.folders, arguments.open)
 }
 
-pub fn install_folders(folders: &[PathBuf], may_be_open: bool) -> Result<ExitCode, Failure> {
+pub fn install_folders(folders: &[PathBuf], may_be_open: bool) -> Result<ExitCode, CommandError> {
     let services = folders.iter().map(|folder| check(folder, may_be_open));
     let services = services.collect::<Result<Vec<_>, _>>()?;
     add_user()?;
@@ -56,7 +56,7 @@ pub fn install_folders(folders: &[PathBuf], may_be_open: bool) -> Result<ExitCod
     for Service { folder, file_name, name, command, port_min } in &services {
         let unit = Unit { name, command, folder, port_min: *port_min }.text(&program);
         let file = Path::new(UNITS).join(file_name);
-        let failed = |error| Failure::new(format!("{}: {error}. Run the command with sudo", file.display()));
+        let failed = |error| CommandError::new(format!("{}: {error}. Run the command with sudo", file.display()));
         std::fs::write(&file, unit).map_err(failed)?;
         chown_to_user(folder)?;
     }
@@ -68,10 +68,10 @@ pub fn install_folders(folders: &[PathBuf], may_be_open: bool) -> Result<ExitCod
     Ok(ExitCode::SUCCESS)
 }
 
-fn check(folder: &Path, may_be_open: bool) -> Result<Service, Failure> {
+fn check(folder: &Path, may_be_open: bool) -> Result<Service, CommandError> {
     let unreadable = |error| {
         let remedy = "Name the folder of one process, as `lockstep init` wrote it, and use sudo";
-        Failure::new(format!("{}: {error}. {remedy}", folder.join(SETTINGS_FILE).display()))
+        CommandError::new(format!("{}: {error}. {remedy}", folder.join(SETTINGS_FILE).display()))
     };
     let folder = folder.canonicalize().map_err(unreadable)?;
     let config = folder.join(SETTINGS_FILE);
@@ -83,11 +83,13 @@ fn check(folder: &Path, may_be_open: bool) -> Result<Service, Failure> {
         Role::Gateway => (settings.gateway.name.clone(), "gateway", settings.gateway.listen),
     };
     if TcpListener::bind(SocketAddr::new(listen.ip(), 0)).is_err() {
-        return Err(Failure::new(format!("{name} listens at {listen}, which is another machine. Install it there")));
+        return Err(CommandError::new(format!(
+            "{name} listens at {listen}, which is another machine. Install it there"
+        )));
     }
     if role == Role::Gateway && !may_be_open && !block_on(async { Operator::new(&config, TIMEOUT)?.is_closed().await })?
     {
-        return Err(Failure::new(format!(
+        return Err(CommandError::new(format!(
             "the cluster is open, so every client of {name} could use any name. First run `lockstep auth on --config \
              {}`, or add --open",
             config.display()
@@ -104,27 +106,28 @@ fn check(folder: &Path, may_be_open: bool) -> Result<Service, Failure> {
 }
 
 /// The services run this very program.
-pub fn program() -> Result<PathBuf, Failure> {
+pub fn program() -> Result<PathBuf, CommandError> {
     let program = installed_program().map_or_else(std::env::current_exe, |path| Ok(path.into()));
-    let program = program.map_err(|error| Failure::new(format!("cannot find this program: {error}")))?;
+    let program = program.map_err(|error| CommandError::new(format!("cannot find this program: {error}")))?;
     require("-x", &program, "Copy the program to /usr/local/bin, and run it from there with sudo")?;
     Ok(program)
 }
 
-pub fn require(right: &str, path: &Path, remedy: &str) -> Result<(), Failure> {
-    let refusal =
-        || Failure::new(format!("the service runs as the user {USER}, who cannot use {}. {remedy}", path.display()));
+pub fn require(right: &str, path: &Path, remedy: &str) -> Result<(), CommandError> {
+    let refusal = || {
+        CommandError::new(format!("the service runs as the user {USER}, who cannot use {}. {remedy}", path.display()))
+    };
     user_may(right, path).then_some(()).ok_or_else(refusal)
 }
 
-pub fn add_user() -> Result<(), Failure> {
+pub fn add_user() -> Result<(), CommandError> {
     if execute("id", [USER]).is_err() {
         execute("useradd", ["--system", "--user-group", "--shell", "/usr/sbin/nologin", USER])?;
     }
     Ok(())
 }
 
-pub fn chown_to_user(folder: &Path) -> Result<(), Failure> {
+pub fn chown_to_user(folder: &Path) -> Result<(), CommandError> {
     execute("chown", [OsStr::new("--recursive"), format!("{USER}:").as_ref(), folder.as_ref()])
 }
 
@@ -135,25 +138,25 @@ fn user_may(right: &str, path: &Path) -> bool {
 }
 
 /// The service gets its own folder, but must also pass through all folders above it.
-pub fn refuse_closed_parents(folder: &Path) -> Result<(), Failure> {
+pub fn refuse_closed_parents(folder: &Path) -> Result<(), CommandError> {
     let is_open_to_all = |parent: &Path| parent.metadata().is_ok_and(|found| found.mode() & 0o001 != 0);
     let Some(closed) =
         folder.ancestors().skip(1).filter(|parent| !is_open_to_all(parent) && !user_may("-x", parent)).last()
     else {
         return Ok(());
     };
-    Err(Failure::new(format!(
+    Err(CommandError::new(format!(
         "the service runs as the user {USER}, who cannot enter {0}. Run `sudo chmod o+x {0}`, or keep the files in \
          /var/lib/lockstep",
         closed.display()
     )))
 }
 
-pub fn execute<A: AsRef<OsStr>>(program: &str, arguments: impl IntoIterator<Item = A>) -> Result<(), Failure> {
+pub fn execute<A: AsRef<OsStr>>(program: &str, arguments: impl IntoIterator<Item = A>) -> Result<(), CommandError> {
     let output = Command::new(program).args(arguments).output();
-    let output = output.map_err(|error| Failure::new(format!("`{program}` cannot be run: {error}")))?;
+    let output = output.map_err(|error| CommandError::new(format!("`{program}` cannot be run: {error}")))?;
     if output.status.success() {
         return Ok(());
     }
-    Err(Failure::new(format!("`{program}` failed: {}", String::from_utf8_lossy(&output.stderr).trim())))
+    Err(CommandError::new(format!("`{program}` failed: {}", String::from_utf8_lossy(&output.stderr).trim())))
 }

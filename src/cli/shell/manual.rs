@@ -1,6 +1,6 @@
 //! `lockstep manual`: the manual pages for `man`, one for each command.
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::help::GROUPS;
 use clap::{Args, Command};
 use clap_mangen::Man;
@@ -25,22 +25,25 @@ pub struct Arguments {
     dir: Option<PathBuf>,
 }
 
-pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
+pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let mut program = crate::cli::command().disable_help_subcommand(true);
     program.build();
     if let Some(dir) = &arguments.dir {
         let written = std::fs::create_dir_all(dir).and_then(|()| write_all(&program, dir));
         let count = written.map_err(|error| {
-            Failure::new(format!("{} cannot be written: {error}. Name another folder, or use sudo", dir.display()))
+            CommandError::new(format!("{} cannot be written: {error}. Name another folder, or use sudo", dir.display()))
         })?;
         output::say(format_args!("{count} manual pages are in {}", dir.display()));
         return Ok(ExitCode::SUCCESS);
     }
     let command = arguments.command.iter().try_fold(&program, |command, name| command.find_subcommand(name));
     let command = command.ok_or_else(|| {
-        Failure::usage(format!("there is no command `{}`; `lockstep --help` lists all", arguments.command.join(" ")))
+        CommandError::usage(format!(
+            "there is no command `{}`; `lockstep --help` lists all",
+            arguments.command.join(" ")
+        ))
     })?;
-    let page = page(command).map_err(|error| Failure::new(format!("the page cannot be made: {error}")))?;
+    let page = page(command).map_err(|error| CommandError::new(format!("the page cannot be made: {error}")))?;
     output::write(String::from_utf8_lossy(&page));
     Ok(ExitCode::SUCCESS)
 }

@@ -62,8 +62,8 @@ fn status(cluster: &Cluster) -> Ended {
     Ended::of(Command::new(BINARY).args(["status", "--config"]).arg(cluster.path("node-1.toml")))
 }
 
-fn wait_for_room(cluster: &Cluster, room: &str) {
-    eventually(room, || (cluster.status()?["disk_problem"]["room"] == room).then_some(()));
+fn wait_for_space(cluster: &Cluster, space: &str) {
+    eventually(space, || (cluster.status()?["disk_problem"]["room"] == space).then_some(()));
 }
 
 #[test]
@@ -91,7 +91,7 @@ fn uploads_and_a_foreign_file_fill_three_disks_and_deletions_bring_the_posts_bac
     cluster.gateways[0].start();
     cluster.wait_for_members();
     disks.iter().for_each(leave_little); // A start deletes obsolete journals.
-    wait_for_room(&cluster, "no_texts");
+    wait_for_space(&cluster, "no_texts");
     let (ada, bob) = (Person(&cluster, &tokens["admin"]), Person(&cluster, &tokens["member"]));
     let refused = eventually("the primary knows of all disks", || Some(post(&bob)).filter(|reply| reply.status != 201));
     assert_eq!((refused.status, refused.code()), (422, "disk_full"));
@@ -135,7 +135,7 @@ fn one_full_secondary_stops_the_uploads_but_not_the_chat() {
     assert_eq!(ada.does("GET", "/v1/storage", &Value::Null), expected);
 
     leave_little(&disk);
-    wait_for_room(&cluster, "no_files");
+    wait_for_space(&cluster, "no_files");
     let refused = eventually("the primary knows of the disk", || post_file(&bob, "general").err());
     assert_eq!(refused.code(), "files_full");
     assert_eq!(post(&bob).status, 201);

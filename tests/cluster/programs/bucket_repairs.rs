@@ -12,7 +12,7 @@ use lockstep_gateway::service::files::bucket::{BucketCheck, BucketChoice};
 use lockstep_gateway::upkeep::backups::Backups;
 use lockstep_outgoing::bucket::{Bucket as Client, BucketAddress, BucketSettings};
 use lockstep_outgoing::http::Policy;
-use lockstep_outgoing::{Fault, Secret};
+use lockstep_outgoing::{OutgoingError, Secret};
 use lockstep_protocol::ids::Timestamp;
 use std::fs;
 
@@ -23,7 +23,7 @@ struct Folder {
 }
 
 impl Folder {
-    fn ask<T>(&self, request: impl AsyncFnOnce(&Client) -> Result<T, Fault>) -> T {
+    fn ask<T>(&self, request: impl AsyncFnOnce(&Client) -> Result<T, OutgoingError>) -> T {
         let address = BucketAddress::parse(&self.address).expect("an address");
         let settings =
             BucketSettings { address, region: "garage".into(), key_id: WRITER.into(), secret: Secret(SECRET.into()) };

@@ -7,7 +7,7 @@ use super::process::BINARY;
 use super::site::Ended;
 use lockstep_chat::{AddUser, CloseCluster, CreateToken, Label, Scope, TokenKind, UserName};
 use lockstep_gateway::auth::secrets;
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::service::ClientService;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -44,13 +44,13 @@ pub fn closed(plan: Plan) -> (Cluster, BTreeMap<&'static str, String>) {
     (cluster, tokens)
 }
 
-async fn create_user(service: &ClientService, user: &str, is_admin: bool) -> Result<(), Failure> {
+async fn create_user(service: &ClientService, user: &str, is_admin: bool) -> Result<(), ServiceError> {
     let user = UserName::handle(user).expect("a handle");
     let link = secrets::hash(&secrets::generate_link_secret().expect("a secret")).into();
     service.write_as_operator(AddUser { user, is_admin, link }).await.map(drop)
 }
 
-async fn create_token(service: &ClientService, user: &str, name: &str, scope: Scope) -> Result<String, Failure> {
+async fn create_token(service: &ClientService, user: &str, name: &str, scope: Scope) -> Result<String, ServiceError> {
     let user = UserName::handle(user).expect("a handle");
     let secret = secrets::generate_token().expect("a secret");
     let kind = TokenKind::Program { name: Label::new(name).expect("a name"), scope }.into();

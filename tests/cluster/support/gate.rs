@@ -150,13 +150,18 @@ pub fn free_address() -> SocketAddr {
 }
 
 /// Asks until there is an answer; gives up after [`WIDE`].
-pub fn eventually<T>(what: &str, mut ask: impl FnMut() -> Option<T>) -> T {
+pub fn eventually<T>(what: &str, ask: impl FnMut() -> Option<T>) -> T {
+    eventually_after(Duration::ZERO, what, ask)
+}
+
+/// For a state that the program itself delays by `delay`.
+pub fn eventually_after<T>(delay: Duration, what: &str, mut ask: impl FnMut() -> Option<T>) -> T {
     let begin = Instant::now();
     loop {
         if let Some(answer) = ask() {
             return answer;
         }
-        assert!(begin.elapsed() < WIDE, "waited {WIDE:?} in vain: {what}");
+        assert!(begin.elapsed() < delay + WIDE, "waited {:?} in vain: {what}", delay + WIDE);
         thread::sleep(Duration::from_millis(50));
     }
 }

@@ -4,7 +4,7 @@ use super::gate::{WIDE, eventually};
 use super::harness::Cluster;
 use lockstep::cli::Operator;
 use lockstep_actors::gateway::{ClientRequest, NodePort};
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::service::ClientService;
 use lockstep_protocol::ids::{Address, ViewNumber};
 use lockstep_protocol::operation::Answer;
@@ -13,7 +13,7 @@ use std::thread;
 
 pub fn as_operator<T: Send>(
     cluster: &Cluster,
-    work: impl AsyncFnOnce(&ClientService) -> Result<T, Failure> + Send,
+    work: impl AsyncFnOnce(&ClientService) -> Result<T, ServiceError> + Send,
 ) -> T {
     with_operator(cluster, async |operator: &Operator| work(&operator.service()).await.expect("the primary accepts it"))
 }

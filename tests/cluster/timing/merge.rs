@@ -71,12 +71,13 @@ fn fill_up_at(moments: u64) -> Option<Vec<End>> {
     cluster.node(1).kill();
     move_tables(&cluster.data_dir(1), &disk);
     let before = disk.used_bytes();
-    let leave_room = |percent: u64| disk.resize(before + MERGE_BYTES * (100 + percent) / 100).expect("there is memory");
-    leave_room(FIRST_MOMENT);
+    let leave_space =
+        |percent: u64| disk.resize(before + MERGE_BYTES * (100 + percent) / 100).expect("there is memory");
+    leave_space(FIRST_MOMENT);
     want_merge(&cluster.data_dir(1));
     let mut ends = Vec::new();
     for moment in 0..moments {
-        leave_room(FIRST_MOMENT + (LAST_MOMENT - FIRST_MOMENT) * moment / (moments - 1));
+        leave_space(FIRST_MOMENT + (LAST_MOMENT - FIRST_MOMENT) * moment / (moments - 1));
         ends.push(fail_to_merge(&disk, &mut cluster));
         load.wait_for_more(SOME);
     }

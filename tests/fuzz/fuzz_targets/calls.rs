@@ -16,7 +16,7 @@ mod media {
     pub mod member;
     pub mod pairing;
     pub mod peer;
-    pub mod room;
+    pub mod call;
     pub mod server;
     pub mod signalling;
     pub mod slot;
@@ -24,11 +24,11 @@ mod media {
     pub mod voices;
 }
 
-use control::{Admission, Instruction, Report, RoomId, SessionId};
+use control::{Admission, Instruction, Report, CallKey, SessionId};
 use libfuzzer_sys::fuzz_target;
 use lockstep_fuzz::child;
 use media::{
-    budget, cameras, clock, control, crypto, loudness, member, pairing, peer, room, server, signalling, slot, video,
+    budget, cameras, clock, control, crypto, loudness, member, pairing, peer, call, server, signalling, slot, video,
     voices,
 };
 use std::net::SocketAddr;
@@ -39,7 +39,7 @@ fn check_session(offer: String, packet: &[u8]) {
     let now = Instant::now();
     let mut server = server::Server::new(now).expect("a server");
     let addresses = vec![SocketAddr::from(([198, 51, 100, 1], 8_443))];
-    let admission = Admission { session: SessionId(1), room: RoomId(1), user: "ada".to_owned(), offer, addresses };
+    let admission = Admission { session: SessionId(1), call: CallKey(1), user: "ada".to_owned(), offer, addresses };
     server.execute(Instruction::Admit(admission), now);
     let [Report::Answer(SessionId(1), answer)] = &server.outbox.reports[..] else { panic!("one answer") };
     let is_admitted = answer.is_ok();

@@ -4,10 +4,10 @@
 
 #[path = "../../../src/cli/accounts/emoji/files.rs"]
 mod emoji_files;
-/// `emoji_files` needs only `Failure::new`.
+/// `emoji_files` needs only `CommandError::new`.
 mod cli {
     pub mod common {
-        pub type Failure = Box<String>;
+        pub type CommandError = Box<String>;
     }
 }
 

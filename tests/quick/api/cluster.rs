@@ -2,7 +2,7 @@
 
 use super::fake::{ID, Server};
 use lockstep_actors::gateway::{CertificateSeen, ClusterReport, DiskReport, GatewaySeen, NodeAnswer, NodeReport};
-use lockstep_protocol::change::{Cause, Change, Decision, Fault, Reason, Symptom, ViewStats};
+use lockstep_protocol::change::{Cause, Change, Decision, LeaveCause, Reason, Symptom, ViewStats};
 use lockstep_protocol::ids::{
     Address, Ballot, ClusterId, Incarnation, Index, NodeId, Peer, ViewNumber, Voter, WitnessName,
 };
@@ -15,7 +15,7 @@ use std::sync::Arc;
 const SILENT_2: &str = "node 2 fell silent (nothing heard for 3000 ms)";
 
 fn silent_2() -> Cause {
-    let fault = Fault::Silent { ms: 3_000 };
+    let fault = LeaveCause::Silent { ms: 3_000 };
     Cause::new(ID, NodeId(3), vec![Reason::SetOffline { voter: Voter::Replica(NodeId(2)), fault }])
 }
 

@@ -133,7 +133,7 @@ async fn a_cluster_without_events_says_what_to_do() {
 }
 
 #[actix_rt::test]
-async fn streams_leave_room_for_requests() {
+async fn streams_leave_space_for_requests() {
     let server = Server::with(&[("LOCKSTEP__GATEWAY__CONNECTIONS_MAX", "4")]);
     let begin = Feed::Page(Page { events: Vec::new(), views: Vec::new(), through: end(10) });
     server.fake.feeds.lock().expect("feeds").push_back(begin);

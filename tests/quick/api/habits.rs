@@ -328,3 +328,15 @@ async fn one_address_and_one_client_cannot_take_everything() {
     assert!(refused.contains("too_many_requests") && refused.to_lowercase().contains("retry-after: 1"), "{refused}");
     assert_eq!(server.get("/healthz").await.status, 200, "health checks are not counted");
 }
+
+#[actix_rt::test]
+async fn each_route_and_each_unknown_path_counts_for_the_rate_and_the_page_does_not() {
+    for (path, is_counted) in [("/archives/C1", true), ("/nowhere/at/all", true), ("/", false)] {
+        let server = Server::with(&[("LOCKSTEP__GATEWAY__REQUESTS_PER_SECOND_MAX", "1")]);
+        let mut statuses = Vec::new();
+        for _ in 0..200 {
+            statuses.push(server.get(path).await.status);
+        }
+        assert_eq!(statuses.contains(&429), is_counted, "{path}: {statuses:?}");
+    }
+}

@@ -2,7 +2,7 @@
 
 use super::fake::Server;
 use lockstep_chat::Label;
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn, drive};
 use lockstep_gateway::state::ClientApi;
 use std::sync::atomic::Ordering;
@@ -20,7 +20,7 @@ impl<const IS_FOR_FIRST: bool> Job for Planned<IS_FOR_FIRST> {
     const RUNNER: Runner = if IS_FOR_FIRST { Runner::FirstGateway } else { Runner::EveryGateway };
     const SCHEDULE: Schedule = Schedule::Every(Duration::from_millis(1));
 
-    async fn is_due(&mut self, _: &ClientApi) -> Result<bool, Failure> {
+    async fn is_due(&mut self, _: &ClientApi) -> Result<bool, ServiceError> {
         self.round += 1;
         if self.round == 5 {
             self.end = None;
@@ -31,7 +31,7 @@ impl<const IS_FOR_FIRST: bool> Job for Planned<IS_FOR_FIRST> {
     async fn run(&mut self, _: &Turn<'_>) -> Result<(), JobError> {
         match self.round {
             2 => Err(JobError::Failed("planted".into())),
-            3 => Err(Failure::Internal("planted").into()),
+            3 => Err(ServiceError::Internal("planted").into()),
             _ => Ok(()),
         }
     }

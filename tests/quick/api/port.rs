@@ -16,13 +16,18 @@ use std::net::{SocketAddr, TcpListener};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::sync::Notify;
 
-/// A gateway that answers `Overloaded` after this delay.
-struct Nobody(Duration);
+/// A gateway that answers `Overloaded` after a pause.
+struct Nobody {
+    pause: Duration,
+    asked: Arc<Notify>,
+}
 
 impl GatewayHandle for Nobody {
     fn call(&self, _: ClientRequest) -> BoxFuture<'static, Answer> {
-        tokio::time::sleep(self.0).map(|()| Answer::Failed(OperationError::Overloaded)).boxed()
+        self.asked.notify_one();
+        tokio::time::sleep(self.pause).map(|()| Answer::Failed(OperationError::Overloaded)).boxed()
     }
 
     fn cluster(&self) -> BoxFuture<'static, ClusterReport> {
@@ -43,14 +48,14 @@ impl GatewayHandle for Nobody {
 }
 
 pub fn api() -> ClientApi {
-    answering_after(Duration::ZERO)
+    answering_after(Duration::ZERO, Arc::default())
 }
 
-fn answering_after(pause: Duration) -> ClientApi {
+fn answering_after(pause: Duration, asked: Arc<Notify>) -> ClientApi {
     let variables = [("GATEWAY__NAME", "test"), ("CLUSTER__SEEDS", "127.0.0.1:1"), ("CLUSTER__SECRET_FILE", "none")];
     let variables = variables.map(|(name, value)| (format!("LOCKSTEP__{name}"), value.to_owned()));
     client_api(
-        Arc::new(Nobody(pause)),
+        Arc::new(Nobody { pause, asked }),
         &Settings::from_layers(None, Role::Gateway, variables).expect("settings"),
         Default::default(),
     )
@@ -174,11 +179,12 @@ async fn a_client_that_was_connected_when_the_server_stopped_is_answered() {
 async fn a_request_that_is_held_when_the_server_stops_is_answered() {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let address: SocketAddr = listener.local_addr().expect("bound");
-    let mut api = answering_after(Duration::from_secs(6));
+    let asked = Arc::new(Notify::new());
+    let mut api = answering_after(Duration::from_secs(6), asked.clone());
     (api.limits.header_timeout_ms, api.limits.body_timeout_ms) = (300, 300);
     let server = serve(listener, mount(api), None, || {}).expect("serves");
     let held = actix_rt::spawn(async move { ask_once(address, "/v1/channels").await });
-    actix_rt::time::sleep(Duration::from_millis(500)).await; // So the request is held when the port closes.
+    asked.notified().await;
     server.stop().await;
     let answer = held.await.expect("answered");
     assert!(answer.starts_with("HTTP/1.1 503") && answer.contains("overloaded"), "{answer}");

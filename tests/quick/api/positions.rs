@@ -6,7 +6,7 @@ use lockstep_chat::{
     Action, Caller, ChannelName, MarkRead, MoveResult, Outcome, PositionMove, Proof, Refusal, RefusedMove,
     StorePositions, StoredMoves, UserName,
 };
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::tokens::SessionLimits;
 use lockstep_protocol::operation::{Answer, OperationError};
@@ -34,7 +34,7 @@ fn refused(place: usize) -> Answer {
 }
 
 /// Returns the errors of ada and bob, and the writes. All tasks share one thread, so both queue before the first write.
-async fn mark_together(answers: Vec<Answer>) -> (Vec<Option<Failure>>, Vec<Action>) {
+async fn mark_together(answers: Vec<Answer>) -> (Vec<Option<ServiceError>>, Vec<Action>) {
     let fake = Arc::new(Fake::default());
     fake.answers.lock().expect("answers").extend(answers);
     let service = ClientService::new(fake.clone(), SessionLimits { idle_hours: 720, lifetime_hours: 8_760 });
@@ -47,14 +47,14 @@ async fn mark_together(answers: Vec<Answer>) -> (Vec<Option<Failure>>, Vec<Actio
 #[actix_rt::test]
 async fn readers_share_one_write_and_a_refused_one_fails_alone() {
     let (errors, writes) = mark_together(vec![refused(0), stored(&[])]).await;
-    assert_eq!(errors, [Some(Failure::Operation(Refusal::TokenTooWeak.into())), None]);
+    assert_eq!(errors, [Some(ServiceError::Operation(Refusal::TokenTooWeak.into())), None]);
     assert_eq!(writes, [batch(&["ada", "bob"]), batch(&["bob"])]);
 }
 
 #[actix_rt::test]
 async fn a_refusal_of_a_move_that_was_not_sent_ends_the_write() {
     let (errors, _) = mark_together(vec![refused(2)]).await;
-    assert!(errors.iter().all(|error| matches!(error, Some(Failure::Internal(_)))), "{errors:?}");
+    assert!(errors.iter().all(|error| matches!(error, Some(ServiceError::Internal(_)))), "{errors:?}");
 }
 
 #[actix_rt::test]

@@ -14,13 +14,13 @@ const DAY_US: u64 = 24 * 3_600 * 1_000_000;
 const SESSIONS: SessionLimits = SessionLimits { idle_hours: 1, lifetime_hours: 1 };
 
 #[derive(Debug, PartialEq)]
-enum Call {
+enum Asked {
     Read(Query),
     Write(Action),
 }
 
 /// Runs one check with these answers. Asserts that it fails with this warning, or else not at all.
-async fn calls_of(now: Option<Timestamp>, answers: Vec<Answer>, warning: Option<&str>) -> Vec<Call> {
+async fn calls_of(now: Option<Timestamp>, answers: Vec<Answer>, warning: Option<&str>) -> Vec<Asked> {
     let fake = Arc::new(Fake { answers: Mutex::new(answers.into()), ..Fake::default() });
     match check(&ClientService::new(fake.clone(), SESSIONS), now).await {
         Ok(()) => assert_eq!(warning, None),
@@ -29,8 +29,8 @@ async fn calls_of(now: Option<Timestamp>, answers: Vec<Answer>, warning: Option<
 
     let calls = fake.calls.lock().expect("calls");
     let plain = |call: &ClientRequest| match call {
-        ClientRequest::Read(query) => Call::Read(query.split().1.clone()),
-        write => Call::Write(write.operation().expect("a write").action.clone()),
+        ClientRequest::Read(query) => Asked::Read(query.split().1.clone()),
+        write => Asked::Write(write.operation().expect("a write").action.clone()),
     };
     calls.iter().map(plain).collect()
 }
@@ -41,13 +41,13 @@ async fn retention_works_at_each_cluster_version_and_reports_each_failure() {
     let due = |channels| Answer::Read(Found::ChannelsToExpire(channels), READ_RECEIPT);
     let done = |at| Answer::Written(Outcome::Done(at), RECEIPT);
     let too_old = || Answer::Failed(OperationError::UpgradeUnfinished);
-    let ask = || Call::Read(Query::Due(ReadDue { now: ID }));
-    let ask_9 = || Call::Read(Query::Expired(ReadExpired { now: ID }));
-    let expire_9 = |channel| Call::Write(Expire { channel }.into());
+    let ask = || Asked::Read(Query::Due(ReadDue { now: ID }));
+    let ask_9 = || Asked::Read(Query::Expired(ReadExpired { now: ID }));
+    let expire_9 = |channel| Asked::Write(Expire { channel }.into());
     let probe = || expire_9(ChannelName::accounts());
 
     let calls = calls_of(Some(ID), vec![due(vec![general()]), done(ID), due(Vec::new())], None).await;
-    assert_eq!(calls, [ask(), Call::Write(ExpireAt { channel: general(), now: ID }.into()), ask()], "version 10");
+    assert_eq!(calls, [ask(), Asked::Write(ExpireAt { channel: general(), now: ID }.into()), ask()], "version 10");
     let calls =
         calls_of(Some(ID), vec![too_old(), due(vec![general()]), done(ID), done(ID), due(Vec::new())], None).await;
     assert_eq!(calls, [ask(), ask_9(), probe(), expire_9(general()), ask_9()], "version 9");

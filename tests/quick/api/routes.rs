@@ -104,3 +104,9 @@ fn each_call_keeps_its_own_label() {
     let gone: Vec<_> = RELEASED.split(' ').filter(|label| !labels.contains(label)).collect();
     assert_eq!(gone, [""; 0]);
 }
+
+#[test]
+fn only_health_checks_and_metrics_have_no_limits() {
+    let free = routes().0.into_iter().filter(|route| !route.spec.has_limits).map(|route| route.spec.label);
+    assert_eq!(BTreeSet::from_iter(free), BTreeSet::from(["healthz", "metrics", "readyz"]));
+}

@@ -88,10 +88,10 @@ impl Node {
     fn write(&mut self, mut operation: Operation) -> Answer {
         let verdicts = store::validate(&self.assisted(None), std::slice::from_ref(&operation), &self.hints);
         let verdict = verdicts.expect("a sound store").remove(0);
-        let Verdict::Valid(channel, called) = verdict else { panic!("{verdict:?} for {operation:?}") };
+        let Verdict::Valid(channel, mentions) = verdict else { panic!("{verdict:?} for {operation:?}") };
 
         let at = now().max(Timestamp(self.state.last_timestamp.0 + operation.action.id_count()));
-        operation.action.enrich_with(called, NEWEST, None);
+        operation.action.enrich_with(mentions, NEWEST, None);
         let operations = vec![LoggedOperation { operation: operation.with_proof(Proof::Claimed), channel, at }];
 
         let batch = Batch::Operations { operations, keys_at: Timestamp(0), expire_keys_before: Timestamp(0) };

@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 pub struct Page {
     /// Relative to the root of the repository.
     pub path: String,
-    text: String,
     /// All text except code.
     pub prose: String,
     pub anchors: BTreeSet<String>,
@@ -25,7 +24,7 @@ pub fn pages() -> Vec<Page> {
 
 impl Page {
     pub fn new(path: &str, text: &str) -> Self {
-        let mut page = Self { path: path.to_owned(), text: text.to_owned(), ..Self::default() };
+        let mut page = Self { path: path.to_owned(), ..Self::default() };
         // The text since the last heading or code block began.
         let (mut recent, mut is_in_block) = (String::new(), false);
         for event in Parser::new_ext(text, Options::ENABLE_TABLES) {
@@ -71,11 +70,6 @@ impl Page {
 
     pub fn is_generated(&self) -> bool {
         self.path.starts_with("docs/reference/")
-    }
-
-    /// The signs of tables and lists are no words.
-    pub fn words(&self) -> usize {
-        self.text.split_whitespace().filter(|word| word.contains(char::is_alphanumeric)).count()
     }
 
     /// The path from the root for a path on this page. The empty path is this page. `None` if it leaves the repository.

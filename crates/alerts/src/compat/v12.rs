@@ -6,7 +6,7 @@ use lockstep_chat::{
 };
 use lockstep_gateway::compat::if_supported;
 use lockstep_gateway::endpoint::Context;
-use lockstep_gateway::error::{ApiError, Failure};
+use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_gateway::http::headers;
 use lockstep_gateway::service::{ClientService, own_bot};
 
@@ -62,8 +62,8 @@ pub(crate) async fn open_alerts(context: &Context<'_>, read: ReadOpenAlerts) -> 
 /// Version 12 stores a receipt without its ring.
 pub(crate) async fn note_device(
     news: DeviceNews,
-    write: impl AsyncFn(DeviceNews) -> Result<(), Failure>,
-) -> Result<(), Failure> {
+    write: impl AsyncFn(DeviceNews) -> Result<(), ServiceError>,
+) -> Result<(), ServiceError> {
     if if_supported(write(news.clone()).await)?.is_none()
         && let DeviceNews::RangAndShown { alert, receipt, .. } = news
     {

@@ -7,7 +7,7 @@ pub mod steps;
 pub mod watch;
 
 use lockstep_chat::JobName;
-use lockstep_gateway::error::{ApiError, Failure};
+use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_gateway::job::{JobError, Status};
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::Stored;
@@ -26,7 +26,7 @@ fn job_error(error: ApiError) -> JobError {
     if error.retry_after_s().is_some()
         && let ApiError::Operation { error, .. } = &error
     {
-        return Failure::Operation(error.clone()).into();
+        return ServiceError::Operation(error.clone()).into();
     }
     JobError::Failed(error.detail())
 }

@@ -14,7 +14,7 @@ use lockstep_chat::{
     AlertTask, AlertTimer, DueTimer, Duty, FireAlertTimer, ReadAlertTimers, ReadOnCallTeams, TIMERS_MAX, TeamId,
     TeamView, Text, mentioned,
 };
-use lockstep_gateway::error::{ApiError, Failure};
+use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
 use lockstep_gateway::service::own_bot;
 use lockstep_gateway::state::ClientApi;
@@ -53,7 +53,7 @@ impl Round {
         after
     }
 
-    async fn read(api: &ClientApi) -> Result<Self, Failure> {
+    async fn read(api: &ClientApi) -> Result<Self, ServiceError> {
         let mut round = Self::default();
         let mut after = None;
         loop {
@@ -146,7 +146,7 @@ impl Job for StepsJob {
         super::status(stored)
     }
 
-    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, Failure> {
+    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
         Ok(super::is_on(api))
     }
 

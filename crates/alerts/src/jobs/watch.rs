@@ -10,7 +10,7 @@ use lockstep_chat::{
     ALERTS_PAGE_MAX, AlertCard, AlertId, AlertList, AlertOrigin, AlertSignal, ReadAlertSource, ReadAlerts, SourceBy,
     SourceId,
 };
-use lockstep_gateway::error::{ApiError, Failure};
+use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::Stored;
@@ -70,7 +70,7 @@ fn plan<'a>(told: &Told<'a>, present: &[Kind], reported: &BTreeSet<String>, mut 
     plan
 }
 
-async fn open_alerts(intake: &Intake<'_>) -> Result<Open, Failure> {
+async fn open_alerts(intake: &Intake<'_>) -> Result<Open, ServiceError> {
     let mut open = Open::new();
     let mut before = None;
     loop {
@@ -133,7 +133,7 @@ impl Job for WatchJob {
         super::status(stored)
     }
 
-    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, Failure> {
+    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
         Ok(super::is_on(api))
     }
 

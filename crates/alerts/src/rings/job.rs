@@ -7,7 +7,7 @@ use futures_util::StreamExt;
 use futures_util::future::LocalBoxFuture;
 use futures_util::stream::{self, FuturesUnordered};
 use lockstep_chat::{JobName, ReadOnCallTeams, ReadOwed, RingWay, UserName};
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::lease::Lease;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
 use lockstep_gateway::state::ClientApi;
@@ -30,7 +30,7 @@ impl Job for RingsJob {
     const RUNNER: Runner = Runner::Lease(JobName::Rings);
     const SCHEDULE: Schedule = Schedule::Always;
 
-    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, Failure> {
+    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
         Ok(!api.outgoing.policy.is_rehearsal())
     }
 

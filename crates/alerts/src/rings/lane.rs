@@ -5,10 +5,10 @@ use super::situation::{Asker, Situation, note, note_delivery, read_rings};
 use super::token::Target;
 use super::ways::Ways;
 use lockstep_chat::{DeviceNews, RingDelivery, RingDevice, RingWay, Rings};
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::service::setbacks::BUG;
 use lockstep_gateway::state::ClientApi;
-use lockstep_outgoing::{Fault, Next, Step};
+use lockstep_outgoing::{Next, OutgoingError, Step};
 use lockstep_protocol::ids::Index;
 use lockstep_protocol::walls::Wall;
 use std::cell::{Cell, RefCell};
@@ -41,7 +41,7 @@ impl Latest {
     }
 
     /// Devices and settings are read only if the rings have changed, or if `is_wanted`. Returns whether they were.
-    pub(super) async fn renew(&self, api: &ClientApi, is_wanted: bool) -> Result<bool, Failure> {
+    pub(super) async fn renew(&self, api: &ClientApi, is_wanted: bool) -> Result<bool, ServiceError> {
         let known = self.get();
         let (rings, _) = read_rings(api, &known.user, Index::default(), Asker::Job).await?;
         if !is_wanted && rings == known.rings {
@@ -154,23 +154,26 @@ impl Lane {
         (counts && !ring.is_test).then_some(RingDelivery { user, way, device, ring: ring.id, is_accepted })
     }
 
-    async fn send(&self, ways: &Ways<'_>, situation: &Situation, next: &Move) -> Result<Option<String>, Fault> {
+    async fn send(&self, ways: &Ways<'_>, situation: &Situation, next: &Move) -> Result<Option<String>, OutgoingError> {
         if let Move::Ring(ring) = next {
             self.pacer.borrow_mut().may_show(ring);
         }
 
         let mut sending = Box::pin(ways.send(situation, self.target, next));
-        Wall::Job.around(sending.as_mut()).await.unwrap_or_else(|_| Err(Fault::new("the gateway", Step::Answer, BUG)))
+        Wall::Job
+            .around(sending.as_mut())
+            .await
+            .unwrap_or_else(|_| Err(OutgoingError::new("the gateway", Step::Answer, BUG)))
     }
 }
 
 /// Whether a request has failed on the way to its server. The cause may then lie at this machine.
-fn is_unreached(fault: &Fault) -> bool {
+fn is_unreached(fault: &OutgoingError) -> bool {
     !matches!(fault.step, Step::SignIn | Step::Answer)
 }
 
 /// `None` gives the move up.
-pub(super) fn retry_pause(failed: &Move, fault: &Fault, tried_for: Duration) -> Option<Duration> {
+pub(super) fn retry_pause(failed: &Move, fault: &OutgoingError, tried_for: Duration) -> Option<Duration> {
     let Next::Retry(wanted) = fault.next else { return None };
     let limit = match failed {
         Move::Ring(_) => RING_RETRIED_FOR,
@@ -181,7 +184,7 @@ pub(super) fn retry_pause(failed: &Move, fault: &Fault, tried_for: Duration) -> 
 }
 
 /// A failed stop says nothing of a device: an old ntfy server rings, but knows no stops.
-fn news_of(device: &RingDevice, tried: &Move, sent: Result<Option<String>, Fault>) -> Vec<DeviceNews> {
+fn news_of(device: &RingDevice, tried: &Move, sent: Result<Option<String>, OutgoingError>) -> Vec<DeviceNews> {
     match (tried, sent) {
         (Move::Ring(ring), Ok(Some(receipt))) => {
             vec![DeviceNews::RangAndShown { alert: ring.alert, receipt, seen: ring.id }]
@@ -198,7 +201,7 @@ fn news_of(device: &RingDevice, tried: &Move, sent: Result<Option<String>, Fault
 }
 
 /// Counts a try. The failed rings of the team's own services also become problems.
-fn report(ways: &Ways<'_>, way: RingWay, tried: &Move, fault: Option<&Fault>, is_last: bool) {
+fn report(ways: &Ways<'_>, way: RingWay, tried: &Move, fault: Option<&OutgoingError>, is_last: bool) {
     let lease = ways.lease;
     if let Some(fault) = fault {
         lease.record_fault(fault);

@@ -10,10 +10,10 @@ use futures_util::future::LocalBoxFuture;
 use futures_util::stream::FuturesUnordered;
 use futures_util::{FutureExt, StreamExt};
 use lockstep_chat::{AlertId, DeviceNews, RingDevice, RingWay, SettleRings, Settled, UserName};
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::JobError;
 use lockstep_gateway::job::lease::Lost;
-use lockstep_outgoing::{Fault, Next};
+use lockstep_outgoing::{Next, OutgoingError};
 use lockstep_protocol::ids::Index;
 use std::pin::pin;
 use std::rc::Rc;
@@ -115,7 +115,7 @@ impl<'a> Person<'a> {
         Ok(())
     }
 
-    async fn refresh(&mut self) -> Result<(), Failure> {
+    async fn refresh(&mut self) -> Result<(), ServiceError> {
         let is_wanted = self.latest.is_outdated.take() || self.read_at.elapsed() > FRESH_FOR;
         if self.latest.renew(self.ways.lease.api, is_wanted).await? {
             self.read_at = Instant::now();
@@ -151,7 +151,7 @@ async fn follow_receipt(
     let _permits = ways.permits(RingWay::Pushover, true).await;
     let situation = latest.get();
     let pushover = ways.pushover(&situation);
-    let is_final = |fault: Fault| {
+    let is_final = |fault: OutgoingError| {
         ways.lease.record_fault(&fault);
         !matches!(fault.next, Next::Retry(_))
     };

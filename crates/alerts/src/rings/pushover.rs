@@ -4,7 +4,7 @@ use super::words::Words;
 use crate::proposals::secret_text;
 use lockstep_chat::{AlertId, OnCallSettings, Timestamp};
 use lockstep_outgoing::http::{Client, Method, Response};
-use lockstep_outgoing::{Fault, Next, Step};
+use lockstep_outgoing::{Next, OutgoingError, Step};
 use lockstep_parse::json_guard;
 use serde_json::Value;
 use std::cell::Cell;
@@ -37,7 +37,7 @@ pub(super) fn tag(device: Timestamp, alert: AlertId) -> String {
 
 impl Pushover<'_> {
     /// Returns the receipt. `url` is the gateway's.
-    pub(super) async fn ring(&self, key: &str, tag: &str, url: &str, words: &Words) -> Result<String, Fault> {
+    pub(super) async fn ring(&self, key: &str, tag: &str, url: &str, words: &Words) -> Result<String, OutgoingError> {
         let link = format!("{url}{}", words.ring_path);
         let fields = [
             ("user", key),
@@ -54,15 +54,15 @@ impl Pushover<'_> {
         judge_ring(&self.call(Method::POST, "messages", &fields).await?)
     }
 
-    pub(super) async fn stop(&self, tag: &str) -> Result<(), Fault> {
+    pub(super) async fn stop(&self, tag: &str) -> Result<(), OutgoingError> {
         self.call(Method::POST, &format!("receipts/cancel_by_tag/{tag}"), &[]).await.map(drop)
     }
 
-    pub(super) async fn cancel(&self, receipt: &str) -> Result<(), Fault> {
+    pub(super) async fn cancel(&self, receipt: &str) -> Result<(), OutgoingError> {
         self.call(Method::POST, &format!("receipts/{receipt}/cancel"), &[]).await.map(drop)
     }
 
-    pub(super) async fn look_up(&self, receipt: &str) -> Result<Receipt, Fault> {
+    pub(super) async fn look_up(&self, receipt: &str) -> Result<Receipt, OutgoingError> {
         let answer = self.call(Method::GET, &format!("receipts/{receipt}"), &[]).await?;
         if answer["acknowledged"] == 1 {
             return Ok(Receipt::Acknowledged);
@@ -71,10 +71,10 @@ impl Pushover<'_> {
         Ok(if answer["expired"] == 1 { Receipt::Expired } else { Receipt::Ringing })
     }
 
-    async fn call(&self, method: Method, path: &str, fields: &[(&str, &str)]) -> Result<Value, Fault> {
+    async fn call(&self, method: Method, path: &str, fields: &[(&str, &str)]) -> Result<Value, OutgoingError> {
         let Some(token) = &self.settings.pushover_token else {
             let cause = "its token is missing; an admin can set it in the settings of on-call";
-            return Err(Fault::new("Pushover", Step::SignIn, cause).then(Next::GiveUp));
+            return Err(OutgoingError::new("Pushover", Step::SignIn, cause).then(Next::GiveUp));
         };
 
         let form =
@@ -104,8 +104,8 @@ fn receipt_in(answer: &Value) -> Option<String> {
 }
 
 /// Returns the receipt. Pushover also reports success for a user without a phone.
-fn judge_ring(answer: &Value) -> Result<String, Fault> {
-    let failed = |cause| Fault::new("Pushover", Step::Answer, cause).then(Next::GiveUp);
+fn judge_ring(answer: &Value) -> Result<String, OutgoingError> {
+    let failed = |cause| OutgoingError::new("Pushover", Step::Answer, cause).then(Next::GiveUp);
     if answer["info"].as_str().is_some_and(|info| info.contains("no active devices")) {
         return Err(failed("the user has no active phone; open its app, allow notifications, and send a test"));
     }
@@ -114,7 +114,7 @@ fn judge_ring(answer: &Value) -> Result<String, Fault> {
 }
 
 /// Pushover blocks a sender that repeats a request after a 4xx.
-fn judge(Response { host, status, retry_after, text, .. }: Response) -> Result<Value, Fault> {
+fn judge(Response { host, status, retry_after, text, .. }: Response) -> Result<Value, OutgoingError> {
     let answer: Value =
         json_guard::check(&text).ok().and_then(|_| serde_json::from_str(&text).ok()).unwrap_or_default();
     let (meaning, next) = match status {
@@ -127,7 +127,7 @@ fn judge(Response { host, status, retry_after, text, .. }: Response) -> Result<V
         _ => ("is busy or down", Next::Retry(retry_after)),
     };
 
-    Err(Fault::new(&host, Step::Answer, format!("Pushover {meaning} ({status})")).then(next))
+    Err(OutgoingError::new(&host, Step::Answer, format!("Pushover {meaning} ({status})")).then(next))
 }
 
 #[cfg(test)]

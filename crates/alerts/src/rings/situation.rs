@@ -8,7 +8,7 @@ use lockstep_chat::{
     ReadAccess, ReadMailTextHidden, ReadOnCallSetup, ReadPagers, ReadRings, ReadTeam, RingDelivery, RingDevice, Rings,
     Timestamp, UserName,
 };
-use lockstep_gateway::error::{ApiError, Failure};
+use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::Index;
 use std::time::Duration;
@@ -45,7 +45,7 @@ pub(crate) async fn read_rings(
     user: &UserName,
     entry: Index,
     asker: Asker,
-) -> Result<(Rings, Index), Failure> {
+) -> Result<(Rings, Index), ServiceError> {
     if api.outgoing.policy.is_rehearsal() {
         return Ok((Rings::default(), entry));
     }
@@ -69,7 +69,7 @@ pub(crate) async fn read_rings(
 
 impl Situation {
     /// The devices are read after the rings. So no ring reaches a device that had ended before it.
-    pub(crate) async fn read(api: &ClientApi, user: &UserName, rings: Rings) -> Result<Self, Failure> {
+    pub(crate) async fn read(api: &ClientApi, user: &UserName, rings: Rings) -> Result<Self, ServiceError> {
         let service = &api.service;
         let caller = Caller { user: user.clone(), proof: Proof::Operator };
         let (mut pagers, setup, access, team, hides_mail_text) = tokio::try_join!(
@@ -107,7 +107,7 @@ impl Situation {
     }
 }
 
-async fn write_note(api: &ClientApi, note: OnCallNote) -> Result<(), Failure> {
+async fn write_note(api: &ClientApi, note: OnCallNote) -> Result<(), ServiceError> {
     api.service.write_as_operator(NoteOnCall { note: note.into() }).await.map(drop)
 }
 

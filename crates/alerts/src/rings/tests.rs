@@ -11,7 +11,7 @@ use lockstep_chat::{
     RingWay, Rings, ShownMember, TeamId, Timestamp, UserName,
 };
 use lockstep_gateway::languages::ENGLISH;
-use lockstep_outgoing::{Fault, Next, Step};
+use lockstep_outgoing::{Next, OutgoingError, Step};
 use std::time::{Duration, Instant};
 
 pub(crate) const DEVICE: Timestamp = Timestamp(77);
@@ -134,7 +134,7 @@ fn a_takeover_sends_only_the_owed_and_settles_only_the_sent() {
 #[test]
 fn a_ring_is_retried_for_ten_minutes_and_a_stop_for_one() {
     let pause_s = |failed: Move, next: Next, tried_s: u64| {
-        let fault = Fault::new("host", Step::Answer, "").then(next);
+        let fault = OutgoingError::new("host", Step::Answer, "").then(next);
         retry_pause(&failed, &fault, Duration::from_secs(tried_s)).map(|pause| pause.as_secs())
     };
     let soon = Next::Retry(Duration::ZERO);

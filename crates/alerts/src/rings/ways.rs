@@ -16,7 +16,7 @@ use lockstep_gateway::outgoing::mail::{self, Part};
 use lockstep_gateway::outgoing::push::Notification;
 use lockstep_outgoing::http::{Client, Method, Response};
 use lockstep_outgoing::push::Pusher;
-use lockstep_outgoing::{Fault, Next, Step};
+use lockstep_outgoing::{Next, OutgoingError, Step};
 use serde_json::json;
 use std::cell::{Cell, RefCell};
 use tokio::sync::{OnceCell, OwnedSemaphorePermit};
@@ -98,7 +98,7 @@ impl<'a> Ways<'a> {
         situation: &Situation,
         target: Target,
         next: &Move,
-    ) -> Result<Option<String>, Fault> {
+    ) -> Result<Option<String>, OutgoingError> {
         if let (Move::Stop(ring, _), RingWay::Pushover, Some(device)) = (next, target.way, target.device) {
             return self.pushover(situation).stop(&pushover::tag(device, ring.alert)).await.map(|()| None);
         }
@@ -129,12 +129,12 @@ impl<'a> Ways<'a> {
         &self,
         (device, key): (Timestamp, &Packed),
         delivery: Delivery<'_>,
-    ) -> Result<String, Fault> {
+    ) -> Result<String, OutgoingError> {
         let Delivery { situation, ring, words, .. } = delivery;
         let api = self.lease.api;
         if ring.is_test {
             let admitted = self.quota.borrow_mut().admit_test(&situation.user, team_now(api));
-            admitted.map_err(|cause| Fault::new("Pushover", Step::Address, cause).then(Next::GiveUp))?;
+            admitted.map_err(|cause| OutgoingError::new("Pushover", Step::Address, cause).then(Next::GiveUp))?;
         }
 
         let tag = pushover::tag(device, ring.alert);
@@ -149,10 +149,15 @@ impl<'a> Ways<'a> {
     }
 
     /// Browsers punish a push that shows nothing. So a stop is a silent notification in the place of the ring.
-    async fn push(&self, to: &Subscribed, Delivery { ring, stopped, words, .. }: Delivery<'_>) -> Result<(), Fault> {
+    async fn push(
+        &self,
+        to: &Subscribed,
+        Delivery { ring, stopped, words, .. }: Delivery<'_>,
+    ) -> Result<(), OutgoingError> {
         let api = self.lease.api;
         let pusher = self.pusher.get_or_try_init(|| api.outgoing.pusher(&api.service, &api.url)).await;
-        let pusher = pusher.map_err(|_| Fault::new("the gateway", Step::SignIn, "cannot read the key for pushes"))?;
+        let pusher =
+            pusher.map_err(|_| OutgoingError::new("the gateway", Step::SignIn, "cannot read the key for pushes"))?;
 
         let (path, data) = if stopped.is_some() {
             (&words.path, json!({ "stopped": true }))
@@ -166,11 +171,11 @@ impl<'a> Ways<'a> {
         notification.send(pusher, to, &api.url).await
     }
 
-    async fn ntfy(&self, address: &str, delivery: Delivery<'_>) -> Result<(), Fault> {
+    async fn ntfy(&self, address: &str, delivery: Delivery<'_>) -> Result<(), OutgoingError> {
         let Delivery { situation, ring, stopped, words, .. } = delivery;
         let Some((server, topic)) = ntfy_format::allowed_topic(address, &situation.setup.settings.ntfy_servers) else {
             let cause = "this server is no longer allowed; add another device";
-            return Err(Fault::new("ntfy", Step::Address, cause).then(Next::Forget));
+            return Err(OutgoingError::new("ntfy", Step::Address, cause).then(Next::Forget));
         };
 
         let Some(turns) = stopped else {
@@ -185,7 +190,7 @@ impl<'a> Ways<'a> {
     }
 
     /// The link opens a page first, because scanners of mails follow links.
-    async fn mail(&self, Delivery { situation, language, ring, words, .. }: Delivery<'_>) -> Result<(), Fault> {
+    async fn mail(&self, Delivery { situation, language, ring, words, .. }: Delivery<'_>) -> Result<(), OutgoingError> {
         let api = self.lease.api;
         let mailer = api.outgoing.mailer.borrow().clone();
         let Some((mailer, to)) = mailer.zip(situation.email.as_ref()) else { return Ok(()) };
@@ -203,7 +208,10 @@ impl<'a> Ways<'a> {
         mailer.send(mail::mail(to.as_str(), language, subject, &parts, identity.as_bytes())).await
     }
 
-    async fn webhook(&self, Delivery { situation, ring, stopped, words, .. }: Delivery<'_>) -> Result<(), Fault> {
+    async fn webhook(
+        &self,
+        Delivery { situation, ring, stopped, words, .. }: Delivery<'_>,
+    ) -> Result<(), OutgoingError> {
         let settings = &situation.setup.settings;
         let (Some(address), Some(secret)) = (&settings.webhook_url, &settings.webhook_secret) else { return Ok(()) };
 
@@ -227,12 +235,12 @@ impl<'a> Ways<'a> {
 }
 
 /// The fault leaves the answer's text out, which may repeat a secret path.
-fn judge(Response { host, status, retry_after, .. }: Response) -> Result<(), Fault> {
+fn judge(Response { host, status, retry_after, .. }: Response) -> Result<(), OutgoingError> {
     let (meaning, next) = match status {
         200..300 => return Ok(()),
         408 | 429 | 500.. => ("is busy or down", Next::Retry(retry_after)),
         _ => ("refuses the request; check its address", Next::GiveUp),
     };
 
-    Err(Fault::new(&host, Step::Answer, format!("the server {meaning} ({status})")).then(next))
+    Err(OutgoingError::new(&host, Step::Answer, format!("the server {meaning} ({status})")).then(next))
 }

@@ -18,7 +18,7 @@ use lockstep_actors::wall_clock::now;
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::endpoint::route::{Foreign, ForeignRequest, Handler};
 use lockstep_gateway::endpoint::{Rights, Route, Spec};
-use lockstep_gateway::error::{ApiError, Code, Failure};
+use lockstep_gateway::error::{ApiError, Code, ServiceError};
 use lockstep_gateway::http::{body, caller};
 use lockstep_gateway::json::instant;
 use lockstep_gateway::limits::memory::Claim;
@@ -109,8 +109,8 @@ impl From<ApiError> for Error {
     }
 }
 
-impl From<Failure> for Error {
-    fn from(failure: Failure) -> Self {
+impl From<ServiceError> for Error {
+    fn from(failure: ServiceError) -> Self {
         ApiError::from(failure).into()
     }
 }

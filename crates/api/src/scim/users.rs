@@ -9,7 +9,7 @@ use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
     ChangePeople, Listing, PeopleRefusal, Person, PersonChange, ReadListings, Refusal, Source, UserName,
 };
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::provisioning::{self, label, wished_handle};
 use lockstep_gateway::upkeep::directory::Directory;
 use lockstep_parse::names;
@@ -85,8 +85,8 @@ async fn find(scim: &Scim<'_>, id: &str) -> Result<Listing, Error> {
     read(scim, ReadListings::OfUser(user)).await?.ok_or_else(Error::not_found)
 }
 
-fn is_duplicate(failure: &Failure) -> bool {
-    matches!(failure, Failure::Operation(OperationError::Refused(Refusal::People(PeopleRefusal::Duplicate))))
+fn is_duplicate(failure: &ServiceError) -> bool {
+    matches!(failure, ServiceError::Operation(OperationError::Refused(Refusal::People(PeopleRefusal::Duplicate))))
 }
 
 /// For a person whose `externalId` another listing has. The login is unique.
@@ -110,7 +110,9 @@ async fn write(scim: &Scim<'_>, change: PersonChange) -> Result<bool, Error> {
 
     match written {
         Ok(_) => Ok(true),
-        Err(Failure::Operation(OperationError::Aborted | OperationError::Refused(Refusal::LeaseLost))) => Ok(false),
+        Err(ServiceError::Operation(OperationError::Aborted | OperationError::Refused(Refusal::LeaseLost))) => {
+            Ok(false)
+        }
         Err(failure) if is_duplicate(&failure) => {
             Err(Error::taken("another user has this `userName`; change that user instead"))
         }
@@ -125,7 +127,7 @@ async fn retried(scim: &Scim<'_>, change: impl AsyncFn() -> Result<Option<Person
             return Ok(());
         }
     }
-    Err(Failure::Operation(OperationError::Overloaded).into())
+    Err(ServiceError::Operation(OperationError::Overloaded).into())
 }
 
 impl Resources for Users {

@@ -23,7 +23,7 @@ use serde::{Deserialize, Serialize};
 use std::time::SystemTime;
 use utoipa::ToSchema;
 
-const ROOM: &str = "{room}";
+const MEETING: &str = "{meeting}";
 const LINK_BYTES_MAX: usize = 500;
 
 parameters! {
@@ -43,7 +43,7 @@ parameters! {
     }
 
     /// Invites a member of the conversation to its call. It rings for 45 s.
-    pub(super) struct Ring {
+    pub(super) struct Invite {
         /// The conversation's name.
         channel: ChannelName,
         /// The member's handle.
@@ -51,7 +51,7 @@ parameters! {
     }
 
     /// Stops a ring on all devices. Only its two people can.
-    pub(super) struct StopRing {
+    pub(super) struct StopInviting {
         /// The conversation's name.
         channel: ChannelName,
         /// The handle of the person for whom it rings.
@@ -81,13 +81,13 @@ pub(super) fn service(text: &str) -> Result<CallService, ApiError> {
     match text {
         "off" => Ok(CallService::Off),
         "built_in" => Ok(CallService::BuiltIn),
-        _ if is_plain && text.contains(ROOM) && text.replace(ROOM, "room").parse().is_ok_and(is_link) => {
+        _ if is_plain && text.contains(MEETING) && text.replace(MEETING, "room").parse().is_ok_and(is_link) => {
             Ok(CallService::Link(text.to_owned()))
         }
         _ => Err(Invalid::new(
             "calls",
             format!(
-                "must be off, built_in, or an https address with {ROOM} in it, such as https://meet.example.com/{ROOM}"
+                "must be off, built_in, or an https address with {MEETING} in it, such as https://meet.example.com/{MEETING}"
             ),
         )
         .into()),
@@ -241,8 +241,8 @@ impl Endpoint for PostLink {
         let CallService::Link(pattern) = found.service else { return Err(CallRefusal::Off.into()) };
         // The room follows from the key, so that a retry posts the same text.
         let key = context.key.map_or_else(secrets::generate_token, |key| Ok(key.to_owned()))?;
-        let room = context.api.outgoing.mail_keys.call_room(&context.me()?, &key);
-        let text = Text::new(&format!("{}: {}", entry::TEXT, pattern.replace(ROOM, &room)))?;
+        let meeting = context.api.outgoing.mail_keys.meeting_name(&context.me()?, &key);
+        let text = Text::new(&format!("{}: {}", entry::TEXT, pattern.replace(MEETING, &meeting)))?;
         Reply::of(&WrittenJson::from(
             &context.write(Post { channel: self.channel, text, create_channel: false }).await?,
         ))
@@ -250,7 +250,8 @@ impl Endpoint for PostLink {
 }
 
 #[derive(Serialize, ToSchema)]
-pub(super) struct RingSet {
+#[schema(as = RingSet)]
+pub(super) struct InvitationSet {
     user: String,
 }
 
@@ -261,30 +262,30 @@ async fn set_ring(
     channel: ChannelName,
     user: UserName,
     is_on: bool,
-) -> Result<RingSet, ApiError> {
+) -> Result<InvitationSet, ApiError> {
     count(context)?;
     context.write(SetRing { channel, user: user.clone().into(), is_on }).await?;
-    Ok(RingSet { user: user.to_string() })
+    Ok(InvitationSet { user: user.to_string() })
 }
 
-impl Endpoint for Ring {
+impl Endpoint for Invite {
     const SPEC: Spec = Spec::new("ring", Method::PUT, RING_PATH, Rights::All)
         .errors(&[Code::ChannelNotFound, Code::UserNotFound, Code::CallEnded, Code::CallFull])
         .answer_bytes(0);
     type Body = ();
-    type Answer<'a> = RingSet;
+    type Answer<'a> = InvitationSet;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         Reply::of(&set_ring(context, self.channel, self.user, true).await?)
     }
 }
 
-impl Endpoint for StopRing {
+impl Endpoint for StopInviting {
     const SPEC: Spec = Spec::new("stop_ring", Method::DELETE, RING_PATH, Rights::All)
         .errors(&[Code::ChannelNotFound, Code::CallEnded])
         .answer_bytes(0);
     type Body = ();
-    type Answer<'a> = RingSet;
+    type Answer<'a> = InvitationSet;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         Reply::of(&set_ring(context, self.channel, self.user, false).await?)

@@ -9,7 +9,7 @@ use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, R
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::{Id, Instant};
 use lockstep_gateway::outgoing::push::{Notification, host_of, subscription};
-use lockstep_outgoing::{Fault, Next};
+use lockstep_outgoing::{Next, OutgoingError};
 use lockstep_parse::names;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -124,7 +124,7 @@ fn count_contact(context: &Context<'_>) -> Result<(), ApiError> {
 }
 
 /// The cause tells which names and ports the server's own network has, so only an admin sees it.
-async fn shown_cause(context: &Context<'_>, fault: &Fault) -> String {
+async fn shown_cause(context: &Context<'_>, fault: &OutgoingError) -> String {
     log::info!("push: the address of a device fails: {fault}");
     if context.require_admin().await.is_ok() {
         return fault.to_string();

@@ -4,7 +4,7 @@ use actix_web::http::Method;
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_chat::{Job, JobName, ReadJobs, Trouble};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spec, parameters};
-use lockstep_gateway::error::{Failure, WEBHOOK_ACCOUNT_TAKEN};
+use lockstep_gateway::error::{ServiceError, WEBHOOK_ACCOUNT_TAKEN};
 use lockstep_gateway::job::{JobSpec, Runner, Status};
 use lockstep_gateway::json::Instant;
 use lockstep_gateway::service::ClientService;
@@ -116,7 +116,7 @@ impl<'a> JobList<'a> {
     }
 }
 
-pub async fn warnings(service: &ClientService) -> Result<Vec<&'static str>, Failure> {
+pub async fn warnings(service: &ClientService) -> Result<Vec<&'static str>, ServiceError> {
     Ok(Vec::from_iter(service.is_webhook_account_taken().await?.then_some(WEBHOOK_ACCOUNT_TAKEN)))
 }
 

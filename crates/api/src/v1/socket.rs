@@ -208,12 +208,12 @@ impl Socket {
             // Most sockets are idle, and must not keep the room of their busiest moment.
             items.shrink_to(ITEMS_KEPT);
             let is_busy = !self.in_flight.is_empty();
-            let has_room = !is_busy
+            let has_space = !is_busy
                 || self.in_flight.len() < SOCKET_REQUESTS_MAX
                     && self.request_bytes < SOCKET_REQUESTS_BYTES_MAX
                     && !self.client.budget.is_full();
             tokio::select! {
-                incoming = reader.next(), if has_room => match incoming {
+                incoming = reader.next(), if has_space => match incoming {
                     Ok(Incoming::Text(text)) => self.hear(text).await,
                     Ok(Incoming::Binary(bytes)) => match String::from_utf8(bytes) {
                         Ok(text) => self.hear(text).await,
@@ -285,11 +285,11 @@ impl Socket {
     }
 
     async fn send_ready(&mut self) -> Result<(), Closed> {
-        while let Some(Ready { answer, request_bytes, room, claim }) = self.ready.pop_front() {
+        while let Some(Ready { answer, request_bytes, space, claim }) = self.ready.pop_front() {
             drop(claim); // The writer counts the answer from here on.
             self.send(answer).await?;
             self.request_bytes -= request_bytes;
-            drop(room);
+            drop(space);
         }
         Ok(())
     }

@@ -3,7 +3,7 @@
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{Caller, ChannelName, Invalid, StoredPosition};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
-use lockstep_gateway::error::{ApiError, Code, Failure};
+use lockstep_gateway::error::{ApiError, Code, ServiceError};
 use lockstep_gateway::json::Id;
 use lockstep_gateway::service::positions::{QUEUED_MAX, Results};
 use lockstep_parse::names;
@@ -122,7 +122,7 @@ impl NewPositions {
                 Ok(StoredPosition { id, revision }) => {
                     positions.push(RevisedPosition { channel, read: Id(id), read_revision: revision.map(Id) });
                 }
-                Err(Failure::Operation(OperationError::ChannelNotFound { .. })) => {
+                Err(ServiceError::Operation(OperationError::ChannelNotFound { .. })) => {
                     refused.push(RefusedPosition { channel, code: Code::ChannelNotFound.name() });
                 }
                 Err(failure) => return Err(failure.into()),

@@ -11,7 +11,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::notes;
 use crate::table::overlay::Overlay;
-use crate::types::calls::{CALL_PEOPLE_MAX, CallNote, CallRefusal, Ring};
+use crate::types::calls::{CALL_PEOPLE_MAX, CallInvitation, CallNote, CallRefusal};
 use crate::types::events::Change;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::notes::Note;
@@ -89,7 +89,7 @@ fn attend(context: &mut Context<'_, '_, '_>, call: &RunningCall, present: &[User
     // A ring waits for the caller's connection, so that nobody answers an empty call.
     if let Some(caller) = present.first().filter(|_| note.joined.is_empty() && call.channel.is_direct()) {
         for user in memberships::all_members(context.store, &call.channel)? {
-            note.rings.push(Ring { user, by: caller.clone(), id: context.at });
+            note.rings.push(CallInvitation { user, by: caller.clone(), id: context.at });
         }
     }
     for user in present.iter().filter(|user| !call.note.present.contains(user)) {
@@ -196,7 +196,7 @@ impl Operation for SetRing {
         if !self.is_on {
             note.rings.retain(|ring| ring.user != *user || ![&ring.user, &ring.by].contains(&context.user));
         } else if !note.present.contains(user) && note.rings.iter().all(|ring| ring.user != *user) {
-            note.rings.push(Ring { user: user.clone(), by: context.user.clone(), id: context.at });
+            note.rings.push(CallInvitation { user: user.clone(), by: context.user.clone(), id: context.at });
             arrivals::invited(context, user, (&call.channel, call.id))?;
         }
         save(context, call, note)?;

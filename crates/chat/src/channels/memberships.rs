@@ -62,20 +62,20 @@ pub(crate) fn keep_counts(store: &mut Overlay<'_>, user: &UserName) -> Result<()
 }
 
 /// Refuses a membership that does not fit into the user's list. `by` is the user who adds this one.
-pub(crate) fn require_room(
+pub(crate) fn require_space(
     store: &Overlay<'_>,
     channel: &ChannelName,
     user: &UserName,
     by: &UserName,
     version: u16,
 ) -> Result<(), Failure> {
-    if has_room(store, channel, user, by)? {
+    if has_space(store, channel, user, by)? {
         return Ok(());
     }
 
     let has_reserve =
         Feature::Shares.is_in(version) && !channel.is_direct() && used_reserve(user, by).get(store)? < RESERVE;
-    require(has_reserve && has_room(store, channel, user, user)?, Refusal::TooManyConversations(user.clone()))
+    require(has_reserve && has_space(store, channel, user, user)?, Refusal::TooManyConversations(user.clone()))
 }
 
 fn used_reserve(user: &UserName, by: &UserName) -> Count {
@@ -84,13 +84,13 @@ fn used_reserve(user: &UserName, by: &UserName) -> Count {
 
 /// Runs before the caller adds this user. Counts the membership if it needs the caller's reserve.
 pub(crate) fn count_reserve(context: &mut Context<'_, '_, '_>, channel: &ChannelName, user: &UserName) -> Result<()> {
-    if context.has(Feature::Shares) && !has_room(context.store, channel, user, context.user)? {
+    if context.has(Feature::Shares) && !has_space(context.store, channel, user, context.user)? {
         used_reserve(user, context.user).add(context.store, 1)?;
     }
     Ok(())
 }
 
-fn has_room(store: &Overlay<'_>, channel: &ChannelName, user: &UserName, by: &UserName) -> Result<bool> {
+fn has_space(store: &Overlay<'_>, channel: &ChannelName, user: &UserName, by: &UserName) -> Result<bool> {
     if store.has(&keys::joined(user, channel))? {
         return Ok(true);
     }
@@ -146,7 +146,7 @@ pub(crate) fn unlist_for_all(store: &mut Overlay<'_>, channel: &ChannelName) -> 
 /// Puts a conversation that `by` restores back into the lists of its members. A member without room leaves it.
 pub(crate) fn relist_for_all(store: &mut Overlay<'_>, channel: &ChannelName, by: &UserName) -> Result<()> {
     for member in all_members(store, channel)? {
-        if has_room(store, channel, &member, by)? {
+        if has_space(store, channel, &member, by)? {
             set_listed(store, channel, &member, true)?;
         } else {
             remove_member(store, channel, &member)?;

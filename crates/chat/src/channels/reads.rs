@@ -101,18 +101,18 @@ impl Read for ReadChannels {
 fn public_channels(kv: &dyn ReadKv, limit: u32, after: Option<&ChannelName>) -> Result<(Vec<Channel>, bool)> {
     let removed = BTreeSet::from_iter(scan::all(kv, &keys::all_removed(after), |key, _| Ok(key[1..].to_vec()))?);
     let mut channels = Vec::new();
-    let mut room = Capacity::of(limit);
+    let mut space = Capacity::of(limit);
     kv.scan(Table::Store, &keys::channels(after), Direction::Forward, &mut |key, value| {
         if removed.contains(&key[1..]) {
             return Ok(ControlFlow::Continue(()));
         }
-        let taken = room.take(value.len());
+        let taken = space.take(value.len());
         if taken.is_continue() {
             channels.push(channels::named(keys::name_of(key, 0, ChannelName::new)?, decode(key, value)?));
         }
         Ok(taken)
     })?;
-    Ok((channels, room.has_more))
+    Ok((channels, space.has_more))
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

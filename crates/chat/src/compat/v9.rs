@@ -1,7 +1,7 @@
 //! Cluster version 9, of release 0.2.0.
 
 use crate::accounts;
-use crate::inbox::mentions::Called;
+use crate::inbox::mentions::Mentions;
 use crate::ops::Action;
 use crate::table::failure::{Failure, require};
 use crate::table::overlay::Overlay;
@@ -23,7 +23,7 @@ impl Action {
     }
 }
 
-impl Called {
+impl Mentions {
     /// `@ada` counts anywhere but within a word.
     pub(crate) fn in_version_9(text: &str) -> Self {
         let mut users = Vec::new();
@@ -62,7 +62,7 @@ mod tests {
     #[test]
     fn in_version_9_a_mention_is_a_handle_behind_a_sign_and_not_within_a_word() {
         let found = |text: &str| {
-            Called::in_version_9(text).users.iter().map(|user| user.as_str().to_owned()).collect::<Vec<_>>()
+            Mentions::in_version_9(text).users.iter().map(|user| user.as_str().to_owned()).collect::<Vec<_>>()
         };
         assert_eq!(found("@ada, ask (@Bob.b) and @eve-1. @ada!"), ["ada", "bob.b", "eve-1"]);
         for plain in ["ada@example.org", "@", "@ ada", "a@b", "é@ada", "no sign"] {

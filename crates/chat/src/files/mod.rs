@@ -86,7 +86,7 @@ fn set_used(store: &mut Overlay<'_>, change: impl FnOnce(u64) -> u64) -> Result<
 }
 
 /// `bytes_max` limits the total size of all files.
-pub(crate) fn has_room(store: &Overlay<'_>, bytes: u32, bytes_max: u64) -> Result<bool> {
+pub(crate) fn has_space(store: &Overlay<'_>, bytes: u32, bytes_max: u64) -> Result<bool> {
     Ok(used(store)?.saturating_add(bytes.into()) <= bytes_max)
 }
 

@@ -56,7 +56,7 @@ impl Operation for BeginFile {
         if self.channel != *ACCOUNTS {
             conversations::require_writable(store, &self.channel, user)?;
         }
-        require(uploads::has_room(store, user, self.info.bytes, self.bytes_max)?, Refusal::FilesFull)?;
+        require(uploads::has_space(store, user, self.info.bytes, self.bytes_max)?, Refusal::FilesFull)?;
         Ok(self.channel.clone())
     }
 
@@ -141,7 +141,7 @@ impl AddPart {
         let fits = !is_new || (self.offset == file.received && file.info.accepts_part(self.offset, bytes));
         require(fits, Refusal::PartMisplaced(self.id, file.received))?;
         if is_new && let Some(bytes_max) = uploads::bytes_max(store, self.id)? {
-            require(uploads::has_room(store, user, bytes, bytes_max)?, Refusal::FilesFull)?;
+            require(uploads::has_space(store, user, bytes, bytes_max)?, Refusal::FilesFull)?;
         }
         Ok((file, is_new))
     }
@@ -203,7 +203,7 @@ impl AddThumbnail {
         require(file.received >= file.info.bytes, Refusal::FileIncomplete(self.id))?;
         let bytes = u32::try_from(self.image.0.len()).unwrap_or(u32::MAX);
         let is_stored = (1..file.info.bytes).contains(&bytes) && !store.has(&keys::thumbnail(self.id))?;
-        require(!is_stored || uploads::has_room(store, user, bytes, self.bytes_max)?, Refusal::FilesFull)?;
+        require(!is_stored || uploads::has_space(store, user, bytes, self.bytes_max)?, Refusal::FilesFull)?;
         Ok((file.channel, is_stored))
     }
 }

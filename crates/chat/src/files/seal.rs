@@ -55,7 +55,7 @@ impl SealFile {
         require(file.received < file.info.bytes || self.is_operator, Refusal::FileTaken(id))?;
         if let Some(bytes_max) = uploads::bytes_max(store, id)? {
             let missing = file.info.bytes.saturating_sub(file.received);
-            require(uploads::has_room(store, &file.user, missing, bytes_max)?, Refusal::FilesFull)?;
+            require(uploads::has_space(store, &file.user, missing, bytes_max)?, Refusal::FilesFull)?;
         }
         Ok((file, true))
     }

@@ -93,7 +93,7 @@ fn a_page_ends_before_its_extras_are_too_much() {
 }
 
 #[test]
-fn a_cancelled_upload_takes_only_the_room_of_its_bytes_and_only_for_minutes() {
+fn a_cancelled_upload_takes_only_the_space_of_its_bytes_and_only_for_minutes() {
     let mut old = Cluster::team(9);
     old.by("eve", begin_file(1_000, 1_000)).expect("begun");
     assert_eq!(old.by("bob", begin_file(1, 1_000)), refused(Refusal::FilesFull));
@@ -184,7 +184,7 @@ fn a_large_file_needs_version_10_and_ten_of_them_fit_into_a_message() {
 }
 
 #[test]
-fn a_thumbnail_has_the_readers_of_its_file_takes_room_and_goes_with_it() {
+fn a_thumbnail_has_the_readers_of_its_file_takes_space_and_goes_with_it() {
     let mut cluster = Cluster::team(10);
     let id = cluster.done("bob", Proof::Gateway, begin_file(900, 1_000));
     let thumbnail = |bytes| AddThumbnail { id, image: Packed(vec![1; bytes]).into(), bytes_max: 1_000 };
@@ -251,7 +251,7 @@ fn r34_a_file_is_sealed_once_by_its_uploader_and_the_manifest_goes_with_it() {
 }
 
 #[test]
-fn r34_a_move_replaces_the_parts_and_takes_no_further_room() {
+fn r34_a_move_replaces_the_parts_and_takes_no_further_space() {
     let mut cluster = Cluster::team(10);
     let content = Vec::from_iter((0..PIECE_BYTES + 10).map(|at| (at % 251) as u8));
     let bytes_max = content.len() as u64 + 5;

@@ -48,10 +48,10 @@ pub(super) fn count_posted(store: &mut Overlay<'_>, user: &UserName, change: i64
     Ok(())
 }
 
-/// Like `files::has_room`, but keeps the reserve from a user with many files. The reserve has whole MiB.
-pub(super) fn has_room(store: &Overlay<'_>, user: &UserName, bytes: u32, bytes_max: u64) -> Result<bool> {
+/// Like `files::has_space`, but keeps the reserve from a user with many files. The reserve has whole MiB.
+pub(super) fn has_space(store: &Overlay<'_>, user: &UserName, bytes: u32, bytes_max: u64) -> Result<bool> {
     let reserve = ((bytes_max / 10) >> 20) << 20;
-    files::has_room(store, bytes, if posted_bytes(store, user)? > reserve { bytes_max - reserve } else { bytes_max })
+    files::has_space(store, bytes, if posted_bytes(store, user)? > reserve { bytes_max - reserve } else { bytes_max })
 }
 
 /// Makes the new file `id` an incomplete upload of this user. `bytes_max` limits the total size of all files.

@@ -132,7 +132,7 @@ fn all(store: &Overlay<'_>) -> Result<Vec<Group>> {
     memo::recall(store.memo(), (Fact::Groups, stamps::GROUPS), || store.records(&under(&key("g", &[]), None)))
 }
 
-fn require_room(store: &Overlay<'_>) -> Result<(), Failure> {
+fn require_space(store: &Overlay<'_>) -> Result<(), Failure> {
     require(store.pairs(&under(&key("g", &[]), None))?.len() < TEAM_GROUPS_MAX, PeopleRefusal::TooManyGroups.into())
 }
 

@@ -2,7 +2,7 @@
 
 use super::{
     Group, GroupOrigin, GroupRole, Pending, find_by_origin, find_released, joined_at, origin_key, records_of,
-    released_key, require_known, require_room, roles,
+    released_key, require_known, require_space, roles,
 };
 use crate::accounts::{self, audit};
 use crate::channels;
@@ -50,7 +50,7 @@ pub struct NewGroup {
 impl NewGroup {
     fn free_handle(&self, store: &Overlay<'_>) -> Result<UserName, Failure> {
         accounts::require_closed(store)?;
-        require_room(store)?;
+        require_space(store)?;
         if self.origin.source == Source::Admin {
             return require_free(store, &self.handle).map(|()| self.handle.clone());
         }

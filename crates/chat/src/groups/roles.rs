@@ -43,8 +43,8 @@ pub(super) fn give_channels(
 ) -> Result<(), Failure> {
     if group.role == Some(GroupRole::Guest) || !reach::is_guest(context.store, user)? {
         for channel in channels {
-            let room = memberships::require_room(context.store, channel, user, user, context.version);
-            if Failure::separate_fatal(room)?.is_ok() {
+            let space = memberships::require_space(context.store, channel, user, user, context.version);
+            if Failure::separate_fatal(space)?.is_ok() {
                 admit_at_end(context, channel, user)?;
             }
         }

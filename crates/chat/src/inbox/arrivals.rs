@@ -3,7 +3,7 @@
 use super::follows::{self, Followers};
 use super::keys::{self, between};
 use super::marks::{self, Pending};
-use super::mentions::{self, Call, Called, Stored};
+use super::mentions::{self, EveryoneMention, Mentions, Stored};
 use super::ops::thread_of;
 use super::reminders;
 use super::rules::Standing;
@@ -34,7 +34,7 @@ pub(crate) fn posted(context: &mut Context<'_, '_, '_>, channel: &ChannelName, c
     if (call.is_some() || channel.is_direct()) && thread.is_none_or(|(_, is_shown)| is_shown) {
         store.put(
             keys::for_all(channel).key(id),
-            encode(&Call { author: author.clone(), is_for_active: call == Some(true) }),
+            encode(&EveryoneMention { author: author.clone(), is_for_active: call == Some(true) }),
         );
     }
     thread.map_or(Ok(()), |(thread, _)| replied(store, author, (channel, thread), id))
@@ -74,9 +74,13 @@ fn earlier_people(store: &Overlay<'_>, (channel, thread): MessageKey<'_>) -> Res
     Ok(people)
 }
 
-/// Runs after an edit. `called` is what the new text says.
-pub(crate) fn edited(context: &mut Context<'_, '_, '_>, (channel, id): MessageKey<'_>, called: &Called) -> Result<()> {
-    let added = mentions::replace(context, (channel, id), &called.users)?;
+/// Runs after an edit. `mentions` is what the new text says.
+pub(crate) fn edited(
+    context: &mut Context<'_, '_, '_>,
+    (channel, id): MessageKey<'_>,
+    mentions: &Mentions,
+) -> Result<()> {
+    let added = mentions::replace(context, (channel, id), &mentions.users)?;
     let store = &mut *context.store;
     let notes = notes::of(store, channel, id)?;
     let reply = notes::thread(&notes);
@@ -90,7 +94,9 @@ pub(crate) fn edited(context: &mut Context<'_, '_, '_>, (channel, id): MessageKe
         }
     }
     let key = keys::for_all(channel).key(id);
-    let call = called.is_everyone.then(|| Call { author: context.user.clone(), is_for_active: called.is_for_active });
+    let call = mentions
+        .is_everyone
+        .then(|| EveryoneMention { author: context.user.clone(), is_for_active: mentions.is_for_active });
     if !channel.is_direct() && reply.is_none_or(|(_, is_shown)| is_shown) && call != store.read(&key)? {
         store.set(key, call.as_ref().map(encode));
     }

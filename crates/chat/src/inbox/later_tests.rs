@@ -51,7 +51,7 @@ fn a_keyword_reaches_members_outlasts_an_edit_and_follows_no_thread() {
     assert_eq!(cluster.try_it("operator", Proof::Operator, note()), refused(Refusal::NothingToChange(id)));
     let edit = |users| RichEdit {
         edit: EditMessage::new(id, text("new")).into(),
-        called: Called { users, ..Called::default() }.into(),
+        mentions: Mentions { users, ..Mentions::default() }.into(),
     };
     cluster.by("ada", edit(Vec::new())).expect("edited");
     post(&mut cluster, vec![PostPart::Reply { to: id, is_shown: false }]);

@@ -28,7 +28,7 @@ const KEPT_MAX: usize = 1_000;
 
 /// Whom a text calls. The primary finds this out and logs it, so that replicas with another parser agree.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct Called {
+pub struct Mentions {
     pub users: Vec<UserName>,
     /// The text has `@channel`, `@here` or `@everyone`.
     pub is_everyone: bool,
@@ -38,12 +38,12 @@ pub struct Called {
 
 /// The record of a message for all members.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Call {
+pub(super) struct EveryoneMention {
     pub(super) author: UserName,
     pub(super) is_for_active: bool,
 }
 
-impl Called {
+impl Mentions {
     /// By the rules of the newest cluster version.
     pub fn of(text: &str) -> Self {
         Self::by(text, Feature::Inbox.since())
@@ -51,7 +51,7 @@ impl Called {
 
     /// Whether `other` notifies no further user.
     pub fn includes(&self, other: &Self) -> bool {
-        let reach = |called: &Self| called.is_everyone.then_some(!called.is_for_active);
+        let reach = |mentions: &Self| mentions.is_everyone.then_some(!mentions.is_for_active);
         reach(self) >= reach(other) && other.users.iter().all(|user| self.users.contains(user))
     }
 
@@ -71,7 +71,7 @@ impl Called {
 
 /// The users whom a text mentions.
 pub fn mentioned(text: &str) -> Vec<UserName> {
-    Called::of(text).users
+    Mentions::of(text).users
 }
 
 /// The value of a record that `Stored::Keyword` stands for.
@@ -264,7 +264,7 @@ mod tests {
 
     #[test]
     fn from_version_10_on_the_parts_of_a_text_decide() {
-        let found = |version| Called::by("`@ada` 请@bob看", version).users;
+        let found = |version| Mentions::by("`@ada` 请@bob看", version).users;
         let users = |name| vec![UserName::new(name).expect("a name")];
         assert_eq!([found(9), found(10)], [users("ada"), users("bob")]);
     }

@@ -2,7 +2,7 @@
 
 use super::choices::{self, Choice, Level};
 use super::marks::{self, Pending};
-use super::mentions::{self, Call, Stored};
+use super::mentions::{self, EveryoneMention, Stored};
 use super::{follows, keys};
 use crate::channels::memberships;
 use crate::inbox::group_mentions;
@@ -57,7 +57,9 @@ impl Item {
     /// Whether `@here` is the only reason.
     pub(crate) fn is_for_active_only(&self, store: &Overlay<'_>, user: &UserName) -> Result<bool> {
         Ok(self.reason == Reason::Everyone
-            && store.read::<Call>(&keys::for_all(&self.channel).key(self.id))?.is_some_and(|call| call.is_for_active)
+            && store
+                .read::<EveryoneMention>(&keys::for_all(&self.channel).key(self.id))?
+                .is_some_and(|call| call.is_for_active)
             && choices::of(store, user, &self.channel)?.level != Level::All)
     }
 }
@@ -95,7 +97,7 @@ impl<'a> Standing<'a> {
 
     /// Like `item`, with fewer lookups. The message must not mention the user, must not be done, and must lie behind the
     /// user's join, read position and last mute.
-    pub(super) fn item_of_call(&self, id: Timestamp, call: &Call) -> Result<Option<Item>> {
+    pub(super) fn item_of_call(&self, id: Timestamp, call: &EveryoneMention) -> Result<Option<Item>> {
         let notes = notes::of(self.store, &self.channel, id)?;
         if notes::thread(&notes).is_some() || notes::growing(&notes).is_some() {
             return self.item(id);
@@ -179,7 +181,7 @@ impl<'a> Standing<'a> {
             None => false,
         };
         let reaches_members = is_shown && self.joined_at.is_some_and(|joined_at| id > joined_at);
-        let call = if reaches_members { store.read::<Call>(&keys::for_all(channel).key(id))? } else { None };
+        let call = if reaches_members { store.read::<EveryoneMention>(&keys::for_all(channel).key(id))? } else { None };
         let is_for_all = call.is_some_and(|call| call.author != **user);
         Ok(if channel.is_direct() {
             (is_reply || is_for_all).then_some(Reason::Direct)

@@ -3,7 +3,7 @@
 use super::candidates::{self, Candidate};
 use super::choices::{Choice, Level};
 use super::keys::{self, between};
-use super::mentions::Call;
+use super::mentions::EveryoneMention;
 use super::rules::{Item, Standing};
 use super::{follows, reminders};
 use crate::channels::conversations;
@@ -288,7 +288,7 @@ impl Collector<'_> {
     fn calls(&mut self, standing: &Standing<'_>, after: Timestamp, has_mentions: bool) -> Result<()> {
         let range = keys::for_all(&standing.channel).range(&self.bounds(after.max(self.wanted.after)));
         let allowance = self.allowance();
-        let call = |key: &[u8], value: &[u8]| Ok((id_of(key)?, decode::<Call>(key, value)?));
+        let call = |key: &[u8], value: &[u8]| Ok((id_of(key)?, decode::<EveryoneMention>(key, value)?));
         let calls =
             BTreeMap::from_iter(scan::take(self.store.kv(), &range, (allowance + 1, Direction::Forward), call)?);
         let ids = Vec::from_iter(calls.keys().rev().take(allowance).copied());

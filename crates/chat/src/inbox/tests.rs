@@ -75,7 +75,7 @@ fn s7_each_reason_reaches_its_people_and_never_the_author() {
     let mut cluster = team(10);
     cluster.chooses("eve", Level::All);
     let first = cluster.posts_text("ada", "plain");
-    let (named, called) =
+    let (named, mentions) =
         (cluster.posts_text("ada", "@bob @ada"), cluster.posts_text("ada", "@here look, not `@channel`"));
     let reply = cluster.replies("bob", first, "an answer for @channel");
     let direct = channel(&numbered_channel(1).channel.as_str().replacen('G', "D", 1));
@@ -83,8 +83,8 @@ fn s7_each_reason_reaches_its_people_and_never_the_author() {
     cluster.by("ada", OpenConversation { channel: direct.clone(), opening }).expect("opened");
     let whisper = cluster.enriched("ada", Post { channel: direct, text: text("psst"), create_channel: false });
     assert_eq!(cluster.inbox("ada"), [(reply, Reply)]);
-    assert_eq!(cluster.inbox("bob"), [(named, Mention), (called, Everyone), (whisper, Direct)]);
-    assert_eq!(cluster.inbox("eve"), [(first, Channel), (named, Channel), (called, Everyone)]);
+    assert_eq!(cluster.inbox("bob"), [(named, Mention), (mentions, Everyone), (whisper, Direct)]);
+    assert_eq!(cluster.inbox("eve"), [(first, Channel), (named, Channel), (mentions, Everyone)]);
     assert_eq!(cluster.read("eve", ReadSummary { user: user("bob") }), Err(Refusal::AdminNeeded));
 }
 
@@ -128,8 +128,8 @@ fn s7_mute_leaves_mentions_and_what_it_dismissed_stays_away() {
     let named = cluster.posts_text("ada", "@channel and @bob");
     assert_eq!(cluster.inbox("bob"), [(named, Mention)]);
     cluster.chooses("bob", Level::Mentions);
-    let called = cluster.posts_text("ada", "@channel after");
-    assert_eq!(cluster.inbox("bob"), [(named, Mention), (called, Everyone)]);
+    let mentions = cluster.posts_text("ada", "@channel after");
+    assert_eq!(cluster.inbox("bob"), [(named, Mention), (mentions, Everyone)]);
 }
 
 #[test]
@@ -209,11 +209,11 @@ fn s7_a_position_in_the_future_covers_no_later_message() {
 fn pages_reach_an_item_behind_many_that_are_done() {
     let mut cluster = team(10);
     let ids = Vec::from_iter((0..2 * SOURCE_MAX + 50).map(|_| cluster.posts_text("ada", "@bob")));
-    let called = cluster.posts_text("ada", "@channel");
+    let mentions = cluster.posts_text("ada", "@channel");
     for done in ids[1..ids.len() - 1].chunks(MARKED_MAX) {
         cluster.does("bob", MarkItems { ids: done.to_vec(), mark: Mark::Done, is_on: true });
     }
-    assert_eq!(cluster.inbox("bob"), [(ids[0], Mention), (ids[ids.len() - 1], Mention), (called, Everyone)]);
+    assert_eq!(cluster.inbox("bob"), [(ids[0], Mention), (ids[ids.len() - 1], Mention), (mentions, Everyone)]);
     assert!(cluster.read("bob", ReadSummary { user: user("bob") }).expect("a summary").has_more);
 }
 

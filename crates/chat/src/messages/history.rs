@@ -32,7 +32,7 @@ pub(crate) fn page(
     page: &Page,
     mut hidden: HiddenReplies,
 ) -> Result<MessagePage> {
-    let (mut shown, mut ids, mut room) = (Messages::new(channel.clone()), Vec::new(), Capacity::of(page.limit));
+    let (mut shown, mut ids, mut space) = (Messages::new(channel.clone()), Vec::new(), Capacity::of(page.limit));
     let (mut has_edits, mut rest) = (false, *page);
     loop {
         let (mut skip_to, mut unread) = (None, None);
@@ -44,7 +44,7 @@ pub(crate) fn page(
                 skip_to = hidden.end_of_long(id, page);
                 return stop_if(skip_to.is_some());
             }
-            room.take(packed.len())?;
+            space.take(packed.len())?;
             has_edits |= text.is_empty();
             shown.push(id, packed);
             ids.push(id);
@@ -56,7 +56,7 @@ pub(crate) fn page(
             (None, None) => break,
         }
     }
-    let mut has_more = room.has_more;
+    let mut has_more = space.has_more;
     if has_edits {
         has_more |= fill_in_edits(store, channel, &mut shown, page.limit)?;
         ids.truncate(shown.len());
@@ -76,18 +76,18 @@ pub(crate) fn page(
 
 /// Fills in the texts of edited messages. Returns whether the page became too long and was truncated.
 fn fill_in_edits(store: &Overlay<'_>, channel: &ChannelName, shown: &mut Messages, limit: u32) -> Result<bool> {
-    let (mut edited, mut room) = (Messages::new(channel.clone()), Capacity::of(limit));
+    let (mut edited, mut space) = (Messages::new(channel.clone()), Capacity::of(limit));
     for message in shown.iter() {
         let later = if message.text.is_empty() { Some(blocks::edited_text(store, channel, message.id)?) } else { None };
         let text = later.as_ref().map_or(message.text, Text::as_str);
         let packed = page::pack(std::iter::once((message.id, message.user, text)));
-        if room.take(packed.len()).is_break() {
+        if space.take(packed.len()).is_break() {
             break;
         }
         edited.push(message.id, &packed);
     }
     *shown = edited;
-    Ok(room.has_more)
+    Ok(space.has_more)
 }
 
 /// Message ids, each with the users who star it.

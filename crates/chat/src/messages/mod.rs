@@ -43,16 +43,16 @@ pub(crate) fn read(
 /// The notes of one message, as clients see them.
 pub(crate) fn shown_notes(store: &Overlay<'_>, message: MessageKey<'_>) -> Result<Vec<Note>> {
     let mut notes = notes::of(store, message.0, message.1)?;
-    let mut room = USERS_BYTES_MAX;
-    complete(store, message, &mut notes, &mut room)?;
+    let mut space = USERS_BYTES_MAX;
+    complete(store, message, &mut notes, &mut space)?;
     Ok(notes)
 }
 
-/// Replaces `HasExtras`, `HasForward` and `HasReactions` by their data. `room` is the byte budget for the user names of reactions.
-fn complete(store: &Overlay<'_>, message: MessageKey<'_>, notes: &mut [Note], room: &mut usize) -> Result<()> {
+/// Replaces `HasExtras`, `HasForward` and `HasReactions` by their data. `space` is the byte budget for the user names of reactions.
+fn complete(store: &Overlay<'_>, message: MessageKey<'_>, notes: &mut [Note], space: &mut usize) -> Result<()> {
     for note in notes {
         match note {
-            Note::HasReactions => *note = Note::Reactions(reactions::shown(store, message, USERS_SHOWN_MAX, room)?),
+            Note::HasReactions => *note = Note::Reactions(reactions::shown(store, message, USERS_SHOWN_MAX, space)?),
             Note::HasExtras => *note = Note::Extras(store.text(&keys::extras(message.0, message.1), Extras::new)?),
             Note::HasForward => *note = Note::Forward(forwards::stored(store, message.1)?.into()),
             _ => {}
@@ -67,7 +67,7 @@ pub(crate) fn with_notes(store: &Overlay<'_>, mut page: MessagePage, mut known: 
     if known.as_ref().is_some_and(Notes::is_empty) {
         return Ok(page);
     }
-    let mut room = PAGE_BYTES_MAX;
+    let mut space = PAGE_BYTES_MAX;
     let mut bytes = 0;
     let mut full_at = None;
     for MessageRef { id, channel, .. } in page.messages.iter() {
@@ -78,7 +78,7 @@ pub(crate) fn with_notes(store: &Overlay<'_>, mut page: MessagePage, mut known: 
         if notes.is_empty() {
             continue;
         }
-        complete(store, (channel, id), &mut notes, &mut room)?;
+        complete(store, (channel, id), &mut notes, &mut space)?;
         let long = notes.iter().filter(|note| {
             matches!(note, Note::Extras(_) | Note::Files(_) | Note::Forward(_) | Note::Preview(_) | Note::Call(_))
                 || matches!(note, Note::Alert(_) | Note::Poll(_))

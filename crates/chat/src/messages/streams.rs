@@ -5,7 +5,7 @@
 
 use crate::channels::conversations;
 use crate::inbox::arrivals;
-use crate::inbox::mentions::Called;
+use crate::inbox::mentions::Mentions;
 use crate::messages::ops::{ExtrasEdit, RichPost};
 use crate::request::context::Context;
 use crate::request::operation::{ChangedMessage, MessageToChange, Operation, Validated, whole_request};
@@ -236,7 +236,7 @@ pub struct FinalText {
     pub text: Text,
     pub extras: ExtrasEdit,
     /// Added by the primary.
-    pub called: Called,
+    pub mentions: Mentions,
 }
 
 /// Ends one of the caller's growing messages. It carries the whole text, whose mentions the primary must find.
@@ -249,7 +249,7 @@ pub struct FinishMessage {
 
 impl FinishMessage {
     pub fn new(id: Timestamp, growing: &Growing, text: Text, extras: ExtrasEdit) -> Self {
-        Self { id, last: FinalText { pieces: growing.pieces, text, extras, called: Called::default() }.into() }
+        Self { id, last: FinalText { pieces: growing.pieces, text, extras, mentions: Mentions::default() }.into() }
     }
 
     fn check(&self, store: &Overlay<'_>, user: &UserName) -> Result<Stream, Failure> {
@@ -288,8 +288,8 @@ impl Operation for FinishMessage {
         stream.set_content(context.store, &self.last.text, &self.last.extras)?;
         let ended = stream.end(context, StreamEnd::Finished)?;
         // Most texts call nobody, and then need no record of their mentions.
-        if self.last.called != Called::default() {
-            arrivals::edited(context, (&ended.block.channel, self.id), &self.last.called)?;
+        if self.last.mentions != Mentions::default() {
+            arrivals::edited(context, (&ended.block.channel, self.id), &self.last.mentions)?;
         }
         Ok(ended)
     }

@@ -1,6 +1,6 @@
 //! Adds to an operation what only the primary can log: whom its text mentions, and the time. It also drops proofs.
 
-use crate::inbox::mentions::Called;
+use crate::inbox::mentions::Mentions;
 use crate::ops::{Action, FinishMessage, PostPart, RichEdit, RichPost};
 use crate::types::feature::Feature;
 use crate::types::time::Timestamp;
@@ -22,21 +22,22 @@ impl Action {
     }
 
     /// Parses the text. The primary does so within the wall of validation, because a state machine has no wall.
-    pub fn called(&self) -> Called {
-        Called::of(self.calling_text())
+    pub fn mentions(&self) -> Mentions {
+        Mentions::of(self.calling_text())
     }
 
     /// Both steps at once, for tests and models.
     pub fn enrich(&mut self, version: u16, wall: Option<Timestamp>) {
-        self.enrich_with(self.called(), version, wall);
+        self.enrich_with(self.mentions(), version, wall);
     }
 
     /// `wall` becomes the time of an operation that has none.
-    pub fn enrich_with(&mut self, called: Called, version: u16, wall: Option<Timestamp>) {
+    pub fn enrich_with(&mut self, mentions: Mentions, version: u16, wall: Option<Timestamp>) {
         // The version may have risen since the validation, so the old rule is chosen here. It needs no parser.
-        let called = if Feature::Inbox.is_in(version) { called } else { Called::by(self.calling_text(), version) };
+        let mentions =
+            if Feature::Inbox.is_in(version) { mentions } else { Mentions::by(self.calling_text(), version) };
         if let Self::FinishMessage(FinishMessage { last, .. }) = self {
-            last.called.clone_from(&called);
+            last.mentions.clone_from(&mentions);
         } else if let Self::StorePositions(positions) = self {
             positions.drop_proofs();
         }
@@ -45,17 +46,17 @@ impl Action {
             && Feature::PostParts.is_in(version)
         {
             // A plain post is logged as in the first release.
-            let with = parts(called, wall);
+            let with = parts(mentions, wall);
             if !with.is_empty() {
                 *self = RichPost { post: Box::new(post.clone()), with }.into();
             }
         } else if let Self::RichPost(rich) = self {
             let wall = if rich.posted_at().is_some() { None } else { wall };
-            rich.with.extend(parts(called, wall));
+            rich.with.extend(parts(mentions, wall));
         } else if let Self::EditMessage(edit) = self
             && Feature::Inbox.is_in(version)
         {
-            *self = RichEdit { edit: edit.clone().into(), called: called.into() }.into();
+            *self = RichEdit { edit: edit.clone().into(), mentions: mentions.into() }.into();
         } else if let Some(wall) = wall
             && Feature::TrueTimes.is_in(version)
         {
@@ -64,8 +65,8 @@ impl Action {
     }
 }
 
-fn parts(called: Called, wall: Option<Timestamp>) -> Vec<PostPart> {
-    let Called { users, is_everyone, is_for_active } = called;
+fn parts(mentions: Mentions, wall: Option<Timestamp>) -> Vec<PostPart> {
+    let Mentions { users, is_everyone, is_for_active } = mentions;
     let parts = [
         wall.map(PostPart::PostedAt),
         (!users.is_empty()).then_some(PostPart::Mentions(users)),

@@ -64,7 +64,7 @@ pub(crate) fn lacking<'u>(
 }
 
 /// Whether there is room for this user and this name. `NAMES_OF_USER_MAX` counts only with `has_shares`.
-pub(crate) fn has_room_for(
+pub(crate) fn has_space_for(
     store: &Overlay<'_>,
     message: MessageKey<'_>,
     user: &UserName,
@@ -83,7 +83,7 @@ pub(crate) fn has_room_for(
             return Ok(all.iter().filter(|(_, bitmap)| bitmap.has(index)).count() < NAMES_OF_USER_MAX);
         }
     }
-    user_list(message).has_room_for(store, user)
+    user_list(message).has_space_for(store, user)
 }
 
 /// The result of `set`.
@@ -125,20 +125,20 @@ pub(crate) fn clear(store: &mut Overlay<'_>, message: MessageKey<'_>) -> Result<
     user_list(message).clear(store)
 }
 
-/// The reactions of a message. Each lists up to `users_max` users, until the byte budget `room` is used up.
+/// The reactions of a message. Each lists up to `users_max` users, until the byte budget `space` is used up.
 pub(crate) fn shown(
     store: &Overlay<'_>,
     message: MessageKey<'_>,
     users_max: usize,
-    room: &mut usize,
+    space: &mut usize,
 ) -> Result<Vec<Reaction>> {
-    let users = if *room == 0 { Vec::new() } else { user_list(message).users(store, &UserBitmap::default())? };
+    let users = if *space == 0 { Vec::new() } else { user_list(message).users(store, &UserBitmap::default())? };
     let shown = stored(store, message)?.into_iter().map(|(name, bitmap)| {
         let count = bitmap.count();
         let first = bitmap.of(&users).take(users_max).take_while(|user| {
             let bytes = NAME_OVERHEAD_BYTES + user.as_str().len();
-            let fits = *room >= bytes;
-            *room = room.saturating_sub(bytes);
+            let fits = *space >= bytes;
+            *space = space.saturating_sub(bytes);
             fits
         });
         let users = first.cloned().collect();

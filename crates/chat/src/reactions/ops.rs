@@ -38,8 +38,8 @@ impl React {
         if self.refuse_if_unchanged {
             require(reactions::has(store, target, user, name)? != self.on, Refusal::NothingToChange(self.id))?;
         }
-        let has_room = !self.on || reactions::has_room_for(store, target, user, name, has_shares)?;
-        require(has_room, Refusal::TooManyReactions(self.id))?;
+        let has_space = !self.on || reactions::has_space_for(store, target, user, name, has_shares)?;
+        require(has_space, Refusal::TooManyReactions(self.id))?;
         Ok(message)
     }
 

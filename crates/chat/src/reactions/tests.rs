@@ -54,7 +54,7 @@ fn reactions_are_shown_by_name_with_their_users_and_go_with_the_message() {
 }
 
 #[test]
-fn reactions_have_room_for_fifty_names() {
+fn reactions_have_space_for_fifty_names() {
     let mut cluster = Cluster::open();
     let id = cluster.post("ada", "done");
     let react = |number: usize| React {

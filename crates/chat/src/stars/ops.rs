@@ -41,8 +41,8 @@ impl Operation for Star {
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
         let channel = Reader::user(user).require_message(store, self.id)?.channel;
-        let has_room = stars::user_list((&channel, self.id)).has_room_for(store, user)?;
-        if has_room { Ok(channel) } else { Err(Refusal::TooManyStars(self.id).into()) }
+        let has_space = stars::user_list((&channel, self.id)).has_space_for(store, user)?;
+        if has_space { Ok(channel) } else { Err(Refusal::TooManyStars(self.id).into()) }
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {

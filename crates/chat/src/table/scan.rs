@@ -81,15 +81,15 @@ pub(crate) fn page<T>(
     (limit, direction): (u32, Direction),
     mut read: impl FnMut(&[u8], &[u8]) -> Result<T>,
 ) -> Result<(Vec<T>, bool)> {
-    let (mut found, mut room) = (Vec::new(), Capacity::of(limit));
+    let (mut found, mut space) = (Vec::new(), Capacity::of(limit));
     kv.scan(Table::Store, range, direction, &mut |key, value| {
-        let taken = room.take(value.len());
+        let taken = space.take(value.len());
         if taken.is_continue() {
             found.push(read(key, value)?);
         }
         Ok(taken)
     })?;
-    Ok((found, room.has_more))
+    Ok((found, space.has_more))
 }
 
 /// The record under each of these sorted keys, if there is one. Many keys take one scan, so they must lie close together.

@@ -85,7 +85,7 @@ impl UserList<'_> {
     }
 
     /// Whether the user is in the list already, or the list has room.
-    pub(crate) fn has_room_for(&self, store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    pub(crate) fn has_space_for(&self, store: &Overlay<'_>, user: &UserName) -> Result<bool> {
         let last: Option<Vec<UserName>> = store.read(&self.key(PARTS_MAX - 1))?;
         let is_full = last.is_some_and(|last| last.len() >= PART_USERS);
         Ok(!is_full || self.users(store, &UserBitmap::default())?.contains(user))

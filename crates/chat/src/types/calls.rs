@@ -14,12 +14,12 @@ pub enum CallService {
     #[default]
     Off,
     BuiltIn,
-    /// The address of another service, with `{room}` in it. A call is then a plain message with a link.
+    /// The address of another service, with `{space}` in it. A call is then a plain message with a link.
     Link(String),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Ring {
+pub struct CallInvitation {
     pub user: UserName,
     pub by: UserName,
     /// The timestamp of the operation that began it.
@@ -36,7 +36,7 @@ pub struct CallNote {
     pub present: Vec<UserName>,
     /// The first people who have taken part.
     pub joined: Vec<UserName>,
-    pub rings: Vec<Ring>,
+    pub rings: Vec<CallInvitation>,
     /// The timestamp of the last operation on the call, and the time that people saw then.
     pub changed: (Timestamp, Timestamp),
     pub ended_at: Option<Timestamp>,

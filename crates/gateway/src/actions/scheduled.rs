@@ -1,7 +1,7 @@
 //! Sends a scheduled message that is due, or returns it to its author. `lockstep_chat::later` has the rule.
 
 use super::bot_words::{self, language_of};
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::repeats;
 use crate::service::own_bot;
 use crate::state::ClientApi;
@@ -12,19 +12,19 @@ use lockstep_chat::{
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
 
-const UNFIT: Failure = Failure::Internal("a notice does not fit into a message");
+const UNFIT: ServiceError = ServiceError::Internal("a notice does not fit into a message");
 
 /// Why a post can never pass, in the words of the API. `None` if it may pass later, or is sent already.
-fn lasting_cause(failure: &Failure) -> Option<Unsent> {
+fn lasting_cause(failure: &ServiceError) -> Option<Unsent> {
     let (code, detail) = match failure {
-        Failure::Operation(OperationError::ChannelNotFound { .. }) => {
+        ServiceError::Operation(OperationError::ChannelNotFound { .. }) => {
             ("channel_not_found", "you are no longer in the conversation".into())
         }
-        Failure::Operation(OperationError::MessageNotFound { .. }) => {
+        ServiceError::Operation(OperationError::MessageNotFound { .. }) => {
             ("message_not_found", "the thread is gone".into())
         }
-        Failure::Operation(OperationError::Panicked) => ("internal", "a bug in Lockstep has stopped it".into()),
-        Failure::Operation(OperationError::Refused(refusal)) => match refusal {
+        ServiceError::Operation(OperationError::Panicked) => ("internal", "a bug in Lockstep has stopped it".into()),
+        ServiceError::Operation(OperationError::Refused(refusal)) => match refusal {
             Refusal::ScheduledNotFound(_) | Refusal::ChangedMeanwhile | Refusal::NoRoomForTexts => return None,
             Refusal::Unauthenticated => (refusal.code().name(), "your access had ended".into()),
             Refusal::ChannelArchived(_) => (refusal.code().name(), "the channel was archived".into()),
@@ -36,7 +36,7 @@ fn lasting_cause(failure: &Failure) -> Option<Unsent> {
     Some(Unsent { code: code.to_owned(), detail })
 }
 
-async fn text_of(api: &ClientApi, user: &UserName, scheduled: &Scheduled) -> Result<Text, Failure> {
+async fn text_of(api: &ClientApi, user: &UserName, scheduled: &Scheduled) -> Result<Text, ServiceError> {
     let text = match &scheduled.destination {
         Destination::Conversation(..) | Destination::Notice => Ok(scheduled.text.clone()),
         Destination::Reminder | Destination::Planned(_) => {
@@ -48,7 +48,12 @@ async fn text_of(api: &ClientApi, user: &UserName, scheduled: &Scheduled) -> Res
 }
 
 /// The bot writes only to the author, so it never carries one user's words to another.
-async fn send(api: &ClientApi, user: &UserName, scheduled: &Scheduled, next: Option<Timestamp>) -> Result<(), Failure> {
+async fn send(
+    api: &ClientApi,
+    user: &UserName,
+    scheduled: &Scheduled,
+    next: Option<Timestamp>,
+) -> Result<(), ServiceError> {
     let service = &api.service;
     let chosen = scheduled.destination.channel();
     let channel = chosen.cloned().unwrap_or_else(|| own_bot::conversation_with(user));
@@ -61,7 +66,7 @@ async fn send(api: &ClientApi, user: &UserName, scheduled: &Scheduled, next: Opt
     }
 
     match service.write_by(&own_bot::caller(), post.clone()).await {
-        Err(Failure::Operation(OperationError::ChannelNotFound { .. })) => {
+        Err(ServiceError::Operation(OperationError::ChannelNotFound { .. })) => {
             service.open_with_own_bot(user).await?;
             service.write_by(&own_bot::caller(), post).await.map(drop)
         }
@@ -70,20 +75,20 @@ async fn send(api: &ClientApi, user: &UserName, scheduled: &Scheduled, next: Opt
 }
 
 /// Succeeds if the message no longer waits for `now`, whoever has sent, moved or returned it.
-pub async fn send_if_due(api: &ClientApi, user: &UserName, id: Timestamp, now: Timestamp) -> Result<(), Failure> {
+pub async fn send_if_due(api: &ClientApi, user: &UserName, id: Timestamp, now: Timestamp) -> Result<(), ServiceError> {
     // Another gateway may be sending the same message. The second reading then finds it gone.
     match try_to_send(api, user, id, now).await {
-        Err(Failure::Operation(OperationError::Aborted | OperationError::Refused(_))) => {
+        Err(ServiceError::Operation(OperationError::Aborted | OperationError::Refused(_))) => {
             try_to_send(api, user, id, now).await
         }
         sent => sent,
     }
 }
 
-async fn try_to_send(api: &ClientApi, user: &UserName, id: Timestamp, now: Timestamp) -> Result<(), Failure> {
+async fn try_to_send(api: &ClientApi, user: &UserName, id: Timestamp, now: Timestamp) -> Result<(), ServiceError> {
     let scheduled = match api.service.read_as_operator(ReadScheduled { user: user.clone(), id }).await {
         Ok(scheduled) if scheduled.due_at <= now && scheduled.unsent.is_none() => scheduled,
-        Ok(_) | Err(Failure::Operation(OperationError::Refused(Refusal::ScheduledNotFound(_)))) => return Ok(()),
+        Ok(_) | Err(ServiceError::Operation(OperationError::Refused(Refusal::ScheduledNotFound(_)))) => return Ok(()),
         Err(failure) => return Err(failure),
     };
 

@@ -45,7 +45,7 @@ impl MailKeys {
     }
 
     /// The name of a room at another service for calls. The name is all that a person needs to enter.
-    pub fn call_room(&self, user: &UserName, key: &str) -> String {
+    pub fn meeting_name(&self, user: &UserName, key: &str) -> String {
         self.signature("call room", format!("{user} {key}").as_bytes()).to_hex()[..24].to_owned()
     }
 

@@ -9,7 +9,7 @@ mod v8;
 pub(crate) mod v9;
 
 use crate::endpoint::Context;
-use crate::error::{ApiError, Failure};
+use crate::error::{ApiError, ServiceError};
 use crate::service::vault::Vaulted;
 use crate::service::{ClientService, no_primary};
 use lockstep_actors::gateway::ClusterReport;
@@ -24,7 +24,7 @@ pub trait Unsupported {
     fn is_upgrade_unfinished(&self) -> bool;
 }
 
-impl Unsupported for Failure {
+impl Unsupported for ServiceError {
     fn is_upgrade_unfinished(&self) -> bool {
         matches!(self, Self::Operation(OperationError::UpgradeUnfinished))
     }
@@ -45,33 +45,37 @@ pub fn if_supported<T, E: Unsupported>(result: Result<T, E>) -> Result<Option<T>
 }
 
 /// Lets work of several steps fail before its first one.
-pub fn require_version(report: &ClusterReport, version: u16) -> Result<(), Failure> {
+pub fn require_version(report: &ClusterReport, version: u16) -> Result<(), ServiceError> {
     let primary = report.primary().ok_or_else(no_primary)?;
-    if primary.cluster_version < version { Err(Failure::Operation(OperationError::UpgradeUnfinished)) } else { Ok(()) }
+    if primary.cluster_version < version {
+        Err(ServiceError::Operation(OperationError::UpgradeUnfinished))
+    } else {
+        Ok(())
+    }
 }
 
 impl ClientService {
     /// Like the function of this name, but it waits through a failover.
-    pub async fn require_version(&self, version: u16) -> Result<(), Failure> {
+    pub async fn require_version(&self, version: u16) -> Result<(), ServiceError> {
         self.read_as_operator(ReadAccess).await?;
         require_version(&self.cluster().await, version)
     }
 
-    pub async fn read_or_empty<R>(&self, read: R) -> Result<R::Answer, Failure>
+    pub async fn read_or_empty<R>(&self, read: R) -> Result<R::Answer, ServiceError>
     where
         R: TypedRead<Answer: Default> + EmptyBefore,
     {
         Ok(if_supported(self.read(read).await)?.unwrap_or_default())
     }
 
-    pub async fn read_as_operator_or_empty<R>(&self, read: R) -> Result<R::Answer, Failure>
+    pub async fn read_as_operator_or_empty<R>(&self, read: R) -> Result<R::Answer, ServiceError>
     where
         R: TypedRead<Answer: Default> + EmptyBefore,
     {
         Ok(if_supported(self.read_as_operator(read).await)?.unwrap_or_default())
     }
 
-    pub async fn read_vault_or_empty<T: Vaulted + EmptyBefore>(&self) -> Result<T, Failure> {
+    pub async fn read_vault_or_empty<T: Vaulted + EmptyBefore>(&self) -> Result<T, ServiceError> {
         Ok(if_supported(self.read_vault().await)?.unwrap_or_default())
     }
 }

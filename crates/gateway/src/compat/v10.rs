@@ -2,7 +2,7 @@
 
 use super::{EmptyBefore, if_supported};
 use crate::endpoint::Context;
-use crate::error::{ApiError, Failure};
+use crate::error::{ApiError, ServiceError};
 use crate::events::Shared;
 use crate::provisioning;
 use crate::service::files::bucket::BucketChoice;
@@ -55,17 +55,17 @@ impl TeamSettings {
 
 impl ClientService {
     /// Adds an act to the audit trail, unless the cluster version lacks such acts.
-    pub async fn record(&self, act: Act) -> Result<(), Failure> {
+    pub async fn record(&self, act: Act) -> Result<(), ServiceError> {
         if_supported(self.write_as_operator(RecordAct { act: act.into() }).await).map(drop)
     }
 
     /// Hands the provider's groups over to the admins. Version 10 has no groups.
-    pub async fn release_provider(&self) -> Result<(), Failure> {
+    pub async fn release_provider(&self) -> Result<(), ServiceError> {
         if_supported(provisioning::release(self, Source::Provider).await).map(drop)
     }
 
     /// In version 10, a session's id is its only time.
-    pub(crate) async fn session_age_us(&self, hash: TokenHash, id: Timestamp) -> Result<u64, Failure> {
+    pub(crate) async fn session_age_us(&self, hash: TokenHash, id: Timestamp) -> Result<u64, ServiceError> {
         Ok(match if_supported(self.read(ReadSessionStart { hash }).await)? {
             Some(start) => now().0.abs_diff(start.0),
             None => now().0.saturating_sub(id.0),
@@ -73,7 +73,7 @@ impl ClientService {
     }
 
     /// `None` if the cluster keeps all files in its store, as version 10 does.
-    pub(crate) async fn place_of(&self, read: Asked<ReadPiece>) -> Result<Option<PiecePlace>, Failure> {
+    pub(crate) async fn place_of(&self, read: Asked<ReadPiece>) -> Result<Option<PiecePlace>, ServiceError> {
         if_supported(self.read(read).await)
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{EmptyBefore, if_supported};
 use crate::endpoint::Context;
-use crate::error::{ApiError, Failure};
+use crate::error::{ApiError, ServiceError};
 use crate::http::headers::scoped_key;
 use crate::service::ClientService;
 use crate::service::files::bucket::{BucketCheck, FileKey};
@@ -43,7 +43,7 @@ impl Context<'_> {
 
 impl ClientService {
     /// One result for each move. Version 11 needs a write for each.
-    pub(crate) async fn write_moves_of_any_version(&self, moves: &[&PositionMove]) -> Result<Vec<Moved>, Failure> {
+    pub(crate) async fn write_moves_of_any_version(&self, moves: &[&PositionMove]) -> Result<Vec<Moved>, ServiceError> {
         if let Some(results) = if_supported(self.write_moves_together(moves).await)? {
             return Ok(results);
         }
@@ -54,13 +54,14 @@ impl ClientService {
 
     /// Version 11 stores no revision. The time of the write orders positions in the same way, and their events have it.
     async fn write_move_alone(&self, PositionMove { reader, channel, id }: &PositionMove) -> Moved {
-        let owner = scoped_key(reader.user.clone(), None).map_err(|_| Failure::Internal("a new key is not valid"))?;
+        let owner =
+            scoped_key(reader.user.clone(), None).map_err(|_| ServiceError::Internal("a new key is not valid"))?;
         let (done, _) = self.write(owner, reader.proof, MarkRead { channel: channel.clone(), id: *id }).await?;
         Ok(StoredPosition { id: done.at.min(*id), revision: Some(done.at) })
     }
 
     /// `None` in version 11, whose gateways read only plain objects.
-    pub(crate) async fn key_of_new_objects(&self) -> Result<Option<FileKey>, Failure> {
+    pub(crate) async fn key_of_new_objects(&self) -> Result<Option<FileKey>, ServiceError> {
         if_supported(self.read_or_draw_file_key().await)
     }
 
@@ -75,21 +76,21 @@ impl ClientService {
     }
 
     /// Version 11 cannot limit a grant to the public channels.
-    pub async fn require_public_grants(&self) -> Result<(), Failure> {
+    pub async fn require_public_grants(&self) -> Result<(), ServiceError> {
         self.require_version(Feature::PublicGrants.since()).await
     }
 
     /// Version 11 has no index of shared ids, so a lookup would miss such a person.
-    pub async fn can_share_ids(&self) -> Result<bool, Failure> {
+    pub async fn can_share_ids(&self) -> Result<bool, ServiceError> {
         Ok(if_supported(self.require_version(Feature::SharedIds.since()).await)?.is_some())
     }
 
     /// With the time of its writing. `None` in version 11, which has no check in the background.
-    pub async fn bucket_check(&self) -> Result<Option<(BucketCheck, Option<Timestamp>)>, Failure> {
+    pub async fn bucket_check(&self) -> Result<Option<(BucketCheck, Option<Timestamp>)>, ServiceError> {
         if_supported(self.read_with_time().await)
     }
 
-    pub(crate) async fn set_bucket_check(&self, new: &BucketCheck) -> Result<(), Failure> {
+    pub(crate) async fn set_bucket_check(&self, new: &BucketCheck) -> Result<(), ServiceError> {
         if_supported(self.change_vault(|check: &mut BucketCheck| check.clone_from(new)).await).map(drop)
     }
 }

@@ -3,7 +3,7 @@
 use super::Unsupported;
 use super::{EmptyBefore, if_supported};
 use crate::endpoint::Context;
-use crate::error::{ApiError, Failure};
+use crate::error::{ApiError, ServiceError};
 use crate::events::Shared;
 use crate::service::ClientService;
 use lockstep_chat::{
@@ -20,7 +20,10 @@ impl EmptyBefore for By<ReadReferences> {}
 
 impl ClientService {
     /// Reads a page of a user's conversations. Version 9 must read all of them for it.
-    pub async fn joined_page(&self, page: By<ReadJoinedPage>) -> Result<(Vec<ListedConversation>, Receipt), Failure> {
+    pub async fn joined_page(
+        &self,
+        page: By<ReadJoinedPage>,
+    ) -> Result<(Vec<ListedConversation>, Receipt), ServiceError> {
         if let Some(reading) = if_supported(self.fetch(page.clone()).await)? {
             return reading.with_receipt();
         }
@@ -30,7 +33,7 @@ impl ClientService {
     }
 
     /// Fails unless the caller may write. Version 9 can check only that the caller may read.
-    pub(crate) async fn require_writer(&self, caller: &Caller) -> Result<(), Failure> {
+    pub(crate) async fn require_writer(&self, caller: &Caller) -> Result<(), ServiceError> {
         let read = CheckWriter { channel: ChannelName::accounts() };
         if if_supported(self.read(By { caller: caller.clone(), read }).await)?.is_none() {
             self.read(By { caller: caller.clone(), read: ReadAccess }).await?;
@@ -39,12 +42,12 @@ impl ClientService {
     }
 
     /// Version 9 has only passwords.
-    pub async fn sign_in_state(&self, read: ReadSignIn) -> Result<SignInState, Failure> {
+    pub async fn sign_in_state(&self, read: ReadSignIn) -> Result<SignInState, ServiceError> {
         Ok(*if_supported(self.read_as_operator(read).await)?.unwrap_or_default())
     }
 
     /// Checks no right, and does not check that the channel exists. In version 9, each name is its own key.
-    pub async fn key_of(&self, name: &ChannelName) -> Result<ChannelKey, Failure> {
+    pub async fn key_of(&self, name: &ChannelName) -> Result<ChannelKey, ServiceError> {
         let found = if_supported(self.read(ReadChannelKey { name: name.clone() }).await)?;
         Ok(found.unwrap_or_else(|| ChannelKey { key: name.clone(), since: None }))
     }

@@ -29,7 +29,7 @@ pub struct Route {
 }
 
 pub enum Handler {
-    Call(Erased),
+    Endpoint(Erased),
     Foreign(Foreign),
 }
 
@@ -77,11 +77,11 @@ impl Route {
             describe_body: E::Body::describe,
             describe_answer: <E::Answer<'static>>::describe,
         };
-        Self { spec: E::SPEC, handler: Handler::Call(erased) }
+        Self { spec: E::SPEC, handler: Handler::Endpoint(erased) }
     }
 
     pub fn endpoint(&self) -> Option<&Erased> {
-        if let Handler::Call(endpoint) = &self.handler { Some(endpoint) } else { None }
+        if let Handler::Endpoint(endpoint) = &self.handler { Some(endpoint) } else { None }
     }
 
     #[doc(hidden)] // For the programs in `tests/fixtures`, which old releases compile too.

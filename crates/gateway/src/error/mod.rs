@@ -30,14 +30,14 @@ pub const WEBHOOK_ACCOUNT_TAKEN: &str = "a person has the account `webhook`, and
 
 /// Why a read or a write has no result.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Failure {
+pub enum ServiceError {
     /// The cluster did not execute the request, or the outcome is unknown.
     Operation(OperationError),
     /// The gateway itself failed.
     Internal(&'static str),
 }
 
-impl Failure {
+impl ServiceError {
     /// Whether the caller must sign in, or send another token.
     pub fn is_unauthenticated(&self) -> bool {
         matches!(self, Self::Operation(OperationError::Refused(Refusal::Unauthenticated)))
@@ -150,10 +150,10 @@ impl ApiError {
         matches!(self, Self::Operation { error: OperationError::Refused(Refusal::Unauthenticated), .. })
     }
 
-    pub fn of_write(failure: Failure, key: IdempotencyKey) -> Self {
+    pub fn of_write(failure: ServiceError, key: IdempotencyKey) -> Self {
         match failure {
-            Failure::Operation(error) => Self::Operation { error, key: Some(key) },
-            Failure::Internal(reason) => Self::Internal(reason),
+            ServiceError::Operation(error) => Self::Operation { error, key: Some(key) },
+            ServiceError::Internal(reason) => Self::Internal(reason),
         }
     }
 
@@ -390,11 +390,11 @@ impl fmt::Display for ApiError {
     }
 }
 
-impl From<Failure> for ApiError {
-    fn from(failure: Failure) -> Self {
+impl From<ServiceError> for ApiError {
+    fn from(failure: ServiceError) -> Self {
         match failure {
-            Failure::Operation(error) => Self::Operation { error, key: None },
-            Failure::Internal(reason) => Self::Internal(reason),
+            ServiceError::Operation(error) => Self::Operation { error, key: None },
+            ServiceError::Internal(reason) => Self::Internal(reason),
         }
     }
 }

@@ -8,7 +8,7 @@
 //! cache alone. It is derived once, and changes only when the primary has judged the request's token.
 
 use crate::auth::secrets::{TOKEN_PREFIX, hash, without_slack_prefix};
-use crate::error::{ApiError, Failure};
+use crate::error::{ApiError, ServiceError};
 use crate::http::cookies;
 use crate::http::headers;
 use crate::http::headers::{USER_HEADER, single};
@@ -88,7 +88,7 @@ struct Client {
     /// The token of the headers, if it is not in the cache.
     unknown_token: Option<TokenHash>,
     /// The failure of `look_up`, so that `of` does not ask the primary again.
-    failed_lookup: Option<Box<Failure>>,
+    failed_lookup: Option<Box<ServiceError>>,
     /// A client that the handler has found in the path or the body. Only the request's memory counts for it, because
     /// the work of finding it comes first, and `confirm_token` does not know it.
     proven: Option<ClientKey>,

@@ -96,11 +96,11 @@ impl Assembler {
             short => Some(u64::from(short)),
         };
         let is_control = first & 0x08 != 0;
-        let (room, code) = match is_control {
+        let (space, code) = match is_control {
             true => (CONTROL_BYTES_MAX, CloseCode::Protocol),
             false => (self.bytes_max - self.message.len(), CloseCode::Size),
         };
-        if length.is_some_and(|length| length > room as u64) { Err(code) } else { Ok(()) }
+        if length.is_some_and(|length| length > space as u64) { Err(code) } else { Ok(()) }
     }
 
     fn add(&mut self, frame: Frame) -> Result<Option<Incoming>, CloseCode> {

@@ -2,7 +2,7 @@
 
 use super::lease::{self, Lease};
 use super::{Job, JobError, JobSpec, Runner, Schedule, Turn};
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::service::setbacks::BUG;
 use crate::state::ClientApi;
 use crate::upkeep::jobs::Runs;
@@ -119,7 +119,7 @@ impl<J: Job> Driver<'_, J> {
                 Err(JobError::Cluster(failure)) => {
                     self.runs.failed.fetch_add(1, Ordering::Relaxed);
                     log::debug!("{}: {failure:?}", J::NAME);
-                    if let Failure::Internal(cause) = failure {
+                    if let ServiceError::Internal(cause) = failure {
                         setbacks.fails(J::NAME, cause.to_owned());
                     }
                 }

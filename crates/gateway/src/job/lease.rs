@@ -1,14 +1,14 @@
 //! Lets one gateway at a time do a job, and stores the job's progress.
 
 use super::until_stored;
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::outgoing::Counts;
 use crate::state::ClientApi;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
     JobName, Label, Progress, ReadJobs, Refusal, SaveProgress, Saved, TakeLease, Trouble, TypedRead, TypedWrite,
 };
-use lockstep_outgoing::Fault;
+use lockstep_outgoing::OutgoingError;
 use lockstep_protocol::feed::Position;
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::OperationError;
@@ -61,8 +61,8 @@ pub(super) async fn acquire<'a>(
     gateway: &Label,
     is_first: &mut bool,
     offer: &'a Cell<Option<Offer>>,
-) -> Result<Option<Lease<'a>>, Failure> {
-    let read = async || Ok::<_, Failure>(api.service.read_as_operator(ReadJobs).await?.remove(&job));
+) -> Result<Option<Lease<'a>>, ServiceError> {
+    let read = async || Ok::<_, ServiceError>(api.service.read_as_operator(ReadJobs).await?.remove(&job));
     let known = read().await?;
     // The first use of its feature begins a job, such as the first device. Until then, nothing is written for it.
     if known.is_none() && job != JobName::Mail {
@@ -135,7 +135,7 @@ impl Lease<'_> {
             match self.api.service.fetch_as_operator(read.clone()).await {
                 Ok((answer, receipt)) if receipt.index >= entry => return Ok(answer),
                 Ok(_) => sleep(LAG_RETRY).await,
-                Err(Failure::Operation(OperationError::Panicked)) => return Err(Panicked),
+                Err(ServiceError::Operation(OperationError::Panicked)) => return Err(Panicked),
                 Err(_) => sleep(READ_RETRY).await,
             }
         }
@@ -152,7 +152,7 @@ impl Lease<'_> {
     /// The job then keeps its lease, because a new holder would repeat all deliveries since the last write.
     pub async fn write<W: TypedWrite + Clone>(&self, write: W) -> Result<Option<W::Answer>, Lost> {
         let once = async || match self.api.service.write_as_operator(write.clone()).await {
-            Err(Failure::Operation(OperationError::Refused(Refusal::LeaseLost))) => Ok(Err(Lost)),
+            Err(ServiceError::Operation(OperationError::Refused(Refusal::LeaseLost))) => Ok(Err(Lost)),
             written => written.map(Ok),
         };
         until_stored(&self.api.service, self.job.as_str(), once).await.transpose()
@@ -178,7 +178,7 @@ impl Lease<'_> {
         }
     }
 
-    pub fn record_fault(&self, fault: &Fault) {
+    pub fn record_fault(&self, fault: &OutgoingError) {
         self.counts().failed.fetch_add(1, Ordering::Relaxed);
         let mut trouble = self.trouble.borrow_mut();
         self.has_recovered.set(false);

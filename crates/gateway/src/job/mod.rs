@@ -14,7 +14,7 @@ pub use driver::{PANIC_PAUSE, drive};
 pub use events::due_event;
 pub use retry::until_stored;
 
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::state::ClientApi;
 use crate::upkeep::Stored;
 use actix_web::web;
@@ -39,7 +39,7 @@ pub trait Job: 'static {
 
     /// Asked before the choice of the runner. So a job without work takes no lease, and counts no run.
     /// Keep in `self` what `run` needs of the finding.
-    async fn is_due(&mut self, _api: &ClientApi) -> Result<bool, Failure> {
+    async fn is_due(&mut self, _api: &ClientApi) -> Result<bool, ServiceError> {
         Ok(true)
     }
 
@@ -78,13 +78,13 @@ pub enum JobError {
     /// Counted, and logged. The second one in a row is a problem.
     Failed(String),
     /// Only counted, because an outage is a problem of its own.
-    Cluster(Failure),
+    Cluster(ServiceError),
     /// No failure: another gateway goes on.
     LeaseLost,
 }
 
-impl From<Failure> for JobError {
-    fn from(failure: Failure) -> Self {
+impl From<ServiceError> for JobError {
+    fn from(failure: ServiceError) -> Self {
         Self::Cluster(failure)
     }
 }

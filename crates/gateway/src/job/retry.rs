@@ -3,7 +3,7 @@
 //! A write whose validation panics, or that `lockstep abort-write` has barred, fails in each try. So it is given up,
 //! and counts as a failure of its job.
 
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::service::ClientService;
 use crate::service::setbacks::bug_apart;
 use lockstep_protocol::walls::Panicked;
@@ -15,7 +15,7 @@ const PAUSE: Duration = Duration::from_millis(500);
 pub async fn until_stored<T>(
     service: &ClientService,
     job: &'static str,
-    write: impl AsyncFn() -> Result<T, Failure>,
+    write: impl AsyncFn() -> Result<T, ServiceError>,
 ) -> Option<T> {
     loop {
         match bug_apart(write().await) {

@@ -13,14 +13,14 @@ pub struct CallJson<'a> {
     /// The people who are in the call. After its end, the first 50 who took part.
     #[schema(value_type = Vec<String>)]
     people: &'a [UserName],
-    ringing: Vec<RingJson<'a>>,
+    ringing: Vec<InvitationJson<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     ended_at: Option<Instant>,
 }
 
 #[derive(Debug, Serialize, ToSchema)]
 #[schema(as = Ring)]
-struct RingJson<'a> {
+struct InvitationJson<'a> {
     user: &'a str,
     by: &'a str,
 }
@@ -30,7 +30,10 @@ impl<'a> From<&'a CallNote> for CallJson<'a> {
         Self {
             number: *number,
             people: if ended_at.is_some() { joined } else { present },
-            ringing: rings.iter().map(|ring| RingJson { user: ring.user.as_str(), by: ring.by.as_str() }).collect(),
+            ringing: rings
+                .iter()
+                .map(|ring| InvitationJson { user: ring.user.as_str(), by: ring.by.as_str() })
+                .collect(),
             ended_at: ended_at.map(Instant),
         }
     }

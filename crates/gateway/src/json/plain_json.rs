@@ -35,9 +35,9 @@ impl Formatter for Plain {
     }
 }
 
-/// Serializes `value`. `room` is the initial capacity in bytes.
-pub fn write<T: Serialize>(value: &T, room: usize) -> serde_json::Result<Vec<u8>> {
-    let mut json = Vec::with_capacity(room);
+/// Serializes `value`. `space` is the initial capacity in bytes.
+pub fn write<T: Serialize>(value: &T, space: usize) -> serde_json::Result<Vec<u8>> {
+    let mut json = Vec::with_capacity(space);
     value.serialize(&mut JsonSerializer::with_formatter(&mut json, Plain))?;
     Ok(json)
 }

@@ -65,9 +65,9 @@ impl Line {
         }
 
         // A group's reads come some ticks after its turn, so the groups must shrink before the backlog is full.
-        let room = BACKLOG_MAX.saturating_sub(backlog);
+        let space = BACKLOG_MAX.saturating_sub(backlog);
         // One always passes, or a few clients that read in a loop could keep everybody out.
-        let allowed = (ARRIVALS_PER_TICK * room / BACKLOG_MAX).max(1);
+        let allowed = (ARRIVALS_PER_TICK * space / BACKLOG_MAX).max(1);
         let has_turn = self.passed_in_tick < allowed;
         self.passed_in_tick += usize::from(has_turn);
         has_turn

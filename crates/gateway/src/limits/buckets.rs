@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn further_clients_share_a_bucket_and_keep_its_level_when_there_is_room_again() {
+    fn further_clients_share_a_bucket_and_keep_its_level_when_there_is_space_again() {
         let now = Instant::now();
         let mut buckets = flooded(CLIENTS_MAX + 3, now);
         assert_eq!(buckets.get(&CLIENTS_MAX).level(now), 3 * MINUTE);

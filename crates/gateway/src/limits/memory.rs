@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn a_user_who_holds_too_much_harms_no_other_and_gets_the_room_back() {
+    fn a_user_who_holds_too_much_harms_no_other_and_gets_the_space_back() {
         let memory = Memory::default();
         let held = [("eve", 1), ("eve", 2), ("eve", 3), ("ada", 4)].map(|(user, n)| all_of(&memory, &token(user, n)));
         assert_eq!(held.each_ref().map(Vec::len), [64, 64, 0, 64], "one token leaves room for another one");

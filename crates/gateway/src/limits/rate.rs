@@ -6,7 +6,7 @@ use super::key::ClientKey;
 use super::quotas::Quotas;
 use super::semaphore::KeyedSemaphore;
 use super::table::{LOOKUPS_OF_ADDRESS, Quota, REQUEST_BURST_S, REQUESTS_PER_SECOND, TURN_WAIT_MAX};
-use crate::error::{ApiError, Failure};
+use crate::error::{ApiError, ServiceError};
 use lockstep_protocol::operation::OperationError;
 use std::time::{Duration, Instant};
 use tokio::sync::OwnedSemaphorePermit;
@@ -50,7 +50,7 @@ impl RequestRate {
     pub(crate) async fn count_lookup(&self, address: ClientKey) -> Result<Option<OwnedSemaphorePermit>, ApiError> {
         let weight = (LOOKUPS_OF_ADDRESS as u32).div_ceil(self.max);
         let turn = timeout(TURN_WAIT_MAX, self.lookups.take(address.clone(), weight)).await;
-        let turn = turn.map_err(|_| Failure::Operation(OperationError::Overloaded))?;
+        let turn = turn.map_err(|_| ServiceError::Operation(OperationError::Overloaded))?;
 
         self.count(address, Instant::now())?;
         Ok(turn)

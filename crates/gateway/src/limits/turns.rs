@@ -5,7 +5,7 @@
 
 use super::semaphore::KeyedSemaphore;
 use super::table::{FETCHES_OF_USER, PIECES_OF_USER, REQUESTS_OF_USER, TURN_WAIT_MAX};
-use crate::error::Failure;
+use crate::error::ServiceError;
 use futures_util::FutureExt;
 use lockstep_chat::{Caller, Proof, UserName};
 use lockstep_protocol::feed::Consumer;
@@ -29,7 +29,7 @@ impl Turns {
         &self,
         user: &UserName,
         proof: Proof,
-    ) -> Result<Option<OwnedSemaphorePermit>, Failure> {
+    ) -> Result<Option<OwnedSemaphorePermit>, ServiceError> {
         if !matches!(proof, Proof::Token(_) | Proof::Signed(_)) {
             return Ok(None);
         }
@@ -46,9 +46,9 @@ impl Turns {
         &self,
         user: &UserName,
         time_max: Duration,
-    ) -> Result<Option<OwnedSemaphorePermit>, Failure> {
+    ) -> Result<Option<OwnedSemaphorePermit>, ServiceError> {
         let turn = timeout(time_max, self.requests.take(user.clone(), 1)).await;
-        turn.map_err(|_| Failure::Operation(OperationError::Overloaded))
+        turn.map_err(|_| ServiceError::Operation(OperationError::Overloaded))
     }
 
     /// For a piece of a file, to or from the data nodes.
@@ -108,7 +108,7 @@ mod tests {
             let _held = turns.requests.take(user.clone(), REQUESTS_OF_USER as u32).await;
 
             let turn = turns.wait_for_request(&user, Duration::ZERO).await;
-            assert!(matches!(turn, Err(Failure::Operation(OperationError::Overloaded))));
+            assert!(matches!(turn, Err(ServiceError::Operation(OperationError::Overloaded))));
         });
     }
 

@@ -1,7 +1,7 @@
 //! Passes a page's offer to the server of a call. It begins the call if there is none, and moves it if its server is gone.
 
-use super::roll_call::{Roll, RollCall, ask_all, next_reply, own_presence, unavailable};
-use crate::error::{ApiError, Failure};
+use super::attendance::{Attendance, Roll, ask_all, next_reply, own_presence, unavailable};
+use crate::error::{ApiError, ServiceError};
 use crate::http::headers;
 use crate::signals::calls::{Applicant, Presence, Reply, Request, Welcome};
 use crate::state::ClientApi;
@@ -41,9 +41,9 @@ fn substitute(own: &Presence, roll: &Roll, old: Option<&Label>) -> Option<Label>
 }
 
 /// A rival's write has come first.
-fn lost_race(written: Result<impl Sized, Failure>) -> Result<(), ApiError> {
+fn lost_race(written: Result<impl Sized, ServiceError>) -> Result<(), ApiError> {
     match written {
-        Err(Failure::Operation(
+        Err(ServiceError::Operation(
             OperationError::Aborted | OperationError::Refused(Refusal::Call(CallRefusal::Changed)),
         )) => Ok(()),
         written => Ok(written.map(drop)?),
@@ -86,8 +86,8 @@ impl Entry<'_> {
     }
 
     async fn begin(&self, own: &Presence) -> Result<(), ApiError> {
-        let roll_call = RollCall { api: self.api, own: &own.server, call: None };
-        let roll = roll_call.run(ROUNDS_AFTER_LOSS, |roll| substitute(own, roll, None).is_some()).await?;
+        let attendance = Attendance { api: self.api, own: &own.server, call: None };
+        let roll = attendance.run(ROUNDS_AFTER_LOSS, |roll| substitute(own, roll, None).is_some()).await?;
         let server =
             substitute(own, &roll, None).ok_or_else(|| unavailable(own.fault.as_deref().unwrap_or_default()))?;
         let post = Post { channel: self.channel.clone(), text: Text::new(TEXT)?, create_channel: false };
@@ -106,7 +106,7 @@ impl Entry<'_> {
             of_old(roll).is_some_and(|of_old| may_stay(&of_old) || substitute(own, roll, Some(old)).is_some())
         };
         let rounds = if self.applicant.is_returning { ROUNDS_AFTER_LOSS } else { ROUNDS };
-        let roll = RollCall { api: self.api, own: &own.server, call: Some(call.id) }.run(rounds, is_enough).await?;
+        let roll = Attendance { api: self.api, own: &own.server, call: Some(call.id) }.run(rounds, is_enough).await?;
         match (of_old(&roll), substitute(own, &roll, Some(old))) {
             (Some(of_old), _) if may_stay(&of_old) => Ok(of_old.server),
             (_, Some(other)) => Ok(other),

@@ -4,9 +4,9 @@
 //! checking rights, while the pages connect to the substitute. It dismisses the rest when nobody is connected, after
 //! 5 s, or at once if no call has moved.
 
-use super::roll_call::{Roll, RollCall};
+use super::attendance::{Attendance, Roll};
 use super::seats::Seats;
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::signals::calls::HAND_OVER_MAX;
 use crate::state::ClientApi;
 use futures_util::future::join_all;
@@ -74,9 +74,9 @@ impl HandOver<'_> {
     async fn substitute(&self) -> Option<Label> {
         // This gateway names its stop as a fault.
         let fit = |roll: &Roll| roll.values().find(|one| one.fault.is_none()).map(|one| one.server.clone());
-        let roll_call = RollCall { api: self.api, own: self.own, call: None };
+        let attendance = Attendance { api: self.api, own: self.own, call: None };
 
-        let roll = roll_call.run(ROUNDS, |roll| fit(roll).is_some()).await.ok()?;
+        let roll = attendance.run(ROUNDS, |roll| fit(roll).is_some()).await.ok()?;
         fit(&roll)
     }
 
@@ -90,7 +90,9 @@ impl HandOver<'_> {
                     self.api.media.figures.count_move(true);
                     return true;
                 }
-                Err(Failure::Operation(OperationError::Refused(Refusal::Call(CallRefusal::Changed)))) => return true,
+                Err(ServiceError::Operation(OperationError::Refused(Refusal::Call(CallRefusal::Changed)))) => {
+                    return true;
+                }
                 Err(_) => sleep(POLL_INTERVAL).await,
             }
         }

@@ -1,17 +1,17 @@
 //! The server of calls in a gateway: answers requests, runs the media process, and keeps it in step with the log.
 
 use super::addresses::CallPort;
+use super::attendance::Attendance;
 use super::child::Child;
 use super::hand_over::HandOver;
 use super::one_seat::{self, Return};
-use super::roll_call::RollCall;
 use super::seats::Seats;
 use crate::signals::calls::{Applicant, Asked, Presence, REQUESTS_MAX, Reply, Request, Seated, Welcome};
 use crate::state::ClientApi;
 use futures_util::future::{OptionFuture, join_all};
 use futures_util::stream::{self, StreamExt};
 use lockstep_chat::{CallPlace, CallRefusal, Label, ReadHosting, SteerCall, Steering};
-use lockstep_media::control::{Admission, BEAT, Instruction, Report, RoomId, SILENCE_MAX, SessionId};
+use lockstep_media::control::{Admission, BEAT, CallKey, Instruction, Report, SILENCE_MAX, SessionId};
 use lockstep_protocol::walls::{self, Wall};
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -142,9 +142,9 @@ impl Shared<'_> {
             let running =
                 self.api.service.read_as_operator(read).await.map(|found| found.calls.running).unwrap_or_default();
             missed.retain(|place, _| running.iter().any(|call| call.place() == *place));
-            let roll_call = RollCall { api: self.api, own: &self.name, call: None };
+            let attendance = Attendance { api: self.api, own: &self.name, call: None };
             let Ok(roll) =
-                roll_call.run(5, |roll| running.iter().all(|call| roll.contains_key(&call.note.server))).await
+                attendance.run(5, |roll| running.iter().all(|call| roll.contains_key(&call.note.server))).await
             else {
                 continue;
             };
@@ -261,11 +261,11 @@ impl Host<'_> {
 
     async fn answer(&mut self, request: Request, reply_to: oneshot::Sender<Reply>) {
         walls::plant("call", &request);
-        if matches!(request, Request::RollCall(Some(_))) {
+        if matches!(request, Request::Attendance(Some(_))) {
             self.end_if_silent_for(SUSPECTED_AFTER);
         }
         let reply = match request {
-            Request::RollCall(call) => Reply::Presence(Presence {
+            Request::Attendance(call) => Reply::Presence(Presence {
                 server: self.shared.name.clone(),
                 fault: self.prepare().await.err(),
                 is_reached: call.is_some_and(|call| self.shared.seats.borrow().is_reached(call)),
@@ -301,12 +301,12 @@ impl Host<'_> {
             self.shared.api.media.figures.count_admission();
         }
 
-        // A test has a room of its own: the ids of messages are far above those of sessions.
-        let room = RoomId(id.unwrap_or(session.0));
+        // A test has a call of its own: the ids of messages are far above those of sessions.
+        let call = CallKey(id.unwrap_or(session.0));
         let user = applicant.caller.user.to_string();
         seats.instructions.push(Instruction::Admit(Admission {
             session,
-            room,
+            call,
             user,
             offer: applicant.offer,
             addresses,

@@ -3,7 +3,7 @@
 //! | module | job |
 //! | --- | --- |
 //! | [`entry`] | passes a page's offer to the call's server, and replaces a server that is gone |
-//! | `roll_call` | asks which gateways can carry calls |
+//! | `attendance` | asks which gateways can carry calls |
 //! | [`host`] | answers these requests, and keeps the media process in step with the log |
 //! | `seats` | decides who may stay, and what the log must learn |
 //! | `waits` | the people and the rings that a call waits for |
@@ -14,14 +14,14 @@
 //! | [`web_port`] | names the client port in an answer |
 
 pub mod addresses;
+mod attendance;
 mod child;
 pub mod entry;
 mod hand_over;
 pub mod host;
 mod one_seat;
-mod roll_call;
 mod seats;
 mod waits;
 pub mod web_port;
 
-pub use roll_call::servers;
+pub use attendance::servers;

@@ -4,7 +4,7 @@
 //! a server that still reaches another device objects, and the returning one is dismissed. Nothing is repeated, because
 //! a late signal would displace a newer click.
 
-use super::roll_call::{ask_all, next_reply};
+use super::attendance::{ask_all, next_reply};
 use crate::signals::calls::{REQUESTS_MAX, Reply, Request, Seated};
 use crate::state::ClientApi;
 use futures_util::stream::{self, StreamExt};

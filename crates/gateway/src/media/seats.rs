@@ -210,7 +210,7 @@ impl Seats {
 mod tests {
     use super::*;
     use crate::media::waits::{RETURN_MAX, RING_MAX};
-    use lockstep_chat::{CallNote, Calls, Label, Proof, Ring, UserName};
+    use lockstep_chat::{CallInvitation, CallNote, Calls, Label, Proof, UserName};
 
     fn user(name: &str) -> UserName {
         UserName::new(name).expect("a name")
@@ -326,7 +326,7 @@ mod tests {
         let mut seats = Seats::default();
         admit(&mut seats, "ada", 1, false).expect("a seat");
         let mut ringing = call(1, &["ada"]);
-        ringing.note.rings.push(Ring { user: user("bob"), by: user("ada"), id: Timestamp(u64::MAX) });
+        ringing.note.rings.push(CallInvitation { user: user("bob"), by: user("ada"), id: Timestamp(u64::MAX) });
         assert_eq!(reconcile(&mut seats, ringing.clone(), now), None);
         let expected = Steering::Attend { present: vec![user("ada")], unanswered: vec![user("bob")] };
         assert_eq!(reconcile(&mut seats, ringing, now + RING_MAX), Some(expected));

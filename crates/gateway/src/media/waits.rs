@@ -2,7 +2,7 @@
 //!
 //! All times are this server's own, because the ids in the log can be ahead of every clock.
 
-use lockstep_chat::{Ring, UserName};
+use lockstep_chat::{CallInvitation, UserName};
 use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -37,7 +37,7 @@ impl Waits {
         self.absent.values().chain([&first]).flatten().any(|since| now - *since < RETURN_MAX)
     }
 
-    pub(super) fn unanswered(&mut self, rings: &[Ring], now: Instant) -> Vec<UserName> {
+    pub(super) fn unanswered(&mut self, rings: &[CallInvitation], now: Instant) -> Vec<UserName> {
         let keys = rings.iter().map(|ring| (ring.user.clone(), ring.id));
         self.rings = keys.map(|key| (key.clone(), self.rings.get(&key).copied().unwrap_or(now))).collect();
         self.rings.iter().filter(|(_, since)| now - **since >= RING_MAX).map(|((user, _), _)| user.clone()).collect()

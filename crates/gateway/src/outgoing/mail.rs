@@ -2,7 +2,7 @@
 
 use crate::http::headers::fresh_key;
 use crate::languages::{ENGLISH, Language};
-use lockstep_outgoing::Fault;
+use lockstep_outgoing::OutgoingError;
 use lockstep_outgoing::mail::{Mail, Mailer};
 use lockstep_text::harmless;
 
@@ -87,7 +87,7 @@ pub fn mail(to: &str, language: &Language, subject: String, parts: &[Part], iden
 }
 
 /// Sends a test mail. Without an address, only connects and signs in. `url` is the gateway's.
-pub async fn test(mailer: &Mailer, to: Option<&str>, url: &str) -> Result<(), Fault> {
+pub async fn test(mailer: &Mailer, to: Option<&str>, url: &str) -> Result<(), OutgoingError> {
     let Some(to) = to else { return mailer.test_connection().await };
     let parts = [
         Part::Paragraph("Your gateway can send mail.".to_owned()),

@@ -4,7 +4,7 @@ pub mod mail;
 pub mod push;
 
 use crate::auth::mail_keys::MailKeys;
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::languages::Languages;
 use crate::service::ClientService;
 use lockstep_chat::{JobName, Packed, ProposePushKey, PushKey, ReadPushKey};
@@ -78,20 +78,21 @@ impl Outgoing {
     }
 
     /// The first gateway that needs the key makes it.
-    pub async fn push_key(&self, service: &ClientService) -> Result<SigningKey, Failure> {
+    pub async fn push_key(&self, service: &ClientService) -> Result<SigningKey, ServiceError> {
         let read = async || loop {
             if let Some(key) = service.read_as_operator(ReadPushKey).await? {
-                return Ok::<_, Failure>(key);
+                return Ok::<_, ServiceError>(key);
             }
-            let key = SigningKey::generate().ok_or(Failure::Internal("the system's random number generator failed"))?;
+            let key =
+                SigningKey::generate().ok_or(ServiceError::Internal("the system's random number generator failed"))?;
             service.write_as_operator(ProposePushKey { key: PushKey(Packed(key)) }).await?;
         };
         let PushKey(Packed(key)) = self.push_key.get_or_try_init(read).await?;
-        SigningKey::read(key).ok_or(Failure::Internal("the stored key for pushes is damaged"))
+        SigningKey::read(key).ok_or(ServiceError::Internal("the stored key for pushes is damaged"))
     }
 
     /// `url` is the gateway's.
-    pub async fn pusher(&self, service: &ClientService, url: &str) -> Result<Pusher, Failure> {
+    pub async fn pusher(&self, service: &ClientService, url: &str) -> Result<Pusher, ServiceError> {
         // Push services take no contact with `http:`.
         let contact = url.replacen("http:", "https:", 1);
         Ok(Pusher::new(Client::new(self.policy.clone()), self.push_key(service).await?, contact))

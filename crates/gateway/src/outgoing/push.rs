@@ -2,7 +2,7 @@
 
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::Subscribed;
-use lockstep_outgoing::Fault;
+use lockstep_outgoing::OutgoingError;
 use lockstep_outgoing::push::{PAYLOAD_BYTES_MAX, Pusher, Subscription};
 use lockstep_text::harmless;
 use serde_json::{Value, json};
@@ -44,7 +44,7 @@ impl Notification<'_> {
         [usize::MAX, 200].into_iter().map(payload).find(fits).unwrap_or_else(|| payload(100))
     }
 
-    pub async fn send(&self, pusher: &Pusher, to: &Subscribed, gateway_url: &str) -> Result<(), Fault> {
+    pub async fn send(&self, pusher: &Pusher, to: &Subscribed, gateway_url: &str) -> Result<(), OutgoingError> {
         // The push service sees the topic, and must not learn the conversation from it.
         let mut topic = [0; 24];
         blake3::Hasher::new().update(&to.secret.0).update(self.tag.as_bytes()).finalize_xof().fill(&mut topic);

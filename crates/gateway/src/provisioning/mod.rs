@@ -5,7 +5,7 @@
 mod group_handles;
 pub mod ldap;
 
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::service::groups::GroupEditor;
 use crate::service::{ClientService, operator};
 use lockstep_chat::{
@@ -33,12 +33,12 @@ pub fn new_group(source: Source, id: String, name: &str) -> NewGroup {
 }
 
 /// All listings of a source, by user.
-pub async fn listings(service: &ClientService, source: Source) -> Result<Vec<Listing>, Failure> {
+pub async fn listings(service: &ClientService, source: Source) -> Result<Vec<Listing>, ServiceError> {
     all_pages(source, async |after| service.read_as_operator(ReadListings::After(after)).await).await
 }
 
 /// All listings that have or share this id.
-pub async fn listings_with_id(service: &ClientService, source: Source, id: &str) -> Result<Vec<Listing>, Failure> {
+pub async fn listings_with_id(service: &ClientService, source: Source, id: &str) -> Result<Vec<Listing>, ServiceError> {
     let sharing = |after| ReadListings::Sharing(source, id.to_owned(), after);
     let mut all = service.read_as_operator(ReadListings::WithId(source, id.to_owned())).await?;
     all.extend(all_pages(source, async |after| service.read_as_operator_or_empty(sharing(after)).await).await?);
@@ -47,8 +47,8 @@ pub async fn listings_with_id(service: &ClientService, source: Source, id: &str)
 
 async fn all_pages(
     source: Source,
-    read: impl AsyncFn(Option<UserName>) -> Result<Vec<Listing>, Failure>,
-) -> Result<Vec<Listing>, Failure> {
+    read: impl AsyncFn(Option<UserName>) -> Result<Vec<Listing>, ServiceError>,
+) -> Result<Vec<Listing>, ServiceError> {
     let mut all = Vec::new();
     let mut after = None;
     loop {
@@ -59,7 +59,7 @@ async fn all_pages(
     }
 }
 
-pub async fn groups(service: &ClientService, source: Source) -> Result<Vec<Group>, Failure> {
+pub async fn groups(service: &ClientService, source: Source) -> Result<Vec<Group>, ServiceError> {
     let all = service.read_as_operator(ReadGroups::All).await?.into_iter().map(|found| found.group);
     Ok(all.filter(|group| group.origin.source == source).collect())
 }
@@ -68,7 +68,7 @@ pub fn editor<'a>(service: &'a ClientService, group: &Group) -> GroupEditor<'a> 
     GroupEditor { service, caller: operator::caller(), source: group.origin.source, group: group.key.clone() }
 }
 
-async fn change_people(service: &ClientService, source: Source, changes: &[PersonChange]) -> Result<(), Failure> {
+async fn change_people(service: &ClientService, source: Source, changes: &[PersonChange]) -> Result<(), ServiceError> {
     for step in changes.chunks(PEOPLE_STEP_MAX) {
         service.write_slowly(&operator::caller(), ChangePeople { source, changes: step.to_vec() }).await?;
     }
@@ -76,7 +76,7 @@ async fn change_people(service: &ClientService, source: Source, changes: &[Perso
 }
 
 /// Hands the people and the groups of a source over to the admins. Nobody's access changes.
-pub async fn release(service: &ClientService, source: Source) -> Result<(), Failure> {
+pub async fn release(service: &ClientService, source: Source) -> Result<(), ServiceError> {
     for group in groups(service, source).await? {
         editor(service, &group).change(GroupChange::Release).await?;
     }

@@ -143,7 +143,7 @@ async fn count(api: &ClientApi, request: &HttpRequest, route: &Route) -> Result<
 fn refusal(route: Option<&Route>, error: ApiError) -> HttpResponse {
     match route.map(|route| &route.handler) {
         Some(Handler::Foreign(foreign)) => (foreign.refuse)(error),
-        Some(Handler::Call(_)) | None => error.error_response(),
+        Some(Handler::Endpoint(_)) | None => error.error_response(),
     }
 }
 
@@ -202,7 +202,7 @@ async fn answer(
     let payload = if is_socket { payload } else { metered::payload(&site.api, request, payload, bytes_held).await? };
 
     match &found.route.handler {
-        Handler::Call(call) => run(site, request, found, call, payload).await,
+        Handler::Endpoint(call) => run(site, request, found, call, payload).await,
         Handler::Foreign(foreign) => {
             Ok((foreign.serve)(ForeignRequest { api: &site.api, variables: found.variables, request, payload }).await)
         }

@@ -1,7 +1,7 @@
 //! Repeats a write after an abort, for callers who do not want to choose another key.
 
 use super::ClientService;
-use crate::error::Failure;
+use crate::error::ServiceError;
 use lockstep_chat::{Proof, TypedWrite};
 use lockstep_protocol::operation::{IdempotencyKey, OperationError, Receipt, ScopedKey};
 
@@ -16,15 +16,15 @@ impl ClientService {
         mut owner: ScopedKey,
         proof: Proof,
         write: W,
-    ) -> Result<(W::Answer, Receipt), Failure> {
+    ) -> Result<(W::Answer, Receipt), ServiceError> {
         for _ in 0..TRIES_MAX {
             match self.write(owner.clone(), proof, write.clone()).await {
-                Err(Failure::Operation(OperationError::Aborted)) => {}
+                Err(ServiceError::Operation(OperationError::Aborted)) => {}
                 written => return written,
             }
             let next = blake3::hash(owner.key.as_str().as_bytes()).to_hex();
-            owner.key = IdempotencyKey::new(&next).map_err(|_| Failure::Internal("a hash is no key"))?;
+            owner.key = IdempotencyKey::new(&next).map_err(|_| ServiceError::Internal("a hash is no key"))?;
         }
-        Err(Failure::Operation(OperationError::Aborted))
+        Err(ServiceError::Operation(OperationError::Aborted))
     }
 }

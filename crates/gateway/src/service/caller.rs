@@ -1,7 +1,7 @@
 //! The caller of a request, and the checks of a caller who reads no stored data.
 
 use super::ClientService;
-use crate::error::{ApiError, Failure};
+use crate::error::{ApiError, ServiceError};
 use crate::http::headers;
 use crate::limits::key::ClientKey;
 use lockstep_chat::{
@@ -96,11 +96,11 @@ const TIMEOUT: Duration = Duration::from_millis(200);
 impl ClientService {
     /// The user of a token for the API. The token of a webhook works only at its own addresses, and that of an
     /// assistant only at `/mcp`.
-    pub async fn user_of_token(&self, hash: TokenHash) -> Result<UserName, Failure> {
+    pub async fn user_of_token(&self, hash: TokenHash) -> Result<UserName, ServiceError> {
         let token = self.resolve_token(hash).await?;
         match token.kind {
-            TokenKind::Webhook { .. } => Err(Failure::Operation(Refusal::TokenTooWeak.into())),
-            TokenKind::Assistant(_) => Err(Failure::Operation(Refusal::Unauthenticated.into())),
+            TokenKind::Webhook { .. } => Err(ServiceError::Operation(Refusal::TokenTooWeak.into())),
+            TokenKind::Assistant(_) => Err(ServiceError::Operation(Refusal::Unauthenticated.into())),
             TokenKind::Link | TokenKind::Browser | TokenKind::Program { .. } => Ok(token.user),
         }
     }
@@ -112,7 +112,7 @@ impl ClientService {
         let is_known = match asked {
             Ok(Ok(access)) if access.is_guest() => return Err(PeopleRefusal::Restricted.into()),
             Ok(Ok(_)) => return Ok(()),
-            Ok(Err(failure @ Failure::Operation(OperationError::Refused(_) | OperationError::Panicked))) => {
+            Ok(Err(failure @ ServiceError::Operation(OperationError::Refused(_) | OperationError::Panicked))) => {
                 return Err(failure.into());
             }
             Ok(Err(_)) | Err(_) => match caller.proof {

@@ -3,7 +3,7 @@
 //! Each step can be repeated. So after a failure, the same request finishes the work.
 
 use super::ClientService;
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::http::headers::fresh_key;
 use lockstep_chat::{
     By, Caller, ChangeGroup, GROUP_STEP_MAX, GroupChange, PAGE_MAX, PeopleRefusal, ReadGroupMembers, Refusal, Source,
@@ -26,19 +26,23 @@ pub struct GroupEditor<'a> {
 
 impl ClientService {
     /// Writes as the caller, with a key of its own.
-    pub async fn write_by<W: TypedWrite>(&self, caller: &Caller, write: W) -> Result<W::Answer, Failure> {
-        let owner =
-            ScopedKey::new(caller.user.as_str(), &fresh_key()).map_err(|_| Failure::Internal("a key is invalid"))?;
+    pub async fn write_by<W: TypedWrite>(&self, caller: &Caller, write: W) -> Result<W::Answer, ServiceError> {
+        let owner = ScopedKey::new(caller.user.as_str(), &fresh_key())
+            .map_err(|_| ServiceError::Internal("a key is invalid"))?;
         Ok(self.write(owner, caller.proof, write).await?.0)
     }
 
     /// For one of many writes that nobody waits for. The rest after it keeps the chat fast.
     ///
     /// An aborted write had no effect, and is sent again. If the same write of another sync came first, the refusal then says so.
-    pub async fn write_slowly<W: TypedWrite + Clone>(&self, caller: &Caller, write: W) -> Result<W::Answer, Failure> {
+    pub async fn write_slowly<W: TypedWrite + Clone>(
+        &self,
+        caller: &Caller,
+        write: W,
+    ) -> Result<W::Answer, ServiceError> {
         let begun = Instant::now();
         let answer = match self.write_by(caller, write.clone()).await {
-            Err(Failure::Operation(OperationError::Aborted)) => self.write_by(caller, write).await?,
+            Err(ServiceError::Operation(OperationError::Aborted)) => self.write_by(caller, write).await?,
             answer => answer?,
         };
         tokio::time::sleep(REST_FACTOR * begun.elapsed()).await;
@@ -51,7 +55,7 @@ impl GroupEditor<'_> {
         ChangeGroup { group: self.group.clone(), source: self.source, change: change.into() }
     }
 
-    pub async fn members(&self) -> Result<Vec<UserName>, Failure> {
+    pub async fn members(&self) -> Result<Vec<UserName>, ServiceError> {
         let mut all = Vec::new();
         loop {
             let read = ReadGroupMembers { group: self.group.clone(), limit: PAGE_MAX, after: all.last().cloned() };
@@ -64,7 +68,7 @@ impl GroupEditor<'_> {
     }
 
     /// A new role or new channels also reach the present members.
-    pub async fn change(&self, change: GroupChange) -> Result<(), Failure> {
+    pub async fn change(&self, change: GroupChange) -> Result<(), ServiceError> {
         match change {
             GroupChange::Join(users) => self.in_steps(&users, GroupChange::Join).await,
             GroupChange::Leave(users) => self.in_steps(&users, GroupChange::Leave).await,
@@ -77,7 +81,9 @@ impl GroupEditor<'_> {
                 match self.in_steps(&self.members().await?, GroupChange::Leave).await {
                     // An admin may remove a group of the provider, but not change its members.
                     Ok(())
-                    | Err(Failure::Operation(OperationError::Refused(Refusal::People(PeopleRefusal::Managed(_))))) => {}
+                    | Err(ServiceError::Operation(OperationError::Refused(Refusal::People(PeopleRefusal::Managed(
+                        _,
+                    ))))) => {}
                     Err(failure) => return Err(failure),
                 }
                 self.write(change).await
@@ -90,17 +96,17 @@ impl GroupEditor<'_> {
         }
     }
 
-    pub async fn set_members(&self, present: &[UserName], wanted: &BTreeSet<UserName>) -> Result<(), Failure> {
+    pub async fn set_members(&self, present: &[UserName], wanted: &BTreeSet<UserName>) -> Result<(), ServiceError> {
         let present = BTreeSet::from_iter(present.iter().cloned());
         self.in_steps(&Vec::from_iter(&present - wanted), GroupChange::Leave).await?;
         self.in_steps(&Vec::from_iter(wanted - &present), GroupChange::Join).await
     }
 
-    async fn write(&self, change: GroupChange) -> Result<(), Failure> {
+    async fn write(&self, change: GroupChange) -> Result<(), ServiceError> {
         self.service.write_by(&self.caller, self.operation(change)).await.map(drop)
     }
 
-    async fn in_steps(&self, users: &[UserName], change: fn(Vec<UserName>) -> GroupChange) -> Result<(), Failure> {
+    async fn in_steps(&self, users: &[UserName], change: fn(Vec<UserName>) -> GroupChange) -> Result<(), ServiceError> {
         for step in users.chunks(GROUP_STEP_MAX) {
             self.service.write_slowly(&self.caller, self.operation(change(step.to_vec()))).await?;
         }

@@ -23,7 +23,7 @@ pub mod webhook_account;
 
 pub use caller::{Asked, Caller};
 
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::limits::event_bytes::{self, EventBytesLimit};
 use crate::limits::read_permits::ReadPermits;
 use crate::limits::turns::Turns;
@@ -69,7 +69,8 @@ pub struct ClientService {
 }
 
 /// A data node of a fitting version never causes this.
-pub(crate) const BROKEN_PEER: Failure = Failure::Internal("the answer of a data node does not fit the request");
+pub(crate) const BROKEN_PEER: ServiceError =
+    ServiceError::Internal("the answer of a data node does not fit the request");
 
 /// The pause between retries in `learn_access`.
 const LEARN_PAUSE: Duration = Duration::from_secs(5);
@@ -118,13 +119,13 @@ impl ClientService {
         owner: ScopedKey,
         proof: Proof,
         write: W,
-    ) -> Result<(W::Answer, Receipt), Failure> {
+    ) -> Result<(W::Answer, Receipt), ServiceError> {
         let (outcome, receipt) = self.execute_for_client(Operation::new(owner, write).with_proof(proof)).await?;
         Ok((W::decode(outcome).ok_or(BROKEN_PEER)?, receipt))
     }
 
     /// Not generic, so that it is compiled once.
-    async fn execute_for_client(&self, operation: Operation) -> Result<(Outcome, Receipt), Failure> {
+    async fn execute_for_client(&self, operation: Operation) -> Result<(Outcome, Receipt), ServiceError> {
         let permit = self.event_bytes.acquire(&operation).await;
         let _turn = self.turns.of_request(&operation.owner.user, operation.proof).await?;
         let (outcome, receipt) = self.execute_by_any_name(operation).await?;
@@ -134,15 +135,15 @@ impl ClientService {
         Ok((outcome, receipt))
     }
 
-    async fn execute(&self, operation: Operation) -> Result<(Outcome, Receipt), Failure> {
+    async fn execute(&self, operation: Operation) -> Result<(Outcome, Receipt), ServiceError> {
         match self.gateway.call(ClientRequest::write(operation)).await {
-            Answer::Written(Outcome::Aborted, _) => Err(Failure::Operation(OperationError::Aborted)),
+            Answer::Written(Outcome::Aborted, _) => Err(ServiceError::Operation(OperationError::Aborted)),
             Answer::Written(outcome, receipt) => Ok((outcome, receipt)),
             Answer::Failed(error) => {
                 if let OperationError::Refused(refusal) = &error {
                     self.note_shortage(refusal);
                 }
-                let failure = Failure::Operation(error);
+                let failure = ServiceError::Operation(error);
                 if failure.is_unauthenticated() {
                     // The cluster may just have been closed. Boxed to keep the usual future small.
                     Box::pin(self.refresh_is_closed()).await;
@@ -167,12 +168,12 @@ impl ClientService {
     }
 
     /// Concurrent requests for the same page share one read. Needs an actix thread.
-    pub async fn read<R: TypedRead>(&self, read: R) -> Result<R::Answer, Failure> {
+    pub async fn read<R: TypedRead>(&self, read: R) -> Result<R::Answer, ServiceError> {
         self.fetch(read).await?.answer()
     }
 
     /// Like `read`, with the receipt.
-    pub async fn fetch<R: TypedRead>(&self, read: R) -> Result<Reading<R>, Failure> {
+    pub async fn fetch<R: TypedRead>(&self, read: R) -> Result<Reading<R>, ServiceError> {
         self.share_by_any_name(read.into()).await.map(Reading::new)
     }
 
@@ -204,7 +205,7 @@ impl ClientService {
                 Ok(Arc::new(QueryResult::new(found, receipt)))
             }
             Answer::Failed(error) => {
-                let failure = Failure::Operation(error);
+                let failure = ServiceError::Operation(error);
                 let has_proof = query.split().0.is_some_and(|caller| caller.proof != Proof::Claimed);
                 // An open cluster refuses some reads with this error, too. It refuses none that the first release had.
                 let is_open_to_all = query.split().1.since() == FIRST || matches!(query.split().1, Query::Access(_));
@@ -254,12 +255,12 @@ impl ClientService {
     }
 
     /// The last view changes, the newest last. Fails if no node answers.
-    pub async fn view_changes(&self, limit: usize) -> Result<Vec<Change>, Failure> {
+    pub async fn view_changes(&self, limit: usize) -> Result<Vec<Change>, ServiceError> {
         self.gateway.view_changes(limit).await.ok_or_else(no_primary)
     }
 
     /// Fails if no primary is known, or if the gateway is about to stop.
-    pub async fn ready(&self) -> Result<(), Failure> {
+    pub async fn ready(&self) -> Result<(), ServiceError> {
         let is_ready = !self.is_leaving() && self.gateway.ready().await;
         is_ready.then_some(()).ok_or_else(no_primary)
     }
@@ -293,6 +294,6 @@ impl ClientService {
     }
 }
 
-pub fn no_primary() -> Failure {
-    Failure::Operation(OperationError::NotPrimary { view: ViewNumber::default(), primary: None })
+pub fn no_primary() -> ServiceError {
+    ServiceError::Operation(OperationError::NotPrimary { view: ViewNumber::default(), primary: None })
 }

@@ -2,7 +2,7 @@
 //! that use the peer ports.
 
 use super::{BROKEN_PEER, ClientService};
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::http::headers::fresh_key;
 use lockstep_chat::{Action, By, Caller, Proof, TypedRead, TypedWrite, UserName};
 use lockstep_protocol::operation::{IdempotencyKey, Operation, Receipt, ScopedKey};
@@ -20,15 +20,15 @@ pub fn operation(action: impl Into<Action>) -> Operation {
 }
 
 impl ClientService {
-    pub async fn write_as_operator<W: TypedWrite>(&self, write: W) -> Result<W::Answer, Failure> {
+    pub async fn write_as_operator<W: TypedWrite>(&self, write: W) -> Result<W::Answer, ServiceError> {
         W::decode(self.execute(operation(write)).await?.0).ok_or(BROKEN_PEER)
     }
 
-    pub async fn read_as_operator<R: TypedRead>(&self, read: R) -> Result<R::Answer, Failure> {
+    pub async fn read_as_operator<R: TypedRead>(&self, read: R) -> Result<R::Answer, ServiceError> {
         Ok(self.fetch_as_operator(read).await?.0)
     }
 
-    pub async fn fetch_as_operator<R: TypedRead>(&self, read: R) -> Result<(R::Answer, Receipt), Failure> {
+    pub async fn fetch_as_operator<R: TypedRead>(&self, read: R) -> Result<(R::Answer, Receipt), ServiceError> {
         let reading = self.fetch(By { caller: caller(), read }).await?;
         let receipt = reading.receipt();
         Ok((reading.answer()?, receipt))

@@ -1,7 +1,7 @@
 //! The direct conversation in which the program's own bot writes to a user.
 
 use super::ClientService;
-use crate::error::Failure;
+use crate::error::ServiceError;
 use lockstep_chat::{Caller, ChannelName, OpenConversation, Opening, PrepareOwnBot, Proof, UserName};
 use lockstep_parse::names::direct_name;
 
@@ -21,7 +21,7 @@ pub fn conversation_with(user: &UserName) -> ChannelName {
 
 impl ClientService {
     /// Creates the bot's account and the conversation, as far as they are missing.
-    pub async fn open_with_own_bot(&self, user: &UserName) -> Result<ChannelName, Failure> {
+    pub async fn open_with_own_bot(&self, user: &UserName) -> Result<ChannelName, ServiceError> {
         self.write_as_operator(PrepareOwnBot).await?;
         let channel = conversation_with(user);
         let opening = Opening { title: None, members: members(user) }.into();

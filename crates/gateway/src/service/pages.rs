@@ -8,7 +8,7 @@
 //! A slow read delays later requests by 50 ms at most. It is cancelled when all its requests have gone.
 
 use super::BROKEN_PEER;
-use crate::error::{ApiError, Failure};
+use crate::error::{ApiError, ServiceError};
 use crate::limits::read_permits::{ReadPermit, ReadPermits};
 use crate::limits::table::READ_COUNTED_MAX;
 use bytes::Bytes;
@@ -53,12 +53,12 @@ impl<R: TypedRead> Reading<R> {
         self.0.receipt
     }
 
-    pub fn answer(self) -> Result<R::Answer, Failure> {
+    pub fn answer(self) -> Result<R::Answer, ServiceError> {
         R::decode(Arc::try_unwrap(self.0).map_or_else(|shared| shared.found.clone(), |own| own.found))
             .ok_or(BROKEN_PEER)
     }
 
-    pub fn with_receipt(self) -> Result<(R::Answer, Receipt), Failure> {
+    pub fn with_receipt(self) -> Result<(R::Answer, Receipt), ServiceError> {
         let receipt = self.receipt();
         Ok((self.answer()?, receipt))
     }
@@ -73,7 +73,7 @@ impl<R: TypedRead> Reading<R> {
     }
 }
 
-pub(super) type ReadResult = Result<Arc<QueryResult>, Failure>;
+pub(super) type ReadResult = Result<Arc<QueryResult>, ServiceError>;
 
 /// A result keeps its user's permit until the request takes it. Otherwise pages would pile up for paused requests.
 type Delivery = (ReadResult, Option<Arc<ReadPermit>>);
@@ -103,7 +103,7 @@ impl Pages {
         if self.ask(&query, sender) {
             actix_rt::spawn(self.clone().read_for_all(query, read));
         }
-        result.await.map_or(Err(Failure::Internal("the read of a page was cancelled")), |(result, _permit)| result)
+        result.await.map_or(Err(ServiceError::Internal("the read of a page was cancelled")), |(result, _permit)| result)
     }
 
     /// Adds a request. Returns whether the page is not being read yet, so that the caller must start.
@@ -217,8 +217,8 @@ mod tests {
         Arc::new(QueryResult::new(Found::Messages { messages, has_more: false }, receipt))
     }
 
-    fn nobody_leads() -> Failure {
-        Failure::Operation(OperationError::NotPrimary { view: ViewNumber(1), primary: None })
+    fn nobody_leads() -> ServiceError {
+        ServiceError::Operation(OperationError::NotPrimary { view: ViewNumber(1), primary: None })
     }
 
     async fn settle() {

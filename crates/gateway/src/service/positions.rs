@@ -8,7 +8,7 @@ mod queue;
 
 pub use queue::QUEUED_MAX;
 
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::service::{BROKEN_PEER, ClientService};
 use lockstep_chat::{
     Caller, ChannelName, MoveResult, PositionMove, Refusal, RefusedMove, StorePositions, StoredPosition,
@@ -27,14 +27,14 @@ use tokio::time::{Instant, sleep_until, timeout, timeout_at};
 const WAIT_MAX: Duration = Duration::from_secs(60);
 
 /// The result of one move.
-pub(crate) type Moved = Result<StoredPosition, Failure>;
+pub(crate) type Moved = Result<StoredPosition, ServiceError>;
 
 /// The results of one reader's write, sorted by the conversation.
 #[derive(Clone)]
 pub struct Results(Arc<[(ChannelName, Moved)]>);
 
 impl Results {
-    pub fn of(&self, channel: &ChannelName) -> Result<StoredPosition, Failure> {
+    pub fn of(&self, channel: &ChannelName) -> Result<StoredPosition, ServiceError> {
         let place = self.0.binary_search_by(|(known, _)| known.cmp(channel)).map_err(|_| BROKEN_PEER)?;
         self.0[place].1.clone()
     }
@@ -53,13 +53,13 @@ impl ClientService {
         &self,
         reader: Caller,
         moves: BTreeMap<ChannelName, Timestamp>,
-    ) -> Result<Results, Failure> {
+    ) -> Result<Results, ServiceError> {
         await_write(self.queue_positions(reader, moves)?).await
     }
 
     /// Like `store_positions`, but does not wait during a pause. Such a position is refused only for its caller, not for
     /// its channel.
-    pub async fn mark_read(&self, reader: Caller, channel: ChannelName, id: Timestamp) -> Result<(), Failure> {
+    pub async fn mark_read(&self, reader: Caller, channel: ChannelName, id: Timestamp) -> Result<(), ServiceError> {
         let moves = BTreeMap::from([(channel.clone(), id)]);
         let must_wait = lock(&self.positions.queue).has(&reader);
         if !must_wait {
@@ -76,9 +76,9 @@ impl ClientService {
         &self,
         reader: Caller,
         moves: BTreeMap<ChannelName, Timestamp>,
-    ) -> Result<oneshot::Receiver<Results>, Failure> {
+    ) -> Result<oneshot::Receiver<Results>, ServiceError> {
         let mut queue = lock(&self.positions.queue);
-        let results = queue.add(reader, moves).ok_or(Failure::Operation(OperationError::Overloaded))?;
+        let results = queue.add(reader, moves).ok_or(ServiceError::Operation(OperationError::Overloaded))?;
 
         if queue.claim_writer() {
             actix_rt::spawn(self.clone().write_queued_positions());
@@ -125,32 +125,32 @@ impl ClientService {
             }
         }
 
-        if results.iter().any(|result| result.as_ref().is_err_and(Failure::is_unauthenticated)) {
+        if results.iter().any(|result| result.as_ref().is_err_and(ServiceError::is_unauthenticated)) {
             self.learn_closed().await; // The cluster may just have been closed.
         }
         results
     }
 
-    pub(crate) async fn write_moves_together(&self, moves: &[&PositionMove]) -> Result<Vec<Moved>, Failure> {
+    pub(crate) async fn write_moves_together(&self, moves: &[&PositionMove]) -> Result<Vec<Moved>, ServiceError> {
         let stored = self.write_as_operator(StorePositions { moves: moves.iter().copied().cloned().collect() }).await?;
         let results = moves.iter().enumerate().map(|(place, one)| match stored.result_of(place, one.id) {
             MoveResult::Stored(position) => Ok(position),
             MoveResult::ChannelNotFound => {
-                Err(Failure::Operation(Refusal::ChannelNotFound(one.channel.clone()).into()))
+                Err(ServiceError::Operation(Refusal::ChannelNotFound(one.channel.clone()).into()))
             }
         });
         Ok(results.collect())
     }
 }
 
-async fn await_write(results: oneshot::Receiver<Results>) -> Result<Results, Failure> {
+async fn await_write(results: oneshot::Receiver<Results>) -> Result<Results, ServiceError> {
     let answered = timeout(WAIT_MAX, results).await.ok().and_then(Result::ok);
-    answered.ok_or(Failure::Operation(OperationError::OutcomeUnknown))
+    answered.ok_or(ServiceError::Operation(OperationError::OutcomeUnknown))
 }
 
 /// `None` for a move that can be sent again. At least one gets a result, also from a faulty peer.
-fn results_of_failure(failure: &Failure, count: usize) -> Vec<Option<Moved>> {
-    let Failure::Operation(OperationError::Refused(Refusal::Moves(refused))) = failure else {
+fn results_of_failure(failure: &ServiceError, count: usize) -> Vec<Option<Moved>> {
+    let ServiceError::Operation(OperationError::Refused(Refusal::Moves(refused))) = failure else {
         return vec![Some(Err(failure.clone())); count];
     };
     if refused.is_empty() || refused.iter().any(|one| one.place >= count) {
@@ -159,7 +159,7 @@ fn results_of_failure(failure: &Failure, count: usize) -> Vec<Option<Moved>> {
 
     let mut results = vec![None; count];
     for RefusedMove { place, refusal } in refused {
-        results[*place] = Some(Err(Failure::Operation(Refusal::clone(refusal).into())));
+        results[*place] = Some(Err(ServiceError::Operation(Refusal::clone(refusal).into())));
     }
     results
 }

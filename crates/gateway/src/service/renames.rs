@@ -2,13 +2,16 @@
 //! is sent again with the key. A request that has the key costs nothing more.
 
 use super::ClientService;
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::service::pages::ReadResult;
 use lockstep_chat::{Outcome, Query, Refusal};
 use lockstep_protocol::operation::{Operation, OperationError, Receipt};
 
 impl ClientService {
-    pub(super) async fn execute_by_any_name(&self, mut operation: Operation) -> Result<(Outcome, Receipt), Failure> {
+    pub(super) async fn execute_by_any_name(
+        &self,
+        mut operation: Operation,
+    ) -> Result<(Outcome, Receipt), ServiceError> {
         if operation.action.channel_mut().is_none_or(|channel| channel.is_private()) {
             return self.execute(operation).await;
         }
@@ -19,12 +22,16 @@ impl ClientService {
         }
     }
 
-    async fn repeat_with_key(&self, mut operation: Operation, failure: Failure) -> Result<(Outcome, Receipt), Failure> {
+    async fn repeat_with_key(
+        &self,
+        mut operation: Operation,
+        failure: ServiceError,
+    ) -> Result<(Outcome, Receipt), ServiceError> {
         let Some(channel) = operation.action.channel_mut() else { return Err(failure) };
         let key = match &failure {
-            Failure::Operation(OperationError::Refused(Refusal::OtherName { key, .. })) => key.clone(),
+            ServiceError::Operation(OperationError::Refused(Refusal::OtherName { key, .. })) => key.clone(),
             // The first try of a retried request was stored with the channel's key, so the two differ.
-            Failure::Operation(OperationError::KeyReused) => self.key_of(channel).await?.key,
+            ServiceError::Operation(OperationError::KeyReused) => self.key_of(channel).await?.key,
             _ => return Err(failure),
         };
         if std::mem::replace(channel, key) == *channel {
@@ -37,7 +44,8 @@ impl ClientService {
         let mut result = self.share(query.clone()).await;
         // A search can name several channels. The number of tries does not depend on the answers of a peer.
         for _ in 0..if result.is_err() { query.channels_mut().len() } else { 0 } {
-            let Err(Failure::Operation(OperationError::Refused(Refusal::OtherName { name, key }))) = &result else {
+            let Err(ServiceError::Operation(OperationError::Refused(Refusal::OtherName { name, key }))) = &result
+            else {
                 break;
             };
             for channel in query.channels_mut().into_iter().filter(|channel| **channel == *name) {

@@ -5,7 +5,7 @@
 //!
 //! Not here: whether a token is revoked. The primary decides that for each request.
 
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::http::headers;
 use crate::service::ClientService;
 use crate::service::batcher::Batcher;
@@ -108,7 +108,7 @@ impl ClientService {
 
     /// A token from the cache, or else from the cluster. This counts as a use. It fails for an ended session, but a
     /// cached token may be revoked. Needs an actix thread.
-    pub async fn resolve_token(&self, hash: TokenHash) -> Result<Token, Failure> {
+    pub async fn resolve_token(&self, hash: TokenHash) -> Result<Token, ServiceError> {
         match self.known_token(&hash) {
             Some(token) => Ok(token),
             None => Box::pin(self.token(hash)).await, // Boxed to keep the usual future small.
@@ -116,7 +116,7 @@ impl ClientService {
     }
 
     /// Counts a request on a web socket as a use of the socket's token. Fails for an ended session.
-    pub async fn note_use(&self, proof: Proof) -> Result<(), Failure> {
+    pub async fn note_use(&self, proof: Proof) -> Result<(), ServiceError> {
         let Proof::Token(hash) = proof else { return Ok(()) };
         self.resolve_token(hash).await.map(drop)
     }
@@ -140,7 +140,7 @@ impl ClientService {
 
     /// Reads a valid token from the cluster, and caches it. If the token was not cached, a background task records its
     /// use. Needs an actix thread.
-    pub async fn token(&self, hash: TokenHash) -> Result<Token, Failure> {
+    pub async fn token(&self, hash: TokenHash) -> Result<Token, ServiceError> {
         let token = self.valid_token(hash).await?;
         let mut cached = self.tokens.cached();
         if cached.len() >= TOKENS_MAX {
@@ -156,13 +156,17 @@ impl ClientService {
     }
 
     /// Like `stored_token`, but fails for an ended session.
-    pub async fn valid_token(&self, hash: TokenHash) -> Result<Token, Failure> {
+    pub async fn valid_token(&self, hash: TokenHash) -> Result<Token, ServiceError> {
         let token = self.stored_token(hash).await?;
-        if self.tokens.has_ended(&token) { Err(Failure::Operation(Refusal::Unauthenticated.into())) } else { Ok(token) }
+        if self.tokens.has_ended(&token) {
+            Err(ServiceError::Operation(Refusal::Unauthenticated.into()))
+        } else {
+            Ok(token)
+        }
     }
 
     /// Reads a token from the cluster. This does not count as a use.
-    pub async fn stored_token(&self, hash: TokenHash) -> Result<Token, Failure> {
+    pub async fn stored_token(&self, hash: TokenHash) -> Result<Token, ServiceError> {
         let token = self.read(ReadToken { hash }).await?;
         self.refresh_is_closed().await; // Refreshes `is_closed`, which turns on the default rate limit.
         Ok(token)

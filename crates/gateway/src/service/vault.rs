@@ -1,14 +1,15 @@
 //! Typed records of the vault. They are JSON, so that a later release can add fields.
 
 use super::ClientService;
-use crate::error::Failure;
+use crate::error::ServiceError;
 use lockstep_chat::{Packed, ReadVault, Refusal, VaultName, WriteVault};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-const DAMAGED: Failure = Failure::Internal("a record of the vault has an unknown form; run one release everywhere");
+const DAMAGED: ServiceError =
+    ServiceError::Internal("a record of the vault has an unknown form; run one release everywhere");
 
 /// The default stands for a missing record.
 pub trait Vaulted: Clone + Default + PartialEq + Serialize + DeserializeOwned {
@@ -16,12 +17,12 @@ pub trait Vaulted: Clone + Default + PartialEq + Serialize + DeserializeOwned {
 }
 
 impl ClientService {
-    pub async fn read_vault<T: Vaulted>(&self) -> Result<T, Failure> {
+    pub async fn read_vault<T: Vaulted>(&self) -> Result<T, ServiceError> {
         Ok(self.read_with_time().await?.0)
     }
 
     /// Also returns when the record was written.
-    pub async fn read_with_time<T: Vaulted>(&self) -> Result<(T, Option<Timestamp>), Failure> {
+    pub async fn read_with_time<T: Vaulted>(&self) -> Result<(T, Option<Timestamp>), ServiceError> {
         let Some(record) = self.read_as_operator(ReadVault { name: T::NAME }).await? else {
             return Ok((T::default(), None));
         };
@@ -29,13 +30,13 @@ impl ClientService {
     }
 
     /// Fails with `LeaseLost` unless the present record was written at this time.
-    pub async fn replace_vault<T: Vaulted>(&self, replaces: Option<Timestamp>, new: &T) -> Result<(), Failure> {
+    pub async fn replace_vault<T: Vaulted>(&self, replaces: Option<Timestamp>, new: &T) -> Result<(), ServiceError> {
         let content = Packed(serde_json::to_vec(new).map_err(|_| DAMAGED)?);
         self.write_as_operator(WriteVault { name: T::NAME, replaces, content }).await.map(drop)
     }
 
     /// Changes a record atomically. `change` runs again if another process was faster. No change causes no write.
-    pub async fn change_vault<T: Vaulted, R>(&self, change: impl Fn(&mut T) -> R) -> Result<R, Failure> {
+    pub async fn change_vault<T: Vaulted, R>(&self, change: impl Fn(&mut T) -> R) -> Result<R, ServiceError> {
         loop {
             let (old, replaces) = self.read_with_time::<T>().await?;
             let mut new = old.clone();
@@ -44,7 +45,8 @@ impl ClientService {
                 return Ok(result);
             }
             match self.replace_vault(replaces, &new).await {
-                Err(Failure::Operation(OperationError::Aborted | OperationError::Refused(Refusal::LeaseLost))) => {}
+                Err(ServiceError::Operation(OperationError::Aborted | OperationError::Refused(Refusal::LeaseLost))) => {
+                }
                 written => return written.map(|()| result),
             }
         }

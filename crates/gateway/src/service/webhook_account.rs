@@ -6,7 +6,7 @@
 
 use super::ClientService;
 use crate::auth::secrets;
-use crate::error::{ApiError, Failure};
+use crate::error::{ApiError, ServiceError};
 use crate::http::headers::scoped_key;
 use lockstep_chat::{
     AccountKind, AddUser, By, Caller, Invalid, Profile, Proof, ReadAccess, ReadSignIn, ReadTokens, Refusal, Token,
@@ -43,7 +43,7 @@ impl State {
 
 impl ClientService {
     /// `None` if the account is missing or disabled.
-    async fn webhook_account(&self) -> Result<Option<State>, Failure> {
+    async fn webhook_account(&self) -> Result<Option<State>, ServiceError> {
         let user = UserName::webhook();
         let caller = Caller { user: user.clone(), proof: Proof::Operator };
         let profile = self.read(By { caller, read: ReadAccess }).await?.profile;
@@ -52,7 +52,7 @@ impl ClientService {
         Ok(Some(State { profile, has_identity, tokens: self.read_as_operator(ReadTokens { user }).await? }))
     }
 
-    pub async fn is_webhook_account_taken(&self) -> Result<bool, Failure> {
+    pub async fn is_webhook_account_taken(&self) -> Result<bool, ServiceError> {
         Ok(self.webhook_account().await?.is_some_and(|state| state.is_of_person()))
     }
 
@@ -62,7 +62,7 @@ impl ClientService {
         let link = secrets::hash(&secrets::generate_token()?).into();
         match self.write_for(admin, AddUser { user: user.clone(), is_admin: false, link }).await {
             Err(ApiError::Operation { error: OperationError::Refused(Refusal::UserExists(_)), .. }) => {
-                let missing = || Failure::Operation(Refusal::UserNotFound(user.clone()).into());
+                let missing = || ServiceError::Operation(Refusal::UserNotFound(user.clone()).into());
                 let state = self.webhook_account().await?.ok_or_else(missing)?;
                 if state.is_of_person() {
                     return Err(ApiError::WebhookAccountTaken);

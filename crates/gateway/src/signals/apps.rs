@@ -4,7 +4,7 @@
 
 use super::seal_records::{SealRecords, Serial, Step, Surface, Verdict};
 use super::{ClientId, Notice, Signal, Signals, State, packet};
-use crate::error::{ApiError, Failure};
+use crate::error::{ApiError, ServiceError};
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_chat::UserName;
 use lockstep_protocol::operation::OperationError;
@@ -181,7 +181,7 @@ impl Signals {
         self.state().apps.verdicts.insert(call, tell);
         self.relay(AppSignal::Step { call, step, shown });
         let verdict = timeout(STEP_TIMEOUT, verdict).await.ok().and_then(Result::ok);
-        verdict.ok_or_else(|| Failure::Operation(OperationError::Overloaded).into())
+        verdict.ok_or_else(|| ServiceError::Operation(OperationError::Overloaded).into())
     }
 
     /// The newest open surface that fits.

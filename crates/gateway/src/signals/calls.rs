@@ -39,7 +39,7 @@ pub(crate) struct Seated {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) enum Request {
     /// It may name a call, for `Presence::is_reached`.
-    RollCall(Option<Timestamp>),
+    Attendance(Option<Timestamp>),
     /// Only this server answers. Without a call, the connection is a test of the port.
     Admit { server: Label, call: Option<CallPlace>, applicant: Box<Applicant> },
     /// Only a server that objects answers. A gateway that cannot decode it ignores it.

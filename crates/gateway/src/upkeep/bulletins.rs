@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 pub const ROUND: Duration = Duration::from_secs(10);
-const CALM: Duration = Duration::from_secs(60);
+pub const CALM: Duration = Duration::from_secs(60);
 const LONG_CALM: Duration = Duration::from_secs(3_600);
 /// While no message can be delivered, the oldest ones are dropped beyond this number.
 const OUTBOX_MAX: usize = 50;

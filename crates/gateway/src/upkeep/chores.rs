@@ -1,7 +1,7 @@
 //! The results of the work that each process does without a lease. `lockstep status` and `GET /v1/jobs` show them.
 
 use super::jobs::Status;
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::service::ClientService;
 use crate::service::vault::Vaulted;
 use lockstep_chat::{Trouble, VaultName};
@@ -52,7 +52,7 @@ pub async fn report(
     chore: &str,
     process: &str,
     result: Option<Result<(), Trouble>>,
-) -> Result<(), Failure> {
+) -> Result<(), ServiceError> {
     let change = |Chores(all): &mut Chores| match &result {
         Some(result) => all.entry(chore.to_owned()).or_default().insert(process.to_owned(), result.clone()),
         None => all.get_mut(chore)?.remove(process),

@@ -18,7 +18,7 @@ pub mod machines;
 pub mod problems;
 pub mod settings;
 
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::service::ClientService;
 use crate::service::files::bucket::BucketChoice;
 use crate::service::setbacks::Setbacks;
@@ -58,14 +58,14 @@ pub struct Stored {
     pub unanswered: u32,
 }
 
-async fn read_on_call(service: &ClientService) -> Result<(Vec<TeamView>, u32), Failure> {
+async fn read_on_call(service: &ClientService) -> Result<(Vec<TeamView>, u32), ServiceError> {
     let teams = service.read_as_operator(ReadOnCallTeams { team: None }).await?;
     let counts = ReadAlerts { list: AlertList::Open, team: None, before: None, limit: 0 };
     Ok((teams, service.read_as_operator(counts).await?.unanswered))
 }
 
 impl Stored {
-    pub async fn read(service: &ClientService) -> Result<Self, Failure> {
+    pub async fn read(service: &ClientService) -> Result<Self, ServiceError> {
         let (jobs, chores, settings, backups, bulletins, bucket, directory, setbacks) = tokio::try_join!(
             service.read_as_operator(ReadJobs),
             service.read_vault(),

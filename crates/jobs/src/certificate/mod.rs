@@ -23,7 +23,7 @@ use lockstep_gateway::upkeep::chores::{self, CERTIFICATE};
 use lockstep_net::acceptor::tls::Tls;
 use lockstep_net::tls::Certified;
 use lockstep_outgoing::acme::{self, Keep, Wanted};
-use lockstep_outgoing::{Fault, Next, Step};
+use lockstep_outgoing::{Next, OutgoingError, Step};
 use lockstep_protocol::ids::Timestamp;
 use state::{Issued, State};
 use std::collections::{BTreeMap, BTreeSet};
@@ -168,7 +168,7 @@ impl Kept {
     }
 }
 
-async fn order(api: &ClientApi, wanted: &Wanted, Kept { account, chain }: Kept) -> Result<Issued, Fault> {
+async fn order(api: &ClientApi, wanted: &Wanted, Kept { account, chain }: Kept) -> Result<Issued, OutgoingError> {
     let keep = async |kept: Keep| {
         match kept {
             Keep::Account(account) => store(api, |all| all.state(wanted).account = Some(account.clone())).await,
@@ -176,14 +176,14 @@ async fn order(api: &ClientApi, wanted: &Wanted, Kept { account, chain }: Kept) 
         };
     };
     let (chain, key) = acme::order(wanted, &api.outgoing.policy, account.as_deref(), chain.as_deref(), keep).await?;
-    let unusable = |reason| Fault::new(&wanted.host, Step::Answer, format!("{reason}; check `acme.directory`"));
+    let unusable = |reason| OutgoingError::new(&wanted.host, Step::Answer, format!("{reason}; check `acme.directory`"));
     let validity = Certified::from_pem(&chain, &key).map_err(unusable)?.validity;
     let lifetime_s = validity.end.saturating_sub(validity.start);
     Ok(Issued { chain, key, received_at: now_s(), lifetime_s })
 }
 
 /// A failure leaves the old certificate in place.
-fn record(state: &mut State, ordered: &Result<Issued, Fault>) {
+fn record(state: &mut State, ordered: &Result<Issued, OutgoingError>) {
     state.challenge = None;
     state.ordering = None;
     state.fault = ordered.as_ref().err().map(|fault| (fault.cause.clone(), now_s()));

@@ -5,12 +5,12 @@ use crate::notifications::{Delivered, Medium, ReceiverTask, Span, local_text};
 use crate::quiet::is_quiet;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Missed, News, Profile, ReadListings, ReadMailTextHidden, ReadSignIn, Receiver};
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::languages::Language;
 use lockstep_gateway::outgoing::mail::{self, Part};
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::state::ClientApi;
-use lockstep_outgoing::Fault;
+use lockstep_outgoing::OutgoingError;
 use lockstep_outgoing::mail::{Mail, Mailer};
 use lockstep_outgoing::options::MailTiming;
 use lockstep_protocol::ids::Timestamp;
@@ -51,7 +51,7 @@ impl Medium for MissedMail<'_> {
         self.timing.interval
     }
 
-    async fn deliver(&self, task: &ReceiverTask<'_>, span: &mut Span) -> Result<Delivered, Fault> {
+    async fn deliver(&self, task: &ReceiverTask<'_>, span: &mut Span) -> Result<Delivered, OutgoingError> {
         let Some(due) = task.news(span).await.filter(|news| !news.missed.is_empty()) else {
             return Ok(Delivered::Nothing);
         };
@@ -81,7 +81,7 @@ impl Medium for MissedMail<'_> {
 }
 
 /// The provider may no longer admit a person. So their mails end when a session from their last sign-in would have ended.
-async fn is_admitted(service: &ClientService, Profile { account, attributes }: &Profile) -> Result<bool, Failure> {
+async fn is_admitted(service: &ClientService, Profile { account, attributes }: &Profile) -> Result<bool, ServiceError> {
     let lifetime_us = service.tokens.lifetime_s().saturating_mul(1_000_000);
     let last = attributes.signed_on_at.or(account.seen_at);
     if last.is_none_or(|at| now().0.saturating_sub(at.0) <= lifetime_us) {

@@ -7,7 +7,7 @@ use super::notifications;
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::JobName;
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::Stored;
@@ -33,7 +33,7 @@ impl Job for MailJob {
         if stored.settings.may_have_mail(report) { Status::of_lease(stored, JobName::Mail) } else { Status::Off }
     }
 
-    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, Failure> {
+    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
         let mailer = api.outgoing.mailer.borrow().clone();
         if mailer.as_ref().map(Arc::as_ptr) != self.server.as_ref().map(|(known, _)| Arc::as_ptr(known)) {
             self.server = mailer.map(|mailer| (mailer, now()));

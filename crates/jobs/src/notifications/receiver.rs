@@ -7,7 +7,7 @@ use lockstep_chat::{News, ReadNews, Receiver, UserName, Waiting};
 use lockstep_gateway::job::lease::Lease;
 use lockstep_gateway::limits::semaphore::KeyedSemaphore;
 use lockstep_gateway::service::setbacks::Item;
-use lockstep_outgoing::Fault;
+use lockstep_outgoing::OutgoingError;
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::walls::Panicked;
 use std::cell::{Cell, RefCell};
@@ -37,7 +37,7 @@ pub(crate) trait Medium {
     fn interval(&self) -> Duration;
 
     /// Delivers the new items of `span`. It leaves in `span` the part that is not delivered.
-    async fn deliver(&self, task: &ReceiverTask<'_>, span: &mut Span) -> Result<Delivered, Fault>;
+    async fn deliver(&self, task: &ReceiverTask<'_>, span: &mut Span) -> Result<Delivered, OutgoingError>;
 }
 
 pub(crate) enum Delivered {
@@ -126,7 +126,7 @@ impl ReceiverTask<'_> {
     }
 
     /// A span that is set aside counts as finished.
-    async fn attempt(&self, medium: &impl Medium, span: &mut Span) -> Result<Delivered, Fault> {
+    async fn attempt(&self, medium: &impl Medium, span: &mut Span) -> Result<Delivered, OutgoingError> {
         let until = span.until.max(now()); // The medium may widen the span.
         let item =
             Item::Notification { job: self.lease.job, receiver: self.receiver.clone(), since: span.since, until };

@@ -16,7 +16,7 @@ use keywords::Keywords;
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_chat::JobName;
 use lockstep_chat::{Label, NoteKeywords, Progress, ReadPostWork, Saved, TypedWrite, UserName};
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::lease::{Lease, Lost};
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn, due_event};
 use lockstep_gateway::service::setbacks::{Item, bug_apart};
@@ -59,7 +59,7 @@ struct Posts<'a> {
 
 /// Retries a write until it is stored or refused. A refusal means that the message has changed, or has the result already.
 async fn write(lease: &Lease<'_>, write: impl TypedWrite + Clone) -> Result<(), Panicked> {
-    while let Err(Failure::Operation(error)) = bug_apart(lease.api.service.write_as_operator(write.clone()).await)?
+    while let Err(ServiceError::Operation(error)) = bug_apart(lease.api.service.write_as_operator(write.clone()).await)?
         && (error.is_retryable() || error == OperationError::Aborted)
     {
         sleep(RETRY).await;

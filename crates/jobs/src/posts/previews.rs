@@ -98,9 +98,9 @@ impl<'a> Previews<'a> {
 
         let url = first_link(message.text.as_str(), &self.lease.api.url)?;
         let mut waiting = self.waiting.borrow_mut();
-        let has_room =
+        let has_space =
             waiting.get(&message.user) < Some(&WAITING_OF_AUTHOR_MAX) && waiting.values().sum::<usize>() < WAITING_MAX;
-        has_room.then(|| *waiting.entry(message.user.clone()).or_default() += 1)?;
+        has_space.then(|| *waiting.entry(message.user.clone()).or_default() += 1)?;
         Some(Wanted { id: message.id, author: message.user.clone(), url, edited_at: edited_at(notes) })
     }
 

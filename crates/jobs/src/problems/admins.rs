@@ -3,13 +3,13 @@
 use lockstep_chat::{
     AccountKind, By, Caller, PAGE_MAX, Post, Proof, ReadAccess, ReadAccounts, Text, TypedWrite, UserName,
 };
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::upkeep::bulletins::Bulletin;
 use lockstep_protocol::operation::{IdempotencyKey, OperationError, ScopedKey};
 
 const ATTEMPTS_MAX: u32 = 20;
-const UNFIT: Failure = Failure::Internal("a bulletin does not fit into a message");
+const UNFIT: ServiceError = ServiceError::Internal("a bulletin does not fit into a message");
 
 pub struct Admins<'a> {
     service: &'a ClientService,
@@ -18,7 +18,7 @@ pub struct Admins<'a> {
 
 impl<'a> Admins<'a> {
     /// The active people with that role.
-    pub async fn read(service: &'a ClientService) -> Result<Self, Failure> {
+    pub async fn read(service: &'a ClientService) -> Result<Self, ServiceError> {
         let mut users = Vec::new();
         let mut after = None;
         loop {
@@ -34,7 +34,7 @@ impl<'a> Admins<'a> {
     }
 
     /// Their confirmed addresses.
-    pub async fn addresses(&self) -> Result<Vec<String>, Failure> {
+    pub async fn addresses(&self) -> Result<Vec<String>, ServiceError> {
         let mut addresses = Vec::new();
         for user in &self.users {
             let caller = Caller { user: user.clone(), proof: Proof::Operator };
@@ -45,7 +45,7 @@ impl<'a> Admins<'a> {
     }
 
     /// A repeat gives no admin a second message. One admin's failure does not keep the message from the others.
-    pub async fn post(&self, bulletin: &Bulletin) -> Result<(), Failure> {
+    pub async fn post(&self, bulletin: &Bulletin) -> Result<(), ServiceError> {
         // A cause may quote another server, which must not write links with a text of its choice.
         let text = format!(
             "*{}:* {}",
@@ -60,20 +60,20 @@ impl<'a> Admins<'a> {
         result
     }
 
-    async fn post_to(&self, admin: &UserName, id: &str, text: Text) -> Result<(), Failure> {
+    async fn post_to(&self, admin: &UserName, id: &str, text: Text) -> Result<(), ServiceError> {
         let channel = self.service.open_with_own_bot(admin).await?;
         // An abort uses a key up for good, so each try has the next one. All gateways try them in the same order.
         let mut attempt = 0;
         loop {
             let post = Post { channel: channel.clone(), text: text.clone(), create_channel: false };
             match self.write(&format!("{id}-{channel}-{attempt}"), post).await {
-                Err(Failure::Operation(OperationError::Aborted)) if attempt < ATTEMPTS_MAX => attempt += 1,
+                Err(ServiceError::Operation(OperationError::Aborted)) if attempt < ATTEMPTS_MAX => attempt += 1,
                 written => return written,
             }
         }
     }
 
-    async fn write(&self, key: &str, write: impl TypedWrite) -> Result<(), Failure> {
+    async fn write(&self, key: &str, write: impl TypedWrite) -> Result<(), ServiceError> {
         let owner = ScopedKey { user: UserName::own_bot(), key: IdempotencyKey::new(key).map_err(|_| UNFIT)? };
         self.service.write(owner, Proof::Operator, write).await.map(drop)
     }

@@ -4,7 +4,7 @@
 
 use crate::retries::RETRIED_FOR;
 use lockstep_gateway::upkeep::bulletins::{Bulletin, ROUND};
-use lockstep_outgoing::{Fault, Next};
+use lockstep_outgoing::{Next, OutgoingError};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
@@ -60,7 +60,7 @@ impl Deliveries {
         &mut self,
         addresses: &[String],
         now: Instant,
-        send: impl AsyncFn(&Delivery, &str) -> Result<(), Fault>,
+        send: impl AsyncFn(&Delivery, &str) -> Result<(), OutgoingError>,
     ) {
         self.retry_at.retain(|_, at| now < *at);
 
@@ -83,7 +83,7 @@ impl Deliveries {
         &mut self,
         address: &str,
         now: Instant,
-        send: &impl AsyncFn(&Delivery, &str) -> Result<(), Fault>,
+        send: &impl AsyncFn(&Delivery, &str) -> Result<(), OutgoingError>,
     ) -> Option<Duration> {
         for delivery in self.all.iter_mut().filter(|delivery| delivery.is_owed_to(address, now)) {
             let sent = send(delivery, address).await;
@@ -124,7 +124,7 @@ mod tests {
             let send = async |delivery: &Delivery, address: &str| {
                 tried.borrow_mut().push_str(&format!("{address}{} ", delivery.bulletin.id));
                 match next {
-                    Some(next) if address == "ada" => Err(Fault::new("a", Step::Answer, "no").then(next)),
+                    Some(next) if address == "ada" => Err(OutgoingError::new("a", Step::Answer, "no").then(next)),
                     _ => Ok(()),
                 }
             };

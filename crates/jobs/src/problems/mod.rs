@@ -11,7 +11,7 @@ use deliveries::{Deliveries, Delivery};
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::wall_clock::now;
 use lockstep_gateway::compat::v10;
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::Stored;
@@ -121,7 +121,7 @@ impl ProblemsJob {
         }
     }
 
-    async fn keep_contacts(&mut self, api: &ClientApi, admins: &Admins<'_>) -> Result<(), Failure> {
+    async fn keep_contacts(&mut self, api: &ClientApi, admins: &Admins<'_>) -> Result<(), ServiceError> {
         let mail = api.outgoing.mailer.borrow().as_ref().map(|mailer| mailer.server().clone());
         let addresses = if mail.is_some() { admins.addresses().await? } else { Vec::new() };
 
@@ -130,7 +130,12 @@ impl ProblemsJob {
         Ok(())
     }
 
-    async fn tell_admins(&mut self, api: &ClientApi, report: &ClusterReport, stored: &Stored) -> Result<(), Failure> {
+    async fn tell_admins(
+        &mut self,
+        api: &ClientApi,
+        report: &ClusterReport,
+        stored: &Stored,
+    ) -> Result<(), ServiceError> {
         let machines = machines::all(report, &stored.bulletins.names);
         let named = machines.iter().filter(|machine| machines.len() > 1 && machine.name != machine.host);
         let decide = |bulletins: &mut Bulletins| {
@@ -146,7 +151,7 @@ impl ProblemsJob {
     }
 
     /// A bulletin stays in the outbox while it owes a mail, so that the mail outlasts this gateway.
-    async fn deliver(&mut self, api: &ClientApi) -> Result<(), Failure> {
+    async fn deliver(&mut self, api: &ClientApi) -> Result<(), ServiceError> {
         let mut posted = Ok(());
         if self.outage.addresses.is_empty() || self.deliveries.all.iter().any(|delivery| !delivery.is_posted) {
             let admins = Admins::read(&api.service).await?;

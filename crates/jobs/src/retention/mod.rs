@@ -8,7 +8,7 @@ mod compat;
 use compat::v9;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{ExpireAt, ReadDue};
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::setbacks::{Item, bug_apart};
@@ -68,18 +68,18 @@ impl Job for RetentionJob {
 pub async fn check(service: &ClientService, now: Option<Timestamp>) -> Result<(), String> {
     let removed = match now {
         Some(now) => v9::remove_old(service, now).await,
-        None => Err(Failure::Internal("this machine's clock jumped forward, and is believed only after a day")),
+        None => Err(ServiceError::Internal("this machine's clock jumped forward, and is believed only after a day")),
     };
 
     let reason = match removed {
         Ok(()) => return Ok(()),
-        Err(Failure::Operation(error)) => error.to_string(),
-        Err(Failure::Internal(reason)) => reason.to_owned(),
+        Err(ServiceError::Operation(error)) => error.to_string(),
+        Err(ServiceError::Internal(reason)) => reason.to_owned(),
     };
     Err(format!("old messages were not removed: {reason}; retrying in {} s", PAUSE.as_secs()))
 }
 
-async fn remove_old(service: &ClientService, now: Timestamp) -> Result<(), Failure> {
+async fn remove_old(service: &ClientService, now: Timestamp) -> Result<(), ServiceError> {
     for _ in 0..ROUNDS_MAX {
         let mut has_removed = false;
         for channel in service.read_as_operator(ReadDue { now }).await? {

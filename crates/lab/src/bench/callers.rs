@@ -3,7 +3,7 @@
 use super::plan::Plan;
 use super::read_back::Reader;
 use super::text::PostName;
-use crate::Failure;
+use crate::LabError;
 use lockstep_client::request::Encoder;
 use serde::Deserialize;
 
@@ -37,12 +37,12 @@ struct MeJson {
 
 impl Callers {
     /// Asks the cluster for the user of each token. Fails if the cluster refuses a token.
-    pub async fn new(plan: &Plan) -> Result<Self, Failure> {
+    pub async fn new(plan: &Plan) -> Result<Self, LabError> {
         let mut shared = Vec::new();
         for token in &plan.tokens {
             let body = Reader::new(Encoder::of(None, Some(token)), &plan.gateways[0]).get("/v1/me").await?;
             let me: MeJson = serde_json::from_slice(&body)
-                .map_err(|error| Failure::new(format!("the cluster does not say whose token it is: {error}")))?;
+                .map_err(|error| LabError::new(format!("the cluster does not say whose token it is: {error}")))?;
             shared.push(Caller { user: me.user, token: Some(token.clone()) });
         }
         let user = plan.user.clone();

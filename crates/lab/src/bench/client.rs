@@ -13,7 +13,7 @@ use super::tally::{Done, Tally};
 use super::text::PostName;
 use super::violation::Violation;
 use super::work::{Kind, Mix};
-use crate::Failure;
+use crate::LabError;
 use lockstep_client::connection::{Answer, Connection, Trouble};
 use lockstep_client::request::Encoder;
 use lockstep_client::{Gateway, fresh_key};
@@ -57,7 +57,7 @@ impl Shared {
     }
 
     /// Opens `count` web sockets, which all clients share.
-    pub async fn open_sockets(&self, count: usize) -> Result<(), Failure> {
+    pub async fn open_sockets(&self, count: usize) -> Result<(), LabError> {
         for number in 0..count {
             let socket = Socket::open(&self.gateways[number % self.gateways.len()], &self.expected.callers).await?;
             self.sockets.borrow_mut().push(Rc::new(socket));

@@ -7,7 +7,7 @@ use super::callers::Callers;
 use super::tally::{Done, Tally};
 use super::text::PostName;
 use super::work::Kind;
-use crate::Failure;
+use crate::LabError;
 use bytes::{Buf, BytesMut};
 use lockstep_client::Gateway;
 use lockstep_client::stream::Stream;
@@ -42,11 +42,11 @@ impl Followers {
         count: usize,
         channels: &[String],
         run: &str,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), LabError> {
         let query: String = channels.iter().map(|channel| format!("channel={channel}&")).collect();
         for number in 0..count {
             let gateway = &gateways[number % gateways.len()];
-            let wrong = |why: String| Failure::new(format!("{gateway} gives no events: {why}"));
+            let wrong = |why: String| LabError::new(format!("{gateway} gives no events: {why}"));
             let stream = tokio::time::timeout(TIMEOUT, open(gateway, callers, &query)).await;
             let stream =
                 stream.map_err(|_| wrong("no answer in time".to_owned()))?.map_err(|e| wrong(e.to_string()))?;

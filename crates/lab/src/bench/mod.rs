@@ -32,7 +32,7 @@ pub use plan::{Arguments, Plan};
 pub use report::Report;
 pub use work::{Mix, Work};
 
-use crate::Failure;
+use crate::LabError;
 use crate::random_hex;
 use answer::Expected;
 use callers::Callers;
@@ -53,30 +53,30 @@ use text::{RUN_CHARS, Texts};
 use work::KINDS;
 
 /// Runs the load and prints the report. Fails if a promise was broken.
-pub async fn run(arguments: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(arguments: Arguments) -> Result<ExitCode, LabError> {
     let json = arguments.json;
     let report = measure(&Plan::new(arguments)?).await?;
     if json {
         let text = serde_json::to_string_pretty(&report);
-        say(text.map_err(|e| Failure::new(format!("the report cannot be written: {e}")))?);
+        say(text.map_err(|e| LabError::new(format!("the report cannot be written: {e}")))?);
     } else {
         write(&report);
     }
-    report.verified.failure().map_or(Ok(ExitCode::SUCCESS), |why| Err(Failure::new(why)))
+    report.verified.failure().map_or(Ok(ExitCode::SUCCESS), |why| Err(LabError::new(why)))
 }
 
 /// Runs all stages. Fails only if the load cannot run; violations go into the report.
-pub async fn measure(plan: &Plan) -> Result<Report, Failure> {
+pub async fn measure(plan: &Plan) -> Result<Report, LabError> {
     let shared = prepare(plan).await?;
     let measured = stage::measure(&shared, plan).await?;
-    let shared = Rc::into_inner(shared).ok_or_else(|| Failure::new("a client has not ended"))?;
+    let shared = Rc::into_inner(shared).ok_or_else(|| LabError::new("a client has not ended"))?;
     let mut finished = shared.finish();
     let back = read_all_back(&mut finished).await;
     Ok(report(plan, finished, measured, back))
 }
 
 /// Creates the channels, and the messages that reads need.
-async fn prepare(plan: &Plan) -> Result<Rc<Shared>, Failure> {
+async fn prepare(plan: &Plan) -> Result<Rc<Shared>, LabError> {
     let run = random_hex(RUN_CHARS / 2)?;
     let channels: Vec<_> = (0..plan.channels).map(|number| format!("bench-{run}-{number}")).collect();
     let callers = Callers::new(plan).await?;

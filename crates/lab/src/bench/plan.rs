@@ -4,7 +4,7 @@ use super::process::{self, Process};
 use super::stage::PRELOAD_CLIENTS;
 use super::text::SIZE_MIN;
 use super::work::{Mix, Work};
-use crate::{Failure, company};
+use crate::{LabError, company};
 use clap::builder::RangedU64ValueParser;
 use clap::{Args, ValueEnum};
 use lockstep_client::Gateway;
@@ -161,12 +161,12 @@ pub struct Plan {
 
 impl Plan {
     /// Checks the command line, and finds gateways and processes.
-    pub fn new(arguments: Arguments) -> Result<Self, Failure> {
+    pub fn new(arguments: Arguments) -> Result<Self, LabError> {
         let Arguments { work, clients, rate, size, channels, follow, follow_elsewhere, sockets, user, .. } = arguments;
         let mix = Mix::of(work, arguments.mix);
         let preload = arguments.preload.unwrap_or(if mix.needs_messages() { PRELOAD } else { 0 });
         if preload == 0 && mix.needs_messages() {
-            return Err(Failure::new("reads and stars need messages: --preload must not be 0"));
+            return Err(LabError::new("reads and stars need messages: --preload must not be 0"));
         }
         let processes = match (&arguments.dir, &arguments.pids) {
             (Some(dir), _) => process::in_dir(dir)?,
@@ -175,7 +175,7 @@ impl Plan {
         };
         let gateways = Gateway::named_or_default(arguments.gateway.as_deref())?;
         if sockets > 0 && gateways.iter().any(Gateway::is_tls) {
-            return Err(Failure::new("--sockets works without TLS only: name gateways with http://"));
+            return Err(LabError::new("--sockets works without TLS only: name gateways with http://"));
         }
         let (lasts, warm_up) = (Duration::from_secs(arguments.seconds), Duration::from_secs(arguments.warm_up));
         Ok(Self {
@@ -237,10 +237,10 @@ fn rate(text: &str) -> Result<f64, String> {
     rate.ok_or_else(|| format!("a rate is a number from 0.01 to {RATE_MAX}"))
 }
 
-fn tokens() -> Result<Vec<String>, Failure> {
+fn tokens() -> Result<Vec<String>, LabError> {
     let text = std::env::var(TOKEN_VARIABLE).unwrap_or_default();
     if !text.trim().bytes().all(|b| b == b' ' || b.is_ascii_graphic()) {
-        return Err(Failure::new(format!(
+        return Err(LabError::new(format!(
             "{TOKEN_VARIABLE} holds no token: a token has visible ASCII characters only"
         )));
     }

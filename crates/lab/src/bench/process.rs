@@ -3,7 +3,7 @@
 //! CPU time covers all threads, user and system, in ticks of 10 ms. Peak memory is the largest resident size since the
 //! process started, which may be before the run.
 
-use crate::Failure;
+use crate::LabError;
 use std::path::{Path, PathBuf};
 
 /// The length of a clock tick in `/proc`, on every architecture.
@@ -74,8 +74,8 @@ fn parse(stat: &str, status: &str) -> Option<Used> {
 }
 
 /// The processes of a demo's directory: each has a folder with a file `pid`.
-pub fn in_dir(dir: &Path) -> Result<Vec<Process>, Failure> {
-    let wrong = |e: std::io::Error| Failure::new(format!("{} cannot be read: {e}", dir.display()));
+pub fn in_dir(dir: &Path) -> Result<Vec<Process>, LabError> {
+    let wrong = |e: std::io::Error| LabError::new(format!("{} cannot be read: {e}", dir.display()));
     let mut found = Vec::new();
     for entry in std::fs::read_dir(dir).map_err(wrong)? {
         let folder = entry.map_err(wrong)?.path();
@@ -87,13 +87,13 @@ pub fn in_dir(dir: &Path) -> Result<Vec<Process>, Failure> {
     }
     found.sort_by(|a, b| a.name.cmp(&b.name));
     if found.is_empty() {
-        return Err(Failure::new(format!("{} holds no folder with a file `pid`", dir.display())));
+        return Err(LabError::new(format!("{} holds no folder with a file `pid`", dir.display())));
     }
     running(found)
 }
 
 /// Parses a comma-separated list. Each item is a pid or a file with pids.
-pub fn listed(list: &str) -> Result<Vec<Process>, Failure> {
+pub fn listed(list: &str) -> Result<Vec<Process>, LabError> {
     let mut found = Vec::new();
     for part in list.split(',').map(str::trim) {
         let pids = match part.parse() {
@@ -105,16 +105,16 @@ pub fn listed(list: &str) -> Result<Vec<Process>, Failure> {
     running(found)
 }
 
-fn in_file(file: &Path) -> Result<Vec<u32>, Failure> {
-    let wrong = |reason: String| Failure::new(format!("{}: {reason}", file.display()));
+fn in_file(file: &Path) -> Result<Vec<u32>, LabError> {
+    let wrong = |reason: String| LabError::new(format!("{}: {reason}", file.display()));
     let text = std::fs::read_to_string(file).map_err(|e| wrong(format!("it cannot be read: {e}")))?;
     let pids: Result<Vec<u32>, _> = text.split_whitespace().map(str::parse).collect();
     pids.ok().filter(|pids| !pids.is_empty()).ok_or_else(|| wrong("it does not hold process ids".to_owned()))
 }
 
-fn running(found: Vec<Process>) -> Result<Vec<Process>, Failure> {
+fn running(found: Vec<Process>) -> Result<Vec<Process>, LabError> {
     match found.iter().find(|process| process.used().is_none()) {
-        Some(Process { name, pid }) => Err(Failure::new(format!("process {pid} ({name}) is not there"))),
+        Some(Process { name, pid }) => Err(LabError::new(format!("process {pid} ({name}) is not there"))),
         None => Ok(found),
     }
 }

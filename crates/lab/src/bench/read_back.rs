@@ -6,7 +6,7 @@ use super::answer::{self, Expected};
 use super::client::Finished;
 use super::tally::Violations;
 use super::verifier::Verifier;
-use crate::Failure;
+use crate::LabError;
 use lockstep_client::Gateway;
 use lockstep_client::connection::{Answer, Connection};
 use lockstep_client::request::Encoder;
@@ -44,7 +44,7 @@ pub async fn read_back(finished: &Finished, gateway: &Gateway, violations: &mut 
     ReadBack { gateway: gateway.name().to_owned(), messages, failure }
 }
 
-async fn read_all(expected: &Expected, gateway: &Gateway, verifier: &mut Verifier<'_>) -> Result<(), Failure> {
+async fn read_all(expected: &Expected, gateway: &Gateway, verifier: &mut Verifier<'_>) -> Result<(), LabError> {
     let mut reader = Reader::new(expected.callers.encoder(), gateway);
     for (place, channel) in expected.channels.iter().enumerate() {
         verifier.channel(place);
@@ -52,7 +52,7 @@ async fn read_all(expected: &Expected, gateway: &Gateway, verifier: &mut Verifie
         loop {
             let path = format!("/v1/channels/{channel}/messages?order=asc&limit={PAGE_MAX}{cursor}");
             let body = reader.get(&path).await?;
-            let page = answer::page(&body).map_err(|violation| Failure::new(violation.to_string()))?;
+            let page = answer::page(&body).map_err(|violation| LabError::new(violation.to_string()))?;
             page.messages.iter().for_each(|message| verifier.message(message));
             match page.next {
                 Some(next) if page.has_more => cursor = format!("&cursor={next}"),
@@ -77,18 +77,18 @@ impl Reader {
     }
 
     /// The body of a 200.
-    pub async fn get(&mut self, path: &str) -> Result<Vec<u8>, Failure> {
+    pub async fn get(&mut self, path: &str) -> Result<Vec<u8>, LabError> {
         let request = self.encoder.get(&self.gateway, format_args!("{path}")).to_vec();
         self.insist(&request).await
     }
 
-    pub async fn create(&mut self, channel: &str) -> Result<(), Failure> {
+    pub async fn create(&mut self, channel: &str) -> Result<(), LabError> {
         let path = format_args!("/v1/channels/{channel}");
         let request = self.encoder.write("PUT", &self.gateway, path, channel).to_vec();
         self.insist(&request).await.map(drop)
     }
 
-    async fn insist(&mut self, request: &[u8]) -> Result<Vec<u8>, Failure> {
+    async fn insist(&mut self, request: &[u8]) -> Result<Vec<u8>, LabError> {
         let begun = Instant::now();
         loop {
             let why = match self.connection.ask(request).await {
@@ -103,7 +103,7 @@ impl Reader {
         }
     }
 
-    fn failure(&self, why: &str) -> Failure {
-        Failure::new(format!("{} was asked for {} s in vain: {why}", self.gateway.name(), TIMEOUT.as_secs()))
+    fn failure(&self, why: &str) -> LabError {
+        LabError::new(format!("{} was asked for {} s in vain: {why}", self.gateway.name(), TIMEOUT.as_secs()))
     }
 }

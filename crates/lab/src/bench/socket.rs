@@ -2,7 +2,7 @@
 
 use super::callers::{Caller, Callers};
 use super::request::Request;
-use crate::Failure;
+use crate::LabError;
 use awc::ws::{Frame, Message};
 use bytes::Bytes;
 use futures_util::{SinkExt, StreamExt};
@@ -41,7 +41,7 @@ pub struct Socket {
 
 impl Socket {
     /// All requests on the socket have the same user.
-    pub async fn open(gateway: &Gateway, callers: &Callers) -> Result<Self, Failure> {
+    pub async fn open(gateway: &Gateway, callers: &Callers) -> Result<Self, LabError> {
         let url = format!("{gateway}/v1/socket?events=false");
         let request = awc::Client::new().ws(url).max_frame_size(16 << 20);
         let request = match callers.first() {
@@ -49,7 +49,7 @@ impl Socket {
             Caller { user, token: None } => request.header("Lockstep-User", user),
         };
         let opened = request.connect().await;
-        let (_, socket) = opened.map_err(|error| Failure::new(format!("{gateway} opens no web socket: {error}")))?;
+        let (_, socket) = opened.map_err(|error| LabError::new(format!("{gateway} opens no web socket: {error}")))?;
         let (mut sink, mut stream) = socket.split();
         let (requests, mut due) = mpsc::unbounded_channel::<String>();
         let waiting = Waiting::default();

@@ -7,7 +7,7 @@ use super::process::{Cost, Process, between};
 use super::schedule::{DueOperations, Schedule};
 use super::tally::Tally;
 use super::work::{Kind, Mix};
-use crate::Failure;
+use crate::LabError;
 use actix_rt::task::JoinHandle;
 use lockstep_console::output::complain;
 use std::cell::Cell;
@@ -29,7 +29,7 @@ pub struct Measured {
 }
 
 /// Posts the messages that reads and stars need.
-pub async fn preload(shared: &Rc<Shared>, plan: &Plan) -> Result<(), Failure> {
+pub async fn preload(shared: &Rc<Shared>, plan: &Plan) -> Result<(), LabError> {
     if plan.preload == 0 {
         return Ok(());
     }
@@ -37,17 +37,17 @@ pub async fn preload(shared: &Rc<Shared>, plan: &Plan) -> Result<(), Failure> {
     let pace = Rc::new(Pace::Count { left: Cell::new(plan.preload), errors_left: Cell::new(PRELOAD_ERRORS_MAX) });
     let now = Instant::now();
     *shared.tally.borrow_mut() = Tally::new(now..now + Duration::from_secs(86_400));
-    let posts = Mix::parse("post=1").map_err(Failure::new)?;
+    let posts = Mix::parse("post=1").map_err(LabError::new)?;
     join(spawn(shared, &pace, posts, PRELOAD_CLIENTS)).await?;
     let tally = shared.tally.borrow();
     if tally.of(Kind::Post).latencies.len() < plan.preload {
-        return Err(Failure::new(format!("the messages could not be posted before the load: {:?}", tally.errors)));
+        return Err(LabError::new(format!("the messages could not be posted before the load: {:?}", tally.errors)));
     }
     Ok(())
 }
 
 /// The warm-up and the measured time, with the same clients.
-pub async fn measure(shared: &Rc<Shared>, plan: &Plan) -> Result<Measured, Failure> {
+pub async fn measure(shared: &Rc<Shared>, plan: &Plan) -> Result<Measured, LabError> {
     let begin = Instant::now();
     let window = begin + plan.warm_up..begin + plan.warm_up + plan.lasts;
     let violations = std::mem::take(&mut shared.tally.borrow_mut().violations);
@@ -71,8 +71,8 @@ pub async fn measure(shared: &Rc<Shared>, plan: &Plan) -> Result<Measured, Failu
     Ok(Measured { costs: costs.collect(), unsent })
 }
 
-fn turns(schedule: Schedule) -> Result<DueOperations, Failure> {
-    DueOperations::begin(schedule).map_err(|e| Failure::new(format!("no thread for the schedule: {e}")))
+fn turns(schedule: Schedule) -> Result<DueOperations, LabError> {
+    DueOperations::begin(schedule).map_err(|e| LabError::new(format!("no thread for the schedule: {e}")))
 }
 
 fn spawn(shared: &Rc<Shared>, pace: &Rc<Pace>, mix: Mix, clients: usize) -> Vec<JoinHandle<()>> {
@@ -81,15 +81,15 @@ fn spawn(shared: &Rc<Shared>, pace: &Rc<Pace>, mix: Mix, clients: usize) -> Vec<
     numbers.map(client).collect()
 }
 
-async fn join(clients: Vec<JoinHandle<()>>) -> Result<(), Failure> {
+async fn join(clients: Vec<JoinHandle<()>>) -> Result<(), LabError> {
     for client in clients {
-        client.await.map_err(|e| Failure::new(format!("a client ended: {e}")))?;
+        client.await.map_err(|e| LabError::new(format!("a client ended: {e}")))?;
     }
     Ok(())
 }
 
 /// Waits for all clients. An open loop that is late gets a little more time.
-async fn finish(pace: &Pace, clients: Vec<JoinHandle<()>>, end: Instant) -> Result<(), Failure> {
+async fn finish(pace: &Pace, clients: Vec<JoinHandle<()>>, end: Instant) -> Result<(), LabError> {
     let mut joined = std::pin::pin!(join(clients));
     match tokio::time::timeout_at((end + DRAIN).into(), &mut joined).await {
         Ok(done) => done,

@@ -22,7 +22,7 @@ pub enum Kind {
     Direct,
 }
 
-pub struct Room {
+pub struct Conversation {
     pub key: String,
     pub kind: Kind,
     /// Sorted.
@@ -31,8 +31,8 @@ pub struct Room {
 }
 
 pub struct Chart {
-    pub rooms: Vec<Room>,
-    /// The rooms of each person.
+    pub conversations: Vec<Conversation>,
+    /// The conversations of each person.
     pub joined: Vec<Vec<usize>>,
 }
 
@@ -54,7 +54,7 @@ pub fn text(random: &mut Rng) -> String {
 impl Chart {
     /// A third of a person's conversations are public, a sixth private, and half direct. `people` must exceed that half.
     pub fn of(people: usize, conversations: usize) -> Self {
-        let mut chart = Self { rooms: Vec::new(), joined: vec![Vec::new(); people] };
+        let mut chart = Self { conversations: Vec::new(), joined: vec![Vec::new(); people] };
         let mut all = Vec::from_iter(0..people);
         let mut random = Rng::with_seed(people as u64);
         chart.add(Kind::Everybody, &all, false);
@@ -79,7 +79,7 @@ impl Chart {
     }
 
     pub fn add(&mut self, kind: Kind, members: &[usize], changes_at_night: bool) {
-        let number = self.rooms.len();
+        let number = self.conversations.len();
         let mut members = members.to_vec();
         let mut random = Rng::with_seed(number as u64);
         let digits = std::array::from_fn(|_| random.u8(..));
@@ -91,22 +91,29 @@ impl Chart {
         };
         members.sort_unstable();
         members.iter().for_each(|member| self.joined[*member].push(number));
-        self.rooms.push(Room { key, kind, members, changes_at_night });
+        self.conversations.push(Conversation { key, kind, members, changes_at_night });
     }
 
-    pub fn rooms_of(&self, person: usize, kind: Kind) -> Vec<usize> {
-        self.joined[person].iter().copied().filter(|room| self.rooms[*room].kind == kind).collect()
+    pub fn conversations_of(&self, person: usize, kind: Kind) -> Vec<usize> {
+        self.joined[person]
+            .iter()
+            .copied()
+            .filter(|conversation| self.conversations[*conversation].kind == kind)
+            .collect()
     }
 
     /// The people in a person's sidebar.
     pub fn partners(&self, person: usize) -> impl Iterator<Item = usize> {
-        let members = self.rooms_of(person, Kind::Direct).into_iter().flat_map(|room| &self.rooms[room].members);
+        let members = self
+            .conversations_of(person, Kind::Direct)
+            .into_iter()
+            .flat_map(|conversation| &self.conversations[conversation].members);
         members.copied().filter(move |member| *member != person)
     }
 
     /// The conversation that a person has open.
-    pub fn open_of(&self, person: usize) -> &Room {
-        &self.rooms[self.joined[person][person % OPENED]]
+    pub fn open_of(&self, person: usize) -> &Conversation {
+        &self.conversations[self.joined[person][person % OPENED]]
     }
 }
 
@@ -118,9 +125,12 @@ mod tests {
     fn ten_conversations_of_each_person_change_at_night_at_any_size() {
         for (people, conversations) in [(40, 60), (301, 60), (301, 600)] {
             let chart = Chart::of(people, conversations);
-            for rooms in &chart.joined {
-                assert_eq!(rooms.len(), conversations + 1);
-                assert_eq!(rooms.iter().filter(|room| chart.rooms[**room].changes_at_night).count(), 10);
+            for joined in &chart.joined {
+                assert_eq!(joined.len(), conversations + 1);
+                assert_eq!(
+                    joined.iter().filter(|conversation| chart.conversations[**conversation].changes_at_night).count(),
+                    10
+                );
             }
         }
     }

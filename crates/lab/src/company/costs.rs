@@ -8,7 +8,7 @@ use super::page::Mirror;
 use super::phases::{Day, PATIENCE, Pace, beside, turn, until};
 use super::servers::Session;
 use super::socket::Answer;
-use crate::Failure;
+use crate::LabError;
 use futures_util::{StreamExt, stream};
 use lockstep_client::connection::Connection;
 use lockstep_client::request::Encoder;
@@ -42,12 +42,12 @@ impl Day<'_> {
         pace: Pace,
         session: Session,
         mirrors: Vec<Mirror>,
-    ) -> Result<usize, Failure> {
+    ) -> Result<usize, LabError> {
         let sample = self.plan.sample();
         let phase = self.phase(name, self.arrive(sample.clone(), pace, session, mirrors)).await;
         self.servers.require_alive()?;
         if self.pages(sample.clone()).len() < sample.len() {
-            return Err(Failure::new("the people do not get in"));
+            return Err(LabError::new("the people do not get in"));
         }
         Ok(phase)
     }
@@ -58,7 +58,7 @@ impl Day<'_> {
         mirrors
     }
 
-    pub async fn measure_sample(&self) -> Result<(), Failure> {
+    pub async fn measure_sample(&self) -> Result<(), LabError> {
         // This fills the caches, which are not empty on a real morning.
         self.visit("first visits", Pace::GENTLE, Session::FirstVisit, Vec::new()).await?;
         let rest = if self.plan.has(Part::Pages) { self.measure_pages().await? } else { self.rest().await };
@@ -70,7 +70,7 @@ impl Day<'_> {
     }
 
     /// Returns a rest with all pages open.
-    async fn measure_pages(&self) -> Result<usize, Failure> {
+    async fn measure_pages(&self) -> Result<usize, LabError> {
         self.leave().await;
         let new = self.visit("new browsers", STEADY, Session::NewBrowser, Vec::new()).await?;
         let mirrors = self.leave().await;
@@ -88,14 +88,11 @@ impl Day<'_> {
 
     async fn night(&self) {
         let sample = self.plan.sample();
-        let rooms = self
-            .office
-            .chart
-            .rooms
-            .iter()
-            .enumerate()
-            .filter(|(_, room)| room.changes_at_night && room.members.iter().any(|member| sample.contains(member)));
-        let posts = stream::iter(rooms).for_each_concurrent(POSTS_AT_ONCE, |(number, _)| self.post_by_phone(number));
+        let conversations = self.office.chart.conversations.iter().enumerate().filter(|(_, conversation)| {
+            conversation.changes_at_night && conversation.members.iter().any(|member| sample.contains(member))
+        });
+        let posts =
+            stream::iter(conversations).for_each_concurrent(POSTS_AT_ONCE, |(number, _)| self.post_by_phone(number));
         if timeout(PATIENCE, posts).await.is_err() {
             self.office.report.borrow_mut().give_up(1);
         }
@@ -103,14 +100,15 @@ impl Day<'_> {
     }
 
     async fn post_by_phone(&self, number: usize) {
-        let room = &self.office.chart.rooms[number];
-        let writer = room.members[number % room.members.len()];
+        let conversation = &self.office.chart.conversations[number];
+        let writer = conversation.members[number % conversation.members.len()];
         let gateway = self.office.gateway(writer);
         let key = uuid::Uuid::now_v7().to_string();
         let text = self.office.next_post(number, Instant::now());
 
         let mut encoder = Encoder::of(None, Some(&self.servers.token(writer, Session::Phone)));
-        let request = encoder.post(&gateway, format_args!("/v1/channels/{}/messages", room.key), &key, text.as_bytes());
+        let request =
+            encoder.post(&gateway, format_args!("/v1/channels/{}/messages", conversation.key), &key, text.as_bytes());
         let mut connection = Connection::new([gateway].into(), 0);
         let answer = connection.ask(request).await.map(Answer::from).unwrap_or_default();
         if !answer.is_success() {

@@ -6,7 +6,7 @@ use super::phases::{Day, PATIENCE, Pace, beside};
 use super::report::Report;
 use super::servers::{Servers, Session};
 use super::{EARLY, Part, Plan};
-use crate::Failure;
+use crate::LabError;
 use futures_util::future::LocalBoxFuture;
 use lockstep_console::output::complain;
 use std::cell::RefCell;
@@ -29,7 +29,7 @@ pub fn run<'r>(
     chart: &'r Rc<Chart>,
     servers: &'r mut Servers,
     report: &'r Rc<RefCell<Report>>,
-) -> LocalBoxFuture<'r, Result<(), Failure>> {
+) -> LocalBoxFuture<'r, Result<(), LabError>> {
     Box::pin(async move {
         if plan.parts != [Part::Rush] {
             let day = begin(plan, chart, servers, report).await?;
@@ -39,7 +39,7 @@ pub fn run<'r>(
             let day = begin(plan, chart, servers, report).await?;
             day.spend(day.rush()).await;
         }
-        Ok::<(), Failure>(())
+        Ok::<(), LabError>(())
     })
 }
 
@@ -48,7 +48,7 @@ async fn begin<'d>(
     chart: &Rc<Chart>,
     servers: &'d mut Servers,
     report: &Rc<RefCell<Report>>,
-) -> Result<Day<'d>, Failure> {
+) -> Result<Day<'d>, LabError> {
     complain("starting a copy of the company");
     let begun = Instant::now();
     servers.start_copy().await?;
@@ -60,7 +60,7 @@ async fn begin<'d>(
 
 impl Day<'_> {
     /// A failure ends only the work on this copy.
-    async fn spend(&self, work: impl Future<Output = Result<(), Failure>>) {
+    async fn spend(&self, work: impl Future<Output = Result<(), LabError>>) {
         let whole = async {
             self.fill("first people", EARLY).await?;
             Box::pin(work).await
@@ -75,18 +75,18 @@ impl Day<'_> {
     }
 
     /// Brings in those of the first `count` people who are missing. The later phases mean nothing without them.
-    async fn fill(&self, name: &'static str, count: usize) -> Result<(), Failure> {
+    async fn fill(&self, name: &'static str, count: usize) -> Result<(), LabError> {
         self.servers.require_alive()?;
         if self.pages(0..count).len() < count {
             self.phase(name, self.arrive(0..count, Pace::GENTLE, Session::Day, Vec::new())).await;
         }
         if self.pages(0..count).len() < count {
-            return Err(Failure::new("the people do not get in"));
+            return Err(LabError::new("the people do not get in"));
         }
         Ok(())
     }
 
-    async fn usual(&self) -> Result<(), Failure> {
+    async fn usual(&self) -> Result<(), LabError> {
         let plan = self.plan;
         if plan.has(Part::Pages) || plan.has(Part::Reconnections) {
             self.measure_sample().await?;
@@ -111,7 +111,7 @@ impl Day<'_> {
         self.phase("arrival", arrival).await;
     }
 
-    async fn afternoon(&self) -> Result<(), Failure> {
+    async fn afternoon(&self) -> Result<(), LabError> {
         // Read positions reach their full rate only after their pause.
         self.phase("warm-up", sleep(self.plan.period())).await;
         if self.plan.has(Part::Talk) {
@@ -154,7 +154,7 @@ impl Day<'_> {
         self.wait_for(&self.pages(0..self.plan.people), PATIENCE, |page| page.line.is_live.get()).await;
     }
 
-    async fn rush(&self) -> Result<(), Failure> {
+    async fn rush(&self) -> Result<(), LabError> {
         let Plan { people, rate, .. } = *self.plan;
         let arrival = self.arrive(EARLY..people, Pace::fixed(people as f64 / RUSH_S), Session::Day, Vec::new());
         // The early people make sure of posts in the first seconds, while few others are in.

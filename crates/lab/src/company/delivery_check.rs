@@ -13,7 +13,7 @@ pub enum Attendance {
 }
 
 struct Post {
-    room: usize,
+    conversation: usize,
     phase: usize,
     due_at: Instant,
     /// Each member's attendance at the time of the post. `None` after the delivery.
@@ -33,7 +33,7 @@ impl DeliveryCheck {
     /// Returns the number of the post.
     pub fn posts(
         &mut self,
-        room: usize,
+        conversation: usize,
         phase: usize,
         due_at: Instant,
         members: impl Iterator<Item = Attendance>,
@@ -42,14 +42,15 @@ impl DeliveryCheck {
         let count = |wanted: Attendance| waiting.iter().filter(|one| **one == Some(wanted)).count();
         let missing = count(Attendance::In);
         self.missing += missing + count(Attendance::Arriving);
-        self.posts.push(Post { room, phase, due_at, waiting, missing });
+        self.posts.push(Post { conversation, phase, due_at, waiting, missing });
         self.posts.len() - 1
     }
 
-    /// Notes a delivery. Returns the room of the post, unless the person should not have got it.
+    /// Notes a delivery. Returns the conversation of the post, unless the person should not have got it.
     pub fn got(&mut self, chart: &Chart, report: &mut Report, person: usize, number: Option<usize>) -> Option<usize> {
         let post = number.and_then(|number| self.posts.get_mut(number));
-        let found = post.and_then(|post| Some((chart.rooms[post.room].members.binary_search(&person).ok()?, post)));
+        let found = post
+            .and_then(|post| Some((chart.conversations[post.conversation].members.binary_search(&person).ok()?, post)));
         let Some((place, post)) = found else {
             report.fault("a message of another conversation came", 1);
             return None;
@@ -68,13 +69,13 @@ impl DeliveryCheck {
                 }
             }
         }
-        Some(post.room)
+        Some(post.conversation)
     }
 
     /// A person who has given up before they were in misses nothing.
     pub fn excuse(&mut self, chart: &Chart, has_given_up: impl Fn(usize) -> bool) {
         for post in &mut self.posts {
-            for (waiting, member) in post.waiting.iter_mut().zip(&chart.rooms[post.room].members) {
+            for (waiting, member) in post.waiting.iter_mut().zip(&chart.conversations[post.conversation].members) {
                 if *waiting == Some(Attendance::Arriving) && has_given_up(*member) {
                     *waiting = Some(Attendance::Away);
                     self.missing -= 1;
@@ -96,7 +97,7 @@ impl Post {
     fn time(&self, report: &mut Report) {
         report.time(
             self.phase,
-            if self.room == EVERYBODY { "to everybody" } else { "to the last member" },
+            if self.conversation == EVERYBODY { "to everybody" } else { "to the last member" },
             self.due_at,
         );
     }
@@ -111,9 +112,9 @@ mod tests {
         let chart = Chart::of(40, 60);
         let mut check = DeliveryCheck::default();
         let mut report = Report::default();
-        let room = chart.rooms.len() - 1;
-        let members = &chart.rooms[room].members;
-        let post = check.posts(room, 0, Instant::now(), [Attendance::In, Attendance::Arriving].into_iter());
+        let conversation = chart.conversations.len() - 1;
+        let members = &chart.conversations[conversation].members;
+        let post = check.posts(conversation, 0, Instant::now(), [Attendance::In, Attendance::Arriving].into_iter());
 
         let stranger = (0..40).find(|person| !members.contains(person)).expect("somebody");
         for person in [members[0], members[0], stranger] {

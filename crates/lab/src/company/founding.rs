@@ -2,10 +2,10 @@
 //!
 //! It uses only operations that release 4 has. Each conversation is finished while its records are still in memory.
 
-use super::chart::{self, Chart, Kind, Room};
+use super::chart::{self, Chart, Conversation, Kind};
 use super::servers::{Servers, Session};
 use super::{Operator, Plan};
-use crate::Failure;
+use crate::LabError;
 use fastrand::Rng;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use lockstep_chat::{
@@ -62,7 +62,7 @@ fn sessions<O: Operator>(person: usize, plan: &Plan, servers: &Servers) -> Actio
     Ok(actions)
 }
 
-pub fn conversation(Room { key, kind, members, .. }: &Room, seed: usize) -> Actions {
+pub fn opening(Conversation { key, kind, members, .. }: &Conversation, seed: usize) -> Actions {
     let random = &mut Rng::with_seed(seed as u64);
     let channel = ChannelName::new(key)?;
     let members = users(members)?;
@@ -92,7 +92,7 @@ pub fn conversation(Room { key, kind, members, .. }: &Room, seed: usize) -> Acti
     Ok(actions)
 }
 
-pub fn reading(Room { key, members, .. }: &Room) -> Actions {
+pub fn reading(Conversation { key, members, .. }: &Conversation) -> Actions {
     let end = Timestamp(now().0 + AHEAD_US);
     let mark = |part| {
         let reading = ImportReading { members: users(part)?, stretches: vec![(Timestamp(0), end)] }.into();
@@ -102,24 +102,24 @@ pub fn reading(Room { key, members, .. }: &Room) -> Actions {
 }
 
 /// In this order, the writes of one moment fall into few blocks of the store.
-fn by_key(chart: &Chart) -> Vec<&Room> {
-    let mut rooms = Vec::from_iter(&chart.rooms);
-    rooms.sort_unstable_by(|one, other| one.key.cmp(&other.key));
-    rooms
+fn by_key(chart: &Chart) -> Vec<&Conversation> {
+    let mut conversations = Vec::from_iter(&chart.conversations);
+    conversations.sort_unstable_by(|one, other| one.key.cmp(&other.key));
+    conversations
 }
 
-async fn apply(operator: &impl Operator, actions: Actions) -> Result<(), Failure> {
-    for action in actions.map_err(|invalid| Failure::new(invalid.to_string()))? {
+async fn apply(operator: &impl Operator, actions: Actions) -> Result<(), LabError> {
+    for action in actions.map_err(|invalid| LabError::new(invalid.to_string()))? {
         operator.apply(action).await?;
     }
     Ok(())
 }
 
-async fn side_by_side(work: impl Iterator<Item = impl Future<Output = Result<(), Failure>>>) -> Result<(), Failure> {
+async fn side_by_side(work: impl Iterator<Item = impl Future<Output = Result<(), LabError>>>) -> Result<(), LabError> {
     stream::iter(work).buffer_unordered(AT_ONCE).try_collect().await
 }
 
-pub async fn found<O: Operator>(operator: &O, plan: &Plan, chart: &Chart, servers: &Servers) -> Result<(), Failure> {
+pub async fn found<O: Operator>(operator: &O, plan: &Plan, chart: &Chart, servers: &Servers) -> Result<(), LabError> {
     let link = O::hash(&crate::random_hex(32)?).into();
     let close =
         UserName::new("admin").map(|user| vec![AddUser { user, is_admin: true, link }.into(), CloseCluster {}.into()]);
@@ -127,9 +127,9 @@ pub async fn found<O: Operator>(operator: &O, plan: &Plan, chart: &Chart, server
     apply(operator, accounts(plan.people)).await?;
     side_by_side((0..plan.people).map(|person| apply(operator, sessions::<O>(person, plan, servers)))).await?;
 
-    let rooms = by_key(chart).into_iter().enumerate().map(|(seed, room)| async move {
-        apply(operator, conversation(room, seed)).await?;
-        apply(operator, reading(room)).await
+    let conversations = by_key(chart).into_iter().enumerate().map(|(seed, conversation)| async move {
+        apply(operator, opening(conversation, seed)).await?;
+        apply(operator, reading(conversation)).await
     });
-    side_by_side(rooms).await
+    side_by_side(conversations).await
 }

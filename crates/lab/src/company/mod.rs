@@ -29,7 +29,7 @@ pub use recording::record;
 pub use servers::Session;
 pub use small::SmallCompany;
 
-use crate::Failure;
+use crate::LabError;
 use chart::Chart;
 use lockstep_chat::{Action, TokenHash};
 use lockstep_console::Stops;
@@ -99,17 +99,17 @@ impl Plan {
 
 /// Writes with the cluster's secret. Over the client API, each account would cost a password hash.
 pub trait Operator: Sized {
-    fn connect(config: &Path) -> Result<Self, Failure>;
+    fn connect(config: &Path) -> Result<Self, LabError>;
     fn hash(token: &str) -> TokenHash;
-    fn apply(&self, action: Action) -> impl Future<Output = Result<(), Failure>>;
+    fn apply(&self, action: Action) -> impl Future<Output = Result<(), LabError>>;
 }
 
 /// Prints the report, also of a run that ends early. Fails if a message was lost, doubled, out of order or sent to a
 /// stranger, or if a request failed.
-pub async fn run<O: Operator>(plan: &Plan) -> Result<ExitCode, Failure> {
+pub async fn run<O: Operator>(plan: &Plan) -> Result<ExitCode, LabError> {
     let partners = plan.conversations / 2;
     if plan.people <= partners {
-        return Err(Failure::new(format!("each person needs {partners} others to write to: raise --company")));
+        return Err(LabError::new(format!("each person needs {partners} others to write to: raise --company")));
     }
 
     let mut stops = Stops::new()?;
@@ -117,7 +117,7 @@ pub async fn run<O: Operator>(plan: &Plan) -> Result<ExitCode, Failure> {
     let report = Rc::new(RefCell::new(Report::new(plan, &servers.version)));
     let ended = tokio::select! {
         ended = Box::pin(measure::<O>(plan, &mut servers, &report)) => ended,
-        () = stops.next() => Err(Failure::new("it was told to stop")),
+        () = stops.next() => Err(LabError::new("it was told to stop")),
     };
 
     let mut report = report.borrow_mut();
@@ -127,13 +127,17 @@ pub async fn run<O: Operator>(plan: &Plan) -> Result<ExitCode, Failure> {
     report.save(&plan.dir);
     say(if plan.json { report.json() } else { report.to_string() });
     ended?;
-    if report.faults.is_empty() { Ok(ExitCode::SUCCESS) } else { Err(Failure::new("the report lists faults")) }
+    if report.faults.is_empty() { Ok(ExitCode::SUCCESS) } else { Err(LabError::new("the report lists faults")) }
 }
 
-async fn measure<O: Operator>(plan: &Plan, servers: &mut Servers, report: &Rc<RefCell<Report>>) -> Result<(), Failure> {
+async fn measure<O: Operator>(
+    plan: &Plan,
+    servers: &mut Servers,
+    report: &Rc<RefCell<Report>>,
+) -> Result<(), LabError> {
     let chart = Rc::new(Chart::of(plan.people, plan.conversations));
     if !servers.has_data() {
-        complain(format_args!("creating {} people and {} conversations", plan.people, chart.rooms.len()));
+        complain(format_args!("creating {} people and {} conversations", plan.people, chart.conversations.len()));
         let begun = Instant::now();
         servers.start_empty().await?;
         founding::found(&O::connect(servers.config())?, plan, &chart, servers).await?;

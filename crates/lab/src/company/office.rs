@@ -67,13 +67,14 @@ impl Office {
     }
 
     /// Returns the text of a new post, whose deliveries are due from now on.
-    pub fn next_post(&self, room: usize, due_at: Instant) -> String {
-        let members = self.chart.rooms[room].members.iter().map(|member| self.attendance[*member].get());
-        let number = self.delivery_check.borrow_mut().posts(room, self.phase(), due_at, members);
+    pub fn next_post(&self, conversation: usize, due_at: Instant) -> String {
+        let members =
+            self.chart.conversations[conversation].members.iter().map(|member| self.attendance[*member].get());
+        let number = self.delivery_check.borrow_mut().posts(conversation, self.phase(), due_at, members);
         format!("{number} {}", chart::text(&mut fastrand::Rng::new()))
     }
 
-    /// Notes that a person got a text of `next_post`. Returns its room.
+    /// Notes that a person got a text of `next_post`. Returns its conversation.
     pub fn got(&self, person: usize, text: &str) -> Option<usize> {
         let number = text.split(' ').next().and_then(|number| number.parse().ok());
         self.delivery_check.borrow_mut().got(&self.chart, &mut self.report.borrow_mut(), person, number)

@@ -225,14 +225,18 @@ impl<'d> Day<'d> {
             2 | 5 | 8 => Kind::Direct,
             _ => Kind::Public,
         };
-        let room = fastrand::choice(self.office.chart.rooms_of(writer, kind)).unwrap_or(EVERYBODY);
+        let conversation = fastrand::choice(self.office.chart.conversations_of(writer, kind)).unwrap_or(EVERYBODY);
         // People do not keep time with each other.
-        page.post(room, due_at + TYPING.mul_f64(fastrand::f64()));
+        page.post(conversation, due_at + TYPING.mul_f64(fastrand::f64()));
         if self.office.is_muted.get() {
             return;
         }
 
-        page.tell("typing", "POST", format!("/v1/channels/{}/typing", self.office.chart.rooms[room].key));
+        page.tell(
+            "typing",
+            "POST",
+            format!("/v1/channels/{}/typing", self.office.chart.conversations[conversation].key),
+        );
         if number.is_multiple_of(POSTS_PER_SEARCH) {
             page.tell("search", "GET", format!("/v1/search?q={}&limit=20", chart::word(&mut fastrand::Rng::new())));
         }

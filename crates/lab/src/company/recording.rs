@@ -4,15 +4,15 @@ use super::chart::Chart;
 use super::office::Office;
 use super::page::{Mirror, Page, Person};
 use super::phases::{PATIENCE, until};
-use crate::Failure;
+use crate::LabError;
 use lockstep_client::Gateway;
 use std::rc::Rc;
 use std::time::Instant;
 
 /// The messages of a first visit, a return and a reconnection, as JSON. A request outside the socket has the fields
 /// `http`, `path` and `arrival`. Needs an actix thread, and a cluster in which nobody posts.
-pub async fn record(gateway: Gateway, person: &Person) -> Result<[Vec<String>; 3], Failure> {
-    let chart = Chart { rooms: Vec::new(), joined: vec![Vec::new()] };
+pub async fn record(gateway: Gateway, person: &Person) -> Result<[Vec<String>; 3], LabError> {
+    let chart = Chart { conversations: Vec::new(), joined: vec![Vec::new()] };
     let office = Office::new(Rc::new(chart), Rc::default(), vec![gateway]);
 
     let page = Page::open(&office, 0, person.clone(), Mirror::default(), Instant::now());
@@ -23,14 +23,14 @@ pub async fn record(gateway: Gateway, person: &Person) -> Result<[Vec<String>; 3
     Ok([first_visit, second_visit, until_settled(&office, &page).await?])
 }
 
-async fn until_settled(office: &Office, page: &Page) -> Result<Vec<String>, Failure> {
+async fn until_settled(office: &Office, page: &Page) -> Result<Vec<String>, LabError> {
     *page.line.recording.borrow_mut() = Some(Vec::new());
     let is_settled = until(PATIENCE, || page.is_settled.get()).await;
     page.stop();
 
     let report = office.report.borrow();
     if !is_settled || !report.faults.is_empty() {
-        return Err(Failure::new(format!("the page did not open: {:?}", report.faults)));
+        return Err(LabError::new(format!("the page did not open: {:?}", report.faults)));
     }
     Ok(page.line.recording.take().unwrap_or_default())
 }

@@ -8,7 +8,7 @@ use crate::bench::process::{Process, Used};
 use crate::drill::watch::{Seen, Watch};
 use crate::local::children::{Children, own_program};
 use crate::local::layout::{Kind, Layout, Member};
-use crate::{Failure, local};
+use crate::{LabError, local};
 use futures_util::future::join_all;
 use lockstep_client::connection::Connection;
 use lockstep_client::request::Encoder;
@@ -72,7 +72,7 @@ pub type Flushes = BTreeMap<(u32, u64), u64>;
 
 impl Servers {
     /// Takes the directory, and starts no server.
-    pub fn new(plan: &Plan) -> Result<Self, Failure> {
+    pub fn new(plan: &Plan) -> Result<Self, LabError> {
         let Plan { dir, gateways, .. } = plan;
         let program = plan.program.clone().map_or_else(own_program, Ok)?;
         let version = version_of(&program)?;
@@ -80,7 +80,7 @@ impl Servers {
         local::make_dir(dir)?;
         if !dir.join(MARK).is_file() && dir.read_dir().map_err(unusable(dir))?.next().is_some() {
             let dir = dir.display();
-            return Err(Failure::new(format!("{dir} is not empty, and holds no company: take another --dir")));
+            return Err(LabError::new(format!("{dir} is not empty, and holds no company: take another --dir")));
         }
         let layout = local::on_free_ports(|offset| Layout::new(dir, NODES, *gateways, offset))?;
         let _lock = local::lock(&layout)?;
@@ -97,7 +97,7 @@ impl Servers {
     }
 
     /// Starts the highest node as a new cluster.
-    pub async fn start_empty(&mut self) -> Result<(), Failure> {
+    pub async fn start_empty(&mut self) -> Result<(), LabError> {
         self.clear()?;
         local::write_secret(&self.layout.secret())?;
         self.read_secret()?;
@@ -110,7 +110,7 @@ impl Servers {
         self.until(async || has_metric(&founder, "lockstep_serving 1").await).await
     }
 
-    pub async fn keep_data(&mut self) -> Result<(), Failure> {
+    pub async fn keep_data(&mut self) -> Result<(), LabError> {
         self.spawn(|_| true, WHILE_CREATING)?;
         self.until_whole().await?;
 
@@ -122,19 +122,19 @@ impl Servers {
     }
 
     /// Replaces the cluster with a copy of the kept one.
-    pub async fn start_copy(&mut self) -> Result<(), Failure> {
+    pub async fn start_copy(&mut self) -> Result<(), LabError> {
         self.clear()?;
         self.kept.copy_to(&self.layout).map_err(unusable(&self.layout.dir))?;
         self.read_secret()?;
         self.start(NO_TAKEOVER).await
     }
 
-    fn clear(&mut self) -> Result<(), Failure> {
+    fn clear(&mut self) -> Result<(), LabError> {
         self.stop();
         self.layout.clear().and_then(|()| self.layout.write_configs()).map_err(unusable(&self.layout.dir))
     }
 
-    fn read_secret(&mut self) -> Result<(), Failure> {
+    fn read_secret(&mut self) -> Result<(), LabError> {
         let text = std::fs::read_to_string(self.layout.secret()).map_err(unusable(&self.layout.dir))?;
         self.secret = text.trim().to_owned();
         Ok(())
@@ -147,7 +147,7 @@ impl Servers {
         self.children.kill();
     }
 
-    fn spawn(&mut self, is_wanted: impl Fn(&Member) -> bool, variables: &[(&str, &str)]) -> Result<(), Failure> {
+    fn spawn(&mut self, is_wanted: impl Fn(&Member) -> bool, variables: &[(&str, &str)]) -> Result<(), LabError> {
         for member in &self.layout.members {
             if is_wanted(member) && !self.children.is_running(&member.name) {
                 let pid = self.children.start_program(&self.program, &self.layout, member, variables)?;
@@ -158,7 +158,7 @@ impl Servers {
     }
 
     /// Returns when the cluster is at rest. The witnesses come last, or they would form a view with the fastest node.
-    async fn start(&mut self, variables: &[(&str, &str)]) -> Result<(), Failure> {
+    async fn start(&mut self, variables: &[(&str, &str)]) -> Result<(), LabError> {
         self.spawn(|member| member.kind == Kind::Node, variables)?;
         for node in self.layout.nodes() {
             self.until(async || has_metric(node, "lockstep_search_index_behind ").await).await?;
@@ -180,7 +180,7 @@ impl Servers {
         cpu_s() - before < RESTING_CORES
     }
 
-    async fn until_whole(&self) -> Result<(), Failure> {
+    async fn until_whole(&self) -> Result<(), LabError> {
         for gateway in self.gateways()? {
             let watch = self.watch(vec![gateway])?;
             self.until(async || watch.look().await.is_some_and(|seen| is_whole(&seen))).await?;
@@ -188,30 +188,30 @@ impl Servers {
         Ok(())
     }
 
-    async fn until(&self, is_ready: impl AsyncFn() -> bool) -> Result<(), Failure> {
+    async fn until(&self, is_ready: impl AsyncFn() -> bool) -> Result<(), LabError> {
         let begun = Instant::now();
         while !Box::pin(is_ready()).await {
             self.require_alive()?;
             if begun.elapsed() > TIMEOUT {
                 let dir = self.layout.dir.display();
-                return Err(Failure::new(format!("the cluster does not get ready; see the logs in {dir}")));
+                return Err(LabError::new(format!("the cluster does not get ready; see the logs in {dir}")));
             }
             sleep(LOOK).await;
         }
         Ok(())
     }
 
-    pub fn require_alive(&self) -> Result<(), Failure> {
+    pub fn require_alive(&self) -> Result<(), LabError> {
         let has_proc = Process::own().used().is_some();
         match self.processes.iter().find(|process| has_proc && process.used().is_none()) {
             Some(Process { name, .. }) => {
-                Err(Failure::new(format!("{name} has ended; see {}", self.layout.log(name).display())))
+                Err(LabError::new(format!("{name} has ended; see {}", self.layout.log(name).display())))
             }
             None => Ok(()),
         }
     }
 
-    fn watch(&self, gateways: Vec<Gateway>) -> Result<Watch, Failure> {
+    fn watch(&self, gateways: Vec<Gateway>) -> Result<Watch, LabError> {
         let token = self.token(0, Session::Phone);
         let clients = gateways.into_iter().map(|one| Client::of(vec![one]).with_token(&token));
         Ok(Watch::through(clients.collect::<Result<_, _>>()?))
@@ -225,7 +225,7 @@ impl Servers {
         format!("lst_{}-{person}-{}", self.secret, session as u8)
     }
 
-    pub fn gateways(&self) -> Result<Vec<Gateway>, Failure> {
+    pub fn gateways(&self) -> Result<Vec<Gateway>, LabError> {
         self.layout.gateways().map(|member| Ok(Gateway::parse(&member.url())?)).collect()
     }
 
@@ -239,14 +239,14 @@ impl Servers {
     }
 
     /// Asks the nodes, because the gateways may be too busy to tell it.
-    pub async fn primary(&self) -> Result<String, Failure> {
+    pub async fn primary(&self) -> Result<String, LabError> {
         for node in self.layout.nodes() {
             let page = metrics(node).await.unwrap_or_default();
             if let Some(id) = page.lines().find_map(|line| line.strip_prefix("lockstep_view_primary_node ")) {
                 return Ok(format!("node-{id}"));
             }
         }
-        Err(Failure::new("no node names the primary"))
+        Err(LabError::new("no node names the primary"))
     }
 
     pub async fn flushes(&self) -> Flushes {
@@ -270,17 +270,17 @@ impl Drop for Servers {
     }
 }
 
-fn unusable(dir: &Path) -> impl Fn(std::io::Error) -> Failure {
-    move |error| Failure::new(format!("{} cannot be used: {error}", dir.display()))
+fn unusable(dir: &Path) -> impl Fn(std::io::Error) -> LabError {
+    move |error| LabError::new(format!("{} cannot be used: {error}", dir.display()))
 }
 
-fn version_of(program: &Path) -> Result<String, Failure> {
+fn version_of(program: &Path) -> Result<String, LabError> {
     let shown = program.display();
     let output = Command::new(program).arg("--version").output();
-    let output = output.map_err(|error| Failure::new(format!("{shown} cannot be started: {error}")))?;
+    let output = output.map_err(|error| LabError::new(format!("{shown} cannot be started: {error}")))?;
     let version = String::from_utf8_lossy(&output.stdout).trim().to_owned();
     if !version.starts_with("lockstep ") {
-        return Err(Failure::new(format!("{shown} is not Lockstep: take another --program")));
+        return Err(LabError::new(format!("{shown} is not Lockstep: take another --program")));
     }
     Ok(version)
 }

@@ -4,7 +4,7 @@
 //! the segments of their stores end at the same places.
 
 use super::chart::{self, Chart, EVERYBODY, Kind};
-use super::founding::{accounts, conversation, reading};
+use super::founding::{accounts, opening, reading};
 use super::office::Office;
 use super::page::{Mirror, Page, Person};
 use super::phases::{PATIENCE, until};
@@ -33,12 +33,12 @@ fn token(person: usize, session: Session) -> String {
 }
 
 fn chart_of(people: usize, conversations: usize) -> Chart {
-    let mut chart = Chart { rooms: Vec::new(), joined: vec![Vec::new(); people] };
+    let mut chart = Chart { conversations: Vec::new(), joined: vec![Vec::new(); people] };
     chart.add(Kind::Everybody, &Vec::from_iter(0..people), false);
 
-    for room in Chart::of(PEOPLE_MIN, CONVERSATIONS_MIN).rooms {
-        if room.kind != Kind::Everybody && room.members.contains(&0) {
-            chart.add(room.kind, &room.members, room.changes_at_night);
+    for conversation in Chart::of(PEOPLE_MIN, CONVERSATIONS_MIN).conversations {
+        if conversation.kind != Kind::Everybody && conversation.members.contains(&0) {
+            chart.add(conversation.kind, &conversation.members, conversation.changes_at_night);
         }
     }
     for number in CONVERSATIONS_MIN..CONVERSATIONS_MAX {
@@ -75,8 +75,8 @@ impl SmallCompany {
             }
         }
 
-        for (seed, room) in self.office.chart.rooms.iter().enumerate() {
-            actions.extend(conversation(room, seed)?);
+        for (seed, conversation) in self.office.chart.conversations.iter().enumerate() {
+            actions.extend(opening(conversation, seed)?);
         }
         Ok(actions)
     }
@@ -84,16 +84,18 @@ impl SmallCompany {
     /// The operator's writes that mark all messages so far as read.
     pub fn reading(&self) -> Result<Vec<Action>, Invalid> {
         let mut actions = Vec::new();
-        for room in &self.office.chart.rooms {
-            actions.extend(reading(room)?);
+        for conversation in &self.office.chart.conversations {
+            actions.extend(reading(conversation)?);
         }
         Ok(actions)
     }
 
     /// A writer in each of the ten conversations that change at night. The public channels come first.
     pub fn night(&self) -> Vec<Person> {
-        let rooms = self.office.chart.rooms.iter().filter(|room| room.changes_at_night);
-        rooms.map(|room| self.person(room.members[1], Session::Phone, &room.key)).collect()
+        let conversations = self.office.chart.conversations.iter().filter(|conversation| conversation.changes_at_night);
+        conversations
+            .map(|conversation| self.person(conversation.members[1], Session::Phone, &conversation.key))
+            .collect()
     }
 
     fn person(&self, number: usize, session: Session, channel: &str) -> Person {
@@ -109,7 +111,7 @@ impl SmallCompany {
     pub async fn open(&mut self, number: usize, session: Session) {
         let is_return = matches!(session, Session::Return);
         let mirror = if is_return { self.pages[&number].mirror.take() } else { Mirror::default() };
-        let person = self.person(number, session, &self.office.chart.rooms[EVERYBODY].key);
+        let person = self.person(number, session, &self.office.chart.conversations[EVERYBODY].key);
 
         let page = Page::open(&self.office, number, person, mirror, Instant::now());
         self.settle(&page).await;

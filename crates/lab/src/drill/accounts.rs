@@ -2,7 +2,7 @@
 
 use super::answer::Names;
 use super::cluster::Cluster;
-use crate::Failure;
+use crate::LabError;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use lockstep_client::request::Encoder;
 use lockstep_client::{Client, Gateway};
@@ -21,7 +21,7 @@ pub struct Tokens(BTreeMap<String, String>);
 
 impl Tokens {
     /// Creates an account and a token for each client and user, and closes the cluster.
-    pub async fn close(cluster: &Cluster, clients: &[u32], users: &[String]) -> Result<Self, Failure> {
+    pub async fn close(cluster: &Cluster, clients: &[u32], users: &[String]) -> Result<Self, LabError> {
         cluster.run_command(&["user", "add", HOST, "--admin"]).await?;
         let others = clients.iter().map(|number| Names::user(*number)).chain([WATCHER.to_owned()]);
         let others = others.chain(users.iter().cloned()).map(|name| async move {
@@ -38,7 +38,7 @@ impl Tokens {
         self.0.get(user).map_or_else(|| Encoder::new(user), |token| Encoder::of(None, Some(token)))
     }
 
-    pub fn client(&self, user: &str, gateways: &[Gateway]) -> Result<Client, Failure> {
+    pub fn client(&self, user: &str, gateways: &[Gateway]) -> Result<Client, LabError> {
         let client = Client::of(gateways.to_vec());
         Ok(match self.0.get(user) {
             Some(token) => client.with_token(token)?,
@@ -47,7 +47,7 @@ impl Tokens {
     }
 }
 
-async fn token(cluster: &Cluster, user: String) -> Result<(String, String), Failure> {
+async fn token(cluster: &Cluster, user: String) -> Result<(String, String), LabError> {
     let token = cluster.run_command(&["token", "create", &user, "drill"]).await?;
     Ok((user, token))
 }

@@ -5,7 +5,9 @@
 
 use super::accounts::Tokens;
 use super::answer::{self, Names};
-use super::history::{Answer, Call, Channel, Client as Number, End, Id, Operation, Page, Post, Receipt, Recorder};
+use super::history::{
+    Answer, Channel, Client as Number, ClientRequest, End, Id, Operation, Page, Post, Receipt, Recorder,
+};
 use lockstep_chat::Refusal;
 use lockstep_client::Gateway;
 use lockstep_client::connection::{Connection, Trouble};
@@ -83,7 +85,7 @@ impl Shared {
         self.stops.get().is_some_and(|at| at.elapsed() > LAST_TIMEOUT)
     }
 
-    fn remember(&self, call: &Call) {
+    fn remember(&self, call: &ClientRequest) {
         if let (Operation::Post { .. }, [shown]) = (&call.operation, call.shown()) {
             let mut known = self.known.borrow_mut();
             known.push_back(shown.id);
@@ -178,7 +180,7 @@ impl Client {
             None if in_doubt => End::Unknown { at },
             None => End::Refused { at },
         };
-        self.note(Call { client: self.number, operation, called, end: end.clone(), tries, gateway });
+        self.note(ClientRequest { client: self.number, operation, called, end: end.clone(), tries, gateway });
         end
     }
 
@@ -187,7 +189,7 @@ impl Client {
         !operation.is_write() || self.is_impatient() || self.shared.is_long_over()
     }
 
-    fn note(&mut self, call: Call) {
+    fn note(&mut self, call: ClientRequest) {
         let own = match call.operation {
             Operation::Star { message, on } => Some((&mut self.stars, message, on)),
             Operation::React { message, on } => Some((&mut self.reactions, message, on)),
@@ -322,7 +324,7 @@ mod tests {
     }
 
     /// Makes one call to a fake gateway, which sends one answer of `script` on each connection.
-    async fn ended(script: &[&str], number: Number, operation: Operation) -> Call {
+    async fn ended(script: &[&str], number: Number, operation: Operation) -> ClientRequest {
         use std::io::{Read, Write};
         let listener = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
         let address = listener.local_addr().expect("its address");
@@ -352,7 +354,7 @@ mod tests {
     #[actix_rt::test]
     async fn a_write_is_in_doubt_from_the_first_try_that_may_have_had_an_effect() {
         let post = Operation::Post { channel: 0, post: 1 };
-        let kind = |call: &Call| match call.end {
+        let kind = |call: &ClientRequest| match call.end {
             End::Answered { .. } => "answered",
             End::Refused { .. } => "refused",
             End::Unknown { .. } => "unknown",

@@ -4,7 +4,7 @@
 use super::disk::SmallDisk;
 use super::links::Links;
 use super::watch::Watch;
-use crate::Failure;
+use crate::LabError;
 use crate::local::children::Children;
 use crate::local::layout::{Layout, Member};
 use lockstep_client::Gateway;
@@ -31,16 +31,16 @@ pub struct Cluster {
 
 impl Cluster {
     /// Finds free ports, writes the settings and starts the relays. Starts no process.
-    pub fn new(dir: &Path, nodes: u32, gateways: u32) -> Result<Self, Failure> {
+    pub fn new(dir: &Path, nodes: u32, gateways: u32) -> Result<Self, LabError> {
         let layout = crate::local::on_free_ports(|offset| Layout::new(dir, nodes, gateways, offset).relayed())?;
-        let newcomer = layout.newcomer().ok_or_else(|| Failure::new("there is no data node"))?;
-        let wrong = |e: std::io::Error| Failure::new(format!("the settings cannot be written: {e}"));
+        let newcomer = layout.newcomer().ok_or_else(|| LabError::new("there is no data node"))?;
+        let wrong = |e: std::io::Error| LabError::new(format!("the settings cannot be written: {e}"));
         layout.write_configs().map_err(wrong)?;
         layout.write_config(&newcomer).map_err(wrong)?;
         let links = Links::default();
         for member in layout.members.iter().chain([&newcomer]) {
             let Some((relay, listen)) = member.relay() else { continue };
-            let taken = |e| Failure::new(format!("no relay for {}: {e}", member.name));
+            let taken = |e| LabError::new(format!("no relay for {}: {e}", member.name));
             links
                 .relay(([127, 0, 0, 1], relay).into(), &member.name, ([127, 0, 0, 1], listen).into())
                 .map_err(taken)?;
@@ -54,21 +54,21 @@ impl Cluster {
     }
 
     /// Starts all processes, and waits until the view is complete.
-    pub async fn start(&mut self) -> Result<(), Failure> {
+    pub async fn start(&mut self) -> Result<(), LabError> {
         let names: Vec<_> = self.layout.members.iter().map(|member| member.name.clone()).collect();
         names.iter().try_for_each(|name| self.start_one(name))?;
         let is_whole = self.wait_until_whole(WIDE).await;
         is_whole
             .map(|_| ())
-            .ok_or_else(|| Failure::new(format!("the cluster does not serve after {} s", WIDE.as_secs())))
+            .ok_or_else(|| LabError::new(format!("the cluster does not serve after {} s", WIDE.as_secs())))
     }
 
     /// The process must not be running.
-    pub fn start_one(&mut self, name: &str) -> Result<(), Failure> {
+    pub fn start_one(&mut self, name: &str) -> Result<(), LabError> {
         self.children.reap();
         let all = self.layout.members.iter().chain([&self.newcomer]);
         let member = all.into_iter().find(|member| member.name == name);
-        let member = member.ok_or_else(|| Failure::new(format!("there is no {name}")))?;
+        let member = member.ok_or_else(|| LabError::new(format!("there is no {name}")))?;
         let file = self.fail_flush_file(name);
         self.children.start_with(&self.layout, member, &[(lockstep_console::FAIL_FLUSH_VARIABLE, &file)])?;
         Ok(())
@@ -115,7 +115,7 @@ impl Cluster {
     }
 
     /// Ends any fault: heals the links, resumes frozen processes and restarts dead ones.
-    pub fn restore(&mut self) -> Result<(), Failure> {
+    pub fn restore(&mut self) -> Result<(), LabError> {
         self.links.heal();
         self.children.reap();
         let names: Vec<_> = self.layout.members.iter().map(|member| member.name.clone()).collect();
@@ -142,14 +142,14 @@ impl Cluster {
 
     /// Runs a `lockstep` command with the settings of the first data node. Returns its stdout, or its stderr as the
     /// error.
-    pub async fn run_command(&self, arguments: &[&str]) -> Result<String, Failure> {
-        let wrong = |e: std::io::Error| Failure::new(format!("{arguments:?}: {e}"));
+    pub async fn run_command(&self, arguments: &[&str]) -> Result<String, LabError> {
+        let wrong = |e: std::io::Error| LabError::new(format!("{arguments:?}: {e}"));
         let program = std::env::current_exe().map_err(wrong)?;
         let config = self.layout.nodes().next().map(|member| member.config.clone()).unwrap_or_default();
         let mut command = tokio::process::Command::new(program);
         let output = command.args(arguments).arg("--config").arg(config).output().await.map_err(wrong)?;
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).trim().to_owned();
-        if output.status.success() { Ok(text(&output.stdout)) } else { Err(Failure::new(text(&output.stderr))) }
+        if output.status.success() { Ok(text(&output.stdout)) } else { Err(LabError::new(text(&output.stderr))) }
     }
 
     /// Kills all processes and unmounts the disk.

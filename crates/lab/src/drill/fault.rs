@@ -120,7 +120,7 @@ pub enum Who {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Fault {
+pub struct DrillFault {
     pub kind: Kind,
     pub who: Who,
     /// Excludes the time that it takes to inject the fault.
@@ -147,9 +147,9 @@ impl Deck {
 }
 
 impl Iterator for Deck {
-    type Item = Fault;
+    type Item = DrillFault;
 
-    fn next(&mut self) -> Option<Fault> {
+    fn next(&mut self) -> Option<DrillFault> {
         if self.left.is_empty() {
             self.left.clone_from(&self.kinds);
             self.random.shuffle(&mut self.left);
@@ -158,7 +158,7 @@ impl Iterator for Deck {
         let (is_primary, highest) = (self.random.bool(), self.random.bool());
         let who = if is_primary { Who::Primary } else { Who::Replica { highest } };
         let lasts = Duration::from_millis(self.random.u64(LASTS_MS));
-        Some(Fault { kind, who, lasts, other_way: self.random.bool() })
+        Some(DrillFault { kind, who, lasts, other_way: self.random.bool() })
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! The checker sees these reads too. This module adds counts for the report, such as the number of lost posts.
 
-use super::history::{Answer, Call, Client, End, Flag, Id, Operation, Post};
+use super::history::{Answer, Client, ClientRequest, End, Flag, Id, Operation, Post};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,7 +26,7 @@ pub struct Shows {
 /// The final messages, each with its id, post and flags.
 pub type Kept = Vec<(Id, Option<Post>, Box<[Flag]>)>;
 
-pub fn count(gateway: &str, calls: &[Call], kept: &Kept) -> Shows {
+pub fn count(gateway: &str, calls: &[ClientRequest], kept: &Kept) -> Shows {
     let mut places: BTreeMap<Post, Vec<Id>> = BTreeMap::new();
     kept.iter().filter_map(|(id, post, _)| Some((*id, (*post)?))).for_each(|(id, post)| {
         places.entry(post).or_default().push(id);
@@ -60,10 +60,10 @@ mod tests {
     use super::super::history::{Moment, Shown};
     use super::*;
 
-    fn posted(client: Client, post: Post, called: u64, end: fn(Moment, Answer) -> End) -> Call {
+    fn posted(client: Client, post: Post, called: u64, end: fn(Moment, Answer) -> End) -> ClientRequest {
         let shown = Shown { id: Id(called), post: Some(post), channel: Some(0), by: Some(client), flags: [].into() };
         let end = end(Moment(called + 1), Answer::Message(shown));
-        Call {
+        ClientRequest {
             client,
             operation: Operation::Post { channel: 0, post },
             called: Moment(called),

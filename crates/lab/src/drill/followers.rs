@@ -4,8 +4,8 @@
 //! order. All followers are the same user, so they must also receive the same event ids.
 
 use super::accounts::{Tokens, WATCHER};
-use super::history::{Answer, Call, End, Id, Operation};
-use crate::Failure;
+use super::history::{Answer, ClientRequest, End, Id, Operation};
+use crate::LabError;
 use lockstep_client::{Event, Events, Gateway};
 use lockstep_protocol::feed::Position;
 use lockstep_protocol::ids::Timestamp;
@@ -69,7 +69,7 @@ impl Followed {
 
 impl Followers {
     /// Opens all streams. Every follower must receive all posts from now on.
-    pub async fn begin(gateways: &[Gateway], tokens: &Tokens) -> Result<Self, Failure> {
+    pub async fn begin(gateways: &[Gateway], tokens: &Tokens) -> Result<Self, LabError> {
         let (mut all, mut tasks) = (Vec::new(), Vec::new());
         for number in 0..EACH * gateways.len() {
             let place = number % gateways.len();
@@ -77,15 +77,15 @@ impl Followers {
             all.push((gateways[place].name().to_owned(), told.clone()));
             let client = tokens.client(WATCHER, gateways)?.patient_for(TIMEOUT);
             let mut events = client.follow(&[], None).beginning_at(place);
-            events.begin().await.map_err(|error| Failure::new(format!("no events: {error}")))?;
+            events.begin().await.map_err(|error| LabError::new(format!("no events: {error}")))?;
             tasks.push(actix_rt::spawn(follow(events, told)));
         }
         Ok(Self { all, tasks })
     }
 
     /// Waits until each follower has the last acknowledged post, and compares its events with `calls`.
-    pub async fn finish(self, calls: &[Call], limit: Duration) -> Vec<Followed> {
-        let posted = |call: &Call| match (&call.operation, &call.end) {
+    pub async fn finish(self, calls: &[ClientRequest], limit: Duration) -> Vec<Followed> {
+        let posted = |call: &ClientRequest| match (&call.operation, &call.end) {
             (Operation::Post { .. }, End::Answered { answer: Answer::Message(shown), .. }) => Some(shown.id),
             _ => None,
         };

@@ -8,7 +8,7 @@
 use super::accounts::{HOST, Tokens};
 use super::client::Shared;
 use super::cluster::{LOOK, WIDE};
-use crate::Failure;
+use crate::LabError;
 use actix_rt::task::JoinHandle;
 use lockstep_client::call::{self, Call, Page};
 use lockstep_client::{ChannelChange, Client, Error, Events, OneMessage, fresh_key};
@@ -98,7 +98,7 @@ pub struct Guests {
 
 impl Guests {
     /// Creates the channel and starts a task for each guest.
-    pub async fn begin(shared: &Rc<Shared>) -> Result<Self, Failure> {
+    pub async fn begin(shared: &Rc<Shared>) -> Result<Self, LabError> {
         let found = Rc::<RefCell<Private>>::default();
         let word = format!("whisper-{}", shared.names.run);
         let host = Rc::new(client(&shared.tokens, HOST, shared)?);
@@ -112,7 +112,7 @@ impl Guests {
             let through = |gateway| shared.tokens.client(&name, std::slice::from_ref(gateway));
             let clients = shared.gateways.iter().map(through).map(|client| Ok(client?.patient_for(WIDE)));
             let guest = Guest {
-                clients: clients.collect::<Result<_, Failure>>()?,
+                clients: clients.collect::<Result<_, LabError>>()?,
                 name: name.clone(),
                 host: host.clone(),
                 channel: channel.clone(),
@@ -129,15 +129,15 @@ impl Guests {
     }
 
     /// Waits until all guests have ended their last visit.
-    pub async fn finish(self) -> Result<Private, Failure> {
+    pub async fn finish(self) -> Result<Private, LabError> {
         for task in self.tasks {
-            task.await.map_err(|e| Failure::new(format!("a guest ended: {e}")))?;
+            task.await.map_err(|e| LabError::new(format!("a guest ended: {e}")))?;
         }
         Ok(self.found.take())
     }
 }
 
-fn client(tokens: &Tokens, name: &str, shared: &Shared) -> Result<Client, Failure> {
+fn client(tokens: &Tokens, name: &str, shared: &Shared) -> Result<Client, LabError> {
     Ok(tokens.client(name, &shared.gateways)?.patient_for(WIDE))
 }
 

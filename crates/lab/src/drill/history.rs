@@ -171,7 +171,7 @@ pub enum End {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Call {
+pub struct ClientRequest {
     pub client: Client,
     pub operation: Operation,
     /// When its first try was sent.
@@ -183,7 +183,7 @@ pub struct Call {
     pub gateway: usize,
 }
 
-impl Call {
+impl ClientRequest {
     /// The latest time at which the call can take effect.
     pub fn returned(&self) -> Moment {
         match self.end {
@@ -221,7 +221,7 @@ impl Call {
 pub struct Recorder {
     begun: Instant,
     last: Moment,
-    calls: Vec<Call>,
+    calls: Vec<ClientRequest>,
 }
 
 impl Recorder {
@@ -236,12 +236,12 @@ impl Recorder {
         self.last
     }
 
-    pub fn add(&mut self, call: Call) {
+    pub fn add(&mut self, call: ClientRequest) {
         self.calls.push(call);
     }
 
     /// The finished calls, in the order in which they ended.
-    pub fn calls(&self) -> &[Call] {
+    pub fn calls(&self) -> &[ClientRequest] {
         &self.calls
     }
 }

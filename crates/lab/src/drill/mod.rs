@@ -34,7 +34,7 @@ mod stage;
 pub(crate) mod watch;
 mod wire;
 
-use crate::Failure;
+use crate::LabError;
 use crate::local::layout::{GATEWAYS_MAX, Layout, NODES_MAX};
 use crate::local::{lock, make_dir, refuse_survivors, write_secret};
 use crate::random_hex;
@@ -122,10 +122,10 @@ pub fn run(arguments: &Arguments) -> ExitCode {
     }
 }
 
-fn drill(arguments: &Arguments) -> Result<Report, Failure> {
+fn drill(arguments: &Arguments) -> Result<Report, LabError> {
     let plan = plan(arguments)?;
     make_dir(&arguments.dir)?;
-    let dir = arguments.dir.canonicalize().map_err(|e| Failure::new(format!("{}: {e}", arguments.dir.display())))?;
+    let dir = arguments.dir.canonicalize().map_err(|e| LabError::new(format!("{}: {e}", arguments.dir.display())))?;
     let layout = Layout::new(&dir, arguments.data_nodes, arguments.gateways, 0);
     let _lock = lock(&layout)?;
     refuse_survivors(&layout)?;
@@ -136,17 +136,17 @@ fn drill(arguments: &Arguments) -> Result<Report, Failure> {
         let mut stops = Stops::new()?;
         tokio::select! {
             report = stage::run(&mut cluster, &plan) => report,
-            () = stops.next() => Err(Failure::new("it was told to stop")),
-            () = until_gone() => Err(Failure::new("nobody reads what it prints any more")),
+            () = stops.next() => Err(LabError::new("it was told to stop")),
+            () = until_gone() => Err(LabError::new("nobody reads what it prints any more")),
         }
     })
 }
 
-fn plan(arguments: &Arguments) -> Result<Plan, Failure> {
+fn plan(arguments: &Arguments) -> Result<Plan, LabError> {
     let seconds = |name: &str, seconds: f64| {
-        Duration::try_from_secs_f64(seconds).map_err(|e| Failure::new(format!("{name} {seconds}: {e}")))
+        Duration::try_from_secs_f64(seconds).map_err(|e| LabError::new(format!("{name} {seconds}: {e}")))
     };
-    let drawn = || Ok::<_, Failure>(u64::from_str_radix(&random_hex(4)?, 16).unwrap_or_default());
+    let drawn = || Ok::<_, LabError>(u64::from_str_radix(&random_hex(4)?, 16).unwrap_or_default());
     let kinds = if arguments.faults.is_empty() { KINDS.to_vec() } else { arguments.faults.clone() };
     Ok(Plan {
         kinds,
@@ -162,12 +162,12 @@ fn plan(arguments: &Arguments) -> Result<Plan, Failure> {
 }
 
 /// Deletes the files of an earlier drill. Refuses to delete a cluster that another command created.
-fn clear(layout: &Layout) -> Result<(), Failure> {
+fn clear(layout: &Layout) -> Result<(), LabError> {
     let dir = layout.dir.display();
-    let wrong = |e: std::io::Error| Failure::new(format!("{dir} cannot be cleared: {e}"));
+    let wrong = |e: std::io::Error| LabError::new(format!("{dir} cannot be cleared: {e}"));
     let mark = layout.dir.join(MARK);
     if !mark.exists() && layout.members.iter().any(|member| layout.dir.join(&member.name).exists()) {
-        return Err(Failure::new(format!("{dir} holds a cluster that no drill has made: take another --dir")));
+        return Err(LabError::new(format!("{dir} holds a cluster that no drill has made: take another --dir")));
     }
     std::fs::write(&mark, "What lies here is deleted by the next drill.\n").map_err(wrong)?;
     layout.clear().map_err(wrong)

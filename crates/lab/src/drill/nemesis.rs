@@ -4,8 +4,8 @@
 //! wiped only after a view without its node serves. Then the other nodes hold all the data.
 
 use super::cluster::{Cluster, LOOK, WIDE, node_name};
-use super::fault::{Fault, Kind, Who};
-use crate::Failure;
+use super::fault::{DrillFault, Kind, Who};
+use crate::LabError;
 use nix::sys::signal::Signal;
 use std::time::{Duration, Instant};
 
@@ -19,7 +19,7 @@ const STUTTER: (Duration, Duration) = (Duration::from_millis(300), Duration::fro
 /// Injects a fault, waits for its duration, and ends it. Writes the names of the affected processes to `target`.
 ///
 /// Fails if the fault cannot be injected, or if the cluster does not react as it must.
-pub async fn strike(cluster: &mut Cluster, fault: &Fault, target: &mut String) -> Result<(), Failure> {
+pub async fn strike(cluster: &mut Cluster, fault: &DrillFault, target: &mut String) -> Result<(), LabError> {
     let names = names(cluster, fault).await?;
     *target = names.join(", ");
     match fault.kind {
@@ -55,9 +55,9 @@ pub async fn strike(cluster: &mut Cluster, fault: &Fault, target: &mut String) -
 }
 
 /// The processes that the fault hits.
-async fn names(cluster: &Cluster, fault: &Fault) -> Result<Vec<String>, Failure> {
+async fn names(cluster: &Cluster, fault: &DrillFault) -> Result<Vec<String>, LabError> {
     let nodes: Vec<_> = cluster.layout.nodes().map(|member| member.number).collect();
-    let seen = cluster.watch.look().await.ok_or_else(|| Failure::new("no gateway tells how the cluster is"))?;
+    let seen = cluster.watch.look().await.ok_or_else(|| LabError::new("no gateway tells how the cluster is"))?;
     let one = chosen(&nodes, seen.primary, fault.who);
     let gateways = || cluster.layout.gateways().map(|member| member.name.clone());
     let numbers: Vec<u32> = match fault.kind {
@@ -108,7 +108,7 @@ async fn stutter(cluster: &Cluster, names: &[String], lasts: Duration) {
     }
 }
 
-async fn cut(cluster: &Cluster, fault: &Fault, names: &[String], target: &mut String) {
+async fn cut(cluster: &Cluster, fault: &DrillFault, names: &[String], target: &mut String) {
     let all = cluster.layout.members.iter().map(|member| member.name.clone());
     let others: Vec<_> = all.filter(|name| !names.contains(name)).collect();
     match (fault.kind, fault.other_way) {
@@ -126,78 +126,78 @@ async fn cut(cluster: &Cluster, fault: &Fault, names: &[String], target: &mut St
 }
 
 /// The file appears with its text, because an empty one makes a flush fail.
-fn set_flush_fault(cluster: &Cluster, names: &[String], text: &str) -> Result<(), Failure> {
+fn set_flush_fault(cluster: &Cluster, names: &[String], text: &str) -> Result<(), LabError> {
     for name in names {
         let file = cluster.fail_flush_file(name);
         let draft = file.with_extension("new");
         let written = std::fs::write(&draft, text).and_then(|()| std::fs::rename(&draft, &file));
-        written.map_err(|e| Failure::new(format!("{}: {e}", file.display())))?;
+        written.map_err(|e| LabError::new(format!("{}: {e}", file.display())))?;
     }
     Ok(())
 }
 
-async fn failed_flush(cluster: &mut Cluster, names: &[String], lasts: Duration) -> Result<(), Failure> {
+async fn failed_flush(cluster: &mut Cluster, names: &[String], lasts: Duration) -> Result<(), LabError> {
     set_flush_fault(cluster, names, "")?;
     ends_by_itself(cluster, names).await?;
     tokio::time::sleep(lasts).await;
     Ok(())
 }
 
-async fn ends_by_itself(cluster: &mut Cluster, names: &[String]) -> Result<(), Failure> {
+async fn ends_by_itself(cluster: &mut Cluster, names: &[String]) -> Result<(), LabError> {
     if cluster.wait_until_ended(names).await {
         return Ok(());
     }
-    Err(Failure::new(format!("{} goes on with a disk that fails", names.join(", "))))
+    Err(LabError::new(format!("{} goes on with a disk that fails", names.join(", "))))
 }
 
-async fn full_disk(cluster: &mut Cluster, names: &[String], lasts: Duration) -> Result<(), Failure> {
-    let no_disk = || Failure::new("there is no small disk");
-    let wrong = |e: std::io::Error| Failure::new(format!("the small disk: {e}"));
+async fn full_disk(cluster: &mut Cluster, names: &[String], lasts: Duration) -> Result<(), LabError> {
+    let no_disk = || LabError::new("there is no small disk");
+    let wrong = |e: std::io::Error| LabError::new(format!("the small disk: {e}"));
     cluster.disk.as_ref().ok_or_else(no_disk)?.fill().map_err(wrong)?;
     ends_by_itself(cluster, names).await?;
     tokio::time::sleep(lasts).await;
     cluster.disk.as_ref().ok_or_else(no_disk)?.empty().map_err(wrong)
 }
 
-async fn join_and_leave(cluster: &mut Cluster, lasts: Duration) -> Result<(), Failure> {
+async fn join_and_leave(cluster: &mut Cluster, lasts: Duration) -> Result<(), LabError> {
     let number = cluster.newcomer.number;
     let name = node_name(number);
     cluster.start_one(&name)?;
     let joined = cluster.watch.wait_until(WIDE, |seen| seen.serves && seen.replicas.contains(&number)).await;
-    joined.ok_or_else(|| Failure::new(format!("{name} has not joined after {} s", WIDE.as_secs())))?;
+    joined.ok_or_else(|| LabError::new(format!("{name} has not joined after {} s", WIDE.as_secs())))?;
     tokio::time::sleep(lasts).await;
     cluster.run_command(&["remove", &number.to_string()]).await?;
     let names = [name];
     if !cluster.wait_until_ended(&names).await {
-        return Err(Failure::new(format!("{} was removed and has not ended", names[0])));
+        return Err(LabError::new(format!("{} was removed and has not ended", names[0])));
     }
-    cluster.wipe(&names[0]).map_err(|e| Failure::new(format!("{} cannot be wiped: {e}", names[0])))
+    cluster.wipe(&names[0]).map_err(|e| LabError::new(format!("{} cannot be wiped: {e}", names[0])))
 }
 
-async fn wipe(cluster: &mut Cluster, names: &[String], lasts: Duration) -> Result<(), Failure> {
+async fn wipe(cluster: &mut Cluster, names: &[String], lasts: Duration) -> Result<(), LabError> {
     cluster.kill(names).await;
     let is_without =
         |seen: &super::watch::Seen| seen.serves && !seen.replicas.iter().any(|node| names.contains(&node_name(*node)));
     let gone = cluster.watch.wait_until(WIDE, is_without).await;
-    gone.ok_or_else(|| Failure::new(format!("no view without {} serves", names.join(", "))))?;
+    gone.ok_or_else(|| LabError::new(format!("no view without {} serves", names.join(", "))))?;
     for name in names {
-        cluster.wipe(name).map_err(|e| Failure::new(format!("{name} cannot be wiped: {e}")))?;
+        cluster.wipe(name).map_err(|e| LabError::new(format!("{name} cannot be wiped: {e}")))?;
     }
     tokio::time::sleep(lasts).await;
     Ok(())
 }
 
-async fn rolling_restart(cluster: &mut Cluster, names: &[String]) -> Result<(), Failure> {
+async fn rolling_restart(cluster: &mut Cluster, names: &[String]) -> Result<(), LabError> {
     for name in names {
         let one = [name.clone()];
         cluster.signal(&one, Signal::SIGTERM);
         if !cluster.wait_until_ended(&one).await {
-            return Err(Failure::new(format!("{name} was asked to stop and has not ended")));
+            return Err(LabError::new(format!("{name} was asked to stop and has not ended")));
         }
         cluster.start_one(name)?;
         tokio::time::sleep(LOOK).await;
         let whole = cluster.wait_until_whole(WIDE).await;
-        whole.ok_or_else(|| Failure::new(format!("{name} has not returned after {} s", WIDE.as_secs())))?;
+        whole.ok_or_else(|| LabError::new(format!("{name} has not returned after {} s", WIDE.as_secs())))?;
     }
     Ok(())
 }

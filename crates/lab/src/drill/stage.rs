@@ -8,16 +8,16 @@ use super::checker::{self, Verdict};
 use super::client::{Client, Shared};
 use super::cluster::{Cluster, LOOK, WIDE};
 use super::disk::SmallDisk;
-use super::fault::{Deck, Fault, Kind};
+use super::fault::{Deck, DrillFault, Kind};
 use super::finale::{self, Kept, Shows};
 use super::followers::{Followed, Followers};
 use super::guests::{self, Guests};
-use super::history::{Answer, Call, Channel, End, Moment, Operation, Page};
+use super::history::{Answer, Channel, ClientRequest, End, Moment, Operation, Page};
 use super::report::{Report, Round, Second, ViewSeen, ms};
 use super::scribe::{self, Content};
 use super::watch::Watch;
 use super::{Plan, nemesis};
-use crate::Failure;
+use crate::LabError;
 use crate::random_hex;
 use actix_rt::task::JoinHandle;
 use lockstep_client::{Change, Gateway};
@@ -43,7 +43,7 @@ struct Drill<'a> {
 }
 
 /// Fails only if the drill cannot run. Violations go into the report.
-pub async fn run(cluster: &mut Cluster, plan: &Plan) -> Result<Report, Failure> {
+pub async fn run(cluster: &mut Cluster, plan: &Plan) -> Result<Report, LabError> {
     let (kinds, skipped) = possible(cluster, &plan.kinds);
     say(plan, &format!("Seed {}. Starting {} in {} ...", plan.seed, name(cluster), cluster.layout.dir.display()));
     cluster.start().await?;
@@ -63,13 +63,13 @@ pub async fn run(cluster: &mut Cluster, plan: &Plan) -> Result<Report, Failure> 
     tokio::time::sleep(CALM).await;
     drill.shared.stop();
     for client in clients {
-        client.await.map_err(|e| Failure::new(format!("a client ended: {e}")))?;
+        client.await.map_err(|e| LabError::new(format!("a client ended: {e}")))?;
     }
     let private = match guests {
         Some(guests) => Some(guests.finish().await?),
         None => None,
     };
-    let content = writing.await.map_err(|e| Failure::new(format!("the scribe ended: {e}")))?;
+    let content = writing.await.map_err(|e| LabError::new(format!("the scribe ended: {e}")))?;
     say(plan, "Reading everything back ...");
     let alerts = judged(alerting).await;
     let (gateways, mut troubles) = drill.last_reads(cluster).await;
@@ -87,13 +87,13 @@ pub async fn run(cluster: &mut Cluster, plan: &Plan) -> Result<Report, Failure> 
     Ok(Report { private, content, alerts: alerts.ok().flatten(), ..report })
 }
 
-async fn judged(alerting: Option<JoinHandle<Result<Escalations, Failure>>>) -> Result<Option<Escalations>, Failure> {
+async fn judged(alerting: Option<JoinHandle<Result<Escalations, LabError>>>) -> Result<Option<Escalations>, LabError> {
     let Some(task) = alerting else { return Ok(None) };
-    task.await.map_err(|e| Failure::new(format!("their source ended: {e}")))?.map(Some)
+    task.await.map_err(|e| LabError::new(format!("their source ended: {e}")))?.map(Some)
 }
 
 /// Closes the cluster, and gives every client a token.
-async fn close(cluster: &mut Cluster, plan: &Plan) -> Result<Tokens, Failure> {
+async fn close(cluster: &mut Cluster, plan: &Plan) -> Result<Tokens, LabError> {
     say(plan, "Making accounts ...");
     let gateways = cluster.gateways();
     let last = (0..gateways.len()).map(|gateway| last_reader(plan.clients, gateways.len(), gateway));
@@ -138,13 +138,13 @@ fn possible(cluster: &mut Cluster, kinds: &[Kind]) -> (Vec<Kind>, Vec<String>) {
 }
 
 impl Drill<'_> {
-    async fn open_channels(&self, cluster: &Cluster) -> Result<(), Failure> {
+    async fn open_channels(&self, cluster: &Cluster) -> Result<(), LabError> {
         let first = self.shared.channel_count();
         for channel in first..first + CHANNELS {
             let (name, begun) = (self.shared.names.channel(channel), Instant::now());
             while !cluster.watch.create_channel(&name).await {
                 if begun.elapsed() > WIDE {
-                    return Err(Failure::new(format!("channel {name} cannot be created")));
+                    return Err(LabError::new(format!("channel {name} cannot be created")));
                 }
                 tokio::time::sleep(LOOK).await;
             }
@@ -168,7 +168,7 @@ impl Drill<'_> {
         }
     }
 
-    async fn round(&self, cluster: &mut Cluster, fault: &Fault) -> Round {
+    async fn round(&self, cluster: &mut Cluster, fault: &DrillFault) -> Round {
         let number = u32::try_from(self.rounds.len() + 1).unwrap_or(u32::MAX);
         let mut round = Round { number, fault: fault.kind.name(), ..Round::default() };
         let opened = self.open_channels(cluster).await;
@@ -241,10 +241,10 @@ impl Drill<'_> {
         followed: Vec<Followed>,
         troubles: Vec<String>,
         views: Vec<ViewSeen>,
-    ) -> Result<Report, Failure> {
+    ) -> Result<Report, LabError> {
         let record = self.shared.record.borrow();
         let (calls, begun) = (record.calls(), Instant::now());
-        let verdict = checker::check(calls).map_err(|malformed| Failure::new(malformed.to_string()))?;
+        let verdict = checker::check(calls).map_err(|malformed| LabError::new(malformed.to_string()))?;
         let check_ms = ms(begun.elapsed());
         let Verdict { violations, found, judged, unknown, refused, choices } = verdict;
         Ok(Report {
@@ -284,7 +284,7 @@ fn line(round: &Round) -> String {
 }
 
 /// The time by which every gateway had answered a write that began after `since`.
-fn served(calls: &[Call], since: Moment, gateways: usize) -> Option<Moment> {
+fn served(calls: &[ClientRequest], since: Moment, gateways: usize) -> Option<Moment> {
     let first = |gateway: usize| {
         let answered = calls.iter().filter(|call| {
             call.gateway == gateway
@@ -292,13 +292,13 @@ fn served(calls: &[Call], since: Moment, gateways: usize) -> Option<Moment> {
                 && call.operation.is_write()
                 && matches!(call.end, End::Answered { .. })
         });
-        answered.map(Call::ended).min()
+        answered.map(ClientRequest::ended).min()
     };
     (0..gateways).map(first).collect::<Option<Vec<_>>>()?.into_iter().max()
 }
 
 /// The longest time without an answered write between these moments. Milliseconds.
-fn stall(calls: &[Call], from_ms: u64, to_ms: u64) -> u64 {
+fn stall(calls: &[ClientRequest], from_ms: u64, to_ms: u64) -> u64 {
     let answered = calls.iter().filter(|call| call.operation.is_write() && matches!(call.end, End::Answered { .. }));
     let mut moments: Vec<_> = answered.map(|call| call.ended().0 / 1_000).filter(|at| *at <= to_ms).collect();
     moments.extend([from_ms, to_ms]);
@@ -307,8 +307,8 @@ fn stall(calls: &[Call], from_ms: u64, to_ms: u64) -> u64 {
 }
 
 /// Counts the calls by the second in which they ended.
-fn load(calls: &[Call]) -> Vec<Second> {
-    let at = |call: &Call| usize::try_from(call.ended().0 / 1_000_000).unwrap_or(0);
+fn load(calls: &[ClientRequest]) -> Vec<Second> {
+    let at = |call: &ClientRequest| usize::try_from(call.ended().0 / 1_000_000).unwrap_or(0);
     let mut load = vec![Second::default(); calls.iter().map(at).max().map_or(0, |last| last + 1)];
     for call in calls {
         let second = &mut load[at(call)];
@@ -374,10 +374,10 @@ mod tests {
     use super::*;
 
     /// An answered post. The times are in milliseconds.
-    fn post(gateway: usize, called: u64, at: u64) -> Call {
+    fn post(gateway: usize, called: u64, at: u64) -> ClientRequest {
         let end = End::Answered { at: Moment(at * 1_000), answer: Answer::NotFound, receipt: None };
         let called = Moment(called * 1_000);
-        Call { client: 0, operation: Operation::Post { channel: 0, post: 0 }, called, end, tries: 1, gateway }
+        ClientRequest { client: 0, operation: Operation::Post { channel: 0, post: 0 }, called, end, tries: 1, gateway }
     }
 
     #[test]

@@ -5,7 +5,7 @@
 
 use super::LOOK;
 use super::layout::{Kind, Layout, Member, member_of, running};
-use crate::Failure;
+use crate::LabError;
 use lockstep_console::output::say;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -62,7 +62,7 @@ impl Children {
     }
 
     /// Starts a member and prints its pid.
-    pub fn start(&mut self, layout: &Layout, member: &Member) -> Result<(), Failure> {
+    pub fn start(&mut self, layout: &Layout, member: &Member) -> Result<(), LabError> {
         let pid = self.start_with(layout, member, &[])?;
         say(format_args!("    {:<10} pid {pid:<7} {}", member.name, member.config.display()));
         Ok(())
@@ -74,7 +74,7 @@ impl Children {
         layout: &Layout,
         member: &Member,
         variables: &[(&str, &Path)],
-    ) -> Result<u32, Failure> {
+    ) -> Result<u32, LabError> {
         self.start_program(&own_program()?, layout, member, variables)
     }
 
@@ -85,8 +85,8 @@ impl Children {
         layout: &Layout,
         member: &Member,
         variables: &[(&str, impl AsRef<OsStr> + Copy)],
-    ) -> Result<u32, Failure> {
-        let wrong = |e: std::io::Error| Failure::new(format!("{} cannot be started: {e}", member.name));
+    ) -> Result<u32, LabError> {
+        let wrong = |e: std::io::Error| LabError::new(format!("{} cannot be started: {e}", member.name));
         std::fs::create_dir_all(layout.dir.join(&member.name)).map_err(wrong)?;
         let log = File::options().create(true).append(true).open(layout.log(&member.name)).map_err(wrong)?;
         let mut command = Command::new(program);
@@ -204,8 +204,8 @@ impl Children {
     }
 }
 
-pub fn own_program() -> Result<PathBuf, Failure> {
-    std::env::current_exe().map_err(|error| Failure::new(format!("this program cannot find its own file: {error}")))
+pub fn own_program() -> Result<PathBuf, LabError> {
+    std::env::current_exe().map_err(|error| LabError::new(format!("this program cannot find its own file: {error}")))
 }
 
 fn ending(status: ExitStatus) -> String {

@@ -6,7 +6,7 @@ pub mod children;
 mod files;
 pub mod layout;
 
-use crate::{Failure, random_hex};
+use crate::{LabError, random_hex};
 use layout::Layout;
 use std::fs::File;
 use std::net::TcpListener;
@@ -20,22 +20,22 @@ const OFFSET_STEP: usize = 401;
 /// The polling interval.
 const LOOK: Duration = Duration::from_millis(200);
 
-pub fn make_dir(dir: &Path) -> Result<(), Failure> {
-    std::fs::create_dir_all(dir).map_err(|e| Failure::new(format!("{} cannot be made: {e}", dir.display())))
+pub fn make_dir(dir: &Path) -> Result<(), LabError> {
+    std::fs::create_dir_all(dir).map_err(|e| LabError::new(format!("{} cannot be made: {e}", dir.display())))
 }
 
 /// Allows only one demo in a directory. The lock ends with the process.
-pub fn lock(layout: &Layout) -> Result<File, Failure> {
+pub fn lock(layout: &Layout) -> Result<File, LabError> {
     let path = layout.dir.join("demo.lock");
-    let file = File::create(&path).map_err(|e| Failure::new(format!("{} cannot be made: {e}", path.display())))?;
+    let file = File::create(&path).map_err(|e| LabError::new(format!("{} cannot be made: {e}", path.display())))?;
     let dir = layout.dir.display();
-    let held = |_| Failure::new(format!("another demo runs in {dir}: stop it first, or take another --dir"));
+    let held = |_| LabError::new(format!("another demo runs in {dir}: stop it first, or take another --dir"));
     file.try_lock().map_err(held)?;
     Ok(file)
 }
 
 /// Fails if processes of an earlier, killed demo still run. They still hold their directories.
-pub fn refuse_survivors(layout: &Layout) -> Result<(), Failure> {
+pub fn refuse_survivors(layout: &Layout) -> Result<(), LabError> {
     let survivors = layout.survivors();
     if survivors.is_empty() {
         return Ok(());
@@ -43,14 +43,14 @@ pub fn refuse_survivors(layout: &Layout) -> Result<(), Failure> {
     let names: Vec<_> = survivors.iter().map(|(name, pid)| format!("{name} (pid {pid})")).collect();
     let pids: Vec<_> = survivors.iter().map(|(_, pid)| pid.to_string()).collect();
     let (names, pids) = (names.join(", "), pids.join(" "));
-    Err(Failure::new(format!("of an earlier demo there still run {names}. Stop them: kill {pids}")))
+    Err(LabError::new(format!("of an earlier demo there still run {names}. Stop them: kill {pids}")))
 }
 
 /// Writes a random secret that only this user can read. Keeps an existing one.
-pub fn write_secret(path: &Path) -> Result<(), Failure> {
+pub fn write_secret(path: &Path) -> Result<(), LabError> {
     use std::io::Write;
     use std::os::unix::fs::OpenOptionsExt;
-    let wrong = |e: std::io::Error| Failure::new(format!("{} cannot be written: {e}", path.display()));
+    let wrong = |e: std::io::Error| LabError::new(format!("{} cannot be written: {e}", path.display()));
     if path.exists() {
         return Ok(());
     }
@@ -59,9 +59,9 @@ pub fn write_secret(path: &Path) -> Result<(), Failure> {
 }
 
 /// The layout of the first port offset that is free.
-pub fn on_free_ports(layout: impl Fn(u32) -> Layout) -> Result<Layout, Failure> {
+pub fn on_free_ports(layout: impl Fn(u32) -> Layout) -> Result<Layout, LabError> {
     let free = OFFSETS.step_by(OFFSET_STEP).map(layout).find(is_free);
-    free.ok_or_else(|| Failure::new("there are not enough free ports on 127.0.0.1"))
+    free.ok_or_else(|| LabError::new("there are not enough free ports on 127.0.0.1"))
 }
 
 /// Whether all ports of this layout are free, including those of the relays and the newcomer.

@@ -14,7 +14,7 @@ use lockstep_chat::{
 };
 use lockstep_gateway::auth::seals::Sealed;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
-use lockstep_gateway::error::{ApiError, Code, Failure};
+use lockstep_gateway::error::{ApiError, Code, ServiceError};
 use lockstep_parse::names;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -138,7 +138,7 @@ async fn open(context: &Context<'_>, url: &Url) -> Result<(Request, String), Api
     let api = context.api;
     let policy = context.read_or_empty(ReadAssistantPolicy).await?;
     let require_allowed = |host: &str| {
-        let forbidden = Failure::Operation(Refusal::Agent(AgentRefusal::Forbidden).into());
+        let forbidden = ServiceError::Operation(Refusal::Agent(AgentRefusal::Forbidden).into());
         policy.allows(host).then_some(()).ok_or(forbidden)
     };
     let issuer = issuer(api, Some(url.origin().ascii_serialization()));

@@ -8,7 +8,7 @@ use actix_web::{HttpRequest, web};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{CreateGrant, ReadToken, RevokeToken};
 use lockstep_gateway::auth::secrets;
-use lockstep_gateway::error::{ApiError, Failure};
+use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_gateway::http::headers;
 use lockstep_gateway::http::{body, caller};
 use lockstep_gateway::state::ClientApi;
@@ -50,7 +50,7 @@ fn check(form: &Form<'_>, binding: &Binding) -> Result<(), OauthError> {
     Ok(())
 }
 
-fn refused(failure: Failure) -> OauthError {
+fn refused(failure: ServiceError) -> OauthError {
     let error = ApiError::from(failure);
     if error.status().is_client_error() { invalid_grant(error.detail()) } else { error.into() }
 }

@@ -3,7 +3,7 @@
 use super::{Outcome, Refused, Session, Tool, id};
 use data_encoding::BASE64;
 use lockstep_chat::{Invalid, PART_BYTES_MAX, Refusal};
-use lockstep_gateway::error::{ApiError, Failure};
+use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_parse::file_type::IMAGES;
 use lockstep_parse::names;
 use lockstep_protocol::ids::Timestamp;
@@ -63,7 +63,7 @@ impl Tool for ReadFile {
         let state = session.context.read(lockstep_chat::ReadFile { id }).await?;
         let info = state.file.info;
         if state.received < info.bytes {
-            return Err(Failure::Operation(Refusal::FileNotFound(id).into()).into());
+            return Err(ServiceError::Operation(Refusal::FileNotFound(id).into()).into());
         }
         let link = format!("{}/v1/files/{id}", session.context.api.url);
         let mut result = json!({ "name": info.name, "type": info.kind, "bytes": info.bytes, "link": link });

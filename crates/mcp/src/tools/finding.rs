@@ -12,7 +12,7 @@ use lockstep_chat::{
 };
 use lockstep_gateway::actions::search::terms_of;
 use lockstep_gateway::endpoint::parameters::Value as _;
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::json::Id;
 use lockstep_parse::names;
 use lockstep_parse::search_terms::Matching;
@@ -222,7 +222,7 @@ impl Tool for ReadPerson {
         let find =
             FindUsers { words: None, names: Some(vec![user.clone()]), filter: UserFilter::All, channel: None, window };
         let found = session.context.read(find).await?.found.pop();
-        let found = found.ok_or_else(|| Failure::Operation(Refusal::UserNotFound(user.clone()).into()))?;
+        let found = found.ok_or_else(|| ServiceError::Operation(Refusal::UserNotFound(user.clone()).into()))?;
         Ok(Outcome { count: 1, words: names::status(user.as_str()), ..Outcome::of(&person(&found.profile)) })
     }
 }

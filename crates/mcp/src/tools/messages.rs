@@ -170,13 +170,13 @@ impl<'a> Replies<'a> {
     /// `after` is the message before the page.
     pub fn of(url: &str, page: &'a MessagePage, after: Timestamp) -> Self {
         let mut bytes = 0;
-        let has_room = |reply: &Brief<'_>| {
-            let had_room = bytes < PAGE_BYTES_MAX;
+        let has_space = |reply: &Brief<'_>| {
+            let had_space = bytes < PAGE_BYTES_MAX;
             bytes += serde_json::to_vec(reply).map_or(PAGE_BYTES_MAX, |json| json.len());
-            had_room
+            had_space
         };
         let all = page.messages.iter().map(|reply| Brief::new(url, reply, page.notes_of(reply.id), Form::InThread));
-        let replies = Vec::from_iter(all.take_while(has_room));
+        let replies = Vec::from_iter(all.take_while(has_space));
         let has_more = page.has_more || replies.len() < page.messages.len();
         let last = Id(replies.last().map_or(after, Brief::id));
         Self { replies, last_seen_id: (!has_more).then_some(last), next_cursor: has_more.then_some(last) }

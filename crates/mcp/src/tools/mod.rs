@@ -10,7 +10,7 @@ mod messages;
 mod reading;
 mod writing;
 
-use crate::protocol::Fault;
+use crate::protocol::RpcError;
 use futures_util::future::LocalBoxFuture;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Activity, ChannelName, Invalid, Label, Token, TokenKind};
@@ -183,10 +183,10 @@ fn record(session: &Session<'_>, tool: &Entry, outcome: &mut Outcome) {
 }
 
 /// An error that a model can act on is a result. Only a token that no longer holds fails the request.
-pub async fn call(session: &Session<'_>, (name, arguments): (&str, &str)) -> Result<Result<Value, Fault>, ApiError> {
+pub async fn call(session: &Session<'_>, (name, arguments): (&str, &str)) -> Result<Result<Value, RpcError>, ApiError> {
     let Some(tool) = TOOLS.iter().find(|tool| tool.name == name) else {
         let all = TOOLS.map(|tool| tool.name).join(", ");
-        return Ok(Err(Fault::unknown_tool(format!("there is no such tool; choose one of {all}"))));
+        return Ok(Err(RpcError::unknown_tool(format!("there is no such tool; choose one of {all}"))));
     };
     let result = match (tool.run)(session, arguments).await {
         Ok(mut outcome) => {

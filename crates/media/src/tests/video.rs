@@ -1,8 +1,8 @@
 //! Lip sync, and the start and the pause of cameras.
 
-use super::{Call, LISTENS, SPEAKS, pictures};
+use super::{LISTENS, SPEAKS, Scene, pictures};
 use crate::client::{Received, Timing};
-use crate::control::{RoomId, SessionId};
+use crate::control::{CallKey, SessionId};
 use crate::signalling::{Notice, PageState, View};
 use std::time::Duration;
 
@@ -21,7 +21,7 @@ fn tells_of_weakness(received: &Received) -> bool {
 
 #[test]
 fn a_late_camera_and_a_drifting_voice_share_a_stream_and_a_clock() {
-    let mut call = Call::with(&[PageState { camera: true, ..LISTENS }, SPEAKS]);
+    let mut call = Scene::with(&[PageState { camera: true, ..LISTENS }, SPEAKS]);
     let sender = &mut call.guests[0].client;
     sender.video_delay = Duration::from_millis(300);
     sender.sound_interval = Duration::from_micros(19_900);
@@ -42,13 +42,13 @@ fn a_late_camera_and_a_drifting_voice_share_a_stream_and_a_clock() {
 
 #[test]
 fn a_listener_who_begins_to_look_has_the_budget_for_a_screen_and_a_camera() {
-    let mut call = Call::with(&[SPEAKS, PageState { view: View::None, ..LISTENS }]);
+    let mut call = Scene::with(&[SPEAKS, PageState { view: View::None, ..LISTENS }]);
     call.run(6_000);
     call.guests[0].client.page_state = PageState { camera: true, screen: true, ..SPEAKS };
     call.run(300);
 
     // The first plan must do with the estimate from before, because a busy browser can spoil the next probe.
-    let estimate = call.server.room(RoomId(1)).members[&SessionId(1)].peer.estimate;
+    let estimate = call.server.call(CallKey(1)).members[&SessionId(1)].peer.estimate;
     call.guests[1].estimate = Some(estimate);
     call.guests[1].client.page_state.view = View::Small;
 
@@ -58,7 +58,7 @@ fn a_listener_who_begins_to_look_has_the_budget_for_a_screen_and_a_camera() {
 
 #[test]
 fn only_a_lasting_shortage_is_called_weak() {
-    let mut call = Call::with(&[PageState { camera: true, ..LISTENS }, LISTENS]);
+    let mut call = Scene::with(&[PageState { camera: true, ..LISTENS }, LISTENS]);
 
     for (estimate, time_ms, is_weak) in [(0, 2_000, false), (600_000, 300, false), (0, 2_500, false), (0, 1_000, true)]
     {
@@ -69,7 +69,7 @@ fn only_a_lasting_shortage_is_called_weak() {
 
 #[test]
 fn padding_stands_in_for_a_paused_camera_and_ends_with_the_pause() {
-    let mut call = Call::with(&[PageState { camera: true, ..LISTENS }, PageState { view: View::Small, ..LISTENS }]);
+    let mut call = Scene::with(&[PageState { camera: true, ..LISTENS }, PageState { view: View::Small, ..LISTENS }]);
 
     let [paused, flowing] = [0, 600_000].map(|estimate| {
         call.guests[1].estimate = Some(estimate);

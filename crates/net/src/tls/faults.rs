@@ -2,7 +2,7 @@
 
 use std::io;
 use tokio_rustls::rustls::pki_types::pem;
-use tokio_rustls::rustls::{AlertDescription as Alert, CertificateError as Fault, Error};
+use tokio_rustls::rustls::{AlertDescription as Alert, CertificateError, Error};
 
 const COPY: &str = "Copy the whole file again";
 
@@ -46,24 +46,27 @@ pub fn of_certificate(error: &Error) -> String {
     let Error::InvalidCertificate(fault) = error else { return error.to_string() };
     match fault {
         // All authorities of `lockstep init` have the same name, so only the signature tells them apart.
-        Fault::UnknownIssuer | Fault::BadSignature => {
+        CertificateError::UnknownIssuer | CertificateError::BadSignature => {
             "the certificate is not signed by an authority in `cluster.tls_authority`. All processes need \
              certificates of one authority"
                 .to_owned()
         }
-        Fault::NotValidForName | Fault::NotValidForNameContext { .. } => {
+        CertificateError::NotValidForName | CertificateError::NotValidForNameContext { .. } => {
             format!("the certificate is for another host ({fault}). Sign one for the host in the address")
         }
-        Fault::Expired | Fault::ExpiredContext { .. } | Fault::NotValidYet | Fault::NotValidYetContext { .. } => {
+        CertificateError::Expired
+        | CertificateError::ExpiredContext { .. }
+        | CertificateError::NotValidYet
+        | CertificateError::NotValidYetContext { .. } => {
             format!("the certificate is not valid now ({fault}). Renew it, or set the clocks")
         }
         // rustls has no variant for this error of webpki.
-        Fault::Other(other) if format!("{other:?}").contains("CaUsedAsEndEntity") => {
+        CertificateError::Other(other) if format!("{other:?}").contains("CaUsedAsEndEntity") => {
             "the certificate is that of an authority. Let the authority sign one for the process, with \
              basicConstraints=CA:FALSE"
                 .to_owned()
         }
-        Fault::BadEncoding => format!("the certificate is damaged. {COPY}"),
+        CertificateError::BadEncoding => format!("the certificate is damaged. {COPY}"),
         other => format!("the certificate is invalid ({other}). Sign a new one"),
     }
 }

@@ -6,7 +6,7 @@ mod transport;
 pub use renewal::{Advice, advice};
 pub use transport::RETRY_AFTER_MAX_S;
 
-use crate::fault::{Fault, Next, Step};
+use crate::error::{Next, OutgoingError, Step};
 use crate::http::{Policy, root_cause};
 use instant_acme::{
     Account, AuthorizationStatus, ChallengeType, Error, Identifier, NewAccount, NewOrder, Order, OrderStatus, Problem,
@@ -42,9 +42,9 @@ pub async fn order(
     account: Option<&str>,
     former_chain: Option<&str>,
     keep: impl AsyncFn(Keep),
-) -> Result<(String, String), Fault> {
+) -> Result<(String, String), OutgoingError> {
     policy.refuse_rehearsal(&wanted.host)?;
-    policy.tls().map_err(|cause| Fault::new(&wanted.host, Step::Tls, cause))?;
+    policy.tls().map_err(|cause| OutgoingError::new(&wanted.host, Step::Tls, cause))?;
     let transport = Transport::new(policy, wanted);
     let ordered = async {
         let account = sign_in(wanted, transport.clone(), account, &keep).await?;
@@ -113,17 +113,20 @@ async fn prove(order: &mut Order, keep: &impl AsyncFn(Keep)) -> Result<(), Error
 }
 
 /// The remedy comes first, because a long cause is cut.
-fn explain(wanted: &Wanted, error: &Error, pause: Duration) -> Fault {
+fn explain(wanted: &Wanted, error: &Error, pause: Duration) -> OutgoingError {
     let Error::Api(Problem { r#type, detail, .. }) = error else {
         let cause = root_cause(error);
         let directory = &wanted.directory;
         let remedy = "check `acme.directory`, `outgoing.tls_authority`, and this machine's access to the internet";
         let text = format!("the authority at {directory} gives no usable answer; {remedy} ({cause})");
-        return Fault::new(&wanted.host, Step::Connection, text).then(Next::Retry(pause));
+        return OutgoingError::new(&wanted.host, Step::Connection, text).then(Next::Retry(pause));
     };
     let kind = r#type.as_deref().and_then(|name| name.rsplit(':').next()).unwrap_or_default();
-    let fault =
-        Fault::new(&wanted.host, Step::Answer, format!("{} ({})", remedy(kind), detail.as_deref().unwrap_or(kind)));
+    let fault = OutgoingError::new(
+        &wanted.host,
+        Step::Answer,
+        format!("{} ({})", remedy(kind), detail.as_deref().unwrap_or(kind)),
+    );
     fault.then(if kind == "accountDoesNotExist" { Next::Forget } else { Next::Retry(pause) })
 }
 

@@ -8,7 +8,7 @@ mod versions;
 
 pub use address::BucketAddress;
 
-use crate::fault::{Fault, Next, Step};
+use crate::error::{Next, OutgoingError, Step};
 use crate::http::{Client, Method, Policy};
 use crate::secret::Secret;
 use bytes::Bytes;
@@ -89,7 +89,7 @@ impl Bucket {
     }
 
     /// "read" or "list", if the server allows that without a key. The test writes one object into `folder`, and deletes it.
-    pub async fn public_right(&self, folder: &str) -> Result<Option<&'static str>, Fault> {
+    pub async fn public_right(&self, folder: &str) -> Result<Option<&'static str>, OutgoingError> {
         const CONTENT: &str = "lockstep-test-of-privacy";
         let name = format!("{folder}/{CONTENT}");
         self.put(&name, Bytes::from(CONTENT)).await?;
@@ -106,15 +106,15 @@ impl Bucket {
         Ok(is_listed?.then_some("list"))
     }
 
-    async fn shows(&self, url: &Url, text: &str) -> Result<bool, Fault> {
+    async fn shows(&self, url: &Url, text: &str) -> Result<bool, OutgoingError> {
         let answer = self.final_answer("read", Method::GET, url, None, LISTING_BYTES_MAX).await?;
         Ok(answer.status().is_success() && String::from_utf8_lossy(answer.body()).contains(text))
     }
 
-    pub async fn put(&self, name: &str, bytes: Bytes) -> Result<(), Fault> {
+    pub async fn put(&self, name: &str, bytes: Bytes) -> Result<(), OutgoingError> {
         // This thread may also serve clients.
         let body = tokio::task::spawn_blocking(move || Body::new(bytes)).await;
-        let body = body.map_err(|_| Fault::new(self.host(), Step::Connection, "the upload was interrupted"))?;
+        let body = body.map_err(|_| OutgoingError::new(self.host(), Step::Connection, "the upload was interrupted"))?;
 
         let key = self.key(name);
         let mut action = self.bucket.put_object(Some(&self.credentials), &key);
@@ -126,19 +126,19 @@ impl Bucket {
     }
 
     /// `None` if the object is missing.
-    pub async fn get(&self, name: &str, bytes_max: usize) -> Result<Option<Vec<u8>>, Fault> {
+    pub async fn get(&self, name: &str, bytes_max: usize) -> Result<Option<Vec<u8>>, OutgoingError> {
         let url = self.bucket.get_object(Some(&self.credentials), &self.key(name)).sign(SIGNATURE_LIFE);
         self.send("read", Method::GET, &url, None, bytes_max).await
     }
 
     /// A missing object is no fault.
-    pub async fn delete(&self, name: &str) -> Result<(), Fault> {
+    pub async fn delete(&self, name: &str) -> Result<(), OutgoingError> {
         let url = self.bucket.delete_object(Some(&self.credentials), &self.key(name)).sign(SIGNATURE_LIFE);
         self.send("delete", Method::DELETE, &url, None, LISTING_BYTES_MAX).await.map(drop)
     }
 
     /// The sizes of the objects in a folder, by the rest of their names.
-    pub async fn list(&self, folder: &str) -> Result<BTreeMap<String, u64>, Fault> {
+    pub async fn list(&self, folder: &str) -> Result<BTreeMap<String, u64>, OutgoingError> {
         let mut all = self.page(folder, None).await?;
         while let Some(next) = all.next {
             let page = self.page(folder, Some(next)).await?;
@@ -149,7 +149,7 @@ impl Bucket {
     }
 
     /// A part of `list`. `cursor` is the `next` of the previous part.
-    pub async fn page(&self, folder: &str, cursor: Option<Cursor>) -> Result<Page, Fault> {
+    pub async fn page(&self, folder: &str, cursor: Option<Cursor>) -> Result<Page, OutgoingError> {
         let prefix = format!("{folder}/");
         let whole_prefix = self.key(&prefix);
         let token = cursor.as_ref().map(|cursor| cursor.token.as_str());
@@ -165,14 +165,14 @@ impl Bucket {
     }
 
     /// A token that comes again would make the listing endless.
-    fn advance(&self, cursor: Option<Cursor>, token: Option<String>) -> Result<Option<Cursor>, Fault> {
+    fn advance(&self, cursor: Option<Cursor>, token: Option<String>) -> Result<Option<Cursor>, OutgoingError> {
         let Some(token) = token else { return Ok(None) };
         let mut seen = cursor.map(|cursor| cursor.seen).unwrap_or_default();
         if seen.insert(token.clone()) { Ok(Some(Cursor { token, seen })) } else { Err(self.unexpected()) }
     }
 
     /// The folders that have objects, and whose names have this beginning.
-    pub async fn folders(&self, beginning: &str) -> Result<Vec<String>, Fault> {
+    pub async fn folders(&self, beginning: &str) -> Result<Vec<String>, OutgoingError> {
         let mut action = self.bucket.list_objects_v2(Some(&self.credentials));
         action.with_prefix(self.key(beginning));
         action.with_delimiter("/");
@@ -196,12 +196,12 @@ impl Bucket {
         }
     }
 
-    async fn read_listing(&self, url: &Url) -> Result<ListObjectsV2Response, Fault> {
+    async fn read_listing(&self, url: &Url) -> Result<ListObjectsV2Response, OutgoingError> {
         let xml = self.send("list", Method::GET, url, None, LISTING_BYTES_MAX).await?.unwrap_or_default();
         ListObjectsV2::parse_response(&String::from_utf8_lossy(&xml)).map_err(|_| self.unexpected())
     }
 
-    fn name<'k>(&self, key: &'k str) -> Result<&'k str, Fault> {
+    fn name<'k>(&self, key: &'k str) -> Result<&'k str, OutgoingError> {
         key.strip_prefix(&self.prefix).ok_or_else(|| self.unexpected())
     }
 
@@ -222,10 +222,10 @@ impl Bucket {
         action.sign(SIGNATURE_LIFE)
     }
 
-    fn unexpected(&self) -> Fault {
+    fn unexpected(&self) -> OutgoingError {
         let cause =
             "its answer is not that of an S3 server; check the port, and write the address as https://HOST/BUCKET";
-        Fault::new(self.host(), Step::Answer, cause)
+        OutgoingError::new(self.host(), Step::Answer, cause)
     }
 
     /// `None` for a missing object. `verb` names the right that the request needs.
@@ -236,7 +236,7 @@ impl Bucket {
         url: &Url,
         body: Option<&Body>,
         bytes_max: usize,
-    ) -> Result<Option<Vec<u8>>, Fault> {
+    ) -> Result<Option<Vec<u8>>, OutgoingError> {
         let answer = self.final_answer(verb, method, url, body, bytes_max).await?;
         if answer.status().is_success() {
             return Ok(Some(answer.into_body()));
@@ -254,7 +254,7 @@ impl Bucket {
         url: &Url,
         body: Option<&Body>,
         bytes_max: usize,
-    ) -> Result<Response<Vec<u8>>, Fault> {
+    ) -> Result<Response<Vec<u8>>, OutgoingError> {
         let header = body.map(|body| (CONTENT_MD5, body.checksum.as_str()));
         let bytes = body.map(|body| body.bytes.clone()).unwrap_or_default();
 

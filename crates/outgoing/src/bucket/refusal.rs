@@ -2,7 +2,7 @@
 //!
 //! Servers use different codes for one cause, so the rules also read the server's own sentence.
 
-use crate::fault::{Fault, Next, Step};
+use crate::error::{Next, OutgoingError, Step};
 use http::header::DATE;
 use std::time::SystemTime;
 
@@ -55,7 +55,7 @@ impl Refusal {
         self.element("Code") == Some("NoSuchKey")
     }
 
-    pub fn explain(&self, host: &str, verb: &str) -> Fault {
+    pub fn explain(&self, host: &str, verb: &str) -> OutgoingError {
         let code = self.element("Code").unwrap_or_default();
         let said = format!("{} {code} {}", self.status, self.element("Message").unwrap_or_default());
         let says = |words: &[&str]| words.iter().any(|word| said.to_lowercase().contains(word));
@@ -78,11 +78,15 @@ impl Refusal {
         } else if code == "AccessDenied" {
             format!("the access key may not {verb} objects in this bucket; give it this right")
         } else if is_server_fault(self.status) {
-            return Fault::new(host, Step::Answer, format!("the server has a fault at the moment ({})", said.trim()));
+            return OutgoingError::new(
+                host,
+                Step::Answer,
+                format!("the server has a fault at the moment ({})", said.trim()),
+            );
         } else {
             format!("the server refuses to {verb} objects; check the address and its port")
         };
-        Fault::new(host, Step::Answer, format!("{advice} ({})", said.trim())).then(Next::GiveUp)
+        OutgoingError::new(host, Step::Answer, format!("{advice} ({})", said.trim())).then(Next::GiveUp)
     }
 }
 

@@ -39,7 +39,7 @@ async fn a_closed_connection_is_told_in_plain_words() {
     assert!(plain.cause.starts_with("the server does not answer"), "{plain}");
 
     let said = "the connection broke: peer closed connection without sending TLS close_notify: a link";
-    assert_eq!(Fault::new(&plain.host, Step::Connection, said), plain);
+    assert_eq!(OutgoingError::new(&plain.host, Step::Connection, said), plain);
 }
 
 #[actix_rt::test]

@@ -2,7 +2,7 @@
 
 use super::refusal::{Refusal, element};
 use super::{Bucket, LISTING_BYTES_MAX, SIGNATURE_LIFE};
-use crate::fault::Fault;
+use crate::error::OutgoingError;
 use crate::http::Method;
 use http::StatusCode;
 use rusty_s3::S3Action;
@@ -13,7 +13,7 @@ const VERB: &str = "list the versions of";
 
 impl Bucket {
     /// The names with this beginning that have an earlier version, but no current one.
-    pub async fn deleted_but_kept(&self, beginning: &str) -> Result<BTreeSet<String>, Fault> {
+    pub async fn deleted_but_kept(&self, beginning: &str) -> Result<BTreeSet<String>, OutgoingError> {
         let mut action = self.bucket.get_object(Some(&self.credentials), "");
         action.query_mut().insert("versions", "");
         action.query_mut().insert("prefix", self.key(beginning));
@@ -43,7 +43,7 @@ impl Bucket {
     }
 
     /// `None` from a server without versions, such as Garage.
-    async fn read_versions(&self, url: &Url) -> Result<Option<String>, Fault> {
+    async fn read_versions(&self, url: &Url) -> Result<Option<String>, OutgoingError> {
         let answer = self.final_answer(VERB, Method::GET, url, None, LISTING_BYTES_MAX).await?;
         if answer.status() == StatusCode::NOT_IMPLEMENTED {
             return Ok(None);
@@ -56,7 +56,7 @@ impl Bucket {
         if xml.contains("</ListVersionsResult>") { Ok(Some(xml)) } else { Err(self.unexpected()) }
     }
 
-    fn required<'x>(&self, xml: &'x str, name: &str) -> Result<&'x str, Fault> {
+    fn required<'x>(&self, xml: &'x str, name: &str) -> Result<&'x str, OutgoingError> {
         element(xml, name).ok_or_else(|| self.unexpected())
     }
 }

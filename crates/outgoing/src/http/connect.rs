@@ -4,7 +4,7 @@
 
 use super::socket::Socket;
 use super::{CONNECT_TIMEOUT, Policy, TIMEOUT};
-use crate::fault::{Fault, Next, Step};
+use crate::error::{Next, OutgoingError, Step};
 use futures_util::future::BoxFuture;
 use futures_util::stream::FuturesUnordered;
 use futures_util::{FutureExt, StreamExt};
@@ -40,10 +40,10 @@ pub(crate) struct Connector(pub(crate) Arc<Policy>);
 
 impl tower_service::Service<Uri> for Connector {
     type Response = Stream;
-    type Error = Fault;
-    type Future = BoxFuture<'static, Result<Stream, Fault>>;
+    type Error = OutgoingError;
+    type Future = BoxFuture<'static, Result<Stream, OutgoingError>>;
 
-    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Fault>> {
+    fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), OutgoingError>> {
         Poll::Ready(Ok(()))
     }
 
@@ -53,7 +53,7 @@ impl tower_service::Service<Uri> for Connector {
 }
 
 /// The handshake needs a timeout of its own: the library goes on with a connection that its request no longer needs.
-async fn connect(policy: Arc<Policy>, uri: Uri, handshake_max: Duration) -> Result<Stream, Fault> {
+async fn connect(policy: Arc<Policy>, uri: Uri, handshake_max: Duration) -> Result<Stream, OutgoingError> {
     let has_tls = uri.scheme_str() != Some("http");
     let host = uri.host().unwrap_or_default();
     let port = uri.port_u16().unwrap_or(if has_tls { 443 } else { 80 });
@@ -61,17 +61,17 @@ async fn connect(policy: Arc<Policy>, uri: Uri, handshake_max: Duration) -> Resu
     if !has_tls {
         return Ok(MaybeHttpsStream::Http(stream));
     }
-    let failed = |error: String| Fault::new(host, Step::Tls, format!("TLS failed: {error}"));
+    let failed = |error: String| OutgoingError::new(host, Step::Tls, format!("TLS failed: {error}"));
     let name = server_name(host).map_err(|error| failed(error.to_string()))?;
     let secured = TlsConnector::from(policy.tls().map_err(failed)?).connect(name, TokioIo::new(stream));
     let secured = timeout(handshake_max, secured).await.map_err(|_| failed("the server does not answer".to_owned()))?;
     Ok(MaybeHttpsStream::Https(TokioIo::new(secured.map_err(|error| failed(error.to_string()))?)))
 }
 
-async fn open(policy: &Policy, host: &str, port: u16, has_tls: bool) -> Result<Socket, Fault> {
+async fn open(policy: &Policy, host: &str, port: u16, has_tls: bool) -> Result<Socket, OutgoingError> {
     policy.refuse_rehearsal(host)?;
     if let Some(cause) = &policy.defect {
-        return Err(Fault::new(host, Step::Connection, cause));
+        return Err(OutgoingError::new(host, Step::Connection, cause));
     }
 
     let is_background = policy.is_background;
@@ -93,11 +93,12 @@ async fn open(policy: &Policy, host: &str, port: u16, has_tls: bool) -> Result<S
         }
     };
 
-    let unreached = |error| Fault::new(host, Step::Connection, format!("cannot connect to port {port}: {error}"));
+    let unreached =
+        |error| OutgoingError::new(host, Step::Connection, format!("cannot connect to port {port}: {error}"));
     Ok(Socket { stream: opened.map_err(unreached)?, is_forwarded: proxy.is_some() && !has_tls })
 }
 
-fn with_lookup_remedy(mut fault: Fault) -> Fault {
+fn with_lookup_remedy(mut fault: OutgoingError) -> OutgoingError {
     if fault.next != Next::GiveUp {
         fault.cause.push_str("; if only the proxy can, use `lockstep set allowed-hosts`, or outgoing.proxy_resolves");
     }

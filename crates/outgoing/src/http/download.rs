@@ -1,7 +1,7 @@
 //! Reads a large answer in parts. The timeout counts for each part.
 
 use super::{Body, Client, Method, TIMEOUT, is_framed, retry_after};
-use crate::fault::{Fault, Step};
+use crate::error::{OutgoingError, Step};
 use futures_util::StreamExt;
 use http::header::{CONTENT_TYPE, LOCATION, SET_COOKIE};
 use std::time::Duration;
@@ -24,13 +24,13 @@ pub struct Download {
     parts: Body,
 }
 
-pub(super) fn silent(host: &str) -> Fault {
-    Fault::new(host, Step::Answer, format!("nothing came for {} s", SILENCE_MAX.as_secs()))
+pub(super) fn silent(host: &str) -> OutgoingError {
+    OutgoingError::new(host, Step::Answer, format!("nothing came for {} s", SILENCE_MAX.as_secs()))
 }
 
 impl Download {
     /// `None` after the last part.
-    pub async fn next_part(&mut self) -> Result<Option<Vec<u8>>, Fault> {
+    pub async fn next_part(&mut self) -> Result<Option<Vec<u8>>, OutgoingError> {
         let part = timeout(SILENCE_MAX, self.parts.next()).await.map_err(|_| silent(&self.host))?;
         Ok(part.transpose()?.map(Vec::from))
     }
@@ -38,11 +38,15 @@ impl Download {
 
 impl Client {
     /// Any status is a `Download`. The caller limits its size.
-    pub async fn download(&self, address: &str) -> Result<Download, Fault> {
+    pub async fn download(&self, address: &str) -> Result<Download, OutgoingError> {
         self.download_with(address, &[]).await
     }
 
-    pub(crate) async fn download_with(&self, address: &str, headers: &[(&str, &str)]) -> Result<Download, Fault> {
+    pub(crate) async fn download_with(
+        &self,
+        address: &str,
+        headers: &[(&str, &str)],
+    ) -> Result<Download, OutgoingError> {
         let url = self.policy.parse(address)?;
         let host = url.host_str().unwrap_or_default();
         let sent = timeout(SILENCE_MAX, self.request((Method::GET, &url), headers, Default::default()));

@@ -2,7 +2,7 @@
 
 use super::download::{SILENCE_MAX, silent};
 use super::{Client, Method};
-use crate::fault::{Fault, Step};
+use crate::error::{OutgoingError, Step};
 use bytes::Bytes;
 use futures_util::StreamExt;
 use std::time::Duration;
@@ -21,7 +21,7 @@ impl Client {
         headers: &[(&str, &str)],
         body: Bytes,
         bytes_max: usize,
-    ) -> Result<http::Response<Vec<u8>>, Fault> {
+    ) -> Result<http::Response<Vec<u8>>, OutgoingError> {
         let host = url.host_str().unwrap_or_default();
         let patience = SILENCE_MAX + Duration::from_secs((body.len() / BYTES_PER_S_MIN) as u64);
         let sent = timeout(patience, self.request((method, url), headers, body)).await;
@@ -29,7 +29,7 @@ impl Client {
         let mut bytes = Vec::new();
         while let Some(part) = timeout(SILENCE_MAX, parts.next()).await.map_err(|_| silent(host))?.transpose()? {
             if bytes.len() + part.len() > bytes_max {
-                return Err(Fault::new(host, Step::Answer, format!("its answer has over {bytes_max} bytes")));
+                return Err(OutgoingError::new(host, Step::Answer, format!("its answer has over {bytes_max} bytes")));
             }
             bytes.extend_from_slice(&part);
         }

@@ -10,7 +10,7 @@ mod wire;
 pub use entry::{LdapGroup, LdapPerson};
 
 use crate::Secret;
-use crate::fault::{Fault, Step};
+use crate::error::{OutgoingError, Step};
 use crate::http::Policy;
 use entry::Entry;
 use ldap3::ldap_escape;
@@ -69,17 +69,17 @@ impl Server {
         self.login_attribute.as_deref().map_or_else(|| vec!["sAMAccountName", "uid"], |name| vec![name])
     }
 
-    fn people_in(&self, entries: &[Entry]) -> Result<Vec<LdapPerson>, Fault> {
+    fn people_in(&self, entries: &[Entry]) -> Result<Vec<LdapPerson>, OutgoingError> {
         let people = entries.iter().filter_map(|entry| LdapPerson::of(entry, &self.logins()).transpose());
         people.collect::<Result<_, _>>().map_err(|cause| self.unusable(cause))
     }
 
     /// The server has answered, but has left something out.
-    fn unusable(&self, cause: String) -> Fault {
-        Fault::new(&self.host(), Step::Answer, cause)
+    fn unusable(&self, cause: String) -> OutgoingError {
+        OutgoingError::new(&self.host(), Step::Answer, cause)
     }
 
-    fn fault(&self, error: &WireError, step: Step) -> Fault {
+    fn fault(&self, error: &WireError, step: Step) -> OutgoingError {
         let cause = match error {
             WireError::Refused { code, .. } => match *code {
                 3 | 4 | 11 => "the server has cut the list at its limit; raise the limit for this account".to_owned(),
@@ -92,7 +92,7 @@ impl Server {
             },
             other => other.to_string(),
         };
-        Fault::new(&self.host(), step, cause)
+        OutgoingError::new(&self.host(), step, cause)
     }
 
     /// A connection on which the handshake of TLS comes next.
@@ -138,28 +138,34 @@ pub struct Ldap<'a> {
 
 impl<'a> Ldap<'a> {
     /// The operator chose the server, so its host may be private.
-    pub async fn connect(server: &'a Server, policy: &Policy) -> Result<Self, Fault> {
+    pub async fn connect(server: &'a Server, policy: &Policy) -> Result<Self, OutgoingError> {
         let host = server.host();
         policy.refuse_rehearsal(&host)?;
         let stream = server.open().await.map_err(|error| server.fault(&error, Step::Connection))?;
-        let stream = server.secure(stream, policy).await.map_err(|cause| Fault::new(&host, Step::Tls, cause))?;
+        let stream =
+            server.secure(stream, policy).await.map_err(|cause| OutgoingError::new(&host, Step::Tls, cause))?;
         let mut wire = Wire::new(BufReader::new(stream));
         wire.bind(&server.bind_dn, &server.password.0).await.map_err(|error| server.fault(&error, Step::SignIn))?;
         Ok(Self { server, wire })
     }
 
-    async fn search(&mut self, place: (&str, Scope), filter: &str, names: Vec<&str>) -> Result<Vec<Entry>, Fault> {
+    async fn search(
+        &mut self,
+        place: (&str, Scope),
+        filter: &str,
+        names: Vec<&str>,
+    ) -> Result<Vec<Entry>, OutgoingError> {
         self.wire.search(place, filter, &names).await.map_err(|error| self.server.fault(&error, Step::Answer))
     }
 
-    async fn search_people(&mut self, filter: &str) -> Result<Vec<Entry>, Fault> {
+    async fn search_people(&mut self, filter: &str) -> Result<Vec<Entry>, OutgoingError> {
         let server = self.server;
         let names = BTreeSet::from_iter(LdapPerson::ATTRIBUTES.into_iter().chain(entry::IDS).chain(server.logins()));
         self.search((&server.base, Scope::Subtree), filter, Vec::from_iter(names)).await
     }
 
     /// Leaves out the entries without a login.
-    pub async fn people(&mut self) -> Result<Vec<LdapPerson>, Fault> {
+    pub async fn people(&mut self) -> Result<Vec<LdapPerson>, OutgoingError> {
         let server = self.server;
         let entries = self.search_people(&server.people_filter).await?;
 
@@ -169,7 +175,11 @@ impl<'a> Ldap<'a> {
     }
 
     /// The groups with the ids `of_guests` are whole or an error, because a missed guest would get a member's rights.
-    pub async fn groups(&mut self, people: &[LdapPerson], of_guests: &[String]) -> Result<Vec<LdapGroup>, Fault> {
+    pub async fn groups(
+        &mut self,
+        people: &[LdapPerson],
+        of_guests: &[String],
+    ) -> Result<Vec<LdapGroup>, OutgoingError> {
         let server = self.server;
         let Some(filter) = &server.groups_filter else { return Ok(Vec::new()) };
         let base = server.groups_base.as_ref().unwrap_or(&server.base);
@@ -184,7 +194,7 @@ impl<'a> Ldap<'a> {
     }
 
     /// Active Directory sends the members of a large group in ranges.
-    async fn with_all_ranges(&mut self, mut entry: Entry) -> Result<Entry, Fault> {
+    async fn with_all_ranges(&mut self, mut entry: Entry) -> Result<Entry, OutgoingError> {
         while let Some(range) = entry.next_range() {
             let more = self.search((&entry.dn, Scope::Base), ANY_ENTRY, vec![&range]).await?.pop();
             let cut = || self.server.unusable(format!("the members of {} are cut", entry.dn));
@@ -194,7 +204,7 @@ impl<'a> Ldap<'a> {
         Ok(entry)
     }
 
-    async fn whole_group(&mut self, entry: &Entry, people: &[LdapPerson]) -> Result<LdapGroup, Fault> {
+    async fn whole_group(&mut self, entry: &Entry, people: &[LdapPerson]) -> Result<LdapGroup, OutgoingError> {
         let mut whole = WholeGroup::new(entry, people).map_err(|cause| self.server.unusable(cause))?;
         while let Some(dn) = whole.next_unread() {
             if let Some(member) = self.member(entry, &dn).await? {
@@ -205,7 +215,7 @@ impl<'a> Ldap<'a> {
     }
 
     /// `None` for a deleted entry. Many servers leave its name in the groups, but Active Directory does not.
-    async fn member(&mut self, group: &Entry, dn: &str) -> Result<Option<Entry>, Fault> {
+    async fn member(&mut self, group: &Entry, dn: &str) -> Result<Option<Entry>, OutgoingError> {
         let answer = self.wire.search((dn, Scope::Base), ANY_ENTRY, &group_attributes()).await;
         let found = match answer {
             Ok(mut entries) => entries.pop(),
@@ -224,7 +234,7 @@ impl<'a> Ldap<'a> {
     }
 
     /// The one active person with this login or address, if the password is theirs.
-    pub async fn sign_in(mut self, login: &str, password: &str) -> Result<Option<LdapPerson>, Fault> {
+    pub async fn sign_in(mut self, login: &str, password: &str) -> Result<Option<LdapPerson>, OutgoingError> {
         // A bind without a password succeeds as an anonymous one (RFC 4513, section 5.1.2). Some servers cut at a zero.
         if password.trim().is_empty() || password.contains('\0') {
             return Ok(None);

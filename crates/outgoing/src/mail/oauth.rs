@@ -1,6 +1,6 @@
 //! Gets the token for a sign-in with XOAUTH2, by the grant for client credentials (RFC 6749, section 4.4).
 
-use crate::fault::{Fault, Step};
+use crate::error::{OutgoingError, Step};
 use crate::http::{Client, Method, Policy};
 use crate::secret::Secret;
 use lockstep_parse::json_guard;
@@ -27,7 +27,7 @@ pub struct OAuthClient {
 pub(super) struct Token(Mutex<Option<(String, Instant)>>);
 
 impl Token {
-    pub async fn current(&self, client: &OAuthClient, policy: &Policy) -> Result<String, Fault> {
+    pub async fn current(&self, client: &OAuthClient, policy: &Policy) -> Result<String, OutgoingError> {
         let mut kept = self.0.lock().await;
         if let Some((token, _)) = kept.as_ref().filter(|(_, renew_at)| Instant::now() < *renew_at) {
             return Ok(token.clone());
@@ -39,7 +39,7 @@ impl Token {
 async fn fetch(
     OAuthClient { url, id, secret, scope }: &OAuthClient,
     policy: &Policy,
-) -> Result<(String, Instant), Fault> {
+) -> Result<(String, Instant), OutgoingError> {
     let fields =
         [("grant_type", "client_credentials"), ("client_id", id), ("client_secret", &secret.0), ("scope", scope)];
     let form = Serializer::new(String::new()).extend_pairs(fields).finish().into_bytes();
@@ -50,7 +50,7 @@ async fn fetch(
     let Some(token) = json["access_token"].as_str() else {
         let said = json["error_description"].as_str().or(json["error"].as_str()).unwrap_or_default();
         let advice = "the provider gives no token for mail; check the client's id, secret and scope";
-        return Err(Fault::new(&answer.host, Step::SignIn, format!("{advice} ({} {said})", answer.status)));
+        return Err(OutgoingError::new(&answer.host, Step::SignIn, format!("{advice} ({} {said})", answer.status)));
     };
     let life_s = json["expires_in"].as_u64().unwrap_or_default().min(LIFE_S_MAX);
     Ok((token.to_owned(), Instant::now() + Duration::from_secs(life_s / 2)))

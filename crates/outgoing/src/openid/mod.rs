@@ -10,7 +10,7 @@ pub use claims::Claims;
 pub use outage::{Permit, Traffic};
 
 use crate::addresses::is_loopback;
-use crate::fault::{Fault, Step};
+use crate::error::{OutgoingError, Step};
 use crate::http::{self, Method, Policy};
 use data_encoding::{BASE64, BASE64URL_NOPAD};
 use lockstep_parse::json_guard;
@@ -48,30 +48,30 @@ impl Attempt {
 }
 
 /// Checks the form of an issuer. Plain HTTP would expose the client's secret, so only loopback may use it.
-pub fn issuer_url(issuer: &str) -> Result<Url, Fault> {
+pub fn issuer_url(issuer: &str) -> Result<Url, OutgoingError> {
     let is_safe = |url: &Url| url.scheme() == "https" || (url.scheme() == "http" && is_loopback(url));
     let rule = "must be an address with https://, such as https://accounts.google.com";
-    Url::parse(issuer).ok().filter(is_safe).ok_or_else(|| Fault::new("the issuer", Step::Address, rule))
+    Url::parse(issuer).ok().filter(is_safe).ok_or_else(|| OutgoingError::new("the issuer", Step::Address, rule))
 }
 
 /// The library's errors have their details in their sources.
-fn fault(host: &str, step: &str, error: &(dyn Error + 'static)) -> Fault {
+fn fault(host: &str, step: &str, error: &(dyn Error + 'static)) -> OutgoingError {
     let chain = || std::iter::successors(Some(error), |&error| error.source());
-    chain().find_map(|error| error.downcast_ref::<Fault>().cloned()).unwrap_or_else(|| {
+    chain().find_map(|error| error.downcast_ref::<OutgoingError>().cloned()).unwrap_or_else(|| {
         let causes = Vec::from_iter(chain().map(ToString::to_string));
-        Fault::new(host, Step::SignIn, format!("{step} ({})", causes.join(": ")))
+        OutgoingError::new(host, Step::SignIn, format!("{step} ({})", causes.join(": ")))
     })
 }
 
-async fn send(http: &http::Client, request: HttpRequest) -> Result<HttpResponse, Fault> {
+async fn send(http: &http::Client, request: HttpRequest) -> Result<HttpResponse, OutgoingError> {
     let (parts, body) = request.into_parts();
     let headers = parts.headers.iter().filter_map(|(name, value)| Some((name.as_str(), value.to_str().ok()?)));
     let method = if parts.method == "POST" { Method::POST } else { Method::GET };
     let answer = http.send((method, &parts.uri.to_string()), &Vec::from_iter(headers), body, ANSWER_BYTES_MAX).await?;
-    json_guard::check(&answer.text).map_err(|cause| Fault::new(&answer.host, Step::Answer, cause))?;
+    json_guard::check(&answer.text).map_err(|cause| OutgoingError::new(&answer.host, Step::Answer, cause))?;
     let response = openidconnect::http::Response::builder().status(answer.status);
     let response = response.header("content-type", "application/json").body(answer.text.into_bytes());
-    response.map_err(|error| Fault::new(&answer.host, Step::Answer, error))
+    response.map_err(|error| OutgoingError::new(&answer.host, Step::Answer, error))
 }
 
 /// A provider that has just answered.
@@ -87,7 +87,7 @@ pub struct OpenId {
 pub struct Redeemed {
     pub claims: Claims,
     /// Why the UserInfo endpoint has added nothing. The claims of the ID token may be enough.
-    pub user_info_fault: Option<Fault>,
+    pub user_info_fault: Option<OutgoingError>,
 }
 
 fn form_encoded(text: &str) -> String {
@@ -96,7 +96,7 @@ fn form_encoded(text: &str) -> String {
 
 impl OpenId {
     /// The operator chose the issuer, so its host may be private. Its endpoints on other hosts follow `policy`.
-    pub async fn discover(policy: &Policy, registration: Registration<'_>) -> Result<Self, Fault> {
+    pub async fn discover(policy: &Policy, registration: Registration<'_>) -> Result<Self, OutgoingError> {
         let url = issuer_url(registration.issuer)?;
         let host = url.host_str().unwrap_or_default().to_owned();
         let http = http::Client::new(policy.trusting(url.as_str()).into());
@@ -105,24 +105,24 @@ impl OpenId {
         let metadata = CoreProviderMetadata::discover_async(issuer, &|request| send(&http, request)).await;
         let metadata = metadata.map_err(|error| match fault(&host, step, &error) {
             fault if fault.cause.contains("missing field `keys`") => {
-                Fault::new(&host, Step::SignIn, "the provider has no signing key; choose one there")
+                OutgoingError::new(&host, Step::SignIn, "the provider has no signing key; choose one there")
             }
             fault => fault,
         })?;
         // The page opens this address, so it must not be a script.
         if !["https", url.scheme()].contains(&metadata.authorization_endpoint().url().scheme()) {
-            return Err(Fault::new(&host, Step::SignIn, "its authorization endpoint must begin with https://"));
+            return Err(OutgoingError::new(&host, Step::SignIn, "its authorization endpoint must begin with https://"));
         }
         let Registration { client_id, client_secret, .. } = registration;
         Ok(Self { host, http, metadata, client_id: client_id.to_owned(), client_secret: client_secret.to_owned() })
     }
 
-    fn fault(&self, cause: impl std::fmt::Display) -> Fault {
-        Fault::new(&self.host, Step::SignIn, cause)
+    fn fault(&self, cause: impl std::fmt::Display) -> OutgoingError {
+        OutgoingError::new(&self.host, Step::SignIn, cause)
     }
 
     /// The address at which the person signs in. `scopes` are added to `openid`, `email` and `profile`.
-    pub fn address(&self, attempt: &Attempt, scopes: &[String]) -> Result<String, Fault> {
+    pub fn address(&self, attempt: &Attempt, scopes: &[String]) -> Result<String, OutgoingError> {
         let state = CsrfToken::new(attempt.state.clone());
         let nonce = Nonce::new(attempt.nonce.clone());
         let redirect = RedirectUrl::new(attempt.redirect.clone());
@@ -149,7 +149,7 @@ impl OpenId {
     }
 
     /// The library's own request would refuse an answer for a field that we do not use.
-    async fn tokens(&self, attempt: &Attempt, code: &str) -> Result<Value, Fault> {
+    async fn tokens(&self, attempt: &Attempt, code: &str) -> Result<Value, OutgoingError> {
         let url = self.metadata.token_endpoint().ok_or_else(|| self.fault("it has no token endpoint"))?;
         let basic = self.basic_header();
         let mut form = form_urlencoded::Serializer::new(String::new());
@@ -182,7 +182,7 @@ impl OpenId {
         attempt: &Attempt,
         code: &str,
         is_enough: impl Fn(&Claims) -> bool,
-    ) -> Result<Redeemed, Fault> {
+    ) -> Result<Redeemed, OutgoingError> {
         let tokens = self.tokens(attempt, code).await?;
         let token =
             tokens["id_token"].as_str().ok_or_else(|| self.fault("its answer has no ID token with a subject"))?;
@@ -195,7 +195,12 @@ impl OpenId {
         Ok(Redeemed { claims, user_info_fault })
     }
 
-    async fn add_user_info(&self, claims: &mut Claims, url: &str, access_token: Option<&str>) -> Result<(), Fault> {
+    async fn add_user_info(
+        &self,
+        claims: &mut Claims,
+        url: &str,
+        access_token: Option<&str>,
+    ) -> Result<(), OutgoingError> {
         let bearer = format!("Bearer {}", access_token.ok_or_else(|| self.fault("its answer has no access token"))?);
         let headers = [("authorization", bearer.as_str()), ("accept", "application/json")];
         let answer = self.http.send((Method::GET, url), &headers, Vec::new(), ANSWER_BYTES_MAX).await?;

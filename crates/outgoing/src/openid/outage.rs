@@ -4,7 +4,7 @@
 //! counts only if it comes again while the gateway sends nothing else.
 
 use super::ANSWER_BYTES_MAX;
-use crate::fault::{Fault, Next, Step};
+use crate::error::{Next, OutgoingError, Step};
 use crate::http::{Client, Method, Policy};
 use lockstep_parse::json_guard;
 use std::time::Duration;
@@ -26,21 +26,21 @@ pub struct Permit {
 }
 
 impl Traffic {
-    pub fn admit(&self) -> Result<Permit, Fault> {
+    pub fn admit(&self) -> Result<Permit, OutgoingError> {
         if self.checks.receiver_count() > 0 {
-            return Err(Fault::new("the provider", Step::Answer, "it has just failed, and is being checked"));
+            return Err(OutgoingError::new("the provider", Step::Answer, "it has just failed, and is being checked"));
         }
         Ok(Permit { _step: self.steps.subscribe() })
     }
 
     /// The reason, if the provider is down.
-    pub async fn find_outage(&self, policy: &Policy, issuer: &str) -> Option<Fault> {
+    pub async fn find_outage(&self, policy: &Policy, issuer: &str) -> Option<OutgoingError> {
         self.fails_twice(|| probe(policy, issuer), REST).await
     }
 
-    async fn fails_twice<F>(&self, ask: impl Fn() -> F, rest: Duration) -> Option<Fault>
+    async fn fails_twice<F>(&self, ask: impl Fn() -> F, rest: Duration) -> Option<OutgoingError>
     where
-        F: Future<Output = Option<Fault>>,
+        F: Future<Output = Option<OutgoingError>>,
     {
         ask().await?;
 
@@ -51,17 +51,17 @@ impl Traffic {
     }
 }
 
-async fn probe(policy: &Policy, issuer: &str) -> Option<Fault> {
+async fn probe(policy: &Policy, issuer: &str) -> Option<OutgoingError> {
     let client = Client::new(policy.trusting(issuer).into());
     fetch_keys(&client, issuer).await.err().filter(|fault| !is_own(fault))
 }
 
 /// The gateway's rules forbid the request, or visitors hold all of its sockets.
-fn is_own(fault: &Fault) -> bool {
+fn is_own(fault: &OutgoingError) -> bool {
     fault.next == Next::GiveUp || ["(os error 23)", "(os error 24)"].into_iter().any(|code| fault.cause.contains(code))
 }
 
-async fn fetch_keys(client: &Client, issuer: &str) -> Result<(), Fault> {
+async fn fetch_keys(client: &Client, issuer: &str) -> Result<(), OutgoingError> {
     let address = format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'));
     let metadata = json_guard::tree(&fetch(client, &address).await?).unwrap_or_default();
     let Some(keys) = metadata["jwks_uri"].as_str() else { return Ok(()) };
@@ -69,11 +69,15 @@ async fn fetch_keys(client: &Client, issuer: &str) -> Result<(), Fault> {
 }
 
 /// Traefik answers with 404 for a container that has stopped.
-async fn fetch(client: &Client, address: &str) -> Result<String, Fault> {
+async fn fetch(client: &Client, address: &str) -> Result<String, OutgoingError> {
     let headers = [("accept", "application/json")];
     let answer = client.send((Method::GET, address), &headers, Vec::new(), ANSWER_BYTES_MAX).await?;
     if answer.status == 404 || answer.status >= 500 {
-        return Err(Fault::new(&answer.host, Step::Answer, format!("it answers with status {}", answer.status)));
+        return Err(OutgoingError::new(
+            &answer.host,
+            Step::Answer,
+            format!("it answers with status {}", answer.status),
+        ));
     }
     Ok(answer.text)
 }
@@ -103,14 +107,14 @@ mod tests {
             assert_eq!(fault.is_some(), is_down, "{status}");
             assert_eq!(probe(&policy.in_rehearsal(true), &issuer).await, None);
         }
-        assert!(is_own(&Fault::new("id.test", Step::Connection, std::io::Error::from_raw_os_error(24))));
+        assert!(is_own(&OutgoingError::new("id.test", Step::Connection, std::io::Error::from_raw_os_error(24))));
     }
 
     #[actix_rt::test]
     async fn a_failure_under_the_load_of_visitors_is_no_outage() {
         let traffic = Traffic::default();
         let fails = Cell::new(true);
-        let ask = || std::future::ready(fails.get().then(|| Fault::new("id.test", Step::Answer, "overloaded")));
+        let ask = || std::future::ready(fails.get().then(|| OutgoingError::new("id.test", Step::Answer, "overloaded")));
         assert!(traffic.fails_twice(ask, Duration::ZERO).await.is_some());
 
         let visitor = traffic.admit().expect("no check runs");

@@ -2,7 +2,7 @@
 
 use super::cells::{self, Row, Word};
 use super::headings::Heading;
-use super::{Entry, Fault};
+use super::{Entry, Flaw};
 use std::collections::HashSet;
 
 pub(super) struct Columns {
@@ -46,34 +46,34 @@ impl Columns {
         let address = self.address(row, handle.is_some());
         let is_inactive = self.headings.iter().zip(&row.cells).any(|(heading, cell)| heading.leaves_out(cell));
         let is_guest = self.headings.iter().zip(&row.cells).any(|(heading, cell)| heading.marks_guest(cell));
-        let fault = is_inactive.then_some(Fault::Inactive).or(is_guest.then_some(Fault::Guest)).or(address.err());
+        let fault = is_inactive.then_some(Flaw::Inactive).or(is_guest.then_some(Flaw::Guest)).or(address.err());
         let entry = Entry { line: row.line, name: self.name(row), handle, address: address.unwrap_or(None), fault };
-        if entry.text().is_empty() { Entry::faulty(row.line, row.text, fault.unwrap_or(Fault::Nobody)) } else { entry }
+        if entry.text().is_empty() { Entry::faulty(row.line, row.text, fault.unwrap_or(Flaw::Nobody)) } else { entry }
     }
 
     fn under<'a>(&self, heading: Heading, row: &Row<'a>) -> &'a str {
         self.headings.iter().position(|one| *one == heading).map_or("", |index| cell(row, index))
     }
 
-    fn address<'a>(&self, row: &Row<'a>, has_handle: bool) -> Result<Option<&'a str>, Fault> {
+    fn address<'a>(&self, row: &Row<'a>, has_handle: bool) -> Result<Option<&'a str>, Flaw> {
         let is_filled = |index: &usize| match self.headings[*index] {
             Heading::Handle | Heading::MaybeAddress => !cells::addresses(cell(row, *index)).is_empty(),
             _ => !cell(row, *index).is_empty(),
         };
         let Some(index) = self.own.iter().copied().chain(self.guessed).find(is_filled) else {
             let has_address = row.cells.iter().any(|cell| !cells::addresses(cell).is_empty());
-            return if has_address { Err(Fault::WhoseAddress) } else { Ok(None) };
+            return if has_address { Err(Flaw::WhoseAddress) } else { Ok(None) };
         };
         // Google Contacts joins a person's addresses with ":::".
         let text = cell(row, index).split(":::").next().unwrap_or_default();
         if has_handle && self.own.first() != Some(&index) {
-            return Err(Fault::WhoseAddress);
+            return Err(Flaw::WhoseAddress);
         }
         match (cells::only_address(text), &cells::addresses(text)[..]) {
             (Some(address), _) => Ok(Some(address)),
             (None, [address]) if !has_handle && text.ends_with('>') => Ok(Some(address)),
             (None, [] | [_]) => Ok(Some(text)),
-            (None, _) => Err(Fault::WhoseAddress),
+            (None, _) => Err(Flaw::WhoseAddress),
         }
     }
 

@@ -2,7 +2,7 @@
 
 use super::cells::{self, Word};
 use super::headings::Heading;
-use super::{Entry, Fault};
+use super::{Entry, Flaw};
 use lockstep_chat::Invalid;
 
 const SEPARATORS: [char; 7] = ['\t', ';', ',', '|', '；', '，', '、'];
@@ -95,7 +95,7 @@ fn words(text: &str) -> Vec<Placed<'_>> {
     all
 }
 
-fn people<'a, 'b>(text: &str, words: &'b [Placed<'a>]) -> Result<Vec<&'b [Placed<'a>]>, Fault> {
+fn people<'a, 'b>(text: &str, words: &'b [Placed<'a>]) -> Result<Vec<&'b [Placed<'a>]>, Flaw> {
     let is_name = |(_, word): &Placed<'_>| word.name().is_some();
     let handles = words.iter().filter_map(|(_, word)| word.handle()).count();
     let addresses = words.iter().filter_map(|(_, word)| word.address()).count();
@@ -104,19 +104,19 @@ fn people<'a, 'b>(text: &str, words: &'b [Placed<'a>]) -> Result<Vec<&'b [Placed
     let is_double = |part: &&str| part.matches('<').count() == 1 && cells::addresses(part).len() > 1;
     let people = match (handles, addresses) {
         _ if words.is_empty() => Vec::new(),
-        _ if parts(text).iter().any(is_double) => return Err(Fault::Several),
-        (0, 0) if words.iter().any(|(cell, _)| *cell != words[0].0) => return Err(Fault::Several),
+        _ if parts(text).iter().any(is_double) => return Err(Flaw::Several),
+        (0, 0) if words.iter().any(|(cell, _)| *cell != words[0].0) => return Err(Flaw::Several),
         (0, 0 | 1) | (1, 0) => vec![words],
         (1, 1) if words.windows(2).any(is_pair) => vec![words],
         (0, _) | (_, 0) => split(words)?,
-        _ => return Err(Fault::Several),
+        _ => return Err(Flaw::Several),
     };
     let has_semicolons = text.contains(';');
-    people.iter().all(|words| is_one_name(words, has_semicolons)).then_some(people).ok_or(Fault::NoHeadings)
+    people.iter().all(|words| is_one_name(words, has_semicolons)).then_some(people).ok_or(Flaw::NoHeadings)
 }
 
 /// Each name must lead up to its own address or handle. Otherwise the line may be a row with a manager's address.
-fn split<'a, 'b>(words: &'b [Placed<'a>]) -> Result<Vec<&'b [Placed<'a>]>, Fault> {
+fn split<'a, 'b>(words: &'b [Placed<'a>]) -> Result<Vec<&'b [Placed<'a>]>, Flaw> {
     let mut people = Vec::new();
     let mut previous = None;
     for mut person in words.split_inclusive(|(_, word)| word.name().is_none()) {
@@ -124,12 +124,12 @@ fn split<'a, 'b>(words: &'b [Placed<'a>]) -> Result<Vec<&'b [Placed<'a>]>, Fault
             person = rest;
         }
         let Some(((cell, Word::Address(_) | Word::Handle(_)), name)) = person.split_last() else {
-            return Err(Fault::Several);
+            return Err(Flaw::Several);
         };
         let is_apart = name.last().is_some_and(|(last, _)| last != cell);
         let follows_previous = name.first().is_some_and(|(first, _)| Some(first) == previous && first != cell);
         if is_apart || follows_previous {
-            return Err(Fault::Several);
+            return Err(Flaw::Several);
         }
         previous = Some(cell);
         people.push(person);

@@ -19,7 +19,7 @@ const BYTES_MAX: usize = 64 << 10;
 
 /// Why a line or a row is left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Fault {
+enum Flaw {
     Several,
     NoHeadings,
     UnknownHeadings,
@@ -34,7 +34,7 @@ enum Fault {
     Encoding,
 }
 
-impl Fault {
+impl Flaw {
     fn rule(self) -> &'static str {
         match self {
             Self::Several => {
@@ -69,7 +69,7 @@ pub struct Entry<'a> {
     name: String,
     handle: Option<&'a str>,
     address: Option<&'a str>,
-    fault: Option<Fault>,
+    fault: Option<Flaw>,
 }
 
 pub struct Person {
@@ -80,7 +80,7 @@ pub struct Person {
 }
 
 impl Entry<'_> {
-    fn faulty(line: usize, text: &str, fault: Fault) -> Self {
+    fn faulty(line: usize, text: &str, fault: Flaw) -> Self {
         Self { line, name: text.trim().to_owned(), fault: Some(fault), ..Self::default() }
     }
 
@@ -103,18 +103,18 @@ impl Entry<'_> {
         Ok(Person { user, is_guessed: self.handle.is_none(), name, address })
     }
 
-    fn fault_of_name(&self) -> Option<Fault> {
+    fn fault_of_name(&self) -> Option<Flaw> {
         // UTF-8 that was read as Latin-1 has such pairs.
         let is_misread = |(first, second)| "ÃÂÄÅÐ".contains(first) && ('\u{80}'..='\u{bf}').contains(&second);
         if self.name.contains('\u{fffd}') || self.name.chars().zip(self.name.chars().skip(1)).any(is_misread) {
-            return Some(Fault::Encoding);
+            return Some(Flaw::Encoding);
         }
         // Comments, formulas and the last lines of a report must not become accounts.
         let is_sum = |word: &str| ["total", "totals", "summe", "gesamt"].contains(&word.to_lowercase().as_str());
         let is_remark = self.name.split(' ').any(is_sum) || self.name.contains(|sign: char| sign.is_ascii_digit());
         let is_alone = self.handle.is_none() && self.address.is_none();
         let is_markup = self.name.starts_with(['#', '=']) || self.name.contains([':', '{', '\t']);
-        (is_markup || (is_alone && is_remark)).then_some(Fault::NoName)
+        (is_markup || (is_alone && is_remark)).then_some(Flaw::NoName)
     }
 }
 

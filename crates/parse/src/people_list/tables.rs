@@ -3,7 +3,7 @@
 use super::cells::{self, Row};
 use super::columns::Columns;
 use super::headings::Heading;
-use super::{Entry, Fault, PEOPLE_MAX, too_long};
+use super::{Entry, Flaw, PEOPLE_MAX, too_long};
 use lockstep_chat::Invalid;
 use std::cmp::Reverse;
 
@@ -91,24 +91,24 @@ impl<'a> Table<'a> {
         let is_remark = |row: &Row<'_>| row.text.contains(|sign: char| sign.is_ascii_digit() || ":#".contains(sign));
         let doubtful =
             rows.enumerate().filter(|(index, row)| row.text.contains('@') || (*index > 0 && !is_remark(row)));
-        let mut all = Vec::from_iter(doubtful.map(|(_, row)| Entry::faulty(row.line, row.text, Fault::AboveHeadings)));
+        let mut all = Vec::from_iter(doubtful.map(|(_, row)| Entry::faulty(row.line, row.text, Flaw::AboveHeadings)));
         if known(&self.head) == 0 {
-            all.push(Entry::faulty(self.head.line, self.head.text, Fault::UnknownHeadings));
+            all.push(Entry::faulty(self.head.line, self.head.text, Flaw::UnknownHeadings));
         }
         all
     }
 
-    fn fault(&self, row: &Row<'_>, has_handle: bool) -> Option<Fault> {
+    fn fault(&self, row: &Row<'_>, has_handle: bool) -> Option<Flaw> {
         let width = self.head.cells.len();
         // Stray quotation marks may have joined the rows of two people.
         let lines = Vec::from_iter(cells::pieces(row.text));
         let whole_rows = lines.iter().filter(|line| line.split(self.separator).count() >= width).count();
         if whole_rows > 1 || (has_handle && lines.len() > 1) {
-            return Some(Fault::Joined);
+            return Some(Flaw::Joined);
         }
         // A surplus cell that is empty may also come from a shift, unless all rows end with it.
         let is_usual = self.body.len() > 1 && self.body.iter().all(|other| other.cells.len() == row.cells.len());
         let is_harmless = is_usual || self.separator == '\t';
-        row.cells.iter().skip(width).any(|cell| !cell.is_empty() || !is_harmless).then_some(Fault::Shifted)
+        row.cells.iter().skip(width).any(|cell| !cell.is_empty() || !is_harmless).then_some(Flaw::Shifted)
     }
 }

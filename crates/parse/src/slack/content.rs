@@ -10,7 +10,7 @@ use super::parameters::Parameters;
 use super::plain::{labels, shown, with_strings};
 use crate::json_guard;
 use crate::post_options;
-use lockstep_chat::{Called, Extras, TEXT_CHARS_MAX, Text};
+use lockstep_chat::{Extras, Mentions, TEXT_CHARS_MAX, Text};
 use serde_json::{Map, Value, json};
 use std::borrow::Cow;
 
@@ -54,7 +54,7 @@ fn for_people(text: &str, blocks: &[Value], attachments: &[Value]) -> String {
         return labels(blocks::all(blocks, attachments));
     }
     let is_whole = !blocks.iter().any(blocks::is_only_kept) || shown.starts_with(text);
-    if is_whole && Called::of(&shown).includes(&Called::of(text)) { shown } else { format!("{text}\n{shown}") }
+    if is_whole && Mentions::of(&shown).includes(&Mentions::of(text)) { shown } else { format!("{text}\n{shown}") }
 }
 
 impl Content {

@@ -12,8 +12,8 @@ use lockstep_actors::Node;
 use lockstep_actors::files::{FileAnswer, FileFolder, FileRequest};
 use lockstep_chat::files::stored;
 use lockstep_chat::{Manifest, PIECE_BYTES, Piece};
+use lockstep_protocol::disk_level::DiskLevel;
 use lockstep_protocol::ids::{Address, Timestamp};
-use lockstep_protocol::room::Room;
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::io;
@@ -104,7 +104,7 @@ impl Keeper {
             }
             FileRequest::Put { id, number, bytes } => self.put(id, number, bytes).await.map(|()| FileAnswer::Written),
             FileRequest::Complete { manifest, sources } => {
-                self.complete(&manifest, &sources, Room::NoFiles).await.map(|()| FileAnswer::Holds(incarnation))
+                self.complete(&manifest, &sources, DiskLevel::NoFiles).await.map(|()| FileAnswer::Holds(incarnation))
             }
             FileRequest::Get(piece) => self.get(piece).await,
         };
@@ -126,8 +126,8 @@ impl Keeper {
         Some(view.replica_peers().map(|peer| peer.address).chain(status.joiner).collect())
     }
 
-    fn require_room(&self, too_full: Room) -> Result<(), Incomplete> {
-        if self.node.room() < too_full { Ok(()) } else { Err(Incomplete::NoRoom) }
+    fn require_space(&self, too_full: DiskLevel) -> Result<(), Incomplete> {
+        if self.node.disk_level() < too_full { Ok(()) } else { Err(Incomplete::NoRoom) }
     }
 
     async fn put(&self, id: Timestamp, number: u32, bytes: Bytes) -> Result<(), Incomplete> {
@@ -136,10 +136,10 @@ impl Keeper {
         }
         let lock = self.lock_of(id);
         let _writing = lock.read().await;
-        let room = self.require_room(Room::NoFiles);
-        let has_room = room.is_ok();
+        let disk_level = self.require_space(DiskLevel::NoFiles);
+        let has_space = disk_level.is_ok();
         self.on_disk(move |folder, node| {
-            if has_room {
+            if has_space {
                 return folder.write(id, number, &bytes);
             }
             // The upload fails, and its draft would keep all other uploads out.
@@ -149,7 +149,7 @@ impl Keeper {
             Ok(())
         })
         .await?;
-        room
+        disk_level
     }
 
     async fn get(&self, piece: Piece) -> Result<FileAnswer, Incomplete> {
@@ -196,7 +196,7 @@ impl Keeper {
         &self,
         manifest: &Manifest,
         sources: &[Address],
-        too_full: Room,
+        too_full: DiskLevel,
     ) -> Result<(), Incomplete> {
         if !manifest.is_well_formed() {
             return Err(io::Error::other("the manifest does not fit the size of its file").into());
@@ -223,7 +223,7 @@ impl Keeper {
         Ok(())
     }
 
-    async fn complete_piece(&self, piece: Piece, sources: &[Address], too_full: Room) -> Result<(), Incomplete> {
+    async fn complete_piece(&self, piece: Piece, sources: &[Address], too_full: DiskLevel) -> Result<(), Incomplete> {
         let checking = self.checks.acquire().await;
         let id = piece.copy.id;
         let local = self.on_disk(move |folder, node| match folder.read_draft(&piece) {
@@ -231,7 +231,7 @@ impl Keeper {
             None => from_store(node, |store| stored::piece(store, id, piece.number)).map(Some),
         });
         let Some(stored) = local.await? else { return Ok(()) };
-        self.require_room(too_full)?;
+        self.require_space(too_full)?;
         let (bytes, _permit) = if piece.matches(&stored) {
             (stored.into(), checking)
         } else {

@@ -9,8 +9,8 @@ use lockstep_actors::files::sweep::sweep;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::files::stored;
 use lockstep_chat::{Manifest, PIECE_BYTES};
+use lockstep_protocol::disk_level::DiskLevel;
 use lockstep_protocol::ids::Timestamp;
-use lockstep_protocol::room::Room;
 use serde::{Deserialize, Serialize};
 use std::cell::Cell;
 use std::io;
@@ -103,7 +103,7 @@ impl Keeper {
         let view = self.node.view();
         let sources = Vec::from_iter(view.iter().flat_map(|view| view.replica_peers()).map(|peer| peer.address));
         // A confirmed file is worth more than a new one, so it may take the room that uploads leave.
-        let is_lost = match self.complete(manifest, &sources, Room::NoTexts).await {
+        let is_lost = match self.complete(manifest, &sources, DiskLevel::NoTexts).await {
             Err(Incomplete::Lost) => true,
             completed => completed.map(|()| false)?,
         };

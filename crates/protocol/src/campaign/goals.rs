@@ -102,8 +102,8 @@ impl Goals {
     /// returns true if the witness is a new goal and the view has a place for it.
     pub fn add_witness(&mut self, now: Now, view: &View, peer: Peer) -> bool {
         let Voter::Witness(name) = &peer.voter else { return false };
-        let room = view.witnesses.len() + self.witnesses.len() + 1 < view.replicas.len();
-        let has_place = room || (self.witnesses.is_empty() && view.wants_witness_at(&peer.address));
+        let space = view.witnesses.len() + self.witnesses.len() + 1 < view.replicas.len();
+        let has_place = space || (self.witnesses.is_empty() && view.wants_witness_at(&peer.address));
         if !has_place || view.witnesses.contains_key(name) || self.witnesses.contains_key(name) {
             return false;
         }

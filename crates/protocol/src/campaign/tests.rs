@@ -1,7 +1,7 @@
 //! at the candidate.
 
 use super::*;
-use crate::change::{Fault, Leave, Reason, Suspicion, Symptom};
+use crate::change::{Leave, LeaveCause, Reason, Suspicion, Symptom};
 use crate::ids::NodeId;
 use crate::message::BallotAnswer;
 use crate::testing::{all_sent, at, node, notes, observed, setup, suspicion, view, witness};
@@ -20,7 +20,7 @@ fn stand(campaign: &mut Campaign) -> Effects {
 }
 
 fn set_offline(campaign: &mut Campaign, who: u32) -> Effects {
-    let reasons = vec![Reason::SetOffline { voter: node(who).voter, fault: Fault::Storage }];
+    let reasons = vec![Reason::SetOffline { voter: node(who).voter, fault: LeaveCause::Storage }];
     campaign.step(at(0), Input::Note(Note::ChangeView { view: V1, reasons }))
 }
 
@@ -149,7 +149,7 @@ fn r13_after_gather_timeout_a_quorum_is_enough() {
 }
 
 /// The replicas of the view that node 3 proposes for these faults, when only the witnesses promise.
-fn replicas_after(faults: &[(u32, Fault)], unreachable: Option<u32>) -> Vec<u32> {
+fn replicas_after(faults: &[(u32, LeaveCause)], unreachable: Option<u32>) -> Vec<u32> {
     let mut campaign = machine();
     let reasons = faults.iter().map(|(id, fault)| Reason::SetOffline { voter: node(*id).voter, fault: *fault });
     let _ = campaign.step(at(0), Input::Note(Note::ChangeView { view: V1, reasons: reasons.collect() }));
@@ -167,7 +167,7 @@ fn replicas_after(faults: &[(u32, Fault)], unreachable: Option<u32>) -> Vec<u32>
 
 #[test]
 fn r30_only_dead_nodes_leave_one_copy() {
-    let (slow, dead) = (Fault::Lagging { part: None, ms: 500 }, Fault::Reset);
+    let (slow, dead) = (LeaveCause::Lagging { part: None, ms: 500 }, LeaveCause::Reset);
     assert_eq!(replicas_after(&[(1, dead)], None), [2, 3], "node 2 is only late with its promise");
     assert_eq!(replicas_after(&[(1, dead)], Some(2)), [3]);
     assert_eq!(replicas_after(&[(1, slow), (2, dead)], None), [1, 3]);
@@ -202,7 +202,7 @@ fn r13_an_unreachable_voter_is_not_waited_for() {
 #[test]
 fn r13_a_voter_to_be_set_offline_may_still_be_needed_for_the_quorum() {
     let mut campaign = machine();
-    let reason = |voter| Reason::SetOffline { voter, fault: Fault::Storage };
+    let reason = |voter| Reason::SetOffline { voter, fault: LeaveCause::Storage };
     let others = [node(1), node(2), witness(1), witness(2)];
     let reasons = others.iter().map(|peer| reason(peer.voter.clone())).collect();
     let _ = campaign.step(at(0), Input::Note(Note::ChangeView { view: V1, reasons }));
@@ -390,7 +390,7 @@ fn r22_a_join_that_comes_to_nothing_is_told_and_forgotten() {
 }
 
 #[test]
-fn r24_a_witness_is_listed_when_there_is_room() {
+fn r24_a_witness_is_listed_when_there_is_space() {
     let mut campaign = machine();
     let _ = campaign.step(at(0), Input::Note(Note::AddWitness { view: V1, peer: witness(3) }));
     assert!(campaign.run.is_none(), "two witnesses are as many as three replicas allow");
@@ -574,7 +574,7 @@ fn section_11_a_campaign_repeats_requests_to_voters_that_have_not_answered() {
 }
 
 #[test]
-fn r24_where_there_is_room_for_one_witness_the_one_that_is_listed_stays() {
+fn r24_where_there_is_space_for_one_witness_the_one_that_is_listed_stays() {
     let mut known = view(1, 3, &[1, 2, 3], 2);
     known.witnesses.remove(&crate::ids::WitnessName::new("w1"));
     let mut campaign = Campaign::new(&setup(&node(3)));
@@ -595,7 +595,7 @@ fn r15_a_voter_that_is_still_listed_is_set_offline_in_the_next_view_for_its_firs
     let mut campaign = machine();
     let _ = set_offline(&mut campaign, 1);
     let voter = node(1).voter;
-    let again = Reason::SetOffline { voter: voter.clone(), fault: Fault::Reset };
+    let again = Reason::SetOffline { voter: voter.clone(), fault: LeaveCause::Reset };
     let _ = campaign.step(at(0), Input::Note(Note::ChangeView { view: V1, reasons: vec![again] }));
     let next = view(2, 3, &[1, 2, 3], 2);
     assert_eq!(
@@ -603,7 +603,7 @@ fn r15_a_voter_that_is_still_listed_is_set_offline_in_the_next_view_for_its_firs
         ["3"]
     );
     let cause = campaign.goals.cause(&next, &node(3), &BTreeSet::new(), &Default::default());
-    assert_eq!(cause.reasons, [Reason::SetOffline { voter, fault: Fault::Storage }]);
+    assert_eq!(cause.reasons, [Reason::SetOffline { voter, fault: LeaveCause::Storage }]);
 }
 
 #[test]

@@ -12,7 +12,7 @@
 //! node (`heartbeat.rs`, `sync/joiner.rs`).
 
 use super::{Coordinator, Phase};
-use crate::change::{Fault, Leave, Reason};
+use crate::change::{Leave, LeaveCause, Reason};
 use crate::ids::{Millis, NodeId, Now, Peer, RequestId, ViewNumber, Voter};
 use crate::log::Batch;
 use crate::machine::{Effects, Note};
@@ -54,8 +54,8 @@ impl Leaving {
 
     /// a secondary that has announced its end has not crashed. It stays listed until it is missed, so a quick
     /// restart needs no view change.
-    pub fn reason(&self, voter: Voter, fault: Fault) -> Reason {
-        let has_ended = matches!(fault, Fault::Reset | Fault::Silent { .. });
+    pub fn reason(&self, voter: Voter, fault: LeaveCause) -> Reason {
+        let has_ended = matches!(fault, LeaveCause::Reset | LeaveCause::Silent { .. });
         match has_ended && voter.node().is_some_and(|id| self.stopping.contains(&id)) {
             true => Reason::Left { voter, why: Leave::Stops },
             false => Reason::SetOffline { voter, fault },

@@ -15,7 +15,7 @@ use crate::lock::{LockOwner, Resource};
 use crate::machine::{Effects, Limits, Note};
 use crate::operation::{IdempotencyKey, Operation, ScopedKey};
 use crate::storage::Verdict;
-use lockstep_chat::{Called, ChannelName, Outcome, Refusal};
+use lockstep_chat::{ChannelName, Mentions, Outcome, Refusal};
 use std::collections::{BTreeMap, BTreeSet};
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
@@ -30,7 +30,7 @@ pub(super) struct Pending {
     /// The key as the client wrote it, if the primary has removed its quotes.
     pub quoted: Option<IdempotencyKey>,
     /// From the verdict.
-    pub called: Called,
+    pub mentions: Mentions,
 }
 
 impl Pending {
@@ -135,8 +135,10 @@ impl Queue {
         assert!(self.with_key(&operation.owner).is_none(), "an idempotency key waits at most once (S3)");
         self.arrivals += 1;
         self.keys.insert((key_hash(&operation.owner), self.arrivals));
-        self.waiting
-            .insert(self.arrivals, Pending { requests: vec![request], operation, quoted, called: Called::default() });
+        self.waiting.insert(
+            self.arrivals,
+            Pending { requests: vec![request], operation, quoted, mentions: Mentions::default() },
+        );
         self.unvalidated.push(self.arrivals);
     }
 
@@ -158,12 +160,12 @@ impl Queue {
         Some((self.round, operations.map(Pending::as_written).collect()))
     }
 
-    /// Valid operations request their locks, unless `no_room` refuses them. The others are returned with their
+    /// Valid operations request their locks, unless `no_space` refuses them. The others are returned with their
     /// verdicts. An answer to an earlier round is ignored.
     pub fn on_verdicts(
         &mut self,
         (round, verdicts): (u64, Vec<Verdict>),
-        no_room: impl Fn(&Operation) -> Option<Refusal>,
+        no_space: impl Fn(&Operation) -> Option<Refusal>,
         until: Millis,
         out: &mut Effects,
     ) -> Vec<(Pending, Verdict)> {
@@ -173,12 +175,12 @@ impl Queue {
         }
         for (arrival, verdict) in std::mem::take(&mut self.validating).into_iter().zip(verdicts) {
             let is_new = |_: &&Pending| matches!(verdict, Verdict::Valid(..));
-            let refusal = self.waiting.get(&arrival).filter(is_new).and_then(|pending| no_room(&pending.operation));
+            let refusal = self.waiting.get(&arrival).filter(is_new).and_then(|pending| no_space(&pending.operation));
             let verdict = refusal.map_or(verdict, |refusal| Verdict::Failed(refusal.into()));
             match verdict {
-                Verdict::Valid(channel, called) => {
+                Verdict::Valid(channel, mentions) => {
                     if let Some(pending) = self.waiting.get_mut(&arrival) {
-                        pending.called = called;
+                        pending.mentions = mentions;
                     }
                     self.join(arrival, channel, until, out);
                 }

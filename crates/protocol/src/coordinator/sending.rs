@@ -1,7 +1,7 @@
 //! An entry's way through votes, decision and acknowledgements (R-4..R-9).
 
 use super::{Coordinator, Flight, RECENTLY_DECIDED_MAX, Stage};
-use crate::change::{Fault, Reason};
+use crate::change::{LeaveCause, Reason};
 use crate::ids::{Address, Attempt, Index, Millis, NodeId, Now, Peer, ViewNumber, Voter};
 use crate::lock::LockOwner;
 use crate::log::Batch;
@@ -86,8 +86,8 @@ impl Coordinator {
                     flight.deadline = now.elapsed.plus(self.timing.vote_timeout_ms);
                 }
             }
-            Refusal::Storage => self.set_offline(now, &[from], Fault::Storage, out),
-            Refusal::Malformed => self.set_offline(now, &[from], Fault::Malformed, out),
+            Refusal::Storage => self.set_offline(now, &[from], LeaveCause::Storage, out),
+            Refusal::Malformed => self.set_offline(now, &[from], LeaveCause::Malformed, out),
         }
     }
 
@@ -148,7 +148,7 @@ impl Coordinator {
         let Some(seat) = view.replicas.get(&from) else { return };
         let missing: Vec<_> = self.recently_decided.iter().filter(|(_, entry)| entry.index > end).cloned().collect();
         if missing.first().is_none_or(|(_, entry)| entry.index != end.next()) {
-            return self.set_offline(now, &[from], Fault::Gap, out);
+            return self.set_offline(now, &[from], LeaveCause::Gap, out);
         }
         for (attempt, entry) in missing {
             let commit_index = entry.index.before();
@@ -298,7 +298,7 @@ impl Coordinator {
     }
 
     /// A primary whose own vote fails steps down.
-    pub(super) fn set_offline(&mut self, now: Now, replicas: &[NodeId], fault: Fault, out: &mut Effects) {
+    pub(super) fn set_offline(&mut self, now: Now, replicas: &[NodeId], fault: LeaveCause, out: &mut Effects) {
         if replicas.iter().any(|id| Voter::Replica(*id) == self.me.voter) {
             return self.step_down("this node's own vote failed", out);
         }
@@ -323,7 +323,7 @@ impl Coordinator {
         if !listed || voter == self.me.voter || still_answers {
             return;
         }
-        self.ask_next_view(now, vec![self.leaving.reason(voter, Fault::Silent { ms })], out)
+        self.ask_next_view(now, vec![self.leaving.reason(voter, LeaveCause::Silent { ms })], out)
     }
 
     /// sets an unreachable replica offline if an entry waits for its vote or acknowledgement.
@@ -335,7 +335,7 @@ impl Coordinator {
             Voter::Replica(*id) != self.me.voter && seat.is_some_and(|seat| seat.address == *address)
         });
         if let Some(id) = crashed {
-            self.set_offline(now, &[id], Fault::Reset, out);
+            self.set_offline(now, &[id], LeaveCause::Reset, out);
         }
     }
 }

@@ -4,7 +4,7 @@
 
 use super::flight::{Flight, Stage};
 use super::{Coordinator, Phase};
-use crate::change::{Fault, Leave};
+use crate::change::{Leave, LeaveCause};
 use crate::delay::{Stall, Wait};
 use crate::ids::{Millis, NodeId, Now, ViewNumber, Voter};
 use crate::machine::{Effects, Note};
@@ -50,22 +50,29 @@ impl Coordinator {
     }
 
     /// the fault of replicas that have not answered since `since`, if they may be set offline for it.
-    pub(super) fn timeout_fault(&self, now: Now, view: &View, silent: usize, since: Millis) -> Option<Fault> {
+    pub(super) fn timeout_fault(&self, now: Now, view: &View, silent: usize, since: Millis) -> Option<LeaveCause> {
         let ms = match view.replicas.len().saturating_sub(silent) >= self.limits.copies_floor() {
             true => self.timing.vote_timeout_ms,
             false => self.timing.dead_ms(),
         };
-        (now.elapsed.since(since) >= ms).then_some(Fault::Slow { ms })
+        (now.elapsed.since(since) >= ms).then_some(LeaveCause::Slow { ms })
     }
 
     /// The campaign checks the floor of copies again, because other replicas may fail meanwhile.
-    pub(super) fn on_set_aside(&mut self, now: Now, view: ViewNumber, node: NodeId, fault: Fault, out: &mut Effects) {
+    pub(super) fn on_set_aside(
+        &mut self,
+        now: Now,
+        view: ViewNumber,
+        node: NodeId,
+        fault: LeaveCause,
+        out: &mut Effects,
+    ) {
         if view != self.view_number() || !matches!(self.phase, Phase::Serving | Phase::Recovering) {
             return;
         }
         if Voter::Replica(node) != self.me.voter {
             self.set_offline(now, &[node], fault, out);
-        } else if let Fault::Lagging { part, .. } = fault {
+        } else if let LeaveCause::Lagging { part, .. } = fault {
             self.hand_over(now, None, Some(Leave::Lags(part)), out);
         }
     }

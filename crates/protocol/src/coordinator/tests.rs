@@ -1,13 +1,13 @@
 //! at the primary.
 
 mod batches;
+mod disk_level;
 mod leaving;
-mod room;
 mod upgrade;
 mod view_stats;
 
 use super::*;
-use crate::change::{Fault, Leave, Reason};
+use crate::change::{Leave, LeaveCause, Reason};
 use crate::ids::Hash;
 use crate::ids::Peer;
 use crate::lock::LockOwner;
@@ -223,9 +223,9 @@ fn examined(round: u64, verdicts: Vec<Verdict>) -> Input {
 fn valid(operation: &Operation) -> Verdict {
     match &operation.action {
         Action::Post(Post { channel, .. }) | Action::CreateChannel(CreateChannel { channel }) => {
-            Verdict::Valid(channel.clone(), operation.action.called())
+            Verdict::Valid(channel.clone(), operation.action.mentions())
         }
-        _ => Verdict::Valid(ChannelName::new("general").expect("a name"), operation.action.called()),
+        _ => Verdict::Valid(ChannelName::new("general").expect("a name"), operation.action.mentions()),
     }
 }
 
@@ -248,7 +248,7 @@ fn outcome(operation: &LoggedOperation) -> Outcome {
     })
 }
 
-fn sets_offline(note: &Note, who: u32, why: Fault) -> bool {
+fn sets_offline(note: &Note, who: u32, why: LeaveCause) -> bool {
     let reason = Reason::SetOffline { voter: Voter::Replica(NodeId(who)), fault: why };
     matches!(note, Note::ChangeView { reasons, .. } if *reasons == [reason])
 }
@@ -403,7 +403,7 @@ fn r8_a_silent_replica_is_set_offline_and_the_batch_continues_in_the_next_view()
     let _ = primary.vote(3, None);
     let deadline = 10 + setup(&node(3)).timing.vote_timeout_ms;
     let effects = primary.machine.tick(at(deadline));
-    let offline = |note: &Note| sets_offline(note, 2, Fault::Slow { ms: 2_000 });
+    let offline = |note: &Note| sets_offline(note, 2, LeaveCause::Slow { ms: 2_000 });
     assert!(notes(&effects).iter().any(offline), "{effects:?}");
     let committed = primary.machine.last_decided;
     let effects = primary.next_view(view(2, 3, &[1, 3], 0), vec![e.clone()], committed);
@@ -420,7 +420,7 @@ fn r8_a_crashed_replica_is_set_offline_at_once() {
     let mut primary = Primary::new(&[1, 2, 3]);
     let _ = primary.submit(1, post("a"));
     let effects = primary.machine.step(at(11), Input::Unreachable { address: node(2).address });
-    assert!(matches!(&notes(&effects)[..], [note] if sets_offline(note, 2, Fault::Reset)));
+    assert!(matches!(&notes(&effects)[..], [note] if sets_offline(note, 2, LeaveCause::Reset)));
 }
 
 #[test]
@@ -491,7 +491,7 @@ fn r9_d5_an_inherited_entry_is_never_aborted() {
     let _ = primary.vote(1, Some(Refusal::LockTimeout));
     assert_eq!(primary.flight().1, e, "asked again, not aborted");
     let effects = primary.vote(1, Some(Refusal::Malformed));
-    assert!(matches!(&notes(&effects)[..], [note] if sets_offline(note, 1, Fault::Malformed)));
+    assert!(matches!(&notes(&effects)[..], [note] if sets_offline(note, 1, LeaveCause::Malformed)));
 }
 
 #[test]
@@ -676,7 +676,7 @@ fn r8_a_replica_that_votes_but_does_not_acknowledge_is_set_offline() {
     let _ = primary.acknowledge(2);
     let timeout = setup(&node(3)).timing.vote_timeout_ms;
     let effects = primary.machine.tick(at(10 + timeout));
-    assert!(notes(&effects).iter().any(|note| sets_offline(note, 1, Fault::Slow { ms: timeout })), "{effects:?}");
+    assert!(notes(&effects).iter().any(|note| sets_offline(note, 1, LeaveCause::Slow { ms: timeout })), "{effects:?}");
 }
 
 #[test]
@@ -759,7 +759,7 @@ fn r8_a_primary_that_was_frozen_waits_once_more_for_votes() {
     let woke = primary.machine.tick(at(10 + 2 * timeout));
     assert!(notes(&woke).is_empty() && prepares(&woke).len() == 1, "{woke:?}");
     let late = primary.machine.tick(at(10 + 4 * timeout));
-    assert!(notes(&late).iter().any(|note| sets_offline(note, 1, Fault::Slow { ms: timeout })), "{late:?}");
+    assert!(notes(&late).iter().any(|note| sets_offline(note, 1, LeaveCause::Slow { ms: timeout })), "{late:?}");
 }
 
 #[test]

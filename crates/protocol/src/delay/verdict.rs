@@ -4,7 +4,7 @@
 
 use super::accounts::{Kind, Measure};
 use super::{COPIES_MIN, Meter, Part, Slowness, Wait};
-use crate::change::Fault;
+use crate::change::LeaveCause;
 use crate::ids::{NodeId, Now};
 use crate::machine::{Effects, Note};
 use lockstep_chat::Feature;
@@ -84,8 +84,8 @@ impl Meter {
             return;
         }
         let fault = match Feature::Delays.is_in(self.version) {
-            true => Fault::Lagging { part, ms },
-            false => Fault::Late { limit_ms: self.timing.slow_replica_limit_ms, ms },
+            true => LeaveCause::Lagging { part, ms },
+            false => LeaveCause::Late { limit_ms: self.timing.slow_replica_limit_ms, ms },
         };
         out.tell(Note::SetAside { view: view.number, node, fault });
         if let Some(measure) = self.nodes.get_mut(&node) {

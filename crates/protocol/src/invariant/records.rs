@@ -4,7 +4,7 @@
 //! Not here: whether all replicas keep the same records (S5, the store's digest).
 
 use super::{Checked, Invariant, require};
-use crate::change::{Cause, Change, Fault, Leave, Reason, Symptom, ViewStats};
+use crate::change::{Cause, Change, Leave, LeaveCause, Reason, Symptom, ViewStats};
 use crate::delay::COPIES_MIN;
 use crate::ids::{NodeId, ViewNumber, Voter};
 use crate::machine::Timing;
@@ -117,12 +117,12 @@ fn can_be(reason: &Reason, before: &View, after: &View, timing: &Timing) -> bool
         Reason::PrimaryLost { primary } => *primary == before.primary && !after.cause.seen.is_empty(),
         Reason::SetOffline { voter, fault } => {
             let long_enough = match fault {
-                Fault::Silent { ms } => *ms >= timing.heartbeat_timeout_ms,
-                Fault::Slow { ms } => *ms >= timing.vote_timeout_ms,
-                Fault::Late { ms, .. } | Fault::Lagging { ms, .. } => {
+                LeaveCause::Silent { ms } => *ms >= timing.heartbeat_timeout_ms,
+                LeaveCause::Slow { ms } => *ms >= timing.vote_timeout_ms,
+                LeaveCause::Late { ms, .. } | LeaveCause::Lagging { ms, .. } => {
                     *ms >= timing.stall_ms().min(timing.slow_replica_window_ms / 3)
                 }
-                Fault::Reset | Fault::Storage | Fault::Malformed | Fault::Gap => true,
+                LeaveCause::Reset | LeaveCause::Storage | LeaveCause::Malformed | LeaveCause::Gap => true,
             };
             long_enough && before.seat(voter).is_some()
         }
@@ -157,9 +157,9 @@ mod tests {
         let offline = |fault| Reason::SetOffline { voter: Voter::Replica(NodeId(2)), fault };
         let fits = |after: &View| cause_fits(&before, after, &timing).is_ok();
         let without_2 = |reasons| caused(view(2, 3, &[1, 3], 1), reasons);
-        assert!(fits(&without_2(vec![offline(Fault::Reset)])));
+        assert!(fits(&without_2(vec![offline(LeaveCause::Reset)])));
         assert!(!fits(&without_2(Vec::new())), "who left is not named");
-        assert!(!fits(&without_2(vec![offline(Fault::Silent { ms: 9 })])), "nobody is silent after 9 ms");
+        assert!(!fits(&without_2(vec![offline(LeaveCause::Silent { ms: 9 })])), "nobody is silent after 9 ms");
         let join = || Reason::NodeJoined { node: NodeId(4) };
         assert!(fits(&caused(view(2, 3, &[1, 2, 3, 4], 1), vec![join()])));
         assert!(!fits(&caused(view(2, 3, &[1, 2, 3, 4], 1), Vec::new())), "who joined is not named");

@@ -38,7 +38,7 @@ struct Disk {
     retired: Option<Bytes>,
     /// One element for each unflushed batch, oldest first.
     undo: Vec<Vec<Undo>>,
-    fault: Option<Fault>,
+    fault: Option<DiskFault>,
     failed: bool,
     full: bool,
     writes: u64,
@@ -47,7 +47,7 @@ struct Disk {
 
 /// An injected fault. After it strikes, the disk keeps failing until a crash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fault {
+pub enum DiskFault {
     /// The next batch is refused: no space, a device error.
     Write,
     /// The next flush fails. None, some or all of its batches are durable.
@@ -112,7 +112,7 @@ impl SimDisk {
     }
 
     /// Makes the next write or flush fail, and everything after it.
-    pub fn fail_next(&self, fault: Fault) {
+    pub fn fail_next(&self, fault: DiskFault) {
         self.disk().fault = Some(fault);
     }
 
@@ -127,7 +127,7 @@ impl SimDisk {
 
     pub fn failed_at_flush(&self) -> bool {
         let disk = self.disk();
-        disk.failed && disk.fault == Some(Fault::Flush)
+        disk.failed && disk.fault == Some(DiskFault::Flush)
     }
 
     /// Flips one bit in a checksummed record of the vote or the log. Returns false if there is no record. The store is
@@ -186,9 +186,9 @@ impl Disk {
         }
     }
 
-    fn refuse(&mut self, fault: Fault) -> Result<(), TableError> {
+    fn refuse(&mut self, fault: DiskFault) -> Result<(), TableError> {
         self.failed |= self.fault == Some(fault);
-        if self.full && fault == Fault::Write {
+        if self.full && fault == DiskFault::Write {
             return Err(TableError::Engine("simulated fault: no space".to_owned()));
         }
         if self.failed { Err(TableError::Engine(format!("simulated fault: {fault:?}"))) } else { Ok(()) }
@@ -228,7 +228,7 @@ impl ReadKv for SimDisk {
 impl Kv for SimDisk {
     fn write(&mut self, batch: WriteBatch) -> Result<(), TableError> {
         let mut disk = self.disk();
-        disk.refuse(Fault::Write)?;
+        disk.refuse(DiskFault::Write)?;
         let mut undo = Vec::with_capacity(batch.writes.len());
         for (table, key, value) in batch.writes {
             let key: Bytes = key.into();
@@ -242,7 +242,7 @@ impl Kv for SimDisk {
 
     fn clear(&mut self, table: Table) -> Result<(), TableError> {
         let mut disk = self.disk();
-        disk.refuse(Fault::Write)?;
+        disk.refuse(DiskFault::Write)?;
         let old = std::mem::take(disk.table_mut(table));
         disk.retired.take_if(|_| table == Table::Log);
         disk.undo.push(vec![Undo::Table(table, old)]);
@@ -255,7 +255,7 @@ impl Kv for SimDisk {
 
     fn flush(&mut self) -> Result<(), TableError> {
         let mut disk = self.disk();
-        disk.refuse(Fault::Flush)?;
+        disk.refuse(DiskFault::Flush)?;
         disk.undo.clear();
         if let Some(before) = disk.retired.take() {
             let log = Arc::make_mut(disk.table_mut(Table::Log));

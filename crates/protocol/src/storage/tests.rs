@@ -15,7 +15,7 @@ use crate::member::Members;
 use crate::operation::{LoggedOperation, Operation, ScopedKey};
 use crate::storage::StorageError;
 use crate::storage::scan::scan;
-use crate::storage::sim_disk::{Fault, SimDisk};
+use crate::storage::sim_disk::{DiskFault, SimDisk};
 use crate::storage::{LAYOUTS, PaxosState, Recovered, Storage, StorageEvent, StorageRequest, Writer};
 use crate::view::{Seat, View};
 use lockstep_chat::table::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, Visit, WriteBatch};
@@ -164,7 +164,7 @@ fn r5_waiting_writes_are_reported_durable_after_one_shared_flush() {
 
 #[test]
 fn r5_a_failed_write_or_flush_is_never_acknowledged() {
-    for fault in [Fault::Write, Fault::Flush] {
+    for fault in [DiskFault::Write, DiskFault::Flush] {
         let disk = SimDisk::new();
         let (mut storage, _) = open(&disk);
         disk.fail_next(fault);
@@ -365,7 +365,7 @@ fn live(disk: &SimDisk, history: &History, steps: usize, is_killed_in_step: bool
         told.hear(requests);
     }
     let Some(requests) = scenario.get(steps).filter(|_| is_killed_in_step) else { return vec![told] };
-    disk.fail_next(Fault::Flush);
+    disk.fail_next(DiskFault::Flush);
     let flushes = !matches!(requests[..], [StorageRequest::Apply { .. }]);
     assert_eq!(storage.perform(requests.clone()).is_err(), flushes);
     let mut nearly = told.clone();
@@ -661,7 +661,7 @@ fn r18_a_crash_right_at_the_drop_leaves_all_or_nothing() {
         let disk = SimDisk::new();
         let (mut storage, _) = open(&disk);
         run(&mut storage, &posts(3).entries);
-        disk.fail_next(Fault::Flush);
+        disk.fail_next(DiskFault::Flush);
         assert!(storage.perform(vec![StorageRequest::InstallBegin]).is_err());
         drop(storage);
         disk.crash_keeping(kept);

@@ -8,7 +8,7 @@
 //! `lockstep_chat::events` defines the events, and `feed` delivers them.
 
 use super::keys;
-use super::views::make_room;
+use super::views::make_space;
 use crate::ids::{Index, ViewNumber};
 use lockstep_chat::table::keys::number_of;
 use lockstep_chat::table::kv::{Direction, KeyRange, Table};
@@ -67,7 +67,7 @@ pub(super) fn begin(changes: &mut Overlay<'_>, entry: Index, view: ViewNumber) -
 
 /// From this entry on, entries belong to this view. Only the last `VIEWS_MAX` of these records are kept.
 pub(super) fn begin_view(changes: &mut Overlay<'_>, entry: Index, view: ViewNumber) -> Result<()> {
-    make_room(changes, &keys::view_entries())?;
+    make_space(changes, &keys::view_entries())?;
     changes.put(keys::view_entry(entry), encode(&view));
     Ok(())
 }

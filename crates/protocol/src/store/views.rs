@@ -21,13 +21,13 @@ pub(super) fn begin(changes: &mut Overlay<'_>, view: &View) -> Result<()> {
     if changes.has(&key)? {
         return Ok(()); // A duplicate view entry, which no primary writes.
     }
-    make_room(changes, &keys::views())?;
+    make_space(changes, &keys::views())?;
     changes.put(key, encode(&Change::new(view)));
     Ok(())
 }
 
 /// Drops the first records of a range until fewer than `VIEWS_MAX` remain.
-pub(super) fn make_room(changes: &mut Overlay<'_>, range: &KeyRange) -> Result<()> {
+pub(super) fn make_space(changes: &mut Overlay<'_>, range: &KeyRange) -> Result<()> {
     let known = scan::all(changes.kv(), range, |key, _| Ok(key.to_vec()))?;
     let surplus = (known.len() + 1).saturating_sub(VIEWS_MAX);
     known.into_iter().take(surplus).for_each(|key| changes.delete(key));

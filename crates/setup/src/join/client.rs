@@ -2,7 +2,7 @@
 
 use super::code::Code;
 use super::{Grant, PATH, RELEASE, Request, pinned};
-use crate::Failure;
+use crate::SetupError;
 use crate::flags::Join;
 use crate::network::{self, JOIN_OFFSET, address, host_of};
 use crate::plan::Plan;
@@ -26,7 +26,7 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(60);
 const GRANT_BYTES_MAX: usize = 4 << 20;
 
 /// Uses the code, and writes the folder of the new server. The checks of this machine come first, and spare the code.
-pub async fn join(flags: &Join) -> Result<Plan, Failure> {
+pub async fn join(flags: &Join) -> Result<Plan, SetupError> {
     let (code, machine, folder) = (Code::parse(&flags.code)?, &flags.machine, flags.machine.folder());
     folder.require_empty()?;
     let (stream, own) = connect(&code).await?;
@@ -52,14 +52,14 @@ pub async fn join(flags: &Join) -> Result<Plan, Failure> {
 }
 
 /// Also returns the address from which this machine reaches the cluster.
-async fn connect(Code { address, authority, .. }: &Code) -> Result<(ClientStream, IpAddr), Failure> {
+async fn connect(Code { address, authority, .. }: &Code) -> Result<(ClientStream, IpAddr), SetupError> {
     let connected = timeout(CONNECT_TIMEOUT, async {
         let stream = TcpStream::connect(address).await?;
         let own = stream.local_addr()?.ip();
         Ok((pinned::secure(stream, host_of(address), *authority).await?, own))
     });
     connected.await.unwrap_or_else(|_| Err(ErrorKind::TimedOut.into())).map_err(|error: std::io::Error| {
-        Failure(if pinned::is_other_authority(&error) {
+        SetupError(if pinned::is_other_authority(&error) {
             format!("the code is of another cluster than the server at {address}. Run `lockstep join-code` in the cluster that you mean")
         } else {
             format!("cannot reach the server at {address}: {error}. Check that it runs, and that the firewalls allow this port and the two before it")
@@ -67,7 +67,7 @@ async fn connect(Code { address, authority, .. }: &Code) -> Result<(ClientStream
     })
 }
 
-async fn ask(stream: ClientStream, address: &str, request: &Request) -> Result<Grant, Failure> {
+async fn ask(stream: ClientStream, address: &str, request: &Request) -> Result<Grant, SetupError> {
     let stream = Rc::new(Cell::new(Some(stream)));
     let only_connection = fn_service(move |info: ConnectInfo<Uri>| {
         let connection = stream.take().map(|stream| Connection::new(info.request().clone(), stream));
@@ -76,12 +76,12 @@ async fn ask(stream: ClientStream, address: &str, request: &Request) -> Result<G
     let client = awc::Client::builder().connector(awc::Connector::new().connector(only_connection));
     let client = client.disable_redirects().timeout(ANSWER_TIMEOUT).finish();
     let broken =
-        |error: &dyn Display| Failure(format!("the server at {address} gave no usable answer: {error}. Try again"));
+        |error: &dyn Display| SetupError(format!("the server at {address} gave no usable answer: {error}. Try again"));
     let response = client.post(format!("http://{address}{PATH}")).send_json(request).await;
     let mut response = response.map_err(|error| broken(&error))?.timeout(ANSWER_TIMEOUT);
     let body = response.body().limit(GRANT_BYTES_MAX).await.map_err(|error| broken(&error))?;
     if !response.status().is_success() {
-        return Err(Failure(String::from_utf8_lossy(&body).replace(char::is_control, " ")));
+        return Err(SetupError(String::from_utf8_lossy(&body).replace(char::is_control, " ")));
     }
     serde_json::from_slice(&body).map_err(|error| broken(&error))
 }

@@ -1,6 +1,6 @@
 //! The text of a join code: a secret, the fingerprint of the cluster's authority, an address, and a checksum.
 
-use crate::Failure;
+use crate::SetupError;
 use data_encoding::BASE32_DNSSEC as BASE32;
 
 const CHECKSUM_BYTES: usize = 4;
@@ -30,7 +30,7 @@ impl Code {
     }
 
     /// Ignores case, and the white space of a wrapped line.
-    pub fn parse(typed: &str) -> Result<Self, Failure> {
+    pub fn parse(typed: &str) -> Result<Self, SetupError> {
         let parse = || {
             let bytes = BASE32.decode(String::from_iter(typed.split_whitespace()).as_bytes()).ok()?;
             let (body, _) = bytes.split_last_chunk::<CHECKSUM_BYTES>().filter(|(body, sum)| **sum == digest(body))?;
@@ -38,8 +38,9 @@ impl Code {
             let (&authority, address) = rest.split_first_chunk()?;
             Some(Self { secret, authority, address: String::from_utf8(address.into()).ok()? })
         };
-        parse()
-            .ok_or_else(|| Failure::new("the code is mistyped or incomplete. Copy all of it from `lockstep join-code`"))
+        parse().ok_or_else(|| {
+            SetupError::new("the code is mistyped or incomplete. Copy all of it from `lockstep join-code`")
+        })
     }
 }
 

@@ -12,7 +12,7 @@ mod port;
 pub use client::join;
 pub use port::serve;
 
-use crate::Failure;
+use crate::SetupError;
 use crate::authority::Signer;
 use crate::folder::{AUTHORITY, AUTHORITY_KEY, Folder};
 use crate::network::{JOIN_OFFSET, address, host_of};
@@ -54,11 +54,11 @@ pub fn listen(settings: &Settings) -> SocketAddr {
 }
 
 /// A code that leads to the server in `folder`.
-pub async fn make_code(folder: &Folder, settings: &Settings, service: &ClientService) -> Result<String, Failure> {
+pub async fn make_code(folder: &Folder, settings: &Settings, service: &ClientService) -> Result<String, SetupError> {
     let authority = lockstep_net::tls::certificates(&folder.0.join(AUTHORITY)).unwrap_or_default();
     let Some(authority) = authority.first().filter(|_| folder.0.join(AUTHORITY_KEY).exists()) else {
         let next = "Add a node to another cluster as docs/run/nodes.md says";
-        return Err(Failure(format!("{} is no folder of `lockstep serve`. {next}", folder.0.display())));
+        return Err(SetupError(format!("{} is no folder of `lockstep serve`. {next}", folder.0.display())));
     };
     let address = address(host_of(settings.node_address().as_str()), listen(settings).port());
     let code = Code { secret: crate::random()?, authority: code::digest(authority), address };
@@ -66,14 +66,14 @@ pub async fn make_code(folder: &Folder, settings: &Settings, service: &ClientSer
         .cluster()
         .await
         .view
-        .ok_or_else(|| Failure::new("no data node answers. Check them with `lockstep status`"))?;
+        .ok_or_else(|| SetupError::new("no data node answers. Check them with `lockstep status`"))?;
     service.record(Act::JoinCode).await?;
     service.change_vault(|codes: &mut JoinCodes| codes.add(&code.secret, now_s(), view.cluster)).await?;
     Ok(code.text())
 }
 
 /// Ends all codes that are not used yet. Returns how many of them still worked.
-pub async fn end_codes(service: &ClientService) -> Result<usize, Failure> {
+pub async fn end_codes(service: &ClientService) -> Result<usize, SetupError> {
     let ended = service.change_vault(|codes: &mut JoinCodes| codes.end_all(now_s())).await?;
     service.record(Act::JoinCodesEnd).await?;
     Ok(ended)

@@ -4,7 +4,7 @@ use super::codes::{JoinCodes, Refused};
 use super::{Grant, PATH, RELEASE, Request};
 use crate::folder::Folder;
 use crate::portable::Portable;
-use crate::{Failure, network};
+use crate::{SetupError, network};
 use actix_web::{HttpResponse, web};
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_actors::wall_clock::now_s;
@@ -41,11 +41,11 @@ pub fn serve(
     settings: &Settings,
     service: ClientService,
     cluster: Arc<dyn GatewayHandle>,
-) -> Result<Server, Failure> {
+) -> Result<Server, SetupError> {
     let signer = folder.signer()?;
     let tls = Arc::new(Tls::supplied(Plain::Never));
     let (own, key) = signer.issue(network::host_of(settings.node_address().as_str()))?;
-    tls.supply(Certified::from_pem(&(own + &signer.certificate), &key).map_err(Failure)?);
+    tls.supply(Certified::from_pem(&(own + &signer.certificate), &key).map_err(SetupError)?);
     let listener = network::listen(super::listen(settings), "choose other ports with --peer-port")?;
     let port = Port {
         listener,
@@ -62,7 +62,7 @@ pub fn serve(
             .app_data(web::JsonConfig::default().limit(REQUEST_BYTES_MAX))
             .route(PATH, web::post().to(answer));
     };
-    acceptor::serve(port, || {}, app).map_err(|error| Failure(format!("the join port: {error}")))
+    acceptor::serve(port, || {}, app).map_err(|error| SetupError(format!("the join port: {error}")))
 }
 
 async fn answer(source: web::Data<Source>, request: web::Json<Request>) -> HttpResponse {
@@ -72,7 +72,7 @@ async fn answer(source: web::Data<Source>, request: web::Json<Request>) -> HttpR
     }
 }
 
-impl From<Refused> for Failure {
+impl From<Refused> for SetupError {
     fn from(refused: Refused) -> Self {
         Self(format!("{refused}. Nothing was changed. Make a new code with `lockstep join-code`"))
     }
@@ -80,12 +80,13 @@ impl From<Refused> for Failure {
 
 impl Source {
     /// The code is tried first, so that a stranger causes one read at most. It is used up last.
-    async fn admit(&self, Request { secret, release, address }: &Request) -> Result<Grant, Failure> {
-        let unavailable = || Failure::new("the cluster does not serve at the moment. Check it with `lockstep status`");
+    async fn admit(&self, Request { secret, release, address }: &Request) -> Result<Grant, SetupError> {
+        let unavailable =
+            || SetupError::new("the cluster does not serve at the moment. Check it with `lockstep status`");
         let mut codes = self.service.read_vault::<JoinCodes>().await.map_err(|_| unavailable())?;
         codes.redeem(secret, address, now_s(), 0)?;
         if release != RELEASE {
-            return Err(Failure(format!(
+            return Err(SetupError(format!(
                 "the cluster runs Lockstep {RELEASE}, and this is {release}. Install the same release"
             )));
         }
@@ -96,7 +97,7 @@ impl Source {
         let members = &report.primary().ok_or_else(unavailable)?.status.members;
         if let Some(member) = members.iter().find(|member| !member.removed && member.peer.address.as_str() == address) {
             let name = member.peer.voter.process_name();
-            return Err(Failure(format!(
+            return Err(SetupError(format!(
                 "{name} has the address {address}. If it is gone for good, first run `lockstep remove {name}` in the cluster"
             )));
         }

@@ -3,8 +3,8 @@
 use super::dice::{Dice, Drawn, FILE_BYTES, valid};
 use crate::access::private_channels;
 use lockstep_chat::{
-    Action, CallPlace, CallService, Called, ChannelAttribute, ChannelChange, Destination, EditMessage, EmojiChange,
-    ExtrasEdit, FetchedPreview, FileInfo, FileName, KnownEdit, MimeType, Once, OpenConversation, Opening,
+    Action, CallPlace, CallService, ChannelAttribute, ChannelChange, Destination, EditMessage, EmojiChange, ExtrasEdit,
+    FetchedPreview, FileInfo, FileName, KnownEdit, Mentions, MimeType, Once, OpenConversation, Opening,
     OperationKind as Kind, Picture, Post, PostPart, Preview, Purpose, ReadTimers, ReminderPlan, Repeat, RepeatUnit,
     RichPost, ScheduledChange, Steering, Task, TeamChange, TextHash, TextPiece, Ticket, Timer, Timestamp, Topic,
 };
@@ -93,8 +93,8 @@ impl Dice<'_> {
         one_of!(self; ExtrasEdit::Keep, ExtrasEdit::Remove, ExtrasEdit::Set(self.extras()))
     }
 
-    pub(super) fn called(&self) -> Called {
-        Called { users: self.users(), is_everyone: self.bool(), is_for_active: self.bool() }
+    pub(super) fn mentions(&self) -> Mentions {
+        Mentions { users: self.users(), is_everyone: self.bool(), is_for_active: self.bool() }
     }
 
     pub(super) fn stream(&self) -> Drawn<Timestamp> {

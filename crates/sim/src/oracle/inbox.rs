@@ -5,7 +5,7 @@
 use super::{Oracle, Posted};
 use crate::access::value_at;
 use lockstep_chat::{
-    Action, Called, ChannelName, FollowThread, Item, Level, MarkItems, MarkThreadRead, Reason, SetLevel, Summary,
+    Action, ChannelName, FollowThread, Item, Level, MarkItems, MarkThreadRead, Mentions, Reason, SetLevel, Summary,
     UserName,
 };
 use lockstep_protocol::feed::Change;
@@ -165,14 +165,14 @@ impl Oracle {
         &mut self,
         (index, at): (Index, Timestamp),
         id: Timestamp,
-        called: &Called,
+        mentions: &Mentions,
     ) -> Option<()> {
-        self.messages.get_mut(&id)?.calls_everyone.push((index, called.is_everyone));
+        self.messages.get_mut(&id)?.calls_everyone.push((index, mentions.is_everyone));
         let posted = self.messages.get(&id)?;
         let thread = posted.thread.map(|(thread, _)| thread).or((!posted.replies.is_empty()).then_some(id));
-        for user in [self.inboxes.candidates(posted), called.users.clone()].concat() {
+        for user in [self.inboxes.candidates(posted), mentions.users.clone()].concat() {
             let was_named = self.inboxes.is_named(&user, posted, index);
-            let is_named = called.users.contains(&user);
+            let is_named = mentions.users.contains(&user);
             if was_named && !is_named {
                 self.inboxes.edited.change(&user, &id, index, |edited| *edited = Edited::Removed);
             } else if is_named

@@ -175,7 +175,7 @@ fn membership(message: &P) -> String {
         P::Removed { .. } => "Removed".to_owned(),
         P::LetMeGo { view } => format!("LetMeGo view {view}"),
         P::Stopping { .. } => "Stopping".to_owned(),
-        P::RoomIs { room } => format!("RoomIs {}", room.name()),
+        P::RoomIs { disk_level } => format!("RoomIs {}", disk_level.name()),
         P::Follow { after, .. } => format!("Follow after {after}"),
         P::Ping { .. } => "Ping".to_owned(),
         P::Pong { .. } => "Pong".to_owned(),

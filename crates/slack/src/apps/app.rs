@@ -6,7 +6,7 @@ use crate::methods::json::app_id;
 use data_encoding::HEXLOWER;
 use lockstep_chat::{AppRecord, AppSecrets, By, Concealed, ReadApps, Refusal, TypedRead, UserName};
 use lockstep_gateway::auth::secrets;
-use lockstep_gateway::error::{ApiError, Code, Failure};
+use lockstep_gateway::error::{ApiError, Code, ServiceError};
 use lockstep_gateway::signals::{Serial, SocketReply, SocketRequest, Step};
 use lockstep_gateway::state::ClientApi;
 use serde::Serialize;
@@ -170,5 +170,5 @@ impl App {
 }
 
 pub(super) fn not_found(name: &UserName) -> ApiError {
-    Failure::Operation(Refusal::AppNotFound(name.clone()).into()).into()
+    ServiceError::Operation(Refusal::AppNotFound(name.clone()).into()).into()
 }

@@ -20,7 +20,7 @@ pub(super) struct RequestUrl<'a> {
     client: Client,
 }
 
-pub(super) struct Failure {
+pub(super) struct DeliveryError {
     pub(super) reason: Reason,
     /// For admins.
     pub(super) cause: String,
@@ -78,17 +78,17 @@ impl<'a> RequestUrl<'a> {
         body: &str,
         more: &[(&str, &str)],
         read: impl FnOnce(Response) -> Result<T, String>,
-    ) -> Result<T, Failure> {
+    ) -> Result<T, DeliveryError> {
         let sent_at = Instant::now();
         let answer = self.post(JSON, body, more).await;
         let status = answer.as_ref().ok().map(|answer| answer.status);
         let reason = reason(status, sent_at.elapsed());
         let retry_after = answer.as_ref().map_or(Duration::ZERO, |answer| answer.retry_after);
-        answer.and_then(read).map_err(|cause| Failure { reason, cause, retry_after })
+        answer.and_then(read).map_err(|cause| DeliveryError { reason, cause, retry_after })
     }
 
     /// `retry` has the number and the reason of a repeat. Returns false if the app has declined the event for good.
-    pub(super) async fn send_event(&self, payload: &str, retry: Option<(u32, &str)>) -> Result<bool, Failure> {
+    pub(super) async fn send_event(&self, payload: &str, retry: Option<(u32, &str)>) -> Result<bool, DeliveryError> {
         let retry = retry.map(|(number, reason)| (number.to_string(), reason));
         let headers =
             retry.iter().flat_map(|(number, why)| [("x-slack-retry-num", &**number), ("x-slack-retry-reason", why)]);
@@ -103,7 +103,7 @@ impl<'a> RequestUrl<'a> {
     }
 
     /// Slack's `url_verification`. It shows that the app itself answers, and not only a proxy before it.
-    pub(super) async fn check(&self) -> Result<(), Failure> {
+    pub(super) async fn check(&self) -> Result<(), DeliveryError> {
         let challenge = fresh_key();
         let mut payload = json!({ "type": "url_verification", "challenge": challenge });
         self.app.address(&mut payload);

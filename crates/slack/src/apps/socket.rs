@@ -9,7 +9,7 @@ use super::unacknowledged::Unacknowledged;
 use crate::methods::json::app_id;
 use actix_http::ws::CloseCode;
 use lockstep_chat::{ChannelName, CheckWriter, ReadApps, Refusal, UserName};
-use lockstep_gateway::error::{ApiError, Failure};
+use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_gateway::events::{StreamItem, Subscription};
 use lockstep_gateway::http::headers::fresh_key;
 use lockstep_gateway::http::queue::Closed;
@@ -65,7 +65,7 @@ pub(crate) async fn is_of_app(api: &ClientApi, me: &UserName, caller: &Caller<'_
         return Ok(false);
     }
     match api.service.read(caller.asks_as(me, CheckWriter { channel: ChannelName::accounts() })).await {
-        Err(Failure::Operation(OperationError::Refused(Refusal::TokenTooWeak))) => return Ok(false),
+        Err(ServiceError::Operation(OperationError::Refused(Refusal::TokenTooWeak))) => return Ok(false),
         checked => checked?,
     };
     let streams = api.signals.sockets_of(me).len();

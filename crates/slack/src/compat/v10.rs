@@ -4,7 +4,7 @@ use crate::methods::refused::SlackError;
 use crate::methods::request::SlackRequest;
 use lockstep_chat::{ChannelName, CustomEmoji, FoundGroup, PostPart, ReadEmoji, ReadGroups, SaveLateEvents, TypedName};
 use lockstep_gateway::compat::{Unsupported, if_supported};
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::service::ClientService;
 
 impl Unsupported for SlackError {
@@ -46,6 +46,6 @@ pub(crate) async fn begin_stream<T>(
 }
 
 /// Returns false if the cluster keeps no such events.
-pub(crate) async fn save_late_events(service: &ClientService, save: SaveLateEvents) -> Result<bool, Failure> {
+pub(crate) async fn save_late_events(service: &ClientService, save: SaveLateEvents) -> Result<bool, ServiceError> {
     Ok(if_supported(service.write_as_operator(save).await)?.is_some())
 }

@@ -8,7 +8,7 @@ use super::table::Answer;
 use super::upload;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    BeginFile, Called, Caller, ChannelName, FILES_MAX, FileInfo, FileName, FilePlace, MimeType, PlaceFile, PostPart,
+    BeginFile, Caller, ChannelName, FILES_MAX, FileInfo, FileName, FilePlace, Mentions, MimeType, PlaceFile, PostPart,
     Proof, ReadFilePlace, slack,
 };
 use lockstep_parse::file_type::{BYTES, kind_of, or_by_name};
@@ -35,7 +35,7 @@ fn unknown() -> SlackError {
 
 /// Titles are plain text, and often come from users. A name in code mentions nobody.
 fn without_alerts(titles: String) -> String {
-    if Called::default().includes(&Called::of(&titles)) {
+    if Mentions::default().includes(&Mentions::of(&titles)) {
         return titles;
     }
     format!("`{}`", titles.replace('`', "'").replace(char::is_control, " ").trim())

@@ -4,7 +4,7 @@ use actix_web::HttpResponse;
 use actix_web::http::header::RETRY_AFTER;
 use lockstep_chat::{AgentRefusal, Invalid, PeopleRefusal, Refusal};
 use lockstep_gateway::compat::Unsupported;
-use lockstep_gateway::error::{ApiError, Failure, brief};
+use lockstep_gateway::error::{ApiError, ServiceError, brief};
 use lockstep_parse::slack::Rejected;
 use lockstep_protocol::operation::OperationError;
 use lockstep_protocol::walls::Panicked;
@@ -117,8 +117,8 @@ impl From<ApiError> for SlackError {
     }
 }
 
-impl From<Failure> for SlackError {
-    fn from(failure: Failure) -> Self {
+impl From<ServiceError> for SlackError {
+    fn from(failure: ServiceError) -> Self {
         ApiError::from(failure).into()
     }
 }

@@ -9,7 +9,7 @@ use lockstep_chat::{
     Refusal, TypedRead, TypedWrite, UserName, is_deleted, slack,
 };
 use lockstep_gateway::auth::secrets::{self, TOKEN_PREFIX};
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::http::caller;
 use lockstep_gateway::http::headers;
 use lockstep_gateway::http::headers::{KEY_HEADER, fresh_key, single};
@@ -161,7 +161,7 @@ impl<'a> SlackRequest<'a> {
             found => {
                 let key = self.read(ReadChannel { channel }).await?.channel.name;
                 let found = found.ok().filter(|found| found.message.channel == key);
-                found.ok_or_else(|| Failure::Operation(Refusal::MessageNotFound(id).into()).into())
+                found.ok_or_else(|| ServiceError::Operation(Refusal::MessageNotFound(id).into()).into())
             }
         }
     }
@@ -170,7 +170,7 @@ impl<'a> SlackRequest<'a> {
     pub async fn message(&self, field: &str) -> Result<NotedMessage, SlackError> {
         let found = self.find_message(field).await?;
         if is_deleted(&found.notes) {
-            return Err(Failure::Operation(Refusal::MessageDeleted(found.message.id).into()).into());
+            return Err(ServiceError::Operation(Refusal::MessageDeleted(found.message.id).into()).into());
         }
         Ok(found)
     }

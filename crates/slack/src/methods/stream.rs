@@ -13,7 +13,7 @@ use lockstep_chat::{
     TextPiece, growing, slack, stream_end,
 };
 use lockstep_gateway::actions::messages::may_edit;
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_parse::slack::content::{Content, packed};
 use lockstep_parse::slack::markdown::convert_block;
 use lockstep_parse::slack::parameters::Parameters;
@@ -128,7 +128,7 @@ fn require_streaming(noted: &NotedMessage) -> Result<(), SlackError> {
         Some(StreamEnd::StoppedBy(user)) => AgentRefusal::Stopped(user.clone()),
         Some(StreamEnd::Finished | StreamEnd::Abandoned) | None => AgentRefusal::NotGrowing(noted.message.id),
     };
-    Err(Failure::Operation(Refusal::Agent(refusal).into()).into())
+    Err(ServiceError::Operation(Refusal::Agent(refusal).into()).into())
 }
 
 impl SlackRequest<'_> {

@@ -11,7 +11,7 @@ use bytes::{Buf, BytesMut};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{AddPart, By, Caller, PART_BYTES_MAX, Packed, Proof, ReadFile, ReadFilePart};
 use lockstep_gateway::auth::mail_keys::MailKeys;
-use lockstep_gateway::error::Failure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::http::body::{Parts, media_type};
 use lockstep_gateway::http::caller::admit;
 use lockstep_gateway::service::Caller as Sender;
@@ -131,7 +131,7 @@ pub async fn store(
             upload.add(&body.next(bytes - offset).await?.0).await?;
         }
         return match upload.seal(&Caller { user, proof }).await {
-            Err(Failure::Operation(OperationError::KeyReused)) => Err(used()),
+            Err(ServiceError::Operation(OperationError::KeyReused)) => Err(used()),
             sealed => Ok(sealed.map(|_| bytes)?),
         };
     }

@@ -1,6 +1,6 @@
 //! The pictures in a file, a folder or a zip, with their subfolders. Other files, and those of the system, are passed over.
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use lockstep_chat::PICTURE_BYTES_MAX;
 use std::fs::File;
 use std::io::{self, Read};
@@ -53,15 +53,15 @@ impl Source {
         Ok(Self::Zip(zip.into(), pictures))
     }
 
-    pub(super) fn open(path: &Path) -> Result<Self, Failure> {
+    pub(super) fn open(path: &Path) -> Result<Self, CommandError> {
         let opened = match path {
             folder if folder.is_dir() => pictures_below(folder, 0).map(Self::Files),
             file if is_picture(&file.to_string_lossy()) => Ok(Self::Files(vec![file.to_owned()])),
             zip => Self::of_zip(zip),
         };
-        let source = opened.map_err(|error| Failure::new(format!("cannot read {}: {error}", path.display())))?;
+        let source = opened.map_err(|error| CommandError::new(format!("cannot read {}: {error}", path.display())))?;
         if source.names().is_empty() {
-            return Err(Failure::new(format!(
+            return Err(CommandError::new(format!(
                 "{} has no picture; name a folder or a zip with PNG, JPEG, GIF or WebP files",
                 path.display()
             )));

@@ -3,7 +3,7 @@
 //! The node's data has the address and the access key. The names of the backups suffice, so no recovery key is needed.
 
 use crate::cli::common::terminal::safe;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use crate::cli::data::repository::seconds;
 use crate::cli::data::restore::read_vault;
 use crate::settings::Settings;
@@ -41,10 +41,10 @@ fn compare(
     settings: &Settings,
     config: &Path,
     last_write: Timestamp,
-) -> Result<String, Failure> {
+) -> Result<String, CommandError> {
     let (team, _) = read_vault::<TeamSettings>(storage)?.unwrap_or_default();
     let (backups, _) = read_vault::<Backups>(storage)?.unwrap_or_default();
-    let place = team.backups.clone().ok_or_else(|| Failure::new("this node knows no place for them"))?.place;
+    let place = team.backups.clone().ok_or_else(|| CommandError::new("this node knows no place for them"))?.place;
     let address = safe(&place.to_string());
 
     let all = list(place.clone(), team.folder_id(&place), settings.outgoing_policy()?)?;
@@ -70,8 +70,8 @@ fn compare(
 }
 
 /// A thread that hangs in a share cannot be ended, so it is left behind.
-fn list(place: Place, id: Option<u64>, policy: Policy) -> Result<Vec<BackupName>, Failure> {
-    let silence = Failure::new(safe(&format!("{place} has not answered within {} s", PATIENCE.as_secs())));
+fn list(place: Place, id: Option<u64>, policy: Policy) -> Result<Vec<BackupName>, CommandError> {
+    let silence = CommandError::new(safe(&format!("{place} has not answered within {} s", PATIENCE.as_secs())));
     let (sender, listed) = mpsc::channel();
     std::thread::spawn(move || {
         let all = block_on(async {
@@ -79,7 +79,7 @@ fn list(place: Place, id: Option<u64>, policy: Policy) -> Result<Vec<BackupName>
             repository.require_prepared().await?;
             repository.backups().await
         });
-        let _ = sender.send(all.map_err(Failure::from)); // The command may have stopped waiting.
+        let _ = sender.send(all.map_err(CommandError::from)); // The command may have stopped waiting.
     });
     listed.recv_timeout(PATIENCE).unwrap_or(Err(silence))
 }

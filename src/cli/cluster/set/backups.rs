@@ -1,7 +1,7 @@
 //! `lockstep set backups`.
 
 use super::{Team, unchanged};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::data::backup::nightly;
 use crate::cli::data::repository::Access;
 use clap::Args;
@@ -51,7 +51,7 @@ pub struct Arguments {
 }
 
 impl Arguments {
-    pub(super) async fn run(&self, team: &Team) -> Result<(), Failure> {
+    pub(super) async fn run(&self, team: &Team) -> Result<(), CommandError> {
         let service = team.operator.service();
         let Some(address) = &self.address else {
             team.change(NAME, "The team makes no more backups".into(), |settings| settings.backups = None).await?;
@@ -70,7 +70,7 @@ impl Arguments {
         if let Place::Folder(folder) = &place {
             let id = stored.folder_id(&place).filter(|_| !is_replaced).unwrap_or_else(|| fastrand::u64(..));
             Repository::with_id(&place, Some(id), &policy)?.prepare().await.map_err(unchanged)?;
-            prepare_folder(team, folder).map_err(|error| unchanged(Failure::new(format!("{place}: {error}"))))?;
+            prepare_folder(team, folder).map_err(|error| unchanged(CommandError::new(format!("{place}: {error}"))))?;
             folder_id = Some((place.to_string(), id));
         } else {
             prepare(&place, &policy, "expired backups").await?;
@@ -124,21 +124,21 @@ impl Arguments {
 }
 
 /// Tests the place, and warns if deletions do not free it. `deleted` names the data that would stay there.
-pub(super) async fn prepare(place: &Place, policy: &Policy, deleted: &str) -> Result<(), Failure> {
+pub(super) async fn prepare(place: &Place, policy: &Policy, deleted: &str) -> Result<(), CommandError> {
     let repository = Repository::new(place, policy)?;
     repository.prepare().await.map_err(unchanged)?;
 
     let warning = match repository.keeps_versions().await {
         Ok(false) => return Ok(()),
         Ok(true) => format!("keeps {deleted} as versions. Give it a rule that deletes former versions"),
-        Err(error) => format!("may keep {deleted} as versions. The check has failed: {}", Failure::from(error)),
+        Err(error) => format!("may keep {deleted} as versions. The check has failed: {}", CommandError::from(error)),
     };
     complain(format_args!("lockstep: warning: {place} {warning}"));
     Ok(())
 }
 
 /// The key is printed before any backup needs it.
-fn print_new_key() -> Result<PublicKey, Failure> {
+fn print_new_key() -> Result<PublicKey, CommandError> {
     let key = RecoveryKey::generate();
     say(format_args!(
         "This is the recovery key. Put it into your password manager now: it is never shown again, and no backup can be \
@@ -146,7 +146,7 @@ fn print_new_key() -> Result<PublicKey, Failure> {
         key.text()
     ));
     if output::is_gone() {
-        Err(unchanged(Failure::new("the recovery key cannot be printed")))
+        Err(unchanged(CommandError::new("the recovery key cannot be printed")))
     } else {
         Ok(key.public())
     }

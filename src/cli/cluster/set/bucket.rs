@@ -4,7 +4,7 @@ mod replace;
 
 use super::backups::prepare;
 use super::{Team, unchanged};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::POLL_INTERVAL;
 use crate::cli::common::terminal::safe;
 use crate::cli::data::erase::leftovers;
@@ -44,7 +44,7 @@ pub struct Arguments {
 }
 
 impl Arguments {
-    pub(super) async fn run(&self, team: &Team) -> Result<(), Failure> {
+    pub(super) async fn run(&self, team: &Team) -> Result<(), CommandError> {
         if let Some(location) = &self.forget {
             return forget(team, location).await;
         }
@@ -101,14 +101,14 @@ impl Arguments {
 }
 
 /// Old objects are not encrypted, and the names of all objects have a digest of their file.
-async fn require_private(settings: &BucketSettings, policy: &Policy) -> Result<(), Failure> {
-    let bucket = Bucket::new(settings, policy).map_err(Failure::new)?;
+async fn require_private(settings: &BucketSettings, policy: &Policy) -> Result<(), CommandError> {
+    let bucket = Bucket::new(settings, policy).map_err(CommandError::new)?;
     // A policy may open only some names, so the test's object has one like those of files.
     let folder = BucketChoice { series: u64::from_le_bytes(lockstep_setup::random()?), ..Default::default() }.folder();
 
-    match bucket.public_right(&folder).await.map_err(|fault| Failure::new(fault.to_string()))? {
+    match bucket.public_right(&folder).await.map_err(|fault| CommandError::new(fault.to_string()))? {
         None => Ok(()),
-        Some(verb) => Err(Failure::new(format!(
+        Some(verb) => Err(CommandError::new(format!(
             "anybody can {verb} the objects in {}, without a key. Files need a private bucket: turn its public access off",
             settings.address
         ))),
@@ -120,19 +120,19 @@ fn other<'c>(choice: &'c BucketChoice, wanted: &BucketSettings) -> Option<&'c Bu
     choice.settings.as_ref().filter(|present| choice.may_have_files() && present.address != wanted.address)
 }
 
-fn require_no_other(choice: &BucketChoice, wanted: &BucketSettings) -> Result<(), Failure> {
+fn require_no_other(choice: &BucketChoice, wanted: &BucketSettings) -> Result<(), CommandError> {
     match other(choice, wanted) {
-        Some(BucketSettings { address, .. }) => Err(Failure::new(format!(
+        Some(BucketSettings { address, .. }) => Err(CommandError::new(format!(
             "the files are in {address}. First move them back with `lockstep set bucket --off`, or add --replace to copy them"
         ))),
         None => Ok(()),
     }
 }
 
-async fn forget(team: &Team, location: &str) -> Result<(), Failure> {
+async fn forget(team: &Team, location: &str) -> Result<(), CommandError> {
     let service = team.operator.service();
     if !service.read_vault::<BucketChoice>().await?.former.contains(location) {
-        return Err(Failure::new(format!("{} is no former folder. `lockstep erase` names them", safe(location))));
+        return Err(CommandError::new(format!("{} is no former folder. `lockstep erase` names them", safe(location))));
     }
 
     team.change(NAME, format!("The former folder {location} counts as deleted"), |_| {}).await?;
@@ -140,7 +140,7 @@ async fn forget(team: &Team, location: &str) -> Result<(), Failure> {
     Ok(())
 }
 
-async fn leave(team: &Team) -> Result<(), Failure> {
+async fn leave(team: &Team) -> Result<(), CommandError> {
     let service = team.operator.service();
     let before: BucketChoice = service.read_vault().await?;
     if let Some(BucketSettings { address, .. }) = before.settings.as_ref().filter(|_| before.phase == Phase::Filling) {
@@ -158,10 +158,10 @@ async fn leave(team: &Team) -> Result<(), Failure> {
         match service.read_vault().await? {
             BucketChoice { settings: None, .. } => break,
             BucketChoice { phase: Phase::Filling, .. } => {
-                return Err(Failure::new("somebody has chosen a bucket again"));
+                return Err(CommandError::new("somebody has chosen a bucket again"));
             }
             BucketChoice { trouble: Some(cause), .. } => {
-                return Err(Failure::new(format!("the bucket fails: {}. The server keeps trying", safe(&cause))));
+                return Err(CommandError::new(format!("the bucket fails: {}. The server keeps trying", safe(&cause))));
             }
             BucketChoice { .. } => tokio::time::sleep(POLL_INTERVAL).await,
         }

@@ -2,7 +2,7 @@
 
 use super::{Team, unchanged};
 use crate::cli::common::terminal::{field, join_non_empty};
-use crate::cli::common::{Failure, secret};
+use crate::cli::common::{CommandError, secret};
 use clap::Args;
 use lockstep_api::scim;
 use lockstep_chat::Source;
@@ -83,14 +83,16 @@ fn say_report(Report { people, groups, changes, removals, shared_addresses }: Re
 }
 
 impl LdapArguments {
-    fn server(&self, typed: &str) -> Result<Server, Failure> {
+    fn server(&self, typed: &str) -> Result<Server, CommandError> {
         let url =
             Url::parse(typed.trim()).ok().filter(|url| ["ldap", "ldaps"].contains(&url.scheme()) && url.has_host());
-        let url =
-            url.ok_or_else(|| Failure::usage("write the address as ldaps://HOST, or as ldap://HOST for StartTLS"))?;
+        let url = url
+            .ok_or_else(|| CommandError::usage("write the address as ldaps://HOST, or as ldap://HOST for StartTLS"))?;
         let read = |path: &PathBuf| {
             let pem = std::fs::read_to_string(path).ok().filter(|text| text.contains("-----BEGIN CERTIFICATE-----"));
-            pem.ok_or_else(|| Failure::usage(format!("--authority {}: must be a readable file in PEM", path.display())))
+            pem.ok_or_else(|| {
+                CommandError::usage(format!("--authority {}: must be a readable file in PEM", path.display()))
+            })
         };
         let has_groups = self.groups || self.groups_base.is_some();
         Ok(Server {
@@ -106,7 +108,7 @@ impl LdapArguments {
         })
     }
 
-    pub(super) async fn run(&self, team: &Team) -> Result<(), Failure> {
+    pub(super) async fn run(&self, team: &Team) -> Result<(), CommandError> {
         let service = team.operator.service();
         if self.off {
             change(team, "ldap", "The team takes no people from LDAP any more".into(), |all| all.ldap = None).await?;
@@ -124,25 +126,30 @@ impl LdapArguments {
             let ldap = Ldap { server, interval_s: self.every, changed_at: None, problem: None };
             change(team, "ldap", sentence, |all| all.ldap = Some(ldap.clone())).await?;
         }
-        let off = || Failure::new("the team has no LDAP server; name one with `lockstep set ldap URL`");
+        let off = || CommandError::new("the team has no LDAP server; name one with `lockstep set ldap URL`");
         say_report(sync_team(&service, self.force).await?.ok_or_else(off)?, "Changes");
         Ok(())
     }
 }
 
-async fn require_closed(team: &Team) -> Result<(), Failure> {
+async fn require_closed(team: &Team) -> Result<(), CommandError> {
     let open =
-        || Failure::new("the cluster is open, so it has no accounts to manage; close it with `lockstep auth on`");
+        || CommandError::new("the cluster is open, so it has no accounts to manage; close it with `lockstep auth on`");
     team.operator.is_closed().await?.then_some(()).ok_or_else(open)
 }
 
 /// The admins hear of the change first, so that no crash can keep it from them.
-async fn change(team: &Team, name: &str, sentence: String, change: impl Fn(&mut Directory)) -> Result<(), Failure> {
+async fn change(
+    team: &Team,
+    name: &str,
+    sentence: String,
+    change: impl Fn(&mut Directory),
+) -> Result<(), CommandError> {
     team.change(name, sentence, |_| {}).await?;
     Ok(team.operator.service().change_vault(change).await?)
 }
 
-pub(super) async fn set_scim(team: &Team, is_on: bool) -> Result<(), Failure> {
+pub(super) async fn set_scim(team: &Team, is_on: bool) -> Result<(), CommandError> {
     if !is_on {
         change(team, "scim", "No directory manages people through SCIM any more".into(), |all| all.scim = None).await?;
         return Ok(release(&team.operator.service(), Source::Scim).await?);

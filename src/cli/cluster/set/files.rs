@@ -1,7 +1,7 @@
 //! `lockstep set files`: the size limits of files.
 
 use super::Team;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::terminal::bytes;
 use crate::settings::BOUNDS;
 use clap::Args;
@@ -43,9 +43,9 @@ pub(super) fn describe(limits: FileLimits) -> String {
 }
 
 impl Arguments {
-    pub(super) async fn run(self, team: &Team) -> Result<(), Failure> {
+    pub(super) async fn run(self, team: &Team) -> Result<(), CommandError> {
         if !self.off && self.max_bytes.is_none() && self.max_file_bytes.is_none() {
-            return Err(Failure::usage("give --max-file-bytes, --max-bytes or --off"));
+            return Err(CommandError::usage("give --max-file-bytes, --max-bytes or --off"));
         }
         team.operator.require_version(FileLimits::SINCE).await?;
 

@@ -1,7 +1,7 @@
 //! `lockstep set mail`.
 
 use super::{Team, unchanged};
-use crate::cli::common::{Failure, secret};
+use crate::cli::common::{CommandError, secret};
 use clap::Args;
 use lockstep_console::output::say;
 use lockstep_console::typed_path;
@@ -57,7 +57,7 @@ fn sender(typed: &str) -> Result<String, &'static str> {
 }
 
 impl Arguments {
-    pub(super) async fn run(&self, team: &Team) -> Result<(), Failure> {
+    pub(super) async fn run(&self, team: &Team) -> Result<(), CommandError> {
         let Some((host, from)) = self.host.as_deref().zip(self.from.clone()) else {
             return team
                 .change(MAIL, "The team has no mail server any more".into(), |settings| settings.mail = None)
@@ -68,7 +68,7 @@ impl Arguments {
             None => Admins::read(&team.operator.service()).await?.addresses().await?.into_iter().next(),
         };
         let server = self.server(host, from)?;
-        let mailer = Mailer::of_team(server.clone(), team.own.outgoing_policy()?.into()).map_err(Failure::new)?;
+        let mailer = Mailer::of_team(server.clone(), team.own.outgoing_policy()?.into()).map_err(CommandError::new)?;
         let tested = mail::test(&mailer, receiver.as_deref(), &team.own.gateway_url()).await;
         tested.map_err(unchanged)?;
         match receiver {
@@ -82,7 +82,7 @@ impl Arguments {
     }
 
     /// Providers often print the host with its port.
-    fn server(&self, typed: &str, from: String) -> Result<Server, Failure> {
+    fn server(&self, typed: &str, from: String) -> Result<Server, CommandError> {
         let with_port = typed.split_once(':').and_then(|(host, port)| Some((host, port.parse().ok()?)));
         let (host, port) = with_port.unwrap_or((typed, 0));
         let port = self.port.unwrap_or(port);
@@ -91,7 +91,7 @@ impl Arguments {
         Ok(Server { host: host.trim().to_owned(), port, security, sign_in, from })
     }
 
-    fn sign_in(&self, user: String) -> Result<SignIn, Failure> {
+    fn sign_in(&self, user: String) -> Result<SignIn, CommandError> {
         let read = |what| secret::read(self.secret_file.as_deref(), what, "--secret-file");
         let Some((id, url)) = self.oauth_client.clone().zip(self.oauth_url.clone()) else {
             return Ok(SignIn::Password { user, password: read("the password for mail")? });

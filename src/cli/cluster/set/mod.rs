@@ -6,7 +6,7 @@ mod directory;
 mod files;
 mod mail;
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::{bytes, field, moment, print, safe};
@@ -91,7 +91,7 @@ struct Team {
     own: Settings,
 }
 
-pub async fn run(Arguments { what, config, json }: Arguments) -> Result<ExitCode, Failure> {
+pub async fn run(Arguments { what, config, json }: Arguments) -> Result<ExitCode, CommandError> {
     let config = config.find()?;
     let team = Team { operator: Operator::new(&config, PATIENCE)?, own: Settings::load_any(&config)?.0, config };
     team.operator.require_version(PrepareOwnBot::SINCE).await?;
@@ -117,7 +117,12 @@ pub async fn run(Arguments { what, config, json }: Arguments) -> Result<ExitCode
 
 impl Team {
     /// The audit trail gets its entry first, so that no change is without one. `sentence` must hold no secret.
-    async fn change(&self, name: &str, sentence: String, change: impl Fn(&mut TeamSettings)) -> Result<(), Failure> {
+    async fn change(
+        &self,
+        name: &str,
+        sentence: String,
+        change: impl Fn(&mut TeamSettings),
+    ) -> Result<(), CommandError> {
         self.operator.write(RecordAct { act: Act::SettingChange { name: Label::new(name)? }.into() }).await?;
         let announced = |settings: &mut TeamSettings| {
             change(settings);
@@ -137,14 +142,14 @@ impl Team {
         Ok(())
     }
 
-    async fn set_ping(&self, typed: Option<String>) -> Result<(), Failure> {
+    async fn set_ping(&self, typed: Option<String>) -> Result<(), CommandError> {
         let Some(typed) = typed else {
             return self
                 .change("ping", "No outside service gets a ping any more".into(), |settings| settings.ping = None)
                 .await;
         };
         let url = Url::parse(typed.trim()).ok().filter(|url| ["http", "https"].contains(&url.scheme()));
-        let url = url.ok_or_else(|| Failure::usage("write the whole address, with https://"))?;
+        let url = url.ok_or_else(|| CommandError::usage("write the whole address, with https://"))?;
         let tested = Client::new(self.own.outgoing_policy()?.trusting(url.as_str()).into()).ping(url.as_str()).await;
         tested.map_err(unchanged)?;
         let sentence =
@@ -152,7 +157,7 @@ impl Team {
         self.change("ping", sentence, |settings| settings.ping = Some(Secret(url.to_string()))).await
     }
 
-    async fn show(&self, json: bool) -> Result<(), Failure> {
+    async fn show(&self, json: bool) -> Result<(), CommandError> {
         let stored = Stored::read(&self.operator.service()).await?;
         let mut answer = json!(SettingsJson::new(&stored));
         answer["directory"] = json!(DirectoryJson::read(&self.operator.service()).await?);
@@ -187,7 +192,7 @@ fn backup_lines(backups: &Value) -> Vec<String> {
     std::iter::once(head).chain(made.iter().map(line)).collect()
 }
 
-fn unchanged(failure: impl Into<Failure>) -> Failure {
+fn unchanged(failure: impl Into<CommandError>) -> CommandError {
     let failure = failure.into();
-    Failure { text: format!("{}. Nothing was changed", failure.text), ..failure }
+    CommandError { text: format!("{}. Nothing was changed", failure.text), ..failure }
 }

@@ -3,7 +3,7 @@
 //! A part that gives no answer is unchecked, and never whole.
 
 use super::Report;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{print, safe};
 use crate::cli::data::repair::names;
@@ -60,10 +60,10 @@ pub(super) async fn run(
     report: &Report,
     key: Option<RecoveryKey>,
     is_json: bool,
-) -> Result<ExitCode, Failure> {
+) -> Result<ExitCode, CommandError> {
     let operator = Operator::new(config, PATIENCE)?;
     let service = operator.service();
-    let unchecked = |failure: Failure| State::Unchecked.because(failure.text);
+    let unchecked = |failure: CommandError| State::Unchecked.because(failure.text);
     let parts = [
         ("replicas", replicas(report)),
         ("bucket", bucket(&service).await.unwrap_or_else(unchecked)),
@@ -98,7 +98,7 @@ fn replicas(report: &Report) -> Part {
     state.because("see the result of each node")
 }
 
-async fn bucket(service: &ClientService) -> Result<Part, Failure> {
+async fn bucket(service: &ClientService) -> Result<Part, CommandError> {
     let choice: BucketChoice = service.read_vault_or_empty().await?;
     if !choice.may_have_files() {
         return Ok(State::Whole.because("the team keeps no files in a bucket"));
@@ -117,15 +117,15 @@ async fn bucket(service: &ClientService) -> Result<Part, Failure> {
     })
 }
 
-async fn backup(service: &ClientService, key: Option<RecoveryKey>) -> Result<Part, Failure> {
+async fn backup(service: &ClientService, key: Option<RecoveryKey>) -> Result<Part, CommandError> {
     let team = service.read_vault_or_empty::<TeamSettings>().await?;
     let plan = team
         .backups
         .clone()
-        .ok_or_else(|| Failure::new("the team has no nightly backups. Run `lockstep set backups ADDRESS`"))?;
+        .ok_or_else(|| CommandError::new("the team has no nightly backups. Run `lockstep set backups ADDRESS`"))?;
     let backups: Backups = service.read_vault().await?;
     let none = "none was made since the last restore or choice of a place. Run `lockstep backup --now`";
-    let made = backups.made(&plan).last().ok_or_else(|| Failure::new(none))?;
+    let made = backups.made(&plan).last().ok_or_else(|| CommandError::new(none))?;
 
     let hours = jiff::Timestamp::now().duration_since(made.at()).as_hours();
     let subject = format!("the last one, {hours} hours old,");
@@ -158,7 +158,12 @@ async fn backup(service: &ClientService, key: Option<RecoveryKey>) -> Result<Par
     }
 }
 
-async fn decrypt(service: &ClientService, place: &Place, name: &BackupName, key: RecoveryKey) -> Result<(), Failure> {
+async fn decrypt(
+    service: &ClientService,
+    place: &Place,
+    name: &BackupName,
+    key: RecoveryKey,
+) -> Result<(), CommandError> {
     let reader = Reader::open(Repository::new(place, &service.policy)?, name, key).await?;
     Opened::new(reader, name, place).check().await.map(drop)
 }

@@ -4,13 +4,13 @@
 //! the bucket for the files that have moved there.
 
 use super::{Put, Source};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use futures_util::{StreamExt, stream};
 use lockstep_actors::files::{FileAnswer, FileRequest};
 use lockstep_chat::files::stored;
 use lockstep_chat::{Action, Manifest, Packed, Piece, PiecePlace, ReadPiece, Refusal, VaultRecord};
 use lockstep_console::output::complain;
-use lockstep_gateway::error::Failure as ApiFailure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::service::files::bucket::{BucketError, FileBucket};
 use lockstep_gateway::service::vault::Vaulted;
 use lockstep_protocol::backup::Record;
@@ -24,7 +24,7 @@ const PIECES_AT_ONCE: usize = 8;
 const PIECE_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The files that a record lists or seals.
-pub fn manifests_in(record: &Record) -> Result<Vec<Manifest>, Failure> {
+pub fn manifests_in(record: &Record) -> Result<Vec<Manifest>, CommandError> {
     match record {
         Record::Pairs(pairs) => {
             let found = pairs.iter().filter_map(|(key, value)| stored::manifest_in(key, value).transpose());
@@ -65,7 +65,7 @@ pub(super) enum Fetched {
 
 impl Source {
     /// A lost file must not stop all later backups, so it only causes a warning.
-    pub async fn files(&self, manifests: &[Manifest], mut put: impl Put) -> Result<(), Failure> {
+    pub async fn files(&self, manifests: &[Manifest], mut put: impl Put) -> Result<(), CommandError> {
         let pieces =
             manifests.iter().flat_map(|manifest| manifest.pieces().map(|piece| (piece, manifest.hashes.len())));
         let mut fetched = stream::iter(pieces)
@@ -90,7 +90,7 @@ impl Source {
         Ok(())
     }
 
-    pub(super) async fn fetch(&self, piece: Piece) -> Result<Fetched, Failure> {
+    pub(super) async fn fetch(&self, piece: Piece) -> Result<Fetched, CommandError> {
         let fetched = self.ask_nodes(piece).await?;
         if matches!(fetched, Fetched::Bytes(_)) {
             return Ok(fetched);
@@ -108,13 +108,13 @@ impl Source {
             Ok(PiecePlace::Bucket(moved)) => self.ask_bucket(moved).await,
             Ok(PiecePlace::Beside(returned)) => self.ask_nodes(returned).await,
             Ok(PiecePlace::Incomplete | PiecePlace::Store) => Ok(Fetched::Lost),
-            Err(ApiFailure::Operation(OperationError::Refused(Refusal::FileNotFound(_)))) => Ok(Fetched::Removed),
+            Err(ServiceError::Operation(OperationError::Refused(Refusal::FileNotFound(_)))) => Ok(Fetched::Removed),
             Err(failure) => Err(failure.into()),
         }
     }
 
     /// After one fault, no further piece waits for the bucket.
-    async fn ask_bucket(&self, piece: Piece) -> Result<Fetched, Failure> {
+    async fn ask_bucket(&self, piece: Piece) -> Result<Fetched, CommandError> {
         if let Some(cause) = self.bucket_fault.get() {
             return Ok(Fetched::Unreachable(cause.clone()));
         }
@@ -148,7 +148,7 @@ impl Source {
         }
     }
 
-    async fn ask_nodes(&self, piece: Piece) -> Result<Fetched, Failure> {
+    async fn ask_nodes(&self, piece: Piece) -> Result<Fetched, CommandError> {
         let mut silent = None;
         for node in std::iter::once(&self.address).chain(&self.others) {
             let asked = self.operator.port.files.ask(node, FileRequest::Get(piece));
@@ -162,6 +162,6 @@ impl Source {
             }
         }
         let Some(node) = silent else { return Ok(Fetched::Lost) };
-        Err(Failure::new(format!("{node} has stopped sending files; try again")))
+        Err(CommandError::new(format!("{node} has stopped sending files; try again")))
     }
 }

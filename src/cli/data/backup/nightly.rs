@@ -7,7 +7,7 @@ use super::files::Fetched;
 use crate::backup::Encoder;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{bytes, safe};
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use crate::cli::data::repository::{parts_of, seconds};
 use crate::settings::Settings;
 use futures_util::{StreamExt, TryStreamExt, stream};
@@ -44,12 +44,12 @@ impl<F: AsyncFn(&Catalog) -> Result<(), Error>> Save for F {}
 pub fn make(attempt: &Attempt, config: &Path) -> Result<(Timestamp, u64), String> {
     let written = async {
         let written = Wall::Job.around(pin!(write(attempt, config))).await;
-        written.map_err(|Panicked| Failure::new("a bug has ended it; the log has the cause"))?
+        written.map_err(|Panicked| CommandError::new("a bug has ended it; the log has the cause"))?
     };
     block_on(written).map_err(|failure| failure.text)
 }
 
-async fn write(attempt: &Attempt, config: &Path) -> Result<(Timestamp, u64), Failure> {
+async fn write(attempt: &Attempt, config: &Path) -> Result<(Timestamp, u64), CommandError> {
     let policy = Settings::load_any(config)?.0.outgoing_policy()?.in_background();
     let id = attempt.service.read_vault::<TeamSettings>().await?.folder_id(&attempt.plan.place);
     let repository = Repository::with_id(&attempt.plan.place, id, &policy)?;
@@ -72,7 +72,7 @@ async fn write(attempt: &Attempt, config: &Path) -> Result<(Timestamp, u64), Fai
             writer.save_progress().await?;
         }
     };
-    let copied: Result<u64, Failure> = tokio::select! {
+    let copied: Result<u64, CommandError> = tokio::select! {
         copied = source.during(copy(&source, &writer)) => copied,
         failed = saving => failed,
     };
@@ -87,18 +87,18 @@ async fn write(attempt: &Attempt, config: &Path) -> Result<(Timestamp, u64), Fai
 }
 
 /// Returns the number of the files that no replica has intact.
-async fn copy(source: &Source, writer: &Writer<'_, impl Save>) -> Result<u64, Failure> {
+async fn copy(source: &Source, writer: &Writer<'_, impl Save>) -> Result<u64, CommandError> {
     let manifests = copy_store(source, writer).await?;
     let send = async |(name, pieces): (String, Vec<Piece>)| {
         let is_whole = writer.reuse(&name).await? || send_part(source, writer, &name, &pieces).await?;
-        Ok::<_, Failure>(pieces.first().filter(|_| !is_whole).map(|piece| piece.copy.id))
+        Ok::<_, CommandError>(pieces.first().filter(|_| !is_whole).map(|piece| piece.copy.id))
     };
     let lost = stream::iter(manifests.iter().flat_map(parts_of)).map(send).buffer_unordered(PARTS_AT_ONCE);
     Ok(lost.try_collect::<BTreeSet<_>>().await?.into_iter().flatten().count() as u64)
 }
 
-async fn copy_store(source: &Source, writer: &Writer<'_, impl Save>) -> Result<Vec<Manifest>, Failure> {
-    let failed = |error| Failure::new(format!("the store cannot be compressed: {error}"));
+async fn copy_store(source: &Source, writer: &Writer<'_, impl Save>) -> Result<Vec<Manifest>, CommandError> {
+    let failed = |error| CommandError::new(format!("the store cannot be compressed: {error}"));
     let mut encoder = Encoder::new(Vec::new(), &source.head(None), source.version, None, 0).map_err(failed)?;
     let put = async |record| {
         encoder.put(&record).map_err(failed)?;
@@ -121,7 +121,7 @@ async fn send_part(
     writer: &Writer<'_, impl Save>,
     name: &str,
     pieces: &[Piece],
-) -> Result<bool, Failure> {
+) -> Result<bool, CommandError> {
     let mut part = Vec::new();
     for piece in pieces {
         match source.fetch(*piece).await? {
@@ -134,19 +134,20 @@ async fn send_part(
     Ok(writer.add(name, &part).await.map(|()| true)?)
 }
 
-pub async fn request_and_wait(config: &Path, patience: Duration, checks_all: bool) -> Result<(), Failure> {
+pub async fn request_and_wait(config: &Path, patience: Duration, checks_all: bool) -> Result<(), CommandError> {
     let operator = &Operator::new(config, patience)?;
     let (plan, request) = request(operator, checks_all).await?;
     wait_and_report(operator, &plan, request, checks_all).await
 }
 
 /// Asks for a backup that begins after this call. Also returns the number of the request.
-pub async fn request(operator: &Operator, checks_all: bool) -> Result<(BackupPlan, u64), Failure> {
+pub async fn request(operator: &Operator, checks_all: bool) -> Result<(BackupPlan, u64), CommandError> {
     if operator.is_rehearsal() {
-        return Err(Failure::new("this server is a rehearsal, so it makes no backups (outgoing.rehearsal)"));
+        return Err(CommandError::new("this server is a rehearsal, so it makes no backups (outgoing.rehearsal)"));
     }
     let service = operator.service();
-    let unset = || Failure::new("this team has no place for backups. Choose one with `lockstep set backups ADDRESS`");
+    let unset =
+        || CommandError::new("this team has no place for backups. Choose one with `lockstep set backups ADDRESS`");
     let plan = service.read_vault::<TeamSettings>().await?.backups.ok_or_else(unset)?;
     let request = |backups: &mut Backups| {
         let number = backups.request();
@@ -163,7 +164,7 @@ pub async fn wait_and_report(
     plan: &BackupPlan,
     request: u64,
     checks_all: bool,
-) -> Result<(), Failure> {
+) -> Result<(), CommandError> {
     say(format_args!("A backup to {} begins. It goes on if you press Ctrl-C.", plan.place));
     let made = wait(operator, plan, request).await?;
 
@@ -176,7 +177,7 @@ pub async fn wait_and_report(
 }
 
 /// Waits until a gateway has answered this request. Fails if the backup lacks a file.
-pub async fn wait(operator: &Operator, plan: &BackupPlan, request: u64) -> Result<Made, Failure> {
+pub async fn wait(operator: &Operator, plan: &BackupPlan, request: u64) -> Result<Made, CommandError> {
     let mut busy_at = Instant::now();
     loop {
         sleep(POLL / 4).await;
@@ -184,7 +185,7 @@ pub async fn wait(operator: &Operator, plan: &BackupPlan, request: u64) -> Resul
         if let Some(made) = backups.made(plan).last().filter(|_| backups.served >= request) {
             if backups.lost_files > 0 {
                 let next = "`lockstep status` names the cause";
-                return Err(Failure::new(format!(
+                return Err(CommandError::new(format!(
                     "the backup has all messages, but lacks {} files. {next}",
                     backups.lost_files
                 )));
@@ -200,13 +201,13 @@ pub async fn wait(operator: &Operator, plan: &BackupPlan, request: u64) -> Resul
         match backups.failure() {
             Some((gateway, trouble)) if have_all_failed || busy_at.elapsed() > TURNS => {
                 let next = "Earlier backups are kept, and the server tries again every 10 minutes";
-                return Err(Failure::new(format!(
+                return Err(CommandError::new(format!(
                     "the backup has failed at {gateway}: {}. {next}",
                     safe(&trouble.cause)
                 )));
             }
             None if busy_at.elapsed() > PATIENCE => {
-                return Err(Failure::new(
+                return Err(CommandError::new(
                     "no gateway has begun the backup. It begins when one runs that is no rehearsal",
                 ));
             }

@@ -7,7 +7,7 @@ use super::TIMEOUT_S;
 use super::files::manifests_in;
 use crate::cli::cluster::members::served;
 use crate::cli::cluster::verify::{last_applied, replica_addresses};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::compat::v10::has_manifests;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
@@ -36,9 +36,9 @@ const FAILOVER_WAIT: Duration = Duration::from_secs(5);
 const KEEP_ALIVE: Duration = Duration::from_secs(15);
 
 /// Takes the records of a copy.
-pub trait Put: AsyncFnMut(Record) -> Result<(), Failure> {}
+pub trait Put: AsyncFnMut(Record) -> Result<(), CommandError> {}
 
-impl<F: AsyncFnMut(Record) -> Result<(), Failure>> Put for F {}
+impl<F: AsyncFnMut(Record) -> Result<(), CommandError>> Put for F {}
 
 /// The result of copying the store, or the entries since an earlier backup.
 pub struct StoreCopied {
@@ -69,7 +69,7 @@ pub struct Source {
 
 impl Source {
     /// Reports `act` to the audit trail first.
-    pub async fn freeze(config: &Path, act: Act, is_last_resort: bool) -> Result<Self, Failure> {
+    pub async fn freeze(config: &Path, act: Act, is_last_resort: bool) -> Result<Self, CommandError> {
         Self::freeze_within(config, Duration::from_secs(TIMEOUT_S), act, is_last_resort).await
     }
 
@@ -78,7 +78,7 @@ impl Source {
         patience: Duration,
         act: Act,
         is_last_resort: bool,
-    ) -> Result<Self, Failure> {
+    ) -> Result<Self, CommandError> {
         let operator = Operator::new(config, patience)?;
         let fallback = |cluster: &ClusterReport| furthest_node(cluster).filter(|_| is_last_resort);
         let has_source = |cluster: &ClusterReport| source_of(cluster).or_else(|| fallback(cluster)).is_some();
@@ -109,7 +109,7 @@ impl Source {
         // The second try names an index that no node can have passed, so the node freezes at its current entry.
         for (at, wait) in [(last_applied(&cluster), FREEZE_WAIT), (Index(u64::MAX), Duration::ZERO)] {
             let answer = operator.port.freeze(&address, at, wait).await;
-            match answer.map_err(|failed| Failure::new(format!("{address}: {failed}")))? {
+            match answer.map_err(|failed| CommandError::new(format!("{address}: {failed}")))? {
                 FreezeAnswer::Frozen { ticket, .. } => {
                     let version = cluster.reports().map(|report| report.cluster_version).max().unwrap_or_default();
                     let (bucket, bucket_fault, copied_choice, copied_key) = Default::default();
@@ -131,22 +131,24 @@ impl Source {
                 FreezeAnswer::NoStore => break,
             }
         }
-        Err(Failure::new(format!("the data node at {address} is still syncing; try again")))
+        Err(CommandError::new(format!("the data node at {address} is still syncing; try again")))
     }
 
     /// The next part. None if `from` is an entry, and the log does not continue from it or the snapshot is gone.
-    pub(super) async fn part(&self, from: CopyFrom) -> Result<Option<Copied>, Failure> {
+    pub(super) async fn part(&self, from: CopyFrom) -> Result<Option<Copied>, CommandError> {
         let part = self.operator.port.copy(&self.address, self.ticket, &from).await;
-        match part.map_err(|failed| Failure::new(format!("{}: {failed}", self.address)))? {
-            Copied::Unreadable(why) => Err(Failure::new(format!("{} cannot read its data: {why}", self.address))),
+        match part.map_err(|failed| CommandError::new(format!("{}: {failed}", self.address)))? {
+            Copied::Unreadable(why) => Err(CommandError::new(format!("{} cannot read its data: {why}", self.address))),
             Copied::Gone if matches!(from, CopyFrom::Entry(..)) => Ok(None),
-            Copied::Gone => Err(Failure::new(format!("{} has restarted, or was too busy; try again", self.address))),
+            Copied::Gone => {
+                Err(CommandError::new(format!("{} has restarted, or was too busy; try again", self.address)))
+            }
             part => Ok(Some(part)),
         }
     }
 
     /// Keeps the snapshot while `work` runs, and then releases it. The source deletes no file meanwhile.
-    pub async fn during<T>(&self, work: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
+    pub async fn during<T>(&self, work: impl Future<Output = Result<T, CommandError>>) -> Result<T, CommandError> {
         // No key follows this one, so the request costs nothing.
         let renew = async || self.part(CopyFrom::Pair(Some(vec![u8::MAX]))).await.map(drop);
         let keep_alive = async {
@@ -180,14 +182,14 @@ impl Source {
     }
 
     /// Copies all key-value pairs.
-    pub async fn pairs(&self, mut put: impl Put) -> Result<StoreCopied, Failure> {
+    pub async fn pairs(&self, mut put: impl Put) -> Result<StoreCopied, CommandError> {
         let mut from = CopyFrom::Pair(None);
         let mut last = None;
         let mut content = Content::default();
         let mut manifests = Vec::new();
         loop {
             let Some(Copied::Pairs(pairs, is_last)) = self.part(from).await? else {
-                return Err(Failure::unexpected_answer());
+                return Err(CommandError::unexpected_answer());
             };
             content.add_all(&pairs);
             pairs.iter().for_each(|(key, value)| self.note_bucket(key, value));
@@ -197,7 +199,7 @@ impl Source {
             manifests.extend(manifests_in(&record)?);
             put(record).await?;
             if is_last {
-                let last = last.ok_or_else(|| Failure::new("the cluster holds nothing yet"))?;
+                let last = last.ok_or_else(|| CommandError::new("the cluster holds nothing yet"))?;
                 return Ok(StoreCopied { last, content: Some(content.digest()), manifests });
             }
         }
@@ -209,10 +211,10 @@ impl Source {
         mut part: Copied,
         mut last: (Index, Hash),
         mut put: impl Put,
-    ) -> Result<StoreCopied, Failure> {
+    ) -> Result<StoreCopied, CommandError> {
         let mut manifests = Vec::new();
         loop {
-            let Copied::Entries(entries, is_last) = part else { return Err(Failure::unexpected_answer()) };
+            let Copied::Entries(entries, is_last) = part else { return Err(CommandError::unexpected_answer()) };
             last = entries.last().map_or(last, |entry| (entry.index, entry.hash));
             let record = Record::Entries(entries);
             manifests.extend(manifests_in(&record)?);
@@ -221,7 +223,7 @@ impl Source {
                 return Ok(StoreCopied { last, content: None, manifests });
             }
             let next = self.part(CopyFrom::Entry(last.0, last.1)).await?;
-            part = next.ok_or_else(|| Failure::new("the log was truncated during the backup; try again"))?;
+            part = next.ok_or_else(|| CommandError::new("the log was truncated during the backup; try again"))?;
         }
     }
 }
@@ -234,12 +236,12 @@ fn furthest_node(cluster: &ClusterReport) -> Option<(View, Address)> {
     Some((report.status.view.as_deref()?.clone(), address.clone()))
 }
 
-fn no_source(cluster: &ClusterReport) -> Failure {
-    let cause = Failure::unavailable(cluster);
+fn no_source(cluster: &ClusterReport) -> CommandError {
+    let cause = CommandError::unavailable(cluster);
     if furthest_node(cluster).is_none() {
         return cause;
     }
-    Failure::new(format!("{cause}. A copy could lack confirmed writes now. To take one anyway, add --last-resort"))
+    CommandError::new(format!("{cause}. A copy could lack confirmed writes now. To take one anyway, add --last-resort"))
 }
 
 /// The view in which a primary serves, and a replica of it that answers. Without a primary, the nodes that answer may

@@ -3,21 +3,22 @@
 //! Only the holder of a backup's claim may delete objects. So the command waits for one whole backup, drops the earlier
 //! ones from the catalog, and waits for a second backup, which collects their objects as garbage.
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::data::backup::nightly;
 use lockstep_console::output::complain;
 use lockstep_gateway::upkeep::backups::Backups;
 
-pub(super) async fn delete_earlier(operator: &Operator) -> Result<(), Failure> {
+pub(super) async fn delete_earlier(operator: &Operator) -> Result<(), CommandError> {
     let (plan, request) = nightly::request(operator, true).await?;
     complain(format_args!("lockstep: a backup to {} begins, which reads all its parts back", plan.place));
     let kept = nightly::wait(operator, &plan, request).await?;
 
     let request = operator.service().change_vault(|backups: &mut Backups| backups.drop_before(&kept)).await?;
-    let request = request.ok_or_else(|| Failure::new("the new backup is damaged or gone. Run this command again"))?;
+    let request =
+        request.ok_or_else(|| CommandError::new("the new backup is damaged or gone. Run this command again"))?;
     complain("lockstep: it is whole. A second backup now deletes the earlier ones, also if you press Ctrl-C");
 
     let unfinished = "the second backup has not succeeded, so the next one deletes them. See `lockstep status`";
-    nightly::wait(operator, &plan, request).await.map(drop).map_err(|_| Failure::new(unfinished))
+    nightly::wait(operator, &plan, request).await.map(drop).map_err(|_| CommandError::new(unfinished))
 }

@@ -1,7 +1,7 @@
 //! Finds the places that may keep deleted data, and that only an operator can clean.
 
 use crate::cli::cluster::process::DRAFT;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::safe;
 use crate::settings::Settings;
@@ -49,7 +49,7 @@ impl Leftover {
     }
 
     /// A place that gives no answer does not count as clean.
-    fn unchecked(place: impl Display, failure: Failure) -> Self {
+    fn unchecked(place: impl Display, failure: CommandError) -> Self {
         Self::new("unchecked", place, &format!("it cannot be checked: {failure}"))
     }
 }
@@ -67,7 +67,7 @@ pub(super) async fn all(operator: &Operator, config: &Path, are_backups_new: boo
     found
 }
 
-async fn of_team(operator: &Operator, are_backups_new: bool) -> Result<Vec<Leftover>, Failure> {
+async fn of_team(operator: &Operator, are_backups_new: bool) -> Result<Vec<Leftover>, CommandError> {
     let service = &operator.service();
     let settings: TeamSettings = service.read_vault().await?;
     let choice: BucketChoice = service.read_vault().await?;
@@ -89,7 +89,7 @@ async fn of_team(operator: &Operator, are_backups_new: bool) -> Result<Vec<Lefto
 }
 
 /// Looks at the place itself. A cluster deletes neither versions nor another series, whose cluster may still run.
-async fn beside_new_backups(operator: &Operator, place: &Place, found: &mut Vec<Leftover>) -> Result<(), Failure> {
+async fn beside_new_backups(operator: &Operator, place: &Place, found: &mut Vec<Leftover>) -> Result<(), CommandError> {
     let id = operator.service().read_vault::<TeamSettings>().await?.folder_id(place);
     let repository = Repository::with_id(place, id, &operator.policy)?;
     repository.require_prepared().await?;
@@ -127,7 +127,7 @@ pub async fn in_bucket(service: &ClientService, choice: &BucketChoice) -> Vec<Le
             let detail = "the bucket keeps deleted files as versions. Delete the former versions at your provider";
             found.push(Leftover::new("versions", format!("{address}/{folder}"), detail));
         }
-        Ok::<(), Failure>(())
+        Ok::<(), CommandError>(())
     };
     let looked = look.await;
 
@@ -137,7 +137,7 @@ pub async fn in_bucket(service: &ClientService, choice: &BucketChoice) -> Vec<Le
     found
 }
 
-fn on_machine(config: &Path) -> Result<Vec<Leftover>, Failure> {
+fn on_machine(config: &Path) -> Result<Vec<Leftover>, CommandError> {
     let (settings, _) = Settings::load_any(config)?;
     let mut found = Vec::new();
     if !settings.backup.dir.as_os_str().is_empty() {
@@ -145,7 +145,7 @@ fn on_machine(config: &Path) -> Result<Vec<Leftover>, Failure> {
     }
 
     if let Some(Folder(dir)) = Folder::of(config) {
-        found.extend(set_aside_in(&dir).map_err(|error| Failure::new(format!("{}: {error}", dir.display())))?);
+        found.extend(set_aside_in(&dir).map_err(|error| CommandError::new(format!("{}: {error}", dir.display())))?);
     }
     Ok(found)
 }

@@ -1,7 +1,7 @@
 //! The import's client of the cluster. A dry run reads but never writes. Without settings, the cluster counts as empty
 //! and closed.
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::compat::v9::import_failure;
 use futures_util::{StreamExt, TryStreamExt, stream};
@@ -47,25 +47,28 @@ pub struct Held {
     pub brought_at: Timestamp,
 }
 
-pub fn stopped(reason: impl Display) -> Failure {
-    Failure::new(format!("the command stopped: {reason}. Run it again: it continues where it was"))
+pub fn stopped(reason: impl Display) -> CommandError {
+    CommandError::new(format!("the command stopped: {reason}. Run it again: it continues where it was"))
 }
 
 /// Works on several items at a time, so that their requests share round trips and flushes. Keeps the order of the results.
 pub async fn at_once<I, T>(
     count: usize,
     items: impl IntoIterator<Item = I>,
-    work: impl AsyncFn(I) -> Result<T, Failure>,
-) -> Result<Vec<T>, Failure> {
+    work: impl AsyncFn(I) -> Result<T, CommandError>,
+) -> Result<Vec<T>, CommandError> {
     stream::iter(items).map(|item| work(item)).buffered(count).try_collect().await
 }
 
-pub fn unexpected() -> Failure {
+pub fn unexpected() -> CommandError {
     stopped("the cluster gave an answer of the wrong kind")
 }
 
 /// Repeats a request that the cluster had no time for, as during a view change. Such a request has had no effect.
-async fn retry_overloaded(pause: Duration, call: impl AsyncFn() -> Result<Answer, Failure>) -> Result<Answer, Failure> {
+async fn retry_overloaded(
+    pause: Duration,
+    call: impl AsyncFn() -> Result<Answer, CommandError>,
+) -> Result<Answer, CommandError> {
     for tries in 1..TRIES_MAX {
         match call().await? {
             Answer::Failed(OperationError::Overloaded) => tokio::time::sleep(pause * (1 << (tries - 1))).await,
@@ -85,7 +88,7 @@ macro_rules! all {
 }
 
 impl Cluster {
-    pub fn new(config: Option<&Path>, is_dry_run: bool) -> Result<Self, Failure> {
+    pub fn new(config: Option<&Path>, is_dry_run: bool) -> Result<Self, CommandError> {
         Ok(Self {
             operator: config.map(|config| Operator::new(config, TIMEOUT)).transpose()?,
             is_dry_run,
@@ -100,7 +103,7 @@ impl Cluster {
         }
     }
 
-    pub async fn require_version(&self, version: u16) -> Result<(), Failure> {
+    pub async fn require_version(&self, version: u16) -> Result<(), CommandError> {
         if let Some(operator) = &self.operator {
             operator.require_version(version).await?;
         }
@@ -112,23 +115,23 @@ impl Cluster {
     }
 
     /// Whether the bytes of files go beside the store. False in a dry run, which sends none.
-    pub async fn takes_manifests(&self) -> Result<bool, Failure> {
+    pub async fn takes_manifests(&self) -> Result<bool, CommandError> {
         Ok(self.operator.is_some() && !self.is_dry_run && self.has_guests_and_manifests().await?)
     }
 
     /// Asks the cluster only once.
-    pub async fn file_limits(&self) -> Result<FileLimits, Failure> {
+    pub async fn file_limits(&self) -> Result<FileLimits, CommandError> {
         let Some(operator) = &self.operator else { return Ok(FileLimits::default()) };
         self.file_limits.get_or_try_init(|| operator.file_limits()).await.copied()
     }
 
     /// Like `try_write`, for a write that must not be refused.
-    pub async fn write(&self, action: impl Into<Action>) -> Result<Option<Outcome>, Failure> {
+    pub async fn write(&self, action: impl Into<Action>) -> Result<Option<Outcome>, CommandError> {
         self.try_write(action).await?.map_err(stopped)
     }
 
     /// The outcome is None in a dry run.
-    pub async fn try_write(&self, action: impl Into<Action>) -> Result<Result<Option<Outcome>, Refusal>, Failure> {
+    pub async fn try_write(&self, action: impl Into<Action>) -> Result<Result<Option<Outcome>, Refusal>, CommandError> {
         let Some(operator) = self.operator.as_ref().filter(|_| !self.is_dry_run) else { return Ok(Ok(None)) };
         let action = action.into();
         for _ in 0..TRIES_MAX {
@@ -146,11 +149,14 @@ impl Cluster {
     }
 
     /// None without a cluster.
-    async fn read<R: TypedRead>(&self, read: R) -> Result<Option<R::Answer>, Failure> {
+    async fn read<R: TypedRead>(&self, read: R) -> Result<Option<R::Answer>, CommandError> {
         self.try_read(read).await?.map_err(import_failure)
     }
 
-    pub async fn try_read<R: TypedRead>(&self, read: R) -> Result<Result<Option<R::Answer>, OperationError>, Failure> {
+    pub async fn try_read<R: TypedRead>(
+        &self,
+        read: R,
+    ) -> Result<Result<Option<R::Answer>, OperationError>, CommandError> {
         let Some(operator) = &self.operator else { return Ok(Ok(None)) };
         let query = read.into().by(as_operator::caller());
         match retry_overloaded(PAUSE, async || operator.call(ClientRequest::Read(query.clone())).await).await? {
@@ -161,7 +167,7 @@ impl Cluster {
     }
 
     /// None without a cluster.
-    pub async fn ask(&self, query: ImportQuery) -> Result<Option<ImportAnswer>, Failure> {
+    pub async fn ask(&self, query: ImportQuery) -> Result<Option<ImportAnswer>, CommandError> {
         self.read(ReadImports { query: query.into() }).await
     }
 
@@ -170,7 +176,7 @@ impl Cluster {
         &self,
         items: impl Fn(ImportAnswer) -> Option<Vec<T>>,
         query: impl Fn(Option<&T>) -> ImportQuery,
-    ) -> Result<Vec<T>, Failure> {
+    ) -> Result<Vec<T>, CommandError> {
         let mut all = Vec::new();
         while let Some(answer) = self.ask(query(all.last())).await? {
             let page = items(answer).ok_or_else(unexpected)?;
@@ -183,15 +189,15 @@ impl Cluster {
         Ok(all)
     }
 
-    pub async fn is_further_name(&self, name: &ChannelName) -> Result<bool, Failure> {
+    pub async fn is_further_name(&self, name: &ChannelName) -> Result<bool, CommandError> {
         Ok(self.read(ReadChannelKey { name: name.clone() }).await?.is_some_and(|found| found.key != *name))
     }
 
-    pub async fn is_closed(&self) -> Result<bool, Failure> {
+    pub async fn is_closed(&self) -> Result<bool, CommandError> {
         Ok(self.read(ReadAccess).await?.is_none_or(|access| access.is_closed))
     }
 
-    pub async fn profiles(&self) -> Result<Vec<Profile>, Failure> {
+    pub async fn profiles(&self) -> Result<Vec<Profile>, CommandError> {
         let mut all = Vec::<Profile>::new();
         loop {
             let read = ReadAccounts { limit: PAGE_MAX, after: all.last().map(|last| last.account.user.clone()) };
@@ -203,7 +209,7 @@ impl Cluster {
         }
     }
 
-    pub async fn addresses(&self, users: &[UserName]) -> Result<BTreeMap<UserName, EmailAddress>, Failure> {
+    pub async fn addresses(&self, users: &[UserName]) -> Result<BTreeMap<UserName, EmailAddress>, CommandError> {
         let mut all = BTreeMap::new();
         for users in users.chunks(PAGE_MAX as usize) {
             all.extend(self.read(ReadAddresses { users: users.to_vec() }).await?.unwrap_or_default());
@@ -211,12 +217,12 @@ impl Cluster {
         Ok(all)
     }
 
-    pub async fn groups(&self) -> Result<Vec<FoundGroup>, Failure> {
+    pub async fn groups(&self) -> Result<Vec<FoundGroup>, CommandError> {
         Ok(self.read(ReadGroups::All).await?.unwrap_or_default())
     }
 
     /// The ids of the webhooks that post to a channel.
-    pub async fn webhooks(&self, channel: &ChannelName) -> Result<Vec<Timestamp>, Failure> {
+    pub async fn webhooks(&self, channel: &ChannelName) -> Result<Vec<Timestamp>, CommandError> {
         let kind = TokenKind::Webhook { channel: channel.clone() };
         let mut ids = Vec::new();
         let mut before = None;
@@ -231,20 +237,20 @@ impl Cluster {
     }
 
     /// All imports since cluster version 10, oldest first, each with its start.
-    pub async fn archives(&self) -> Result<Vec<(Timestamp, ImportedArchive)>, Failure> {
+    pub async fn archives(&self) -> Result<Vec<(Timestamp, ImportedArchive)>, CommandError> {
         all!(self, Archives, |last| ImportQuery::Archives { after: last.map(|(at, _)| *at) })
     }
 
-    pub async fn people(&self) -> Result<Vec<ImportedPerson>, Failure> {
+    pub async fn people(&self) -> Result<Vec<ImportedPerson>, CommandError> {
         all!(self, People, |last| ImportQuery::People { after: last.map(|person| person.source.clone()) })
     }
 
-    pub async fn links(&self) -> Result<Vec<ImportLink>, Failure> {
+    pub async fn links(&self) -> Result<Vec<ImportLink>, CommandError> {
         all!(self, Links, |last| ImportQuery::Links { after: last.map(|link| link.channel.clone()) })
     }
 
     /// The members of a conversation, sorted. With `is_listed`, those that its source has listed.
-    pub async fn members(&self, channel: &ChannelName, is_listed: bool) -> Result<Vec<UserName>, Failure> {
+    pub async fn members(&self, channel: &ChannelName, is_listed: bool) -> Result<Vec<UserName>, CommandError> {
         all!(self, Members, |last| ImportQuery::Members { channel: channel.clone(), is_listed, after: last.cloned() })
     }
 
@@ -253,7 +259,7 @@ impl Cluster {
         &self,
         channel: &ChannelName,
         posted_at: impl Iterator<Item = Timestamp>,
-    ) -> Result<Vec<Option<(ImportedMessage, Vec<File>)>>, Failure> {
+    ) -> Result<Vec<Option<(ImportedMessage, Vec<File>)>>, CommandError> {
         let posted_at = posted_at.take(IMPORT_ITEMS_MAX).collect();
         match self.ask(ImportQuery::Copies { channel: channel.clone(), posted_at }).await? {
             Some(ImportAnswer::Copies(copies)) if !copies.is_empty() => Ok(copies),
@@ -267,7 +273,7 @@ impl Cluster {
         &self,
         channel: &ChannelName,
         posted_at: Timestamp,
-    ) -> Result<(Vec<File>, Option<Vec<ListedFile>>), Failure> {
+    ) -> Result<(Vec<File>, Option<Vec<ListedFile>>), CommandError> {
         let Some((message, files)) = self.copies(channel, [posted_at].into_iter()).await?.pop().flatten() else {
             return Ok((Vec::new(), None));
         };
@@ -275,22 +281,22 @@ impl Cluster {
         Ok((files, message.with.into_iter().find_map(remaining)))
     }
 
-    pub async fn has_messages(&self, channel: &ChannelName) -> Result<bool, Failure> {
+    pub async fn has_messages(&self, channel: &ChannelName) -> Result<bool, CommandError> {
         let answer = self.ask(ImportQuery::Ids { channel: channel.clone(), after: None }).await?;
         Ok(matches!(answer, Some(ImportAnswer::Ids(ids)) if !ids.is_empty()))
     }
 
-    async fn ids(&self, channel: &ChannelName) -> Result<Vec<Timestamp>, Failure> {
+    async fn ids(&self, channel: &ChannelName) -> Result<Vec<Timestamp>, CommandError> {
         all!(self, Ids, |last| ImportQuery::Ids { channel: channel.clone(), after: last.copied() })
     }
 
     /// Each imported message's time at the source, with its id here.
-    pub async fn imported(&self, channel: &ChannelName) -> Result<Vec<(Timestamp, Timestamp)>, Failure> {
+    pub async fn imported(&self, channel: &ChannelName) -> Result<Vec<(Timestamp, Timestamp)>, CommandError> {
         all!(self, Pairs, |last| ImportQuery::Imported { channel: channel.clone(), after: last.map(|one| one.0) })
     }
 
     /// The ids of all messages of a conversation, oldest first. An imported one comes with its time at the source.
-    pub async fn messages(&self, channel: &ChannelName) -> Result<Vec<(Timestamp, Option<Timestamp>)>, Failure> {
+    pub async fn messages(&self, channel: &ChannelName) -> Result<Vec<(Timestamp, Option<Timestamp>)>, CommandError> {
         let ids = self.ids(channel).await?;
         if ids.is_empty() {
             return Ok(Vec::new());
@@ -302,14 +308,14 @@ impl Cluster {
     }
 
     /// The times at the source of the imported messages that must not come back: they were deleted or have expired here.
-    pub async fn gone(&self, channel: &ChannelName) -> Result<Vec<Timestamp>, Failure> {
+    pub async fn gone(&self, channel: &ChannelName) -> Result<Vec<Timestamp>, CommandError> {
         let pairs = self.imported(channel).await?;
         let ids = self.ids(channel).await?;
         Ok(pairs.into_iter().filter(|(_, id)| ids.binary_search(id).is_err()).map(|(posted_at, _)| posted_at).collect())
     }
 
     /// The imported messages of a conversation, oldest first, without the placeholders of an undo.
-    pub async fn held(&self, channel: &ChannelName) -> Result<Vec<Held>, Failure> {
+    pub async fn held(&self, channel: &ChannelName) -> Result<Vec<Held>, CommandError> {
         let name = || channel.clone();
         let undone = all!(self, Pairs, |last| ImportQuery::Undone { channel: name(), after: last.map(|one| one.0) })?;
         let undone = BTreeMap::from_iter(undone);

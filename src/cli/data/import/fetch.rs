@@ -4,7 +4,7 @@
 
 use super::cluster::at_once;
 use super::progress::Phase;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::settings::Settings;
 use lockstep_import::slack::remote::RemoteFile;
 use lockstep_import::slack::walk::Walk;
@@ -87,7 +87,7 @@ impl Fetcher<'_> {
     }
 
     /// The inner error is a loss for the report.
-    async fn fetch(&self, file: &RemoteFile) -> Result<Result<PathBuf, &'static str>, Failure> {
+    async fn fetch(&self, file: &RemoteFile) -> Result<Result<PathBuf, &'static str>, CommandError> {
         let whole = self.folder.join(&file.id);
         let (part, mut tries) = (whole.with_extension("part"), 0);
         while !whole.is_file()
@@ -108,8 +108,10 @@ impl Fetcher<'_> {
     }
 }
 
-fn stopped(reason: &str) -> Failure {
-    Failure::new(format!("the files cannot be fetched, and nothing was imported: {reason}, and run the command again"))
+fn stopped(reason: &str) -> CommandError {
+    CommandError::new(format!(
+        "the files cannot be fetched, and nothing was imported: {reason}, and run the command again"
+    ))
 }
 
 /// The command often runs as root, with an archive in `/tmp`. Another user's folder there could hold links to any file.
@@ -134,7 +136,7 @@ pub fn preview(walk: &mut Walk) {
     ));
 }
 
-pub async fn all(walk: &mut Walk, archive: &Path, file_host: &str, config: &Path) -> Result<(), Failure> {
+pub async fn all(walk: &mut Walk, archive: &Path, file_host: &str, config: &Path) -> Result<(), CommandError> {
     let files = walk.remote_files();
     if files.is_empty() {
         return Ok(());

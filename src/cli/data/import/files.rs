@@ -1,19 +1,19 @@
 //! Writes and reads the bytes of imported files. Every write is safe to repeat.
 
 use super::cluster::{Cluster, stopped};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use lockstep_chat::{ChannelName, File, ImportFile, ImportedPart, Outcome, PART_BYTES_MAX, Packed, Refusal};
-use lockstep_gateway::error::{ApiError, Failure as ServiceFailure};
+use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_gateway::service::operator;
 use lockstep_protocol::operation::OperationError;
 
-fn failed(failure: ServiceFailure) -> Failure {
+fn failed(failure: ServiceError) -> CommandError {
     stopped(ApiError::from(failure))
 }
 
 impl Cluster {
     /// The bytes that the cluster has of a file. An interrupted import leaves only some, or none.
-    pub async fn content(&self, file: &File) -> Result<Vec<u8>, Failure> {
+    pub async fn content(&self, file: &File) -> Result<Vec<u8>, CommandError> {
         let mut content = Vec::new();
         let Some(stored) = self.service().map(|service| service.file_as_operator(file.id)) else { return Ok(content) };
         while let Ok(offset) = u32::try_from(content.len())
@@ -21,7 +21,7 @@ impl Cluster {
         {
             match stored.read_at(offset).await {
                 Ok(bytes) if !bytes.is_empty() => content.extend_from_slice(&bytes),
-                Ok(_) | Err(ServiceFailure::Operation(OperationError::Refused(Refusal::FileNotFound(_)))) => break,
+                Ok(_) | Err(ServiceError::Operation(OperationError::Refused(Refusal::FileNotFound(_)))) => break,
                 Err(failure) => return Err(failed(failure)),
             }
         }
@@ -34,7 +34,7 @@ impl Cluster {
         channel: &ChannelName,
         place: ImportedPart,
         content: &[u8],
-    ) -> Result<Result<(), Refusal>, Failure> {
+    ) -> Result<Result<(), Refusal>, CommandError> {
         let write =
             async |part: ImportedPart| self.try_write(ImportFile { channel: channel.clone(), part: part.into() }).await;
         if content.len() == place.info.bytes as usize && self.takes_manifests().await? {
@@ -53,8 +53,8 @@ impl Cluster {
             };
             return match sent.await {
                 // The first import has stored other bytes of the same size, and they stay.
-                Ok(()) | Err(ServiceFailure::Operation(OperationError::KeyReused)) => Ok(Ok(())),
-                Err(ServiceFailure::Operation(OperationError::Refused(refusal @ Refusal::NoRoomForFiles))) => {
+                Ok(()) | Err(ServiceError::Operation(OperationError::KeyReused)) => Ok(Ok(())),
+                Err(ServiceError::Operation(OperationError::Refused(refusal @ Refusal::NoRoomForFiles))) => {
                     Ok(Err(refusal))
                 }
                 Err(failure) => Err(failed(failure)),

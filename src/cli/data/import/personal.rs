@@ -1,7 +1,7 @@
 //! Writes the things that people have chosen at the source: marks on messages, profiles and emoji.
 
 use super::cluster::{Cluster, REQUESTS_AT_ONCE, at_once, stopped};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use lockstep_api::v1::emoji::addition;
 use lockstep_api::v1::pictures::small_picture;
 use lockstep_chat::{
@@ -10,7 +10,7 @@ use lockstep_chat::{
 use lockstep_import::report::Report;
 use lockstep_outgoing::preview::Thumbnail;
 
-pub async fn marks(cluster: &Cluster, all: Vec<ImportMarks>, report: &mut Report) -> Result<(), Failure> {
+pub async fn marks(cluster: &Cluster, all: Vec<ImportMarks>, report: &mut Report) -> Result<(), CommandError> {
     let written = at_once(REQUESTS_AT_ONCE, all, async |write: ImportMarks| {
         let kind = write.kind;
         let listed = write.marks.len() as u64;
@@ -32,7 +32,7 @@ pub async fn marks(cluster: &Cluster, all: Vec<ImportMarks>, report: &mut Report
     Ok(())
 }
 
-pub async fn attribute(cluster: &Cluster, set: SetAccountAttribute, report: &mut Report) -> Result<(), Failure> {
+pub async fn attribute(cluster: &Cluster, set: SetAccountAttribute, report: &mut Report) -> Result<(), CommandError> {
     let place = format!("@{}", set.user);
     if let Err(refusal) = cluster.try_write(set).await? {
         report.lose(&format!("part of a profile that was refused: {refusal}"), &place);
@@ -55,7 +55,12 @@ fn fitted(content: &[u8], place: &str, report: &mut Report) -> Option<Picture> {
     shrunk
 }
 
-pub async fn picture(cluster: &Cluster, user: UserName, content: &[u8], report: &mut Report) -> Result<(), Failure> {
+pub async fn picture(
+    cluster: &Cluster,
+    user: UserName,
+    content: &[u8],
+    report: &mut Report,
+) -> Result<(), CommandError> {
     let place = format!("@{user}");
     let Some(picture) = fitted(content, &place, report) else { return Ok(()) };
 
@@ -66,7 +71,7 @@ pub async fn picture(cluster: &Cluster, user: UserName, content: &[u8], report: 
     Ok(())
 }
 
-pub async fn emoji(cluster: &Cluster, name: Emoji, content: &[u8], report: &mut Report) -> Result<(), Failure> {
+pub async fn emoji(cluster: &Cluster, name: Emoji, content: &[u8], report: &mut Report) -> Result<(), CommandError> {
     let place = format!(":{name}:");
     let Some(picture) = fitted(content, &place, report) else { return Ok(()) };
     let Ok(change) = addition(name, EmojiChange::Add(picture)) else {

@@ -6,7 +6,7 @@
 //!   order is unknown: members leave, but nobody joins a private conversation.
 
 use super::cluster::{Cluster, REQUESTS_AT_ONCE, at_once};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use lockstep_chat::{ChannelName, ImportLink, Label, Origin, Refusal, UserName};
 use lockstep_gateway::auth::secrets;
 use lockstep_import::export::{Kind, Source, split};
@@ -76,7 +76,7 @@ pub struct Planner<'a> {
 }
 
 /// A random name for a private channel.
-fn private_name() -> Result<ChannelName, Failure> {
+fn private_name() -> Result<ChannelName, CommandError> {
     Ok(ChannelName::of_private(secrets::random()?))
 }
 
@@ -95,7 +95,7 @@ impl<'a> Planner<'a> {
         (all, chosen): (&'a [ImportLink], &'a BTreeMap<String, ChannelName>),
         as_of: Timestamp,
         report: &'a mut Report,
-    ) -> Result<Self, Failure> {
+    ) -> Result<Self, CommandError> {
         let mut links = BTreeMap::<_, Vec<_>>::new();
         all.iter().for_each(|link| links.entry(&link.source).or_default().push(link));
         let own = all.iter().filter(|link| split(&link.source).0 == report.workspace && link.progress.is_none());
@@ -119,7 +119,7 @@ impl<'a> Planner<'a> {
     }
 
     /// Asks for all new direct conversations together, because `plan` would ask for one after the other.
-    pub async fn look_ahead(&mut self, sources: &[Source]) -> Result<(), Failure> {
+    pub async fn look_ahead(&mut self, sources: &[Source]) -> Result<(), CommandError> {
         let names = sources.iter().filter(|one| one.kind == Kind::Direct).map(|one| direct_name(&one.origin.members));
         let if_empty = async |name| Ok((!self.cluster.has_messages(&name).await?).then_some(name));
         let found = at_once(REQUESTS_AT_ONCE, names.filter(|name| !self.used.contains(name)), if_empty).await?;
@@ -128,7 +128,7 @@ impl<'a> Planner<'a> {
     }
 
     /// None if the conversation is left out.
-    pub async fn plan(&mut self, source: &Source) -> Result<Option<Target>, Failure> {
+    pub async fn plan(&mut self, source: &Source) -> Result<Option<Target>, CommandError> {
         let links = self.links.get(&source.origin.source).cloned().unwrap_or_default();
         let current = links.iter().copied().find(|link| link.is_current);
         if source.kind != Kind::Public && !self.is_closed {
@@ -160,7 +160,7 @@ impl<'a> Planner<'a> {
         Ok(Some(target))
     }
 
-    async fn stop_webhooks(&mut self, target: &mut Target) -> Result<(), Failure> {
+    async fn stop_webhooks(&mut self, target: &mut Target) -> Result<(), CommandError> {
         for old in target.former.iter().filter(|old| target.channel.is_private() && !old.is_private()) {
             let ids = Vec::from_iter(self.cluster.webhooks(old).await?.iter().map(Timestamp::to_string));
             if !ids.is_empty() {
@@ -194,7 +194,7 @@ impl<'a> Planner<'a> {
         source: &Source,
         link: &ImportLink,
         chosen: Option<&ChannelName>,
-    ) -> Result<Option<Target>, Failure> {
+    ) -> Result<Option<Target>, CommandError> {
         let channel = &link.channel;
         let age = self.age(link);
         let members = self.cluster.members(channel, false).await?;
@@ -232,7 +232,7 @@ impl<'a> Planner<'a> {
         source: &Source,
         link: &ImportLink,
         members: &[UserName],
-    ) -> Result<Target, Failure> {
+    ) -> Result<Target, CommandError> {
         let channel = link.channel.clone();
         let age = self.age(link);
         let wanted = &source.origin.members;
@@ -270,7 +270,7 @@ impl<'a> Planner<'a> {
         Ok(Target { leaving, needs_write, ..Target::new(channel, origin) })
     }
 
-    async fn new_target(&mut self, source: &Source, chosen: Option<&ChannelName>) -> Result<Target, Failure> {
+    async fn new_target(&mut self, source: &Source, chosen: Option<&ChannelName>) -> Result<Target, CommandError> {
         let mut is_taken_over = false;
         let channel = match (chosen, source.kind) {
             (Some(chosen), _) => {
@@ -295,11 +295,11 @@ impl<'a> Planner<'a> {
     }
 
     /// Fails if the channel still has messages of that other source.
-    async fn has_other_source(&self, source: &Source, channel: &ChannelName) -> Result<bool, Failure> {
+    async fn has_other_source(&self, source: &Source, channel: &ChannelName) -> Result<bool, CommandError> {
         let is_other = |link: &&ImportLink| link.channel == *channel && link.source != source.origin.source;
         let has_other = self.links.values().flatten().any(is_other);
         if has_other && !self.cluster.held(channel).await?.is_empty() {
-            return Err(Failure::new(format!(
+            return Err(CommandError::new(format!(
                 "--channel: #{channel} has the messages of another imported channel. Choose another name, or remove \
                  them with `lockstep import undo`"
             )));
@@ -308,13 +308,13 @@ impl<'a> Planner<'a> {
     }
 
     /// Takes a name for this import. False if the conversation has a source or messages, or if a rename has taken it.
-    async fn take(&mut self, name: &ChannelName) -> Result<bool, Failure> {
+    async fn take(&mut self, name: &ChannelName) -> Result<bool, CommandError> {
         Ok(self.used.insert(name.clone())
             && !self.cluster.is_further_name(name).await?
             && !self.cluster.has_messages(name).await?)
     }
 
-    async fn free_name(&mut self, source: &Source) -> Result<ChannelName, Failure> {
+    async fn free_name(&mut self, source: &Source) -> Result<ChannelName, CommandError> {
         let wish = self.names.channel(&source.name, &source.id)?;
         let mut name = wish.clone();
         while !self.take(&name).await? {

@@ -2,7 +2,7 @@
 
 use super::cluster::{Cluster, at_once, stopped};
 use super::plan::Target;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use lockstep_chat::{IMPORT_ITEMS_MAX, ImportReading, MarkImportRead, Refusal, UserName};
 use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeMap;
@@ -57,7 +57,7 @@ fn readings(
 }
 
 /// A position never passes an unread message that was written here.
-pub async fn mark_read(cluster: &Cluster, Target { channel, read_until, .. }: &Target) -> Result<(), Failure> {
+pub async fn mark_read(cluster: &Cluster, Target { channel, read_until, .. }: &Target) -> Result<(), CommandError> {
     let messages = cluster.messages(channel).await?;
     if messages.iter().all(|(_, posted_at)| posted_at.is_none()) {
         return Ok(());

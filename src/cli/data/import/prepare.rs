@@ -5,7 +5,7 @@ use super::cluster::{Cluster, at_once};
 use super::plan::{Planner, Target};
 use super::progress::Phase;
 use super::reassign;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::terminal::safe;
 use lockstep_chat::{ChannelName, FoundGroup, ImportLink, ImportedArchive, ImportedPerson, Reach, UserName};
 use lockstep_console::output::complain;
@@ -32,7 +32,7 @@ pub struct Prepared {
 async fn recognize(
     cluster: &Cluster,
     export: &mut dyn Export,
-) -> Result<(Vec<ImportLink>, Vec<ImportedPerson>), Failure> {
+) -> Result<(Vec<ImportLink>, Vec<ImportedPerson>), CommandError> {
     let links = cluster.links().await?;
     let report = &export.state().report;
     let own = links.iter().filter(|link| !report.program.has_ids() && split(&link.source).0 == report.workspace);
@@ -57,11 +57,11 @@ async fn recognize(
     }
 
     let earlier = Earlier { links, people: cluster.people().await?, histories, own_readers };
-    export.recognize(&earlier).map_err(Failure::new)?;
+    export.recognize(&earlier).map_err(CommandError::new)?;
     Ok((earlier.links, earlier.people))
 }
 
-pub async fn prepare(cluster: &Cluster, export: &mut dyn Export, arguments: &Common) -> Result<Prepared, Failure> {
+pub async fn prepare(cluster: &Cluster, export: &mut dyn Export, arguments: &Common) -> Result<Prepared, CommandError> {
     let (links, imported) = recognize(cluster, export).await?;
     let archives = cluster.archives().await?;
 
@@ -150,7 +150,7 @@ fn archive_record(state: &State, Common { archive, .. }: &Common) -> Option<Impo
 }
 
 /// The accounts and the groups of the cluster.
-async fn accounts(cluster: &Cluster) -> Result<Directory, Failure> {
+async fn accounts(cluster: &Cluster) -> Result<Directory, CommandError> {
     let profiles = cluster.profiles().await?;
     let mut directory = Directory::default();
     if cluster.has_guests_and_manifests().await? {
@@ -173,10 +173,10 @@ async fn directory(
     cluster: &Cluster,
     (program, people): (Program, &[Person]),
     arguments: &Common,
-) -> Result<Directory, Failure> {
+) -> Result<Directory, CommandError> {
     let mut directory = accounts(cluster).await?;
     for (theirs, ours) in &arguments.user {
-        let wrong = |problem: &str| Failure::new(format!("--user {theirs}={ours}: {problem}"));
+        let wrong = |problem: &str| CommandError::new(format!("--user {theirs}={ours}: {problem}"));
         if !people.iter().any(|person| [&person.id, &person.handle].contains(&theirs)) {
             return Err(wrong(&format!(
                 "the archive has no such user; take a name or an id from {}",
@@ -200,10 +200,10 @@ fn chosen_channels(
     program: Program,
     sources: &[Source],
     arguments: &Common,
-) -> Result<BTreeMap<String, ChannelName>, Failure> {
+) -> Result<BTreeMap<String, ChannelName>, CommandError> {
     let mut chosen = BTreeMap::new();
     for (theirs, ours) in &arguments.channel {
-        let wrong = |problem: &str| Failure::new(format!("--channel {theirs}={ours}: {problem}"));
+        let wrong = |problem: &str| CommandError::new(format!("--channel {theirs}={ours}: {problem}"));
         let named: Vec<_> = sources.iter().filter(|source| [&source.id, &source.name].contains(&theirs)).collect();
         let [Source { kind: Kind::Public, id, .. }] = named[..] else {
             return Err(wrong(&format!("the first name must be {}", program.channel_rule())));

@@ -1,7 +1,7 @@
 //! Tells on standard error how far a long command is: at the start of each phase, and then every few seconds.
 //! Also tells how far an interrupted command came.
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::interruption::{INTERRUPTED, on_interruption};
 use lockstep_console::output::complain;
 use std::fmt::Display;
@@ -66,7 +66,7 @@ fn show(line: &Weak<Line>) {
 }
 
 /// For a command whose writes are safe to repeat: an interruption says how far it came, and how it continues.
-pub fn report_interruption(command: &'static str) -> Result<(), Failure> {
+pub fn report_interruption(command: &'static str) -> Result<(), CommandError> {
     on_interruption(move || {
         let all = RUNNING.lock().unwrap_or_else(PoisonError::into_inner);
         let lines: String = all.iter().filter_map(|line| line.upgrade()?()).map(|line| format!("\n  {line}")).collect();

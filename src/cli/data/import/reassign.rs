@@ -5,7 +5,7 @@
 
 use super::cluster::Cluster;
 use super::progress::Phase;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use lockstep_chat::{ImportLink, ImportedDetail, ImportedMessage, UserName, slack};
 use lockstep_import::export::Source;
 use lockstep_import::state::State;
@@ -16,10 +16,10 @@ pub async fn check(
     state: &mut State,
     (links, sources): (&[&ImportLink], &[Source]),
     is_newest: bool,
-) -> Result<(), Failure> {
+) -> Result<(), CommandError> {
     for (id, old, new) in std::mem::take(&mut state.people.reassigned) {
         let refuse = |problem: &str| {
-            Failure::new(format!(
+            CommandError::new(format!(
                 "--user: nothing was written. An earlier import gave {id} the account @{old} and not @{new}. {problem}"
             ))
         };
@@ -46,7 +46,7 @@ pub async fn check(
 }
 
 /// Whether a message that an undo would remove names this account.
-async fn has_messages_with(cluster: &Cluster, links: &[&ImportLink], user: &UserName) -> Result<bool, Failure> {
+async fn has_messages_with(cluster: &Cluster, links: &[&ImportLink], user: &UserName) -> Result<bool, CommandError> {
     let phase = Phase::of(format!("looking for @{user} in conversations"), links.len());
     let mention = format!("<@{}", slack::user_id(user.as_str()));
     let names_user = |message: &ImportedMessage| {

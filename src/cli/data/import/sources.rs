@@ -5,7 +5,7 @@ use super::cluster::Cluster;
 use super::prepare::prepare;
 use super::progress::{self, Phase};
 use super::{fetch, import};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use lockstep_chat::{ImportMarks, UserName};
 use lockstep_import::mattermost::{BulkExport, Choices};
 use lockstep_import::report::Report;
@@ -13,18 +13,18 @@ use lockstep_import::slack::walk::Walk;
 use lockstep_import::state::State;
 use lockstep_import::unreadable::Unreadable;
 
-fn open<E>(common: &Common, read: impl FnOnce(&Phase) -> Result<E, Unreadable>) -> Result<(E, Cluster), Failure> {
+fn open<E>(common: &Common, read: impl FnOnce(&Phase) -> Result<E, Unreadable>) -> Result<(E, Cluster), CommandError> {
     if !common.dry_run {
         progress::report_interruption("import")?;
     }
 
     let export = read(&Phase::open("reading the archive", "lines"));
-    let export = export.map_err(|error| Failure::new(format!("{} {error}", common.archive.display())))?;
+    let export = export.map_err(|error| CommandError::new(format!("{} {error}", common.archive.display())))?;
     let config = (!common.dry_run || common.config.is_named()).then(|| common.config.find()).transpose()?;
     Ok((export, Cluster::new(config.as_deref(), common.dry_run)?))
 }
 
-pub async fn slack(Slack { common, fetch_files, file_host, stars_of }: &Slack) -> Result<Report, Failure> {
+pub async fn slack(Slack { common, fetch_files, file_host, stars_of }: &Slack) -> Result<Report, CommandError> {
     let (mut walk, cluster) = open(common, |_| Walk::open(&common.archive))?;
     let prepared = prepare(&cluster, &mut walk, common).await?;
     walk.stars_of = stars_of.as_deref().map(|handle| listed_user(&walk.state, handle)).transpose()?;
@@ -38,15 +38,18 @@ pub async fn slack(Slack { common, fetch_files, file_host, stars_of }: &Slack) -
 }
 
 /// Takes the handle at Slack, or else the one here.
-fn listed_user(state: &State, handle: &str) -> Result<UserName, Failure> {
+fn listed_user(state: &State, handle: &str) -> Result<UserName, CommandError> {
     let bare = handle.trim_start_matches('@');
     let ours = state.report.renamed.get(&format!("@{bare}")).map_or(bare, |ours| ours.trim_start_matches('@'));
     let user = state.ids.users.values().find(|user| user.as_str() == ours);
-    let unknown = || Failure::new(format!("--stars-of: the archive has no user {handle}; take a name from users.json"));
+    let unknown =
+        || CommandError::new(format!("--stars-of: the archive has no user {handle}; take a name from users.json"));
     user.cloned().ok_or_else(unknown)
 }
 
-pub async fn mattermost(Mattermost { common, open_team, close_team, server }: &Mattermost) -> Result<Report, Failure> {
+pub async fn mattermost(
+    Mattermost { common, open_team, close_team, server }: &Mattermost,
+) -> Result<Report, CommandError> {
     let choices = Choices {
         server: server.clone(),
         accounts: common.user.clone(),

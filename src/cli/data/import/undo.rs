@@ -7,7 +7,7 @@ use super::cluster::{Cluster, Held};
 use super::progress::{self, Phase};
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::{moment, print, safe};
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use clap::Args;
 use lockstep_chat::{
     Act, ChannelName, IMPORT_ITEMS_MAX, ImportLink, ImportedArchive, Outcome, ReleaseImport, UndoImport,
@@ -80,7 +80,7 @@ fn runs(archives: &[(Timestamp, ImportedArchive)], links: &[ImportLink]) -> Vec<
     earlier.chain(recorded).collect()
 }
 
-pub fn list(List { config, json }: &List) -> Result<(), Failure> {
+pub fn list(List { config, json }: &List) -> Result<(), CommandError> {
     let runs = block_on(async {
         let cluster = Cluster::new(Some(&config.find()?), true)?;
         let links = cluster.links().await?;
@@ -91,7 +91,7 @@ pub fn list(List { config, json }: &List) -> Result<(), Failure> {
                 *count += held.iter().filter(|held| run.has(link, held.brought_at)).count();
             }
         }
-        Ok::<_, Failure>(runs)
+        Ok::<_, CommandError>(runs)
     })?;
     let began = |run: &Run| run.archive.as_ref().map(|_| instant(run.time.start));
     let rows = runs.iter().map(|(run, messages)| {
@@ -108,18 +108,18 @@ pub fn list(List { config, json }: &List) -> Result<(), Failure> {
     Ok(())
 }
 
-fn choose(mut runs: Vec<Run>, name: Option<&str>) -> Result<Run, Failure> {
+fn choose(mut runs: Vec<Run>, name: Option<&str>) -> Result<Run, CommandError> {
     // A repeated import keeps its number, so the order is known only within one workspace.
     let is_clear = runs.windows(2).all(|pair| pair[0].workspace == pair[1].workspace);
     let (found, problem) = match name {
         Some(name) => (runs.into_iter().find(|run| run.name == name), format!("there is no import {name}")),
-        None if runs.is_empty() => return Err(Failure::new("this cluster has no imports")),
+        None if runs.is_empty() => return Err(CommandError::new("this cluster has no imports")),
         None => (runs.pop().filter(|_| is_clear), "name the import to undo".to_owned()),
     };
-    found.ok_or_else(|| Failure::new(format!("{problem}; `lockstep import list` shows all")))
+    found.ok_or_else(|| CommandError::new(format!("{problem}; `lockstep import list` shows all")))
 }
 
-pub fn undo(Undo { import, dry_run, common: List { config, json } }: &Undo) -> Result<(), Failure> {
+pub fn undo(Undo { import, dry_run, common: List { config, json } }: &Undo) -> Result<(), CommandError> {
     if !dry_run {
         progress::report_interruption("undo")?;
     }
@@ -145,7 +145,7 @@ pub fn undo(Undo { import, dry_run, common: List { config, json } }: &Undo) -> R
             }
             phase.advance(1);
         }
-        Ok::<_, Failure>((run.name, found, removed))
+        Ok::<_, CommandError>((run.name, found, removed))
     })?;
     let kept = found.saturating_sub(removed);
     let mut lines = vec![safe(&match dry_run {
@@ -165,7 +165,7 @@ pub async fn remove(
     channel: &ChannelName,
     held: &[Held],
     is_copied: bool,
-) -> Result<usize, Failure> {
+) -> Result<usize, CommandError> {
     debug_assert!(held.is_sorted_by_key(|held| held.id), "the messages are sorted, oldest first");
     let mut removed = 0;
     for part in held.rchunks(IMPORT_ITEMS_MAX) {

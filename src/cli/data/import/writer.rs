@@ -4,7 +4,7 @@ use super::cluster::{Cluster, REQUESTS_AT_ONCE, at_once, stopped, unexpected};
 use super::plan::Target;
 use super::progress::Phase;
 use super::{personal, undo};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use lockstep_chat::{
     ChangeChannel, ChannelChange, ChannelName, CreateChannel, Difference, File, FileInfo, IMPORT_ITEMS_MAX, Import,
     ImportAnswer, ImportConversation, ImportMarks, ImportPeople, ImportQuery, ImportedDetail, ImportedMessage,
@@ -64,7 +64,7 @@ impl<'c> Writer<'c> {
         }
     }
 
-    pub async fn people(&self, people: &[ImportedPerson]) -> Result<(), Failure> {
+    pub async fn people(&self, people: &[ImportedPerson]) -> Result<(), CommandError> {
         for people in people.chunks(IMPORT_ITEMS_MAX) {
             self.cluster.write(ImportPeople { people: people.to_vec() }).await?;
         }
@@ -72,7 +72,7 @@ impl<'c> Writer<'c> {
     }
 
     /// Creates each channel first, because a move may have removed it. A webhook's post would bring it back.
-    pub async fn archive(&self, channels: &[ChannelName]) -> Result<(), Failure> {
+    pub async fn archive(&self, channels: &[ChannelName]) -> Result<(), CommandError> {
         for channel in channels {
             self.cluster.write(CreateChannel { channel: channel.clone() }).await?;
             let change = ChannelChange::Archived(true).into();
@@ -82,7 +82,7 @@ impl<'c> Writer<'c> {
     }
 
     /// Creates the conversation, and changes its members.
-    pub async fn conversation(&self, target: &Target, as_of: Timestamp) -> Result<(), Failure> {
+    pub async fn conversation(&self, target: &Target, as_of: Timestamp) -> Result<(), CommandError> {
         let Target { channel, origin, leaving, .. } = target;
         if target.is_taken_over {
             self.cluster.write(ReleaseImport { channel: channel.clone(), keeps_source: false }).await?;
@@ -106,7 +106,7 @@ impl<'c> Writer<'c> {
 
     /// Copies the imported messages of one conversation into another, and only then removes them. The archive alone
     /// may lack some of them.
-    pub async fn move_messages(&self, from: &ChannelName, to: &ChannelName) -> Result<(), Failure> {
+    pub async fn move_messages(&self, from: &ChannelName, to: &ChannelName) -> Result<(), CommandError> {
         let held = self.cluster.held(from).await?;
         let name = if from.is_private() { "a private conversation".to_owned() } else { format!("#{from}") };
         let phase =
@@ -134,14 +134,14 @@ impl<'c> Writer<'c> {
         self.cluster.write(ReleaseImport { channel: from.clone(), keeps_source: false }).await.map(drop)
     }
 
-    async fn copy_file(&self, to: &ChannelName, place: (Timestamp, usize), file: File) -> Result<(), Failure> {
+    async fn copy_file(&self, to: &ChannelName, place: (Timestamp, usize), file: File) -> Result<(), CommandError> {
         let content = self.cluster.content(&file).await?;
         // The original goes soon, so the copy needs no room of its own.
         self.put_file(to, place, (file.info, &content), u64::MAX).await?.map_err(stopped)
     }
 
-    pub async fn take(&mut self, step: Step) -> Result<(), Failure> {
-        let fits = matches!(&step, Step::Messages(import) if self.has_room(import));
+    pub async fn take(&mut self, step: Step) -> Result<(), CommandError> {
+        let fits = matches!(&step, Step::Messages(import) if self.has_space(import));
         if !fits && !matches!(step, Step::Marks(_)) {
             self.flush().await?;
         }
@@ -177,7 +177,7 @@ impl<'c> Writer<'c> {
         &self,
         channel: &ChannelName,
         messages: Vec<ImportedMessage>,
-    ) -> Result<Vec<(ImportedMessage, Difference)>, Failure> {
+    ) -> Result<Vec<(ImportedMessage, Difference)>, CommandError> {
         let compared = self.unmoved.get(channel).unwrap_or(channel).clone();
         let query = ImportQuery::Differences { channel: compared, messages: messages.iter().map(outline).collect() };
         let differences = match self.cluster.ask(query).await? {
@@ -188,7 +188,7 @@ impl<'c> Writer<'c> {
         Ok(messages.into_iter().zip(differences).collect())
     }
 
-    fn has_room(&self, next: &Import) -> bool {
+    fn has_space(&self, next: &Import) -> bool {
         let messages = || self.waiting.iter().chain([next]).flat_map(|import| &import.messages);
         self.waiting.iter().all(|import| import.channel != next.channel)
             && messages().count() <= IMPORT_ITEMS_MAX
@@ -196,13 +196,13 @@ impl<'c> Writer<'c> {
     }
 
     /// Writes the waiting messages, and then the marks.
-    pub async fn flush_all(&mut self) -> Result<(), Failure> {
+    pub async fn flush_all(&mut self) -> Result<(), CommandError> {
         self.flush().await?;
         personal::marks(self.cluster, std::mem::take(&mut self.marks), &mut self.answers).await
     }
 
     /// Writes the waiting messages.
-    async fn flush(&mut self) -> Result<(), Failure> {
+    async fn flush(&mut self) -> Result<(), CommandError> {
         let waiting = std::mem::take(&mut self.waiting);
         let answers = RefCell::new(std::mem::take(&mut self.answers));
         at_once(REQUESTS_AT_ONCE, waiting, async |import| self.messages(import, &answers).await).await?;
@@ -211,7 +211,11 @@ impl<'c> Writer<'c> {
     }
 
     /// Writes only the messages that are new or have changed.
-    async fn messages(&self, Import { channel, messages }: Import, answers: &RefCell<Report>) -> Result<(), Failure> {
+    async fn messages(
+        &self,
+        Import { channel, messages }: Import,
+        answers: &RefCell<Report>,
+    ) -> Result<(), CommandError> {
         let messages = messages.into_iter().map(|message| self.with_files(message)).collect();
         let (mut new, mut changed) = (Vec::new(), Vec::new());
         for (message, difference) in self.compare(&channel, messages).await? {
@@ -238,7 +242,7 @@ impl<'c> Writer<'c> {
     }
 
     /// Removes the files that empty messages had in an earlier import.
-    async fn bare(&mut self, channel: ChannelName, posted_at: Vec<Timestamp>) -> Result<(), Failure> {
+    async fn bare(&mut self, channel: ChannelName, posted_at: Vec<Timestamp>) -> Result<(), CommandError> {
         let messages = posted_at.into_iter().map(|at| self.with_files(blank(at, Vec::new()))).collect();
         let mut changed = Vec::new();
         for (message, difference) in self.compare(&channel, messages).await? {
@@ -253,7 +257,7 @@ impl<'c> Writer<'c> {
         Ok(())
     }
 
-    async fn upload(&mut self, channel: &ChannelName, upload: Upload, content: &[u8]) -> Result<(), Failure> {
+    async fn upload(&mut self, channel: &ChannelName, upload: Upload, content: &[u8]) -> Result<(), CommandError> {
         let Upload { posted_at, position, siblings, name, media_type, path } = upload;
         let (kind, pixels) = kind_of(content, MediaType(&media_type)).map_err(stopped)?;
         let info = FileInfo { name, kind, bytes: u32::try_from(content.len()).map_err(stopped)?, pixels };
@@ -296,7 +300,7 @@ impl<'c> Writer<'c> {
         (posted_at, position): (Timestamp, usize),
         (info, content): (FileInfo, &[u8]),
         bytes_max: u64,
-    ) -> Result<Result<(), Refusal>, Failure> {
+    ) -> Result<Result<(), Refusal>, CommandError> {
         let place = ImportedPart { posted_at, position, info, offset: 0, content: Packed::default(), bytes_max };
         self.cluster.put_file(channel, place, content).await
     }

@@ -3,7 +3,7 @@
 //!
 //! Not here: what goes and what stays (`lockstep_chat::erasure`).
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::data::backup::Source;
 use crate::cli::data::import::progress::Phase;
@@ -11,7 +11,7 @@ use lockstep_chat::erasure::traces_in;
 use lockstep_chat::{
     Account, Act, ChannelName, DeleteMessage, DisableUser, EraseProfile, EraseTraces, TRACES_MAX, Traces, UserName,
 };
-use lockstep_gateway::error::Failure as ServiceFailure;
+use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::service::own_bot;
 use lockstep_protocol::backup::Record;
 use lockstep_protocol::ids::Timestamp;
@@ -28,7 +28,7 @@ struct Found {
 }
 
 /// Returns the number of the messages that named the person.
-pub async fn run(operator: &Operator, config: &Path, account: &Account) -> Result<usize, Failure> {
+pub async fn run(operator: &Operator, config: &Path, account: &Account) -> Result<usize, CommandError> {
     let user = &account.user;
     operator.require_version(EraseTraces::SINCE).await?;
     if !account.is_disabled {
@@ -49,7 +49,7 @@ pub async fn run(operator: &Operator, config: &Path, account: &Account) -> Resul
     for id in found.from_bot {
         match service.write_by(&own_bot::caller(), DeleteMessage { id }).await {
             // The message may have expired since it was found.
-            Ok(_) | Err(ServiceFailure::Operation(OperationError::MessageNotFound { .. })) => phase.advance(1),
+            Ok(_) | Err(ServiceError::Operation(OperationError::MessageNotFound { .. })) => phase.advance(1),
             Err(failure) => return Err(failure.into()),
         }
     }
@@ -59,7 +59,7 @@ pub async fn run(operator: &Operator, config: &Path, account: &Account) -> Resul
 }
 
 /// Reads the whole store, but keeps only ids. So no private text reaches this machine's disk.
-async fn find(source: &Source, user: &UserName) -> Result<Found, Failure> {
+async fn find(source: &Source, user: &UserName) -> Result<Found, CommandError> {
     let bot = UserName::own_bot();
     let with_bot = own_bot::conversation_with(user);
 

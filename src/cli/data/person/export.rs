@@ -1,7 +1,7 @@
 //! Writes a zip with all that the cluster holds about one person. It has no message or file of anybody else.
 
 use super::on_call;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use crate::cli::data::backup::Source;
 use crate::cli::data::export::{ExportProgress, copy_to, into_file};
 use crate::cli::data::import::progress::Phase;
@@ -44,7 +44,7 @@ struct Archive<'a> {
 }
 
 /// Returns the numbers of messages and of files.
-pub fn run(config: &Path, user: &UserName, path: &Path) -> Result<(u64, usize), Failure> {
+pub fn run(config: &Path, user: &UserName, path: &Path) -> Result<(u64, usize), CommandError> {
     into_file(path, |copy, file, stop| {
         let copied = async {
             let source = Source::freeze(config, Act::PersonExport { user: user.clone() }, false).await?;

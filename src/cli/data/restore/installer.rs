@@ -1,6 +1,6 @@
 //! Fills a data directory from the records of a backup, without a running node.
 
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::settings::Settings;
 use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_actors::wall_clock;
@@ -22,11 +22,11 @@ use std::path::Path;
 const SEALS_PER_ENTRY: usize = 32;
 
 /// Reads a record of the vault from the store of a stopped node. Also returns when it was written.
-pub fn read_vault<T: Vaulted>(storage: &mut Storage<Engine>) -> Result<Option<(T, Timestamp)>, Failure> {
+pub fn read_vault<T: Vaulted>(storage: &mut Storage<Engine>) -> Result<Option<(T, Timestamp)>, CommandError> {
     let read = export::read(storage.kv_mut(), &ReadVault { name: T::NAME }).map_err(StorageError::from)?;
     let Ok(Some(record)) = read else { return Ok(None) };
-    let content =
-        serde_json::from_slice(&record.content.0).map_err(|_| Failure::new("a later release has written this data"))?;
+    let content = serde_json::from_slice(&record.content.0)
+        .map_err(|_| CommandError::new("a later release has written this data"))?;
     Ok(Some((content, record.written_at)))
 }
 
@@ -48,7 +48,12 @@ pub struct Installer {
 
 impl Installer {
     /// Creates the storage of `voter` in `directory`, and begins to install a snapshot.
-    pub fn begin(directory: &Path, voter: Voter, incarnation: Incarnation, limits: &Limits) -> Result<Self, Failure> {
+    pub fn begin(
+        directory: &Path,
+        voter: Voter,
+        incarnation: Incarnation,
+        limits: &Limits,
+    ) -> Result<Self, CommandError> {
         let engine = Engine::open(directory, FaultPlan::default()).map_err(StorageError::from)?;
         let (mut storage, _) = Storage::open(engine, voter, incarnation, limits)?;
         storage.perform(vec![StorageRequest::InstallBegin]).map_err(StorageError::from)?;
@@ -56,7 +61,7 @@ impl Installer {
     }
 
     /// Adds a record of a backup.
-    pub fn put(&mut self, record: Record) -> Result<(), Failure> {
+    pub fn put(&mut self, record: Record) -> Result<(), CommandError> {
         match record {
             Record::Pairs(pairs) => self.write(|write| StorageRequest::InstallChunk { write, pairs: pairs.to_vec() }),
             Record::Entries(entries) => self.write(|write| StorageRequest::WriteCommitted { write, entries }),
@@ -72,12 +77,12 @@ impl Installer {
     }
 
     /// Finishes the installation of a full backup.
-    pub fn end(&mut self, (index, hash): (Index, Hash)) -> Result<(), Failure> {
+    pub fn end(&mut self, (index, hash): (Index, Hash)) -> Result<(), CommandError> {
         self.write(|write| StorageRequest::InstallEnd { write, index, hash })
     }
 
     /// A removed name cannot return. A rehearsal takes no former name, because it would call that name's former address.
-    pub(super) fn name_conflict(&mut self, settings: &Settings) -> Result<Option<NameConflict>, Failure> {
+    pub(super) fn name_conflict(&mut self, settings: &Settings) -> Result<Option<NameConflict>, CommandError> {
         let members = store::members(self.storage.kv_mut()).map_err(StorageError::from)?;
         let is_rehearsal = settings.outgoing.rehearsal;
         let is_taken = |voter: &Voter| members.has_left(voter) || (is_rehearsal && members.knows(voter));
@@ -96,18 +101,18 @@ impl Installer {
         Ok(Some(NameConflict { cause, free_id, gateway }))
     }
 
-    pub(super) fn flush_files(&mut self) -> Result<(), Failure> {
+    pub(super) fn flush_files(&mut self) -> Result<(), CommandError> {
         self.storage.kv_mut().files.flush_all().map_err(files_failed)
     }
 
     /// Appends an entry to the log, as if the cluster had committed it.
-    pub(super) fn append(&mut self, batch: Batch) -> Result<(), Failure> {
+    pub(super) fn append(&mut self, batch: Batch) -> Result<(), CommandError> {
         let state = store::state(self.storage.kv_mut()).map_err(StorageError::from)?;
         self.put(Record::Entries(vec![Entry::new(state.index.next(), state.hash, batch).into()]))
     }
 
     /// Appends an operator's write. Returns false if the cluster version of the backup does not know it.
-    pub(super) fn operate(&mut self, action: Action) -> Result<bool, Failure> {
+    pub(super) fn operate(&mut self, action: Action) -> Result<bool, CommandError> {
         let is_known = store::version(self.storage.kv_mut()).map_err(StorageError::from)? >= action.since();
         if is_known {
             self.operate_all([action])?;
@@ -115,7 +120,7 @@ impl Installer {
         Ok(is_known)
     }
 
-    fn operate_all(&mut self, actions: impl IntoIterator<Item = Action>) -> Result<(), Failure> {
+    fn operate_all(&mut self, actions: impl IntoIterator<Item = Action>) -> Result<(), CommandError> {
         let state = store::state(self.storage.kv_mut()).map_err(StorageError::from)?;
         let first = wall_clock::now().max(Timestamp(state.last_timestamp.0.saturating_add(1)));
         let mut operations = Vec::new();
@@ -128,7 +133,7 @@ impl Installer {
     }
 
     /// Changes a record of the vault, if the backup has it.
-    pub(super) fn change_vault<T: Vaulted>(&mut self, change: impl FnOnce(T) -> T) -> Result<(), Failure> {
+    pub(super) fn change_vault<T: Vaulted>(&mut self, change: impl FnOnce(T) -> T) -> Result<(), CommandError> {
         let Some((old, written_at)) = read_vault::<T>(&mut self.storage)? else { return Ok(()) };
         let content = Packed(serde_json::json!(change(old)).to_string().into_bytes());
         self.operate(WriteVault { name: T::NAME, replaces: Some(written_at), content }.into()).map(drop)
@@ -136,7 +141,7 @@ impl Installer {
 
     /// The objects in the bucket belong to the former cluster, which may delete them. So the files move there anew.
     /// Returns the address of the former folder.
-    pub(super) fn leave_former_bucket(&mut self) -> Result<Option<String>, Failure> {
+    pub(super) fn leave_former_bucket(&mut self) -> Result<Option<String>, CommandError> {
         let mut moved = Vec::new();
         stored::for_each_moved(self.storage.kv_mut(), |manifest| moved.push(manifest)).map_err(StorageError::from)?;
         for manifests in moved.chunks(SEALS_PER_ENTRY) {
@@ -162,7 +167,7 @@ impl Installer {
     }
 
     /// Performs a write, and checks that it is durable.
-    fn write(&mut self, request: impl FnOnce(WriteId) -> StorageRequest) -> Result<(), Failure> {
+    fn write(&mut self, request: impl FnOnce(WriteId) -> StorageRequest) -> Result<(), CommandError> {
         self.writes += 1;
         let write = WriteId(self.writes);
         let events = self.storage.perform(vec![request(write)]).map_err(StorageError::from)?;
@@ -173,11 +178,11 @@ impl Installer {
         if events.iter().any(is_done) {
             Ok(())
         } else {
-            Err(Failure::new("the backup is inconsistent; use another backup"))
+            Err(CommandError::new("the backup is inconsistent; use another backup"))
         }
     }
 }
 
-fn files_failed(error: std::io::Error) -> Failure {
-    Failure::new(format!("the files cannot be written: {error}"))
+fn files_failed(error: std::io::Error) -> CommandError {
+    CommandError::new(format!("the files cannot be written: {error}"))
 }

@@ -2,7 +2,7 @@
 
 use super::Installer;
 use crate::backup::{Summary, read};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::data::backup::check_chain;
 use crate::cli::data::repository::Opened;
 use lockstep_chat::Manifest;
@@ -23,7 +23,7 @@ impl<'a> Origin<'a> {
         files: &'a [PathBuf],
         opened: Option<Opened>,
         folder: &Path,
-    ) -> Result<(Self, Summary), Failure> {
+    ) -> Result<(Self, Summary), CommandError> {
         let Some(opened) = opened else { return Ok((Self::Files(files), check_chain(files)?)) };
         let store = opened.fetch_store(folder.ancestors().find(|above| above.exists()).unwrap_or(folder)).await?;
         let (summary, manifests) = opened.check_store(&store)?;
@@ -38,7 +38,7 @@ impl<'a> Origin<'a> {
     }
 
     /// Backup files bring their files along.
-    pub fn install_store(&self, installer: &mut Installer) -> Result<(), Failure> {
+    pub fn install_store(&self, installer: &mut Installer) -> Result<(), CommandError> {
         let end = |installer: &mut Installer, Summary { head, end }| match head.since {
             None => installer.end((end.index, end.hash)),
             Some(_) => Ok(()),
@@ -56,7 +56,7 @@ impl<'a> Origin<'a> {
     }
 
     /// Returns the address of the former cluster's folder in the bucket.
-    pub async fn install_files(&self, installer: &mut Installer) -> Result<Option<String>, Failure> {
+    pub async fn install_files(&self, installer: &mut Installer) -> Result<Option<String>, CommandError> {
         if let Self::Repository { opened, manifests, .. } = self {
             opened.read_files(manifests, async |record| installer.put(record)).await?;
         }

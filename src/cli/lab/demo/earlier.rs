@@ -4,7 +4,7 @@
 //! no member. Waiting would not help, so the demo fails at once and names the remedy.
 
 use crate::cli::cluster::recover;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::settings::{Role, Settings};
 use lockstep_lab::local::layout::{Kind, Layout, NODES_MAX};
 use lockstep_protocol::ids::{Address, NodeId, Peer, Voter};
@@ -22,7 +22,7 @@ struct Locations {
 }
 
 /// Refuses a demo that would wait for a quorum in vain.
-pub fn refuse_without_quorum(layout: &Layout, port_offset: u32) -> Result<(), Failure> {
+pub fn refuse_without_quorum(layout: &Layout, port_offset: u32) -> Result<(), CommandError> {
     let locations = locations(layout)?;
     let Some(view) = last_view(layout, &locations) else { return Ok(()) };
     match missing(&view, &locations.addresses) {
@@ -31,7 +31,7 @@ pub fn refuse_without_quorum(layout: &Layout, port_offset: u32) -> Result<(), Fa
     }
 }
 
-fn locations(layout: &Layout) -> Result<Locations, Failure> {
+fn locations(layout: &Layout) -> Result<Locations, CommandError> {
     let mut locations = Locations::default();
     for member in &layout.members {
         if member.kind == Kind::Node {
@@ -75,7 +75,7 @@ fn missing(view: &View, addresses: &BTreeMap<Voter, Address>) -> Option<Peer> {
     gone.into_iter().filter(|_| !can_serve).max_by_key(|peer| peer.voter.node())
 }
 
-fn explain(layout: &Layout, port_offset: u32, peer: &Peer, now_at: Option<&Address>) -> Failure {
+fn explain(layout: &Layout, port_offset: u32, peer: &Peer, now_at: Option<&Address>) -> CommandError {
     let (dir, voter, then_at) = (layout.dir.display(), &peer.voter, &peer.address);
     let (why, remedy) = match (now_at, voter.node()) {
         (Some(now_at), _) => {
@@ -87,7 +87,7 @@ fn explain(layout: &Layout, port_offset: u32, peer: &Peer, now_at: Option<&Addre
         (None, None) => (format!("{voter} has a vote"), "as many gateways as before, ".to_owned()),
     };
     let others = "another --dir, or --fresh to delete that cluster and begin with nothing";
-    Failure::new(format!("the cluster in {dir} cannot serve like this: {why}. Take {remedy}{others}"))
+    CommandError::new(format!("the cluster in {dir} cannot serve like this: {why}. Take {remedy}{others}"))
 }
 
 /// Derives the earlier demo's port offset from the old and the new port of a member.

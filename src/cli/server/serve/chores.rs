@@ -2,7 +2,7 @@
 //! mail if it cannot start.
 
 use crate::backup::{BackupError, read};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::data::backup::{self, FileBackup};
 use crate::settings::{BackupSettings, Changes, Settings};
@@ -136,13 +136,13 @@ impl Nightly {
     }
 
     /// Makes the file if it is missing or damaged. Older backups go only after it was read back.
-    fn keep_whole(&mut self, file: &Path, damaged: &Path) -> Result<(), Failure> {
+    fn keep_whole(&mut self, file: &Path, damaged: &Path) -> Result<(), CommandError> {
         let stamp = || file.metadata().and_then(|found| Ok((found.len(), found.modified()?))).ok();
         let mut seen = stamp();
         if seen.is_some() && seen == self.checked {
             return Ok(());
         }
-        let failed = |error| Failure::new(format!("`backup.dir` {}: {error}", self.settings.dir.display()));
+        let failed = |error| CommandError::new(format!("`backup.dir` {}: {error}", self.settings.dir.display()));
         let check = || read(file, |_| Ok::<_, BackupError>(()));
         if let Err(error) = check() {
             if matches!(error, BackupError::Damaged(_) | BackupError::Other(_)) && seen.is_some() {
@@ -153,7 +153,7 @@ impl Nightly {
             let dir = &self.settings.dir;
             nightly::require_disk(&self.folder, dir)?;
             std::fs::create_dir_all(dir)
-                .map_err(|error| Failure::new(format!("{error}: {}", nightly::missing(dir))))?;
+                .map_err(|error| CommandError::new(format!("{error}: {}", nightly::missing(dir))))?;
             FileBackup { keeps_reserve: true, ..FileBackup::new(file, super::TIMEOUT) }
                 .make(&self.folder.settings())?;
             seen = stamp();

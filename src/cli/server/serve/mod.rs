@@ -13,7 +13,7 @@ use crate::cli::cluster::process;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::print;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use crate::settings::{Role, Settings};
 use clap::Args;
 use lockstep_console::output::complain;
@@ -53,18 +53,18 @@ pub struct JoinCode {
     json: bool,
 }
 
-impl From<lockstep_setup::Failure> for Failure {
-    fn from(failure: lockstep_setup::Failure) -> Self {
+impl From<lockstep_setup::SetupError> for CommandError {
+    fn from(failure: lockstep_setup::SetupError) -> Self {
         Self::new(failure.to_string())
     }
 }
 
-pub fn run(Arguments { flags, no_link, existing }: &Arguments) -> Result<ExitCode, Failure> {
+pub fn run(Arguments { flags, no_link, existing }: &Arguments) -> Result<ExitCode, CommandError> {
     let folder = flags.machine.folder();
     if *existing && !folder.has_server() {
         let next =
             "Mount its disk, or make a new server there with `lockstep service install` or `service join`, and --dir";
-        return Err(Failure::new(format!("{} has no server. {next}", folder.0.display())));
+        return Err(CommandError::new(format!("{} has no server. {next}", folder.0.display())));
     }
     folder.require_own()?;
     let plan = Plan::of(flags)?;
@@ -75,7 +75,7 @@ pub fn run(Arguments { flags, no_link, existing }: &Arguments) -> Result<ExitCod
     run_in(&plan.folder, &Welcome::new(!no_link, flags.admin.clone()))
 }
 
-pub fn join(flags: &flags::Join) -> Result<ExitCode, Failure> {
+pub fn join(flags: &flags::Join) -> Result<ExitCode, CommandError> {
     let plan = block_on(lockstep_setup::join::join(flags))?;
     let _lock = plan.folder.lock()?;
     complain(format_args!(
@@ -87,7 +87,7 @@ pub fn join(flags: &flags::Join) -> Result<ExitCode, Failure> {
 }
 
 /// Checks the settings of each part that the file names.
-fn load(folder: &Folder) -> Result<(Settings, Role), Failure> {
+fn load(folder: &Folder) -> Result<(Settings, Role), CommandError> {
     let (settings, role) = Settings::load_any(&folder.settings())?;
     let (other, has_other) = match role {
         Role::Gateway => (Role::Node, settings.node.id > 0),
@@ -97,16 +97,17 @@ fn load(folder: &Folder) -> Result<(Settings, Role), Failure> {
     Ok((settings, role))
 }
 
-fn run_in(folder: &Folder, welcome: &Welcome) -> Result<ExitCode, Failure> {
+fn run_in(folder: &Folder, welcome: &Welcome) -> Result<ExitCode, CommandError> {
     let (mut settings, role) = load(folder)?;
     process::prepare(&mut settings, role);
     block_on(parts::run(folder, &settings, welcome)).map(process::exit_code)
 }
 
-pub fn join_code(JoinCode { end, config, json }: &JoinCode) -> Result<ExitCode, Failure> {
+pub fn join_code(JoinCode { end, config, json }: &JoinCode) -> Result<ExitCode, CommandError> {
     let file = config.find()?;
     if *end {
-        let ended = block_on(async { Ok::<_, Failure>(end_codes(&Operator::new(&file, TIMEOUT)?.service()).await?) })?;
+        let ended =
+            block_on(async { Ok::<_, CommandError>(end_codes(&Operator::new(&file, TIMEOUT)?.service()).await?) })?;
         print(
             *json,
             &json!({ "ended": ended }),
@@ -119,7 +120,7 @@ pub fn join_code(JoinCode { end, config, json }: &JoinCode) -> Result<ExitCode, 
     let code = block_on(async {
         let operator = Operator::new(&file, TIMEOUT)?;
         operator.is_closed().await?; // Explains a cluster that does not serve.
-        Ok::<_, Failure>(lockstep_setup::join::make_code(&folder, &settings, &operator.service()).await?)
+        Ok::<_, CommandError>(lockstep_setup::join::make_code(&folder, &settings, &operator.service()).await?)
     })?;
     if settings.node.listen.ip().is_loopback() {
         let listen = settings.node.listen;

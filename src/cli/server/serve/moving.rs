@@ -4,7 +4,7 @@
 
 use crate::cli::cluster::members::served;
 use crate::cli::common::operator::Operator;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use crate::settings::Settings;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
 use lockstep_protocol::ids::NodeId;
@@ -15,7 +15,7 @@ use std::time::Duration;
 const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Fails if the plan has a new address, and the cluster cannot do without the old one.
-pub(super) fn leave_old_address(plan: &Plan) -> Result<(), Failure> {
+pub(super) fn leave_old_address(plan: &Plan) -> Result<(), CommandError> {
     if !plan.folder.has_server() {
         return Ok(());
     }
@@ -24,11 +24,11 @@ pub(super) fn leave_old_address(plan: &Plan) -> Result<(), Failure> {
         return Ok(());
     }
     block_on(async { leave(&Operator::new(&plan.folder.settings(), TIMEOUT)?, &old).await }).map_err(|cause| {
-        Failure::new(format!("the address stays {}, and nothing was changed: {cause}", old.node_address()))
+        CommandError::new(format!("the address stays {}, and nothing was changed: {cause}", old.node_address()))
     })
 }
 
-async fn leave(operator: &Operator, old: &Settings) -> Result<(), Failure> {
+async fn leave(operator: &Operator, old: &Settings) -> Result<(), CommandError> {
     let report = operator.gateway.cluster().await;
     let me = old.node_voter();
     let id = NodeId(old.node.id);
@@ -39,13 +39,13 @@ async fn leave(operator: &Operator, old: &Settings) -> Result<(), Failure> {
     let left = async {
         if drains {
             operator.drain(id, true).await.map_err(|cause| {
-                Failure::new(format!("{cause}. Repeat the command when `lockstep status` says `healthy`"))
+                CommandError::new(format!("{cause}. Repeat the command when `lockstep status` says `healthy`"))
             })?;
         }
         let report = operator.report_when(|report| serves_without(report, old)).await;
         serves_without(&report, old).then_some(()).ok_or_else(|| {
             let cause = "the other machines do not serve without this one. Start all machines at their old addresses";
-            Failure::new(match id.0 {
+            CommandError::new(match id.0 {
                 0 => cause.to_owned(),
                 _ => format!("{cause}. Without systemd, run `lockstep drain {id}` before you stop this one. If an address is lost, see `lockstep recover`"),
             })
@@ -67,10 +67,10 @@ fn serves_without(report: &ClusterReport, old: &Settings) -> bool {
 }
 
 /// No second data node could tell them the new address.
-fn refuse_other_gateways(report: &ClusterReport, old: &Settings) -> Result<(), Failure> {
+fn refuse_other_gateways(report: &ClusterReport, old: &Settings) -> Result<(), CommandError> {
     let mut all = report.gateway_contacts();
     all.find(|one| one.name != old.gateway.name && !one.is_overdue).map_or(Ok(()), |other| {
         let next = "Add a second data node first, or stop that machine and let it join again afterwards";
-        Err(Failure::new(format!("{} would lose its only data node. {next}", other.name)))
+        Err(CommandError::new(format!("{} would lose its only data node. {next}", other.name)))
     })
 }

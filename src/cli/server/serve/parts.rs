@@ -7,7 +7,7 @@ use super::welcome::Welcome;
 use super::{TIMEOUT, chores};
 use crate::cli::cluster::members::served;
 use crate::cli::cluster::process;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::peer_key::peer_key;
 use crate::gateway::{self, GatewayPlan, Ports, wait_until_removed};
@@ -42,8 +42,8 @@ struct Parts {
 }
 
 /// Runs until a signal arrives, or until all parts are removed from the cluster.
-pub(super) async fn run(folder: &Folder, settings: &Settings, welcome: &Welcome) -> Result<Stopped, Failure> {
-    let mut signals = Signals::new().map_err(Failure::new)?;
+pub(super) async fn run(folder: &Folder, settings: &Settings, welcome: &Welcome) -> Result<Stopped, CommandError> {
+    let mut signals = Signals::new().map_err(CommandError::new)?;
     let mut parts = Parts::default();
     let stopped = tokio::select! {
         why = signals.next() => {
@@ -59,19 +59,19 @@ pub(super) async fn run(folder: &Folder, settings: &Settings, welcome: &Welcome)
     stopped
 }
 
-async fn start(plan: Option<NodePlan>) -> Result<Option<Running>, Failure> {
-    OptionFuture::from(plan.map(node::start)).await.transpose().map_err(Failure::new)
+async fn start(plan: Option<NodePlan>) -> Result<Option<Running>, CommandError> {
+    OptionFuture::from(plan.map(node::start)).await.transpose().map_err(CommandError::new)
 }
 
 /// Only a seed founds a cluster. So a server that has had data is none of its own seeds.
-fn node_plan(folder: &Folder, settings: &Settings) -> Result<NodePlan, Failure> {
+fn node_plan(folder: &Folder, settings: &Settings) -> Result<NodePlan, CommandError> {
     let mut plan = process::node_plan(settings)?;
     plan.config.seeds.retain(|seed| *seed != settings.node_address() || !folder.is_founded());
     Ok(plan)
 }
 
 impl Parts {
-    async fn serve(&mut self, folder: &Folder, settings: &Settings, welcome: &Welcome) -> Result<(), Failure> {
+    async fn serve(&mut self, folder: &Folder, settings: &Settings, welcome: &Welcome) -> Result<(), CommandError> {
         process::refuse_unfinished_restore(&settings.node.data_dir)?;
         let plan = (!settings.gateway.name.is_empty())
             .then(|| process::gateway_plan(settings, &folder.settings()))
@@ -87,7 +87,7 @@ impl Parts {
         }
         let certificates = Certificates::new(None, &peer_key(settings)?);
         let sources = Sources { node: self.voter(), gateway: None, certificates, started_at: unix_seconds() };
-        let metrics = node::serve_metrics(settings.metrics_listen(), sources).map_err(Failure::new)?;
+        let metrics = node::serve_metrics(settings.metrics_listen(), sources).map_err(CommandError::new)?;
         // A proxy tries the next machine only if this one refuses its connection.
         let has_waiting_page = folder.is_founded() && settings.gateway.forwarding_proxies.is_empty();
         let (has_started, started) = oneshot::channel::<()>();
@@ -114,12 +114,13 @@ impl Parts {
         self.node.as_ref().or(self.witness.as_ref()).map(|running| running.source.clone())
     }
 
-    fn open_ports(&mut self, plan: GatewayPlan, settings: &Settings) -> Result<(), Failure> {
+    fn open_ports(&mut self, plan: GatewayPlan, settings: &Settings) -> Result<(), CommandError> {
         let voter = self.voter();
         let outgoing = settings.outgoing()?;
         let site = |handle| gateway::mount(gateway::client_api(handle, settings, outgoing));
-        self.clients =
-            Some(Ports::bind(&plan).and_then(|ports| gateway::start(plan, ports, voter, site)).map_err(Failure::new)?);
+        self.clients = Some(
+            Ports::bind(&plan).and_then(|ports| gateway::start(plan, ports, voter, site)).map_err(CommandError::new)?,
+        );
         Ok(())
     }
 
@@ -158,7 +159,7 @@ async fn wait_until_old_seats_are_gone(operator: &Operator, settings: &Settings)
 }
 
 /// Returns when the cluster serves, and is closed. The client port of `plan` explains a long wait.
-async fn wait_for_cluster(operator: &Operator, plan: Option<&GatewayPlan>) -> Result<(), Failure> {
+async fn wait_for_cluster(operator: &Operator, plan: Option<&GatewayPlan>) -> Result<(), CommandError> {
     let mut closed = pin!(async {
         while let Err(failure) = close(operator).await {
             log::warn!("waiting for the cluster: {failure}");
@@ -166,14 +167,14 @@ async fn wait_for_cluster(operator: &Operator, plan: Option<&GatewayPlan>) -> Re
         }
     });
     if tokio::time::timeout(WAITING_PAGE_AFTER, &mut closed).await.is_err() {
-        let page = plan.map(gateway::serve_waiting_page).transpose().map_err(Failure::new)?;
+        let page = plan.map(gateway::serve_waiting_page).transpose().map_err(CommandError::new)?;
         closed.await;
         OptionFuture::from(page.map(Server::stop_at_once)).await;
     }
     Ok(())
 }
 
-async fn close(operator: &Operator) -> Result<(), Failure> {
+async fn close(operator: &Operator) -> Result<(), CommandError> {
     if !operator.is_closed().await? {
         operator.write(CloseCluster {}).await?;
     }

@@ -1,7 +1,7 @@
 //! Checks this machine's own parts. A cluster can be healthy without them.
 
 use super::TIMEOUT;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::safe;
 use crate::settings::Settings;
@@ -24,19 +24,19 @@ pub(super) fn runs_gateway(report: &ClusterReport, settings: &Settings) -> bool 
 }
 
 /// Fails if all parts are removed, or if one belongs to another cluster than the primary.
-async fn require_member(operator: &Operator, settings: &Settings) -> Result<ClusterReport, Failure> {
+async fn require_member(operator: &Operator, settings: &Settings) -> Result<ClusterReport, CommandError> {
     let report = operator.gateway.cluster().await;
     let has_node = settings.node.id > 0;
     let runs_node = has_node && !has_left(&report, &settings.node_voter());
     if !runs_node && !runs_gateway(&report, settings) {
-        return Err(Failure::new(format!("this machine was removed from its cluster. {JOIN_AGAIN}")));
+        return Err(CommandError::new(format!("this machine was removed from its cluster. {JOIN_AGAIN}")));
     }
     let cluster = report.primary().and_then(|primary| primary.cluster);
     let witness = settings.witness_voter().map(|_| settings.witness_address());
     for address in witness.into_iter().chain(has_node.then(|| settings.node_address())) {
         let own = operator.port.report(&address).await.ok().and_then(|own| own.cluster);
         if own.zip(cluster).is_some_and(|(own, cluster)| own != cluster) {
-            return Err(Failure::new(format!(
+            return Err(CommandError::new(format!(
                 "this machine has the files of another cluster, such as the one before a restore. {JOIN_AGAIN}"
             )));
         }
@@ -45,7 +45,7 @@ async fn require_member(operator: &Operator, settings: &Settings) -> Result<Clus
 }
 
 /// Ends only if this machine can never take part.
-pub(super) async fn wait_until_excluded(operator: &Operator, settings: &Settings) -> Failure {
+pub(super) async fn wait_until_excluded(operator: &Operator, settings: &Settings) -> CommandError {
     loop {
         tokio::time::sleep(4 * POLL).await;
         if let Err(failure) = require_member(operator, settings).await {
@@ -55,7 +55,7 @@ pub(super) async fn wait_until_excluded(operator: &Operator, settings: &Settings
 }
 
 /// Waits until this machine's client port is ready. Returns false if it runs no gateway.
-pub(super) async fn wait_for_gateway(operator: &Operator, settings: &Settings) -> Result<bool, Failure> {
+pub(super) async fn wait_for_gateway(operator: &Operator, settings: &Settings) -> Result<bool, CommandError> {
     let mut listen = settings.gateway.listen;
     let begun = Instant::now();
     if listen.ip().is_unspecified() {
@@ -66,7 +66,7 @@ pub(super) async fn wait_for_gateway(operator: &Operator, settings: &Settings) -
         let Err(error) = client.ask(&call::ready()).await else { return Ok(true) };
         if begun.elapsed() > TIMEOUT {
             let cause = safe(&error.to_string());
-            return Err(Failure::new(format!("this machine's gateway is not ready: {cause}. Read its log")));
+            return Err(CommandError::new(format!("this machine's gateway is not ready: {cause}. Read its log")));
         }
         tokio::time::sleep(POLL).await;
     }

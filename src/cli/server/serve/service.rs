@@ -3,7 +3,7 @@
 use super::TIMEOUT;
 use super::welcome::Welcome;
 use crate::cli::common::operator::Operator;
-use crate::cli::common::{Failure, block_on};
+use crate::cli::common::{CommandError, block_on};
 use crate::cli::server::install::{
     add_user, chown_to_user, execute, install_folders, program, refuse_closed_parents, require,
 };
@@ -53,7 +53,7 @@ fn server_flags() -> Vec<clap::Id> {
     flags::Serve::augment_args(clap::Command::new("")).get_arguments().map(|flag| flag.get_id().clone()).collect()
 }
 
-pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
+pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     match &arguments.what {
         ServiceCommand::Install(wanted) if !wanted.folders.is_empty() => install_folders(&wanted.folders, wanted.open),
         ServiceCommand::Install(wanted) => {
@@ -79,18 +79,18 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, Failure> {
 }
 
 /// Creates the user, and returns the program that the unit runs.
-fn prepare_machine() -> Result<PathBuf, Failure> {
+fn prepare_machine() -> Result<PathBuf, CommandError> {
     if !nix::unistd::geteuid().is_root() {
-        return Err(Failure::new("only root can install a service. Run the command with sudo"));
+        return Err(CommandError::new("only root can install a service. Run the command with sudo"));
     }
     execute("systemctl", ["daemon-reload"]).map_err(|failure| {
-        Failure::new(format!("{failure}. Without systemd, use `lockstep serve` or `lockstep join`"))
+        CommandError::new(format!("{failure}. Without systemd, use `lockstep serve` or `lockstep join`"))
     })?;
     add_user()?;
     program()
 }
 
-fn install(plan: &Plan, program: &Path, admin: Option<UserName>) -> Result<ExitCode, Failure> {
+fn install(plan: &Plan, program: &Path, admin: Option<UserName>) -> Result<ExitCode, CommandError> {
     // A mistake in the settings must not stop a server that runs.
     let old = plan.folder.has_server().then(|| super::load(&plan.folder)).transpose()?;
     let settings = plan.settings()?;
@@ -120,18 +120,23 @@ fn install(plan: &Plan, program: &Path, admin: Option<UserName>) -> Result<ExitC
     Ok(ExitCode::SUCCESS)
 }
 
-fn write(plan: &Plan, settings: &Settings, file: &Path, unit: &str) -> Result<(), Failure> {
+fn write(plan: &Plan, settings: &Settings, file: &Path, unit: &str) -> Result<(), CommandError> {
     let _lock = plan.folder.lock()?;
     refuse_closed_parents(&plan.folder.0)?;
     check_ports(settings)?;
     let written = plan.write();
     chown_to_user(&plan.folder.0.join("."))?;
     written?;
-    std::fs::write(file, unit).map_err(|error| Failure::new(format!("{}: {error}", file.display())))
+    std::fs::write(file, unit).map_err(|error| CommandError::new(format!("{}: {error}", file.display())))
 }
 
 /// Also checks the rights to the files outside the server's folder, and creates the folder for backups.
-fn unit_text(folder: &Folder, old: Option<&Settings>, settings: &Settings, program: &Path) -> Result<String, Failure> {
+fn unit_text(
+    folder: &Folder,
+    old: Option<&Settings>,
+    settings: &Settings,
+    program: &Path,
+) -> Result<String, CommandError> {
     let is_outside = |path: &&Path| path.is_absolute() && !path.starts_with(&folder.0);
     let given = [settings.gateway.tls_certificate.as_path(), &settings.gateway.tls_key];
     for file in given.into_iter().filter(is_outside) {
@@ -153,11 +158,11 @@ fn unit_text(folder: &Folder, old: Option<&Settings>, settings: &Settings, progr
 }
 
 /// Creates a new folder for backups. A known one that is missing may be on a share, and must not stop the server.
-fn prepare_backups(folder: &Folder, dir: &Path, is_known: bool) -> Result<(), Failure> {
+fn prepare_backups(folder: &Folder, dir: &Path, is_known: bool) -> Result<(), CommandError> {
     let is_missing = dir.symlink_metadata().is_err();
-    let usable = nightly::require_disk(folder, dir).map_err(Failure::from).and_then(|()| {
+    let usable = nightly::require_disk(folder, dir).map_err(CommandError::from).and_then(|()| {
         if is_missing && is_known {
-            return Err(Failure::new(nightly::missing(dir)));
+            return Err(CommandError::new(nightly::missing(dir)));
         }
         if is_missing {
             let flags = ["-d", "-m", "700", "-o", USER, "-g", USER].map(OsStr::new);

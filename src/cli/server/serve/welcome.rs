@@ -5,7 +5,7 @@ use crate::cli::accounts::invitations::Link;
 use crate::cli::accounts::lookup::all_profiles;
 use crate::cli::cluster::members::served;
 use crate::cli::cluster::status::delays::{distance, probation_of};
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::settings::Settings;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle, NodePort};
@@ -37,7 +37,7 @@ impl Welcome {
     }
 
     /// A bad certificate is an error. The link is printed anyway, because it works once a good one is there.
-    pub async fn print(&self, operator: &Operator, settings: &Settings) -> Result<(), Failure> {
+    pub async fn print(&self, operator: &Operator, settings: &Settings) -> Result<(), CommandError> {
         let copies = tokio::select! {
             copies = wait_for_parts(operator, settings) => copies?,
             failure = wait_until_excluded(operator, settings) => return Err(failure),
@@ -66,11 +66,11 @@ impl Welcome {
         certificate
     }
 
-    async fn wait_for_certificate(&self, operator: &Operator, settings: &Settings) -> Result<(), Failure> {
+    async fn wait_for_certificate(&self, operator: &Operator, settings: &Settings) -> Result<(), CommandError> {
         lockstep_setup::certificate::check(settings)?;
         let Some((wanted, _)) = settings.acme() else { return Ok(()) };
         self.wait_for_order(operator, &wanted).await.map_err(|cause| {
-            Failure::new(format!(
+            CommandError::new(format!(
                 "{cause}. An earlier name with an ordered certificate still serves; to go back, repeat the command with that name"
             ))
         })?;
@@ -101,7 +101,7 @@ impl Welcome {
     }
 
     /// `None` once anybody has signed in.
-    async fn first_link(&self, operator: &Operator) -> Result<Option<Link>, Failure> {
+    async fn first_link(&self, operator: &Operator) -> Result<Option<Link>, CommandError> {
         let accounts = Vec::from_iter(all_profiles(operator).await?.into_iter().map(|profile| profile.account));
         if accounts.iter().any(|account| account.was_used() || (account.is_admin && account.is_disabled)) {
             return Ok(None);
@@ -161,7 +161,7 @@ fn copies_if_seated(report: &ClusterReport, settings: &Settings) -> Option<usize
 }
 
 /// Waits for the gateway, and for the data node's copy. Returns the number of copies.
-async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usize, Failure> {
+async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usize, CommandError> {
     let name = &settings.gateway.name;
     let me = settings.node_voter();
     let has_gateway = |report: &ClusterReport| {
@@ -199,7 +199,7 @@ async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usiz
             },
             _ => {
                 let address = settings.node_address();
-                return Err(Failure::new(format!(
+                return Err(CommandError::new(format!(
                     "this machine takes no part yet. Check that the others reach {address} and the next port, and read its log"
                 )));
             }

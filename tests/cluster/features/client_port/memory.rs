@@ -107,7 +107,7 @@ fn unfinished_messages_on_many_sockets_count_together() {
 }
 
 #[test]
-fn a_revoked_token_takes_no_room_from_its_owner() {
+fn a_revoked_token_takes_no_space_from_its_owner() {
     let (cluster, ada, _) = closed();
     let made = operator(&cluster, &["token", "create", "ada", "stolen"]);
     let bearer = format!("Bearer {}", made["token"].as_str().expect("a token"));
@@ -304,7 +304,7 @@ fn a_stream_that_is_far_behind_ends_with_its_token_and_shows_no_later_edit() {
 }
 
 #[test]
-fn downloads_that_begin_at_once_need_room_for_their_parts() {
+fn downloads_that_begin_at_once_need_space_for_their_parts() {
     let (cluster, _, eve) = closed();
     let head = format!("POST /v1/channels/general/files?name=a.bin HTTP/1.1\r\nCookie: {eve}\r\nConnection: close");
     let (size, mut answer) = (24 * MIB, String::new());

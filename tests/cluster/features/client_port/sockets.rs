@@ -169,7 +169,7 @@ fn events_answer_head_and_http_1_0() {
 /// A repeated post is answered with the message's present text.
 #[test]
 #[ignore = "half a minute or more"]
-fn repeated_posts_that_a_client_does_not_read_stay_within_the_room_for_answers() {
+fn repeated_posts_that_a_client_does_not_read_stay_within_the_space_for_answers() {
     const REPEATS: usize = 400;
     let mut cluster = Cluster::ready(SMALL);
     cluster.gateways[0].set_variable("LOCKSTEP__CHANNELS__EDIT", "true");

@@ -3,6 +3,7 @@
 use crate::support::accounts::operate;
 use crate::support::client_port::{get, restart_with};
 use crate::support::gate::eventually;
+use crate::support::gate::eventually_after;
 use crate::support::harness::{DEMO, Plan, SMALL, a_replica};
 use crate::support::mock_server::allowing;
 use crate::support::on_call::{OnCall, SETTINGS, group, has, text};
@@ -10,8 +11,8 @@ use crate::support::peer_port::as_operator;
 use crate::support::phone::Phone;
 use crate::support::ring_service::RingService;
 use lockstep_chat::{AlertTask, ReadAlertTimers};
+use lockstep_gateway::upkeep::bulletins::CALM;
 use serde_json::{Value, json};
-use std::time::Duration;
 
 fn heartbeat_due_at(team: &OnCall) -> Option<u64> {
     let timers =
@@ -74,6 +75,5 @@ fn a_dead_data_node_rings_the_team_until_it_is_back() {
     phone.rings(text(&alert["title"]));
 
     team.cluster.node(node).start();
-    std::thread::sleep(Duration::from_secs(60)); // A problem ends only after a calm minute.
-    team.wait_for_state(&id, "resolved");
+    eventually_after(CALM, "the end of the problem", || (team.alert(&id)["state"] == "resolved").then_some(()));
 }

@@ -3,7 +3,7 @@
 //! Not here: the sentence itself (`lockstep_protocol::change`).
 
 use lockstep_gateway::json::instant;
-use lockstep_protocol::change::{Change, Decision, Fault, Leave, Reason, Symptom};
+use lockstep_protocol::change::{Change, Decision, Leave, LeaveCause, Reason, Symptom};
 use lockstep_protocol::delay::Part;
 use lockstep_protocol::ids::Voter;
 use serde::Serialize;
@@ -131,15 +131,15 @@ impl From<&Reason> for ReasonJson {
     }
 }
 
-fn fault_json(fault: &Fault) -> (&'static str, Option<u64>) {
+fn fault_json(fault: &LeaveCause) -> (&'static str, Option<u64>) {
     match fault {
-        Fault::Reset => ("reset", None),
-        Fault::Silent { ms } => ("silent", Some(*ms)),
-        Fault::Slow { ms } => ("slow", Some(*ms)),
-        Fault::Late { ms, .. } | Fault::Lagging { ms, .. } => ("late", Some(*ms)),
-        Fault::Storage => ("storage", None),
-        Fault::Malformed => ("malformed", None),
-        Fault::Gap => ("gap", None),
+        LeaveCause::Reset => ("reset", None),
+        LeaveCause::Silent { ms } => ("silent", Some(*ms)),
+        LeaveCause::Slow { ms } => ("slow", Some(*ms)),
+        LeaveCause::Late { ms, .. } | LeaveCause::Lagging { ms, .. } => ("late", Some(*ms)),
+        LeaveCause::Storage => ("storage", None),
+        LeaveCause::Malformed => ("malformed", None),
+        LeaveCause::Gap => ("gap", None),
     }
 }
 

@@ -12,7 +12,8 @@ pub(super) struct DiskJson {
     used_bytes: u64,
     free_bytes: u64,
     /// `enough`, `low`, `no_files` or `no_texts`.
-    room: &'static str,
+    #[serde(rename = "room")]
+    disk_level: &'static str,
     /// None for a node of an earlier release.
     kinds: Option<KindsJson>,
 }
@@ -39,8 +40,13 @@ impl DiskJson {
             let log_bytes = others.into_iter().fold(disk.used_bytes, u64::saturating_sub);
             KindsJson { files_bytes, messages_bytes, search_bytes, log_bytes, reserve_bytes }
         };
-        let room = report.status.room.name();
-        Some(Self { used_bytes: disk.used_bytes, free_bytes: disk.free_bytes, room, kinds: disk.kinds.map(kinds) })
+        let disk_level = report.status.disk_level.name();
+        Some(Self {
+            used_bytes: disk.used_bytes,
+            free_bytes: disk.free_bytes,
+            disk_level,
+            kinds: disk.kinds.map(kinds),
+        })
     }
 }
 
@@ -49,7 +55,8 @@ impl DiskJson {
 #[schema(as = DiskProblem)]
 pub(super) struct DiskProblemJson {
     /// For the whole cluster: `low`, `no_files` or `no_texts`.
-    room: &'static str,
+    #[serde(rename = "room")]
+    disk_level: &'static str,
     /// Names the nodes, and the effect.
     text: String,
     remedy: String,
@@ -57,7 +64,7 @@ pub(super) struct DiskProblemJson {
 
 impl DiskProblemJson {
     pub fn of(report: &ClusterReport) -> Option<Self> {
-        let (room, Problem { cause, remedy, .. }) = problems::disks(report, &[], false)?;
-        Some(Self { room: room.name(), text: cause, remedy })
+        let (disk_level, Problem { cause, remedy, .. }) = problems::disks(report, &[], false)?;
+        Some(Self { disk_level: disk_level.name(), text: cause, remedy })
     }
 }

@@ -15,14 +15,14 @@ use lockstep_chat::{FollowClaim, Invalid, Provider, ReadSignIn, Refusal, SignInR
 use lockstep_gateway::actions::passwords::check;
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Http, JsonBody, Reply, Rights, Spec, parameters};
-use lockstep_gateway::error::{ApiError, Code, Failure};
+use lockstep_gateway::error::{ApiError, Code, ServiceError};
 use lockstep_gateway::http::caller;
 use lockstep_gateway::http::cookies::{self, Identity};
 use lockstep_gateway::limits::key::subscriber;
 use lockstep_gateway::upkeep::directory::Directory;
 use lockstep_outgoing::http::Policy;
 use lockstep_outgoing::openid::{Attempt, Claims, OpenId, Permit, Redeemed, Registration};
-use lockstep_outgoing::{Fault, Next};
+use lockstep_outgoing::{Next, OutgoingError};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
@@ -75,12 +75,12 @@ fn is_own_path(next: &str) -> bool {
 }
 
 /// Reads the provider's metadata and keys.
-pub async fn discover(policy: &Policy, provider: &Provider) -> Result<OpenId, Fault> {
+pub async fn discover(policy: &Policy, provider: &Provider) -> Result<OpenId, OutgoingError> {
     let Provider { issuer, client_id, client_secret, .. } = provider;
     OpenId::discover(policy, Registration { issuer, client_id, client_secret: &client_secret.0 }).await
 }
 
-fn failed(context: &Context<'_>, fault: Fault) -> ApiError {
+fn failed(context: &Context<'_>, fault: OutgoingError) -> ApiError {
     log::warn!("single sign-on failed: {fault}");
     if fault.next != Next::Forget {
         context.api.service.setbacks.fails(PURPOSE, fault.to_string());
@@ -213,10 +213,12 @@ fn not_admitted(reason: String) -> ApiError {
 }
 
 /// Adds the claims that are the cause of a refusal.
-fn explained(failure: Failure, rules: &ClaimRules<'_>) -> ApiError {
+fn explained(failure: ServiceError, rules: &ClaimRules<'_>) -> ApiError {
     use SignInRefusal::{NoGuest, NotAllowed, Unverified};
     match failure {
-        Failure::Operation(OperationError::Refused(Refusal::SignIn(refusal @ (NotAllowed | Unverified | NoGuest)))) => {
+        ServiceError::Operation(OperationError::Refused(Refusal::SignIn(
+            refusal @ (NotAllowed | Unverified | NoGuest),
+        ))) => {
             let causes = String::from_iter(rules.causes().iter().map(|cause| format!(". Cause: {cause}")));
             not_admitted(format!("{refusal}{causes}"))
         }

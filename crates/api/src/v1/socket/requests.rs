@@ -54,14 +54,14 @@ pub struct Client {
     key: ClientKey,
     address: Option<IpAddr>,
     /// The free bytes of `SOCKET_ANSWERS_BYTES_MAX`.
-    room: Arc<Semaphore>,
+    space: Arc<Semaphore>,
 }
 
 /// An answer that waits for the client.
 pub struct Ready {
     pub answer: ByteString,
     pub request_bytes: usize,
-    pub room: Option<OwnedSemaphorePermit>,
+    pub space: Option<OwnedSemaphorePermit>,
     pub claim: Claim,
 }
 
@@ -71,7 +71,7 @@ struct Traces {
     /// The place in the table of routes.
     route: Option<usize>,
     ignored: BTreeSet<String>,
-    room: Option<OwnedSemaphorePermit>,
+    space: Option<OwnedSemaphorePermit>,
 }
 
 struct Success {
@@ -82,8 +82,8 @@ struct Success {
 
 impl Client {
     pub fn new(context: &Context<'_>, caller: Caller<'static>, key: ClientKey, budget: Budget) -> Self {
-        let room = Arc::new(Semaphore::new(SOCKET_ANSWERS_BYTES_MAX));
-        Self { site: context.site.clone(), caller, budget, key, address: context.address, room }
+        let space = Arc::new(Semaphore::new(SOCKET_ANSWERS_BYTES_MAX));
+        Self { site: context.site.clone(), caller, budget, key, address: context.address, space }
     }
 
     /// `claim` counts the request, and then its answer.
@@ -104,7 +104,7 @@ impl Client {
             }
         };
         claim.set(answer.len());
-        Ready { answer, request_bytes: text.len(), room: traces.room, claim }
+        Ready { answer, request_bytes: text.len(), space: traces.space, claim }
     }
 
     /// Applies the limit on requests.
@@ -115,7 +115,7 @@ impl Client {
     /// The answer to a message that has no number.
     pub fn refusal(&self, error: ApiError) -> Ready {
         let answer = message(None, &Err(error), &BTreeSet::new());
-        Ready { claim: self.budget.claim(answer.len()), answer, request_bytes: 0, room: None }
+        Ready { claim: self.budget.claim(answer.len()), answer, request_bytes: 0, space: None }
     }
 
     async fn execute(
@@ -136,7 +136,7 @@ impl Client {
         let call = route.endpoint().filter(|call| !call.needs_http).ok_or_else(http_only)?;
         traces.ignored = ignored::unused_parameters(&route.spec, call, query, asked.body.is_some())?;
         if route.spec.answer_bytes > 0 {
-            traces.room = self.room.clone().acquire_many_owned(route.spec.answer_bytes).await.ok();
+            traces.space = self.space.clone().acquire_many_owned(route.spec.answer_bytes).await.ok();
         }
         match api.service.note_use(self.caller.proof).await {
             Err(failure) if route.spec.rights != Rights::Everybody => return Err(failure.into()),
@@ -154,11 +154,11 @@ impl Client {
                 self.budget.claim(0).try_set(json.len())?;
             }
             // A repeated post gets its message as it is now, which may be far larger. Its key makes it safe to ask again.
-            if traces.room.is_none() && asked.key.is_some() && json.len() > body.len() + FREE_BYTES {
-                traces.room = self.room.clone().try_acquire_many_owned(MESSAGE_BYTES).ok();
-                if traces.room.is_none() {
+            if traces.space.is_none() && asked.key.is_some() && json.len() > body.len() + FREE_BYTES {
+                traces.space = self.space.clone().try_acquire_many_owned(MESSAGE_BYTES).ok();
+                if traces.space.is_none() {
                     drop(json);
-                    traces.room = self.room.clone().acquire_many_owned(MESSAGE_BYTES).await.ok();
+                    traces.space = self.space.clone().acquire_many_owned(MESSAGE_BYTES).await.ok();
                     continue;
                 }
             }

@@ -156,7 +156,7 @@ impl Operation for OpenConversation {
 
     fn check_limits(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Result<(), Failure> {
         for member in &self.opening.members {
-            memberships::require_room(store, &self.channel, member, user, version)?;
+            memberships::require_space(store, &self.channel, member, user, version)?;
         }
         Ok(())
     }

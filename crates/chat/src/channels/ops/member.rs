@@ -70,7 +70,7 @@ impl Operation for AddMember {
     }
 
     fn check_limits(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Result<(), Failure> {
-        memberships::require_room(store, &self.channel, &self.member, user, version)
+        memberships::require_space(store, &self.channel, &self.member, user, version)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {

@@ -55,7 +55,7 @@ impl ImportFile {
             Some(file) if file.info != *info => return Err(Refusal::FileTaken(file.id).into()),
             Some(file) => files::find(store, file.id)?.map_or(info.bytes, |record| record.received),
             None if position > files.len() || position >= FILES_MAX => return Err(Refusal::FilesFull.into()),
-            None if !files::has_room(store, info.bytes, bytes_max)? => return Err(Refusal::FilesFull.into()),
+            None if !files::has_space(store, info.bytes, bytes_max)? => return Err(Refusal::FilesFull.into()),
             None => 0,
         };
         let bytes = u32::try_from(content.0.len()).unwrap_or(u32::MAX);

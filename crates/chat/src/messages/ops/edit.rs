@@ -6,7 +6,7 @@
 use crate::accounts::audit;
 use crate::channels::conversations;
 use crate::inbox::arrivals;
-use crate::inbox::mentions::Called;
+use crate::inbox::mentions::Mentions;
 use crate::messages::extras::without_content;
 use crate::messages::forwards;
 use crate::request::context::Context;
@@ -195,7 +195,7 @@ pub struct RichEdit {
     /// Boxed to keep `Action` small.
     pub edit: Box<EditMessage>,
     /// Added by the primary.
-    pub called: Box<Called>,
+    pub mentions: Box<Mentions>,
 }
 
 impl Operation for RichEdit {
@@ -225,7 +225,7 @@ impl Operation for RichEdit {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
         let changed = self.edit.apply(context)?;
-        arrivals::edited(context, (&changed.block.channel, changed.id), &self.called)?;
+        arrivals::edited(context, (&changed.block.channel, changed.id), &self.mentions)?;
         Ok(changed)
     }
 }

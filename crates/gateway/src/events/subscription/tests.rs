@@ -127,7 +127,7 @@ async fn every_stream_hears_once_that_a_guest_has_become_a_member() {
 }
 
 #[actix_rt::test]
-async fn naming_shows_a_guest_no_stranger_and_needs_room_in_the_budget() {
+async fn naming_shows_a_guest_no_stranger_and_needs_space_in_the_budget() {
     let (events, mut stream) = follow(1, guest_who_knows("bob")).await;
     stream.name_people(Some(vec![user("bob"), user("eve")])).expect("room");
 

@@ -7,7 +7,7 @@ mod plan;
 
 use super::group_handles::handle_of;
 use super::{change_people, editor, groups, label, listings, new_group};
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::service::groups::GroupEditor;
 use crate::service::{ClientService, operator};
 use crate::upkeep::directory::Directory;
@@ -16,7 +16,7 @@ use lockstep_chat::{
     AddGroup, FindUsers, Group, GroupChange, PeopleRefusal, ReadGroups, ReadListings, Refusal, Source, UserFilter,
     UserName, Window,
 };
-use lockstep_outgoing::Fault;
+use lockstep_outgoing::OutgoingError;
 use lockstep_outgoing::ldap::{Ldap, LdapGroup, LdapPerson, Server};
 use lockstep_protocol::operation::OperationError;
 use plan::{Lists, Plan, ids_of_guest_groups};
@@ -25,15 +25,15 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Debug, thiserror::Error)]
 pub enum SyncError {
     #[error("{0}")]
-    Server(#[from] Fault),
+    Server(#[from] OutgoingError),
     #[error("the sync has stopped, and changed nothing: {0}")]
     Stopped(String),
     #[error("the cluster has failed: {0:?}")]
-    Cluster(Failure),
+    Cluster(ServiceError),
 }
 
-impl From<Failure> for SyncError {
-    fn from(failure: Failure) -> Self {
+impl From<ServiceError> for SyncError {
+    fn from(failure: ServiceError) -> Self {
         Self::Cluster(failure)
     }
 }
@@ -92,7 +92,7 @@ impl<'a> Sync<'a> {
         }
     }
 
-    pub async fn run(&self) -> Result<Report, Failure> {
+    pub async fn run(&self) -> Result<Report, ServiceError> {
         let mut report = self.report();
         change_people(self.service, Source::Ldap, &self.plan.changes).await?;
         let listed = listings(self.service, Source::Ldap).await?;
@@ -119,7 +119,7 @@ impl<'a> Sync<'a> {
     }
 
     /// Adds or renames the group, and tells whether that was needed.
-    async fn describe(&self, group: &LdapGroup) -> Result<Option<(GroupEditor<'_>, bool)>, Failure> {
+    async fn describe(&self, group: &LdapGroup) -> Result<Option<(GroupEditor<'_>, bool)>, ServiceError> {
         let known = self.known_groups.iter().find(|known| known.origin.id == group.id);
         let stored = match known {
             Some(known) => Some(known.clone()),
@@ -134,13 +134,14 @@ impl<'a> Sync<'a> {
         Ok(Some((editor, is_renamed || known.is_none())))
     }
 
-    async fn add(&self, group: &LdapGroup) -> Result<Option<Group>, Failure> {
+    async fn add(&self, group: &LdapGroup) -> Result<Option<Group>, ServiceError> {
         let mut new = new_group(Source::Ldap, group.id.clone(), &group.name);
         new.handle = handle_of(&group.name, &group.other_names);
 
         let add = AddGroup { group: new.into() };
         match self.service.write_slowly(&operator::caller(), add).await {
-            Ok(_) | Err(Failure::Operation(OperationError::Refused(Refusal::People(PeopleRefusal::Duplicate)))) => {}
+            Ok(_)
+            | Err(ServiceError::Operation(OperationError::Refused(Refusal::People(PeopleRefusal::Duplicate)))) => {}
             Err(failure) => return Err(failure),
         }
         let found = self.service.read_as_operator(ReadGroups::FromSource(Source::Ldap, group.id.clone())).await?;
@@ -154,7 +155,7 @@ pub async fn sync_team(service: &ClientService, is_forced: bool) -> Result<Optio
     let result = async { Ok(Sync::prepare(service, &ldap.server, is_forced).await?.run().await?) }.await;
     let problem = match &result {
         Ok(_) => None,
-        Err(SyncError::Cluster(Failure::Operation(OperationError::Refused(refusal)))) => Some(refusal.to_string()),
+        Err(SyncError::Cluster(ServiceError::Operation(OperationError::Refused(refusal)))) => Some(refusal.to_string()),
         Err(SyncError::Cluster(_)) => return result.map(Some), // An outage is a problem of its own.
         Err(error) => Some(error.to_string()),
     };

@@ -9,7 +9,7 @@ pub use check::{BucketCheck, Flaw, Gap};
 pub use cipher::FileKey;
 
 use super::Upload;
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::service::vault::Vaulted;
 use crate::service::{ClientService, operator};
 use bytes::Bytes;
@@ -18,7 +18,7 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use lockstep_chat::{
     CopyName, Manifest, MoveFile, PIECE_BYTES, Piece, PiecePlace, ReadManifests, ReadPiece, Refusal, VaultName,
 };
-use lockstep_outgoing::Fault;
+use lockstep_outgoing::OutgoingError;
 use lockstep_outgoing::bucket::{Bucket, BucketSettings};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
@@ -88,20 +88,20 @@ impl Vaulted for BucketChoice {
 
 #[derive(Debug)]
 pub enum BucketError {
-    Cluster(Failure),
+    Cluster(ServiceError),
     Bucket(String),
     /// The bucket answers, but has lost or changed a piece of this file.
     Damaged(Timestamp),
 }
 
-impl From<Failure> for BucketError {
-    fn from(failure: Failure) -> Self {
+impl From<ServiceError> for BucketError {
+    fn from(failure: ServiceError) -> Self {
         Self::Cluster(failure)
     }
 }
 
-impl From<Fault> for BucketError {
-    fn from(fault: Fault) -> Self {
+impl From<OutgoingError> for BucketError {
+    fn from(fault: OutgoingError) -> Self {
         Self::Bucket(fault.to_string())
     }
 }
@@ -137,7 +137,7 @@ impl ClientService {
     }
 
     /// Returns false if the list of suspects is full.
-    pub async fn suspect(&self, id: Timestamp, number: u32) -> Result<bool, Failure> {
+    pub async fn suspect(&self, id: Timestamp, number: u32) -> Result<bool, ServiceError> {
         self.change_vault(|choice: &mut BucketChoice| choice.suspect(id, number)).await
     }
 }
@@ -168,7 +168,7 @@ impl FileBucket {
     }
 
     /// A missing key is not remembered, because the first encrypted object may come at any time.
-    async fn key(&self) -> Result<FileKey, Failure> {
+    async fn key(&self) -> Result<FileKey, ServiceError> {
         if let Some(key) = self.key.get() {
             return Ok(*key);
         }
@@ -326,15 +326,15 @@ impl FileBucket {
     }
 
     /// `None` if the file is removed.
-    pub async fn place(&self, id: Timestamp, number: u32) -> Result<Option<PiecePlace>, Failure> {
+    pub async fn place(&self, id: Timestamp, number: u32) -> Result<Option<PiecePlace>, ServiceError> {
         match self.service.read_as_operator(ReadPiece { id, number, is_operator: true }).await {
-            Err(Failure::Operation(OperationError::Refused(Refusal::FileNotFound(_)))) => Ok(None),
+            Err(ServiceError::Operation(OperationError::Refused(Refusal::FileNotFound(_)))) => Ok(None),
             read => read.map(Some),
         }
     }
 
     /// An obsolete object is never needed again, because generations only grow.
-    async fn is_obsolete(&self, copy: CopyName) -> Result<bool, Failure> {
+    async fn is_obsolete(&self, copy: CopyName) -> Result<bool, ServiceError> {
         Ok(match self.place(copy.id, 0).await? {
             Some(PiecePlace::Bucket(piece)) => copy.generation < piece.copy.generation,
             Some(PiecePlace::Beside(piece)) => copy.generation <= piece.copy.generation,

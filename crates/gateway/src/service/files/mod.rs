@@ -6,7 +6,7 @@ mod upload;
 pub use upload::Upload;
 
 use super::{Asked, BROKEN_PEER, ClientService, operator};
-use crate::error::Failure;
+use crate::error::ServiceError;
 use bucket::FileBucket;
 use bytes::Bytes;
 use lockstep_actors::files::{FileAnswer, FileRequest};
@@ -35,8 +35,8 @@ pub enum Shortage {
     Limit,
 }
 
-fn refused(refusal: Refusal) -> Failure {
-    Failure::Operation(refusal.into())
+fn refused(refusal: Refusal) -> ServiceError {
+    ServiceError::Operation(refusal.into())
 }
 
 /// One file, with the rights of one caller.
@@ -61,7 +61,7 @@ impl ClientService {
     }
 
     /// Reads a piece from the nearest replica that has it intact. Without a permission check.
-    async fn fetch_piece(&self, piece: Piece) -> Result<Bytes, Failure> {
+    async fn fetch_piece(&self, piece: Piece) -> Result<Bytes, ServiceError> {
         let end = Instant::now() + PATIENCE;
         loop {
             let mut is_final = true;
@@ -102,14 +102,14 @@ impl StoredFile {
         self.service.turns.of_copy(self.caller.as_ref()).await
     }
 
-    async fn place(&self, number: u32) -> Result<Option<PiecePlace>, Failure> {
+    async fn place(&self, number: u32) -> Result<Option<PiecePlace>, ServiceError> {
         let read = ReadPiece { id: self.id, number, is_operator: self.is_operator() };
         self.service.place_of(Asked(self.caller.clone(), read)).await
     }
 
     /// Some bytes from `offset` on, at most a piece. `offset` must be a multiple of `PART_BYTES_MAX`, or follow the bytes
     /// of the last call. Each call checks the caller's rights again.
-    pub async fn read_at(&self, offset: u32) -> Result<Bytes, Failure> {
+    pub async fn read_at(&self, offset: u32) -> Result<Bytes, ServiceError> {
         let mut missed = None;
         loop {
             let place = self.place(offset / PIECE_BYTES).await?;
@@ -127,14 +127,14 @@ impl StoredFile {
             };
             match read {
                 // The file may just have moved.
-                Err(failure @ Failure::Operation(OperationError::Refused(_))) => missed = Some((place, failure)),
+                Err(failure @ ServiceError::Operation(OperationError::Refused(_))) => missed = Some((place, failure)),
                 read => return read,
             }
         }
     }
 
     /// After a failure, the job that fills the bucket reads the piece again, and tells the admins.
-    async fn read_moved(&self, piece: Piece) -> Result<Bytes, Failure> {
+    async fn read_moved(&self, piece: Piece) -> Result<Bytes, ServiceError> {
         let read =
             async { self.bucket.get_or_try_init(|| self.service.present_bucket()).await?.get_or_follow(piece).await };
         if let Ok(bytes) = read.await {
@@ -145,7 +145,7 @@ impl StoredFile {
         Err(refused(Refusal::FileUnreadable(self.id)))
     }
 
-    async fn read_part(&self, offset: u32) -> Result<Bytes, Failure> {
+    async fn read_part(&self, offset: u32) -> Result<Bytes, ServiceError> {
         if !self.is_operator() {
             return Ok(self
                 .service
@@ -166,7 +166,7 @@ impl StoredFile {
 
     /// Begins to send the bytes of the file. If the file has a manifest already, the upload only compares them with it.
     /// `None` if the bytes belong into the store: before cluster version 11, or if they are all there.
-    pub async fn upload(&self) -> Result<Option<Upload>, Failure> {
+    pub async fn upload(&self) -> Result<Option<Upload>, ServiceError> {
         Ok(match self.place(0).await? {
             None | Some(PiecePlace::Store) => None,
             Some(PiecePlace::Incomplete) => {

@@ -3,7 +3,7 @@
 //! A node that fails is left out, and fetches the rest from the others at the end. So an upload survives a failover.
 
 use super::{PATIENCE, POLL, RETRY, refused};
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::http::headers::fresh_key;
 use crate::service::ClientService;
 use bytes::{Bytes, BytesMut};
@@ -36,7 +36,7 @@ pub struct Upload {
     sealed: Option<CopyName>,
     /// The beginning of the next piece.
     piece: BytesMut,
-    in_flight: VecDeque<JoinHandle<Result<(), Failure>>>,
+    in_flight: VecDeque<JoinHandle<Result<(), ServiceError>>>,
 }
 
 struct Transfer {
@@ -47,13 +47,18 @@ struct Transfer {
 }
 
 /// A task is outside of its request's wall, so it gets its own.
-fn spawn<T: 'static>(work: impl Future<Output = Result<T, Failure>> + 'static) -> JoinHandle<Result<T, Failure>> {
+fn spawn<T: 'static>(
+    work: impl Future<Output = Result<T, ServiceError>> + 'static,
+) -> JoinHandle<Result<T, ServiceError>> {
     actix_rt::spawn(async move {
         let work = pin!(async move {
             walls::plant("transfer", &());
             work.await
         });
-        Wall::Request.around(work).await.unwrap_or(Err(Failure::Internal("a bug has ended the transfer of this file")))
+        Wall::Request
+            .around(work)
+            .await
+            .unwrap_or(Err(ServiceError::Internal("a bug has ended the transfer of this file")))
     })
 }
 
@@ -82,7 +87,7 @@ impl Upload {
     }
 
     /// Takes the next bytes of the file. Waits while the nodes are behind.
-    pub async fn add(&mut self, mut bytes: &[u8]) -> Result<(), Failure> {
+    pub async fn add(&mut self, mut bytes: &[u8]) -> Result<(), ServiceError> {
         while let Some(taken) = bytes
             .split_off(..bytes.len().min(PIECE_BYTES as usize - self.piece.len()))
             .filter(|taken| !taken.is_empty())
@@ -95,7 +100,7 @@ impl Upload {
         Ok(())
     }
 
-    async fn end_piece(&mut self) -> Result<(), Failure> {
+    async fn end_piece(&mut self) -> Result<(), ServiceError> {
         let bytes = std::mem::take(&mut self.piece).freeze();
         let number = self.manifest.bytes / PIECE_BYTES;
         self.manifest.bytes = self.manifest.bytes.saturating_add(u32::try_from(bytes.len()).unwrap_or(u32::MAX));
@@ -107,29 +112,29 @@ impl Upload {
         Ok(())
     }
 
-    async fn wait_until_in_flight(&mut self, count: usize) -> Result<(), Failure> {
+    async fn wait_until_in_flight(&mut self, count: usize) -> Result<(), ServiceError> {
         while self.in_flight.len() > count
             && let Some(oldest) = self.in_flight.pop_front()
         {
-            oldest.await.map_err(|_| Failure::Internal("the transfer of a piece was cancelled"))??;
+            oldest.await.map_err(|_| ServiceError::Internal("the transfer of a piece was cancelled"))??;
         }
         Ok(())
     }
 
     /// Returns when every replica has flushed the file. Fails with `KeyReused` if the file has other bytes already. There
     /// is no receipt if it had the same bytes.
-    pub async fn seal(mut self, caller: &Caller) -> Result<Option<Receipt>, Failure> {
+    pub async fn seal(mut self, caller: &Caller) -> Result<Option<Receipt>, ServiceError> {
         if !self.piece.is_empty() {
             self.end_piece().await?;
         }
         self.wait_until_in_flight(0).await?;
         match self.sealed {
             Some(name) if name.at(0) == self.manifest.name() => Ok(None),
-            Some(_) => Err(Failure::Operation(OperationError::KeyReused)),
+            Some(_) => Err(ServiceError::Operation(OperationError::KeyReused)),
             // A task of its own goes on when the client leaves. Otherwise flushed copies could stay that no limit counts.
             None => {
                 let sealing = spawn(self.transfer.clone().seal(self.manifest.clone(), caller.clone()));
-                sealing.await.map_err(|_| Failure::Internal("the seal of a file was cancelled"))?.map(Some)
+                sealing.await.map_err(|_| ServiceError::Internal("the seal of a file was cancelled"))?.map(Some)
             }
         }
     }
@@ -171,7 +176,7 @@ impl Transfer {
     }
 
     /// Succeeds when at least one node has the piece.
-    async fn put(self: Rc<Self>, number: u32, bytes: Bytes, caller: Option<Caller>) -> Result<(), Failure> {
+    async fn put(self: Rc<Self>, number: u32, bytes: Bytes, caller: Option<Caller>) -> Result<(), ServiceError> {
         let _turn = self.service.turns.of_piece(caller.as_ref()).await;
         let request = FileRequest::Put { id: self.id, number, bytes };
         let end = Instant::now() + PATIENCE;
@@ -182,7 +187,7 @@ impl Transfer {
             }
             let nodes = self.receivers.borrow().clone();
             let answers = self.ask_all(&nodes, &request).await;
-            self.require_room(&nodes, &answers).await?;
+            self.require_space(&nodes, &answers).await?;
             for (failed, _) in nodes.iter().zip(&answers).filter(|(_, answer)| **answer != Some(FileAnswer::Written)) {
                 self.receivers.borrow_mut().retain(|node| node != failed);
             }
@@ -195,7 +200,7 @@ impl Transfer {
     }
 
     /// A full replica stops the upload, but a full joiner does not.
-    async fn require_room(&self, nodes: &[Address], answers: &[Option<FileAnswer>]) -> Result<(), Failure> {
+    async fn require_space(&self, nodes: &[Address], answers: &[Option<FileAnswer>]) -> Result<(), ServiceError> {
         for (node, _) in nodes.iter().zip(answers).filter(|(_, answer)| **answer == Some(FileAnswer::NoRoom)) {
             if self.service.gateway.replicas().await.contains(node) {
                 self.service.note_shortage(&Refusal::NoRoomForFiles);
@@ -207,7 +212,7 @@ impl Transfer {
 
     /// The first try names no holder, so it only checks rights and room. A node must keep each copy that it has flushed.
     /// The time of the transfers does not count towards the patience.
-    async fn seal(self: Rc<Self>, manifest: Manifest, caller: Caller) -> Result<Receipt, Failure> {
+    async fn seal(self: Rc<Self>, manifest: Manifest, caller: Caller) -> Result<Receipt, ServiceError> {
         let mut holders = Box::default();
         for tries in 0..PATIENCE.as_millis() / RETRY.as_millis() {
             if let Some(receipt) = self.write_seal(&manifest, holders, &caller).await? {
@@ -219,7 +224,7 @@ impl Transfer {
             let targets = self.targets().await.unwrap_or_default();
             let request = FileRequest::Complete { manifest: manifest.clone(), sources: targets.clone() };
             let answers = self.ask_all(&targets, &request).await;
-            self.require_room(&targets, &answers).await?;
+            self.require_space(&targets, &answers).await?;
             let is_lost = answers.iter().all(|answer| matches!(answer, Some(FileAnswer::Lacks { .. })));
             if is_lost && !answers.is_empty() && tries >= TRIES_WITH_LOST_PIECE {
                 break; // Only the client can help.
@@ -235,17 +240,17 @@ impl Transfer {
         manifest: &Manifest,
         holders: Box<[u64]>,
         caller: &Caller,
-    ) -> Result<Option<Receipt>, Failure> {
+    ) -> Result<Option<Receipt>, ServiceError> {
         let seal =
             SealFile { manifest: manifest.clone().into(), holders, is_operator: caller.proof == Proof::Operator };
         // The same manifest again changes nothing, so each try may have a key of its own.
-        let key = IdempotencyKey::new(&fresh_key()).map_err(|_| Failure::Internal("a fresh key is invalid"))?;
+        let key = IdempotencyKey::new(&fresh_key()).map_err(|_| ServiceError::Internal("a fresh key is invalid"))?;
         match self.service.write(ScopedKey { user: caller.user.clone(), key }, caller.proof, seal).await {
-            Err(Failure::Operation(OperationError::Refused(Refusal::FileNotCopied(_)) | OperationError::Aborted)) => {
-                Ok(None)
-            }
-            Err(Failure::Operation(OperationError::Refused(Refusal::FileTaken(_)))) => {
-                Err(Failure::Operation(OperationError::KeyReused))
+            Err(ServiceError::Operation(
+                OperationError::Refused(Refusal::FileNotCopied(_)) | OperationError::Aborted,
+            )) => Ok(None),
+            Err(ServiceError::Operation(OperationError::Refused(Refusal::FileTaken(_)))) => {
+                Err(ServiceError::Operation(OperationError::KeyReused))
             }
             written => Ok(Some(written?.1)),
         }

@@ -1,7 +1,7 @@
 //! The setbacks as one gateway knows them, and the wall around each item of a job.
 
 use super::{Edit, Item, Setbacks};
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::service::ClientService;
 use lockstep_actors::wall_clock::now;
 use lockstep_parse::instants::DAY_US;
@@ -43,8 +43,8 @@ impl State {
 }
 
 /// For `Ledger::attempt`: a panic of a data node's read or validation counts like one of the gateway.
-pub fn bug_apart<T>(result: Result<T, Failure>) -> Result<Result<T, Failure>, Panicked> {
-    if matches!(result, Err(Failure::Operation(OperationError::Panicked))) { Err(Panicked) } else { Ok(result) }
+pub fn bug_apart<T>(result: Result<T, ServiceError>) -> Result<Result<T, ServiceError>, Panicked> {
+    if matches!(result, Err(ServiceError::Operation(OperationError::Panicked))) { Err(Panicked) } else { Ok(result) }
 }
 
 impl Ledger {
@@ -130,7 +130,12 @@ impl Ledger {
 
 impl ClientService {
     /// Merges the ledger with `stored`, a fresh reading of the vault. The failures of `left_out` are not stored.
-    pub async fn share_setbacks(&self, gateway: &str, stored: &Setbacks, left_out: &[&str]) -> Result<(), Failure> {
+    pub async fn share_setbacks(
+        &self,
+        gateway: &str,
+        stored: &Setbacks,
+        left_out: &[&str],
+    ) -> Result<(), ServiceError> {
         let edits = lock_cache(&self.setbacks.0).unsaved.clone();
         let mut failures = self.setbacks.lasting(Instant::now());
         failures.retain(|subject, _| !left_out.contains(&subject.as_str()));

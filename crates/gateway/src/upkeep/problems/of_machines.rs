@@ -6,9 +6,9 @@ use crate::upkeep::chores::{CERTIFICATE, Chores};
 use crate::upkeep::machines::Machine;
 use lockstep_actors::gateway::{ClusterReport, NodeReport};
 use lockstep_protocol::delay::Part;
+use lockstep_protocol::disk_level::DiskLevel;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::outlook::FaultTolerance;
-use lockstep_protocol::room::Room;
 use std::collections::BTreeSet;
 
 /// The alert `CertificateEnds` uses the same time.
@@ -80,9 +80,13 @@ fn slow(machine: &Machine<'_>) -> Option<Problem> {
 }
 
 /// Also returns the room of the whole cluster. Each worse state is a new problem, so the admins hear of it.
-pub fn disks(report: &ClusterReport, machines: &[Machine<'_>], has_refused_upload: bool) -> Option<(Room, Problem)> {
+pub fn disks(
+    report: &ClusterReport,
+    machines: &[Machine<'_>],
+    has_refused_upload: bool,
+) -> Option<(DiskLevel, Problem)> {
     let is_replica = |node: &&NodeReport| report.view.as_ref().is_some_and(|view| view.lists_replica(&node.me));
-    let is_filling = |node: &&NodeReport| node.status.room != Room::Enough;
+    let is_filling = |node: &&NodeReport| node.status.disk_level != DiskLevel::Enough;
     let mut ids = Vec::from_iter(report.reports().filter(is_filling).filter_map(|node| node.me.voter.node()));
     ids.sort();
     let names = Vec::from_iter(ids.iter().map(ToString::to_string)).join(", ");
@@ -91,12 +95,13 @@ pub fn disks(report: &ClusterReport, machines: &[Machine<'_>], has_refused_uploa
         1 => format!("The disk of node {names} is"),
         _ => format!("The disks of nodes {names} are"),
     };
-    let least = if has_refused_upload { Room::NoFiles } else { Room::Low };
-    let room = Room::of_replicas(report.reports().filter(is_replica).map(|node| node.status.room)).max(least);
-    let state = match room {
-        Room::Enough | Room::Low => "filling up, so uploads will stop soon",
-        Room::NoFiles => "nearly full, so uploads are refused",
-        Room::NoTexts => "full, so messages and uploads are refused",
+    let least = if has_refused_upload { DiskLevel::NoFiles } else { DiskLevel::Low };
+    let disk_level =
+        DiskLevel::of_replicas(report.reports().filter(is_replica).map(|node| node.status.disk_level)).max(least);
+    let state = match disk_level {
+        DiskLevel::Enough | DiskLevel::Low => "filling up, so uploads will stop soon",
+        DiskLevel::NoFiles => "nearly full, so uploads are refused",
+        DiskLevel::NoTexts => "full, so messages and uploads are refused",
     };
     // The number of a node does not tell an admin which machine to look at.
     let filling = machines.iter().filter(|machine| machine.reports.iter().any(is_filling));
@@ -104,7 +109,7 @@ pub fn disks(report: &ClusterReport, machines: &[Machine<'_>], has_refused_uploa
     let place = if machines.len() == 1 || titles.is_empty() { "there".to_owned() } else { format!("on {titles}") };
     let remedy =
         format!("Free some space {place}, or add some. {LARGEST}, and `lockstep set bucket` moves them off the disks");
-    Some((room, Problem::new(Kind::Disk, room.name(), format!("{disks} {state}"), remedy)))
+    Some((disk_level, Problem::new(Kind::Disk, disk_level.name(), format!("{disks} {state}"), remedy)))
 }
 
 fn files(report: &NodeReport) -> Vec<Problem> {

@@ -2,7 +2,7 @@
 
 use super::Page;
 use super::compat::v11::SUMMARY;
-use crate::company::chart::{Kind, Room};
+use crate::company::chart::{Conversation, Kind};
 use crate::company::phases::started;
 use crate::company::scan;
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,7 +22,7 @@ pub(super) type Moves = BTreeMap<String, String>;
 
 #[derive(Default)]
 pub(super) struct State {
-    /// The rooms with unread messages.
+    /// The conversations with unread messages.
     unread: BTreeSet<usize>,
     /// The keys of the conversations with items in the inbox.
     with_items: BTreeSet<String>,
@@ -38,13 +38,13 @@ pub(super) struct State {
 
 impl Page {
     /// The time counts from `due_at`, so a late start counts, too.
-    pub fn post(self: &Rc<Self>, room: usize, due_at: Instant) {
+    pub fn post(self: &Rc<Self>, conversation: usize, due_at: Instant) {
         self.spawn(|page| async move {
             sleep_until(due_at.into()).await;
             let due_at = started(due_at);
-            let text = page.office.next_post(room, due_at);
+            let text = page.office.next_post(conversation, due_at);
             let fields = format!(r#","key":"{}","body":{{"text":"{text}"}}"#, uuid::Uuid::now_v7());
-            let path = format!("/v1/channels/{}/messages", page.office.chart.rooms[room].key);
+            let path = format!("/v1/channels/{}/messages", page.office.chart.conversations[conversation].key);
             page.insist("post", due_at, "POST", &path, &fields).await;
         });
     }
@@ -58,22 +58,25 @@ impl Page {
     }
 
     fn hear_post(self: &Rc<Self>, message: &str) {
-        let Some(room) = self.office.got(self.number, scan::string(message, "text")) else { return };
+        let Some(conversation) = self.office.got(self.number, scan::string(message, "text")) else { return };
         let id = scan::string(message, "id");
         if self.office.is_muted.get() {
             // Twice the usual share, because the muted talk lasts half of `STORE_PAUSE`.
             if fastrand::u8(..READ_EVERY) < 2 {
-                self.talk.borrow_mut().held.insert(self.office.chart.rooms[room].key.clone(), id.to_owned());
+                self.talk
+                    .borrow_mut()
+                    .held
+                    .insert(self.office.chart.conversations[conversation].key.clone(), id.to_owned());
             }
         } else if self.is_in() {
-            self.react(room, id, scan::string(message, "user"));
+            self.react(conversation, id, scan::string(message, "user"));
         }
     }
 
-    fn react(self: &Rc<Self>, room: usize, id: &str, author: &str) {
-        let Room { key, kind, .. } = &self.office.chart.rooms[room];
+    fn react(self: &Rc<Self>, conversation: usize, id: &str, author: &str) {
+        let Conversation { key, kind, .. } = &self.office.chart.conversations[conversation];
         let is_own = author == self.person.handle;
-        let was_unread = !self.talk.borrow_mut().unread.insert(room);
+        let was_unread = !self.talk.borrow_mut().unread.insert(conversation);
         if *kind == Kind::Direct && !is_own {
             self.talk.borrow_mut().with_items.insert(key.clone());
             self.want_inbox();
@@ -86,7 +89,7 @@ impl Page {
             self.spawn(|page| async move { page.look_up(unknown).await });
         }
         if is_own || fastrand::u8(..READ_EVERY) == 0 {
-            self.talk.borrow_mut().unread.remove(&room);
+            self.talk.borrow_mut().unread.remove(&conversation);
             self.mark_read(key, id);
         }
     }

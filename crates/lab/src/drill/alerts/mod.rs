@@ -16,7 +16,7 @@ pub use checker::Escalations;
 use super::Plan;
 use super::client::Shared;
 use super::cluster::{Cluster, LOOK};
-use crate::Failure;
+use crate::LabError;
 use actix_rt::task::JoinHandle;
 use checker::{Sent, Story};
 use fastrand::Rng;
@@ -45,7 +45,7 @@ pub async fn begin(
     cluster: &Cluster,
     shared: &Rc<Shared>,
     plan: &Plan,
-) -> Result<Option<JoinHandle<Result<Escalations, Failure>>>, Failure> {
+) -> Result<Option<JoinHandle<Result<Escalations, LabError>>>, LabError> {
     let Some(count) = plan.alerts else { return Ok(None) };
     let team = Team::set_up(cluster, shared.clone()).await?;
 
@@ -93,7 +93,7 @@ impl Incident {
         Self { title, opens_after: spacing * number, acknowledger, acknowledged_after, has_news }
     }
 
-    async fn play(self, team: &Team, begun: Instant) -> Result<Sent, Failure> {
+    async fn play(self, team: &Team, begun: Instant) -> Result<Sent, LabError> {
         // If `--rounds` ends the faults early, the remaining alerts go at once.
         while begun.elapsed() < self.opens_after && !team.shared.is_over() {
             sleep(self.opens_after.saturating_sub(begun.elapsed()).clamp(LOOK, POLL)).await;
@@ -130,7 +130,7 @@ impl Incident {
     }
 }
 
-async fn run(team: Team, incidents: Vec<Incident>, limit: Duration) -> Result<Escalations, Failure> {
+async fn run(team: Team, incidents: Vec<Incident>, limit: Duration) -> Result<Escalations, LabError> {
     let begun = Instant::now();
     let played = stream::iter(incidents).map(|incident| incident.play(&team, begun));
     let sent: Vec<Sent> = played.buffer_unordered(UNDER_WAY_MAX).try_collect().await?;
@@ -152,7 +152,7 @@ async fn run(team: Team, incidents: Vec<Incident>, limit: Duration) -> Result<Es
 }
 
 /// The open alerts, the newest first. With a title, the list ends after the page that has it.
-async fn list(team: &Team, title: Option<&str>) -> Result<Vec<Value>, Failure> {
+async fn list(team: &Team, title: Option<&str>) -> Result<Vec<Value>, LabError> {
     let limit = if title.is_some() { 20 } else { 100 };
     let mut all: Vec<Value> = Vec::new();
     let mut before = String::new();
@@ -167,13 +167,13 @@ async fn list(team: &Team, title: Option<&str>) -> Result<Vec<Value>, Failure> {
 }
 
 /// The id of an alert. PagerDuty's format does not return it.
-async fn find(team: &Team, title: &str) -> Result<Option<String>, Failure> {
+async fn find(team: &Team, title: &str) -> Result<Option<String>, LabError> {
     let found = list(team, Some(title)).await?.into_iter().find(|alert| alert["title"] == title);
     Ok(found.and_then(|alert| alert["id"].as_str().map(str::to_owned)))
 }
 
 /// All alerts, once each is at the end of its policy, or is later than the limit allows.
-async fn settled(team: &Team, limit: Duration) -> Result<Vec<Value>, Failure> {
+async fn settled(team: &Team, limit: Duration) -> Result<Vec<Value>, LabError> {
     let begun = Instant::now();
     loop {
         let all = list(team, None).await?;
@@ -186,8 +186,8 @@ async fn settled(team: &Team, limit: Duration) -> Result<Vec<Value>, Failure> {
     }
 }
 
-async fn story(team: &Team, alert: Value) -> Result<Story, Failure> {
+async fn story(team: &Team, alert: Value) -> Result<Story, LabError> {
     let path = format!("/v1/alerts/{}", alert["id"].as_str().unwrap_or_default());
     let details = team.ask(PEOPLE[2], "GET", path, None).await?;
-    Story::read(&details).ok_or_else(|| Failure::new(format!("this timeline cannot be read: {details}")))
+    Story::read(&details).ok_or_else(|| LabError::new(format!("this timeline cannot be read: {details}")))
 }

@@ -1,6 +1,6 @@
 //! The on-call team of a drill: three people with a tested device each, a policy of three steps, and one source.
 
-use crate::Failure;
+use crate::LabError;
 use crate::drill::accounts::HOST;
 use crate::drill::client::Shared;
 use crate::drill::cluster::{Cluster, LOOK, WIDE};
@@ -45,7 +45,7 @@ pub struct Team {
 }
 
 impl Team {
-    pub async fn set_up(cluster: &Cluster, shared: Rc<Shared>) -> Result<Self, Failure> {
+    pub async fn set_up(cluster: &Cluster, shared: Rc<Shared>) -> Result<Self, LabError> {
         let team = Self { shared, key: Value::Null, asked: Cell::new(0) };
         cluster.run_command(&["group", "add", NAME, "--add", &PEOPLE.join(",")]).await?;
         team.ask(HOST, "PUT", format!("/v1/channels/{NAME}"), None).await?;
@@ -65,26 +65,26 @@ impl Team {
     }
 
     /// A step waits only for a device that has answered a ring. So this presses the button of a test, as ntfy's app does.
-    async fn add_device(&self, person: &'static str) -> Result<(), Failure> {
+    async fn add_device(&self, person: &'static str) -> Result<(), LabError> {
         let device = self.post(person, "/v1/me/ring-devices", json!({ "kind": "ntfy" })).await?;
-        let topic = last_part(&device["url"]).ok_or_else(|| Failure::new(format!("{person} got no topic")))?;
+        let topic = last_part(&device["url"]).ok_or_else(|| LabError::new(format!("{person} got no topic")))?;
         self.post(person, "/v1/on-call/test", json!({})).await?;
 
         // With a time in `since`, the poll has no welcome, so the ring is its only line.
         let ring = self.ask(OUTSIDER, "GET", format!("/{topic}/json?poll=1&since=10m"), None).await?;
-        let silent = || Failure::new(format!("the test alert did not ring {person}"));
+        let silent = || LabError::new(format!("the test alert did not ring {person}"));
         let token = last_part(&ring["actions"][0]["url"]).ok_or_else(silent)?;
         self.ask(OUTSIDER, "POST", format!("/v1/rings/{token}"), None).await.map(drop)
     }
 
     /// Sends an event in PagerDuty's format. The title is also the key, so a retry folds into its alert.
-    pub async fn report(&self, action: &str, title: &str, severity: &str) -> Result<(), Failure> {
+    pub async fn report(&self, action: &str, title: &str, severity: &str) -> Result<(), LabError> {
         let payload = json!({ "summary": title, "source": "drill", "severity": severity });
         let event = json!({ "routing_key": self.key, "event_action": action, "dedup_key": title, "payload": payload });
         self.post(OUTSIDER, "/v2/enqueue", event).await.map(drop)
     }
 
-    async fn post(&self, user: &'static str, path: &str, body: Value) -> Result<Value, Failure> {
+    async fn post(&self, user: &'static str, path: &str, body: Value) -> Result<Value, LabError> {
         self.ask(user, "POST", path.to_owned(), Some(body)).await
     }
 
@@ -95,7 +95,7 @@ impl Team {
         method: &'static str,
         path: String,
         body: Option<Value>,
-    ) -> Result<Value, Failure> {
+    ) -> Result<Value, LabError> {
         let mut request = Request::new(user, method, path, body);
         let mut gateway = self.asked.replace(self.asked.get() + 1);
         let begun = Instant::now();
@@ -106,14 +106,14 @@ impl Team {
             let outcome = request.send(&self.shared, gateway, &mut connection).await;
             match outcome {
                 Outcome::Answered(answer) => return Ok(answer),
-                Outcome::Refused(why) => return Err(Failure::new(format!("{method} {} was {why}", request.path))),
+                Outcome::Refused(why) => return Err(LabError::new(format!("{method} {} was {why}", request.path))),
                 Outcome::Aborted => request.key = fresh_key(),
                 Outcome::Unknown => {}
             }
             tokio::time::sleep(LOOK * 5).await;
         }
 
-        Err(Failure::new(format!("{method} {} was not answered in {} s", request.path, WIDE.as_secs())))
+        Err(LabError::new(format!("{method} {} was not answered in {} s", request.path, WIDE.as_secs())))
     }
 }
 

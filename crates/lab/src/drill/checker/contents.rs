@@ -3,7 +3,7 @@
 //!
 //! `order.rs` checks timing and missing messages.
 
-use super::super::history::{Answer, Call, Channel, Client, End, Flag, Id, Operation, Post, Shown};
+use super::super::history::{Answer, Channel, Client, ClientRequest, End, Flag, Id, Operation, Post, Shown};
 use super::Verdict;
 use super::violation::{Broken, Violation, id_text, post_name};
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,7 +30,7 @@ pub struct Posts {
 
 impl Posts {
     /// Reads all answers, and adds their violations to `verdict`.
-    pub fn new(calls: &[Call], verdict: &mut Verdict) -> Self {
+    pub fn new(calls: &[ClientRequest], verdict: &mut Verdict) -> Self {
         let mut sent = BTreeMap::new();
         for (place, call) in calls.iter().enumerate() {
             if let Operation::Post { channel, post } = call.operation {
@@ -68,7 +68,7 @@ struct Sent {
 }
 
 struct Reader<'a> {
-    calls: &'a [Call],
+    calls: &'a [ClientRequest],
     sent: BTreeMap<Post, Sent>,
     /// The id of each post, and the call that showed it first.
     seen: BTreeMap<Post, (Id, usize)>,
@@ -78,7 +78,7 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     /// Checks that the answer matches the request.
-    fn answer(&self, place: usize, call: &Call) -> Result<(), Violation> {
+    fn answer(&self, place: usize, call: &ClientRequest) -> Result<(), Violation> {
         let wrong = |what: &str| Err(Violation::new(Broken::WrongAnswer, what, &[place]));
         let Some(answer) = call.answer() else { return Ok(()) };
         match (&call.operation, answer) {

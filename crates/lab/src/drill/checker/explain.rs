@@ -1,21 +1,21 @@
 //! Explains a conflict that `order.rs` or `graph.rs` found, with as few calls as possible.
 
-use super::super::history::{Call, Flag, Id, Moment, Operation};
+use super::super::history::{ClientRequest, Flag, Id, Moment, Operation};
 use super::flags::Register;
 use super::graph::{Conflict, Edge, Reason};
 use super::violation::{Broken, Violation, flag_name, id_text};
 use std::fmt::Write as _;
 
 /// Whether a call that began after `than` shows this message.
-pub fn is_shown_later(calls: &[Call], message: Id, than: Moment) -> bool {
-    let shows = |call: &&Call| call.shown().iter().any(|shown| shown.id == message);
+pub fn is_shown_later(calls: &[ClientRequest], message: Id, than: Moment) -> bool {
+    let shows = |call: &&ClientRequest| call.shown().iter().any(|shown| shown.id == message);
     calls
         .iter()
         .filter(|call| call.called > than && !matches!(call.operation, Operation::Post { .. }))
         .any(|call| shows(&call))
 }
 
-pub fn conflict(calls: &[Call], conflict: &Conflict) -> Violation {
+pub fn conflict(calls: &[ClientRequest], conflict: &Conflict) -> Violation {
     match conflict {
         Conflict::Circle(path) => {
             let text = format!("each must come before the next, and the last before the first: {}", reasons(path));
@@ -39,7 +39,7 @@ pub fn conflict(calls: &[Call], conflict: &Conflict) -> Violation {
     }
 }
 
-fn kind(calls: &[Call], path: &[Edge]) -> Broken {
+fn kind(calls: &[ClientRequest], path: &[Edge]) -> Broken {
     let missed = path.iter().find_map(|edge| match edge.reason {
         Reason::Misses(message) => Some((edge.from, message)),
         Reason::LowerId | Reason::Shows(_) | Reason::SawFlag(_) | Reason::BeforeFlag(_) | Reason::NeedsPost(_) => None,
@@ -104,7 +104,7 @@ fn reasons(path: &[Edge]) -> String {
 }
 
 /// The violation for an answer that shows a flag in a state that it never had during the call.
-pub fn no_version(calls: &[Call], register: &Register, seen: (usize, Id, Flag), on: bool) -> Violation {
+pub fn no_version(calls: &[ClientRequest], register: &Register, seen: (usize, Id, Flag), on: bool) -> Violation {
     let (read, message, flag) = seen;
     let name = flag_name(message, flag);
     let before = register.writes.iter().rev().find(|(call, _)| calls[*call].returned() < calls[read].called);

@@ -3,7 +3,7 @@
 //! A version is a call that may have taken effect. Version 0 means "off". `order.rs` decides which version a read
 //! saw.
 
-use super::super::history::{Call, End, Flag, Id, Moment};
+use super::super::history::{ClientRequest, End, Flag, Id, Moment};
 use super::{Malformed, describe};
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ pub struct Register {
 impl Register {
     /// The versions with the value `on` that a read may have seen: not overwritten before `called`, and not written
     /// after `returned`.
-    pub fn candidates(&self, calls: &[Call], on: bool, called: Moment, returned: Moment) -> Vec<usize> {
+    pub fn candidates(&self, calls: &[ClientRequest], on: bool, called: Moment, returned: Moment) -> Vec<usize> {
         let written = |version: usize| version.checked_sub(1).map(|place| &calls[self.writes[place].0]);
         // Versions before `first` were overwritten by a call that had returned.
         let first = self.writes.partition_point(|(call, _)| calls[*call].returned() < called);
@@ -39,7 +39,7 @@ pub struct Registers {
 
 impl Registers {
     /// Fails if a client wrote a flag before it knew the outcome of its previous write.
-    pub fn new(calls: &[Call]) -> Result<Self, Malformed> {
+    pub fn new(calls: &[ClientRequest]) -> Result<Self, Malformed> {
         let mut writes: Vec<_> = (0..calls.len()).filter(|place| is_version(&calls[*place])).collect();
         writes.sort_by_key(|place| calls[*place].called);
         let mut registers = Self::default();
@@ -68,7 +68,7 @@ impl Registers {
 }
 
 /// Whether the call may have written a flag.
-fn is_version(call: &Call) -> bool {
+fn is_version(call: &ClientRequest) -> bool {
     use super::super::history::Answer;
     let may_have = match &call.end {
         End::Answered { answer, .. } => *answer != Answer::NotFound,

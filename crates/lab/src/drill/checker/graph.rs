@@ -5,7 +5,7 @@
 //!
 //! `order.rs` adds the edges, and `explain.rs` describes conflicts.
 
-use super::super::history::{Call, Flag, Id, Moment};
+use super::super::history::{ClientRequest, Flag, Id, Moment};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// Why one call comes before another.
@@ -53,12 +53,12 @@ pub struct Bounds {
 
 #[derive(Debug)]
 pub struct Graph<'a> {
-    calls: &'a [Call],
+    calls: &'a [ClientRequest],
     edges: Vec<Edge>,
 }
 
 impl<'a> Graph<'a> {
-    pub fn new(calls: &'a [Call]) -> Self {
+    pub fn new(calls: &'a [ClientRequest]) -> Self {
         Self { calls, edges: Vec::new() }
     }
 
@@ -84,7 +84,7 @@ impl<'a> Graph<'a> {
         let out = self.out();
         let sorted = self.sort(&out)?;
         let mut earliest: Vec<_> = self.calls.iter().map(|call| call.called).collect();
-        let mut latest: Vec<_> = self.calls.iter().map(Call::returned).collect();
+        let mut latest: Vec<_> = self.calls.iter().map(ClientRequest::returned).collect();
         let mut after: Vec<Option<usize>> = vec![None; self.calls.len()];
         for place in &sorted {
             if earliest[*place] > self.calls[*place].returned() {

@@ -48,7 +48,7 @@ mod violation;
 
 pub use violation::{Violation, describe};
 
-use super::history::{Call, End};
+use super::history::{ClientRequest, End};
 use contents::Posts;
 use std::collections::BTreeMap;
 
@@ -80,7 +80,7 @@ impl Verdict {
         }
     }
 
-    fn count(&mut self, calls: &[Call]) {
+    fn count(&mut self, calls: &[ClientRequest]) {
         for call in calls {
             match call.end {
                 End::Answered { .. } => *self.judged.entry(call.operation.kind()).or_default() += 1,
@@ -97,7 +97,7 @@ impl Verdict {
 pub struct Malformed(pub String);
 
 /// Fails if a call returned before it began, or a client had two concurrent writes to one flag.
-pub fn check(calls: &[Call]) -> Result<Verdict, Malformed> {
+pub fn check(calls: &[ClientRequest]) -> Result<Verdict, Malformed> {
     let mut verdict = Verdict::default();
     verdict.count(calls);
     if let Some(place) = calls.iter().position(|call| call.called >= call.ended()) {

@@ -6,7 +6,7 @@
 //!
 //! `contents.rs` checks the contents of answers, and `graph.rs` checks the edges against real time.
 
-use super::super::history::{Answer, Call, Client, End, Flag, Id, Operation, Page, Shown};
+use super::super::history::{Answer, Client, ClientRequest, End, Flag, Id, Operation, Page, Shown};
 use super::contents::Posts;
 use super::explain;
 use super::flags::{Register, Registers};
@@ -25,7 +25,7 @@ struct Open {
 }
 
 struct Order<'a> {
-    calls: &'a [Call],
+    calls: &'a [ClientRequest],
     posts: &'a Posts,
     flags: &'a Registers,
     graph: Graph<'a>,
@@ -33,7 +33,7 @@ struct Order<'a> {
 }
 
 /// Finds an order that explains all answers. Returns the number of choices.
-pub fn check(calls: &[Call], posts: &Posts, flags: &Registers) -> Result<usize, Box<Violation>> {
+pub fn check(calls: &[ClientRequest], posts: &Posts, flags: &Registers) -> Result<usize, Box<Violation>> {
     let mut order = Order { calls, posts, flags, graph: Graph::new(calls), open: Vec::new() };
     for pair in posts.all.windows(2) {
         order.graph.add(pair[0].call, pair[1].call, Reason::LowerId);
@@ -48,7 +48,7 @@ pub fn check(calls: &[Call], posts: &Posts, flags: &Registers) -> Result<usize, 
 }
 
 impl Order<'_> {
-    fn call(&mut self, place: usize, call: &Call) -> Checked {
+    fn call(&mut self, place: usize, call: &ClientRequest) -> Checked {
         match call.operation {
             Operation::Star { message, .. } | Operation::React { message, .. } | Operation::Edit { message, .. }
                 if !matches!(call.end, End::Refused { .. }) =>
@@ -71,7 +71,7 @@ impl Order<'_> {
     }
 
     /// Adds the edges for a call that names one message.
-    fn about_one(&mut self, place: usize, message: Id, call: &Call, is_write: bool) -> Checked {
+    fn about_one(&mut self, place: usize, message: Id, call: &ClientRequest, is_write: bool) -> Checked {
         let post = self.posts.place(message).map(|post| self.posts.all[post].call);
         match (call.answer(), post) {
             (Some(Answer::NotFound), Some(post)) => self.graph.add(place, post, Reason::Misses(message)),

@@ -3,12 +3,12 @@
 //! The index is only an upper bound for the data in an answer, so it does not order the calls. But a decreasing receipt
 //! means that the cluster went back.
 
-use super::super::history::{Call, End, Moment, Receipt};
+use super::super::history::{ClientRequest, End, Moment, Receipt};
 use super::violation::{Broken, Violation};
 
 /// Reports the first decrease of the view, and the first of the index.
-pub fn check(calls: &[Call]) -> Vec<Violation> {
-    let told = |(place, call): (usize, &Call)| match call.end {
+pub fn check(calls: &[ClientRequest]) -> Vec<Violation> {
+    let told = |(place, call): (usize, &ClientRequest)| match call.end {
         End::Answered { at, receipt: Some(receipt), .. } => Some((place, call.called, at, receipt)),
         End::Answered { receipt: None, .. } | End::Refused { .. } | End::Unknown { .. } => None,
     };

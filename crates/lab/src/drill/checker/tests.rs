@@ -4,7 +4,7 @@
 mod random;
 
 use super::super::history::{
-    Answer, Call, Channel, Client, End, Flag, Id, Moment, Operation, Page, Post, Receipt, Shown,
+    Answer, Channel, Client, ClientRequest, End, Flag, Id, Moment, Operation, Page, Post, Receipt, Shown,
 };
 use super::violation::Broken;
 use super::{Verdict, check};
@@ -30,29 +30,29 @@ fn message(post: Post, id: u64, stars: &[Client]) -> Shown {
     }
 }
 
-fn call(client: Client, operation: Operation, (called, at): (u64, u64), answer: Answer) -> Call {
+fn call(client: Client, operation: Operation, (called, at): (u64, u64), answer: Answer) -> ClientRequest {
     let end = End::Answered { at: Moment(at), answer, receipt: None };
-    Call { client, operation, called: Moment(called), end, tries: 1, gateway: 0 }
+    ClientRequest { client, operation, called: Moment(called), end, tries: 1, gateway: 0 }
 }
 
-fn post(post: Post, id: u64, when: (u64, u64)) -> Call {
+fn post(post: Post, id: u64, when: (u64, u64)) -> ClientRequest {
     let (channel, client) = origin(post);
     call(client, Operation::Post { channel, post }, when, Answer::Message(message(post, id, &[])))
 }
 
-fn star(client: Client, on: bool, when: (u64, u64), shown: Shown) -> Call {
+fn star(client: Client, on: bool, when: (u64, u64), shown: Shown) -> ClientRequest {
     call(client, Operation::Star { message: shown.id, on }, when, Answer::Message(shown))
 }
 
-fn history(channel: Channel, when: (u64, u64), shown: Vec<Shown>) -> Call {
+fn history(channel: Channel, when: (u64, u64), shown: Vec<Shown>) -> ClientRequest {
     call(4, Operation::History(page(channel)), when, Answer::Page(shown))
 }
 
-fn starred(when: (u64, u64), shown: Vec<Shown>) -> Call {
+fn starred(when: (u64, u64), shown: Vec<Shown>) -> ClientRequest {
     call(4, Operation::Stars { channel: 0, of: None, limit: 4 }, when, Answer::Page(shown))
 }
 
-fn one(when: (u64, u64), shown: Shown) -> Call {
+fn one(when: (u64, u64), shown: Shown) -> ClientRequest {
     call(4, Operation::Message { message: shown.id }, when, Answer::Message(shown))
 }
 
@@ -68,7 +68,7 @@ const LAST_READ: usize = 14;
 
 /// A correct record with posts in two channels. One star is added and removed, and another stays. Post 3 is in doubt
 /// and took effect; post 4 was refused.
-fn story() -> Vec<Call> {
+fn story() -> Vec<ClientRequest> {
     let mut in_doubt = post(3, 0, (66, 75));
     in_doubt.end = End::Unknown { at: Moment(75) };
     let mut refused = post(4, 0, (86, 87));
@@ -96,12 +96,12 @@ fn story() -> Vec<Call> {
     ]
 }
 
-fn judge(calls: &[Call]) -> Verdict {
+fn judge(calls: &[ClientRequest]) -> Verdict {
     check(calls).expect("a record by the rules")
 }
 
 /// The kind and the text of the first violation after `change`.
-fn doctored(change: impl FnOnce(&mut Vec<Call>)) -> (Broken, String) {
+fn doctored(change: impl FnOnce(&mut Vec<ClientRequest>)) -> (Broken, String) {
     let mut calls = story();
     change(&mut calls);
     let verdict = judge(&calls);
@@ -110,18 +110,18 @@ fn doctored(change: impl FnOnce(&mut Vec<Call>)) -> (Broken, String) {
     (first.broken, first.story(&calls))
 }
 
-fn broken(change: impl FnOnce(&mut Vec<Call>)) -> Broken {
+fn broken(change: impl FnOnce(&mut Vec<ClientRequest>)) -> Broken {
     doctored(change).0
 }
 
-fn shown(call: &mut Call) -> &mut Vec<Shown> {
+fn shown(call: &mut ClientRequest) -> &mut Vec<Shown> {
     match &mut call.end {
         End::Answered { answer: Answer::Page(shown), .. } => shown,
         other => panic!("no page: {other:?}"),
     }
 }
 
-fn answer(call: &mut Call, with: Answer) {
+fn answer(call: &mut ClientRequest, with: Answer) {
     let End::Answered { answer, .. } = &mut call.end else { panic!("not answered: {call:?}") };
     *answer = with;
 }
@@ -186,7 +186,7 @@ fn s2_channels_have_one_order_by_their_ids() {
     for (number, origin) in [(10, 0), (11, 1)] {
         let operation = Operation::Post { channel: origin, post: number };
         let end = End::Unknown { at: Moment(65) };
-        calls.push(Call {
+        calls.push(ClientRequest {
             client: 1 + number,
             operation,
             called: Moment(50 + u64::from(number)),
@@ -407,7 +407,7 @@ fn a_record_that_breaks_its_own_rules_is_not_judged() {
 }
 
 /// Two long reads overlap changing stars. Only one choice of versions explains both reads.
-fn open_choice(second_shows: &[Client]) -> Vec<Call> {
+fn open_choice(second_shows: &[Client]) -> Vec<ClientRequest> {
     let mut calls: Vec<_> = story().into_iter().take(3).collect();
     calls.extend([
         star(5, true, (50, 150), message(0, 10, &[5])),

@@ -1,6 +1,6 @@
 //! The violations that clients can observe, and their texts in the report. Each one fails a drill.
 
-use super::super::history::{Call, Flag, Id, Post};
+use super::super::history::{ClientRequest, Flag, Id, Post};
 use std::fmt::Write as _;
 
 /// The kind of a violation, so that a test can expect a specific one.
@@ -62,7 +62,7 @@ impl Violation {
     }
 
     /// The text of the violation, followed by one line for each call.
-    pub fn story(&self, all: &[Call]) -> String {
+    pub fn story(&self, all: &[ClientRequest]) -> String {
         let mut told = format!("{:?}: {}", self.broken, self.text);
         for place in &self.calls {
             if let Some(call) = all.get(*place) {
@@ -75,7 +75,7 @@ impl Violation {
 }
 
 /// Describes a call in one line.
-pub fn describe(place: usize, call: &Call) -> String {
+pub fn describe(place: usize, call: &ClientRequest) -> String {
     use super::super::history::{End, Operation};
     let seconds = |us: u64| us as f64 / 1e6;
     let what = match call.operation {
@@ -104,7 +104,7 @@ pub fn describe(place: usize, call: &Call) -> String {
     format!("#{place} client {} {what}: called at {:.6} s, {end}", call.client, seconds(call.called.0))
 }
 
-fn shown_text(call: &Call) -> String {
+fn shown_text(call: &ClientRequest) -> String {
     let shown = call.shown();
     let one = |message: &super::super::history::Shown| {
         let name = message.post.map_or_else(|| "a strange text".to_owned(), post_name);

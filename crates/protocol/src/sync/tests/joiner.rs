@@ -451,7 +451,7 @@ fn r23_the_others_are_asked_for_the_view_when_the_source_is_silent_for_two_seek_
 }
 
 #[test]
-fn r19_of_two_chunks_on_their_way_the_first_makes_room_for_one_more() {
+fn r19_of_two_chunks_on_their_way_the_first_makes_space_for_one_more() {
     let mut joiner = installing();
     assert_eq!(joiner.chunk(2, None, &[1], false), ["write 1: 1 pairs", "n3: give data Some([1])"]);
     assert_eq!(joiner.chunk(3, Some(1), &[2], false), ["write 2: 1 pairs"]);

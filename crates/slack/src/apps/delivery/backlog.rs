@@ -45,7 +45,7 @@ impl<'a> Backlog<'a> {
     pub(super) async fn next(
         &mut self,
         wait: Duration,
-        has_room: impl Fn(&ChannelName, &UserName) -> bool,
+        has_space: impl Fn(&ChannelName, &UserName) -> bool,
     ) -> Result<Vec<Event>, String> {
         self.advance();
         tokio::time::sleep(PAUSE).await;
@@ -53,12 +53,12 @@ impl<'a> Backlog<'a> {
             return Ok(events);
         }
 
-        let ready = self.cursors.next_parked(&has_room);
+        let ready = self.cursors.next_parked(&has_space);
         let wait = if ready.is_some() { Duration::ZERO } else { wait };
         let parked = ready.filter(|_| !self.is_main_next);
         self.is_main_next = parked.is_some();
         match self.api.gateway.feed(Consumer::App, self.cursors.of(parked.as_ref()).after, wait).await {
-            Some(Feed::Page(page)) => return self.read(page, parked.as_ref(), has_room).await,
+            Some(Feed::Page(page)) => return self.read(page, parked.as_ref(), has_space).await,
             Some(Feed::Reset) => self.begin_with_oldest(parked.as_ref()),
             Some(Feed::Behind | Feed::NoEvents) | None => tokio::time::sleep(4 * PAUSE).await,
         }
@@ -88,13 +88,13 @@ impl<'a> Backlog<'a> {
         &mut self,
         mut page: Page,
         parked: Option<&ChannelName>,
-        has_room: impl Fn(&ChannelName, &UserName) -> bool,
+        has_space: impl Fn(&ChannelName, &UserName) -> bool,
     ) -> Result<Vec<Event>, String> {
         if let Some(name) = parked {
             self.cursors.trim_for_parked(&mut page, name);
         } else {
             self.is_behind = !page.events.is_empty();
-            self.cursors.trim_for_main(&mut page, has_room);
+            self.cursors.trim_for_main(&mut page, has_space);
         }
         if !self.is_behind && self.cursors.is_settled() {
             // The remaining ids are of messages that were deleted meanwhile.

@@ -81,16 +81,16 @@ impl Cursors {
     }
 
     /// The parked conversation that can go on, and is furthest behind.
-    pub(super) fn next_parked(&self, has_room: impl Fn(&ChannelName, &UserName) -> bool) -> Option<ChannelName> {
-        let ready = self.parked.iter().filter(|(name, (user, _))| has_room(name, user));
+    pub(super) fn next_parked(&self, has_space: impl Fn(&ChannelName, &UserName) -> bool) -> Option<ChannelName> {
+        let ready = self.parked.iter().filter(|(name, (user, _))| has_space(name, user));
         ready.min_by_key(|(_, (_, cursor))| sort_key(cursor.after)).map(|(name, _)| name.clone())
     }
 
     /// Parks the page's conversations that have no room, and takes the changes of all parked ones out.
-    pub(super) fn trim_for_main(&mut self, page: &mut Page, has_room: impl Fn(&ChannelName, &UserName) -> bool) {
+    pub(super) fn trim_for_main(&mut self, page: &mut Page, has_space: impl Fn(&ChannelName, &UserName) -> bool) {
         page.events.retain(|change| {
             let name = change.event.change.channel();
-            if !self.parked.contains_key(name) && !has_room(name, &change.event.user) {
+            if !self.parked.contains_key(name) && !has_space(name, &change.event.user) {
                 self.parked.insert(name.clone(), (change.event.user.clone(), self.main.fork()));
             }
             !self.parked.contains_key(name)

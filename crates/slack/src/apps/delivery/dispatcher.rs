@@ -5,7 +5,7 @@
 use super::breaker::Breaker;
 use super::queue::{Attempt, Queue};
 use super::retries::{BACKOFF_MIN, Reason, Stage};
-use crate::apps::request_url::Failure;
+use crate::apps::request_url::DeliveryError;
 use lockstep_protocol::ids::Timestamp;
 use std::time::{Duration, Instant};
 
@@ -26,7 +26,7 @@ pub(super) enum Outcome {
     Withdrawn,
     /// The gateway could not read the event, and has sent nothing.
     Unread,
-    Failed(Failure),
+    Failed(DeliveryError),
 }
 
 /// The reason why an event leaves the queue.
@@ -50,10 +50,10 @@ impl Dispatcher {
 
     /// The stages that may begin a request, as soon as one of their events is due.
     fn free_stages(&self, now: Instant) -> impl Iterator<Item = Stage> {
-        let has_room = !self.is_checking && self.running.iter().sum::<usize>() < self.breaker.requests_max(now);
+        let has_space = !self.is_checking && self.running.iter().sum::<usize>() < self.breaker.requests_max(now);
         STAGES
             .into_iter()
-            .filter(move |stage| has_room && (*stage == Stage::First || self.running[*stage as usize] == 0))
+            .filter(move |stage| has_space && (*stage == Stage::First || self.running[*stage as usize] == 0))
     }
 
     /// When `next` has a request, unless an event arrives or a request ends before.
@@ -74,7 +74,7 @@ impl Dispatcher {
         Some(Request::Event(attempt))
     }
 
-    pub(super) fn on_check(&mut self, result: &Result<(), Failure>, took: Duration, now: Instant) {
+    pub(super) fn on_check(&mut self, result: &Result<(), DeliveryError>, took: Duration, now: Instant) {
         self.is_checking = false;
         self.breaker.on_check(result.as_ref().copied().map_err(|failure| failure.retry_after), took, now);
     }
@@ -100,7 +100,7 @@ impl Dispatcher {
                 queue.postpone(attempt.id, now + BACKOFF_MIN);
                 None
             }
-            Outcome::Failed(Failure { reason, cause, retry_after }) => {
+            Outcome::Failed(DeliveryError { reason, cause, retry_after }) => {
                 self.breaker.on_failure(reason, retry_after, stage != Stage::First, now);
                 // The app may refuse only this event. Other conversations then go first after the pause.
                 let from = if reason == Reason::Busy { self.breaker.paused_until() } else { now };

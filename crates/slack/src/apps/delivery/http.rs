@@ -106,7 +106,7 @@ impl<'a> HttpDelivery<'a> {
             }
             (Some(cause), _) => {
                 worker.record(cause, true);
-                worker.make_room();
+                worker.make_space();
             }
             (None, _) => {}
         }

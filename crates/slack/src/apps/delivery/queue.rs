@@ -90,7 +90,7 @@ impl Queue {
         self.count() >= EVENTS_MAX || self.turns.as_ref().is_some_and(Turns::is_full)
     }
 
-    pub(super) fn has_room(&self, conversation: &ChannelName, user: &UserName) -> bool {
+    pub(super) fn has_space(&self, conversation: &ChannelName, user: &UserName) -> bool {
         self.count() < CROWDED || (self.is_below_share(conversation) && self.reserve.count_of(user) < SHARE_OF_USER)
     }
 

@@ -144,6 +144,6 @@ impl<'a> SocketDelivery<'a> {
         if !goes_on {
             self.worker.end(id, End::GivenUp(UNACKNOWLEDGED.to_owned()));
         }
-        self.worker.make_room();
+        self.worker.make_space();
     }
 }

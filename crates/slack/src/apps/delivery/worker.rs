@@ -60,7 +60,7 @@ impl AppWorker {
             sleep(POLL).await;
             return Ok(());
         }
-        let batch = backlog.next(wait, |conversation, user| self.queue.borrow().has_room(conversation, user)).await?;
+        let batch = backlog.next(wait, |conversation, user| self.queue.borrow().has_space(conversation, user)).await?;
         let mut queue = self.queue.borrow_mut();
         let progress = &mut *self.progress.borrow_mut();
         for event in batch {
@@ -119,7 +119,7 @@ impl AppWorker {
     }
 
     /// Gives up the surplus of late events. Call it only after a failed try, so that an outage costs none.
-    pub(super) fn make_room(&self) {
+    pub(super) fn make_space(&self) {
         let surplus = || self.queue.borrow().surplus(Instant::now());
         while let Some(id) = surplus() {
             self.end(id, End::GivenUp(TOO_MANY.to_owned()));

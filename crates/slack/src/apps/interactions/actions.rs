@@ -10,7 +10,7 @@ use crate::apps::settings::ShortcutKind;
 use crate::methods::view;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Invalid, ReadMessage, is_deleted, thread_of};
-use lockstep_gateway::error::{ApiError, Code, Failure};
+use lockstep_gateway::error::{ApiError, Code, ServiceError};
 use lockstep_gateway::signals::{Serial, Step, Verdict};
 use lockstep_parse::{json_guard, names};
 use lockstep_protocol::operation::OperationError;
@@ -36,7 +36,7 @@ struct Source {
 }
 
 pub(super) fn unavailable() -> ApiError {
-    Failure::Operation(OperationError::Overloaded).into()
+    ServiceError::Operation(OperationError::Overloaded).into()
 }
 
 impl Person<'_> {

@@ -5,7 +5,7 @@
 
 use super::NAME;
 use crate::cli::cluster::set::Team;
-use crate::cli::common::Failure;
+use crate::cli::common::CommandError;
 use crate::cli::data::erase::leftovers::Leftover;
 use crate::cli::data::repair::{BackupSource, drop_closed, names};
 use futures_util::{StreamExt, TryStreamExt, stream};
@@ -37,7 +37,7 @@ pub(super) async fn run(
     before: &BucketChoice,
     settings: BucketSettings,
     backups: Option<&BackupSource>,
-) -> Result<(), Failure> {
+) -> Result<(), CommandError> {
     let service = &team.operator.service();
     let address = settings.address.clone();
     let wanted = &BucketChoice { settings: Some(settings), series: before.series, ..BucketChoice::default() };
@@ -73,17 +73,17 @@ fn switch(choice: &mut BucketChoice, wanted: &BucketChoice, paused_at: Timestamp
 }
 
 impl Replacement<'_> {
-    async fn change<R>(&self, change: impl Fn(&mut BucketChoice) -> R) -> Result<R, Failure> {
+    async fn change<R>(&self, change: impl Fn(&mut BucketChoice) -> R) -> Result<R, CommandError> {
         let if_same = |choice: &mut BucketChoice| {
             if choice.location() != self.before.location() || choice.phase != self.before.phase {
-                return Err(Failure::new("the team's bucket has changed meanwhile; run the command again"));
+                return Err(CommandError::new("the team's bucket has changed meanwhile; run the command again"));
             }
             Ok(change(choice))
         };
         self.service.change_vault(if_same).await?
     }
 
-    async fn take_over(&mut self) -> Result<(), Failure> {
+    async fn take_over(&mut self) -> Result<(), CommandError> {
         for _ in 0..TRIES_MAX {
             let paused_at = now();
             self.change(|choice| choice.paused_at = Some(paused_at)).await?;
@@ -96,13 +96,13 @@ impl Replacement<'_> {
                 return Ok(());
             }
         }
-        Err(Failure::new(
+        Err(CommandError::new(
             "files kept moving to the present bucket. Check the machines' clocks, and run the command again",
         ))
     }
 
     /// Fails unless the new bucket then has all files that have moved.
-    async fn complete(&mut self) -> Result<(), Failure> {
+    async fn complete(&mut self) -> Result<(), CommandError> {
         let mut gaps = self.new.survey(&mut self.seen).await?;
 
         if !gaps.is_empty() {
@@ -111,7 +111,7 @@ impl Replacement<'_> {
                     let copies = stream::iter(gaps.iter_mut()).map(|gap| self.fill_from_old(gap));
                     copies.buffer_unordered(FILES_AT_ONCE).try_collect::<()>().await?;
                 }
-                Err(error) => complain(format_args!("lockstep: warning: {}", Failure::from(error))),
+                Err(error) => complain(format_args!("lockstep: warning: {}", CommandError::from(error))),
             }
             drop_closed(&self.new, &mut gaps).await?;
         }
@@ -122,7 +122,7 @@ impl Replacement<'_> {
         if gaps.is_empty() {
             return Ok(());
         }
-        Err(Failure::new(format!(
+        Err(CommandError::new(format!(
             "neither bucket gives these files: {}. Copy the folder {} again, take them from the backups with \
              --key-file, or delete their messages. The team keeps its bucket",
             names(&gaps),

@@ -4,7 +4,7 @@
 //! Not here: the pace of the check in the background (`lockstep_jobs::bucket`).
 
 use super::{BucketChoice, BucketError, FileBucket, PIECES_AT_ONCE};
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::service::ClientService;
 use crate::service::vault::Vaulted;
 use futures_util::{StreamExt, TryStreamExt, stream};
@@ -56,7 +56,7 @@ pub struct Gap {
 
 impl FileBucket {
     /// Whether a file still needs the object of this piece.
-    pub async fn is_needed(&self, piece: Piece) -> Result<bool, Failure> {
+    pub async fn is_needed(&self, piece: Piece) -> Result<bool, ServiceError> {
         Ok(self.place(piece.copy.id, piece.number).await? == Some(PiecePlace::Bucket(piece)))
     }
 

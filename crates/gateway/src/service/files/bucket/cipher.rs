@@ -3,7 +3,7 @@
 //! An object has the byte `FORMAT`, a random salt, the piece under ChaCha20-Poly1305, and the tag. The salt gives each
 //! object its own key. The tag covers the name of the piece, but no address, so a copy of the bucket is readable.
 
-use crate::error::Failure;
+use crate::error::ServiceError;
 use crate::service::ClientService;
 use crate::service::vault::Vaulted;
 use lockstep_chat::{PIECE_BYTES, Piece, VaultName};
@@ -14,7 +14,7 @@ const FORMAT: u8 = 1;
 const HEAD_BYTES: usize = 1 + 32;
 const TAG_BYTES: usize = 16;
 pub(super) const OBJECT_BYTES_MAX: usize = HEAD_BYTES + PIECE_BYTES as usize + TAG_BYTES;
-const FAILED: Failure = Failure::Internal("a file cannot be encrypted for the bucket");
+const FAILED: ServiceError = ServiceError::Internal("a file cannot be encrypted for the bucket");
 
 /// It lacks `Debug`, so that no log shows it.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,7 +28,7 @@ impl Vaulted for FileKey {
 
 impl ClientService {
     /// Never replaces a record, and returns only a key that the cluster has stored.
-    pub(crate) async fn read_or_draw_file_key(&self) -> Result<FileKey, Failure> {
+    pub(crate) async fn read_or_draw_file_key(&self) -> Result<FileKey, ServiceError> {
         let stored: FileKey = self.read_vault().await?;
         if stored.exists() {
             return Ok(stored);
@@ -41,7 +41,7 @@ impl ClientService {
     }
 }
 
-fn random() -> Result<[u8; 32], Failure> {
+fn random() -> Result<[u8; 32], ServiceError> {
     crate::auth::secrets::random().map_err(|_| FAILED)
 }
 
@@ -64,7 +64,7 @@ impl FileKey {
         UnboundKey::new(&CHACHA20_POLY1305, derived.as_bytes()).ok().map(LessSafeKey::new)
     }
 
-    pub(super) fn encrypt(&self, piece: Piece, bytes: &[u8]) -> Result<Vec<u8>, Failure> {
+    pub(super) fn encrypt(&self, piece: Piece, bytes: &[u8]) -> Result<Vec<u8>, ServiceError> {
         let mut object = Vec::with_capacity(HEAD_BYTES + bytes.len() + TAG_BYTES);
         object.push(FORMAT);
         object.extend(random()?);

@@ -4,7 +4,7 @@
 //! A correct store produces each record. Some records then get corrupted times, ids, flags or answers.
 
 use super::super::super::history::{
-    Answer, Call, Channel, Client, End, Flag, Id, Moment, Operation, Page, Post, Shown,
+    Answer, Channel, Client, ClientRequest, End, Flag, Id, Moment, Operation, Page, Post, Shown,
 };
 use super::super::check;
 use fastrand::Rng;
@@ -121,9 +121,9 @@ fn sort_flags(answer: &mut Answer) {
 
 /// Whether the search finds the record linearizable. A write in doubt ends after all other calls, or is left out if it
 /// is an unseen post.
-fn search(calls: &[Call]) -> bool {
+fn search(calls: &[ClientRequest]) -> bool {
     let mut seen: BTreeMap<Post, Id> = BTreeMap::new();
-    for shown in calls.iter().flat_map(Call::shown) {
+    for shown in calls.iter().flat_map(ClientRequest::shown) {
         if let Some(post) = shown.post {
             seen.entry(post).or_insert(shown.id);
         }
@@ -157,7 +157,7 @@ struct Simulation {
     store: Store,
     now: u64,
     posts: Post,
-    calls: Vec<Call>,
+    calls: Vec<ClientRequest>,
     /// Flags whose last write has an unknown outcome.
     given_up: BTreeSet<(Flag, Id)>,
     /// Half of the clients write flags quickly, and half read them slowly. This creates many choices.
@@ -165,7 +165,7 @@ struct Simulation {
 }
 
 impl Simulation {
-    fn run(seed: u64) -> Vec<Call> {
+    fn run(seed: u64) -> Vec<ClientRequest> {
         let random = Rng::with_seed(seed);
         let mut simulation = Self {
             random,
@@ -219,7 +219,7 @@ impl Simulation {
         if let (Some((message, flag, _)), End::Unknown { .. }) = (operation.flag(client), &end) {
             self.given_up.insert((flag, message));
         }
-        self.calls.push(Call { client, operation, called, end, tries: 1, gateway: 0 });
+        self.calls.push(ClientRequest { client, operation, called, end, tries: 1, gateway: 0 });
     }
 
     fn operation(&mut self, client: Client) -> Option<Operation> {
@@ -267,7 +267,7 @@ impl Simulation {
 }
 
 /// Corrupts the record in one random way.
-fn corrupt(calls: &mut [Call], random: &mut Rng) {
+fn corrupt(calls: &mut [ClientRequest], random: &mut Rng) {
     let place = random.usize(..calls.len());
     match random.u8(..6) {
         0 => later(calls, place, random),
@@ -299,14 +299,14 @@ fn corrupt(calls: &mut [Call], random: &mut Rng) {
 }
 
 /// Moves the start of a call towards its end.
-fn later(calls: &mut [Call], place: usize, random: &mut Rng) {
+fn later(calls: &mut [ClientRequest], place: usize, random: &mut Rng) {
     let (called, ended) = (calls[place].called.0, calls[place].ended().0);
     spread(calls);
     calls[place].called = Moment(random.u64(called..ended) * 100 + 50);
 }
 
 /// Moves the end of a call towards its start.
-fn sooner(calls: &mut [Call], place: usize, random: &mut Rng) {
+fn sooner(calls: &mut [ClientRequest], place: usize, random: &mut Rng) {
     let (called, ended) = (calls[place].called.0, calls[place].ended().0);
     spread(calls);
     let sooner = Moment(random.u64(called..ended) * 100 + 50);
@@ -316,7 +316,7 @@ fn sooner(calls: &mut [Call], place: usize, random: &mut Rng) {
 }
 
 /// Makes room between the moments.
-fn spread(calls: &mut [Call]) {
+fn spread(calls: &mut [ClientRequest]) {
     for call in calls {
         call.called.0 *= 100;
         match &mut call.end {
@@ -325,13 +325,13 @@ fn spread(calls: &mut [Call]) {
     }
 }
 
-fn in_page(call: &mut Call, change: impl FnOnce(&mut Vec<Shown>)) {
+fn in_page(call: &mut ClientRequest, change: impl FnOnce(&mut Vec<Shown>)) {
     if let End::Answered { answer: Answer::Page(page), .. } = &mut call.end {
         change(page);
     }
 }
 
-fn each_shown(call: &mut Call, mut change: impl FnMut(&mut Shown)) {
+fn each_shown(call: &mut ClientRequest, mut change: impl FnMut(&mut Shown)) {
     match &mut call.end {
         End::Answered { answer: Answer::Message(shown), .. } => change(shown),
         End::Answered { answer: Answer::Page(page), .. } => page.iter_mut().for_each(change),

@@ -29,14 +29,14 @@ impl Reader {
     }
 
     /// Reads one page, and returns the ids of its events.
-    fn read(&mut self, parked: Option<&ChannelName>, has_room: impl Fn(&ChannelName, &UserName) -> bool) -> Vec<u64> {
+    fn read(&mut self, parked: Option<&ChannelName>, has_space: impl Fn(&ChannelName, &UserName) -> bool) -> Vec<u64> {
         let after = self.cursors.of(parked).after.expect("a position");
         let changes = (1..).zip(&self.history).skip(after.index.0 as usize).take(PAGE);
         let events = Vec::from_iter(changes.map(|(number, at)| FeedEvent { id: position(number), ..change(*at) }));
         let mut page = Page { through: events.last().map_or(after, |last| last.id), events, views: Vec::new() };
         match parked {
             Some(name) => self.cursors.trim_for_parked(&mut page, name),
-            None => self.cursors.trim_for_main(&mut page, has_room),
+            None => self.cursors.trim_for_main(&mut page, has_space),
         }
         let ids = Vec::from_iter(page.events.iter().map(|change| change.id.index.0));
         let cursor = self.cursors.of(parked);
@@ -55,7 +55,7 @@ impl Reader {
 }
 
 #[test]
-fn a_conversation_without_room_waits_alone_and_holds_the_position() {
+fn a_conversation_without_space_waits_alone_and_holds_the_position() {
     let mut reader = Reader::new(&[0, 1, 0, 1, 0, 1, 0, 1, 1, 0]);
     let is_other = |one: &ChannelName, _: &UserName| *one != name(0);
     assert_eq!(reader.read(None, |_, _| true), [1, 2, 3, 4]);
@@ -76,7 +76,7 @@ fn a_conversation_without_room_waits_alone_and_holds_the_position() {
 }
 
 #[test]
-fn each_change_is_read_once_and_in_order_whenever_conversations_have_room() {
+fn each_change_is_read_once_and_in_order_whenever_conversations_have_space() {
     for seed in 0..200 {
         let mut random = fastrand::Rng::with_seed(seed);
         let history = Vec::from_iter((0..60).map(|_| random.usize(..3)));
@@ -86,9 +86,9 @@ fn each_change_is_read_once_and_in_order_whenever_conversations_have_room() {
         let mut stored = 0;
         for _ in 0..2_000 {
             let full = name(random.usize(..4));
-            let has_room = |one: &ChannelName, _: &UserName| *one != full;
-            let parked = reader.cursors.next_parked(has_room).filter(|_| random.bool());
-            let ids = reader.read(parked.as_ref(), has_room);
+            let has_space = |one: &ChannelName, _: &UserName| *one != full;
+            let parked = reader.cursors.next_parked(has_space).filter(|_| random.bool());
+            let ids = reader.read(parked.as_ref(), has_space);
             read.extend(&ids);
             unfinished.extend(ids);
             stored = reader.finish(&Vec::from_iter(unfinished.extract_if(.., |_| random.bool())));

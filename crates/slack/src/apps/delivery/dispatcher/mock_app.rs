@@ -4,7 +4,7 @@ use super::super::queue::Queue;
 use super::super::queue::tests::event;
 use super::super::retries::Stage;
 use super::{Dispatcher, End, Outcome, Request};
-use crate::apps::request_url::{Failure, reason};
+use crate::apps::request_url::{DeliveryError, reason};
 use lockstep_protocol::ids::Timestamp;
 use std::ops::Range;
 use std::time::{Duration, Instant};
@@ -132,7 +132,7 @@ impl Server {
     }
 
     /// Ends a request whose time has come. Returns it with its duration and its result.
-    fn end(&mut self) -> Option<(Request, Duration, Result<(), Failure>)> {
+    fn end(&mut self) -> Option<(Request, Duration, Result<(), DeliveryError>)> {
         let place = self.running.iter().position(|one| one.ends_at <= self.now)?;
         if self.running[place].status == KILLS.0 {
             for one in &mut self.running {
@@ -142,7 +142,8 @@ impl Server {
         }
         let Running { request, began_at, status, .. } = self.running.remove(place);
         let took = self.now - began_at;
-        let failure = Failure { reason: reason(status, took), cause: String::new(), retry_after: self.app.retry_after };
+        let failure =
+            DeliveryError { reason: reason(status, took), cause: String::new(), retry_after: self.app.retry_after };
         Some((request, took, if status == GOOD.0 { Ok(()) } else { Err(failure) }))
     }
 }

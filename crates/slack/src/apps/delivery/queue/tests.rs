@@ -59,7 +59,7 @@ fn a_late_event_is_stored_once_and_removed_at_its_end() {
 }
 
 #[test]
-fn only_events_that_are_late_for_ten_minutes_make_room() {
+fn only_events_that_are_late_for_ten_minutes_make_space() {
     let mut queue = Queue::default();
     let start = Instant::now();
     (0..=LATE_MAX as u64).for_each(|id| queue.add(event(id, 0), start));
@@ -73,18 +73,18 @@ fn only_events_that_are_late_for_ten_minutes_make_room() {
 }
 
 #[test]
-fn a_crowded_queue_has_room_only_for_conversations_below_their_share() {
+fn a_crowded_queue_has_space_only_for_conversations_below_their_share() {
     let mut queue = Queue::by_conversation();
     let now = Instant::now();
-    let room =
-        |queue: &Queue| [0, 1, 2].map(|n| queue.has_room(change(n).event.change.channel(), &UserName::anonymous()));
+    let space =
+        |queue: &Queue| [0, 1, 2].map(|n| queue.has_space(change(n).event.change.channel(), &UserName::anonymous()));
     (0..SHARE as u64).for_each(|id| queue.add(event(id, 1), now));
     (SHARE..CROWDED - 1).for_each(|id| queue.add(event(id as u64, 0), now));
-    assert_eq!(room(&queue), [true; 3]);
+    assert_eq!(space(&queue), [true; 3]);
     (CROWDED..CROWDED + 2).for_each(|id| queue.add(event(id as u64, 0), now));
-    assert_eq!((room(&queue), queue.is_full()), ([false, false, true], false));
+    assert_eq!((space(&queue), queue.is_full()), ([false, false, true], false));
     queue.remove(0, now);
-    assert_eq!(room(&queue), [false, true, true]);
+    assert_eq!(space(&queue), [false, true, true]);
 }
 
 #[test]
@@ -135,14 +135,14 @@ fn a_user_with_many_conversations_takes_half_of_the_places() {
 fn a_user_with_many_conversations_cannot_fill_a_crowded_queue() {
     let mut queue = Queue::default();
     let now = Instant::now();
-    let has_room = |queue: &Queue, user: &str| {
-        queue.has_room(change(0).event.change.channel(), &UserName::new(user).expect("a name"))
+    let has_space = |queue: &Queue, user: &str| {
+        queue.has_space(change(0).event.change.channel(), &UserName::new(user).expect("a name"))
     };
     (0..CROWDED + SHARE_OF_USER).for_each(|id| queue.add(event_of("eve", id), now));
-    assert_eq!([has_room(&queue, "eve"), has_room(&queue, "ada")], [false, true]);
+    assert_eq!([has_space(&queue, "eve"), has_space(&queue, "ada")], [false, true]);
 
     queue.remove(CROWDED as u64, now);
-    assert!(has_room(&queue, "eve"));
+    assert!(has_space(&queue, "eve"));
 }
 
 #[test]

@@ -1,6 +1,6 @@
-//! The room on the disks of the replicas, and the writes that it still allows.
+//! The free space on the disks of the replicas, and the writes that it still allows.
 //!
-//! Not here: measuring a disk (`storage/guard.rs` in the crate `actors`), and telling the primary (`coordinator/room.rs`).
+//! Not here: measuring a disk (`storage/guard.rs` in the crate `actors`), and telling the primary (`coordinator/disk_level.rs`).
 
 use lockstep_chat::Feature;
 use lockstep_chat::{Growth, Refusal};
@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 
 /// How full a disk is. Each level includes the earlier ones.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Room {
+#[serde(rename = "Room")]
+pub enum DiskLevel {
     #[default]
     Enough,
     /// Operators are warned.
@@ -17,7 +18,7 @@ pub enum Room {
     NoTexts,
 }
 
-impl Room {
+impl DiskLevel {
     /// The machine-readable names, in the order of the levels.
     pub const NAMES: [&str; 4] = ["enough", "low", "no_files", "no_texts"];
 
@@ -25,10 +26,10 @@ impl Room {
         Self::NAMES[self as usize]
     }
 
-    /// The fullest replica stops the uploads. Texts go on while one replica has room, as they do while one is alive.
-    pub fn of_replicas(rooms: impl Iterator<Item = Self> + Clone) -> Self {
-        let fullest = rooms.clone().max().unwrap_or_default();
-        let emptiest = rooms.min().unwrap_or_default();
+    /// The fullest replica stops the uploads. Texts go on while one replica has space, as they do while one is alive.
+    pub fn of_replicas(disk_levels: impl Iterator<Item = Self> + Clone) -> Self {
+        let fullest = disk_levels.clone().max().unwrap_or_default();
+        let emptiest = disk_levels.min().unwrap_or_default();
         fullest.min(Self::NoFiles).max(emptiest)
     }
 
@@ -50,24 +51,25 @@ impl Room {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use Room::{Enough, Low, NoFiles, NoTexts};
+    use DiskLevel::{Enough, Low, NoFiles, NoTexts};
 
     #[test]
     fn r33_one_full_replica_stops_files_and_only_all_stop_texts() {
-        for (rooms, expected) in [
+        for (disk_levels, expected) in [
             (&[Enough, Low, Enough][..], Low),
             (&[Enough, NoTexts, NoTexts], NoFiles),
             (&[NoTexts, NoTexts], NoTexts),
             (&[], Enough),
         ] {
-            assert_eq!(Room::of_replicas(rooms.iter().copied()), expected, "{rooms:?}");
+            assert_eq!(DiskLevel::of_replicas(disk_levels.iter().copied()), expected, "{disk_levels:?}");
         }
     }
 
     #[test]
     fn r33_files_are_refused_first_and_deletions_never() {
-        let refused =
-            |room: Room, version| [Growth::File, Growth::Text, Growth::Little].map(|it| room.refusal(|| it, version));
+        let refused = |disk_level: DiskLevel, version| {
+            [Growth::File, Growth::Text, Growth::Little].map(|it| disk_level.refusal(|| it, version))
+        };
         assert_eq!(refused(Low, Feature::FullDisks.since()), [None, None, None]);
         assert_eq!(refused(NoFiles, Feature::FullDisks.since()), [Some(Refusal::NoRoomForFiles), None, None]);
         assert_eq!(

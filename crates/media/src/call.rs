@@ -14,14 +14,14 @@ use std::time::Instant;
 const VOICE_RATE: u64 = 90_000;
 
 #[derive(Default)]
-pub(crate) struct Room {
+pub(crate) struct Call {
     pub(crate) members: BTreeMap<SessionId, Member>,
     voices: Voices,
     /// The last member who began to share a screen.
     sharer: Option<SessionId>,
 }
 
-impl Room {
+impl Call {
     pub(crate) fn remove(&mut self, session: SessionId) -> Option<Member> {
         self.voices.release(session);
         self.sharer.take_if(|sharer| *sharer == session);

@@ -43,7 +43,7 @@ pub enum Next {
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{host}: {cause}")]
-pub struct Fault {
+pub struct OutgoingError {
     pub host: String,
     pub step: Step,
     /// One line without control characters.
@@ -61,7 +61,7 @@ fn explain_silence(cause: String) -> String {
     "the server does not answer, and closes the connection; check the server, the address and its port".to_owned()
 }
 
-impl Fault {
+impl OutgoingError {
     /// A fault that may pass.
     pub fn new(host: &str, step: Step, cause: impl Display) -> Self {
         let cause =

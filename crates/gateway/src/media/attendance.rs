@@ -29,13 +29,13 @@ pub(super) async fn next_reply(answers: &mut mpsc::Receiver<Vec<u8>>) -> Option<
 }
 
 pub(super) async fn own_presence(api: &ClientApi, call: Option<Timestamp>) -> Result<Presence, ApiError> {
-    match timeout(TIMEOUT, api.media.ask(Request::RollCall(call))).await {
+    match timeout(TIMEOUT, api.media.ask(Request::Attendance(call))).await {
         Ok(Some(Reply::Presence(presence))) => Ok(presence),
         Ok(_) | Err(_) => Err(unavailable("this gateway is too busy")),
     }
 }
 
-pub(super) struct RollCall<'a> {
+pub(super) struct Attendance<'a> {
     pub(super) api: &'a ClientApi,
     pub(super) own: &'a Label,
     pub(super) call: Option<Timestamp>,
@@ -43,7 +43,7 @@ pub(super) struct RollCall<'a> {
 
 pub(super) type Roll = BTreeMap<Label, Presence>;
 
-impl RollCall<'_> {
+impl Attendance<'_> {
     /// Collects answers until they are enough, or for this many rounds.
     pub(super) async fn run(&self, rounds: u32, is_enough: impl Fn(&Roll) -> bool) -> Result<Roll, ApiError> {
         let gives_up_at = Instant::now() + TIMEOUT;
@@ -55,7 +55,7 @@ impl RollCall<'_> {
             if Instant::now() > gives_up_at {
                 return Err(unavailable("the gateways cannot reach each other"));
             }
-            let mut answers = ask_all(self.api, &Request::RollCall(self.call));
+            let mut answers = ask_all(self.api, &Request::Attendance(self.call));
             let mut ends_at = Instant::now() + ECHO_TIMEOUT;
             while !is_enough(&roll)
                 && let Ok(Some(Reply::Presence(presence))) = timeout_at(ends_at, next_reply(&mut answers)).await
@@ -80,5 +80,5 @@ impl RollCall<'_> {
 /// The gateways that answer, by name. Each of them opens its port for this.
 pub async fn servers(api: &ClientApi) -> Result<Vec<Presence>, ApiError> {
     let own = own_presence(api, None).await?.server;
-    Ok(RollCall { api, own: &own, call: None }.run(3, |_| false).await?.into_values().collect())
+    Ok(Attendance { api, own: &own, call: None }.run(3, |_| false).await?.into_values().collect())
 }

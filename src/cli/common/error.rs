@@ -11,12 +11,12 @@ use std::path::Path;
 /// The error of a command, as a sentence for people.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{text}")]
-pub struct Failure {
+pub struct CommandError {
     pub text: String,
     pub exit_code: u8,
 }
 
-impl Failure {
+impl CommandError {
     pub fn new(text: impl Into<String>) -> Self {
         Self { text: text.into(), exit_code: 1 }
     }
@@ -40,55 +40,55 @@ impl Failure {
     }
 }
 
-impl From<crate::settings::SettingsError> for Failure {
+impl From<crate::settings::SettingsError> for CommandError {
     fn from(error: crate::settings::SettingsError) -> Self {
         Self::new(error.to_string())
     }
 }
 
-impl From<lockstep_lab::Failure> for Failure {
-    fn from(failure: lockstep_lab::Failure) -> Self {
+impl From<lockstep_lab::LabError> for CommandError {
+    fn from(failure: lockstep_lab::LabError) -> Self {
         Self::new(failure.to_string())
     }
 }
 
-impl From<lockstep_console::NoSignals> for Failure {
+impl From<lockstep_console::NoSignals> for CommandError {
     fn from(error: lockstep_console::NoSignals) -> Self {
         Self::new(error.to_string())
     }
 }
 
-impl From<ApiError> for Failure {
+impl From<ApiError> for CommandError {
     fn from(error: ApiError) -> Self {
         Self::new(error.detail())
     }
 }
 
-impl From<SyncError> for Failure {
+impl From<SyncError> for CommandError {
     fn from(error: SyncError) -> Self {
         if let SyncError::Cluster(failure) = error { failure.into() } else { Self::new(safe(&error.to_string())) }
     }
 }
 
-impl From<Invalid> for Failure {
+impl From<Invalid> for CommandError {
     fn from(invalid: Invalid) -> Self {
         Self::new(invalid.to_string())
     }
 }
 
-impl From<lockstep_repository::Error> for Failure {
+impl From<lockstep_repository::Error> for CommandError {
     fn from(error: lockstep_repository::Error) -> Self {
         Self::new(safe(&error.to_string()))
     }
 }
 
-impl From<lockstep_outgoing::Fault> for Failure {
-    fn from(fault: lockstep_outgoing::Fault) -> Self {
+impl From<lockstep_outgoing::OutgoingError> for CommandError {
+    fn from(fault: lockstep_outgoing::OutgoingError) -> Self {
         Self::new(safe(&fault.to_string()))
     }
 }
 
-impl From<BucketError> for Failure {
+impl From<BucketError> for CommandError {
     fn from(error: BucketError) -> Self {
         match error {
             BucketError::Cluster(failure) => failure.into(),
@@ -98,9 +98,9 @@ impl From<BucketError> for Failure {
     }
 }
 
-impl From<lockstep_gateway::error::Failure> for Failure {
-    fn from(failure: lockstep_gateway::error::Failure) -> Self {
-        use lockstep_gateway::error::Failure::Operation;
+impl From<lockstep_gateway::error::ServiceError> for CommandError {
+    fn from(failure: lockstep_gateway::error::ServiceError) -> Self {
+        use lockstep_gateway::error::ServiceError::Operation;
         Self::new(match failure {
             Operation(OperationError::NotPrimary { .. }) => {
                 "the cluster does not serve. Check it with `lockstep status`".into()
