@@ -12,7 +12,7 @@ mod operation {
 }
 
 use lockstep_actors::engine::{Engine, FaultPlan};
-use lockstep_chat::{Caller, Found, Manifest, Proof, Query, ReadManifests, Timestamp, UserName, query};
+use lockstep_chat::{Caller, FileId, Found, Manifest, Proof, Query, ReadManifests, Timestamp, UserName, query};
 use lockstep_protocol::ids::{Incarnation, Index, NodeId, Voter};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::storage::kv::{Direction, KeyRange, ReadKv, Table};
@@ -186,7 +186,7 @@ fn r34_the_directory_of_an_old_release_has_the_bytes_of_each_file_beside_its_sto
     for (release, count) in [(4, 13), (5, 14)] {
         let folder = directory(release);
         let engine = Engine::open(folder.path(), FaultPlan::default()).expect("opens");
-        let read = ReadManifests { is_in_bucket: false, after: Timestamp(0) };
+        let read = ReadManifests { is_in_bucket: false, after: FileId(Timestamp(0)) };
         let read = Query::from(read).by(Caller { user: UserName::operator(), proof: Proof::Operator });
         let Ok(Found::Manifests(manifests)) = query(&engine, &read) else { panic!("the manifests are readable") };
 

@@ -9,11 +9,10 @@
 use crate::metrics::families::{self as names, ACCOUNTS, ROLES, SYNC_PHASES};
 use crate::metrics::page::Page;
 use crate::system::{self, ProcessUsage};
-use lockstep_actors::Node;
 use lockstep_actors::gateway::metrics::ANSWERS;
 use lockstep_actors::gateway::{GatewayHandle, GatewayMetrics};
 use lockstep_actors::metrics::{Counter, GROUPS, StorageMetrics};
-use lockstep_actors::panics;
+use lockstep_actors::{Node, panics};
 use lockstep_chat::JobName;
 use lockstep_gateway::endpoint::metrics::EndpointMetrics;
 use lockstep_gateway::events::Events;

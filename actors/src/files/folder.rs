@@ -6,8 +6,7 @@
 //!
 //! The caller keeps two tasks from changing one file at the same time.
 
-use lockstep_chat::{CopyName, Manifest, PIECE_BYTES, Piece};
-use lockstep_protocol::ids::Timestamp;
+use lockstep_chat::{CopyName, FileId, Manifest, PIECE_BYTES, Piece};
 use std::fs::{self, DirBuilder, File};
 use std::io::{self, ErrorKind, Read, Seek, SeekFrom};
 use std::os::unix::fs::{DirBuilderExt, FileExt, OpenOptionsExt};
@@ -76,7 +75,7 @@ impl FileFolder {
         self.path.join(name.to_string())
     }
 
-    pub(super) fn draft_path(&self, id: Timestamp) -> PathBuf {
+    pub(super) fn draft_path(&self, id: FileId) -> PathBuf {
         self.path.join(format!("{id}{DRAFT_SUFFIX}"))
     }
 
@@ -109,7 +108,7 @@ impl FileFolder {
         self.read_copy(piece).or_else(|| self.read_draft(piece)).or_else(|| self.read_copy(piece))
     }
 
-    fn open_draft(&self, id: Timestamp) -> io::Result<File> {
+    fn open_draft(&self, id: FileId) -> io::Result<File> {
         let open = || File::options().write(true).create(true).truncate(false).mode(0o600).open(self.draft_path(id));
         if let Some(draft) = if_found(open())? {
             return Ok(draft);
@@ -118,7 +117,7 @@ impl FileFolder {
         open()
     }
 
-    pub fn write(&self, id: Timestamp, number: u32, bytes: &[u8]) -> io::Result<()> {
+    pub fn write(&self, id: FileId, number: u32, bytes: &[u8]) -> io::Result<()> {
         let draft = self.open_draft(id)?;
         let must_flush = number % PIECES_PER_FLUSH == PIECES_PER_FLUSH - 1;
         self.bytes.fetch_add(bytes.len() as u64, Ordering::Relaxed);
@@ -126,7 +125,7 @@ impl FileFolder {
         if must_flush { draft.sync_data().inspect_err(|_| self.discard_draft(id)) } else { Ok(()) }
     }
 
-    pub fn discard_draft(&self, id: Timestamp) {
+    pub fn discard_draft(&self, id: FileId) {
         let _ = fs::remove_file(self.draft_path(id)); // The sweep tries again.
     }
 
@@ -170,14 +169,15 @@ impl FileFolder {
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;
+    use lockstep_chat::Timestamp;
 
     /// A file of two and a half pieces, with a draft of all of them.
     pub(crate) fn drafted(folder: &FileFolder, id: u64) -> (Manifest, Vec<u8>) {
         let content = Vec::from_iter((0..PIECE_BYTES * 5 / 2).map(|at| (at % 251) as u8));
         for (number, bytes) in (0..).zip(content.chunks(PIECE_BYTES as usize)) {
-            folder.write(Timestamp(id), number, bytes).expect("written");
+            folder.write(FileId(Timestamp(id)), number, bytes).expect("written");
         }
-        (Manifest::of(Timestamp(id), &content), content)
+        (Manifest::of(FileId(Timestamp(id)), &content), content)
     }
 
     #[test]

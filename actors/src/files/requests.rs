@@ -1,8 +1,8 @@
 //! The requests for the bytes of files, which gateways, operators and other data nodes send to a data node.
 
 use bytes::Bytes;
-use lockstep_chat::{Manifest, Piece};
-use lockstep_protocol::ids::{Address, Incarnation, Timestamp};
+use lockstep_chat::{FileId, Manifest, Piece};
+use lockstep_protocol::ids::{Address, Incarnation};
 use serde::{Deserialize, Serialize};
 
 /// Sent between processes: add new variants at the end. The bytes travel beside the encoded value, which saves copies.
@@ -12,7 +12,7 @@ pub enum FileRequest {
     Targets,
     /// Writes a piece into the draft of a file.
     Put {
-        id: Timestamp,
+        id: FileId,
         number: u32,
         #[serde(skip)]
         bytes: Bytes,

@@ -4,7 +4,7 @@
 
 use super::folder::{DRAFT_SUFFIX, FileFolder, if_found};
 use lockstep_chat::files::stored;
-use lockstep_chat::{CopyName, ReadKv};
+use lockstep_chat::{CopyName, FileId, ReadKv};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::storage::is_half_installed;
 use lockstep_protocol::store;
@@ -21,7 +21,7 @@ const DRAFT_IDLE_MAX: Duration = Duration::from_secs(600);
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Swept {
     /// The files that have a manifest, but no copy.
-    pub missing: Vec<Timestamp>,
+    pub missing: Vec<FileId>,
     /// False if removed files have stayed, because a backup reads them or a snapshot is being installed.
     pub is_complete: bool,
 }
@@ -31,17 +31,17 @@ struct Sweep<'a, K> {
     store: &'a K,
     last_timestamp: Timestamp,
     /// The copies that the store wants, and whether the folder has each.
-    wanted: BTreeMap<Timestamp, (CopyName, bool)>,
+    wanted: BTreeMap<FileId, (CopyName, bool)>,
 }
 
 impl<K: ReadKv> Sweep<'_, K> {
-    fn is_removed(&self, id: Timestamp) -> io::Result<bool> {
-        Ok(id <= self.last_timestamp && !stored::is_listed(self.store, id).map_err(io::Error::other)?)
+    fn is_removed(&self, id: FileId) -> io::Result<bool> {
+        Ok(id.0 <= self.last_timestamp && !stored::is_listed(self.store, id).map_err(io::Error::other)?)
     }
 
     /// Files with other names stay: they are not ours.
     fn is_obsolete(&mut self, name: &str, metadata: &Metadata) -> io::Result<bool> {
-        if let Some(id) = name.strip_suffix(DRAFT_SUFFIX).and_then(|id| Timestamp::parse(id).ok()) {
+        if let Some(id) = name.strip_suffix(DRAFT_SUFFIX).and_then(|id| Timestamp::parse(id).ok().map(FileId)) {
             let is_idle = metadata.modified()?.elapsed().is_ok_and(|idle| idle > DRAFT_IDLE_MAX);
             return match self.wanted.get(&id) {
                 // Without a copy, the draft may hold the last good pieces of a damaged file.
@@ -136,8 +136,8 @@ mod tests {
         let folder = FileFolder::open(directory.path()).expect("opens");
         let (sealed, _) = drafted(&folder, 10);
         let store = store(&sealed);
-        let copy = |id| folder.copy_path(&Manifest::of(Timestamp(id), b"other bytes").name());
-        let draft = |id| folder.draft_path(Timestamp(id));
+        let copy = |id| folder.copy_path(&Manifest::of(FileId(Timestamp(id)), b"other bytes").name());
+        let draft = |id| folder.draft_path(FileId(Timestamp(id)));
         let obsolete = [copy(5), draft(5), copy(10), draft(14)];
         let returning = folder.copy_path(&sealed.name().at(1));
         let kept = [returning, draft(10), copy(11), draft(11), copy(13), draft(13), folder.path.join("notes.txt")];

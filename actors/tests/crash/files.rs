@@ -1,7 +1,7 @@
 //! The files that the recorded process stores, and what a crash may leave of them.
 
 use lockstep_actors::files::FileFolder;
-use lockstep_chat::{Manifest, PIECE_BYTES};
+use lockstep_chat::{FileId, Manifest, PIECE_BYTES};
 use lockstep_protocol::ids::Timestamp;
 use std::fs::{self, File};
 use std::io;
@@ -14,7 +14,7 @@ pub const COUNT: usize = 3;
 static FILES: LazyLock<[(Manifest, Vec<u8>); COUNT]> = LazyLock::new(|| {
     [10, 4 * PIECE_BYTES + 10, 20].map(|bytes| {
         let content = Vec::from_iter((0..bytes).map(|at| (at % 251) as u8));
-        (Manifest::of(Timestamp(bytes.into()), &content), content)
+        (Manifest::of(FileId(Timestamp(bytes.into())), &content), content)
     })
 });
 

@@ -63,6 +63,7 @@ pub use crate::types::caller::{Caller, Proof, Scope, TokenHash, TokenKind};
 pub use crate::types::calls::{CALL_PEOPLE_MAX, CallInvitation, CallNote, CallRefusal, CallService};
 pub use crate::types::codes::Code;
 pub use crate::types::events::{ChannelEdit, PersonalList};
+pub use crate::types::ids::*;
 pub use crate::types::manifest::{CopyName, Manifest, PIECE_BYTES, Piece, PieceHash};
 pub use crate::types::model::*;
 pub use crate::types::names::*;

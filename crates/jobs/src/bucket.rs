@@ -7,7 +7,7 @@ mod check;
 use check::Checker;
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{Manifest, Piece, PiecePlace, ReadManifests, Refusal};
+use lockstep_chat::{FileId, Manifest, Piece, PiecePlace, ReadManifests, Refusal};
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
 use lockstep_gateway::service::ClientService;
@@ -37,7 +37,7 @@ pub struct BucketJob {
     probe_at: Instant,
     sweep_at: Instant,
     /// The files that no replica has intact. They get another try after each sweep.
-    unreadable: BTreeSet<Timestamp>,
+    unreadable: BTreeSet<FileId>,
     /// The suspect that was damaged at its last reading, and the time of the next one.
     damaged: Option<(Piece, Instant)>,
     checker: Checker,
@@ -168,7 +168,7 @@ impl BucketJob {
         read.map(drop)
     }
 
-    async fn page(&self, is_in_bucket: bool, after: Timestamp) -> Result<Vec<Manifest>, ServiceError> {
+    async fn page(&self, is_in_bucket: bool, after: FileId) -> Result<Vec<Manifest>, ServiceError> {
         self.service.read_as_operator(ReadManifests { is_in_bucket, after }).await
     }
 
@@ -196,7 +196,7 @@ impl BucketJob {
             return Ok(());
         }
 
-        let mut after = Timestamp(0);
+        let mut after = FileId::default();
         loop {
             self.sweep_if_due(bucket).await?;
             let page = self.page(false, after).await?;
@@ -217,7 +217,7 @@ impl BucketJob {
 
     /// Returns whether all files are back. One damaged file does not hold up the others.
     async fn give_back(&mut self, bucket: &FileBucket, chosen_at: Timestamp) -> Result<bool, BucketError> {
-        let mut after = Timestamp(0);
+        let mut after = FileId::default();
         let mut result = Ok(true);
         while self.service.read_with_time::<BucketChoice>().await?.1 == Some(chosen_at) {
             let _ = self.sweep_if_due(bucket).await; // A bucket that has become read-only must still give its files back.

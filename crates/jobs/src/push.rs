@@ -5,8 +5,9 @@ use super::quiet::is_quiet;
 use crate::pace::ACTIVE_DELAY;
 use futures_util::future::LocalBoxFuture;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::JobName;
-use lockstep_chat::{Device, Excerpt, Missed, News, Reason, Receiver, RemoveDevice, Team, UserName};
+use lockstep_chat::{
+    Device, Excerpt, JobName, Missed, News, PushDeviceId, Reason, Receiver, RemoveDevice, Team, UserName,
+};
 use lockstep_gateway::job::lease::Lease;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
 use lockstep_gateway::languages::Language;
@@ -14,7 +15,6 @@ use lockstep_gateway::limits::semaphore::KeyedSemaphore;
 use lockstep_gateway::outgoing::push::{Notification, host_of};
 use lockstep_outgoing::push::Pusher;
 use lockstep_outgoing::{Next, OutgoingError, Step};
-use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::walls::{self, Panicked, Wall};
 use serde_json::json;
 use std::cell::RefCell;
@@ -33,11 +33,11 @@ const REFUSED_FOR: Duration = Duration::from_secs(3 * 24 * 3_600);
 
 /// Since when the service of each device refuses the signature, by the device's id.
 #[derive(Default)]
-struct Refusals(RefCell<BTreeMap<Timestamp, Instant>>);
+struct Refusals(RefCell<BTreeMap<PushDeviceId, Instant>>);
 
 impl Refusals {
     /// Notes the result of a push, and tells whether to forget the device.
-    fn ends(&self, device: Timestamp, fault: Option<&OutgoingError>, now: Instant) -> bool {
+    fn ends(&self, device: PushDeviceId, fault: Option<&OutgoingError>, now: Instant) -> bool {
         let mut all = self.0.borrow_mut();
         let ends = match fault {
             Some(fault) if fault.step == Step::SignIn => now - *all.entry(device).or_insert(now) >= REFUSED_FOR,
@@ -217,6 +217,7 @@ impl Medium for Push<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use lockstep_chat::Timestamp;
 
     #[test]
     fn a_service_fails_only_if_it_fails_for_two_users() {
@@ -233,7 +234,11 @@ mod tests {
         let begun = Instant::now();
         let refused = OutgoingError::new("push.example", Step::SignIn, "403");
         let ends = |(days, is_refused): (u64, bool)| {
-            refusals.ends(Timestamp(1), is_refused.then_some(&refused), begun + Duration::from_secs(days * 86_400))
+            refusals.ends(
+                PushDeviceId(Timestamp(1)),
+                is_refused.then_some(&refused),
+                begun + Duration::from_secs(days * 86_400),
+            )
         };
         assert_eq!(
             [(0, true), (2, false), (3, true), (5, true), (6, true)].map(ends),

@@ -186,13 +186,14 @@ mod tests {
     use super::*;
     use futures_util::FutureExt;
     use lockstep_actors::wall_clock::median;
+    use lockstep_chat::ScheduledId;
     use std::cell::RefCell;
 
     /// Serves 50 messages of ada, one of bob, and the end of an access. Their times are 0 to 51.
     fn fired(time_max: Duration, failing: Option<u64>) -> (Vec<u64>, bool) {
         let [ada, bob] = ["ada", "bob"].map(|name| UserName::new(name).expect("a name"));
-        let flood = (0..50).map(|id| Task::Send(ada.clone(), Timestamp(id)));
-        let later = [Task::Send(bob, Timestamp(0)), Task::EndAccess(ada.clone())];
+        let flood = (0..50).map(|id| Task::Send(ada.clone(), ScheduledId(Timestamp(id))));
+        let later = [Task::Send(bob, ScheduledId(Timestamp(0))), Task::EndAccess(ada.clone())];
         let mut round = Round::default();
         for (task, due_at) in flood.chain(later).zip(0..) {
             round.add(Timer { due_at: Timestamp(due_at), task });

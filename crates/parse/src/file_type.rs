@@ -3,8 +3,7 @@
 use crate::images::shown_size;
 use crate::media_type::MediaType;
 use imagesize::ImageType;
-use lockstep_chat::Invalid;
-use lockstep_chat::MimeType;
+use lockstep_chat::{Invalid, MimeType};
 
 pub const BYTES: &str = "application/octet-stream";
 

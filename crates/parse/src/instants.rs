@@ -4,8 +4,7 @@
 
 use jiff::fmt::StdFmtWrite;
 use jiff::fmt::temporal::DateTimePrinter;
-use lockstep_chat::Invalid;
-use lockstep_chat::{TIMESTAMP_MAX, Timestamp};
+use lockstep_chat::{Invalid, TIMESTAMP_MAX, Timestamp};
 use std::fmt;
 
 pub const HOUR_US: u64 = 3_600 * 1_000_000;

@@ -1,8 +1,8 @@
 //! Names and ids as people write them: of channels, messages, people, emoji and time zones.
 
-use lockstep_chat::Timestamp;
 use lockstep_chat::{
-    ChannelName, EmailAddress, Emoji, HANDLE_BYTES_MAX, Invalid, Label, ReadAccounts, USER_BYTES_MAX, UserName,
+    ChannelName, EmailAddress, Emoji, HANDLE_BYTES_MAX, Invalid, Label, ReadAccounts, Timestamp, USER_BYTES_MAX,
+    UserName,
 };
 
 /// Makes a handle out of a name or an address. It leaves room for a number of four digits.

@@ -4,8 +4,7 @@
 
 use crate::polls::{self, POLL};
 use crate::{instants, json_guard, names};
-use lockstep_chat::Timestamp;
-use lockstep_chat::{Extras, ExtrasEdit, FILES_MAX, Invalid, KnownEdit, PostPart, TextHash};
+use lockstep_chat::{Extras, ExtrasEdit, FILES_MAX, FileId, Invalid, KnownEdit, PostPart, TextHash, Timestamp};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -130,7 +129,7 @@ impl PostOptions {
         let ids = ids.ok().filter(|ids| ids.len() <= FILES_MAX);
         let reason = || format!("must be a list of at most {FILES_MAX} ids of uploaded files");
         let ids = ids.ok_or_else(|| Invalid::new(FILES, reason()))?;
-        Ok((!ids.is_empty()).then(|| PostPart::Files(ids.into_iter().collect())))
+        Ok((!ids.is_empty()).then(|| PostPart::Files(ids.into_iter().map(FileId).collect())))
     }
 
     /// Null removes the old extras.

@@ -4,8 +4,7 @@
 
 use crate::{days, names};
 use jiff::tz::TimeZone;
-use lockstep_chat::Timestamp;
-use lockstep_chat::{ChannelName, Invalid, Period, Term, UserName, fold};
+use lockstep_chat::{ChannelName, Invalid, Period, Term, Timestamp, UserName, fold};
 use lockstep_text::fold_but_umlauts;
 use std::ops::Range;
 

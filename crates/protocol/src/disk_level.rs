@@ -2,8 +2,7 @@
 //!
 //! Not here: measuring a disk (`storage/guard.rs` in the crate `actors`), and telling the primary (`coordinator/disk_level.rs`).
 
-use lockstep_chat::Feature;
-use lockstep_chat::{Growth, Refusal};
+use lockstep_chat::{Feature, Growth, Refusal};
 use serde::{Deserialize, Serialize};
 
 /// How full a disk is. Each level includes the earlier ones.

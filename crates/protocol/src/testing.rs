@@ -12,7 +12,7 @@ use crate::operation::{LoggedOperation, Operation, ScopedKey};
 use crate::status::NodeStatus;
 use crate::storage::{Identity, PaxosState, Recovered, StorageRequest};
 use crate::view::{Seat, View};
-use lockstep_chat::{Action, ChannelName, Manifest, Post, SealFile, Text};
+use lockstep_chat::{Action, ChannelName, FileId, Manifest, Post, SealFile, Text};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -78,7 +78,7 @@ pub fn post(text: &str) -> Operation {
 
 /// Seals a file whose bytes these nodes have flushed.
 pub fn seal(holders: &[u64]) -> Operation {
-    let manifest = Manifest::of(Timestamp(1), b"bytes").into();
+    let manifest = Manifest::of(FileId(Timestamp(1)), b"bytes").into();
     let action = Action::SealFile(SealFile { manifest, holders: holders.into(), is_operator: false });
     Operation::new(ScopedKey::new("ada", &format!("seal-{}", holders.len())).expect("a key"), action)
 }

@@ -17,8 +17,8 @@ mod steps;
 use crate::team::Team;
 use lockstep_chat::{
     ActOnAlert, Action, AlertAct, AlertActor, AlertId, AlertTask, AlertsAnswer, AnswerKind, ChannelName, DeviceNews,
-    DueTimer, EscalationPolicy, Feature, OnCallChange, OnCallNote, Outcome, ShiftOverride, SourceId, StepTarget,
-    TeamId, Timestamp, UserName,
+    DueTimer, EscalationPolicy, Feature, OnCallChange, OnCallNote, Outcome, RingDeviceId, ShiftOverride, SourceId,
+    StepTarget, TeamId, Timestamp, UserName,
 };
 use lockstep_protocol::invariant::{Checked, Invariant, require};
 use lockstep_protocol::operation::LoggedOperation;
@@ -135,7 +135,7 @@ impl Alerts {
                 self.teams.insert(TeamId(id), set_up);
             }
             Action::ChangeOnCallTeam(changed) => self.change_team(changed.team, &changed.change),
-            Action::ChangePager(changed) => self.change_devices(changed, id),
+            Action::ChangePager(changed) => self.change_devices(changed, RingDeviceId(id)),
             Action::NoteOnCall(noted) => match &*noted.note {
                 OnCallNote::Device { user, device, news: DeviceNews::Gone, .. } => self.lose_device(user, *device),
                 OnCallNote::Delivery(delivery) => self.deliver(delivery),

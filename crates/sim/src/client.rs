@@ -22,10 +22,9 @@ use lockstep_chat::request::right::Right;
 use lockstep_chat::{
     Action, AddMember, Caller, ChannelName, CreateChannel, Feature, PAGE_MAX, Page, Post, Proof, Query, ReadChannel,
     ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadInbox, ReadJoined, ReadMembers, ReadMessage, ReadReplies,
-    ReadSearch, ReadStars, ReadStarsOf, ReadSummary, ReadWithoutHiddenReplies, Reason, RemoveChannel, Term, Text,
-    UserName,
+    ReadSearch, ReadStars, ReadStarsOf, ReadSummary, ReadWithoutHiddenReplies, Reason, RemoveChannel, ScheduleMessage,
+    SealFile, Term, Text, UserName,
 };
-use lockstep_chat::{ScheduleMessage, SealFile};
 use lockstep_protocol::feed::Position;
 use lockstep_protocol::ids::{RequestId, Timestamp, ViewNumber, Voter};
 use lockstep_protocol::invariant::{Checked, Violation};

@@ -3,7 +3,7 @@
 //! A request to erase takes as long as one file.
 
 use super::world::{Event, World};
-use lockstep_chat::SealFile;
+use lockstep_chat::{FileId, SealFile};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::invariant::{Checked, Invariant, Violation};
 use lockstep_protocol::route;
@@ -36,7 +36,7 @@ impl World {
     pub(super) fn fetch(&mut self, node: usize) -> Checked {
         let stopped = |error| Violation::new(Invariant::Stopped, format!("the backlog cannot be read: {error}"));
         let Some(process) = self.nodes[node].process.as_ref() else { return Ok(()) };
-        let lacking = process.storage.lacking_files(Timestamp(0), usize::MAX).map_err(stopped)?;
+        let lacking = process.storage.lacking_files(FileId(Timestamp(0)), usize::MAX).map_err(stopped)?;
         let is_reached = |other: usize| self.network.is_connected(node, other);
         let sources =
             self.nodes.iter().enumerate().filter(|(other, known)| known.process.is_some() && is_reached(*other));

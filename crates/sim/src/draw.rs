@@ -40,7 +40,9 @@ use crate::reference::Reference;
 use crate::team;
 use dice::{Dice, Drawn};
 use fastrand::Rng;
-use lockstep_chat::{self as chat, Action, AlertTimer, OperationKind as Kind, Timestamp};
+use lockstep_chat::{
+    self as chat, Action, AlertTimer, FileId, OperationKind as Kind, PushDeviceId, ScheduledId, Timestamp, TokenId,
+};
 use lockstep_protocol::operation::{Operation, ScopedKey};
 
 /// Half of a run's draws come from this many neighbours in the list of operations, so that they meet each other.
@@ -120,7 +122,7 @@ draws! { d;
     CreateToken { user: d.owner(), token: d.hash().into(), kind: d.token_kind().into() },
     RevokeToken = {
         let (token, id) = earlier!(d, CreateToken);
-        chat::RevokeToken { user: token.user.clone(), id }
+        chat::RevokeToken { user: token.user.clone(), id: TokenId(id) }
     },
     OpenConversation = d.open_conversation(),
     AddMember { channel: d.channel(), member: d.owner() },
@@ -137,7 +139,7 @@ draws! { d;
     React { id: d.message()?, name: d.emoji(), on: d.mostly(), refuse_if_unchanged: d.bool() },
     MarkRead { channel: d.channel(), id: d.message()? },
     BeginFile { channel: d.busy_channel(), info: d.file_info().into(), bytes_max: d.u64(1_000) },
-    AddPart { id: d.id_of(Kind::BeginFile)?, offset: d.u32(0), part: d.content().into() },
+    AddPart { id: FileId(d.id_of(Kind::BeginFile)?), offset: d.u32(0), part: d.content().into() },
     Expire { channel: d.channel() },
     ChangeStar { id: d.message()?, on: d.bool() },
     BeginImport { channel: d.channel_to_import(), origin: d.origin().into() },
@@ -193,7 +195,7 @@ draws! { d;
         chat::SaveProgress { job: taken.job, lease, saved: d.saved().into() }
     },
     AddDevice { subscribed: d.subscribed().into() },
-    RemoveDevice { id: d.id_of(Kind::AddDevice)?, user: d.owner() },
+    RemoveDevice { id: PushDeviceId(d.id_of(Kind::AddDevice)?), user: d.owner() },
     ProposePushKey { key: chat::PushKey(d.bytes(32)) },
     ChangeEmail { user: d.owner(), change: d.email_change().into() },
     MailInvitation { user: earlier!(d, ChangeEmail).0.user.clone(), nonce: d.nonce().into() },
@@ -230,7 +232,7 @@ draws! { d;
         chat::SaveLateEvents { lease: d.lease_of(chat::JobName::Apps)?, app: app.name.clone(), created_at, changes }
     },
     SealFile {
-        manifest: chat::Manifest::of(d.id_of(Kind::BeginFile)?, &d.content().0).into(),
+        manifest: chat::Manifest::of(FileId(d.id_of(Kind::BeginFile)?), &d.content().0).into(),
         holders: Box::default(),
         is_operator: d.bool(),
     },
@@ -260,7 +262,7 @@ draws! { d;
     UnblockUser { user: d.earlier(Kind::ChangePeople).map(|_| d.newcomer())? },
     ImportGuests = chat::ImportGuests(chat::ImportPeople { people: d.list(Dice::imported_person) }),
     ScheduleMessage { due_at: d.time(), text: d.text(), destination: d.destination().into() },
-    ChangeScheduled { id: d.id_of(Kind::ScheduleMessage)?, change: d.scheduled_change().into() },
+    ChangeScheduled { id: ScheduledId(d.id_of(Kind::ScheduleMessage)?), change: d.scheduled_change().into() },
     ReturnScheduled {
         ticket: d.ticket()?.into(),
         unsent: chat::Unsent { code: d.word(), detail: d.word() }.into(),
@@ -282,7 +284,7 @@ draws! { d;
     RemovePreview { id: d.message()? },
     RemoveFile = {
         let (id, file) = d.posted_file()?;
-        chat::RemoveFile { id, file: d.or_odd_time(file) }
+        chat::RemoveFile { id, file: FileId(d.or_odd_time(file.0)) }
     },
     MarkThreadUnread = chat::MarkThreadUnread(chat::MarkThreadRead { thread: d.message()?, id: d.message()? }),
     SteerCall { place: d.call()?.into(), steering: d.steering().into() },
@@ -295,8 +297,8 @@ draws! { d;
     },
     StopMessage { id: d.stream()? },
     CreateGrant { token: d.hash().into(), consent: d.consent()?.into() },
-    ChangeGrant { id: d.id_of(Kind::CreateGrant)?, terms: d.terms().into() },
-    RecordActivity { id: d.id_of(Kind::CreateGrant)?, user: d.owner().into(), added: d.list(Dice::activity).into() },
+    ChangeGrant { id: TokenId(d.id_of(Kind::CreateGrant)?), terms: d.terms().into() },
+    RecordActivity { id: TokenId(d.id_of(Kind::CreateGrant)?), user: d.owner().into(), added: d.list(Dice::activity).into() },
     StorePositions = {
         d.message()?;
         let moves = d.list(|d| chat::PositionMove {

@@ -17,9 +17,9 @@ use super::uploads::Uploads;
 use lockstep_chat::{
     AccountChange, Action, AddMember, AddMemberAsOperator, AddUser, ChangeChannel, ChangeStar, ChangeUser, Channel,
     ChannelAttribute, ChannelChange, ChannelName, CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, ExpireAt,
-    Extras, ExtrasEdit, Feature, File, KnownEdit, Message, Note, OpenConversation, Outcome, Post, PostPart, React,
-    Reaction, Refusal, RemoveChannel, RemoveMember, RichEdit, RichPost, SetAccountAttribute, SetChannelAttribute,
-    SetClosed, Star, Text, Unstar, UserName,
+    Extras, ExtrasEdit, Feature, File, FileId, KnownEdit, Message, Note, OpenConversation, Outcome, Post, PostPart,
+    React, Reaction, Refusal, RemoveChannel, RemoveMember, RichEdit, RichPost, SetAccountAttribute,
+    SetChannelAttribute, SetClosed, Star, Text, Unstar, UserName,
 };
 use lockstep_protocol::feed::{Change, Event};
 use lockstep_protocol::ids::{Index, Timestamp};
@@ -241,7 +241,8 @@ impl Oracle {
             Action::Expire(Expire { channel }) => Some(self.expire(index, logged.at, channel, None)),
             Action::ExpireAt(ExpireAt { channel, now }) => Some(self.expire(index, logged.at, channel, Some(*now))),
             Action::BeginFile(begun) => done_if(
-                self.may_write(&begun.channel, user, index) && self.uploads.begin((index, logged.at), user, begun),
+                self.may_write(&begun.channel, user, index)
+                    && self.uploads.begin((index, FileId(logged.at)), user, begun),
             ),
             Action::AddPart(added) => done_if(self.uploads.add(index, user, added, &self.access)),
             Action::SealFile(seal) => done_if(self.uploads.seal(index, user, seal, &self.access)),

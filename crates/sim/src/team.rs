@@ -12,8 +12,8 @@ mod timers;
 
 use lockstep_chat::request::right::Right;
 use lockstep_chat::{
-    Action, AssistantPolicy, ChannelName, GroupChange, OperationKind as Kind, PersonChange, PostPart, Proof, Scope,
-    Source, TeamChange, Timer, Timestamp, TokenHash, TokenKind, UserChange, UserName,
+    Action, AssistantPolicy, ChannelName, GroupChange, OperationKind as Kind, PersonChange, PostPart, Proof,
+    ScheduledId, Scope, Source, TeamChange, Timer, Timestamp, TokenHash, TokenId, TokenKind, UserChange, UserName,
 };
 use lockstep_protocol::operation::Operation;
 use std::collections::{BTreeMap, BTreeSet};
@@ -96,7 +96,7 @@ pub(crate) struct Team {
     messages: BTreeMap<Timestamp, ChannelName>,
     groups: Vec<groups::Group>,
     timers: Vec<Timer>,
-    scheduled: BTreeMap<Timestamp, timers::Scheduled>,
+    scheduled: BTreeMap<ScheduledId, timers::Scheduled>,
 }
 
 impl Team {
@@ -148,12 +148,12 @@ impl Team {
             Action::CreatePasswordLink(link) => self.enable(&link.user)?,
             Action::ChangePeople(people) => self.follow_directory(&people.changes)?,
             Action::UnblockUser(unblocked) => self.unblock(&unblocked.user)?,
-            Action::CreateToken(new) => self.add_token(&new.user, at, *new.token)?,
+            Action::CreateToken(new) => self.add_token(&new.user, TokenId(at), *new.token)?,
             Action::RevokeToken(revoked) => self.token(&revoked.user, revoked.id)?.has_ended = true,
             Action::CreateGrant(new) => {
                 need(self.allows_assistants)?;
-                self.add_token(by, at, *new.token)?;
-                self.set_terms(by, at, &new.consent.terms)?;
+                self.add_token(by, TokenId(at), *new.token)?;
+                self.set_terms(by, TokenId(at), &new.consent.terms)?;
             }
             Action::ChangeGrant(changed) => self.set_terms(by, changed.id, &changed.terms)?,
             Action::CreateChannel(new) => {

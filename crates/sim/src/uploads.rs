@@ -5,7 +5,8 @@ use super::oracle::draw::DrawnFile;
 use fastrand::Rng;
 use lockstep_chat::types::packed::Packed;
 use lockstep_chat::{
-    AddPart, BeginFile, ChannelName, CopyName, File, FileInfo, Found, Query, ReadFilePart, Refusal, SealFile, UserName,
+    AddPart, BeginFile, ChannelName, CopyName, File, FileId, FileInfo, Found, Query, ReadFilePart, Refusal, SealFile,
+    UserName,
 };
 use lockstep_protocol::ids::{Index, Timestamp};
 use std::collections::BTreeMap;
@@ -53,7 +54,7 @@ impl Upload {
 /// All files, including removed ones.
 #[derive(Clone, Debug, Default)]
 pub struct Uploads {
-    all: BTreeMap<Timestamp, Upload>,
+    all: BTreeMap<FileId, Upload>,
     /// Whether the cluster has `Feature::UploadLimits`.
     pub(super) is_limited: bool,
 }
@@ -61,8 +62,8 @@ pub struct Uploads {
 impl Uploads {
     /// Removes the 10 newest uploads that no message took within a day, and the 10 newest that are incomplete too long.
     pub fn expire(&mut self, index: Index, now: Timestamp) {
-        let newest = |age_us: u64, is_chosen: &dyn Fn(&Upload) -> bool| -> Vec<Timestamp> {
-            let late = self.all.iter().rev().filter(|(old, _)| old.0.saturating_add(age_us) <= now.0);
+        let newest = |age_us: u64, is_chosen: &dyn Fn(&Upload) -> bool| -> Vec<FileId> {
+            let late = self.all.iter().rev().filter(|(old, _)| old.0.0.saturating_add(age_us) <= now.0);
             late.filter(|(_, upload)| upload.is_there(index) && is_chosen(upload)).map(|(id, _)| *id).take(10).collect()
         };
         let is_incomplete = |upload: &Upload| upload.bytes_max.is_some() && upload.received(index) < upload.info.bytes;
@@ -76,14 +77,14 @@ impl Uploads {
     }
 
     /// Whether another user has uploaded the file, and no message had it after this entry.
-    pub fn is_foreign_draft(&self, id: Timestamp, user: &UserName, at: Index) -> bool {
+    pub fn is_foreign_draft(&self, id: FileId, user: &UserName, at: Index) -> bool {
         self.all
             .get(&id)
             .is_some_and(|upload| upload.user != *user && upload.message.is_none_or(|message| message > at))
     }
 
     /// Begins an upload. Returns false if the quota does not allow it.
-    pub fn begin(&mut self, (index, id): (Index, Timestamp), user: &UserName, begun: &BeginFile) -> bool {
+    pub fn begin(&mut self, (index, id): (Index, FileId), user: &UserName, begun: &BeginFile) -> bool {
         let BeginFile { channel, info, bytes_max } = begun;
         if self.bytes(index) + u64::from(info.bytes) > *bytes_max {
             return false;
@@ -111,7 +112,7 @@ impl Uploads {
     }
 
     /// Keeps the file `newest`, and as many of its user's latest unattached files as fit into the share.
-    fn keep_share(&mut self, index: Index, newest: Timestamp, share_bytes: u64) {
+    fn keep_share(&mut self, index: Index, newest: FileId, share_bytes: u64) {
         let (user, mut bytes) = (self.all[&newest].user.clone(), 0);
         for (id, upload) in self.all.iter_mut().rev() {
             if upload.user == user && upload.bytes_max.is_some() && upload.message.is_none() && upload.is_there(index) {
@@ -169,7 +170,7 @@ impl Uploads {
         &mut self,
         index: Index,
         (channel, user): (&ChannelName, &UserName),
-        ids: &[Timestamp],
+        ids: &[FileId],
     ) -> Option<Vec<File>> {
         let may = |upload: &&Upload| {
             upload.is_there(index)
@@ -177,7 +178,7 @@ impl Uploads {
                 && upload.message.is_none()
                 && upload.received(index) == upload.info.bytes
         };
-        let info = |id: &Timestamp| Some(File { id: *id, info: self.all.get(id).filter(may)?.info.clone() });
+        let info = |id: &FileId| Some(File { id: *id, info: self.all.get(id).filter(may)?.info.clone() });
         let files = ids.iter().map(info).collect::<Option<Vec<_>>>()?;
         for id in ids {
             self.all.get_mut(id)?.message = Some(index);
@@ -197,7 +198,7 @@ impl Uploads {
     /// The properties of a file, or its part that begins at `offset`. `None` if it is missing or hidden.
     pub fn find(
         &self,
-        id: Timestamp,
+        id: FileId,
         offset: Option<u32>,
         at: Index,
         sees: impl Fn(&ChannelName) -> bool,
@@ -218,7 +219,7 @@ impl Uploads {
         floor: Index,
         access: &Access,
     ) -> bool {
-        let there = |id: &Timestamp| self.all.get(id).filter(|upload| upload.index <= floor);
+        let there = |id: &FileId| self.all.get(id).filter(|upload| upload.index <= floor);
         match refusal {
             Refusal::FileNotFound(id) => there(id).is_none_or(|upload| {
                 let is_unavailable = match query {
@@ -282,14 +283,19 @@ mod tests {
         let (name, kind) = (FileName::new("a.pdf").expect("a name"), MimeType::new("application/pdf").expect("a kind"));
         let info = FileInfo { name, kind, bytes: 2, pixels: None }.into();
         let begun = BeginFile { channel: ChannelName::new("general").expect("a name"), info, bytes_max: 9 };
-        assert!(uploads.begin((Index(1), id), &ada, &begun));
-        assert!(uploads.add(Index(2), &ada, &AddPart { id, offset: 0, part: Packed(vec![1, 2]).into() }, &access));
+        assert!(uploads.begin((Index(1), FileId(id)), &ada, &begun));
+        assert!(uploads.add(
+            Index(2),
+            &ada,
+            &AddPart { id: FileId(id), offset: 0, part: Packed(vec![1, 2]).into() },
+            &access
+        ));
         let explains = |user, query: Option<Query>, floor| {
-            uploads.explain(&Refusal::FileNotFound(id), (user, query.as_ref()), Index(floor), &access)
+            uploads.explain(&Refusal::FileNotFound(FileId(id)), (user, query.as_ref()), Index(floor), &access)
         };
         assert!(explains(&ada, None, 0) && !explains(&ada, None, 1) && explains(&bob, None, 1));
-        assert!(!explains(&bob, Some(Query::File(ReadFile { id })), 2));
-        let part = |offset| Some(Query::FilePart(ReadFilePart { id, offset }));
+        assert!(!explains(&bob, Some(Query::File(ReadFile { id: FileId(id) })), 2));
+        let part = |offset| Some(Query::FilePart(ReadFilePart { id: FileId(id), offset }));
         assert!(explains(&ada, part(0), 1) && !explains(&ada, part(0), 2) && explains(&ada, part(1), 2));
     }
 }

@@ -7,7 +7,7 @@ use crate::cli::common::terminal::{field, join_non_empty, moment, print};
 use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand, ValueEnum};
 use lockstep_api::v1::tokens::TokenList;
-use lockstep_chat::{CreateToken, Label, ReadTokens, RevokeToken, Scope, TokenKind};
+use lockstep_chat::{CreateToken, Label, ReadTokens, RevokeToken, Scope, TokenId, TokenKind};
 use lockstep_gateway::auth::secrets;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
@@ -80,7 +80,8 @@ pub fn token(arguments: &Token) -> Result<ExitCode, CommandError> {
             print(target.json, &page, rows(&page["tokens"], token_line));
         }
         TokenCommand::Revoke { handle, id } => {
-            let token = Timestamp::parse(id).map_err(|reason| CommandError::new(format!("{id}: {reason}")))?;
+            let token =
+                Timestamp::parse(id).map(TokenId).map_err(|reason| CommandError::new(format!("{id}: {reason}")))?;
             target.write(RevokeToken { user: target.user(handle)?, id: token })?;
             print(target.json, &json!({ "id": id, "revoked": true }), [format!("token {id} is revoked")]);
         }

@@ -11,8 +11,8 @@ use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand};
 use data_encoding::HEXLOWER;
 use lockstep_chat::{
-    ChannelName, Concealed, CreateChannel, CreateToken, FindUsers, ReadJoined, SetWebhookSecret, Timestamp, TokenKind,
-    UserFilter, UserName, WebhookSecret, Window,
+    ChannelName, Concealed, CreateChannel, CreateToken, FindUsers, ReadJoined, SetWebhookSecret, Timestamp, TokenId,
+    TokenKind, UserFilter, UserName, WebhookSecret, Window,
 };
 use lockstep_console::output::complain;
 use lockstep_gateway::auth::secrets::{self, TOKEN_PREFIX};
@@ -66,7 +66,9 @@ pub fn run(Webhook { what, target }: &Webhook) -> Result<ExitCode, CommandError>
 }
 
 fn change_secret(target: &Target, change: &SecretChange) -> Result<ExitCode, CommandError> {
-    let id = Timestamp::parse(&change.id).map_err(|reason| CommandError::new(format!("{}: {reason}", change.id)))?;
+    let id = Timestamp::parse(&change.id)
+        .map(TokenId)
+        .map_err(|reason| CommandError::new(format!("{}: {reason}", change.id)))?;
     let drawn = if change.stdin || change.remove { None } else { Some(HEXLOWER.encode(&secrets::random::<32>()?)) };
     let text = if change.stdin { Some(read_secret()?) } else { drawn.clone() };
     let secret = text.map(|text| WebhookSecret::new(text.trim())).transpose()?.map(Concealed);

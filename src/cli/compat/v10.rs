@@ -3,8 +3,7 @@
 use super::v9::import_failure;
 use crate::cli::common::CommandError;
 use crate::cli::data::import::cluster::Cluster;
-use lockstep_actors::gateway::ClientRequest;
-use lockstep_actors::gateway::NodeReport;
+use lockstep_actors::gateway::{ClientRequest, NodeReport};
 use lockstep_chat::{Feature, ReadAddresses};
 use lockstep_protocol::operation::OperationError;
 use lockstep_protocol::operator::OperatorRequest;

@@ -4,7 +4,7 @@ use super::fake::{Fake, ID, READ_RECEIPT, RECEIPT, Server, operation, stored_cha
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
     Channel, ChannelName, Conversation, Details, Found, Label, Outcome, ReadMessage, ReadTokens, Refusal, Token,
-    TokenKind, UserName,
+    TokenId, TokenKind, UserName,
 };
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::tokens::SessionLimits;
@@ -69,7 +69,7 @@ async fn files_keep_their_old_limit_until_the_upgrade_is_finished() {
 async fn a_slack_post_to_a_title_reports_an_outage_as_temporary() {
     let server = Server::start();
     // The use of this token is recorded already, so the gateway writes nothing.
-    let token = Token { used_at: Some(Timestamp(u64::MAX)), ..Token::new(ada(), now(), TokenKind::Browser) };
+    let token = Token { used_at: Some(Timestamp(u64::MAX)), ..Token::new(ada(), TokenId(now()), TokenKind::Browser) };
     let channel = Channel { name: ChannelName::new(PRIVATE).expect("a name"), ..stored_channel() };
     let details = Details { title: Some(Label::new("plans").expect("a title")), ..Details::default() };
     let joined = Conversation { channel, details, members: Vec::new(), newest: None, read: None, mentions: 0 };

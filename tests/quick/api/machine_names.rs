@@ -4,7 +4,7 @@ use super::cluster::{report, view_7};
 use super::fake::{Reply, Server};
 use lockstep_actors::gateway::{GatewayContact, Upkeep};
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{Label, Scope, Token, TokenKind, UserName};
+use lockstep_chat::{Label, Scope, Token, TokenId, TokenKind, UserName};
 use lockstep_protocol::ids::{Address, Incarnation, NodeId, Peer, Voter};
 use lockstep_protocol::status::Role;
 use serde_json::{Value, json};
@@ -21,7 +21,7 @@ fn first_machine(kind: TokenKind) -> Server {
         ("LOCKSTEP__GATEWAY__ALLOWED_ORIGINS", WIKI),
     ]);
     *server.fake.is_closed.lock().expect("a flag") = true;
-    let token = Token::new(UserName::new("ada").expect("a name"), now(), kind);
+    let token = Token::new(UserName::new("ada").expect("a name"), TokenId(now()), kind);
     *server.fake.token.lock().expect("token") = Some(token);
     let contact = |number| GatewayContact {
         name: format!("gateway-{number}"),

@@ -4,7 +4,7 @@ use super::fake::{READ_RECEIPT, Reply, Server};
 use futures_util::FutureExt;
 use futures_util::future::join_all;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{Found, Proof, Refusal, Token, TokenKind, UserName};
+use lockstep_chat::{Found, Proof, Refusal, Token, TokenId, TokenKind, UserName};
 use lockstep_gateway::limits::arrivals::Joined;
 use lockstep_gateway::limits::key::ClientKey;
 use lockstep_gateway::limits::read_permits::ReadPermit;
@@ -27,7 +27,7 @@ fn user(name: &str) -> UserName {
 }
 
 fn token() -> Token {
-    Token { used_at: Some(now()), ..Token::new(user("ada"), now(), TokenKind::Browser) }
+    Token { used_at: Some(now()), ..Token::new(user("ada"), TokenId(now()), TokenKind::Browser) }
 }
 
 /// A gateway that hears its primary. Each token is ada's.

@@ -6,7 +6,7 @@ use argon2::{Argon2, PasswordHasher};
 use awc::ws::{Frame, Message};
 use futures_util::{SinkExt, StreamExt};
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{Found, Label, Password, Scope, Token, TokenKind, UserName};
+use lockstep_chat::{Found, Label, Password, Scope, Token, TokenId, TokenKind, UserName};
 use lockstep_gateway::auth::passwords::{Attempt, Passwords, Verdict};
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::limits::logins::{LoginKey, LoginThrottle};
@@ -26,7 +26,10 @@ fn ada() -> UserName {
 }
 
 fn token(kind: TokenKind, age_us: u64, idle_us: u64) -> Token {
-    Token { used_at: Some(Timestamp(now().0 - idle_us)), ..Token::new(ada(), Timestamp(now().0 - age_us), kind) }
+    Token {
+        used_at: Some(Timestamp(now().0 - idle_us)),
+        ..Token::new(ada(), TokenId(Timestamp(now().0 - age_us)), kind)
+    }
 }
 
 fn store(server: &Server, token: Token) {
@@ -112,7 +115,7 @@ async fn follow_to_the_end(path: &str, left_us: u64) -> bool {
         Some(format!("{:?}", frames.expect("the socket ends")))
     };
     let Some(heard) = heard else { return false };
-    assert!(heard.contains("signed_out") && now().0 >= session.id.0 + 365 * DAY_US, "{path}: {heard}");
+    assert!(heard.contains("signed_out") && now().0 >= session.id.0.0 + 365 * DAY_US, "{path}: {heard}");
     true
 }
 
@@ -135,7 +138,7 @@ async fn a_link_ends_after_a_week_although_ids_are_ahead() {
     let server = Server::start();
     let secret = secrets::generate_link_secret().expect("a secret");
     assert!(secrets::link_created_at(&secret).is_some_and(|at| at <= now() && now().0 - at.0 < HOUR_US));
-    store(&server, Token::new(ada(), Timestamp(now().0 + 60 * DAY_US), TokenKind::Link));
+    store(&server, Token::new(ada(), TokenId(Timestamp(now().0 + 60 * DAY_US)), TokenKind::Link));
     let without_time = secrets::generate_token().expect("a secret");
     let old = format!("{without_time}{:016x}", now().0 - 8 * DAY_US);
     // A usable link gets as far as the check of the password.

@@ -11,17 +11,17 @@ use lockstep_gateway::http::headers;
 use lockstep_gateway::service::{ClientService, own_bot};
 
 /// Version 12 takes each firing of an ended instance for a late copy.
-pub(crate) async fn report(service: &ClientService, sent: ReportAlertFrom) -> Result<AlertId, ApiError> {
+pub(crate) async fn report(service: &ClientService, sent: ReportAlertFrom) -> Result<Option<AlertId>, ApiError> {
     let caller = own_bot::caller();
-    if let Some(done) = if_supported(service.write_by(&caller, sent.clone()).await)? {
-        return Ok(AlertId(done.at));
+    if let Some(alert) = if_supported(service.write_by(&caller, sent.clone()).await)? {
+        return Ok(alert);
     }
 
     let ReportAlertFrom { mut report, roster } = sent;
     if roster.is_cut && report.signal == AlertSignal::Resolve {
         report.signal = AlertSignal::Ping;
     }
-    Ok(AlertId(service.write_by(&caller, ReportAlert { report }).await?.at))
+    Ok(service.write_by(&caller, ReportAlert { report }).await?)
 }
 
 /// For the holder of a ring's token. Version 12 acknowledges one alert at a time.

@@ -6,7 +6,7 @@ use crate::rings::situation::{Asker, Situation, note, note_delivery, read_rings}
 use actix_web::web;
 use futures_util::stream::{self, LocalBoxStream};
 use futures_util::{FutureExt, StreamExt};
-use lockstep_chat::{ChannelName, DeviceNews, PersonalList, Proof, RingDelivery, RingWay, Timestamp, UserName};
+use lockstep_chat::{ChannelName, DeviceNews, PersonalList, Proof, RingDelivery, RingDeviceId, RingWay, UserName};
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::events::{StreamItem, Subscription, Wanted};
 use lockstep_gateway::limits::key::ClientKey;
@@ -183,7 +183,7 @@ impl Listener {
 }
 
 /// A ring does not wait for this write.
-fn note_later(api: &web::Data<ClientApi>, user: &UserName, device: Timestamp, news: DeviceNews) {
+fn note_later(api: &web::Data<ClientApi>, user: &UserName, device: RingDeviceId, news: DeviceNews) {
     let shared = api.clone();
     let owner = user.clone();
     api.spawn_for(ClientKey::User(user.clone()), async move { note(&shared, &owner, device, news).await });

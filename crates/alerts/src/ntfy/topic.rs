@@ -8,7 +8,7 @@ use crate::rings::situation::Situation;
 use crate::rings::token::Target;
 use crate::rings::words::Words;
 use lockstep_actors::wall_clock;
-use lockstep_chat::{AlertId, AlertRing, RingWay, Rings, Timestamp};
+use lockstep_chat::{AlertId, AlertRing, RingDeviceId, RingWay, Rings, Timestamp};
 use lockstep_gateway::languages::Language;
 use serde_json::{Value, json};
 use std::time::Instant;
@@ -19,7 +19,7 @@ const QUIET: u8 = 2;
 
 pub(super) struct Topic {
     name: String,
-    pub device: Timestamp,
+    pub device: RingDeviceId,
     /// For alerts, and for tests.
     pacers: [Pacer; 2],
     /// The time of the newest ring that this topic has sent.
@@ -29,12 +29,12 @@ pub(super) struct Topic {
 }
 
 impl Topic {
-    pub(super) fn new(name: String, device: Timestamp) -> Self {
+    pub(super) fn new(name: String, device: RingDeviceId) -> Self {
         Self { name, device, pacers: [false, true].map(Pacer::new), rang_at: None, sent: None }
     }
 
     fn id(&self, kind: char, sequence: &str) -> String {
-        format!("{kind}{:016x}{sequence}", self.device.0)
+        format!("{kind}{:016x}{sequence}", self.device.0.0)
     }
 
     /// The alert and the turn in the id of one of this topic's rings.
@@ -136,7 +136,7 @@ mod tests {
 
     fn poll(since: &str, ringing: Vec<AlertRing>) -> Vec<Value> {
         let situation = situation(ringing);
-        let mut topic = Topic::new("topic".into(), DEVICE);
+        let mut topic = Topic::new("topic".into(), RingDeviceId(DEVICE));
         topic.resume(since, &situation.rings);
         topic.messages("", &ENGLISH, &situation, Instant::now())
     }
@@ -160,7 +160,7 @@ mod tests {
     #[test]
     fn each_step_sounds_anew_and_the_stop_clears_them_all() {
         let now = Instant::now();
-        let mut topic = Topic::new("topic".into(), DEVICE);
+        let mut topic = Topic::new("topic".into(), RingDeviceId(DEVICE));
         let mut at = |now, ringing| topic.messages("", &ENGLISH, &situation(ringing), now);
         let second = AlertRing { id: Timestamp(2), turn: 2, ..ring(1) };
 

@@ -2,7 +2,7 @@
 
 use super::words::Words;
 use crate::proposals::secret_text;
-use lockstep_chat::{AlertId, OnCallSettings, Timestamp};
+use lockstep_chat::{AlertId, OnCallSettings, RingDeviceId};
 use lockstep_outgoing::http::{Client, Method, Response};
 use lockstep_outgoing::{Next, OutgoingError, Step};
 use lockstep_parse::json_guard;
@@ -31,7 +31,7 @@ pub(super) struct Pushover<'a> {
 }
 
 /// A stop by tag also works after a crash has lost the receipt.
-pub(super) fn tag(device: Timestamp, alert: AlertId) -> String {
+pub(super) fn tag(device: RingDeviceId, alert: AlertId) -> String {
     format!("d{}a{}", device.0, alert.0.0)
 }
 

@@ -5,8 +5,8 @@ use crate::compat::v12;
 use crate::proposals::{is_stale, team_now};
 use lockstep_chat::{
     By, Caller, DeviceNews, EmailAddress, Label, NoteOnCall, OnCallNote, OnCallSetup, Pager, PagerBy, Proof,
-    ReadAccess, ReadMailTextHidden, ReadOnCallSetup, ReadPagers, ReadRings, ReadTeam, RingDelivery, RingDevice, Rings,
-    Timestamp, UserName,
+    ReadAccess, ReadMailTextHidden, ReadOnCallSetup, ReadPagers, ReadRings, ReadTeam, RingDelivery, RingDevice,
+    RingDeviceId, Rings, UserName,
 };
 use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_gateway::state::ClientApi;
@@ -93,7 +93,7 @@ impl Situation {
         })
     }
 
-    pub(crate) fn device(&self, id: Timestamp) -> Option<&RingDevice> {
+    pub(crate) fn device(&self, id: RingDeviceId) -> Option<&RingDevice> {
         self.pager.devices.iter().find(|device| device.id == id && !device.is_gone)
     }
 
@@ -112,7 +112,7 @@ async fn write_note(api: &ClientApi, note: OnCallNote) -> Result<(), ServiceErro
 }
 
 /// A lost note loses no ring, so it is not repeated.
-pub(crate) async fn note(api: &ClientApi, user: &UserName, device: Timestamp, news: DeviceNews) {
+pub(crate) async fn note(api: &ClientApi, user: &UserName, device: RingDeviceId, news: DeviceNews) {
     let write =
         async |news| write_note(api, OnCallNote::Device { user: user.clone(), device, at: team_now(api), news }).await;
     if let Err(failure) = v12::note_device(news, write).await {

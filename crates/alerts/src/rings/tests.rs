@@ -8,7 +8,7 @@ use super::token::{RingToken, Target};
 use super::words::Words;
 use lockstep_chat::{
     Alert, AlertCard, AlertId, AlertRing, ChannelName, DeviceAddress, Label, OnCallSetup, Packed, Pager, RingDevice,
-    RingWay, Rings, ShownMember, TeamId, Timestamp, UserName,
+    RingDeviceId, RingWay, Rings, ShownMember, TeamId, Timestamp, UserName,
 };
 use lockstep_gateway::languages::ENGLISH;
 use lockstep_outgoing::{Next, OutgoingError, Step};
@@ -38,7 +38,7 @@ fn setup(key: u8) -> OnCallSetup {
 /// A person with one device at the built-in ntfy.
 pub(crate) fn situation(ringing: Vec<AlertRing>) -> Situation {
     let device = RingDevice {
-        id: DEVICE,
+        id: RingDeviceId(DEVICE),
         name: Label::new("Phone").expect("a label"),
         address: DeviceAddress::Ntfy { topic: Packed(b"topic".to_vec()) },
         tested_at: None,
@@ -156,7 +156,7 @@ fn a_token_opens_only_whole_and_with_its_own_key() {
 
 #[test]
 fn outside_services_get_no_hidden_text() {
-    let built_in = Target { way: RingWay::Ntfy, device: Some(DEVICE) };
+    let built_in = Target { way: RingWay::Ntfy, device: Some(RingDeviceId(DEVICE)) };
     let tells = |hides_push_text, hides_mail_text| {
         let situation = Situation { hides_push_text, hides_mail_text, ..situation(vec![ring(1)]) };
         [built_in, Target { way: RingWay::Webhook, device: None }, MAIL].map(|target| {
@@ -190,7 +190,7 @@ fn a_topic_lies_directly_below_an_allowed_server() {
 
 #[test]
 fn a_removed_pushover_device_gets_its_stop_and_no_further_ring() {
-    let lane = Lane::new(Target { way: RingWay::Pushover, device: Some(DEVICE) }, false, &ringing(&[1]));
+    let lane = Lane::new(Target { way: RingWay::Pushover, device: Some(RingDeviceId(DEVICE)) }, false, &ringing(&[1]));
     assert_eq!(lane.next_move(&situation(vec![ring(1)])), None);
 
     let removed = Situation { pager: Pager::default(), ..situation(vec![ring(2), ring(1)]) };

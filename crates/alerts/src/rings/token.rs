@@ -4,8 +4,8 @@ use super::situation::{Asker, read_rings};
 use crate::compat::v12;
 use data_encoding::HEXLOWER;
 use lockstep_chat::{
-    ALERTS_PAGE_MAX, ActOnAlert, AlertAct, AlertId, AlertRing, AlertsAnswer, AnswerKind, OnCallSetup, Proof, RingWay,
-    Rings, Timestamp, UserName,
+    ALERTS_PAGE_MAX, ActOnAlert, AlertAct, AlertId, AlertRing, AlertsAnswer, AnswerKind, OnCallSetup, Proof,
+    RingDeviceId, RingWay, Rings, Timestamp, UserName,
 };
 use lockstep_gateway::auth::mail_keys::MailKeys;
 use lockstep_gateway::error::ApiError;
@@ -17,7 +17,7 @@ use lockstep_protocol::ids::Index;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Target {
     pub way: RingWay,
-    pub device: Option<Timestamp>,
+    pub device: Option<RingDeviceId>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

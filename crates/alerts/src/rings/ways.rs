@@ -8,7 +8,7 @@ use super::situation::Situation;
 use super::token::Target;
 use super::words::Words;
 use crate::proposals::{secret_text, team_now};
-use lockstep_chat::{AlertRing, DeviceAddress, Packed, RingWay, Subscribed, Timestamp};
+use lockstep_chat::{AlertRing, DeviceAddress, Packed, RingDeviceId, RingWay, Subscribed};
 use lockstep_gateway::job::lease::Lease;
 use lockstep_gateway::languages::Language;
 use lockstep_gateway::limits::semaphore::KeyedSemaphore;
@@ -127,7 +127,7 @@ impl<'a> Ways<'a> {
 
     async fn ring_pushover(
         &self,
-        (device, key): (Timestamp, &Packed),
+        (device, key): (RingDeviceId, &Packed),
         delivery: Delivery<'_>,
     ) -> Result<String, OutgoingError> {
         let Delivery { situation, ring, words, .. } = delivery;

@@ -80,7 +80,7 @@ impl<'a> Intake<'a> {
     }
 
     /// Like `report`. The source's row shows an error of the sender.
-    pub(super) async fn take(&self, notice: Result<Notice, ApiError>) -> Result<AlertId, ApiError> {
+    pub(super) async fn take(&self, notice: Result<Notice, ApiError>) -> Result<Option<AlertId>, ApiError> {
         let reported = match notice {
             Ok(notice) => self.report(notice).await,
             Err(error) => Err(error),
@@ -92,17 +92,19 @@ impl<'a> Intake<'a> {
         }
     }
 
-    /// Returns the alert's id, or 0 if the notice concerns none. It retries, because Grafana does not.
-    pub(crate) async fn report(&self, notice: Notice) -> Result<AlertId, ApiError> {
+    /// Returns the alert that the notice concerns. It retries, because Grafana does not.
+    pub(crate) async fn report(&self, notice: Notice) -> Result<Option<AlertId>, ApiError> {
         let read = async || Self::read(self.api, SourceBy::Id(self.source.id)).await;
         write_past_changes(self, read, async |intake: &Self| intake.write(&notice).await).await
     }
 
-    async fn write(&self, notice: &Notice) -> Result<AlertId, ApiError> {
+    async fn write(&self, notice: &Notice) -> Result<Option<AlertId>, ApiError> {
         let duty = duty_of(self.api, &self.team).await;
         let mut roster = Box::new(notice.roster.clone());
-        for member in roster.firing.iter_mut().filter(|member| member.starts_at.0 > duty.now.0 + AHEAD_US_MAX) {
-            member.starts_at = Timestamp(0);
+        for member in
+            roster.firing.iter_mut().filter(|member| member.starts_at > Some(Timestamp(duty.now.0 + AHEAD_US_MAX)))
+        {
+            member.starts_at = None;
         }
 
         let report = SourceReport {

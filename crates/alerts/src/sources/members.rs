@@ -26,10 +26,10 @@ pub(super) struct Listing<'a> {
     pub common: Vec<(String, String)>,
 }
 
-/// 0 for Go's zero time. Alertmanager's twins can differ below a millisecond.
-fn time_of(value: &Value) -> Timestamp {
-    let time = text(value).and_then(|text| instants::of_field("time", text).ok()).unwrap_or_default();
-    Timestamp(time.0 - time.0 % 1_000)
+/// `None` for Go's zero time. Alertmanager's twins can differ below a millisecond.
+fn time_of(value: &Value) -> Option<Timestamp> {
+    let time = instants::of_field("time", text(value)?).ok()?;
+    Some(Timestamp(time.0 - time.0 % 1_000)).filter(|time| time.0 > 0)
 }
 
 fn labels_of(alert: &Value) -> Vec<(String, String)> {

@@ -187,8 +187,8 @@ async fn ping(
     Ok(accepted("PONG - Heartbeat received", &fresh_key()))
 }
 
-pub(super) fn request_id(action: Action, alert: AlertId) -> String {
-    format!("{}-{}", action as usize, alert.0.0)
+pub(super) fn request_id(action: Action, alert: Option<AlertId>) -> String {
+    format!("{}-{}", action as usize, alert.unwrap_or_default().0.0)
 }
 
 pub(super) fn result_of(request_id: &str) -> Option<Value> {

@@ -117,10 +117,11 @@ fn opsgenie_names_an_alert_by_its_alias_or_by_the_id_of_a_poll() {
 
     let poll = |alert| opsgenie::result_of(&opsgenie::request_id(Action::Create, alert)).expect("a result");
     let alert = AlertId(Timestamp(1_700_000_000_000_001));
-    let close = opsgenie::notice(Action::Close, poll(alert)["alertId"].as_str().expect("an id"), "", &Value::Null);
+    let close =
+        opsgenie::notice(Action::Close, poll(Some(alert))["alertId"].as_str().expect("an id"), "", &Value::Null);
     assert_eq!(close, Ok(Notice::new("", AlertSignal::ById { alert, resolves: true })));
-    assert_eq!(poll(AlertId::default())["isSuccess"].as_bool(), Some(false));
-    assert_eq!(poll(AlertId(Timestamp(u64::MAX)))["action"], "Create");
+    assert_eq!(poll(None)["isSuccess"].as_bool(), Some(false));
+    assert_eq!(poll(Some(AlertId(Timestamp(u64::MAX))))["action"], "Create");
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Cluster version 9, of release 0.2.0.
 
-use lockstep_chat::{During, MessagePage, Page, Period, ReadThumbnail, SMALL_FILE_BYTES_MAX, Term, TypedRead};
+use lockstep_chat::{During, FileId, MessagePage, Page, Period, ReadThumbnail, SMALL_FILE_BYTES_MAX, Term, TypedRead};
 use lockstep_gateway::compat::{Unsupported, if_supported};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint};
 use lockstep_gateway::error::ApiError;
@@ -14,7 +14,7 @@ const TIMEOUT: Duration = Duration::from_secs(1);
 /// Version 9 takes only small files.
 pub(crate) async fn file_bytes_max(api: &ClientApi) -> u32 {
     // Thumbnails and large files need the same cluster version, and the version is checked before rights and ids.
-    let probe = api.service.fetch(ReadThumbnail { id: Timestamp(0) });
+    let probe = api.service.fetch(ReadThumbnail { id: FileId(Timestamp(0)) });
     match tokio::time::timeout(TIMEOUT, probe).await {
         Ok(Err(failure)) if failure.is_upgrade_unfinished() => {
             api.file_limits.get().max_file_bytes.min(SMALL_FILE_BYTES_MAX)

@@ -69,7 +69,7 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
         let mut json = Self::default();
         match change {
             AccountChange::TokenCreated { id, kind, .. } => {
-                json.token = Some(Id(*id));
+                json.token = Some(Id(id.0));
                 match kind {
                     TokenKind::Program { name, .. } | TokenKind::Assistant(name) => json.name = Some(name.as_str()),
                     TokenKind::Webhook { channel } => json.channel = Some(channel.as_str()),
@@ -77,7 +77,7 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
                 }
             }
             AccountChange::TokenRevoked { id, .. } | AccountChange::WebhookSecretSet { id, .. } => {
-                json.token = Some(Id(*id))
+                json.token = Some(Id(id.0))
             }
             AccountChange::MessageDeleted { id, .. } | AccountChange::FileRemoved { id, .. } => {
                 json.message = Some(Id(*id))
@@ -89,7 +89,7 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
                 json.retention_days = Some(retention_us.map(|us| us / DAY_US));
             }
             AccountChange::Reported(Act::SignIn { id, address, .. }) => {
-                json.token = Some(Id(*id));
+                json.token = Some(Id(id.0));
                 json.address = Some(address.as_str());
             }
             AccountChange::Reported(Act::SignInPause { address, .. }) => json.address = Some(address.as_str()),

@@ -1,11 +1,12 @@
 //! The bookmarks of a conversation.
 
 use actix_web::http::{Method, StatusCode};
-use lockstep_chat::{BookmarkChange, BookmarkUrl, ChangeBookmarks, ChannelName, Invalid, Label, ReadBookmarks};
+use lockstep_chat::{
+    BookmarkChange, BookmarkId, BookmarkUrl, ChangeBookmarks, ChannelName, Invalid, Label, ReadBookmarks,
+};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
 use lockstep_gateway::error::Code;
 use lockstep_gateway::json::Id;
-use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -57,7 +58,7 @@ impl Endpoint for List {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let all = context.read(ReadBookmarks { channel: self.channel }).await?;
         let shown =
-            all.iter().map(|one| BookmarkJson { id: Id(one.id), title: one.title.as_str(), url: one.url.as_str() });
+            all.iter().map(|one| BookmarkJson { id: Id(one.id.0), title: one.title.as_str(), url: one.url.as_str() });
         Reply::of(&BookmarkList { bookmarks: shown.collect() })
     }
 }
@@ -103,7 +104,7 @@ parameters! {
         /// The channel's name.
         channel: ChannelName,
         /// The bookmark's id.
-        id: Timestamp,
+        id: BookmarkId,
     }
 }
 
@@ -129,7 +130,7 @@ impl Endpoint for Edit {
         let change = BookmarkChange::Edit { id: self.id, title, url }.into();
 
         context.write(ChangeBookmarks { channel: self.channel, change }).await?;
-        Reply::of(&ChangedBookmark { id: Id(self.id) })
+        Reply::of(&ChangedBookmark { id: Id(self.id.0) })
     }
 }
 
@@ -139,7 +140,7 @@ parameters! {
         /// The channel's name.
         channel: ChannelName,
         /// The bookmark's id.
-        id: Timestamp,
+        id: BookmarkId,
     }
 }
 
@@ -152,6 +153,6 @@ impl Endpoint for Remove {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let change = BookmarkChange::Remove(self.id).into();
         context.write(ChangeBookmarks { channel: self.channel, change }).await?;
-        Reply::of(&ChangedBookmark { id: Id(self.id) })
+        Reply::of(&ChangedBookmark { id: Id(self.id.0) })
     }
 }

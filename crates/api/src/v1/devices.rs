@@ -3,7 +3,8 @@
 use actix_web::http::{Method, StatusCode};
 use data_encoding::BASE64URL_NOPAD;
 use lockstep_chat::{
-    AddDevice, Device, Invalid, Label, Packed, PushUrl, ReadAccess, ReadDevices, ReadLanguage, RemoveDevice, Subscribed,
+    AddDevice, Device, Invalid, Label, Packed, PushDeviceId, PushUrl, ReadAccess, ReadDevices, ReadLanguage,
+    RemoveDevice, Subscribed,
 };
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
@@ -11,7 +12,6 @@ use lockstep_gateway::json::{Id, Instant};
 use lockstep_gateway::outgoing::push::{Notification, host_of, subscription};
 use lockstep_outgoing::{Next, OutgoingError};
 use lockstep_parse::names;
-use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use utoipa::ToSchema;
@@ -29,13 +29,13 @@ parameters! {
     /// Ends the pushes to a device.
     pub(super) struct Remove {
         /// The device's id.
-        id: Timestamp,
+        id: PushDeviceId,
     }
 
     /// Sends a push to a device now, and says which step failed.
     pub(super) struct Test {
         /// The device's id.
-        id: Timestamp,
+        id: PushDeviceId,
     }
 }
 
@@ -68,7 +68,7 @@ pub(super) struct DeviceJson {
 
 impl From<&Device> for DeviceJson {
     fn from(Device { id, subscribed }: &Device) -> Self {
-        Self { id: Id(*id), name: subscribed.name.to_string(), service: host_of(subscribed), added_at: Instant(*id) }
+        Self { id: Id(id.0), name: subscribed.name.to_string(), service: host_of(subscribed), added_at: Instant(id.0) }
     }
 }
 
@@ -165,7 +165,7 @@ impl Endpoint for Add {
         // The same device keeps its id, and so the pushes that wait for it.
         let id = match known.iter().find(|device| device.subscribed == subscribed) {
             Some(device) => device.id,
-            None => context.write(AddDevice { subscribed: subscribed.clone().into() }).await?.at,
+            None => PushDeviceId(context.write(AddDevice { subscribed: subscribed.clone().into() }).await?.at),
         };
         Reply::of(&DeviceJson::from(&Device { id, subscribed }))
     }
@@ -183,7 +183,7 @@ impl Endpoint for Remove {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         context.write(RemoveDevice { user: context.me()?, id: self.id }).await?;
-        Reply::of(&RemovedDevice { id: Id(self.id) })
+        Reply::of(&RemovedDevice { id: Id(self.id.0) })
     }
 }
 

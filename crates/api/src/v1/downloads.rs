@@ -10,7 +10,7 @@ use actix_web::{HttpRequest, HttpResponse, HttpResponseBuilder};
 use bytes::Bytes;
 use futures_util::Stream;
 use futures_util::stream::try_unfold;
-use lockstep_chat::{FileInfo, Invalid, PART_BYTES_MAX, PIECE_BYTES, ReadFile, Refusal};
+use lockstep_chat::{FileId, FileInfo, Invalid, PART_BYTES_MAX, PIECE_BYTES, ReadFile, Refusal};
 use lockstep_gateway::endpoint::document::Schemas;
 use lockstep_gateway::endpoint::reply::{Answer, RawAnswer};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Http, Reply, Rights, Spec, parameters};
@@ -19,7 +19,6 @@ use lockstep_gateway::http::byte_range;
 use lockstep_gateway::service::files::StoredFile;
 use lockstep_net::acceptor;
 use lockstep_parse::file_type::{IMAGES, served_type, served_types};
-use lockstep_protocol::ids::Timestamp;
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use std::io;
 use std::ops::Range;
@@ -43,7 +42,7 @@ parameters! {
     /// Reads the content of a file. The answer has an `ETag`, for `If-None-Match` and `If-Range`. `Range` selects one range of bytes.
     pub(super) struct Download {
         /// The file's id.
-        id: Timestamp,
+        id: FileId,
     }
 }
 
@@ -73,7 +72,7 @@ parameters! {
     /// Reads a PDF file for the browser's own viewer. It differs from the download only in its headers.
     pub(super) struct ShowPdf {
         /// The file's id. Its type is `application/pdf`, or its name ends with `.pdf`.
-        id: Timestamp,
+        id: FileId,
     }
 }
 
@@ -113,7 +112,7 @@ impl Endpoint for ShowPdf {
 }
 
 /// The properties of a file that the caller may read.
-pub(super) async fn complete_file(context: &Context<'_>, id: Timestamp) -> Result<FileInfo, ApiError> {
+pub(super) async fn complete_file(context: &Context<'_>, id: FileId) -> Result<FileInfo, ApiError> {
     let state = context.read(ReadFile { id }).await?;
     if state.received < state.file.info.bytes {
         return Err(Refusal::FileIncomplete(id).into());
@@ -125,7 +124,7 @@ pub(super) async fn complete_file(context: &Context<'_>, id: Timestamp) -> Resul
 pub(super) async fn content(
     context: &Context<'_>,
     request: &HttpRequest,
-    id: Timestamp,
+    id: FileId,
     info: &FileInfo,
 ) -> Result<HttpResponse, ApiError> {
     let tag = EntityTag::new_strong(id.to_string());

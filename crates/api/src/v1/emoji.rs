@@ -4,8 +4,9 @@ use super::pictures::{self, PictureBytes, SmallPicture, Version};
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{ChangeEmoji, CustomEmoji, Emoji, EmojiChange, ReadEmoji, ReadEmojiPicture, Refusal, UserName};
 use lockstep_gateway::endpoint::parameters::Value;
-use lockstep_gateway::endpoint::values;
-use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
+use lockstep_gateway::endpoint::{
+    Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters, values,
+};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::emoji::picture_path;
 use lockstep_parse::names;

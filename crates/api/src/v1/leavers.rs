@@ -60,7 +60,7 @@ impl<'a> From<&'a KnownSecret> for SecretJson<'a> {
             TokenKind::Link | TokenKind::Browser | TokenKind::Assistant(_) => ("token", None, None),
         };
         let used_at = token.used_at.map(Instant);
-        Self { kind, user: token.user.as_str(), id: Id(token.id), name, channel, used_at, certain: *is_certain }
+        Self { kind, user: token.user.as_str(), id: Id(token.id.0), name, channel, used_at, certain: *is_certain }
     }
 }
 

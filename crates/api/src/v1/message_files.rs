@@ -6,7 +6,7 @@ use super::downloads::complete_file;
 use super::messages::WrittenJson;
 use super::uploads::{self, Rest, UploadedFile};
 use actix_web::http::{Method, StatusCode};
-use lockstep_chat::{AddThumbnail, ChannelName, File, Refusal, RemoveFile};
+use lockstep_chat::{AddThumbnail, ChannelName, File, FileId, Refusal, RemoveFile};
 use lockstep_gateway::actions::messages::may_edit;
 use lockstep_gateway::endpoint::spec::MESSAGE_BYTES;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Http, JsonBody, Reply, Rights, Spec, parameters};
@@ -22,7 +22,7 @@ parameters! {
     /// Copies a file with its thumbnail, for a later message. The copy counts as your upload, and outlasts its source.
     pub(super) struct CopyFile {
         /// The file's id.
-        id: Timestamp,
+        id: FileId,
     }
 
     /// Removes one file from a message for good, which counts as an edit. Only the author and admins may.
@@ -30,7 +30,7 @@ parameters! {
         /// The message's id.
         id: Timestamp,
         /// The file's id.
-        file: Timestamp,
+        file: FileId,
     }
 }
 
@@ -44,7 +44,7 @@ impl JsonBody for NewFileCopy {
     const EXAMPLE: &str = r#"{"channel": "general"}"#;
 }
 
-async fn copy_bytes(context: &Context<'_>, id: Timestamp, channel: ChannelName) -> Result<File, ApiError> {
+async fn copy_bytes(context: &Context<'_>, id: FileId, channel: ChannelName) -> Result<File, ApiError> {
     let info = complete_file(context, id).await?;
     uploads::check_size(context, info.bytes)?;
 
@@ -55,7 +55,7 @@ async fn copy_bytes(context: &Context<'_>, id: Timestamp, channel: ChannelName) 
     uploads::store(context, channel, info, first, rest).await
 }
 
-async fn copy_thumbnail(context: &Context<'_>, source: Timestamp, id: Timestamp) -> Result<(), ApiError> {
+async fn copy_thumbnail(context: &Context<'_>, source: FileId, id: FileId) -> Result<(), ApiError> {
     let image = context.thumbnail(source).await?;
     if !image.is_empty() {
         let bytes_max = context.api.file_limits.get().max_bytes;

@@ -8,15 +8,13 @@ use actix_web::http::Method;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
     AccountAttributes, By, ChangeEmail, EmailChange, Invalid, Password, PeopleRefusal, Proof, ReadAccess, SetPassword,
-    SetPasswordKeepingDevices, TokenKind, UsePasswordLink, UserName,
+    SetPasswordKeepingDevices, TokenId, TokenKind, UsePasswordLink, UserName,
 };
-use lockstep_gateway::actions::passwords::check_for_session;
-use lockstep_gateway::actions::passwords::stored;
+use lockstep_gateway::actions::passwords::{check_for_session, stored};
 use lockstep_gateway::auth::{mail_keys, secrets};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Http, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::http::caller;
-use lockstep_gateway::http::headers;
+use lockstep_gateway::http::{caller, headers};
 use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -151,7 +149,7 @@ pub(super) async fn user_of_link(context: &Context<'_>, secret: &str) -> Result<
             error if error.is_unauthenticated() => ApiError::DeadLink,
             error => error,
         })?;
-    token.id = secrets::link_created_at(secret).unwrap_or(token.id);
+    token.id = secrets::link_created_at(secret).map_or(token.id, TokenId);
     let is_usable = token.kind == TokenKind::Link && !token.is_expired(now());
     if is_usable { Ok(token.user) } else { Err(ApiError::DeadLink) }
 }

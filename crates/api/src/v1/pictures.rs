@@ -5,18 +5,16 @@ use super::uploads::bytes_body;
 use actix_web::HttpResponse;
 use actix_web::http::Method;
 use actix_web::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY};
-use lockstep_chat::{Invalid, PICTURE_BYTES_MAX, Picture, ReadPicture, SetPicture, UserName};
+use lockstep_chat::{Invalid, PICTURE_BYTES_MAX, Picture, PictureId, ReadPicture, SetPicture, UserName};
 use lockstep_gateway::endpoint::bodies::{Source, http_only};
 use lockstep_gateway::endpoint::document::Schemas;
 use lockstep_gateway::endpoint::parameters::Value;
 use lockstep_gateway::endpoint::reply::{Answer, RawAnswer};
-use lockstep_gateway::endpoint::values;
-use lockstep_gateway::endpoint::{Answered, Body, Context, Endpoint, Reply, Rights, Spec, parameters};
+use lockstep_gateway::endpoint::{Answered, Body, Context, Endpoint, Reply, Rights, Spec, parameters, values};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::accounts::picture_path;
 use lockstep_parse::file_type::{BYTES, IMAGES, kind_of};
 use lockstep_parse::media_type::MediaType;
-use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::packed::Packed;
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -93,7 +91,7 @@ parameters! {
     /// Reads a profile picture. Its content never changes, so clients may keep it.
     pub(super) struct GetPicture {
         /// The picture's id.
-        id: Timestamp,
+        id: PictureId,
     }
 }
 
@@ -114,7 +112,7 @@ impl Endpoint for Set {
     async fn handle(self, context: &Context<'_>, SmallPicture(picture): SmallPicture) -> Answered<Self> {
         let user = context.me()?;
         let done = context.write(SetPicture { user: user.clone(), picture: Some(picture.into()) }).await?;
-        Reply::of(&ChangedPicture { handle: user.as_str(), picture: Some(picture_path(done.at)) })
+        Reply::of(&ChangedPicture { handle: user.as_str(), picture: Some(picture_path(PictureId(done.at))) })
     }
 }
 

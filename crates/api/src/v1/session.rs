@@ -12,7 +12,7 @@ use actix_web::HttpRequest;
 use actix_web::http::Method;
 use lockstep_chat::{
     Access, ChangePager, CreateToken, DeviceAddress, Invalid, Label, PagerBy, PagerChange, Password, Proof, ReadAccess,
-    ReadHasOnCall, ReadPagers, ReadSignIn, ReadTeamName, RevokeToken, SignInRules, TokenKind, UserName,
+    ReadHasOnCall, ReadPagers, ReadSignIn, ReadTeamName, RevokeToken, SignInRules, TokenId, TokenKind, UserName,
 };
 use lockstep_gateway::actions::logins::resolve_login;
 use lockstep_gateway::actions::passwords::{check_for_session, stored};
@@ -24,7 +24,6 @@ use lockstep_gateway::http::cookies::{self, Identity};
 use lockstep_gateway::json::accounts::AttributesJson;
 use lockstep_gateway::service::Caller;
 use lockstep_parse::names;
-use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::ops::Not;
 use utoipa::ToSchema;
@@ -251,12 +250,12 @@ pub(super) async fn create(
     context: &Context<'_>,
     request: &HttpRequest,
     user: &UserName,
-) -> Result<(String, Timestamp), ApiError> {
+) -> Result<(String, TokenId), ApiError> {
     end_former(context, request, user).await?;
     let token = secrets::generate_token()?;
     let create =
         CreateToken { user: user.clone(), token: secrets::hash(&token).into(), kind: TokenKind::Browser.into() };
-    Ok((token, context.write_as((user.clone(), Proof::Gateway), None, create).await?.at))
+    Ok((token, TokenId(context.write_as((user.clone(), Proof::Gateway), None, create).await?.at)))
 }
 
 /// Ends the session that the browser had before `user` signed in.

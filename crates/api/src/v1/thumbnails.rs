@@ -4,7 +4,7 @@ use super::downloads::{FileBytes, complete_file, content, head, is_cached};
 use super::uploads::bytes_body;
 use actix_web::http::header::{CONTENT_TYPE, EntityTag};
 use actix_web::http::{Method, StatusCode};
-use lockstep_chat::{AddThumbnail, FileInfo, Invalid, THUMBNAIL_BYTES_MAX};
+use lockstep_chat::{AddThumbnail, FileId, FileInfo, Invalid, THUMBNAIL_BYTES_MAX};
 use lockstep_gateway::endpoint::bodies::{Source, http_only};
 use lockstep_gateway::endpoint::document::Schemas;
 use lockstep_gateway::endpoint::{Answered, Body, Context, Endpoint, Http, Reply, Rights, Spec, parameters};
@@ -14,7 +14,6 @@ use lockstep_gateway::json::Id;
 use lockstep_gateway::limits::request::ClientLimits;
 use lockstep_parse::file_type::kind_of;
 use lockstep_parse::media_type::MediaType;
-use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::packed::Packed;
 use serde::Serialize;
 use utoipa::ToSchema;
@@ -45,7 +44,7 @@ parameters! {
     /// 256 KiB and 1,024 by 1,024 pixels. A second thumbnail, or one that is not smaller than its file, has no effect.
     pub(super) struct SetThumbnail {
         /// The file's id.
-        id: Timestamp,
+        id: FileId,
     }
 }
 
@@ -78,7 +77,7 @@ impl Endpoint for SetThumbnail {
                 bytes_max: context.api.file_limits.get().max_bytes,
             })
             .await?;
-        Reply::of(&ThumbnailSet { id: Id(self.id) })
+        Reply::of(&ThumbnailSet { id: Id(self.id.0) })
     }
 }
 
@@ -86,7 +85,7 @@ parameters! {
     /// Reads the thumbnail of an image. For a file without one, the answer is the file itself.
     pub(super) struct GetThumbnail {
         /// The file's id.
-        id: Timestamp,
+        id: FileId,
     }
 }
 

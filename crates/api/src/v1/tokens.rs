@@ -1,14 +1,13 @@
 //! The caller's tokens.
 
 use actix_web::http::{Method, StatusCode};
-use lockstep_chat::{CreateToken, Invalid, Label, ReadTokens, RevokeToken, Scope, Token, TokenKind};
+use lockstep_chat::{CreateToken, Invalid, Label, ReadTokens, RevokeToken, Scope, Token, TokenId, TokenKind};
 use lockstep_gateway::actions::passwords::confirm;
 use lockstep_gateway::actions::tokens::is_stored;
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::Code;
 use lockstep_gateway::json::{Id, Instant};
-use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -40,7 +39,14 @@ impl<'a> From<&'a Token> for TokenJson<'a> {
                 ("program", Some(name.as_str()), SCOPES.iter().find(|(_, known)| known == scope).map(|(text, _)| *text))
             }
         };
-        Self { id: Id(token.id), kind, name, scope, created_at: Instant(token.id), used_at: token.used_at.map(Instant) }
+        Self {
+            id: Id(token.id.0),
+            kind,
+            name,
+            scope,
+            created_at: Instant(token.id.0),
+            used_at: token.used_at.map(Instant),
+        }
     }
 }
 
@@ -126,7 +132,7 @@ parameters! {
     /// Revokes one of the caller's tokens.
     pub(super) struct Revoke {
         /// The token's id.
-        id: Timestamp,
+        id: TokenId,
     }
 }
 
@@ -145,6 +151,6 @@ impl Endpoint for Revoke {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         context.write(RevokeToken { user: context.me()?, id: self.id }).await?;
-        Reply::of(&RevokedToken { id: Id(self.id), revoked: true })
+        Reply::of(&RevokedToken { id: Id(self.id.0), revoked: true })
     }
 }

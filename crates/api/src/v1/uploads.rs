@@ -8,7 +8,7 @@ use crate::compat::v9;
 use actix_web::http::{Method, StatusCode};
 use bytes::Bytes;
 use lockstep_chat::{
-    AddPart, BeginFile, By, Caller, ChannelName, CreateChannel, File, FileInfo, FileName, Invalid, MimeType,
+    AddPart, BeginFile, By, Caller, ChannelName, CreateChannel, File, FileId, FileInfo, FileName, Invalid, MimeType,
     PART_BYTES_MAX, Proof, ReadFile, Refusal, TypedRead, UserName,
 };
 use lockstep_gateway::endpoint::bodies::{Source, http_only};
@@ -22,7 +22,6 @@ use lockstep_gateway::json::messages::FileJson;
 use lockstep_gateway::limits::request::announced_bytes;
 use lockstep_gateway::service::files::StoredFile;
 use lockstep_parse::file_type::{BYTES, kind_of, or_by_name};
-use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
 use lockstep_protocol::packed::Packed;
 use serde::Serialize;
@@ -158,7 +157,7 @@ struct Uploader<'a> {
 impl Uploader<'_> {
     /// Returns the file of this key, and how many of its bytes are stored. If an earlier try was abandoned and removed,
     /// the upload begins again, under a key that follows from the removed file.
-    async fn begin_or_resume(&self, begun: &BeginFile, key: &str) -> Result<(Timestamp, u32), ApiError> {
+    async fn begin_or_resume(&self, begun: &BeginFile, key: &str) -> Result<(FileId, u32), ApiError> {
         let mut id = self.begin(begun, key).await?;
         if self.context.key.is_none() {
             return Ok((id, 0));
@@ -193,25 +192,25 @@ impl Uploader<'_> {
     }
 
     /// Begins a file, and creates its channel as a post would.
-    async fn begin(&self, begun: &BeginFile, key: &str) -> Result<Timestamp, ApiError> {
+    async fn begin(&self, begun: &BeginFile, key: &str) -> Result<FileId, ApiError> {
         let reserve = || self.context.write_as(self.caller(), Some(key), begun.clone());
         match reserve().await {
             Err(ApiError::Operation { error: OperationError::ChannelNotFound { channel }, .. })
                 if self.context.api.rules.creates && !channel.is_private() =>
             {
                 self.context.write_as((self.me.clone(), self.vouched_proof()), None, CreateChannel { channel }).await?;
-                Ok(reserve().await?.at)
+                Ok(FileId(reserve().await?.at))
             }
-            written => Ok(written.map_err(|error| v9::upload_error(error, begun.info.bytes))?.at),
+            written => Ok(FileId(written.map_err(|error| v9::upload_error(error, begun.info.bytes))?.at)),
         }
     }
 
-    fn file(&self, id: Timestamp) -> StoredFile {
+    fn file(&self, id: FileId) -> StoredFile {
         let proof = Some(self.vouched_proof()).filter(|proof| *proof != Proof::Claimed);
         self.context.api.service.file(proof.map(|proof| Caller { user: self.me.clone(), proof }), id)
     }
 
-    async fn add(&self, id: Timestamp, known: u32, first: Bytes, mut parts: Rest) -> Result<(), ApiError> {
+    async fn add(&self, id: FileId, known: u32, first: Bytes, mut parts: Rest) -> Result<(), ApiError> {
         let Some(mut upload) = self.file(id).upload().await? else {
             return self.add_parts(id, known, first, parts).await;
         };
@@ -226,7 +225,7 @@ impl Uploader<'_> {
     }
 
     /// Stores the parts after the first `known` bytes. Parts that are stored already are compared instead.
-    async fn add_parts(&self, id: Timestamp, known: u32, first: Bytes, mut parts: Rest) -> Result<(), ApiError> {
+    async fn add_parts(&self, id: FileId, known: u32, first: Bytes, mut parts: Rest) -> Result<(), ApiError> {
         let mut next = Some(first);
         let mut end = 0;
         while let Some(part) = next {
@@ -246,7 +245,7 @@ impl Uploader<'_> {
 
     /// The idempotency key does not cover the content. Without this check, a retry with other bytes would mix two
     /// files.
-    async fn compare(&self, id: Timestamp, offset: u32, part: &[u8]) -> Result<(), ApiError> {
+    async fn compare(&self, id: FileId, offset: u32, part: &[u8]) -> Result<(), ApiError> {
         let is_same = self.file(id).read_at(offset).await?.starts_with(part);
         if is_same { Ok(()) } else { Err(ApiError::Operation { error: OperationError::KeyReused, key: None }) }
     }

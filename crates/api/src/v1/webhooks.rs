@@ -5,7 +5,7 @@
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
     AddMember, Caller, Concealed, CreateToken, ReadChannel, ReadTokenMakers, ReadWebhookSecrets, ReadWebhooks,
-    RevokeToken, SetWebhookSecret, Token, TokenKind, UserName, WebhookSecret,
+    RevokeToken, SetWebhookSecret, Token, TokenId, TokenKind, UserName, WebhookSecret,
 };
 use lockstep_gateway::actions::passwords::confirm;
 use lockstep_gateway::actions::tokens::is_stored;
@@ -41,10 +41,10 @@ impl<'a> WebhookJson<'a> {
         let user = user.as_str();
         let channel = channel.as_str();
         Some(Self {
-            id: Id(*id),
+            id: Id(id.0),
             user,
             channel,
-            created_at: Instant(*id),
+            created_at: Instant(id.0),
             created_by: maker.map(UserName::as_str),
             used_at: used_at.map(Instant),
             has_secret,
@@ -75,7 +75,7 @@ parameters! {
     /// Sets the secret with which a code host signs. The webhook then refuses all other requests.
     pub(super) struct SetSecret {
         /// The webhook's id.
-        id: Timestamp,
+        id: TokenId,
         /// The `user` of the webhook.
         user: UserName,
     }
@@ -83,7 +83,7 @@ parameters! {
     /// Removes the secret of a webhook. Its address is then enough to post.
     pub(super) struct RemoveSecret {
         /// The webhook's id.
-        id: Timestamp,
+        id: TokenId,
         /// The `user` of the webhook.
         user: UserName,
     }
@@ -91,7 +91,7 @@ parameters! {
     /// Revokes a webhook.
     pub(super) struct Revoke {
         /// The webhook's id.
-        id: Timestamp,
+        id: TokenId,
         /// The `user` of the webhook.
         user: UserName,
     }
@@ -103,11 +103,11 @@ impl Endpoint for ListWebhooks {
     type Answer<'a> = WebhookList<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let before = self.cursor.decode(|text| Timestamp::parse(text).ok())?;
+        let before = self.cursor.decode(|text| Timestamp::parse(text).ok().map(TokenId))?;
         let mut tokens = context.read(ReadWebhooks { limit: self.limit.0, before }).await?;
         let has_more = tokens.len() > self.limit.0 as usize;
         tokens.truncate(self.limit.0 as usize);
-        let next = tokens.last().filter(|_| has_more).map(|last| Id(last.id));
+        let next = tokens.last().filter(|_| has_more).map(|last| Id(last.id.0));
         let ids = tokens.iter().map(|token| (token.user.clone(), token.id)).collect();
         let makers = context.read_or_empty(ReadTokenMakers { tokens: ids }).await?;
         let read = ReadWebhookSecrets { ids: tokens.iter().map(|token| token.id).collect() };
@@ -207,7 +207,7 @@ impl Endpoint for SetSecret {
     async fn handle(self, context: &Context<'_>, new: NewWebhookSecret) -> Answered<Self> {
         let secret = Some(Concealed(WebhookSecret::new(new.secret.trim())?));
         context.write(SetWebhookSecret { user: self.user.into(), id: self.id, secret }).await?;
-        Reply::of(&WebhookSigning { id: Id(self.id), has_secret: true })
+        Reply::of(&WebhookSigning { id: Id(self.id.0), has_secret: true })
     }
 }
 
@@ -220,7 +220,7 @@ impl Endpoint for RemoveSecret {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         context.write(SetWebhookSecret { user: self.user.into(), id: self.id, secret: None }).await?;
-        Reply::of(&WebhookSigning { id: Id(self.id), has_secret: false })
+        Reply::of(&WebhookSigning { id: Id(self.id.0), has_secret: false })
     }
 }
 
@@ -240,6 +240,6 @@ impl Endpoint for Revoke {
     /// The request names the user, because a retry could not look it up after the webhook is gone.
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         context.write(RevokeToken { user: self.user, id: self.id }).await?;
-        Reply::of(&RevokedWebhook { id: Id(self.id), revoked: true })
+        Reply::of(&RevokedWebhook { id: Id(self.id.0), revoked: true })
     }
 }

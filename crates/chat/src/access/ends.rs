@@ -36,7 +36,7 @@ mod tests {
 
         let bob = user("bob");
         let post = Action::from(rich_post("general", "hello", Vec::new()));
-        let ticket = Ticket { user: bob.clone(), id: Timestamp(1), revision: Timestamp(1) };
+        let ticket = Ticket { user: bob.clone(), id: ScheduledId(Timestamp(1)), revision: Timestamp(1) };
         let scheduled = Action::from(rich_post("general", "hello", vec![PostPart::Scheduled(ticket)]));
         let caller = Caller { user: bob.clone(), proof: Proof::Token(token(2)) };
         let call = ReadHosting { server: None, people: vec![(caller, channel("general"))] };

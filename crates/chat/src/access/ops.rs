@@ -12,9 +12,9 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
 use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::ids::TokenId;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
-use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// Browser sessions per user. A further sign-in ends the oldest session.
@@ -42,11 +42,12 @@ impl CreateToken {
                 accounts::revoke(context.store, user, old.id)?;
             }
             if context.wall != context.at {
-                context.store.put(keys::session_start(user, context.at), encode(&context.wall));
+                context.store.put(keys::session_start(user, TokenId(context.at)), encode(&context.wall));
             }
         }
         accounts::put_new_token(context, user, **token, (**kind).clone());
-        let change = AccountChange::TokenCreated { user: user.clone(), id: context.at, kind: (**kind).clone() };
+        let change =
+            AccountChange::TokenCreated { user: user.clone(), id: TokenId(context.at), kind: (**kind).clone() };
         audit::add_and_emit(context, change)
     }
 }
@@ -134,7 +135,7 @@ impl Operation for RecordTokenUse {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct RevokeToken {
     pub user: UserName,
-    pub id: Timestamp,
+    pub id: TokenId,
 }
 
 impl Operation for RevokeToken {
@@ -148,7 +149,7 @@ impl Operation for RevokeToken {
     const MAY_REVOKE_OWN_TOKEN: bool = true;
 
     fn request_identity(&self) -> Vec<u8> {
-        [b"v", &self.id.0.to_be_bytes()[..], self.user.as_str().as_bytes()].concat()
+        [b"v", &self.id.0.0.to_be_bytes()[..], self.user.as_str().as_bytes()].concat()
     }
 
     fn right(&self) -> Right<'_> {

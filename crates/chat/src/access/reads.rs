@@ -10,6 +10,7 @@ use crate::table::keys;
 use crate::table::kv::{Direction, Result, Table};
 use crate::table::overlay::{Overlay, decode};
 use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::ids::TokenId;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, Password, UserName};
 use crate::types::people::Reach;
@@ -122,7 +123,7 @@ impl Read for ReadSessionStart {
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Timestamp, Failure> {
         let token = ReadToken { hash: self.hash }.answer(store, reader)?;
-        Ok(store.read(&keys::session_start(&token.user, token.id))?.unwrap_or(token.id))
+        Ok(store.read(&keys::session_start(&token.user, token.id))?.unwrap_or(token.id.0))
     }
 }
 
@@ -170,7 +171,7 @@ impl Read for ReadTokens {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadWebhooks {
     pub limit: u32,
-    pub before: Option<Timestamp>,
+    pub before: Option<TokenId>,
 }
 
 impl Read for ReadWebhooks {

@@ -77,9 +77,9 @@ fn rights_a_revoked_token_and_a_disabled_user_are_refused_at_once() {
     cluster.signed_in("bob", false, 2);
     let made = CreateToken { user: user("bob"), token: token(3).into(), kind: program(Scope::All).into() };
     let id = cluster.done("bob", Proof::Token(token(2)), made);
-    let foreign = RevokeToken { user: user("ada"), id };
+    let foreign = RevokeToken { user: user("ada"), id: TokenId(id) };
     assert_eq!(cluster.try_it("bob", Proof::Token(token(2)), foreign), refused(Refusal::AdminNeeded));
-    cluster.done("bob", Proof::Token(token(2)), RevokeToken { user: user("bob"), id });
+    cluster.done("bob", Proof::Token(token(2)), RevokeToken { user: user("bob"), id: TokenId(id) });
     assert!(!cluster.reads("bob", Proof::Token(token(3))) && cluster.reads("bob", Proof::Token(token(2))));
 
     // Disabling a user also revokes a token that was created earlier in the same log entry.
@@ -92,7 +92,7 @@ fn rights_a_revoked_token_and_a_disabled_user_are_refused_at_once() {
         assert!(!cluster.reads("bob", Proof::Token(token(number))), "{number}");
     }
     assert_eq!(
-        cluster.try_it("bob", Proof::Gateway, RevokeToken { user: user("bob"), id }),
+        cluster.try_it("bob", Proof::Gateway, RevokeToken { user: user("bob"), id: TokenId(id) }),
         refused(Refusal::Unauthenticated)
     );
     cluster.done("ada", Proof::Token(token(1)), CreatePasswordLink { user: user("bob"), link: token(5).into() });

@@ -6,6 +6,7 @@ use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
+use crate::types::ids::PictureId;
 use crate::types::names::{EmailAddress, Label, UserName};
 use crate::types::people::Reach;
 use crate::types::time::Timestamp;
@@ -20,7 +21,7 @@ crate::types::attributes::attributes! {
     /// An account without a kind is a person's.
     Kind(kind: AccountKind) since 10,
     /// The id of the profile picture. Only `SetPicture` sets it.
-    Picture(picture: Timestamp) since 10,
+    Picture(picture: PictureId) since 10,
     /// A short text beside the name, such as "On holiday until Monday".
     Status(status: Label) since 10,
     /// The user gets no notification before this time.

@@ -10,6 +10,7 @@ use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
 use crate::types::events::Change;
 use crate::types::feature::Feature;
+use crate::types::ids::TokenId;
 use crate::types::names::UserName;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -49,9 +50,9 @@ pub(crate) fn add(context: &mut Context<'_, '_, '_>, change: AccountChange) -> R
 }
 
 /// Replaces the change of the recent entry about the new token `id`. Does nothing if too many entries have followed it.
-pub(crate) fn amend(store: &mut Overlay<'_>, id: Timestamp, change: AccountChange) -> Result<()> {
+pub(crate) fn amend(store: &mut Overlay<'_>, id: TokenId, change: AccountChange) -> Result<()> {
     let is_meant = |entry: &AuditEntry| {
-        entry.at == id || matches!(entry.change, AccountChange::TokenCreated { id: created, .. } if created == id)
+        entry.at == id.0 || matches!(entry.change, AccountChange::TokenCreated { id: created, .. } if created == id)
     };
     let last = store.read::<u64>(keys::LAST_AUDIT_NUMBER)?.unwrap_or_default();
     for key in (last.saturating_sub(AMENDABLE)..=last).rev().map(keys::audit) {

@@ -4,6 +4,7 @@ use crate::request::reach::Granted;
 use crate::table::keys::compose;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
+use crate::types::ids::TokenId;
 use crate::types::names::UserName;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -54,18 +55,18 @@ pub(crate) fn policy(store: &Overlay<'_>) -> Result<AssistantPolicy> {
     Ok(store.read(POLICY)?.unwrap_or_default())
 }
 
-pub(crate) fn key(user: &UserName, id: Timestamp) -> Vec<u8> {
-    compose(b'G', &["grant", user.as_str()], Some(id.0))
+pub(crate) fn key(user: &UserName, id: TokenId) -> Vec<u8> {
+    compose(b'G', &["grant", user.as_str()], Some(id.0.0))
 }
 
-pub(crate) fn activity_key(user: &UserName, id: Timestamp) -> Vec<u8> {
-    compose(b'G', &["activity", user.as_str()], Some(id.0))
+pub(crate) fn activity_key(user: &UserName, id: TokenId) -> Vec<u8> {
+    compose(b'G', &["activity", user.as_str()], Some(id.0.0))
 }
 
-pub(crate) fn find(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<Option<Grant>> {
+pub(crate) fn find(store: &Overlay<'_>, user: &UserName, id: TokenId) -> Result<Option<Grant>> {
     store.read(&key(user, id))
 }
 
-pub(crate) fn put(store: &mut Overlay<'_>, user: &UserName, id: Timestamp, grant: &Grant) {
+pub(crate) fn put(store: &mut Overlay<'_>, user: &UserName, id: TokenId, grant: &Grant) {
     store.put(key(user, id), encode(grant));
 }

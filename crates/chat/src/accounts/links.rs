@@ -9,11 +9,12 @@ use crate::table::kv::Result;
 use crate::table::overlay::{decode, encode};
 use crate::types::caller::{TokenHash, TokenKind};
 use crate::types::feature::Feature;
+use crate::types::ids::TokenId;
 use crate::types::names::UserName;
 
 /// Stores a link for `user`, made by the caller.
 pub(crate) fn put(context: &mut Context<'_, '_, '_>, user: &UserName, link: TokenHash) {
-    accounts::put_token(context.store, link, &Token::new(user.clone(), context.at, TokenKind::Link));
+    accounts::put_token(context.store, link, &Token::new(user.clone(), TokenId(context.at), TokenKind::Link));
     if context.has(Feature::LinkOwners) && *context.user != UserName::operator() {
         context.store.put(keys::link_by(context.user, user), encode(&context.at));
     }

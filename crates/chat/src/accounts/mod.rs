@@ -21,6 +21,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::caller::{TokenHash, TokenKind};
 use crate::types::feature::Feature;
+use crate::types::ids::TokenId;
 use crate::types::names::{Label, Password, UserName};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
@@ -37,20 +38,20 @@ const NUMBER_MAX: u32 = 9_999;
 pub struct Token {
     pub user: UserName,
     /// Also the time of creation.
-    pub id: Timestamp,
+    pub id: TokenId,
     pub kind: TokenKind,
     /// The last use, accurate to one hour.
     pub used_at: Option<Timestamp>,
 }
 
 impl Token {
-    pub fn new(user: UserName, id: Timestamp, kind: TokenKind) -> Self {
+    pub fn new(user: UserName, id: TokenId, kind: TokenKind) -> Self {
         Self { user, id, kind, used_at: None }
     }
 
     /// Only links expire.
     pub fn expires_at(&self) -> Option<Timestamp> {
-        (self.kind == TokenKind::Link).then_some(Timestamp(self.id.0.saturating_add(LINK_LIFETIME_US)))
+        (self.kind == TokenKind::Link).then_some(Timestamp(self.id.0.0.saturating_add(LINK_LIFETIME_US)))
     }
 
     /// The gateway checks this, because this crate has no clock.
@@ -192,13 +193,13 @@ pub(crate) fn put_token(store: &mut Overlay<'_>, hash: TokenHash, token: &Token)
 /// Stores a token whose secret the caller sees. The removal of the caller then names it.
 pub(crate) fn put_new_token(context: &mut Context<'_, '_, '_>, user: &UserName, hash: TokenHash, kind: TokenKind) {
     if context.has(Feature::People) && context.user != user {
-        context.store.put(keys::token_maker(user, context.at), encode(context.user));
+        context.store.put(keys::token_maker(user, TokenId(context.at)), encode(context.user));
     }
-    put_token(context.store, hash, &Token::new(user.clone(), context.at, kind));
+    put_token(context.store, hash, &Token::new(user.clone(), TokenId(context.at), kind));
 }
 
 /// Returns false if the token does not exist.
-pub(crate) fn revoke(store: &mut Overlay<'_>, user: &UserName, id: Timestamp) -> Result<bool> {
+pub(crate) fn revoke(store: &mut Overlay<'_>, user: &UserName, id: TokenId) -> Result<bool> {
     let key = keys::token_of(user, id);
     let Some(hash) = store.read::<TokenHash>(&key)? else { return Ok(false) };
     if token(store, &hash)?.is_some_and(|token| matches!(token.kind, TokenKind::Webhook { .. })) {

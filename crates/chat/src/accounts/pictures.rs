@@ -12,10 +12,10 @@ use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{keys, scan};
+use crate::types::ids::PictureId;
 use crate::types::names::{ChannelName, MimeType, UserName};
 use crate::types::packed::Packed;
 use crate::types::refusal::Refusal;
-use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 pub const PICTURE_BYTES_MAX: usize = 128 << 10;
@@ -71,9 +71,9 @@ impl Operation for SetPicture {
             context.store.delete(keys::picture(old));
         }
         if let Some(picture) = &self.picture {
-            context.store.put(keys::picture(context.at), encode(picture));
+            context.store.put(keys::picture(PictureId(context.at)), encode(picture));
         }
-        let id = self.picture.is_some().then_some(context.at);
+        let id = self.picture.is_some().then_some(PictureId(context.at));
         attributes::set(context, &self.user, [AccountAttribute::Picture(id)])?;
         Ok(context.done())
     }
@@ -82,7 +82,7 @@ impl Operation for SetPicture {
 /// The picture with this id.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadPicture {
-    pub id: Timestamp,
+    pub id: PictureId,
 }
 
 impl Read for ReadPicture {

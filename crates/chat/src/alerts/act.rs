@@ -15,8 +15,9 @@ use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::alerts::{Alert, AlertActor};
 use crate::types::events::PersonalList;
+use crate::types::ids::{AlertId, RingDeviceId};
 use crate::types::names::{ChannelName, UserName};
-use crate::types::on_call::{AlertId, OnCallRefusal, RingWay};
+use crate::types::on_call::{OnCallRefusal, RingWay};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -34,7 +35,7 @@ pub enum AlertAct {
     Acknowledge {
         way: RingWay,
         /// The caller's device that has rung. It counts as tested from now on.
-        device: Option<Timestamp>,
+        device: Option<RingDeviceId>,
         /// The `AlertRing::id` of a ring's token, or the `Alert::changed_at` that the caller was shown.
         ring: Option<Timestamp>,
     },
@@ -69,12 +70,12 @@ impl ActOnAlert {
     }
 }
 
-pub(super) fn require_device(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<(), Failure> {
+pub(super) fn require_device(store: &Overlay<'_>, user: &UserName, id: RingDeviceId) -> Result<(), Failure> {
     let is_known = on_call::pager(store, user)?.devices.iter().any(|device| device.id == id);
     require(is_known, OnCallRefusal::DeviceNotFound.into())
 }
 
-pub(super) fn mark_tested(context: &mut Context<'_, '_, '_>, id: Timestamp) -> Result<()> {
+pub(super) fn mark_tested(context: &mut Context<'_, '_, '_>, id: RingDeviceId) -> Result<()> {
     let user = context.user;
     let mut pager = on_call::pager(context.store, user)?;
     if let Some(device) = pager.devices.iter_mut().find(|device| device.id == id) {

@@ -13,8 +13,9 @@ use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::overlay::Overlay;
 use crate::types::alerts::{Alert, AlertActor};
+use crate::types::ids::{AlertId, RingDeviceId};
 use crate::types::names::{ChannelName, UserName};
-use crate::types::on_call::{AlertId, OnCallRefusal, RingWay};
+use crate::types::on_call::{OnCallRefusal, RingWay};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -33,7 +34,7 @@ pub struct AlertsAnswer {
     pub seen: Option<Timestamp>,
     pub way: RingWay,
     /// The caller's device that has rung. It counts as tested from now on.
-    pub device: Option<Timestamp>,
+    pub device: Option<RingDeviceId>,
 }
 
 /// Stored in the log: add new variants at the end.

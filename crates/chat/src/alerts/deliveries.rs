@@ -11,6 +11,7 @@ use crate::table::keys::compose;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::alerts::{Alert, AwaitedRing, Happening};
+use crate::types::ids::RingDeviceId;
 use crate::types::names::UserName;
 use crate::types::on_call::RingWay;
 use crate::types::tagged::tagged;
@@ -25,7 +26,7 @@ tagged! {
     /// The newest ring that a device has taken, and its way.
     Taken(taken: Option<(Timestamp, RingWay)>) = None,
     /// The last ring of each device, and whether it was accepted.
-    Last(last: Vec<(Option<Timestamp>, Timestamp, bool)>) = Vec::new(),
+    Last(last: Vec<(Option<RingDeviceId>, Timestamp, bool)>) = Vec::new(),
 }
 
 pub(super) fn key(user: &UserName) -> Vec<u8> {
@@ -36,7 +37,7 @@ fn of(store: &Overlay<'_>, user: &UserName) -> Result<Delivered> {
     Ok(store.read(&key(user))?.unwrap_or_default())
 }
 
-fn counting_devices(store: &Overlay<'_>, user: &UserName) -> Result<Vec<Option<Timestamp>>> {
+fn counting_devices(store: &Overlay<'_>, user: &UserName) -> Result<Vec<Option<RingDeviceId>>> {
     let devices = on_call::pager(store, user)?.devices.into_iter().filter(|device| device.counts());
     let webhook = on_call::settings(store)?.has_counting_webhook().then_some(None);
     Ok(devices.map(|device| Some(device.id)).chain(webhook).collect())
@@ -71,7 +72,8 @@ impl RingDelivery {
     fn store(&self, store: &mut Overlay<'_>) -> Result<Option<Timestamp>> {
         let devices = on_call::pager(store, &self.user)?.devices;
         let has_webhook = on_call::settings(store)?.has_counting_webhook();
-        let exists = |id: Option<Timestamp>| id.map_or(has_webhook, |id| devices.iter().any(|device| device.id == id));
+        let exists =
+            |id: Option<RingDeviceId>| id.map_or(has_webhook, |id| devices.iter().any(|device| device.id == id));
 
         let mut delivered = of(store, &self.user)?;
         let former = delivered.last.iter().find(|(device, ..)| *device == self.device).map(|(_, ring, _)| *ring);

@@ -15,8 +15,9 @@ use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::alerts::{Alert, AlertCard};
+use crate::types::ids::{AlertId, SourceId, TeamId};
 use crate::types::names::{ChannelName, Text, UserName};
-use crate::types::on_call::{AlertId, OnCallRefusal, SourceId, TeamId};
+use crate::types::on_call::OnCallRefusal;
 use serde::{Deserialize, Serialize};
 
 /// Removes the timer, also if its alert, source or team is gone.

@@ -14,8 +14,8 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::alerts::{Alert, AlertActor, AlertCard, Happening, Severity};
 use crate::types::events::Change;
+use crate::types::ids::AlertId;
 use crate::types::names::Text;
-use crate::types::on_call::AlertId;
 
 /// The content of a request that fires.
 pub(super) struct Firing<'e> {
@@ -46,7 +46,7 @@ impl<'s> Incident<'s> {
     ) -> Result<Self> {
         let alert = index::by_hash(store, source.id, &key)?;
         let stored = alert.as_ref().map(|alert| store.read(&index::members_key(alert.id))).transpose()?.flatten();
-        let since = alert.as_ref().map(|alert| alert.fired_at).unwrap_or_default();
+        let since = alert.as_ref().map(|alert| alert.fired_at);
         let members = Option::clone(&stored).unwrap_or_else(|| Members { since, ..Members::default() });
 
         let group = Group { source: source.id, team: team.id, key };

@@ -10,7 +10,7 @@ use crate::on_call::{AlertTask, id_key};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::alerts::AlertCard;
-use crate::types::on_call::{SourceId, TeamId};
+use crate::types::ids::{SourceId, TeamId};
 use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -25,8 +25,8 @@ tagged! {
     /// Of the alert's key and the fingerprint.
     Hash(hash: u64),
     At(at: Timestamp),
-    StartsAt(starts_at: Timestamp),
-    EndsAt(ends_at: Timestamp),
+    StartsAt(starts_at: Option<Timestamp>) = None,
+    EndsAt(ends_at: Option<Timestamp>) = None,
     /// Those that have reported it.
     Senders(senders: Vec<u64>),
 }
@@ -134,7 +134,7 @@ impl Group {
         let mut doubtful = Vec::new();
         for listed in &roster.firing {
             let ending = if fires(listed.fingerprint) { None } else { self.ending(store, listed.fingerprint)? };
-            let ends_at = ending.as_ref().map(|ending| ending.ends_at).unwrap_or_default();
+            let ends_at = ending.as_ref().and_then(|ending| ending.ends_at);
             let member = GroupMember { ends_at, ..listed.clone() };
 
             if ending.is_some_and(|ending| may_be_copy(&ending, &member, roster.sender, now)) {

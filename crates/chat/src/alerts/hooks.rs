@@ -11,9 +11,10 @@ use crate::table::keys::under;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::alerts::{Alert, AlertActor, Happening};
+use crate::types::ids::AlertId;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::Note;
-use crate::types::on_call::{AlertId, StepTarget};
+use crate::types::on_call::StepTarget;
 use crate::types::time::Timestamp;
 
 /// Removes the records of an alert that has stopped. The caller removes the note.

@@ -28,9 +28,9 @@ pub struct Known {
 
 impl Known {
     /// A twin's copy of the last end does not end a member that has returned since.
-    fn is_ended_at(&self, end: Timestamp, sender: u64) -> bool {
+    fn is_ended_at(&self, end: Option<Timestamp>, sender: u64) -> bool {
         let is_copy = end <= self.member.ends_at && sender != self.sender;
-        self.is_firing && (end == Timestamp(0) || (self.member.starts_at <= end && !is_copy))
+        self.is_firing && (end.is_none() || (self.member.starts_at <= end && !is_copy))
     }
 }
 
@@ -44,7 +44,7 @@ tagged! {
     /// The last count of each sender.
     Counts(counts: Vec<(u64, u32)>) = Vec::new(),
     /// The last report before this record, for an alert from cluster version 12. Earlier starts are no news.
-    Since(since: Timestamp) = Timestamp(0),
+    Since(since: Option<Timestamp>) = None,
     /// A member was left out or forgotten, so an unknown one may be old.
     HasGaps(has_gaps: bool) = false,
 }
@@ -80,7 +80,7 @@ impl Members {
 
         if is_last && !roster.is_cut {
             let cohorts = BTreeSet::from_iter(ends.keys().map(|one| self.known[one].cohort));
-            let end = ends.values().copied().max().unwrap_or_default();
+            let end = ends.values().copied().max().flatten();
             for (fingerprint, known) in &self.known {
                 let is_meant =
                     listed.is_empty() || (cohorts.contains(&known.cohort) && !listed.contains_key(fingerprint));
@@ -104,7 +104,7 @@ impl Members {
     /// Takes the firing members of a request that has ended `ended` others. `counts` says whether a severity is news.
     pub(super) fn fire(&mut self, roster: &Roster, ended: u32, counts: &dyn Fn(Option<Severity>) -> bool) -> News {
         let mut news = News::default();
-        let latest = self.known.values().map(|known| known.member.starts_at).max().unwrap_or_default();
+        let latest = self.known.values().map(|known| known.member.starts_at).max().flatten();
         let mut old_severity = None;
         for member in &roster.firing {
             let known = self.known.get(&member.fingerprint);
@@ -143,8 +143,7 @@ impl Members {
 
     /// Without a start, only the members of the first request count as old.
     fn is_from_before(&self, member: &GroupMember) -> bool {
-        let has_start = member.starts_at > Timestamp(0);
-        self.since > Timestamp(0) && member.starts_at <= self.since && (has_start || self.highest.is_none())
+        self.since.is_some() && member.starts_at <= self.since && (member.starts_at.is_some() || self.highest.is_none())
     }
 
     fn keep(&mut self, member: &GroupMember, sender: u64) {

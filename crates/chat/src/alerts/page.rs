@@ -11,8 +11,9 @@ use crate::table::failure::Failure;
 use crate::table::overlay::Overlay;
 use crate::types::alerts::{Alert, AlertCard, AlertOrigin};
 use crate::types::feature::Feature;
+use crate::types::ids::TeamId;
 use crate::types::names::{Text, UserName};
-use crate::types::on_call::{EscalationPolicy, PolicyStep, StepTarget, TeamId};
+use crate::types::on_call::{EscalationPolicy, PolicyStep, StepTarget};
 use serde::{Deserialize, Serialize};
 
 /// The time that a person has for an answer, before the team's policy begins.

@@ -7,8 +7,9 @@ use crate::table::failure::{Failure, require};
 use crate::table::overlay::Overlay;
 use crate::types::alerts::Severity;
 use crate::types::feature::Feature;
+use crate::types::ids::{AlertId, TeamId};
 use crate::types::names::UserName;
-use crate::types::on_call::{AlertId, OnCallRefusal, RingWay, StepTarget, TeamId};
+use crate::types::on_call::{OnCallRefusal, RingWay, StepTarget};
 use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -98,9 +99,9 @@ impl Duty {
 pub struct GroupMember {
     /// A hash of its labels.
     pub fingerprint: u64,
-    /// 0 if the sender does not tell it, as `ends_at`.
-    pub starts_at: Timestamp,
-    pub ends_at: Timestamp,
+    /// `None` if the sender does not tell it, as `ends_at`.
+    pub starts_at: Option<Timestamp>,
+    pub ends_at: Option<Timestamp>,
     pub severity: Option<Severity>,
     /// The words that tell it from the others, such as its host.
     pub name: String,

@@ -8,7 +8,7 @@ use super::silences::{self, Answer};
 use super::{check_content, check_text, find, index, late_copies, require_valid, save, seconds_after, steps, timeline};
 use crate::on_call::{self, AlertSource, OnCallTeam};
 use crate::request::context::Context;
-use crate::request::operation::{Done, Operation, Validated, whole_request};
+use crate::request::operation::{Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
 use crate::request::right::Right;
 use crate::table::failure::Failure;
@@ -16,8 +16,9 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::alerts::{Alert, AlertActor, AlertCard, AlertOrigin, Happening, RestartCause};
 use crate::types::feature::Feature;
+use crate::types::ids::{AlertId, SourceId};
 use crate::types::names::{Text, UserName};
-use crate::types::on_call::{AlertId, OnCallRefusal, SourceFormat, SourceId};
+use crate::types::on_call::{OnCallRefusal, SourceFormat};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -31,7 +32,7 @@ pub struct ReportAlert {
     pub report: Box<SourceReport>,
 }
 
-/// One request of a source. `Done::at` is the id of its alert, or 0 if it has none.
+/// One request of a source. The answer is the alert that it concerns.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReportAlertFrom {
     pub report: Box<SourceReport>,
@@ -141,7 +142,11 @@ impl SourceReport {
         Ok(alert.map_or(team.channel, |alert| alert.channel))
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>, roster: Option<&Roster>) -> Result<Done, Failure> {
+    fn apply<'e>(
+        &'e self,
+        context: &mut Context<'_, '_, 'e>,
+        roster: Option<&Roster>,
+    ) -> Result<Option<AlertId>, Failure> {
         context.require_newest()?;
         let (mut source, team, alert) = self.check(context.store, roster)?;
         let id = match roster {
@@ -155,7 +160,7 @@ impl SourceReport {
         source.received_at = Some(context.wall);
         source.error = None;
         on_call::put_source(context.store, &source);
-        Ok(Done { at: id.unwrap_or_default().0 })
+        Ok(id)
     }
 
     fn take<'e>(
@@ -276,7 +281,7 @@ pub(super) fn arm(store: &mut Overlay<'_>, source: &mut AlertSource, now: Timest
 }
 
 impl Operation for ReportAlert {
-    type Output = Done;
+    type Output = Option<AlertId>;
 
     const GUESTS: Guests<Self> = Guests::LikeMembers;
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
@@ -304,13 +309,13 @@ impl Operation for ReportAlert {
         self.report.validate(store, None)
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Option<AlertId>, Failure> {
         self.report.apply(context, None)
     }
 }
 
 impl Operation for ReportAlertFrom {
-    type Output = Done;
+    type Output = Option<AlertId>;
 
     const GUESTS: Guests<Self> = Guests::LikeMembers;
     const ASSISTANTS: Assistants<Self> = Assistants::Refused;
@@ -334,7 +339,7 @@ impl Operation for ReportAlertFrom {
         self.report.validate(store, Some(&self.roster))
     }
 
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
+    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Option<AlertId>, Failure> {
         self.report.apply(context, Some(&self.roster))
     }
 }

@@ -12,8 +12,8 @@ use crate::table::keys::{id_of, under};
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::alerts::AlertActor;
+use crate::types::ids::AlertId;
 use crate::types::names::{ChannelName, UserName};
-use crate::types::on_call::AlertId;
 use serde::{Deserialize, Serialize};
 
 /// Resolves all alerts, because a silent open one would swallow the next firing of its key. Devices stay.

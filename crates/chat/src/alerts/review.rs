@@ -10,7 +10,8 @@ use crate::request::context::Context;
 use crate::table::keys::{id_of, under};
 use crate::table::kv::Result;
 use crate::types::alerts::{Alert, AlertActor, AlertState, Happening, RestartCause, Silence, SilenceKind};
-use crate::types::on_call::{AlertId, StepTarget};
+use crate::types::ids::AlertId;
+use crate::types::on_call::StepTarget;
 use crate::types::time::Timestamp;
 
 /// Looks at the next 100 alerts. Returns whether the new person on call must get the notice.

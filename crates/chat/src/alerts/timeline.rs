@@ -7,8 +7,8 @@ use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::alerts::{Alert, Happening, TimelineEntry};
 use crate::types::feature::Feature;
+use crate::types::ids::AlertId;
 use crate::types::names::ChannelName;
-use crate::types::on_call::AlertId;
 use crate::types::tagged::tagged;
 
 pub(super) const LINE: &str = "line";

@@ -59,7 +59,7 @@ fn an_app_is_active_only_while_it_has_a_token() {
     let mut cluster = Cluster::team(10);
     let id = cluster.operate(add("one"));
     assert!(stored(&cluster).is_active);
-    cluster.operate(RevokeToken { user: add("one").name, id });
+    cluster.operate(RevokeToken { user: add("one").name, id: TokenId(id) });
     assert!(!stored(&cluster).is_active);
     let secrets = AppSecrets { token: TokenHash([78; 32]), signing_secret: Concealed(String::new()) };
     cluster.operate(change("one", AppChange::Renew(secrets)));

@@ -10,6 +10,7 @@ use crate::accounts::grants::{self, Grant};
 use crate::request::context::Context;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
+use crate::types::ids::TokenId;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -42,12 +43,12 @@ pub fn keep_newest_activity(all: &mut Vec<Activity>) {
     });
 }
 
-fn activity(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<Vec<Activity>> {
+fn activity(store: &Overlay<'_>, user: &UserName, id: TokenId) -> Result<Vec<Activity>> {
     Ok(store.read(&grants::activity_key(user, id))?.unwrap_or_default())
 }
 
 /// Runs when a grant's timer fires. A revoked grant leaves its timer behind.
-pub(crate) fn end(context: &mut Context<'_, '_, '_>, user: &UserName, id: Timestamp, due_at: Timestamp) -> Result<()> {
+pub(crate) fn end(context: &mut Context<'_, '_, '_>, user: &UserName, id: TokenId, due_at: Timestamp) -> Result<()> {
     if let Some(grant) = grants::find(context.store, user, id)?.filter(|grant| grant.terms.ends_at == due_at) {
         grants::put(context.store, user, id, &Grant { has_ended: true, ..grant });
     }

@@ -16,9 +16,9 @@ use crate::timers::{Task, Timer};
 use crate::types::agents::AgentRefusal;
 use crate::types::audit::AccountChange;
 use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::ids::TokenId;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::refusal::Refusal;
-use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -37,11 +37,11 @@ fn resolve_terms(store: &Overlay<'_>, user: &UserName, terms: &GrantTerms) -> Re
     Ok(GrantTerms { channels: Granted::Only(keys.into_iter().collect()), ..*terms })
 }
 
-fn timer(user: &UserName, id: Timestamp, grant: &Grant) -> Timer {
+fn timer(user: &UserName, id: TokenId, grant: &Grant) -> Timer {
     Timer { due_at: grant.terms.ends_at, task: Task::EndGrant(user.clone(), id) }
 }
 
-fn put(context: &mut Context<'_, '_, '_>, id: Timestamp, grant: &Grant) {
+fn put(context: &mut Context<'_, '_, '_>, id: TokenId, grant: &Grant) {
     timer(context.user, id, grant).start(context.store);
     grants::put(context.store, context.user, id, grant);
 }
@@ -103,16 +103,16 @@ impl Operation for CreateGrant {
         let user = context.user;
         let grant = self.check(context.store, user)?;
         let kind = TokenKind::Assistant(self.consent.name.clone());
-        put(context, context.at, &grant);
+        put(context, TokenId(context.at), &grant);
         accounts::put_new_token(context, user, *self.token, kind.clone());
-        audit::add_and_emit(context, AccountChange::TokenCreated { user: user.clone(), id: context.at, kind })
+        audit::add_and_emit(context, AccountChange::TokenCreated { user: user.clone(), id: TokenId(context.at), kind })
     }
 }
 
 /// Replaces the terms of one of the caller's grants. A grant that has ended stays so.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ChangeGrant {
-    pub id: Timestamp,
+    pub id: TokenId,
     /// Boxed to keep `Action` small.
     pub terms: Box<GrantTerms>,
 }
@@ -162,7 +162,7 @@ impl Operation for ChangeGrant {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct RecordActivity {
     /// The grant's id.
-    pub id: Timestamp,
+    pub id: TokenId,
     /// Boxed to keep `Action` small.
     pub user: Box<UserName>,
     pub added: Box<[Activity]>,

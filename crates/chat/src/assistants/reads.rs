@@ -8,15 +8,15 @@ use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::overlay::Overlay;
 use crate::types::caller::TokenKind;
+use crate::types::ids::TokenId;
 use crate::types::names::{Label, UserName};
 use crate::types::refusal::Refusal;
-use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Assistant {
     /// Also the id of its token.
-    pub id: Timestamp,
+    pub id: TokenId,
     pub name: Label,
     pub grant: Grant,
     /// The newest first.

@@ -71,14 +71,14 @@ fn an_assistant_moves_positions_only_within_its_grant() {
 fn an_assistant_writes_only_with_its_mark_and_within_its_terms() {
     let (mut cluster, id, [seen, hidden]) = granted(false);
     assert_eq!(write(&mut cluster, marked("general", None)), Some(Refusal::TokenTooWeak));
-    cluster.by("bob", ChangeGrant { id, terms: terms(true).into() }).expect("changed");
+    cluster.by("bob", ChangeGrant { id: TokenId(id), terms: terms(true).into() }).expect("changed");
     assert_eq!(write(&mut cluster, marked("general", Some(PostPart::Answers(seen)))), None);
     assert_eq!(write(&mut cluster, marked("secret", None)), Some(Refusal::ChannelNotFound(channel("secret"))));
     assert_eq!(
         write(&mut cluster, marked("general", Some(PostPart::Answers(hidden)))),
         Some(Refusal::MessageNotFound(hidden))
     );
-    let wider = ChangeGrant { id, terms: GrantTerms { channels: Granted::All, ..terms(true) }.into() };
+    let wider = ChangeGrant { id: TokenId(id), terms: GrantTerms { channels: Granted::All, ..terms(true) }.into() };
     let unlisted: [Action; 3] = [
         RichPost { with: Vec::new(), ..marked("general", None) }.into(),
         marked("general", Some(PostPart::Forward(hidden))).into(),
@@ -105,7 +105,8 @@ fn a_grant_ends_with_its_time_the_policy_or_a_new_password() {
     assert_eq!(refusal(&cluster), Some(AgentRefusal::Forbidden.into()));
     allow(&mut cluster, AssistantPolicy::Only(vec!["quill.example".to_owned()]));
     assert_eq!(refusal(&cluster), None);
-    cluster.operate(FireTimer { timer: Timer { due_at: ENDS_AT, task: Task::EndGrant(user("bob"), id) }.into() });
+    cluster
+        .operate(FireTimer { timer: Timer { due_at: ENDS_AT, task: Task::EndGrant(user("bob"), TokenId(id)) }.into() });
     assert_eq!(refusal(&cluster), Some(Refusal::Unauthenticated));
     assert!(cluster.read("bob", ReadAssistants).expect("a list")[0].grant.has_ended);
 
@@ -148,7 +149,7 @@ fn public_terms() -> GrantTerms {
 fn a_public_grant_reaches_later_channels_and_nothing_private() {
     let (mut cluster, id, [first, second]) = granted(true);
     cluster.upgrade(12);
-    cluster.by("bob", ChangeGrant { id, terms: public_terms().into() }).expect("changed");
+    cluster.by("bob", ChangeGrant { id: TokenId(id), terms: public_terms().into() }).expect("changed");
 
     let direct = OpenConversation { channel: ChannelName::of_direct([1; 20]), ..numbered_channel(1) };
     for open in [numbered_channel(1), direct] {
@@ -183,6 +184,6 @@ fn version_11_reads_its_grants_and_gets_no_public_one() {
     for (terms, since) in [(terms(true), 11), (public_terms(), 12)] {
         let consent = Consent { name: name(), host: "quill.example".to_owned(), terms: terms.clone() }.into();
         assert_eq!(Action::from(CreateGrant { token: token(ASSISTANT).into(), consent }).since(), since);
-        assert_eq!(Action::from(ChangeGrant { id: ENDS_AT, terms: terms.into() }).since(), since);
+        assert_eq!(Action::from(ChangeGrant { id: TokenId(ENDS_AT), terms: terms.into() }).since(), since);
     }
 }

@@ -14,6 +14,7 @@ use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
+use crate::types::ids::BookmarkId;
 use crate::types::names::{BOOKMARK_BYTES_MAX, BookmarkUrl, ChannelName, Label, UserName};
 use crate::types::refusal::{Kept, Refusal};
 use crate::types::tagged::tagged;
@@ -26,7 +27,7 @@ tagged! {
     #[derive(Clone, Debug, PartialEq, Eq)]
     pub struct Bookmark;
 
-    Id(id: Timestamp),
+    Id(id: BookmarkId),
     Title(title: Label),
     Url(url: BookmarkUrl),
 }
@@ -44,11 +45,11 @@ pub enum BookmarkChange {
     },
     /// `None` keeps a value.
     Edit {
-        id: Timestamp,
+        id: BookmarkId,
         title: Option<Label>,
         url: Option<BookmarkUrl>,
     },
-    Remove(Timestamp),
+    Remove(BookmarkId),
 }
 
 /// The timestamp of an addition is the id of its bookmark.
@@ -61,7 +62,7 @@ pub struct ChangeBookmarks {
 
 impl ChangeBookmarks {
     /// The list after the change.
-    fn changed(&self, store: &Overlay<'_>, user: &UserName, new_id: Timestamp) -> Result<Vec<Bookmark>, Failure> {
+    fn changed(&self, store: &Overlay<'_>, user: &UserName, new_id: BookmarkId) -> Result<Vec<Bookmark>, Failure> {
         conversations::require_writable(store, &self.channel, user)?;
         conversations::check_read_only(store, &self.channel, user)?;
 
@@ -108,13 +109,13 @@ impl Operation for ChangeBookmarks {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        self.changed(store, user, Timestamp(0))?;
+        self.changed(store, user, BookmarkId(Timestamp(0)))?;
         Ok(self.channel.clone())
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         context.require_newest()?;
-        let all = self.changed(context.store, context.user, context.at)?;
+        let all = self.changed(context.store, context.user, BookmarkId(context.at))?;
         let mut attributes = conversations::attributes(context.store, &self.channel)?;
         attributes.bookmarked_at = (!all.is_empty()).then_some(context.at);
 

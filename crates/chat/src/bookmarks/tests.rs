@@ -26,13 +26,14 @@ fn the_attribute_follows_the_list_and_both_go_with_their_channel() {
     let id = cluster.done("bob", Proof::Gateway, add("plans"));
     assert_eq!(cluster.changes(), [Change::ChannelChanged { channel: channel("plans") }]);
 
-    let edit = change("plans", BookmarkChange::Edit { id, title: Label::new("Proofs").ok(), url: None });
+    let edit =
+        change("plans", BookmarkChange::Edit { id: BookmarkId(id), title: Label::new("Proofs").ok(), url: None });
     let at = cluster.done("eve", Proof::Gateway, edit.clone());
     assert_eq!(state(&cluster, "plans"), ("Proofs".to_owned(), Some(at)));
 
-    cluster.by("eve", change("plans", BookmarkChange::Remove(id))).expect("removed");
+    cluster.by("eve", change("plans", BookmarkChange::Remove(BookmarkId(id)))).expect("removed");
     assert_eq!(state(&cluster, "plans"), (String::new(), None));
-    assert_eq!(cluster.by("eve", edit), refused(Refusal::BookmarkNotFound(id)));
+    assert_eq!(cluster.by("eve", edit), refused(Refusal::BookmarkNotFound(BookmarkId(id))));
 
     cluster.by("bob", add("plans")).expect("added");
     cluster.by("ada", RemoveChannel { channel: channel("plans") }).expect("removed");

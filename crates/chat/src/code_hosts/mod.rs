@@ -16,6 +16,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, keys, notes};
+use crate::types::ids::TokenId;
 use crate::types::names::UserName;
 use crate::types::notes::Note;
 use crate::types::refusal::Refusal;
@@ -51,7 +52,7 @@ tagged! {
     #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
     pub struct HostDelivery;
     /// The id of the caller's token.
-    Webhook(webhook: Timestamp),
+    Webhook(webhook: TokenId),
     /// Equal in a redelivery.
     Digest(digest: u64),
     Card(card: Option<HostCard>) = None,
@@ -103,7 +104,7 @@ impl PostFromHost {
             Some(stored) => notes::is_deleted(&notes::of(store, &channel, stored.id)?),
             None => digests.contains(&digest),
         };
-        require(!is_over, Refusal::NothingToChange(webhook))?;
+        require(!is_over, Refusal::NothingToChange(webhook.0))?;
         Ok(Known { digests, card })
     }
 

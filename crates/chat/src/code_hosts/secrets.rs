@@ -12,13 +12,13 @@ use crate::table::keys;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
 use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::ids::TokenId;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, UserName, WebhookSecret};
 use crate::types::refusal::Refusal;
-use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-pub(super) fn require_webhook(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<(), Failure> {
+pub(super) fn require_webhook(store: &Overlay<'_>, user: &UserName, id: TokenId) -> Result<(), Failure> {
     let hash: TokenHash = store.read(&keys::token_of(user, id))?.ok_or(Refusal::TokenNotFound(id))?;
     let kind = accounts::token(store, &hash)?.map(|token| token.kind);
     require(matches!(kind, Some(TokenKind::Webhook { .. })), Refusal::TokenNotFound(id))
@@ -29,7 +29,7 @@ pub(super) fn require_webhook(store: &Overlay<'_>, user: &UserName, id: Timestam
 pub struct SetWebhookSecret {
     /// Boxed to keep `Action` small.
     pub user: Box<UserName>,
-    pub id: Timestamp,
+    pub id: TokenId,
     pub secret: Option<Concealed<WebhookSecret>>,
 }
 
@@ -67,7 +67,7 @@ impl Operation for SetWebhookSecret {
 /// The secret of each of these webhooks, if it has one. For gateways.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadWebhookSecrets {
-    pub ids: Vec<Timestamp>,
+    pub ids: Vec<TokenId>,
 }
 
 impl Read for ReadWebhookSecrets {

@@ -12,7 +12,7 @@ fn team() -> (Cluster, Timestamp) {
 }
 
 fn plain(webhook: Timestamp, digest: u64, words: &str) -> PostFromHost {
-    let delivery = HostDelivery { webhook, digest, card: None }.into();
+    let delivery = HostDelivery { webhook: TokenId(webhook), digest, card: None }.into();
     PostFromHost { message: rich_post("general", words, Vec::new()).into(), delivery }
 }
 
@@ -99,13 +99,13 @@ fn a_deleted_card_stays_deleted_and_an_expired_one_begins_anew() {
 fn a_webhook_with_a_secret_posts_only_with_a_signature_and_until_it_is_revoked() {
     let (mut cluster, id) = team();
     let secret = Some(Concealed(WebhookSecret::new("sesame").expect("a secret")));
-    cluster.operate(SetWebhookSecret { user: user("bob").into(), id, secret });
+    cluster.operate(SetWebhookSecret { user: user("bob").into(), id: TokenId(id), secret });
 
     let post = rich_post("general", "hello", Vec::new());
     assert_eq!(cluster.try_it("bob", Proof::Token(token(77)), post.clone()), refused(Refusal::TokenTooWeak));
     cluster.try_it("bob", Proof::Signed(token(77)), post.clone()).expect("posted");
 
-    cluster.operate(RevokeToken { user: user("bob"), id });
+    cluster.operate(RevokeToken { user: user("bob"), id: TokenId(id) });
     assert_eq!(cluster.try_it("bob", Proof::Signed(token(77)), post), refused(Refusal::Unauthenticated));
 }
 
@@ -113,15 +113,15 @@ fn a_webhook_with_a_secret_posts_only_with_a_signature_and_until_it_is_revoked()
 fn an_admin_sets_a_secret_but_cannot_read_it_and_it_goes_with_its_webhook() {
     let (mut cluster, id) = team();
     let secret = Some(Concealed(WebhookSecret::new("sesame").expect("a secret")));
-    let set = SetWebhookSecret { user: user("bob").into(), id, secret: secret.clone() };
+    let set = SetWebhookSecret { user: user("bob").into(), id: TokenId(id), secret: secret.clone() };
     assert_eq!(cluster.by("eve", set.clone()), refused(Refusal::AdminNeeded));
     cluster.by("ada", set.clone()).expect("set");
-    assert_eq!(cluster.read("operator", ReadWebhookSecrets { ids: vec![id] }), Ok(vec![secret]));
-    assert_eq!(cluster.read("ada", ReadWebhookSecrets { ids: vec![id] }), Err(Refusal::AdminNeeded));
+    assert_eq!(cluster.read("operator", ReadWebhookSecrets { ids: vec![TokenId(id)] }), Ok(vec![secret]));
+    assert_eq!(cluster.read("ada", ReadWebhookSecrets { ids: vec![TokenId(id)] }), Err(Refusal::AdminNeeded));
 
     cluster.done("bob", Proof::Signed(token(77)), plain(id, 1, "pushed"));
     assert_eq!(records(&cluster, b"Swebhook"), 2);
-    cluster.operate(RevokeToken { user: user("bob"), id });
+    cluster.operate(RevokeToken { user: user("bob"), id: TokenId(id) });
     assert_eq!(records(&cluster, b"Swebhook"), 0);
-    assert_eq!(cluster.by("ada", set), refused(Refusal::TokenNotFound(id)));
+    assert_eq!(cluster.by("ada", set), refused(Refusal::TokenNotFound(TokenId(id))));
 }

@@ -9,6 +9,7 @@ use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::overlay::{Overlay, decode, encode};
+use crate::types::ids::FileId;
 use crate::types::manifest::Manifest;
 use crate::types::names::UserName;
 use crate::types::refusal::Refusal;
@@ -22,7 +23,7 @@ const PAGE_MAX: usize = 16;
 /// Frees the data nodes from a file that the bucket has.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct MoveFile {
-    pub id: Timestamp,
+    pub id: FileId,
     /// That of the objects in the bucket. It follows the generation of the nodes' copies.
     pub generation: u32,
     /// The `written_at` of the bucket's record in the vault. After a change, the team may no longer use that bucket.
@@ -73,7 +74,7 @@ impl Operation for MoveFile {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadManifests {
     pub is_in_bucket: bool,
-    pub after: Timestamp,
+    pub after: FileId,
 }
 
 impl Read for ReadManifests {

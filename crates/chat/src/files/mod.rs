@@ -20,6 +20,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, damaged, encode};
+use crate::types::ids::FileId;
 use crate::types::manifest::Manifest;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::{File, FileInfo};
@@ -66,12 +67,12 @@ impl FileInfo {
     }
 }
 
-pub(crate) fn find(store: &Overlay<'_>, id: Timestamp) -> Result<Option<Record>> {
+pub(crate) fn find(store: &Overlay<'_>, id: FileId) -> Result<Option<Record>> {
     store.read(&keys::file(id))
 }
 
 /// A file that this user has uploaded.
-pub(crate) fn require_own(store: &Overlay<'_>, id: Timestamp, user: &UserName) -> Result<Record, Failure> {
+pub(crate) fn require_own(store: &Overlay<'_>, id: FileId, user: &UserName) -> Result<Record, Failure> {
     Ok(find(store, id)?.filter(|record| record.user == *user).ok_or(Refusal::FileNotFound(id))?)
 }
 
@@ -93,7 +94,7 @@ pub(crate) fn has_space(store: &Overlay<'_>, bytes: u32, bytes_max: u64) -> Resu
 /// Stores the record of a file. Its parts follow later. Reserves its room, unless `uploads::begin` has marked it.
 pub(crate) fn begin(
     store: &mut Overlay<'_>,
-    id: Timestamp,
+    id: FileId,
     (channel, user): (&ChannelName, &UserName),
     info: &FileInfo,
 ) -> Result<()> {
@@ -109,7 +110,7 @@ pub(crate) fn begin(
     Ok(())
 }
 
-pub(crate) fn remove(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
+pub(crate) fn remove(store: &mut Overlay<'_>, id: FileId) -> Result<()> {
     let Some(record) = find(store, id)? else { return Ok(()) };
     let mut taken = record.info.bytes;
     if uploads::bytes_max(store, id)?.is_some() {
@@ -135,7 +136,7 @@ pub(crate) fn remove(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
 }
 
 /// Stores the next part, which `FileInfo::accepts_part` has accepted.
-pub(crate) fn append_part(store: &mut Overlay<'_>, id: Timestamp, mut record: Record, part: &Packed) -> Result<()> {
+pub(crate) fn append_part(store: &mut Overlay<'_>, id: FileId, mut record: Record, part: &Packed) -> Result<()> {
     store.put(keys::file_part(id, record.received), part.0.clone());
     record.parts.push(record.received);
     record.received +=
@@ -170,7 +171,7 @@ pub(crate) fn seal(store: &mut Overlay<'_>, mut record: Record, manifest: &Manif
 }
 
 /// Stores the thumbnail of a file that has none.
-pub(crate) fn add_thumbnail(store: &mut Overlay<'_>, id: Timestamp, image: &Packed) -> Result<()> {
+pub(crate) fn add_thumbnail(store: &mut Overlay<'_>, id: FileId, image: &Packed) -> Result<()> {
     store.put(keys::thumbnail(id), image.0.clone());
     set_used(store, |used| used + image.0.len() as u64)
 }
@@ -179,7 +180,7 @@ pub(crate) fn add_thumbnail(store: &mut Overlay<'_>, id: Timestamp, image: &Pack
 pub(crate) fn attachable(
     store: &Overlay<'_>,
     (channel, user): (&ChannelName, &UserName),
-    ids: &[Timestamp],
+    ids: &[FileId],
 ) -> Result<Vec<File>, Failure> {
     let mut files = Vec::new();
     for &id in ids {

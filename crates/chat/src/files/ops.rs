@@ -13,11 +13,11 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::ACCOUNTS;
 use crate::types::feature::Feature;
+use crate::types::ids::FileId;
 use crate::types::names::{ChannelName, MimeType, UserName};
 use crate::types::notes::FileInfo;
 use crate::types::packed::Packed;
 use crate::types::refusal::Refusal;
-use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// Begins a file that the caller will attach to a message in this channel. The timestamp of the operation
@@ -71,12 +71,12 @@ impl Operation for BeginFile {
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         context.require_newest()?;
-        require(!context.store.has(&keys::file(context.at))?, Refusal::FileTaken(context.at))?;
+        require(!context.store.has(&keys::file(FileId(context.at)))?, Refusal::FileTaken(FileId(context.at)))?;
         self.validate(context.store, context.user)?;
         if context.has(Feature::UploadLimits) {
-            uploads::begin(context.store, context.at, context.user, &self.info, self.bytes_max)?;
+            uploads::begin(context.store, FileId(context.at), context.user, &self.info, self.bytes_max)?;
         }
-        files::begin(context.store, context.at, (&self.channel, context.user), &self.info)?;
+        files::begin(context.store, FileId(context.at), (&self.channel, context.user), &self.info)?;
         Ok(context.done())
     }
 }
@@ -84,7 +84,7 @@ impl Operation for BeginFile {
 /// Gives the caller's complete file its channel, before a message has it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct PlaceFile {
-    pub id: Timestamp,
+    pub id: FileId,
     pub channel: ChannelName,
     /// The type and the pixels, which only the content tells. Boxed to keep `Action` small.
     pub content: Box<(MimeType, Option<(u32, u32)>)>,
@@ -125,7 +125,7 @@ impl Operation for PlaceFile {
 /// Adds the next part to the file `id`. A repeated part changes nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct AddPart {
-    pub id: Timestamp,
+    pub id: FileId,
     pub offset: u32,
     /// Boxed to keep `Action` small.
     pub part: Box<Packed>,
@@ -162,7 +162,7 @@ impl Operation for AddPart {
 
     fn request_identity(&self) -> Vec<u8> {
         let content = xxhash_rust::xxh3::xxh3_128(&self.part.0).to_be_bytes();
-        [&b"H"[..], &self.id.0.to_be_bytes(), &self.offset.to_be_bytes(), &content].concat()
+        [&b"H"[..], &self.id.0.0.to_be_bytes(), &self.offset.to_be_bytes(), &content].concat()
     }
 
     fn right(&self) -> Right<'_> {
@@ -186,7 +186,7 @@ impl Operation for AddPart {
 /// browsers may cache it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct AddThumbnail {
-    pub id: Timestamp,
+    pub id: FileId,
     /// Boxed to keep `Action` small.
     pub image: Box<Packed>,
     /// As in [`BeginFile`].

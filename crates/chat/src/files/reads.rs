@@ -5,6 +5,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
+use crate::types::ids::FileId;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::File;
 use crate::types::packed::Packed;
@@ -23,7 +24,7 @@ pub struct FileState {
 /// A file and the progress of its upload.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadFile {
-    pub id: Timestamp,
+    pub id: FileId,
 }
 
 impl Read for ReadFile {
@@ -48,7 +49,7 @@ pub struct FilePlace {
 /// Like [`ReadFile`], with the uploader and the message.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadFilePlace {
-    pub id: Timestamp,
+    pub id: FileId,
 }
 
 impl Read for ReadFilePlace {
@@ -71,7 +72,7 @@ impl Read for ReadFilePlace {
 /// The part of a file that begins at the byte `offset`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadFilePart {
-    pub id: Timestamp,
+    pub id: FileId,
     pub offset: u32,
 }
 
@@ -90,7 +91,7 @@ impl Read for ReadFilePart {
 /// The thumbnail of a file. Empty if the file has none.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadThumbnail {
-    pub id: Timestamp,
+    pub id: FileId,
 }
 
 impl Read for ReadThumbnail {

@@ -12,14 +12,14 @@ use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
+use crate::types::ids::FileId;
 use crate::types::manifest::{Manifest, Piece};
 use crate::types::names::UserName;
 use crate::types::refusal::Refusal;
-use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// Also returns whether the file is in the bucket.
-pub(super) fn manifest_of(store: &Overlay<'_>, id: Timestamp) -> Result<Option<(Manifest, bool)>> {
+pub(super) fn manifest_of(store: &Overlay<'_>, id: FileId) -> Result<Option<(Manifest, bool)>> {
     Ok(match store.read(&keys::manifest(id))? {
         Some(manifest) => Some((manifest, false)),
         None => store.read(&keys::moved_file(id))?.map(|manifest| (manifest, true)),
@@ -109,7 +109,7 @@ pub enum PiecePlace {
 /// The place of one piece of a file.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadPiece {
-    pub id: Timestamp,
+    pub id: FileId,
     pub number: u32,
     /// An import reads the files of any conversation.
     pub is_operator: bool,

@@ -4,29 +4,30 @@ use crate::files::{self, Record};
 use crate::table::keys;
 use crate::table::kv::{Direction, ReadKv, Result, Table};
 use crate::table::overlay::{Overlay, decode};
+use crate::types::ids::FileId;
 use crate::types::manifest::{Manifest, PIECE_BYTES};
 use crate::types::time::Timestamp;
 use std::ops::ControlFlow;
 
 /// Whether the store has a record of this file, complete or not.
-pub fn is_listed(kv: &dyn ReadKv, id: Timestamp) -> Result<bool> {
+pub fn is_listed(kv: &dyn ReadKv, id: FileId) -> Result<bool> {
     Overlay::new(kv).has(&keys::file(id))
 }
 
 /// `None` if the file is removed, is incomplete, consists of parts, or is in the bucket.
-pub fn manifest(kv: &dyn ReadKv, id: Timestamp) -> Result<Option<Manifest>> {
+pub fn manifest(kv: &dyn ReadKv, id: FileId) -> Result<Option<Manifest>> {
     Overlay::new(kv).read(&keys::manifest(id))
 }
 
 /// Like `manifest`, also for a file in the bucket.
-pub fn any_manifest(kv: &dyn ReadKv, id: Timestamp) -> Result<Option<Manifest>> {
+pub fn any_manifest(kv: &dyn ReadKv, id: FileId) -> Result<Option<Manifest>> {
     Ok(files::seal::manifest_of(&Overlay::new(kv), id)?.map(|(manifest, _)| manifest))
 }
 
 /// The file's id, if this is the key of a manifest.
-pub fn id_of_manifest(key: &[u8]) -> Option<Timestamp> {
+pub fn id_of_manifest(key: &[u8]) -> Option<FileId> {
     let id = key.strip_prefix(keys::MANIFESTS)?.try_into().ok()?;
-    Some(Timestamp(u64::from_be_bytes(id)))
+    Some(FileId(Timestamp(u64::from_be_bytes(id))))
 }
 
 /// The manifest in a pair of the store, if the pair is one. Its file may be in the bucket.
@@ -52,12 +53,12 @@ fn for_each_under(kv: &dyn ReadKv, prefix: &[u8], mut visit: impl FnMut(Manifest
 }
 
 /// The ids and sizes of the complete files that consist of parts, the oldest first.
-pub fn in_parts(kv: &dyn ReadKv) -> Result<Vec<(Timestamp, u32)>> {
+pub fn in_parts(kv: &dyn ReadKv) -> Result<Vec<(FileId, u32)>> {
     let mut found = Vec::new();
     kv.scan(Table::Store, &keys::all_files(), Direction::Forward, &mut |key, value| {
         let file: Record = decode(key, value)?;
         if !file.parts.is_empty() && file.received == file.info.bytes {
-            found.push((Timestamp(keys::number_of(key)?), file.info.bytes));
+            found.push((FileId(Timestamp(keys::number_of(key)?)), file.info.bytes));
         }
         Ok(ControlFlow::Continue(()))
     })?;
@@ -65,7 +66,7 @@ pub fn in_parts(kv: &dyn ReadKv) -> Result<Vec<(Timestamp, u32)>> {
 }
 
 /// The bytes that the parts of a file have of one piece. Empty if they have none.
-pub fn piece(kv: &dyn ReadKv, id: Timestamp, number: u32) -> Result<Vec<u8>> {
+pub fn piece(kv: &dyn ReadKv, id: FileId, number: u32) -> Result<Vec<u8>> {
     let store = Overlay::new(kv);
     let Some(file) = files::find(&store, id)? else { return Ok(Vec::new()) };
     let begin = number.saturating_mul(PIECE_BYTES);

@@ -10,7 +10,7 @@ fn begin(bytes: u32) -> BeginFile {
 }
 
 fn part(id: Timestamp, offset: u32, bytes: usize) -> AddPart {
-    AddPart { id, offset, part: Packed(vec![7; bytes]).into() }
+    AddPart { id: FileId(id), offset, part: Packed(vec![7; bytes]).into() }
 }
 
 fn post(text: &str, with: Vec<PostPart>) -> RichPost {
@@ -26,7 +26,7 @@ impl Cluster {
     }
 
     fn is_there(&self, id: Timestamp) -> bool {
-        self.ask(Query::File(ReadFile { id })).is_ok()
+        self.ask(Query::File(ReadFile { id: FileId(id) })).is_ok()
     }
 }
 
@@ -43,14 +43,14 @@ fn files_come_in_order_and_repeated_parts_change_nothing() {
     assert!(matches!(add("ada", part(id, 0, 150)), Ok(Outcome::Done(_))));
     assert!(matches!(add("ada", part(id, 0, 150)), Ok(Outcome::Done(_))), "a repeated part");
     for wrong in [part(id, 160, 40), part(id, 150, 51), part(id, 150, 1)] {
-        assert_eq!(add("ada", wrong.clone()), refused(Refusal::PartMisplaced(id, 150)), "{wrong:?}");
+        assert_eq!(add("ada", wrong.clone()), refused(Refusal::PartMisplaced(FileId(id), 150)), "{wrong:?}");
     }
-    assert_eq!(add("bob", part(id, 150, 50)), refused(Refusal::FileNotFound(id)), "another user's upload");
-    let message = post("see this", vec![PostPart::Files(vec![id])]);
-    assert_eq!(cluster.try_it("ada", Proof::Claimed, message.clone()), refused(Refusal::FileIncomplete(id)));
+    assert_eq!(add("bob", part(id, 150, 50)), refused(Refusal::FileNotFound(FileId(id))), "another user's upload");
+    let message = post("see this", vec![PostPart::Files(vec![FileId(id)])]);
+    assert_eq!(cluster.try_it("ada", Proof::Claimed, message.clone()), refused(Refusal::FileIncomplete(FileId(id))));
     cluster.done("ada", Proof::Claimed, part(id, 150, 50));
     assert!(cluster.try_it("ada", Proof::Claimed, message.clone()).is_ok());
-    assert_eq!(cluster.try_it("ada", Proof::Claimed, message), refused(Refusal::FileTaken(id)));
+    assert_eq!(cluster.try_it("ada", Proof::Claimed, message), refused(Refusal::FileTaken(FileId(id))));
 }
 
 #[test]
@@ -60,13 +60,13 @@ fn files_without_a_message_expire_after_a_day_and_free_their_space() {
         (cluster.done("ada", Proof::Claimed, begin(600)), cluster.done("ada", Proof::Claimed, begin(100)));
     assert_eq!(cluster.try_it("ada", Proof::Claimed, begin(301)), refused(Refusal::FilesFull));
     cluster.done("ada", Proof::Claimed, part(used, 0, 100));
-    cluster.try_it("ada", Proof::Claimed, post("x", vec![PostPart::Files(vec![used])])).expect("posted");
+    cluster.try_it("ada", Proof::Claimed, post("x", vec![PostPart::Files(vec![FileId(used)])])).expect("posted");
     cluster.at += DAY_US;
     assert_eq!(cluster.expired(cluster.at), [channel("general")], "no upload needs to fit first");
     cluster.done("operator", Proof::Operator, Expire { channel: channel("general") });
     assert_eq!(cluster.expired(cluster.at), []);
     assert!(!cluster.is_there(unused) && cluster.is_there(used));
-    assert!(cluster.ask(Query::FilePart(ReadFilePart { id: unused, offset: 0 })).is_err());
+    assert!(cluster.ask(Query::FilePart(ReadFilePart { id: FileId(unused), offset: 0 })).is_err());
     cluster.done("ada", Proof::Claimed, begin(900));
 }
 
@@ -108,11 +108,11 @@ fn a_cancelled_upload_takes_only_the_space_of_its_bytes_and_only_for_minutes() {
     cluster.at += 31 * MINUTE_US;
     cluster.expire_at(cluster.at);
     assert!(
-        cluster.read_by("eve", Query::File(ReadFile { id: cancelled })).is_err()
-            && cluster.read_by("bob", Query::File(ReadFile { id: whole })).is_ok()
+        cluster.read_by("eve", Query::File(ReadFile { id: FileId(cancelled) })).is_err()
+            && cluster.read_by("bob", Query::File(ReadFile { id: FileId(whole) })).is_ok()
     );
     assert_eq!(cluster.by("eve", begin_file(101, 1_000)), refused(Refusal::FilesFull));
-    cluster.by("bob", rich_post("general", "a file", vec![PostPart::Files(vec![whole])])).expect("posted");
+    cluster.by("bob", rich_post("general", "a file", vec![PostPart::Files(vec![FileId(whole)])])).expect("posted");
     assert_eq!([b'U', b'X', b'Y'].map(|letter| cluster.count(letter)), [0, 0, 0]);
     cluster.by("eve", begin_file(100, 1_000)).expect("the room is free again");
 }
@@ -123,7 +123,10 @@ fn a_user_with_too_many_unattached_files_loses_the_oldest_and_nobody_else_loses_
     let bobs = cluster.done("bob", Proof::Gateway, begin_file(1, u64::MAX));
     let eves: Vec<_> = (0..21).map(|_| cluster.done("eve", Proof::Gateway, begin_file(10 << 20, u64::MAX))).collect();
     let is_there = |name, id| cluster.read_by(name, Query::File(ReadFile { id })).is_ok();
-    assert_eq!([is_there("bob", bobs), is_there("eve", eves[0]), is_there("eve", eves[1])], [true, false, true]);
+    assert_eq!(
+        [is_there("bob", FileId(bobs)), is_there("eve", FileId(eves[0])), is_there("eve", FileId(eves[1]))],
+        [true, false, true]
+    );
 }
 
 #[test]
@@ -144,11 +147,11 @@ fn only_its_uploader_sees_a_file_before_it_is_posted() {
     let id = cluster.done("bob", Proof::Gateway, begin_file(1, 1_000));
     cluster.done("bob", Proof::Gateway, part(id, 0, 1));
     let sees = |cluster: &Cluster, name| {
-        [Query::File(ReadFile { id }), Query::FilePart(ReadFilePart { id, offset: 0 })]
+        [Query::File(ReadFile { id: FileId(id) }), Query::FilePart(ReadFilePart { id: FileId(id), offset: 0 })]
             .map(|query| cluster.read_by(name, query).is_ok())
     };
     assert_eq!((sees(&cluster, "bob"), sees(&cluster, "ada")), ([true; 2], [false; 2]));
-    cluster.by("bob", rich_post("general", "a file", vec![PostPart::Files(vec![id])])).expect("posted");
+    cluster.by("bob", rich_post("general", "a file", vec![PostPart::Files(vec![FileId(id)])])).expect("posted");
     assert_eq!(sees(&cluster, "ada"), [true; 2]);
 }
 
@@ -162,11 +165,14 @@ fn the_unattached_files_of_a_user_take_a_quarter_of_a_small_store_or_are_one_fil
     for (version, kept) in [(9, 8), (10, 2)] {
         let mut cluster = Cluster::team(version);
         let eves = [(); 8].map(|()| upload(&mut cluster, "eve", 125));
-        let there = eves.into_iter().filter(|id| cluster.read_by("eve", Query::File(ReadFile { id: *id })).is_ok());
+        let there =
+            eves.into_iter().filter(|id| cluster.read_by("eve", Query::File(ReadFile { id: FileId(*id) })).is_ok());
         assert_eq!(Vec::from_iter(there), eves[8 - kept..], "version {version}");
         if version == 10 {
             let large = upload(&mut cluster, "bob", 750);
-            cluster.by("bob", rich_post("general", "a file", vec![PostPart::Files(vec![large])])).expect("posted");
+            cluster
+                .by("bob", rich_post("general", "a file", vec![PostPart::Files(vec![FileId(large)])]))
+                .expect("posted");
         }
     }
 }
@@ -178,8 +184,8 @@ fn a_large_file_needs_version_10_and_ten_of_them_fit_into_a_message() {
     let mut cluster = Cluster::team(10);
     let ids: Vec<_> = (0..21).map(|_| cluster.done("eve", Proof::Gateway, begin_file(100 << 20, u64::MAX))).collect();
     let is_there = |id| cluster.read_by("eve", Query::File(ReadFile { id })).is_ok();
-    assert_eq!([is_there(ids[0]), is_there(ids[1])], [false, true]);
-    assert_eq!(cluster.by("eve", part(ids[1], 0, 511 << 10)), refused(Refusal::PartMisplaced(ids[1], 0)));
+    assert_eq!([is_there(FileId(ids[0])), is_there(FileId(ids[1]))], [false, true]);
+    assert_eq!(cluster.by("eve", part(ids[1], 0, 511 << 10)), refused(Refusal::PartMisplaced(FileId(ids[1]), 0)));
     cluster.done("eve", Proof::Gateway, part(ids[1], 0, 512 << 10));
 }
 
@@ -187,11 +193,11 @@ fn a_large_file_needs_version_10_and_ten_of_them_fit_into_a_message() {
 fn a_thumbnail_has_the_readers_of_its_file_takes_space_and_goes_with_it() {
     let mut cluster = Cluster::team(10);
     let id = cluster.done("bob", Proof::Gateway, begin_file(900, 1_000));
-    let thumbnail = |bytes| AddThumbnail { id, image: Packed(vec![1; bytes]).into(), bytes_max: 1_000 };
-    let read = |cluster: &Cluster, name| cluster.read_by(name, Query::Thumbnail(ReadThumbnail { id })).ok();
-    assert_eq!(cluster.by("bob", thumbnail(50)), refused(Refusal::FileIncomplete(id)));
+    let thumbnail = |bytes| AddThumbnail { id: FileId(id), image: Packed(vec![1; bytes]).into(), bytes_max: 1_000 };
+    let read = |cluster: &Cluster, name| cluster.read_by(name, Query::Thumbnail(ReadThumbnail { id: FileId(id) })).ok();
+    assert_eq!(cluster.by("bob", thumbnail(50)), refused(Refusal::FileIncomplete(FileId(id))));
     cluster.done("bob", Proof::Gateway, part(id, 0, 900));
-    assert_eq!(cluster.by("eve", thumbnail(50)), refused(Refusal::FileNotFound(id)));
+    assert_eq!(cluster.by("eve", thumbnail(50)), refused(Refusal::FileNotFound(FileId(id))));
     assert_eq!(cluster.by("bob", thumbnail(101)), refused(Refusal::FilesFull));
     for bytes in [900, 50, 60] {
         cluster.done("bob", Proof::Gateway, thumbnail(bytes));
@@ -200,10 +206,10 @@ fn a_thumbnail_has_the_readers_of_its_file_takes_space_and_goes_with_it() {
     assert_eq!((read(&cluster, "bob"), read(&cluster, "ada")), (stored.clone(), None), "the first small one stays");
     assert_eq!(cluster.by("eve", begin_file(51, 1_000)), refused(Refusal::FilesFull));
 
-    cluster.by("bob", rich_post("general", "a file", vec![PostPart::Files(vec![id])])).expect("posted");
+    cluster.by("bob", rich_post("general", "a file", vec![PostPart::Files(vec![FileId(id)])])).expect("posted");
     let message = Timestamp(cluster.at);
     assert_eq!(read(&cluster, "ada"), stored);
-    assert_eq!(cluster.by("bob", thumbnail(50)), refused(Refusal::FileTaken(id)));
+    assert_eq!(cluster.by("bob", thumbnail(50)), refused(Refusal::FileTaken(FileId(id))));
     cluster.by("bob", DeleteMessage { id: message }).expect("deleted");
     assert_eq!((read(&cluster, "bob"), cluster.count(b'K')), (None, 0));
     cluster.by("eve", begin_file(1_000, 1_000)).expect("the room is free again");
@@ -215,7 +221,7 @@ fn a_user_with_many_files_leaves_the_last_tenth_to_the_others() {
     for _ in 0..3 {
         let id = cluster.done("eve", Proof::Gateway, begin(512 << 10));
         cluster.done("eve", Proof::Gateway, part(id, 0, 512 << 10));
-        cluster.by("eve", rich_post("general", "a file", vec![PostPart::Files(vec![id])])).expect("posted");
+        cluster.by("eve", rich_post("general", "a file", vec![PostPart::Files(vec![FileId(id)])])).expect("posted");
     }
     let id = Timestamp(cluster.at);
     assert_eq!(cluster.by("eve", begin(8 << 20)), refused(Refusal::FilesFull));
@@ -225,28 +231,31 @@ fn a_user_with_many_files_leaves_the_last_tenth_to_the_others() {
 }
 
 fn seal(id: Timestamp, content: &[u8], is_operator: bool) -> SealFile {
-    SealFile { manifest: Manifest::of(id, content).into(), holders: Box::default(), is_operator }
+    SealFile { manifest: Manifest::of(FileId(id), content).into(), holders: Box::default(), is_operator }
 }
 
 #[test]
 fn r34_a_file_is_sealed_once_by_its_uploader_and_the_manifest_goes_with_it() {
     let mut cluster = Cluster::team(11);
     let id = cluster.done("bob", Proof::Gateway, begin(600));
-    assert_eq!(cluster.by("eve", seal(id, &[7; 600], false)), refused(Refusal::FileNotFound(id)));
+    assert_eq!(cluster.by("eve", seal(id, &[7; 600], false)), refused(Refusal::FileNotFound(FileId(id))));
     assert!(cluster.by("eve", seal(id, &[7; 600], true)).is_err(), "she is no operator");
-    assert_eq!(cluster.by("bob", seal(id, &[7; 599], false)), refused(Refusal::PartMisplaced(id, 0)));
+    assert_eq!(cluster.by("bob", seal(id, &[7; 599], false)), refused(Refusal::PartMisplaced(FileId(id), 0)));
     for _ in 0..2 {
         cluster.done("bob", Proof::Gateway, seal(id, &[7; 600], false));
     }
-    assert_eq!(cluster.by("bob", seal(id, &[8; 600], false)), refused(Refusal::FileTaken(id)));
+    assert_eq!(cluster.by("bob", seal(id, &[8; 600], false)), refused(Refusal::FileTaken(FileId(id))));
     assert_eq!(cluster.by("eve", begin(401)), refused(Refusal::FilesFull));
-    let place = |by, is_operator| cluster.read_by(by, ReadPiece { id, number: 0, is_operator }.into());
+    let place = |by, is_operator| cluster.read_by(by, ReadPiece { id: FileId(id), number: 0, is_operator }.into());
     assert!(matches!(place("bob", false), Ok(Found::Piece(PiecePlace::Beside(piece))) if piece.matches(&[7; 600])));
     assert!(place("eve", false).is_err() && place("eve", true).is_err(), "the file is not posted");
 
     cluster.at += DAY_US + MINUTE_US;
     cluster.expire_at(cluster.at);
-    assert_eq!((stored::is_listed(&cluster.disk, id), stored::manifest(&cluster.disk, id)), (Ok(false), Ok(None)));
+    assert_eq!(
+        (stored::is_listed(&cluster.disk, FileId(id)), stored::manifest(&cluster.disk, FileId(id))),
+        (Ok(false), Ok(None))
+    );
     cluster.done("eve", Proof::Gateway, begin(1_000));
 }
 
@@ -259,17 +268,18 @@ fn r34_a_move_replaces_the_parts_and_takes_no_further_space() {
     // These parts do not end where a piece ends.
     for (offset, part) in (0..).step_by(400_000).zip(content.chunks(400_000)) {
         assert_eq!(stored::in_parts(&cluster.disk), Ok(Vec::new()), "an incomplete file does not move");
-        cluster.done("bob", Proof::Gateway, AddPart { id, offset, part: Packed(part.to_vec()).into() });
+        cluster.done("bob", Proof::Gateway, AddPart { id: FileId(id), offset, part: Packed(part.to_vec()).into() });
     }
     cluster.upgrade(11);
-    assert_eq!(stored::in_parts(&cluster.disk), Ok(vec![(id, PIECE_BYTES + 10)]));
-    let pieces = |cluster: &Cluster| [0, 1, 2].map(|number| stored::piece(&cluster.disk, id, number).expect("read"));
+    assert_eq!(stored::in_parts(&cluster.disk), Ok(vec![(FileId(id), PIECE_BYTES + 10)]));
+    let pieces =
+        |cluster: &Cluster| [0, 1, 2].map(|number| stored::piece(&cluster.disk, FileId(id), number).expect("read"));
     assert!(pieces(&cluster).concat() == content);
 
-    assert_eq!(cluster.by("bob", seal(id, &content, false)), refused(Refusal::FileTaken(id)));
+    assert_eq!(cluster.by("bob", seal(id, &content, false)), refused(Refusal::FileTaken(FileId(id))));
     cluster.operate(seal(id, &content, true));
     assert_eq!((stored::in_parts(&cluster.disk), pieces(&cluster).concat()), (Ok(Vec::new()), Vec::new()));
-    assert!(cluster.read_by("bob", ReadFilePart { id, offset: 0 }.into()).is_err());
+    assert!(cluster.read_by("bob", ReadFilePart { id: FileId(id), offset: 0 }.into()).is_err());
     assert_eq!(cluster.by("eve", begin_file(6, bytes_max)), refused(Refusal::FilesFull));
     cluster.done("eve", Proof::Gateway, begin_file(5, bytes_max));
 }
@@ -284,14 +294,15 @@ fn r36_a_file_moves_only_to_the_present_bucket_and_returns_only_with_its_generat
     let former = choose(None);
     let chosen_at = choose(Some(former));
     let mut moves = |generation, chosen_at| {
-        cluster.try_it("operator", Proof::Operator, MoveFile { id, generation, chosen_at }).is_ok()
+        cluster.try_it("operator", Proof::Operator, MoveFile { id: FileId(id), generation, chosen_at }).is_ok()
     };
     assert_eq!(
         [(1, former), (2, chosen_at), (1, chosen_at), (1, chosen_at)].map(|(a, b)| moves(a, b)),
         [false, false, true, false]
     );
 
-    let on_nodes = |cluster: &Cluster| stored::manifest(&cluster.disk, id).expect("read").map(|found| found.generation);
+    let on_nodes =
+        |cluster: &Cluster| stored::manifest(&cluster.disk, FileId(id)).expect("read").map(|found| found.generation);
     cluster.done("bob", Proof::Gateway, seal(id, &[7; 600], false));
     cluster.operate(seal(id, &[7; 600], true));
     assert_eq!(on_nodes(&cluster), None, "the nodes delete the copies of a late upload");
@@ -300,10 +311,10 @@ fn r36_a_file_moves_only_to_the_present_bucket_and_returns_only_with_its_generat
     cluster.operate(back);
     assert_eq!(on_nodes(&cluster), Some(1));
 
-    cluster.operate(MoveFile { id, generation: 2, chosen_at });
+    cluster.operate(MoveFile { id: FileId(id), generation: 2, chosen_at });
     cluster.at += DAY_US + MINUTE_US;
     cluster.expire_at(cluster.at);
-    assert_eq!(stored::any_manifest(&cluster.disk, id), Ok(None));
+    assert_eq!(stored::any_manifest(&cluster.disk, FileId(id)), Ok(None));
 }
 
 /// Posts two files of bob.
@@ -313,7 +324,7 @@ fn share_two(cluster: &mut Cluster, words: &str) -> (Timestamp, [Timestamp; 2]) 
         cluster.done("bob", Proof::Gateway, part(id, 0, bytes as usize));
         id
     });
-    cluster.by("bob", post(words, vec![PostPart::Files(files.to_vec())])).expect("posted");
+    cluster.by("bob", post(words, vec![PostPart::Files(files.map(FileId).to_vec())])).expect("posted");
     (Timestamp(cluster.at), files)
 }
 
@@ -322,14 +333,17 @@ fn only_the_author_or_an_admin_removes_a_file_and_only_from_its_own_message() {
     let mut cluster = Cluster::team(12);
     let (id, [file, second]) = share_two(&mut cluster, "see these");
     let (other, _) = share_two(&mut cluster, "and these");
-    assert_eq!(cluster.by("eve", RemoveFile { id, file }), refused(Refusal::NotAuthor(id)));
-    assert_eq!(cluster.by("bob", RemoveFile { id: other, file }), refused(Refusal::FileNotFound(file)));
+    assert_eq!(cluster.by("eve", RemoveFile { id, file: FileId(file) }), refused(Refusal::NotAuthor(id)));
+    assert_eq!(
+        cluster.by("bob", RemoveFile { id: other, file: FileId(file) }),
+        refused(Refusal::FileNotFound(FileId(file)))
+    );
 
-    cluster.by("bob", RemoveFile { id, file }).expect("removed");
+    cluster.by("bob", RemoveFile { id, file: FileId(file) }).expect("removed");
     assert!(cluster.changes().contains(&Change::MessageEdited { channel: channel("general"), id }));
-    assert_eq!([file, second].map(|id| cluster.read("bob", ReadFile { id }).is_ok()), [false, true]);
+    assert_eq!([file, second].map(|id| cluster.read("bob", ReadFile { id: FileId(id) }).is_ok()), [false, true]);
 
-    cluster.by("ada", RemoveFile { id, file: second }).expect("removed");
+    cluster.by("ada", RemoveFile { id, file: FileId(second) }).expect("removed");
     assert_eq!(cluster.shown(id), ("see these".to_owned(), vec![Note::EditedAt(Timestamp(cluster.at))]));
     let audit = cluster.read("ada", ReadAudit { limit: 2, before: None }).expect("a page").entries;
     assert_eq!(audit[0].change, AccountChange::FileRemoved { user: user("bob"), id });
@@ -342,7 +356,7 @@ fn a_text_that_only_names_its_files_loses_the_name_of_a_removed_one() {
     let mut cluster = Cluster::team(12);
     let (id, files) = share_two(&mut cluster, "a.txt, a.txt");
     for file in files {
-        cluster.by("bob", RemoveFile { id, file }).expect("removed");
+        cluster.by("bob", RemoveFile { id, file: FileId(file) }).expect("removed");
         assert_eq!(cluster.shown(id).0, "a.txt");
     }
 }

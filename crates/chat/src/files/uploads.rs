@@ -11,6 +11,7 @@ use crate::files::{self, FILES_MAX, SMALL_FILE_BYTES_MAX};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
+use crate::types::ids::FileId;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::FileInfo;
 use crate::types::time::Timestamp;
@@ -28,7 +29,7 @@ const OWN_MESSAGES: u64 = 2;
 const SHARES: u64 = 4;
 
 /// The ids and announced sizes of a user's unattached files, oldest first.
-type Own = Vec<(Timestamp, u32)>;
+type Own = Vec<(FileId, u32)>;
 
 pub(crate) fn own(store: &Overlay<'_>, user: &UserName) -> Result<Own> {
     Ok(store.read(&keys::uploads_of(user))?.unwrap_or_default())
@@ -57,7 +58,7 @@ pub(super) fn has_space(store: &Overlay<'_>, user: &UserName, bytes: u32, bytes_
 /// Makes the new file `id` an incomplete upload of this user. `bytes_max` limits the total size of all files.
 pub(crate) fn begin(
     store: &mut Overlay<'_>,
-    id: Timestamp,
+    id: FileId,
     user: &UserName,
     info: &FileInfo,
     bytes_max: u64,
@@ -80,12 +81,12 @@ pub(crate) fn begin(
 }
 
 /// The limit for all files together, if this file is incomplete and takes only the room of its received bytes.
-pub(crate) fn bytes_max(store: &Overlay<'_>, id: Timestamp) -> Result<Option<u64>> {
+pub(crate) fn bytes_max(store: &Overlay<'_>, id: FileId) -> Result<Option<u64>> {
     store.read(&keys::incomplete_file(id))
 }
 
 /// Forgets an upload that was attached or removed. Returns its size, or 0 if `begin` has not listed it.
-pub(crate) fn end(store: &mut Overlay<'_>, id: Timestamp, user: &UserName) -> Result<u32> {
+pub(crate) fn end(store: &mut Overlay<'_>, id: FileId, user: &UserName) -> Result<u32> {
     store.delete(keys::unattached_file(id));
     let mut own = own(store, user)?;
     let Some(place) = own.iter().position(|(known, _)| *known == id) else { return Ok(0) };
@@ -94,11 +95,11 @@ pub(crate) fn end(store: &mut Overlay<'_>, id: Timestamp, user: &UserName) -> Re
     Ok(bytes)
 }
 
-fn abandoned(store: &Overlay<'_>, now: Timestamp) -> Result<Vec<Timestamp>> {
+fn abandoned(store: &Overlay<'_>, now: Timestamp) -> Result<Vec<FileId>> {
     let ago = |us| Timestamp(now.0.saturating_sub(us));
     let mut late = store.first_pairs(&keys::unattached_files(ago(UNATTACHED_US)), REMOVED_MAX)?;
     late.append(&mut store.first_pairs(&keys::incomplete_files(ago(INCOMPLETE_US)), REMOVED_MAX)?);
-    late.keys().map(|key| keys::id_of(key)).collect()
+    late.keys().map(|key| keys::id_of(key).map(FileId)).collect()
 }
 
 /// The channel of an abandoned upload, if there is one.
@@ -112,13 +113,13 @@ pub(crate) fn remove_abandoned(store: &mut Overlay<'_>, now: Timestamp) -> Resul
 }
 
 /// Keeps an upload for a scheduled message, beyond the day that an upload lasts. It counts as posted from now on.
-pub(crate) fn hold(store: &mut Overlay<'_>, id: Timestamp, user: &UserName) -> Result<()> {
+pub(crate) fn hold(store: &mut Overlay<'_>, id: FileId, user: &UserName) -> Result<()> {
     let bytes = end(store, id, user)?;
     count_posted(store, user, bytes.into())
 }
 
 /// Removes a held file, unless a message has it.
-pub(crate) fn remove_held(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
+pub(crate) fn remove_held(store: &mut Overlay<'_>, id: FileId) -> Result<()> {
     let Some(file) = files::find(store, id)?.filter(|file| file.message.is_none()) else { return Ok(()) };
     count_posted(store, &file.user, -i64::from(file.info.bytes))?;
     files::remove(store, id)

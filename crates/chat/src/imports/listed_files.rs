@@ -67,6 +67,7 @@ pub(super) fn deleted(stored: &[File], listed: &[ListedFile]) -> Vec<File> {
 mod tests {
     use super::ListedFile::{Deleted, Hidden};
     use super::*;
+    use crate::types::ids::FileId;
     use crate::types::names::{FileName, MimeType};
     use crate::types::time::Timestamp;
 
@@ -74,7 +75,7 @@ mod tests {
     fn only_a_file_that_the_source_has_deleted_goes() {
         let stored = [(0, "a", 10), (1, "a", 11), (2, "b", 12)].map(|(id, name, bytes)| {
             let (name, kind) = (FileName::new(name).expect("a name"), MimeType::new("text/plain").expect("a type"));
-            File { id: Timestamp(id), info: FileInfo { name, kind, bytes, pixels: None } }
+            File { id: FileId(Timestamp(id)), info: FileInfo { name, kind, bytes, pixels: None } }
         });
         let sized = |name, bytes| ListedFile::named(name, Some(bytes));
         let (first, second, third) = (sized("a", 10), sized("a", 11), sized("b", 12));
@@ -89,7 +90,7 @@ mod tests {
             ("another size", vec![first, Deleted, sized("b", 99)], vec![1]),
             ("one never came", vec![sized("large", 1 << 30), first, second, Deleted], vec![2]),
         ] {
-            assert_eq!(Vec::from_iter(deleted(&stored, &listed).iter().map(|file| file.id.0)), gone, "{case}");
+            assert_eq!(Vec::from_iter(deleted(&stored, &listed).iter().map(|file| file.id.0.0)), gone, "{case}");
         }
     }
 }

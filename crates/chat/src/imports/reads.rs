@@ -16,6 +16,7 @@ use crate::table::kv::{Direction, KeyRange, Result};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::scan::{self, stop_if};
 use crate::table::{blocks, keys, notes};
+use crate::types::ids::FileId;
 use crate::types::model::{MessageKey, PAGE_MAX, Page};
 use crate::types::names::{ChannelName, Extras, Label, UserName};
 use crate::types::notes::{File, Note};
@@ -51,7 +52,7 @@ pub enum ImportQuery {
     /// The first of these imported messages, as they are now. `None` stands for one that is gone.
     Copies { channel: ChannelName, posted_at: Vec<Timestamp> },
     /// Like [`ReadFilePart`], for any conversation.
-    FilePart(Timestamp, u32),
+    FilePart(FileId, u32),
 }
 
 /// A conversation that has a source.

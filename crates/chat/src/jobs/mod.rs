@@ -12,6 +12,7 @@ use crate::table::keys::{compose, under};
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::table::scan;
+use crate::types::ids::PushDeviceId;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
@@ -65,7 +66,7 @@ impl JobName {
     }
 
     fn waiting_key(self, Receiver { user, device }: &Receiver) -> Vec<u8> {
-        compose(b'S', &["w", self.as_str(), user.as_str()], Some(device.map_or(0, |id| id.0)))
+        compose(b'S', &["w", self.as_str(), user.as_str()], Some(device.map_or(0, |id| id.0.0)))
     }
 }
 
@@ -73,7 +74,7 @@ impl JobName {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Receiver {
     pub user: UserName,
-    pub device: Option<Timestamp>,
+    pub device: Option<PushDeviceId>,
 }
 
 /// A receiver whom the job has not finished with.

@@ -7,7 +7,7 @@ fn take(holder: &str, replaces: Option<Timestamp>) -> TakeLease {
 }
 
 fn save(lease: Timestamp, waiting: Option<Waiting>) -> SaveProgress {
-    let receivers = vec![(Receiver { user: user("bob"), device: Some(Timestamp(5)) }, waiting)];
+    let receivers = vec![(Receiver { user: user("bob"), device: Some(PushDeviceId(Timestamp(5))) }, waiting)];
     SaveProgress { job: JobName::Push, lease, saved: Saved { progress: Progress::default(), receivers }.into() }
 }
 

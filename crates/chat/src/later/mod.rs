@@ -22,6 +22,7 @@ use crate::table::overlay::{Overlay, encode};
 use crate::timers::{Task, Timer};
 use crate::types::events::PersonalList;
 use crate::types::feature::Feature;
+use crate::types::ids::{FileId, ScheduledId};
 use crate::types::names::{ChannelName, Text, UserName};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
@@ -54,7 +55,7 @@ pub struct Unsent {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Scheduled {
     /// The timestamp of its `ScheduleMessage`.
-    pub id: Timestamp,
+    pub id: ScheduledId,
     /// The timestamp of its last change.
     pub revision: Timestamp,
     pub due_at: Timestamp,
@@ -63,11 +64,11 @@ pub struct Scheduled {
     pub unsent: Option<Unsent>,
 }
 
-fn key(user: &UserName, id: Timestamp) -> Vec<u8> {
-    compose(b'S', &["later", user.as_str()], Some(id.0))
+fn key(user: &UserName, id: ScheduledId) -> Vec<u8> {
+    compose(b'S', &["later", user.as_str()], Some(id.0.0))
 }
 
-fn all_of(user: &UserName, after: Option<Timestamp>) -> KeyRange {
+fn all_of(user: &UserName, after: Option<ScheduledId>) -> KeyRange {
     under(&compose(b'S', &["later", user.as_str()], None), after.map(|id| key(user, id)))
 }
 
@@ -75,7 +76,7 @@ pub(crate) fn count(user: &UserName) -> Count {
     Count::of("later", user.as_str())
 }
 
-fn require_known(store: &Overlay<'_>, user: &UserName, id: Timestamp) -> Result<Scheduled, Failure> {
+fn require_known(store: &Overlay<'_>, user: &UserName, id: ScheduledId) -> Result<Scheduled, Failure> {
     Ok(store.read(&key(user, id))?.ok_or(Refusal::ScheduledNotFound(id))?)
 }
 
@@ -125,7 +126,7 @@ impl Destination {
         }
     }
 
-    pub fn files(&self) -> impl Iterator<Item = Timestamp> {
+    pub fn files(&self) -> impl Iterator<Item = FileId> {
         self.parts().iter().flat_map(|part| if let PostPart::Files(ids) = part { &ids[..] } else { &[] }).copied()
     }
 
@@ -209,7 +210,7 @@ pub(crate) fn remind(
     if context.is_newest && is_enabled && can_tell(context.store, user)? {
         let at = context.at;
         let destination = Destination::LostReminder(channel);
-        Scheduled { id: at, revision: at, due_at, text: Text::deleted(), destination, unsent: None }
+        Scheduled { id: ScheduledId(at), revision: at, due_at, text: Text::deleted(), destination, unsent: None }
             .put(context.store, user)?;
     }
     Ok(())

@@ -15,6 +15,7 @@ use crate::table::keys;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::PersonalList;
 use crate::types::feature::Feature;
+use crate::types::ids::ScheduledId;
 use crate::types::names::{ChannelName, Text, UserName};
 use crate::types::refusal::{Kept, Refusal};
 use crate::types::time::Timestamp;
@@ -118,7 +119,7 @@ impl Operation for ScheduleMessage {
                 once.record(context.store, user, at)?;
             }
         }
-        Scheduled { id: at, revision: at, due_at, text, destination: *destination, unsent: None }
+        Scheduled { id: ScheduledId(at), revision: at, due_at, text, destination: *destination, unsent: None }
             .put(context.store, user)?;
         context.emit_list(user, PersonalList::Later);
         Ok(context.done())
@@ -137,7 +138,7 @@ pub enum ScheduledChange {
 /// Changes one of the caller's scheduled messages.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ChangeScheduled {
-    pub id: Timestamp,
+    pub id: ScheduledId,
     /// Boxed to keep `Action` small.
     pub change: Box<ScheduledChange>,
 }
@@ -225,7 +226,8 @@ impl Operation for ReturnScheduled {
             && matches!(old.destination, Destination::Conversation(..) | Destination::Planned(_))
         {
             let text = self.notice.clone();
-            let notice = Scheduled { id: at, revision: at, text, destination: Destination::Notice, ..old.clone() };
+            let notice =
+                Scheduled { id: ScheduledId(at), revision: at, text, destination: Destination::Notice, ..old.clone() };
             Scheduled { unsent: None, ..notice }.put(context.store, user)?;
         }
         if !old.destination.is_notice() {

@@ -7,8 +7,8 @@ use crate::table::failure::Failure;
 use crate::table::kv::Direction;
 use crate::table::overlay::{Overlay, decode};
 use crate::table::scan;
+use crate::types::ids::ScheduledId;
 use crate::types::names::UserName;
-use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,7 +22,7 @@ pub struct ScheduledPage {
 pub struct ReadScheduledPage {
     pub user: UserName,
     pub limit: u32,
-    pub after: Option<Timestamp>,
+    pub after: Option<ScheduledId>,
 }
 
 impl Read for ReadScheduledPage {
@@ -45,7 +45,7 @@ impl Read for ReadScheduledPage {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadScheduled {
     pub user: UserName,
-    pub id: Timestamp,
+    pub id: ScheduledId,
 }
 
 impl Read for ReadScheduled {

@@ -15,7 +15,7 @@ fn daily_in(name: &str) -> Destination {
 
 fn set(cluster: &mut Cluster, destination: Destination) -> Scheduled {
     let id = cluster.done("bob", Proof::Gateway, reminder(destination));
-    *cluster.read("bob", ReadScheduled { user: user("bob"), id }).expect("a record")
+    *cluster.read("bob", ReadScheduled { user: user("bob"), id: ScheduledId(id) }).expect("a record")
 }
 
 fn with_next(mut post: RichPost, at: u64) -> RichPost {

@@ -9,7 +9,7 @@ fn schedule(cluster: &mut Cluster, due_at: u64, parts: Vec<PostPart>) -> Schedul
         Proof::Gateway,
         ScheduleMessage { due_at: Timestamp(due_at), text: text("hi"), destination },
     );
-    *cluster.read("bob", ReadScheduled { user: user("bob"), id }).expect("a record")
+    *cluster.read("bob", ReadScheduled { user: user("bob"), id: ScheduledId(id) }).expect("a record")
 }
 
 pub(super) fn post_of(scheduled: &Scheduled) -> RichPost {
@@ -63,7 +63,7 @@ fn a_refused_message_stays_and_only_its_notice_has_a_timer() {
     let unsent = Unsent { code: "channel_archived".into(), detail: String::new() }.into();
     let notice =
         cluster.operate(ReturnScheduled { ticket: scheduled.ticket(&user("bob")).into(), unsent, notice: text("no") });
-    assert_eq!(timers(&cluster), [Timer { due_at: Timestamp(5), task: Task::Send(user("bob"), notice) }]);
+    assert_eq!(timers(&cluster), [Timer { due_at: Timestamp(5), task: Task::Send(user("bob"), ScheduledId(notice)) }]);
     let kept = cluster.read("bob", ReadScheduled { user: user("bob"), id: scheduled.id }).expect("a record");
     assert!(kept.unsent.is_some() && kept.text == scheduled.text);
 }
@@ -74,11 +74,11 @@ fn a_file_waits_with_its_message_and_both_end_with_their_author() {
     let (name, kind) = (FileName::new("a.txt").expect("a name"), MimeType::new("text/plain").expect("a type"));
     let info = FileInfo { name, kind, bytes: 1, pixels: None }.into();
     let id = cluster.done("bob", Proof::Gateway, BeginFile { channel: channel("general"), info, bytes_max: 1 << 30 });
-    cluster.by("bob", AddPart { id, offset: 0, part: Packed(vec![1]).into() }).expect("a part");
-    schedule(&mut cluster, 5, vec![PostPart::Files(vec![id])]);
+    cluster.by("bob", AddPart { id: FileId(id), offset: 0, part: Packed(vec![1]).into() }).expect("a part");
+    schedule(&mut cluster, 5, vec![PostPart::Files(vec![FileId(id)])]);
     cluster.at += 48 * 3_600 * 1_000_000;
     cluster.expire_at(cluster.at);
-    assert!(cluster.read("bob", ReadFile { id }).is_ok());
+    assert!(cluster.read("bob", ReadFile { id: FileId(id) }).is_ok());
     cluster.by("ada", DisableUser { user: user("bob") }).expect("removed");
     assert_eq!((cluster.count(b'S'), cluster.count(b'P')), (0, 0));
 }

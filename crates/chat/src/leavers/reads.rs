@@ -9,9 +9,9 @@ use crate::table::kv::{Direction, Result, Table};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::scan::stop_if;
 use crate::types::caller::TokenKind;
+use crate::types::ids::TokenId;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{Label, UserName};
-use crate::types::time::Timestamp;
 use crate::{apps, later, push, request::reach};
 use serde::{Deserialize, Serialize};
 
@@ -105,7 +105,7 @@ impl Read for ReadLeaving {
 /// For each token, given by its account and its id: the user who has made it, if that is known.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadTokenMakers {
-    pub tokens: Vec<(UserName, Timestamp)>,
+    pub tokens: Vec<(UserName, TokenId)>,
 }
 
 impl Read for ReadTokenMakers {

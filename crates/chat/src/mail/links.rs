@@ -17,6 +17,7 @@ use crate::table::overlay::{Overlay, decode, encode};
 use crate::table::scan;
 use crate::types::audit::AccountChange;
 use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::ids::TokenId;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, EmailAddress, Label, UserName};
 use crate::types::refusal::Refusal;
@@ -211,7 +212,7 @@ impl Operation for RequestReset {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let ((user, address), (link, nonce)) = (self.account(context.store)?, &*self.link);
         end_reset(context.store, &user)?;
-        accounts::put_token(context.store, *link, &Token::new(user.clone(), context.at, TokenKind::Link));
+        accounts::put_token(context.store, *link, &Token::new(user.clone(), TokenId(context.at), TokenKind::Link));
         context.store.put(reset_key(&user), encode(&context.at));
         queue(context, &user, LinkKind::Reset, (&address, nonce))?;
         audit::add(context, AccountChange::ResetRequested { user })?;

@@ -164,7 +164,7 @@ impl Read for ReadNews {
                     return Ok(None);
                 };
                 let token = push::token_of(store, user, &device)?;
-                (Some((device, token)), self.missed(store, self.since.max(id), 1)?)
+                (Some((device, token)), self.missed(store, self.since.max(id.0), 1)?)
             }
             None if wants_missed_mail(&profile) => (None, self.missed(store, self.since, MAILED_MAX)?),
             None => return Ok(None),

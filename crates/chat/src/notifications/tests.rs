@@ -9,8 +9,11 @@ impl Cluster {
     fn subscribes(&mut self, name: &str, endpoint: &str, token: Option<Timestamp>) -> Receiver {
         let (endpoint, label) = (PushUrl::new(endpoint).expect("an address"), Label::new("phone").expect("a name"));
         let (public_key, secret) = Default::default();
-        let subscribed = Subscribed { endpoint, public_key, secret, name: label, token }.into();
-        Receiver { user: user(name), device: Some(self.done(name, Proof::Gateway, AddDevice { subscribed })) }
+        let subscribed = Subscribed { endpoint, public_key, secret, name: label, token: token.map(TokenId) }.into();
+        Receiver {
+            user: user(name),
+            device: Some(PushDeviceId(self.done(name, Proof::Gateway, AddDevice { subscribed }))),
+        }
     }
 
     /// The texts that arrived from `since` on.
@@ -63,7 +66,7 @@ fn a_device_ends_with_its_token_and_a_user_has_few() {
     let id = cluster.done("bob", Proof::Gateway, create);
     let bob = cluster.subscribes("bob", "https://a", Some(id));
     assert!(cluster.notified(&bob, id).is_some());
-    cluster.by("bob", RevokeToken { user: user("bob"), id }).expect("revoked");
+    cluster.by("bob", RevokeToken { user: user("bob"), id: TokenId(id) }).expect("revoked");
     assert_eq!(cluster.notified(&bob, id), None);
     for number in 0..2 * DEVICES_MAX + 4 {
         cluster.subscribes("bob", &format!("https://{}", number / 2), None);

@@ -9,12 +9,13 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
 use crate::types::feature::Feature;
+use crate::types::ids::TokenId;
 use crate::types::names::UserName;
 use crate::types::on_call::StepTarget;
 use crate::types::time::Timestamp;
 
 /// Ends the rings in the browser that had this session.
-pub(crate) fn sign_out(context: &mut Context<'_, '_, '_>, user: &UserName, session: Timestamp) -> Result<()> {
+pub(crate) fn sign_out(context: &mut Context<'_, '_, '_>, user: &UserName, session: TokenId) -> Result<()> {
     let mut pager = on_call::pager(context.store, user)?;
     pager
         .devices

@@ -1,8 +1,9 @@
 //! The stored records of on-call. Each secret is `Packed`, so that no debug output shows it.
 
 use crate::push::Subscribed;
+use crate::types::ids::{AlertId, RingDeviceId, SourceId, TeamId};
 use crate::types::names::{ChannelName, Label, UserName};
-use crate::types::on_call::{AlertId, EscalationPolicy, RingWay, SourceFormat, SourceId, TeamId};
+use crate::types::on_call::{EscalationPolicy, RingWay, SourceFormat};
 use crate::types::packed::Packed;
 use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
@@ -145,7 +146,7 @@ impl DeviceAddress {
 tagged! {
     #[derive(Clone, Debug, PartialEq, Eq, Hash)]
     pub struct RingDevice;
-    Id(id: Timestamp),
+    Id(id: RingDeviceId),
     Name(name: Label),
     Address(address: DeviceAddress),
     /// The last acknowledgement from this device.
@@ -164,7 +165,7 @@ tagged! {
 }
 
 impl RingDevice {
-    pub(super) fn new(id: Timestamp, name: Label, address: DeviceAddress) -> Self {
+    pub(super) fn new(id: RingDeviceId, name: Label, address: DeviceAddress) -> Self {
         Self {
             id,
             name,
@@ -229,7 +230,7 @@ pub struct RingDelivery {
     pub user: UserName,
     pub way: RingWay,
     /// `None` for the webhook.
-    pub device: Option<Timestamp>,
+    pub device: Option<RingDeviceId>,
     /// The `AlertRing::id`.
     pub ring: Timestamp,
     pub is_accepted: bool,

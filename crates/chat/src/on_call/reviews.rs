@@ -7,8 +7,8 @@ use crate::request::context::Context;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::feature::Feature;
+use crate::types::ids::{AlertId, TeamId};
 use crate::types::names::UserName;
-use crate::types::on_call::{AlertId, TeamId};
 use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
 

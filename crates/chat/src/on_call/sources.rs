@@ -4,7 +4,7 @@ use crate::on_call::{AlertSource, AlertTask, AlertTimer, id_key, range, secret_k
 use crate::table::keys::under;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
-use crate::types::on_call::{SourceId, TeamId};
+use crate::types::ids::{SourceId, TeamId};
 use crate::types::packed::Packed;
 use crate::types::time::Timestamp;
 

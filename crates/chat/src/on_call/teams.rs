@@ -8,8 +8,8 @@ use crate::request::reach::{self, Reader};
 use crate::request::right::Right;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
+use crate::types::ids::TeamId;
 use crate::types::names::{ChannelName, UserName};
-use crate::types::on_call::TeamId;
 use crate::types::time::Timestamp;
 use std::collections::BTreeSet;
 

@@ -4,8 +4,8 @@ use crate::on_call::{id_key, key};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::timers::{Queued, Timer};
+use crate::types::ids::{AlertId, SourceId, TeamId};
 use crate::types::names::UserName;
-use crate::types::on_call::{AlertId, SourceId, TeamId};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 

@@ -83,9 +83,9 @@ use crate::table::hints::Hints;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::feature::Feature;
+use crate::types::ids::FileId;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
-use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::fmt::Debug;
 
@@ -395,7 +395,7 @@ impl Action {
     }
 
     /// The file that this operation seals, if the data node with this incarnation has not flushed its bytes.
-    pub fn file_not_held_by(&self, incarnation: u64) -> Option<Timestamp> {
+    pub fn file_not_held_by(&self, incarnation: u64) -> Option<FileId> {
         let Self::SealFile(seal) = self else { return None };
         (!seal.holders.contains(&incarnation)).then_some(seal.manifest.id)
     }
@@ -416,6 +416,7 @@ impl Action {
 mod tests {
     use super::*;
     use crate::types::names::Text;
+    use crate::types::time::Timestamp;
 
     fn channel() -> ChannelName {
         ChannelName::new("general").expect("a name")

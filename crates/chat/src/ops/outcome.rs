@@ -10,6 +10,7 @@ use crate::request::operation::{ChangedMessage, Done};
 use crate::request::reach::Reader;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
+use crate::types::ids::AlertId;
 use crate::types::model::{Channel, Message};
 use crate::types::names::UserName;
 use crate::types::notes::Note;
@@ -104,6 +105,20 @@ pub trait Output {
     fn into_outcome(self, store: &Overlay<'_>) -> Result<Outcome>;
 
     fn decode(outcome: Outcome) -> Option<Self::Answer>;
+}
+
+/// The alert that a report concerns. Cluster version 12 sends 0 for none.
+impl Output for Option<AlertId> {
+    type Answer = Self;
+
+    fn into_outcome(self, _: &Overlay<'_>) -> Result<Outcome> {
+        Ok(Outcome::Done(self.unwrap_or_default().0))
+    }
+
+    fn decode(outcome: Outcome) -> Option<Self> {
+        let Outcome::Done(id) = outcome else { return None };
+        Some((id != Timestamp(0)).then_some(AlertId(id)))
+    }
 }
 
 impl Output for PostedMessage {

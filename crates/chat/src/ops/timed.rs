@@ -89,7 +89,8 @@ mod tests {
         cluster.signed_in("ada", true, 1);
         let session = CreateToken { user: user("ada"), token: token(2).into(), kind: TokenKind::Browser.into() };
         let id = run_ahead(&mut cluster, "ada", session);
-        let act = Act::SignIn { user: user("ada"), id, address: Label::new("192.0.2.1").expect("a label") };
+        let act =
+            Act::SignIn { user: user("ada"), id: TokenId(id), address: Label::new("192.0.2.1").expect("a label") };
         run_ahead(&mut cluster, "operator", RecordAct { act: act.clone().into() });
         let trail = cluster.read("ada", ReadAudit { limit: 1, before: None }).expect("the trail").entries;
         assert_eq!((trail[0].at, &trail[0].change), (WALL, &AccountChange::Reported(act)));

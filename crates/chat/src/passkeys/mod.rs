@@ -16,6 +16,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
+use crate::types::ids::PasskeyId;
 use crate::types::names::{Label, UserName};
 use crate::types::passkeys::{PasskeyCredential, PasskeyOwner, PasskeyRefusal};
 use crate::types::people::Source;
@@ -31,7 +32,7 @@ const CHALLENGES_KEPT: usize = 32;
 tagged! {
     #[derive(Clone, Debug, PartialEq, Eq)]
     pub struct Passkey;
-    Id(id: Timestamp),
+    Id(id: PasskeyId),
     Name(name: Label),
     Credential(credential: PasskeyCredential),
     AddedAt(added_at: Timestamp),
@@ -58,7 +59,7 @@ impl Keyring {
         store.put(keys::passkeys(PasskeyOwner::of(&self.user)), encode(self));
     }
 
-    fn find(&mut self, id: Timestamp, missing: PasskeyRefusal) -> Result<&mut Passkey, Refusal> {
+    fn find(&mut self, id: PasskeyId, missing: PasskeyRefusal) -> Result<&mut Passkey, Refusal> {
         self.passkeys.iter_mut().find(|passkey| passkey.id == id).ok_or_else(|| missing.into())
     }
 

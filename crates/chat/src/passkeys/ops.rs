@@ -10,6 +10,7 @@ use crate::sign_in;
 use crate::table::failure::{Failure, require};
 use crate::table::overlay::Overlay;
 use crate::types::caller::TokenKind;
+use crate::types::ids::PasskeyId;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::passkeys::{PasskeyCredential, PasskeyRefusal};
 use crate::types::sign_in::SignInAct;
@@ -25,8 +26,8 @@ pub enum PasskeyChange {
         credential: PasskeyCredential,
         challenged_at: Timestamp,
     },
-    Rename(Timestamp, Label),
-    Remove(Timestamp),
+    Rename(PasskeyId, Label),
+    Remove(PasskeyId),
     /// An admin removes all. This ends the user's sessions and rings, because the lost device may have both.
     Reset,
 }
@@ -39,8 +40,8 @@ pub struct ChangePasskeys {
 }
 
 impl ChangePasskeys {
-    /// The record afterwards. `at` and `wall` are the times of the operation.
-    fn changed(&self, store: &Overlay<'_>, at: Timestamp, wall: Timestamp) -> Result<Keyring, Failure> {
+    /// The record afterwards. `wall` is the time of the operation.
+    fn changed(&self, store: &Overlay<'_>, new_id: PasskeyId, wall: Timestamp) -> Result<Keyring, Failure> {
         accounts::require_active(store, &self.user)?;
         let mut keyring = Keyring::of(store, &self.user)?;
 
@@ -50,7 +51,7 @@ impl ChangePasskeys {
                 keyring.use_challenge(challenged_at)?;
                 let is_new = keyring.passkeys.iter().all(|known| known.credential.id != credential.id);
                 require(is_new, PasskeyRefusal::Duplicate.into())?;
-                keyring.passkeys.push(Passkey { id: at, name, credential, added_at: wall, used_at: None });
+                keyring.passkeys.push(Passkey { id: new_id, name, credential, added_at: wall, used_at: None });
             }
             PasskeyChange::Rename(id, name) => keyring.find(id, PasskeyRefusal::NotFound)?.name = name,
             PasskeyChange::Remove(id) => {
@@ -85,11 +86,11 @@ impl Operation for ChangePasskeys {
     }
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
-        self.changed(store, Timestamp::default(), Timestamp::default()).map(|_| ChannelName::accounts())
+        self.changed(store, PasskeyId::default(), Timestamp::default()).map(|_| ChannelName::accounts())
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        let keyring = self.changed(context.store, context.at, context.wall)?;
+        let keyring = self.changed(context.store, PasskeyId(context.at), context.wall)?;
         keyring.put(context.store);
 
         let act = match *self.change {

@@ -14,6 +14,7 @@ use crate::table::overlay::{Overlay, encode};
 use crate::timers::{Task, Timer};
 use crate::types::audit::AccountChange;
 use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::ids::{PasskeyId, TokenId};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::passkeys::PasskeyRefusal;
 use crate::types::sign_in::SignInAct;
@@ -30,7 +31,7 @@ tagged! {
     /// A signature that a gateway has checked.
     #[derive(Clone, Debug, PartialEq, Eq, Hash)]
     pub struct PasskeyAssertion;
-    Passkey(passkey: Timestamp),
+    Passkey(passkey: PasskeyId),
     /// Identifies the challenge. It is also the gateways' time, to within 5 minutes.
     ChallengedAt(challenged_at: Timestamp),
     /// For the new session.
@@ -112,17 +113,17 @@ impl Operation for UsePasskey {
 
         if is_in_outage {
             // A recent session could create tokens and links, which would outlast it.
-            context.store.put(keys::session_start(user, context.at), encode(&Timestamp(0)));
+            context.store.put(keys::session_start(user, TokenId(context.at)), encode(&Timestamp(0)));
             let due_at = Timestamp(context.wall.0.saturating_add(OUTAGE_SESSION_US));
-            Timer { due_at, task: Task::EndSession(user.clone(), context.at) }.start(context.store);
+            Timer { due_at, task: Task::EndSession(user.clone(), TokenId(context.at)) }.start(context.store);
         }
         Ok(context.done())
     }
 }
 
 /// Runs when the timer of the session `id` fires. Later grants end, too, unless the provider has let the person in since.
-pub(crate) fn end(context: &mut Context<'_, '_, '_>, user: &UserName, id: Timestamp) -> Result<(), Failure> {
-    let is_confirmed = attributes::of(context.store, user)?.signed_on_at > Some(id);
+pub(crate) fn end(context: &mut Context<'_, '_, '_>, user: &UserName, id: TokenId) -> Result<(), Failure> {
+    let is_confirmed = attributes::of(context.store, user)?.signed_on_at > Some(id.0);
 
     for token in accounts::tokens(context.store, user)? {
         let is_later_grant = matches!(token.kind, TokenKind::Assistant(_)) && token.id > id;

@@ -23,7 +23,7 @@ fn add(name: &str, id: u8, challenge: u64) -> ChangePasskeys {
 
 fn sign(passkey: Timestamp, challenge: u64, counter: u32) -> UsePasskey {
     let assertion = PasskeyAssertion {
-        passkey,
+        passkey: PasskeyId(passkey),
         challenged_at: Timestamp(challenge),
         token: token(SESSION),
         counter,
@@ -65,12 +65,12 @@ fn the_list_is_limited_and_belongs_to_its_user() {
     }
     assert_eq!(cluster.by("bob", add("bob", 100, 100)), refused(No::TooMany.into()));
 
-    assert_eq!(cluster.by("eve", change("bob", PasskeyChange::Remove(id))), refused(Refusal::AdminNeeded));
+    assert_eq!(cluster.by("eve", change("bob", PasskeyChange::Remove(PasskeyId(id)))), refused(Refusal::AdminNeeded));
     assert_eq!(cluster.by("eve", sign(id, 100, 0)), refused(No::Unknown.into()));
 
-    cluster.done("bob", Proof::Gateway, change("bob", PasskeyChange::Rename(id, label("Phone"))));
+    cluster.done("bob", Proof::Gateway, change("bob", PasskeyChange::Rename(PasskeyId(id), label("Phone"))));
     assert_eq!(passkeys(&cluster, "bob")[0].name, label("Phone"));
-    cluster.done("bob", Proof::Gateway, change("bob", PasskeyChange::Remove(id)));
+    cluster.done("bob", Proof::Gateway, change("bob", PasskeyChange::Remove(PasskeyId(id))));
     assert_eq!(cluster.by("bob", sign(id, 100, 0)), refused(No::Unknown.into()));
 }
 
@@ -175,10 +175,11 @@ fn the_session_of_an_outage_ends_after_12_hours_with_its_unconfirmed_grants() {
             ann_signs_on(&mut cluster);
         }
 
-        let timer = Timer { due_at: Timestamp(session.0 + DAY_US / 2), task: Task::EndSession(user("ann"), session) };
+        let timer =
+            Timer { due_at: Timestamp(session.0 + DAY_US / 2), task: Task::EndSession(user("ann"), TokenId(session)) };
         cluster.operate(FireTimer { timer: timer.into() });
         let left = cluster.read("ann", ReadTokens { user: user("ann") }).expect("tokens");
-        assert_eq!(Vec::from_iter(left.iter().map(|token| token.id)), Vec::from_iter(is_confirmed.then_some(grant)));
+        assert_eq!(Vec::from_iter(left.iter().map(|token| token.id.0)), Vec::from_iter(is_confirmed.then_some(grant)));
     }
 }
 

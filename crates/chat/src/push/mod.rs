@@ -13,9 +13,9 @@ use crate::table::failure::Failure;
 use crate::table::keys::{self, compose};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
+use crate::types::ids::{PushDeviceId, TokenId};
 use crate::types::names::{ChannelName, Label, PushUrl, UserName};
 use crate::types::packed::Packed;
-use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// A further device replaces the oldest one.
@@ -31,13 +31,13 @@ pub struct Subscribed {
     pub secret: Packed,
     pub name: Label,
     /// The id of the token. `None` for a user of a sign-in proxy.
-    pub token: Option<Timestamp>,
+    pub token: Option<TokenId>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Device {
     /// Also the time of adding. The device gets no earlier item.
-    pub id: Timestamp,
+    pub id: PushDeviceId,
     pub subscribed: Subscribed,
 }
 
@@ -103,7 +103,7 @@ impl Operation for AddDevice {
         self.validate(context.store, context.user)?;
         let mut all = devices(context.store, context.user)?;
         all.retain(|other| other.subscribed.endpoint != self.subscribed.endpoint);
-        all.push(Device { id: context.at, subscribed: (*self.subscribed).clone() });
+        all.push(Device { id: PushDeviceId(context.at), subscribed: (*self.subscribed).clone() });
         put(context.store, context.user, &all[all.len().saturating_sub(DEVICES_MAX)..]);
         jobs::begin(context, JobName::Push)?;
         Ok(context.done())
@@ -114,7 +114,7 @@ impl Operation for AddDevice {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct RemoveDevice {
     pub user: UserName,
-    pub id: Timestamp,
+    pub id: PushDeviceId,
 }
 
 impl Operation for RemoveDevice {

@@ -140,8 +140,8 @@ fn search_finds_a_message_by_the_names_of_its_files() {
     let (name, kind) = (FileName::new("Budget-2027.xlsx").expect("a name"), MimeType::new("text/csv").expect("a type"));
     let info = FileInfo { name, kind, bytes: 1, pixels: None }.into();
     let id = cluster.done("ada", Proof::Claimed, BeginFile { channel: channel("general"), info, bytes_max: 1_000 });
-    cluster.done("ada", Proof::Claimed, AddPart { id, offset: 0, part: Packed(vec![7]).into() });
-    let post = rich_post("general", "here it is", vec![PostPart::Files(vec![id])]);
+    cluster.done("ada", Proof::Claimed, AddPart { id: FileId(id), offset: 0, part: Packed(vec![7]).into() });
+    let post = rich_post("general", "here it is", vec![PostPart::Files(vec![FileId(id)])]);
     cluster.try_it("ada", Proof::Claimed, post).expect("posted");
     let found = |cluster: &Cluster, terms: &[Term]| cluster.ids(search(terms, page(10))).0;
     let [message] = found(&cluster, &[words("budget")])[..] else { panic!("one hit") };
@@ -162,10 +162,10 @@ fn costly_file_names_end_a_page_early_and_the_next_pages_miss_nothing() {
             let info = FileInfo { name, kind, bytes: 1, pixels: None }.into();
             let begin = BeginFile { channel: channel("general"), info, bytes_max: 1 << 30 };
             let id = cluster.done("ada", Proof::Claimed, begin);
-            cluster.done("ada", Proof::Claimed, AddPart { id, offset: 0, part: Packed(vec![7]).into() });
+            cluster.done("ada", Proof::Claimed, AddPart { id: FileId(id), offset: 0, part: Packed(vec![7]).into() });
             id
         };
-        let files = PostPart::Files((0..FILES_MAX).map(&mut upload).collect());
+        let files = PostPart::Files((0..FILES_MAX).map(&mut upload).map(FileId).collect());
         cluster.try_it("ada", Proof::Claimed, rich_post("general", "files", vec![files])).expect("posted");
     }
     let terms = [words("needle")];

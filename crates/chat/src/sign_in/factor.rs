@@ -12,10 +12,10 @@ use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::ids::TokenId;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
 use crate::types::sign_in::{SignInAct, SignInRefusal};
-use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// This many wrong codes in a row begin the first pause. Each further one doubles it.
@@ -74,7 +74,7 @@ pub(super) fn find(store: &Overlay<'_>, user: &UserName) -> Result<Option<Factor
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum FactorChange {
     /// Ends the user's links and sessions, except the one with the id `kept`.
-    Add { factor: Factor, kept: Option<Timestamp> },
+    Add { factor: Factor, kept: Option<TokenId> },
     /// `step` is the time step that a code fits, or `None` for a wrong code. `now_s` is the gateway's Unix time.
     Try { step: Option<u64>, now_s: u64 },
     /// Uses a recovery code up. Nobody can guess one, so it also works during a pause.

@@ -122,6 +122,7 @@
 use crate::table::kv::{Direction, KeyRange, Result};
 use crate::table::overlay::damaged;
 use crate::types::caller::TokenHash;
+use crate::types::ids::{FileId, PictureId, TokenId};
 use crate::types::model::Page;
 use crate::types::names::{ChannelName, Invalid, Label, UserName};
 use crate::types::passkeys::PasskeyOwner;
@@ -345,60 +346,60 @@ pub(crate) fn imported(channel: &ChannelName, posted_at: Timestamp) -> Vec<u8> {
 /// The total size of all files.
 pub(crate) const FILES: &[u8] = b"F";
 
-pub(crate) fn file(id: Timestamp) -> Vec<u8> {
-    compose(b'F', &[], Some(id.0))
+pub(crate) fn file(id: FileId) -> Vec<u8> {
+    compose(b'F', &[], Some(id.0.0))
 }
 
 pub(crate) fn all_files() -> KeyRange {
-    KeyRange { from: file(Timestamp(0)), to: Some(vec![b'F' + 1]) }
+    KeyRange { from: file(FileId(Timestamp(0))), to: Some(vec![b'F' + 1]) }
 }
 
-pub(crate) fn file_part(id: Timestamp, offset: u32) -> Vec<u8> {
-    let mut key = compose(b'P', &[], Some(id.0));
+pub(crate) fn file_part(id: FileId, offset: u32) -> Vec<u8> {
+    let mut key = compose(b'P', &[], Some(id.0.0));
     key.extend_from_slice(&offset.to_be_bytes());
     key
 }
 
 pub(crate) const MANIFESTS: &[u8] = b"Gh\0";
 
-pub(crate) fn manifest(id: Timestamp) -> Vec<u8> {
-    [MANIFESTS, &id.0.to_be_bytes()].concat()
+pub(crate) fn manifest(id: FileId) -> Vec<u8> {
+    [MANIFESTS, &id.0.0.to_be_bytes()].concat()
 }
 
 pub(crate) const MOVED_FILES: &[u8] = b"Go\0";
 
-pub(crate) fn moved_file(id: Timestamp) -> Vec<u8> {
-    [MOVED_FILES, &id.0.to_be_bytes()].concat()
+pub(crate) fn moved_file(id: FileId) -> Vec<u8> {
+    [MOVED_FILES, &id.0.0.to_be_bytes()].concat()
 }
 
 /// Each data node compares its value with the last request that it has carried out.
 pub const ERASE_REQUEST: &[u8] = b"Ge\0";
 
-pub(crate) fn thumbnail(id: Timestamp) -> Vec<u8> {
-    compose(b'K', &[], Some(id.0))
+pub(crate) fn thumbnail(id: FileId) -> Vec<u8> {
+    compose(b'K', &[], Some(id.0.0))
 }
 
 /// Marks a file that is not attached yet.
-pub(crate) fn unattached_file(id: Timestamp) -> Vec<u8> {
-    compose(b'U', &[], Some(newest_first(id)))
+pub(crate) fn unattached_file(id: FileId) -> Vec<u8> {
+    compose(b'U', &[], Some(newest_first(id.0)))
 }
 
 /// The marks of unattached files with ids up to `newest`.
 pub(crate) fn unattached_files(newest: Timestamp) -> KeyRange {
-    KeyRange { from: unattached_file(newest), to: Some(vec![b'U' + 1]) }
+    KeyRange { from: unattached_file(FileId(newest)), to: Some(vec![b'U' + 1]) }
 }
 
 pub(crate) fn uploads_of(user: &UserName) -> Vec<u8> {
     compose(b'X', &[user.as_str()], None)
 }
 
-pub(crate) fn incomplete_file(id: Timestamp) -> Vec<u8> {
-    compose(b'Y', &[], Some(newest_first(id)))
+pub(crate) fn incomplete_file(id: FileId) -> Vec<u8> {
+    compose(b'Y', &[], Some(newest_first(id.0)))
 }
 
 /// The marks of incomplete files with ids up to `newest`.
 pub(crate) fn incomplete_files(newest: Timestamp) -> KeyRange {
-    KeyRange { from: incomplete_file(newest), to: Some(vec![b'Y' + 1]) }
+    KeyRange { from: incomplete_file(FileId(newest)), to: Some(vec![b'Y' + 1]) }
 }
 
 pub(crate) fn text(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
@@ -551,8 +552,8 @@ pub(crate) fn account_attributes(user: &UserName) -> Vec<u8> {
     compose(b'D', &[user.as_str()], None)
 }
 
-pub(crate) fn picture(id: Timestamp) -> Vec<u8> {
-    compose(b'J', &[], Some(id.0))
+pub(crate) fn picture(id: PictureId) -> Vec<u8> {
+    compose(b'J', &[], Some(id.0.0))
 }
 
 pub(crate) const TEAM: &[u8] = b"G";
@@ -588,36 +589,36 @@ pub(crate) fn token(hash: &TokenHash) -> Vec<u8> {
     [b"z", &hash.0[..]].concat()
 }
 
-pub(crate) fn token_of(user: &UserName, id: Timestamp) -> Vec<u8> {
-    compose(b'q', &[user.as_str()], Some(newest_first(id)))
+pub(crate) fn token_of(user: &UserName, id: TokenId) -> Vec<u8> {
+    compose(b'q', &[user.as_str()], Some(newest_first(id.0)))
 }
 
 pub(crate) fn passkeys(owner: PasskeyOwner) -> Vec<u8> {
     [&compose(b'G', &["passkeys"], None)[..], &owner.0].concat()
 }
 
-pub(crate) fn session_start(user: &UserName, id: Timestamp) -> Vec<u8> {
-    compose(b'G', &["s", user.as_str()], Some(id.0))
+pub(crate) fn session_start(user: &UserName, id: TokenId) -> Vec<u8> {
+    compose(b'G', &["s", user.as_str()], Some(id.0.0))
 }
 
-pub(crate) fn token_maker(user: &UserName, id: Timestamp) -> Vec<u8> {
-    compose(b'G', &["k", user.as_str()], Some(id.0))
+pub(crate) fn token_maker(user: &UserName, id: TokenId) -> Vec<u8> {
+    compose(b'G', &["k", user.as_str()], Some(id.0.0))
 }
 
-pub(crate) fn webhook_secret(webhook: Timestamp) -> Vec<u8> {
+pub(crate) fn webhook_secret(webhook: TokenId) -> Vec<u8> {
     compose(b'S', &["webhook", &webhook.0.to_string()], None)
 }
 
-pub(crate) fn webhook_digests(webhook: Timestamp, bucket: u64) -> Vec<u8> {
+pub(crate) fn webhook_digests(webhook: TokenId, bucket: u64) -> Vec<u8> {
     compose(b'S', &["webhook", &webhook.0.to_string()], Some(bucket))
 }
 
 /// The secret and all digests.
-pub(crate) fn of_webhook(webhook: Timestamp) -> KeyRange {
+pub(crate) fn of_webhook(webhook: TokenId) -> KeyRange {
     under(&webhook_secret(webhook), None)
 }
 
-pub(crate) fn host_card(channel: &ChannelName, webhook: Timestamp, subject: u64) -> Vec<u8> {
+pub(crate) fn host_card(channel: &ChannelName, webhook: TokenId, subject: u64) -> Vec<u8> {
     compose(b'S', &["host-card", channel.as_str(), &webhook.0.to_string()], Some(subject))
 }
 

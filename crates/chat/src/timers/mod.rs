@@ -10,6 +10,7 @@ use crate::table::keys::{compose, under};
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::table::scan;
+use crate::types::ids::{ScheduledId, TokenId};
 use crate::types::names::UserName;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -25,15 +26,15 @@ pub enum Task {
     /// Puts this message into the user's inbox.
     Remind(UserName, Timestamp),
     /// Sends this scheduled message of the user. Its operation is the post itself, and not `FireTimer`.
-    Send(UserName, Timestamp),
+    Send(UserName, ScheduledId),
     /// Ends this streamed message if its author is silent.
     CheckStream(Timestamp),
     /// Ends this grant of the user.
-    EndGrant(UserName, Timestamp),
+    EndGrant(UserName, TokenId),
     /// Closes the poll of this message.
     ClosePoll(Timestamp),
     /// Ends this session of the user, which a passkey began during an outage of the provider.
-    EndSession(UserName, Timestamp),
+    EndSession(UserName, TokenId),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -52,7 +53,7 @@ impl Queued for Task {
     /// Messages with the same time go out in the order of their writing.
     fn key_at(&self, due_at: Timestamp) -> Vec<u8> {
         let order = match self {
-            Self::Send(_, id) => id.0,
+            Self::Send(_, id) => id.0.0,
             Self::EndAccess(_)
             | Self::Remind(..)
             | Self::CheckStream(_)

@@ -1,8 +1,9 @@
 //! An alert as the note of its message holds it, and the entries of its timeline.
 
+use crate::types::ids::{AlertId, SourceId, TeamId};
 use crate::types::names::{ChannelName, Label, UserName, strip_web_scheme};
 use crate::types::notes::NAME_OVERHEAD_BYTES;
-use crate::types::on_call::{AlertId, EscalationPolicy, RingWay, SourceFormat, SourceId, StepTarget, TeamId};
+use crate::types::on_call::{EscalationPolicy, RingWay, SourceFormat, StepTarget};
 use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};

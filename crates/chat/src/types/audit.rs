@@ -2,6 +2,7 @@
 
 use crate::types::caller::TokenKind;
 use crate::types::feature::Feature;
+use crate::types::ids::TokenId;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::on_call::OnCallAct;
 use crate::types::people::PeopleAct;
@@ -33,12 +34,12 @@ pub enum AccountChange {
     /// A new browser token means a sign-in.
     TokenCreated {
         user: UserName,
-        id: Timestamp,
+        id: TokenId,
         kind: TokenKind,
     },
     TokenRevoked {
         user: UserName,
-        id: Timestamp,
+        id: TokenId,
     },
     RoleChanged {
         user: UserName,
@@ -96,7 +97,7 @@ pub enum AccountChange {
     },
     WebhookSecretSet {
         user: UserName,
-        id: Timestamp,
+        id: TokenId,
         is_on: bool,
     },
     /// `team` is the key of its group. `name` is that of a source or a setting.
@@ -121,7 +122,7 @@ pub enum Act {
     /// The browser with the token `id` signed in from this network address.
     SignIn {
         user: UserName,
-        id: Timestamp,
+        id: TokenId,
         address: Label,
     },
     /// Wrong passwords from this network address began a pause. `user` is the handle that was tried, if it exists.

@@ -1,5 +1,6 @@
 //! The manifest of a file whose bytes lie beside the store: its size, and a hash for each piece.
 
+use crate::types::ids::FileId;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -20,7 +21,7 @@ impl PieceHash {
 /// Names the bytes of one file. Two uploads with one idempotency key share the id, but may differ in the digest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct CopyName {
-    pub id: Timestamp,
+    pub id: FileId,
     digest: [u8; 16],
     pub generation: u32,
 }
@@ -31,7 +32,7 @@ impl CopyName {
         let (id, rest) = text.rsplit_once('.')?;
         let (digest, generation) = rest.split_once('-').unwrap_or((rest, "0"));
         let digest = u128::from_str_radix(digest, 16).ok()?.to_be_bytes();
-        let name = Self { id: Timestamp::parse(id).ok()?, digest, generation: generation.parse().ok()? };
+        let name = Self { id: FileId(Timestamp::parse(id).ok()?), digest, generation: generation.parse().ok()? };
         (name.to_string() == text).then_some(name)
     }
 
@@ -65,7 +66,7 @@ impl Piece {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Manifest {
-    pub id: Timestamp,
+    pub id: FileId,
     pub bytes: u32,
     pub hashes: Vec<PieceHash>,
     /// How often the file has moved to a bucket.
@@ -73,7 +74,7 @@ pub struct Manifest {
 }
 
 impl Manifest {
-    pub fn of(id: Timestamp, content: &[u8]) -> Self {
+    pub fn of(id: FileId, content: &[u8]) -> Self {
         let hashes = content.chunks(PIECE_BYTES as usize).map(PieceHash::of).collect();
         Self { id, bytes: u32::try_from(content.len()).unwrap_or(u32::MAX), hashes, generation: 0 }
     }

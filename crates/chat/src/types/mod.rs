@@ -9,6 +9,7 @@ pub mod calls;
 pub mod codes;
 pub mod events;
 pub mod feature;
+pub mod ids;
 pub mod index;
 pub mod manifest;
 pub mod model;

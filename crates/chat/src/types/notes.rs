@@ -5,6 +5,7 @@
 use crate::types::agents::{Growing, StreamEnd};
 use crate::types::alerts::Alert;
 use crate::types::calls::CallNote;
+use crate::types::ids::FileId;
 use crate::types::names::{ChannelName, Emoji, Extras, FileName, Label, MimeType, Text, UserName};
 use crate::types::polls::Poll;
 use crate::types::time::Timestamp;
@@ -167,7 +168,7 @@ pub struct FileInfo {
 /// A file, as clients see it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct File {
-    pub id: Timestamp,
+    pub id: FileId,
     pub info: FileInfo,
 }
 

@@ -2,42 +2,10 @@
 
 use crate::types::codes::Code;
 use crate::types::feature::Feature;
+use crate::types::ids::TeamId;
 use crate::types::names::UserName;
 use crate::types::tagged::tagged;
-use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
-use std::fmt;
-
-/// Each id is the timestamp of the operation that has made its thing, and is stored and shown as that.
-macro_rules! ids {
-    ($($(#[$doc:meta])* $name:ident,)+) => {$(
-        $(#[$doc])*
-        #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-        #[serde(transparent)]
-        pub struct $name(pub Timestamp);
-
-        impl From<$name> for Timestamp {
-            fn from(id: $name) -> Self {
-                id.0
-            }
-        }
-
-        impl fmt::Display for $name {
-            fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                self.0.fmt(f)
-            }
-        }
-    )+};
-}
-
-ids! {
-    /// An alert, or a test. An alert has the id of its message.
-    AlertId,
-    /// An on-call team.
-    TeamId,
-    /// A source of alerts.
-    SourceId,
-}
 
 /// The people whom a step rings. Stored: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

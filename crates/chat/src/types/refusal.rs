@@ -3,6 +3,7 @@
 use crate::types::agents::AgentRefusal;
 use crate::types::calls::CallRefusal;
 use crate::types::codes::Code;
+use crate::types::ids::{BookmarkId, FileId, PictureId, ScheduledId, TokenId};
 use crate::types::model::STARS_MAX;
 use crate::types::names::{ChannelName, Emoji, Label, UserName};
 use crate::types::nesting::wrapped;
@@ -49,7 +50,7 @@ pub enum Refusal {
     #[error("the members of a direct conversation never change; begin another one")]
     MembersFixed,
     #[error("there is no token {0}; it may be revoked already")]
-    TokenNotFound(Timestamp),
+    TokenNotFound(TokenId),
     #[error(
         "message {0} belongs to another user; only its author can edit it, and its author or an admin can delete it"
     )]
@@ -64,17 +65,17 @@ pub enum Refusal {
     ThreadElsewhere(Timestamp),
     /// Also returned if the caller may not use or see the file.
     #[error("there is no file {0}; upload it to the channel of the message, and post the message within a day")]
-    FileNotFound(Timestamp),
+    FileNotFound(FileId),
     #[error("file {0} is not complete; send the same upload again, with its idempotency key")]
-    FileIncomplete(Timestamp),
+    FileIncomplete(FileId),
     #[error("file {0} belongs to another message; upload it again for this one")]
-    FileTaken(Timestamp),
+    FileTaken(FileId),
     /// The parts of a file come in order.
     #[error(
         "the next part for {0} must begin at byte {1}; a part has at most 512 KiB and, unless it is the last, at \
          least 1% of the file"
     )]
-    PartMisplaced(Timestamp, u32),
+    PartMisplaced(FileId, u32),
     #[error("the file storage is full; delete messages with files, or raise files.max_bytes with `lockstep set files`")]
     FilesFull,
     /// The channel has messages that do not come from the source of this import.
@@ -98,7 +99,7 @@ pub enum Refusal {
     #[error("{0} is a channel, and only a direct conversation can be closed; leave the channel instead")]
     NotDirect(ChannelName),
     #[error("there is no picture {0}; read the account again for its current picture")]
-    PictureNotFound(Timestamp),
+    PictureNotFound(PictureId),
     /// Only gateways see this refusal.
     #[error("another gateway has taken the lease")]
     LeaseLost,
@@ -134,15 +135,15 @@ pub enum Refusal {
     NoRoomForTexts,
     /// A gateway sends the file to the other data nodes, and tries again. Clients see this only if that keeps failing.
     #[error("file {0} has not reached every data node; send the upload again")]
-    FileNotCopied(Timestamp),
+    FileNotCopied(FileId),
     #[error(
         "no data node or bucket that answers has an intact copy of file {0}; try again later, or see `lockstep status`"
     )]
-    FileUnreadable(Timestamp),
+    FileUnreadable(FileId),
     #[error("{0}")]
     People(PeopleRefusal),
     #[error("there is no scheduled message {0}; it may have been sent or deleted")]
-    ScheduledNotFound(Timestamp),
+    ScheduledNotFound(ScheduledId),
     #[error("{0}")]
     TooManyKept(Kept),
     #[error("another device has changed this meanwhile; read it again, and repeat your change")]
@@ -163,7 +164,7 @@ pub enum Refusal {
     #[error("{0}")]
     Poll(PollRefusal),
     #[error("the conversation has no bookmark {0}; read its bookmarks again")]
-    BookmarkNotFound(Timestamp),
+    BookmarkNotFound(BookmarkId),
     #[error("the text of message {0} has changed; read it again before you forward it")]
     SourceChanged(Timestamp),
     #[error(

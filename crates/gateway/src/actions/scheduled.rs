@@ -6,8 +6,8 @@ use crate::repeats;
 use crate::service::own_bot;
 use crate::state::ClientApi;
 use lockstep_chat::{
-    Caller, Destination, PeopleRefusal, PostPart, Proof, ReadScheduled, Refusal, ReturnScheduled, Scheduled, Text,
-    Unsent, UserName,
+    Caller, Destination, PeopleRefusal, PostPart, Proof, ReadScheduled, Refusal, ReturnScheduled, Scheduled,
+    ScheduledId, Text, Unsent, UserName,
 };
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
@@ -75,7 +75,12 @@ async fn send(
 }
 
 /// Succeeds if the message no longer waits for `now`, whoever has sent, moved or returned it.
-pub async fn send_if_due(api: &ClientApi, user: &UserName, id: Timestamp, now: Timestamp) -> Result<(), ServiceError> {
+pub async fn send_if_due(
+    api: &ClientApi,
+    user: &UserName,
+    id: ScheduledId,
+    now: Timestamp,
+) -> Result<(), ServiceError> {
     // Another gateway may be sending the same message. The second reading then finds it gone.
     match try_to_send(api, user, id, now).await {
         Err(ServiceError::Operation(OperationError::Aborted | OperationError::Refused(_))) => {
@@ -85,7 +90,7 @@ pub async fn send_if_due(api: &ClientApi, user: &UserName, id: Timestamp, now: T
     }
 }
 
-async fn try_to_send(api: &ClientApi, user: &UserName, id: Timestamp, now: Timestamp) -> Result<(), ServiceError> {
+async fn try_to_send(api: &ClientApi, user: &UserName, id: ScheduledId, now: Timestamp) -> Result<(), ServiceError> {
     let scheduled = match api.service.read_as_operator(ReadScheduled { user: user.clone(), id }).await {
         Ok(scheduled) if scheduled.due_at <= now && scheduled.unsent.is_none() => scheduled,
         Ok(_) | Err(ServiceError::Operation(OperationError::Refused(Refusal::ScheduledNotFound(_)))) => return Ok(()),

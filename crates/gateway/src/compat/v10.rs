@@ -17,9 +17,9 @@ use lockstep_chat::{
     Act, By, PiecePlace, PrepareOwnBot, ReadAddressOwner, ReadAssistantPolicy, ReadAssistants, ReadCalls,
     ReadChannelFacts, ReadHasPreviews, ReadKnownPeople, ReadLanguage, ReadLateEvents, ReadListings, ReadMailTextHidden,
     ReadPersonFacts, ReadPiece, ReadSessionStart, ReadTokenMakers, ReadVisibility, RecordAct, Source, TokenHash,
-    UserName, Visibility,
+    TokenId, UserName, Visibility,
 };
-use lockstep_protocol::ids::{Index, Timestamp};
+use lockstep_protocol::ids::Index;
 use std::collections::BTreeSet;
 
 impl EmptyBefore for ReadAddressOwner {}
@@ -65,10 +65,10 @@ impl ClientService {
     }
 
     /// In version 10, a session's id is its only time.
-    pub(crate) async fn session_age_us(&self, hash: TokenHash, id: Timestamp) -> Result<u64, ServiceError> {
+    pub(crate) async fn session_age_us(&self, hash: TokenHash, id: TokenId) -> Result<u64, ServiceError> {
         Ok(match if_supported(self.read(ReadSessionStart { hash }).await)? {
             Some(start) => now().0.abs_diff(start.0),
-            None => now().0.saturating_sub(id.0),
+            None => now().0.saturating_sub(id.0.0),
         })
     }
 

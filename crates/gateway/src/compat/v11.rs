@@ -9,9 +9,10 @@ use crate::service::files::bucket::{BucketCheck, FileKey};
 use crate::service::positions::Moved;
 use crate::service::setbacks::Setbacks;
 use futures_util::{StreamExt, stream};
-use lockstep_chat::WrittenMessage;
-use lockstep_chat::{Feature, MarkRead, PositionMove, PostPart, RichPost, StoredPosition};
-use lockstep_chat::{ReadChanges, ReadHasOnCall, ReadPasskeys, ReadWebhookSecrets, UserName};
+use lockstep_chat::{
+    Feature, MarkRead, PositionMove, PostPart, ReadChanges, ReadHasOnCall, ReadPasskeys, ReadWebhookSecrets, RichPost,
+    StoredPosition, UserName, WrittenMessage,
+};
 use lockstep_protocol::ids::Timestamp;
 use std::sync::atomic::Ordering::Relaxed;
 

@@ -7,11 +7,11 @@ use crate::error::{ApiError, ServiceError};
 use crate::events::Shared;
 use crate::service::ClientService;
 use lockstep_chat::{
-    AccountAttribute, AccountKind, By, Caller, ChannelKey, ChannelName, CheckWriter, ListedConversation, ReadAccess,
-    ReadApps, ReadChannelKey, ReadClosings, ReadJoined, ReadJoinedPage, ReadMemberships, ReadReferences, ReadSignIn,
-    ReadThumbnail, SetAccountAttribute, SignInState, UserName, Visibility,
+    AccountAttribute, AccountKind, By, Caller, ChannelKey, ChannelName, CheckWriter, FileId, ListedConversation,
+    ReadAccess, ReadApps, ReadChannelKey, ReadClosings, ReadJoined, ReadJoinedPage, ReadMemberships, ReadReferences,
+    ReadSignIn, ReadThumbnail, SetAccountAttribute, SignInState, UserName, Visibility,
 };
-use lockstep_protocol::ids::{Index, Timestamp};
+use lockstep_protocol::ids::Index;
 use lockstep_protocol::operation::Receipt;
 
 impl EmptyBefore for ReadApps {}
@@ -61,7 +61,7 @@ impl ClientService {
 
 impl Context<'_> {
     /// Empty if the file has none, as in version 9.
-    pub async fn thumbnail(&self, id: Timestamp) -> Result<Vec<u8>, ApiError> {
+    pub async fn thumbnail(&self, id: FileId) -> Result<Vec<u8>, ApiError> {
         Ok(if_supported(self.read(ReadThumbnail { id }).await)?.map_or_else(Vec::new, |image| image.0))
     }
 }

@@ -8,8 +8,9 @@ use crate::http::headers;
 use crate::service::Caller;
 use crate::state::ClientApi;
 use actix_web::web;
-use lockstep_chat::{By, ChannelName, CheckWriter, Proof, ReadAccess, ReadAudit, TypedRead, TypedWrite, UserName};
-use lockstep_protocol::ids::Timestamp;
+use lockstep_chat::{
+    By, ChannelName, CheckWriter, Proof, ReadAccess, ReadAudit, TokenId, TypedRead, TypedWrite, UserName,
+};
 use lockstep_protocol::operation::Receipt;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
@@ -60,7 +61,7 @@ impl<'a> Context<'a> {
     }
 
     /// The id of the token that the caller has sent.
-    pub async fn token_id(&self) -> Result<Option<Timestamp>, ApiError> {
+    pub async fn token_id(&self) -> Result<Option<TokenId>, ApiError> {
         match self.caller.proof {
             Proof::Token(hash) | Proof::Signed(hash) => Ok(Some(self.api.service.resolve_token(hash).await?.id)),
             Proof::Claimed | Proof::Gateway | Proof::Operator => Ok(None),

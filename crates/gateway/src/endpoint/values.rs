@@ -51,7 +51,7 @@ macro_rules! ids {
     )+};
 }
 
-ids!(AlertId, SourceId);
+ids!(AlertId, BookmarkId, FileId, PasskeyId, PictureId, PushDeviceId, RingDeviceId, ScheduledId, SourceId, TokenId);
 
 impl Value for UserName {
     fn parse(_: &str, text: &str) -> Result<Self, ApiError> {

@@ -3,8 +3,7 @@
 use crate::json::Instant;
 use crate::json::quiet::{QuietDaysJson, QuietHoursJson};
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{AccountAttributes, AccountKind, Label, Reach};
-use lockstep_protocol::ids::Timestamp;
+use lockstep_chat::{AccountAttributes, AccountKind, Label, PictureId, Reach};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -100,7 +99,7 @@ pub struct AttributesJson {
     browser_language: Option<String>,
 }
 
-pub fn picture_path(id: Timestamp) -> String {
+pub fn picture_path(id: PictureId) -> String {
     format!("/v1/pictures/{id}")
 }
 

@@ -210,7 +210,7 @@ impl<'a> From<&'a File> for FileJson<'a> {
     fn from(File { id, info }: &'a File) -> Self {
         let (width, height) = info.pixels.unzip();
         let FileInfo { name, kind, bytes, .. } = info;
-        Self { id: Id(*id), name: name.as_str(), r#type: kind.as_str(), size: *bytes, width, height }
+        Self { id: Id(id.0), name: name.as_str(), r#type: kind.as_str(), size: *bytes, width, height }
     }
 }
 

@@ -3,8 +3,7 @@
 //! The last uses are lost if the gateway dies meanwhile.
 
 use super::ClientService;
-use lockstep_chat::{Activity, RecordActivity, UserName, keep_newest_activity};
-use lockstep_protocol::ids::Timestamp;
+use lockstep_chat::{Activity, RecordActivity, TokenId, UserName, keep_newest_activity};
 use lockstep_protocol::walls::lock;
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -14,17 +13,17 @@ const DELAY: Duration = Duration::from_secs(2);
 
 /// By the id of the grant. Clones share the state.
 #[derive(Clone, Default)]
-pub(super) struct Unrecorded(Arc<Mutex<HashMap<Timestamp, Vec<Activity>>>>);
+pub(super) struct Unrecorded(Arc<Mutex<HashMap<TokenId, Vec<Activity>>>>);
 
 impl Unrecorded {
-    fn all(&self) -> MutexGuard<'_, HashMap<Timestamp, Vec<Activity>>> {
+    fn all(&self) -> MutexGuard<'_, HashMap<TokenId, Vec<Activity>>> {
         lock(&self.0)
     }
 }
 
 impl ClientService {
     /// `id` names the grant. Needs an actix thread.
-    pub fn record_activity(&self, user: UserName, id: Timestamp, activity: Activity) {
+    pub fn record_activity(&self, user: UserName, id: TokenId, activity: Activity) {
         let mut all = self.activity.all();
         let waiting = all.entry(id).or_default();
         if waiting.is_empty() {

@@ -1,7 +1,7 @@
 //! The entries of the audit trail that a gateway reports, and the search in the trail.
 
 use crate::service::ClientService;
-use lockstep_chat::{Act, AuditEntry, AuditPage, Label, PAGE_MAX, ReadAudit, RecordAct, UserName};
+use lockstep_chat::{Act, AuditEntry, AuditPage, Label, PAGE_MAX, ReadAudit, RecordAct, TokenId, UserName};
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::walls::lock_cache;
 use std::net::IpAddr;
@@ -13,7 +13,7 @@ const PAUSE_REPORT_INTERVAL: Duration = Duration::from_secs(10);
 
 impl ClientService {
     /// The store has recorded the sign-in itself. So a failure loses only the address.
-    pub async fn report_sign_in(&self, user: &UserName, id: Timestamp, address: Option<IpAddr>) {
+    pub async fn report_sign_in(&self, user: &UserName, id: TokenId, address: Option<IpAddr>) {
         if let Some(address) = label(address) {
             let _ =
                 self.write_as_operator(RecordAct { act: Act::SignIn { user: user.clone(), id, address }.into() }).await;

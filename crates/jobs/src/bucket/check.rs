@@ -1,7 +1,7 @@
 //! Reads all objects of the bucket once a month, in short steps between the job's other work.
 
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::ReadManifests;
+use lockstep_chat::{FileId, ReadManifests};
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::files::bucket::{BucketCheck, BucketChoice, BucketError, FileBucket};
 use lockstep_parse::instants::DAY_US;
@@ -118,7 +118,7 @@ impl Checker {
     async fn read(&mut self, bucket: &FileBucket, mut pieces: u64) -> Result<bool, BucketError> {
         loop {
             let next = self.check.next.unwrap_or_default();
-            let after = Timestamp(next.0.0.saturating_sub(1));
+            let after = FileId(Timestamp(next.0.0.0.saturating_sub(1)));
             let page = self.service.read_as_operator(ReadManifests { is_in_bucket: true, after }).await?;
             if page.is_empty() {
                 return Ok(true);
@@ -136,7 +136,7 @@ impl Checker {
                         break;
                     }
                 }
-                self.check.next = Some((Timestamp(manifest.id.0.saturating_add(1)), 0));
+                self.check.next = Some((FileId(Timestamp(manifest.id.0.0.saturating_add(1))), 0));
             }
         }
     }
@@ -168,7 +168,7 @@ mod tests {
 
         check.last_unlisted = 1;
         assert!(is_due(&check, &choice, Timestamp(1)));
-        choice.suspects.insert((Timestamp(1), 0));
+        choice.suspects.insert((FileId(Timestamp(1)), 0));
         assert!(!is_due(&check, &choice, Timestamp(1)));
     }
 }

@@ -3,13 +3,12 @@
 use actix_web::http::Method;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    Activity, Assistant, ChangeGrant, ChannelName, GRANTED_MAX, GrantTerms, Granted, Invalid, ReadAssistants,
+    Activity, Assistant, ChangeGrant, ChannelName, GRANTED_MAX, GrantTerms, Granted, Invalid, ReadAssistants, TokenId,
 };
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::{Id, Instant};
 use lockstep_parse::{instants, names};
-use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -22,7 +21,7 @@ parameters! {
     /// Changes what one of the caller's assistants may do. This holds from its next request on.
     pub(super) struct Change {
         /// The assistant's id.
-        id: Timestamp,
+        id: TokenId,
     }
 }
 
@@ -78,7 +77,7 @@ impl<'a> From<&'a Assistant> for AssistantJson<'a> {
     fn from(Assistant { id, name, grant, activity }: &'a Assistant) -> Self {
         let granted = &grant.terms.channels;
         Self {
-            id: Id(*id),
+            id: Id(id.0),
             name: name.as_str(),
             host: &grant.host,
             write: grant.terms.may_write,
@@ -169,7 +168,7 @@ impl Endpoint for Change {
     async fn handle(self, context: &Context<'_>, terms: Terms) -> Answered<Self> {
         context.check_writer(None).await?;
         context.write(ChangeGrant { id: self.id, terms: terms.checked()?.into() }).await?;
-        Reply::of(&ChangedAssistant { id: Id(self.id) })
+        Reply::of(&ChangedAssistant { id: Id(self.id.0) })
     }
 }
 

@@ -6,11 +6,10 @@ use super::consent::{AuthorizationCode, Binding};
 use super::{OauthError, is_own_resource};
 use actix_web::{HttpRequest, web};
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{CreateGrant, ReadToken, RevokeToken};
+use lockstep_chat::{CreateGrant, ReadToken, RevokeToken, TokenId};
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::error::{ApiError, ServiceError};
-use lockstep_gateway::http::headers;
-use lockstep_gateway::http::{body, caller};
+use lockstep_gateway::http::{body, caller, headers};
 use lockstep_gateway::state::ClientApi;
 use ring::digest::{SHA256, digest};
 use serde_json::{Value, json};
@@ -86,7 +85,7 @@ pub(super) async fn exchange(
         Ok(_) => Ok(json!({ "access_token": secret, "token_type": "Bearer", "scope": scope, "expires_in": life_s })),
         Err(failure) if failure.is_unauthenticated() => {
             // A thief may have been the first. So that token ends, too (RFC 6749, section 4.1.2).
-            let revoke = RevokeToken { user: caller.user.clone(), id: created.at };
+            let revoke = RevokeToken { user: caller.user.clone(), id: TokenId(created.at) };
             let _ = api.service.write_past_aborts(headers::scoped_key(caller.user, None)?, caller.proof, revoke).await;
             Err(invalid_grant("the code was used before; connect again"))
         }

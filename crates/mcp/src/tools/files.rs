@@ -2,11 +2,10 @@
 
 use super::{Outcome, Refused, Session, Tool, id};
 use data_encoding::BASE64;
-use lockstep_chat::{Invalid, PART_BYTES_MAX, Refusal};
+use lockstep_chat::{FileId, Invalid, PART_BYTES_MAX, Refusal};
 use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_parse::file_type::IMAGES;
 use lockstep_parse::names;
-use lockstep_protocol::ids::Timestamp;
 use serde::Deserialize;
 use serde_json::json;
 use std::ops::Range;
@@ -27,7 +26,7 @@ pub struct ReadFile {
     cursor: Option<String>,
 }
 
-async fn content(session: &Session<'_>, id: Timestamp, Range { start, end }: Range<u32>) -> Result<Vec<u8>, ApiError> {
+async fn content(session: &Session<'_>, id: FileId, Range { start, end }: Range<u32>) -> Result<Vec<u8>, ApiError> {
     let mut claim = session.budget.claim(0);
     claim.try_set(3 * (end - start + PART_BYTES_MAX) as usize)?; // The bytes, their Base64, and the answer.
     let file = session.context.api.service.file(session.context.caller.if_authenticated()?, id);
@@ -59,7 +58,7 @@ impl Tool for ReadFile {
     const TITLE: &str = "Read a file";
 
     async fn run(self, session: &Session<'_>) -> Result<Outcome, Refused> {
-        let id = id("file_id", &self.file_id)?;
+        let id = FileId(id("file_id", &self.file_id)?);
         let state = session.context.read(lockstep_chat::ReadFile { id }).await?;
         let info = state.file.info;
         if state.received < info.bytes {

@@ -84,7 +84,11 @@ impl<'a> More<'a> {
                 Note::Files(all) => {
                     more.files = all
                         .iter()
-                        .map(|file| FileJson { id: Id(file.id), name: file.info.name.as_str(), bytes: file.info.bytes })
+                        .map(|file| FileJson {
+                            id: Id(file.id.0),
+                            name: file.info.name.as_str(),
+                            bytes: file.info.bytes,
+                        })
                         .collect();
                 }
                 Note::Forward(copy) => {

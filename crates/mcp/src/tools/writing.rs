@@ -25,7 +25,7 @@ const REPEATED: &str = "You made the same call a moment ago. This is its result,
 impl Session<'_> {
     /// Two assistants of one person may choose the same key, or send the same text.
     fn digest(&self, request: &[u8]) -> blake3::Hash {
-        let token = self.token.as_ref().map_or(0, |token| token.id.0);
+        let token = self.token.as_ref().map_or(0, |token| token.id.0.0);
         blake3::Hasher::new().update(&token.to_be_bytes()).update(request).finalize()
     }
 

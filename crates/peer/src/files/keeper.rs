@@ -11,9 +11,9 @@ use futures_util::{StreamExt, stream};
 use lockstep_actors::Node;
 use lockstep_actors::files::{FileAnswer, FileFolder, FileRequest};
 use lockstep_chat::files::stored;
-use lockstep_chat::{Manifest, PIECE_BYTES, Piece};
+use lockstep_chat::{FileId, Manifest, PIECE_BYTES, Piece};
 use lockstep_protocol::disk_level::DiskLevel;
-use lockstep_protocol::ids::{Address, Timestamp};
+use lockstep_protocol::ids::Address;
 use std::cell::RefCell;
 use std::collections::HashMap;
 use std::io;
@@ -45,7 +45,7 @@ pub struct Keeper {
     pub(super) node: Node,
     pub(super) client: FileClient,
     /// Several pieces may be written to a draft at once. A check of the draft excludes them.
-    locks: Rc<RefCell<HashMap<Timestamp, Weak<RwLock<()>>>>>,
+    locks: Rc<RefCell<HashMap<FileId, Weak<RwLock<()>>>>>,
     /// Apart from the fetches, so that an upload does not wait behind the backlog of a joiner.
     checks: Rc<Semaphore>,
     fetches: Rc<Semaphore>,
@@ -76,7 +76,7 @@ impl Keeper {
         }
     }
 
-    fn lock_of(&self, id: Timestamp) -> Rc<RwLock<()>> {
+    fn lock_of(&self, id: FileId) -> Rc<RwLock<()>> {
         let mut locks = self.locks.borrow_mut();
         locks.retain(|_, lock| lock.strong_count() > 0);
         let lock = locks.get(&id).and_then(Weak::upgrade).unwrap_or_default();
@@ -130,7 +130,7 @@ impl Keeper {
         if self.node.disk_level() < too_full { Ok(()) } else { Err(Incomplete::NoRoom) }
     }
 
-    async fn put(&self, id: Timestamp, number: u32, bytes: Bytes) -> Result<(), Incomplete> {
+    async fn put(&self, id: FileId, number: u32, bytes: Bytes) -> Result<(), Incomplete> {
         if number > u32::MAX / PIECE_BYTES || bytes.len() > PIECE_BYTES as usize {
             return Err(io::Error::other("the piece lies beyond the largest file").into());
         }

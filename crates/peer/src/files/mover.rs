@@ -9,10 +9,11 @@ use futures_util::future::join_all;
 use lockstep_actors::files::{FileAnswer, FileRequest};
 use lockstep_actors::gateway::ClientRequest;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::Feature;
 use lockstep_chat::files::stored;
-use lockstep_chat::{Act, Action, Manifest, PIECE_BYTES, PieceHash, Proof, RecordAct, Refusal, SealFile, UserName};
-use lockstep_protocol::ids::{Timestamp, ViewNumber};
+use lockstep_chat::{
+    Act, Action, Feature, FileId, Manifest, PIECE_BYTES, PieceHash, Proof, RecordAct, Refusal, SealFile, UserName,
+};
+use lockstep_protocol::ids::ViewNumber;
 use lockstep_protocol::operation::{Answer, Operation, OperationError, ScopedKey};
 use std::time::Duration;
 
@@ -56,7 +57,7 @@ async fn move_all(keeper: &Keeper, has_moved: &mut bool) -> Result<(), String> {
     Ok(())
 }
 
-async fn move_one(keeper: &Keeper, id: Timestamp, bytes: u32) -> Result<(), String> {
+async fn move_one(keeper: &Keeper, id: FileId, bytes: u32) -> Result<(), String> {
     let targets = keeper.targets().await.ok_or("this node is not the primary any more")?;
     let hashed = keeper.on_disk(move |_, node| {
         from_store(node, |store| {

@@ -8,9 +8,8 @@ use futures_util::{StreamExt, stream};
 use lockstep_actors::files::sweep::sweep;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::files::stored;
-use lockstep_chat::{Manifest, PIECE_BYTES};
+use lockstep_chat::{FileId, Manifest, PIECE_BYTES};
 use lockstep_protocol::disk_level::DiskLevel;
-use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::cell::Cell;
 use std::io;
@@ -35,7 +34,7 @@ pub struct FileCheck {
     pub files: u64,
     pub bytes: u64,
     /// The files whose copy is missing or damaged. The node now fetches them.
-    pub faulty: Vec<Timestamp>,
+    pub faulty: Vec<FileId>,
 }
 
 impl Keeper {
@@ -84,7 +83,7 @@ impl Keeper {
     /// Tries each lacking file once. Returns an obstacle that may pass, if there was one.
     async fn fetch_round(&self) -> Option<Option<Incomplete>> {
         let obstacle = Cell::new(None);
-        let mut after = Timestamp(0);
+        let mut after = FileId::default();
         loop {
             let lacking =
                 self.node.storage().update(move |storage| storage.lacking_files(after, MANIFESTS_MAX)).await.ok()?;
@@ -129,7 +128,7 @@ impl Keeper {
     }
 
     /// In small portions, so that votes pass between them.
-    async fn report_missing(&self, missing: Vec<Timestamp>) {
+    async fn report_missing(&self, missing: Vec<FileId>) {
         for ids in missing.chunks(MANIFESTS_MAX).map(<[_]>::to_vec) {
             let _ =
                 self.node.storage().update(|storage| ids.into_iter().try_for_each(|id| storage.check_file(id))).await;

@@ -16,8 +16,7 @@ use crate::message::{PeerMessage, Refusal};
 use crate::operation::ScopedKey;
 use crate::status::{NodeStatus, Role};
 use crate::testing::{all_sent, at, entry, node, notes, observed, post, requests, sent_to, setup, view};
-use lockstep_chat::RichPost;
-use lockstep_chat::{Action, ChannelName, CreateChannel, Message, Post, Star};
+use lockstep_chat::{Action, ChannelName, CreateChannel, Message, Post, RichPost, Star};
 
 /// Node 3 as the primary of `view`.
 struct Primary {

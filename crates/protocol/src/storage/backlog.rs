@@ -11,7 +11,7 @@ use lockstep_chat::files::stored;
 use lockstep_chat::search::revisions;
 use lockstep_chat::table::keys::ERASE_REQUEST;
 use lockstep_chat::table::kv::{Kv, Table, TableError, WriteBatch};
-use lockstep_chat::{Manifest, Overlay};
+use lockstep_chat::{FileId, Manifest, Overlay};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::ops::Bound;
@@ -23,9 +23,9 @@ const NAMED_MAX: usize = 10;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Backlog {
-    lacking: BTreeSet<Timestamp>,
+    lacking: BTreeSet<FileId>,
     /// Lacking files that no replica has intact. They do not hold up a join.
-    lost: BTreeSet<Timestamp>,
+    lost: BTreeSet<FileId>,
     erase_request: Timestamp,
     erased: Timestamp,
     /// The last request at which the node has failed. It no longer holds up a join, because a copy matters more.
@@ -42,7 +42,7 @@ pub struct BacklogSummary {
     pub lacking_files: u64,
     pub lost_files: u64,
     /// The oldest lost files.
-    pub lost_ids: Vec<Timestamp>,
+    pub lost_ids: Vec<FileId>,
     /// The last request to erase in the store, and the last one that the node has carried out. 0 stands for none.
     pub erase_request: Timestamp,
     pub erased: Timestamp,
@@ -122,13 +122,13 @@ impl<K: Kv> Storage<K> {
     }
 
     /// The first lacking files after this id.
-    pub fn lacking_files(&self, after: Timestamp, limit: usize) -> Result<Vec<Manifest>, TableError> {
+    pub fn lacking_files(&self, after: FileId, limit: usize) -> Result<Vec<Manifest>, TableError> {
         let ids = self.backlog.lacking.range((Bound::Excluded(after), Bound::Unbounded)).take(limit);
         ids.filter_map(|id| stored::manifest(&self.kv, *id).transpose()).collect()
     }
 
     /// Compares one file of the store with the disk, after either has changed.
-    pub fn check_file(&mut self, id: Timestamp) -> Result<(), TableError> {
+    pub fn check_file(&mut self, id: FileId) -> Result<(), TableError> {
         let manifest = stored::manifest(&self.kv, id)?.filter(|_| !self.installing);
         let Backlog { lacking, lost, .. } = &mut self.backlog;
         if manifest.is_none_or(|manifest| self.kv.has_copy(&manifest.name())) {
@@ -141,7 +141,7 @@ impl<K: Kv> Storage<K> {
     }
 
     /// Every replica has said that it lacks one piece of this file.
-    pub fn give_up_file(&mut self, id: Timestamp) {
+    pub fn give_up_file(&mut self, id: FileId) {
         if self.backlog.lacking.remove(&id) {
             self.backlog.lost.insert(id);
         }

@@ -5,21 +5,24 @@
 use lockstep_chat::{GroupMember, Roster, Severity, Timestamp};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// A start or an end, if the sender tells it.
+pub(super) type Time = Option<Timestamp>;
+
 #[derive(Clone, Debug, Default)]
 struct Seen {
-    start: Timestamp,
+    start: Time,
     severity: Option<Severity>,
     fires: bool,
     sender: u64,
-    last_end: Timestamp,
+    last_end: Time,
     /// Those that have come in one request with it.
     companions: BTreeSet<u64>,
 }
 
 impl Seen {
-    fn ends_at(&self, end: Timestamp, sender: u64) -> bool {
+    fn ends_at(&self, end: Time, sender: u64) -> bool {
         let is_new_end = end > self.last_end || sender == self.sender;
-        self.fires && (end == Timestamp(0) || (end >= self.start && is_new_end))
+        self.fires && (end.is_none() || (end >= self.start && is_new_end))
     }
 }
 
@@ -59,14 +62,14 @@ impl Roll {
     }
 
     /// Returns the start and the end of each member that ends.
-    pub(super) fn end(&mut self, roster: &Roster, is_last: bool) -> BTreeMap<u64, (Timestamp, Timestamp)> {
+    pub(super) fn end(&mut self, roster: &Roster, is_last: bool) -> BTreeMap<u64, (Time, Time)> {
         let ends = |one: &u64, end| self.seen.get(one).is_some_and(|seen| seen.ends_at(end, roster.sender));
         let listed = BTreeMap::from_iter(roster.resolved.iter().map(|one| (one.fingerprint, one.ends_at)));
         let mut ended = listed.clone();
         ended.retain(|one, end| ends(one, *end));
 
         if is_last && !roster.is_cut {
-            let end = ended.values().copied().max().unwrap_or_default();
+            let end = ended.values().copied().max().flatten();
             let named =
                 if listed.is_empty() { self.seen.keys().copied().collect() } else { ended.keys().copied().collect() };
             let others =
@@ -74,7 +77,7 @@ impl Roll {
             ended.extend(Vec::from_iter(others.map(|one| (one, end))));
         }
 
-        let close = |(one, end): (u64, Timestamp)| {
+        let close = |(one, end): (u64, Time)| {
             let seen = self.seen.entry(one).or_default();
             seen.fires = false;
             seen.last_end = end;
@@ -91,7 +94,9 @@ impl Roll {
             let known = self.seen.get(&fingerprint);
             let is_old = match known {
                 Some(seen) => seen.fires && seen.start >= starts_at,
-                None => self.since >= Some(starts_at) && (starts_at > Timestamp(0) || self.highest.is_none()),
+                None => {
+                    self.since.is_some() && self.since >= starts_at && (starts_at.is_some() || self.highest.is_none())
+                }
             };
             if is_old {
                 before = before.max(Some(severity.unwrap_or_default()));

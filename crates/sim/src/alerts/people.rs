@@ -2,7 +2,9 @@
 
 use super::steps::Cause;
 use super::{Alerts, Corner};
-use lockstep_chat::{AlertId, ChangePager, DeviceAddress, Duty, PagerChange, RingDelivery, Timestamp, UserName};
+use lockstep_chat::{
+    AlertId, ChangePager, DeviceAddress, Duty, PagerChange, RingDelivery, RingDeviceId, Timestamp, UserName,
+};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -15,7 +17,7 @@ struct Device {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Person {
-    devices: BTreeMap<Timestamp, Device>,
+    devices: BTreeMap<RingDeviceId, Device>,
     /// The id of the last ring of each alert that still rings.
     pub(super) rings: BTreeMap<AlertId, Timestamp>,
     /// For each alert, the id of the ring that is not sent yet, and whether it is a stop.
@@ -48,7 +50,7 @@ impl Alerts {
         self.people.entry(user.clone()).or_default()
     }
 
-    pub(super) fn change_devices(&mut self, changed: &ChangePager, id: Timestamp) {
+    pub(super) fn change_devices(&mut self, changed: &ChangePager, id: RingDeviceId) {
         let devices = &mut self.person(&changed.user).devices;
         match &*changed.change {
             PagerChange::AddDevice { address, .. } => {
@@ -63,12 +65,12 @@ impl Alerts {
         }
     }
 
-    pub(super) fn lose_device(&mut self, user: &UserName, id: Timestamp) {
+    pub(super) fn lose_device(&mut self, user: &UserName, id: RingDeviceId) {
         self.person(user).devices.entry(id).and_modify(|device| device.is_gone = true);
     }
 
     /// `None` if the person does not have it.
-    pub(super) fn prove_device(&mut self, user: &UserName, id: Option<Timestamp>) -> Option<()> {
+    pub(super) fn prove_device(&mut self, user: &UserName, id: Option<RingDeviceId>) -> Option<()> {
         if let Some(id) = id {
             self.person(user).devices.get_mut(&id)?.needs_test = false;
         }

@@ -1,6 +1,7 @@
 //! The model of sources: their reports, the firings that wait, and heartbeats.
 
 use super::members::Roll;
+use super::members::Time;
 use super::steps::Key;
 use super::{Alerts, Corner, after};
 use crate::plan::SECOND;
@@ -13,8 +14,8 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Debug)]
 struct End {
     at: Timestamp,
-    start: Timestamp,
-    end: Timestamp,
+    start: Time,
+    end: Time,
     senders: BTreeSet<u64>,
 }
 
@@ -119,7 +120,7 @@ impl Source {
     }
 
     /// `ended` has the members that this request has ended in an alert.
-    fn follow_ends(&mut self, report: &SourceReport, roster: &Roster, ended: &BTreeMap<u64, (Timestamp, Timestamp)>) {
+    fn follow_ends(&mut self, report: &SourceReport, roster: &Roster, ended: &BTreeMap<u64, (Time, Time)>) {
         let mut all =
             BTreeMap::from_iter(roster.resolved.iter().map(|one| (one.fingerprint, (one.starts_at, one.ends_at))));
         self.waiting.retain(|one| one.key != report.key || !all.contains_key(&one.member.fingerprint));
@@ -142,7 +143,7 @@ impl Source {
         for listed in &roster.firing {
             let end =
                 self.ends.get(&(report.key.clone(), listed.fingerprint)).filter(|_| !roll.fires(listed.fingerprint));
-            let member = GroupMember { ends_at: end.map(|end| end.end).unwrap_or_default(), ..listed.clone() };
+            let member = GroupMember { ends_at: end.and_then(|end| end.end), ..listed.clone() };
             let is_same = |one: &Waiting| one.key == report.key && one.member.fingerprint == listed.fingerprint;
             let is_doubtful = end.is_some_and(|end| {
                 now < after(end.at, 60)

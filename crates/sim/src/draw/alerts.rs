@@ -28,10 +28,11 @@ impl Dice<'_> {
 
     /// The times are few, so that they often agree.
     fn group_member(&self, fingerprint: u64) -> GroupMember {
+        let time = |all: &[Option<u64>]| self.pick(all).map(|time| self.or_odd_time(Timestamp(time)));
         GroupMember {
             fingerprint,
-            starts_at: self.or_odd_time(Timestamp(self.pick(&[0, 1, 1, 1, 1, 3]))),
-            ends_at: self.or_odd_time(Timestamp(self.pick(&[0, 2, 2, 2, 4]))),
+            starts_at: time(&[None, Some(1), Some(1), Some(1), Some(1), Some(3)]),
+            ends_at: time(&[None, Some(2), Some(2), Some(2), Some(4)]),
             severity: if fingerprint == 0 { Some(Severity::Warning) } else { self.severity() },
             name: self.or_odd(self.word(), &["n".repeat(81)]),
         }

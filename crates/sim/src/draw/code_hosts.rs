@@ -3,7 +3,7 @@
 use super::dice::{Dice, Drawn, valid};
 use lockstep_chat::{
     Action, CardRevision, ChannelName, Concealed, CreateToken, HostCard, HostDelivery, Post, PostFromHost, PostPart,
-    RichPost, SetWebhookSecret, Timestamp, TokenKind, UserName, WebhookSecret,
+    RichPost, SetWebhookSecret, Timestamp, TokenId, TokenKind, UserName, WebhookSecret,
 };
 
 impl Dice<'_> {
@@ -33,7 +33,7 @@ impl Dice<'_> {
         let revision = CardRevision { is_merged: !self.mostly(), updated_at: self.time(), rank: self.pick(&[0, 1]) };
         let card = HostCard { subject: self.u64(1), revision, is_partial: !self.mostly() };
         let digest = self.u64(self.below(6) as u64);
-        let delivery = HostDelivery { webhook, digest, card: self.mostly().then_some(card) }.into();
+        let delivery = HostDelivery { webhook: TokenId(webhook), digest, card: self.mostly().then_some(card) }.into();
         let post = Post { channel, text: self.text(), create_channel: self.bool() }.into();
         Ok(PostFromHost { message: RichPost { post, with }.into(), delivery })
     }
@@ -41,6 +41,6 @@ impl Dice<'_> {
     pub(super) fn set_webhook_secret(&self) -> Drawn<SetWebhookSecret> {
         let (user, id, _) = self.incoming_webhook()?;
         let secret = self.mostly().then(|| Concealed(valid(WebhookSecret::new("sesame"))));
-        Ok(SetWebhookSecret { user: user.into(), id, secret })
+        Ok(SetWebhookSecret { user: user.into(), id: TokenId(id), secret })
     }
 }

@@ -4,9 +4,10 @@ use super::dice::{Dice, Drawn, FILE_BYTES, valid};
 use crate::access::private_channels;
 use lockstep_chat::{
     Action, CallPlace, CallService, ChannelAttribute, ChannelChange, Destination, EditMessage, EmojiChange, ExtrasEdit,
-    FetchedPreview, FileInfo, FileName, KnownEdit, Mentions, MimeType, Once, OpenConversation, Opening,
+    FetchedPreview, FileId, FileInfo, FileName, KnownEdit, Mentions, MimeType, Once, OpenConversation, Opening,
     OperationKind as Kind, Picture, Post, PostPart, Preview, Purpose, ReadTimers, ReminderPlan, Repeat, RepeatUnit,
-    RichPost, ScheduledChange, Steering, Task, TeamChange, TextHash, TextPiece, Ticket, Timer, Timestamp, Topic,
+    RichPost, ScheduledChange, ScheduledId, Steering, Task, TeamChange, TextHash, TextPiece, Ticket, Timer, Timestamp,
+    Topic,
 };
 
 impl Dice<'_> {
@@ -133,13 +134,13 @@ impl Dice<'_> {
         FileInfo { name, kind: self.picture().kind, bytes: self.u32(FILE_BYTES), pixels: self.pixels() }
     }
 
-    pub(super) fn whole_file(&self) -> Drawn<Timestamp> {
+    pub(super) fn whole_file(&self) -> Drawn<FileId> {
         let id = one_of!(self; earlier!(self, AddPart).0.id, earlier!(self, SealFile).0.manifest.id);
-        Ok(self.or_odd_time(id))
+        Ok(FileId(self.or_odd_time(id.0)))
     }
 
     /// A recent message, and one of its files. Files get removed, so some draws post another one.
-    pub(super) fn posted_file(&self) -> Drawn<(Timestamp, Timestamp)> {
+    pub(super) fn posted_file(&self) -> Drawn<(Timestamp, FileId)> {
         let file_of = |action: &Action| {
             let Action::RichPost(rich) = action else { return None };
             rich.with.iter().find_map(|part| if let PostPart::Files(all) = part { all.first().copied() } else { None })
@@ -148,7 +149,7 @@ impl Dice<'_> {
             && let Some(file) = file_of(&effect.action)
             && self.mostly()
         {
-            return Ok((self.or_odd_time(effect.at), self.or_odd_time(file)));
+            return Ok((self.or_odd_time(effect.at), FileId(self.or_odd_time(file.0))));
         }
         Err(Box::new(self.post_with(PostPart::Files(vec![self.whole_file()?])).into()))
     }
@@ -184,7 +185,7 @@ impl Dice<'_> {
     fn scheduled_post(&self) -> Drawn<RichPost> {
         let ticket = self.ticket()?;
         let repeats = self.reference.effects.iter().any(|effect| {
-            effect.at == ticket.id
+            effect.at == ticket.id.0
                 && matches!(&effect.action, Action::ScheduleMessage(new) if new.destination.repeat().is_some())
         });
 
@@ -212,7 +213,7 @@ impl Dice<'_> {
     pub(super) fn ticket(&self) -> Drawn<Ticket> {
         let scheduled = self.earlier(Kind::ScheduleMessage)?;
         let revision = self.revision(Kind::ChangeScheduled).unwrap_or(scheduled.at);
-        Ok(Ticket { user: scheduled.user.clone(), id: self.or_odd_time(scheduled.at), revision })
+        Ok(Ticket { user: scheduled.user.clone(), id: ScheduledId(self.or_odd_time(scheduled.at)), revision })
     }
 
     /// A waiting timer, or one that has fired. A scheduled message mostly gets its post instead.

@@ -5,8 +5,8 @@ use crate::plan::SECOND;
 use lockstep_chat::{
     Action, AlertId, AlertSource, ChangeOnCallTeam, DeviceAddress, DeviceNews, EscalationPolicy, Feature, Label,
     NewOnCallTeam, OnCallChange, OnCallNote, OnCallSetting, OnCallTeam, OperationKind as Kind, Packed, PagerBy,
-    PagerChange, PolicyStep, ReadGroups, ReadOnCallTeams, ReadPagers, Rotation, ShiftOverride, SourceFormat, SourceId,
-    StepTarget, TeamId, TeamView, Timestamp, UserName,
+    PagerChange, PolicyStep, ReadGroups, ReadOnCallTeams, ReadPagers, RingDeviceId, Rotation, ShiftOverride,
+    SourceFormat, SourceId, StepTarget, TeamId, TeamView, Timestamp, UserName,
 };
 
 pub(super) const RESPONDERS: [&str; 3] = ["u0", "u1", "u2"];
@@ -131,9 +131,9 @@ impl Dice<'_> {
         Ok(ChangeOnCallTeam { team: TeamId(self.or_odd_time(team.id.0)), change: change.into() })
     }
 
-    pub(super) fn ring_device(&self, user: &UserName) -> Option<Timestamp> {
+    pub(super) fn ring_device(&self, user: &UserName) -> Option<RingDeviceId> {
         let (_, pager) = self.reference.read(ReadPagers { by: PagerBy::User(user.clone()) })?.pop()?;
-        (!pager.devices.is_empty()).then(|| self.or_odd_time(self.pick(&pager.devices).id))
+        (!pager.devices.is_empty()).then(|| RingDeviceId(self.or_odd_time(self.pick(&pager.devices).id.0)))
     }
 
     fn device_address(&self) -> DeviceAddress {

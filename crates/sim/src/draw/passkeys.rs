@@ -3,7 +3,7 @@
 use super::dice::{Dice, Drawn};
 use lockstep_chat::{
     Action, ChangePasskeys, ChangeSignIn, CredentialKey, OperationKind as Kind, Packed, PasskeyAssertion,
-    PasskeyChange, PasskeyCredential, Timestamp, UserName,
+    PasskeyChange, PasskeyCredential, PasskeyId, Timestamp, UserName,
 };
 
 impl Dice<'_> {
@@ -45,14 +45,17 @@ impl Dice<'_> {
         }
 
         let (user, id) = self.passkey()?;
-        let change =
-            self.pick(&[PasskeyChange::Rename(id, self.label()), PasskeyChange::Remove(id), PasskeyChange::Reset]);
+        let change = self.pick(&[
+            PasskeyChange::Rename(PasskeyId(id), self.label()),
+            PasskeyChange::Remove(PasskeyId(id)),
+            PasskeyChange::Reset,
+        ]);
         Ok(ChangePasskeys { user, change: change.into() })
     }
 
     pub(super) fn assertion(&self) -> Drawn<PasskeyAssertion> {
         Ok(PasskeyAssertion {
-            passkey: self.passkey()?.1,
+            passkey: PasskeyId(self.passkey()?.1),
             challenged_at: self.clock(),
             token: self.hash(),
             counter: self.u32(self.pick(&[0, 0, 1, 2])),

@@ -6,7 +6,7 @@ use lockstep_chat::{
     Concealed, Consent, EmailAddress, EmailChange, Factor, FactorChange, GrantTerms, Granted, GroupChange, GroupOrigin,
     GroupRole, GuestAccess, JoinLink, LinkKind, LinkMail, NewGroup, Nonce, OperationKind as Kind, PasswordUse, Person,
     PersonChange, Provider, QuietHours, Reach, ReachChange, ReadGroups, Scope, Source, SubjectHash, TeamChange,
-    TokenHash, TokenKind, UserName, Visitor,
+    TokenHash, TokenId, TokenKind, UserName, Visitor,
 };
 
 const ISSUER: &str = "https://id.example.org";
@@ -124,7 +124,7 @@ impl Dice<'_> {
         let code = TokenHash([self.bool().into(); 32]);
         if self.bool() {
             let factor = Factor::new(Concealed([1; 20]), self.u64(1), vec![code]);
-            return FactorChange::Add { factor, kept: self.revision(Kind::CreateToken) };
+            return FactorChange::Add { factor, kept: self.revision(Kind::CreateToken).map(TokenId) };
         }
         one_of!(self;
             FactorChange::Try { step: self.bool().then(|| self.u64(2)), now_s: self.u64(60) },

@@ -2,7 +2,7 @@
 
 use super::dice::{Dice, Drawn, valid};
 use lockstep_chat::{
-    Action, BookmarkChange, BookmarkUrl, ChangeBookmarks, Label, NewPoll, PollVote, PostPart, Timestamp,
+    Action, BookmarkChange, BookmarkId, BookmarkUrl, ChangeBookmarks, Label, NewPoll, PollVote, PostPart, Timestamp,
 };
 
 impl Dice<'_> {
@@ -33,8 +33,9 @@ impl Dice<'_> {
             && self.bool()
         {
             let id = self.or_odd_time(effect.at);
-            let edit = BookmarkChange::Edit { id, title: self.title(), url: self.bool().then_some(url) };
-            let change = self.pick(&[edit, BookmarkChange::Remove(id)]).into();
+            let edit =
+                BookmarkChange::Edit { id: BookmarkId(id), title: self.title(), url: self.bool().then_some(url) };
+            let change = self.pick(&[edit, BookmarkChange::Remove(BookmarkId(id))]).into();
             return ChangeBookmarks { channel: self.or_odd_channel(&earlier.channel), change };
         }
         ChangeBookmarks { channel: self.channel(), change: BookmarkChange::Add { title: self.label(), url }.into() }

@@ -4,8 +4,8 @@ use super::dice::{Dice, Drawn, valid};
 use lockstep_chat::{
     Act, Action, AppChange, AppProgress, AppSecrets, AppSettings, AssistantPolicy, CallService, ChangeApp, ChangeTeam,
     ChannelName, Concealed, Details, ImportedDetail, ImportedMessage, ImportedPart, ImportedPerson, JobName,
-    ListedFile, OperationKind as Kind, Origin, Progress, PushUrl, Receiver, Saved, Subscribed, TakeLease, TeamChange,
-    Timestamp, Trouble, VaultName, Waiting, WriteVault,
+    ListedFile, OperationKind as Kind, Origin, Progress, PushDeviceId, PushUrl, Receiver, Saved, Subscribed, TakeLease,
+    TeamChange, Timestamp, TokenId, Trouble, VaultName, Waiting, WriteVault,
 };
 
 impl Dice<'_> {
@@ -28,7 +28,7 @@ impl Dice<'_> {
     pub(super) fn act(&self) -> Act {
         one_of!(self;
             self.pick(&[Act::Backup, Act::Import, Act::Restore, Act::Erase]),
-            Act::SignIn { user: self.user(), id: self.revision(Kind::CreateToken).unwrap_or_default(), address: self.label() },
+            Act::SignIn { user: self.user(), id: TokenId(self.revision(Kind::CreateToken).unwrap_or_default()), address: self.label() },
             Act::SignInPause { user: self.bool().then(|| self.user()), address: self.label() },
             Act::PersonErase { user: self.user() },
         )
@@ -55,7 +55,7 @@ impl Dice<'_> {
     pub(super) fn saved(&self) -> Saved {
         let progress =
             Progress { position: self.title(), through: self.time(), retrying: self.u32(0), trouble: self.trouble() };
-        let receiver = Receiver { user: self.user(), device: self.revision(Kind::AddDevice) };
+        let receiver = Receiver { user: self.user(), device: self.revision(Kind::AddDevice).map(PushDeviceId) };
         let waiting = self.bool().then(|| Waiting { since: self.maybe_time(), sent_at: self.maybe_time() });
         Saved { progress, receivers: vec![(receiver, waiting)] }
     }
@@ -67,7 +67,7 @@ impl Dice<'_> {
             public_key: self.bytes(65),
             secret: self.bytes(16),
             name: self.label(),
-            token: self.revision(Kind::CreateToken),
+            token: self.revision(Kind::CreateToken).map(TokenId),
         }
     }
 

@@ -3,7 +3,7 @@
 use fastrand::Rng;
 use lockstep_chat::{
     Action, AddPart, BeginFile, Caller, ChangeChannel, ChangeStar, ChannelAttribute, ChannelChange, ChannelName,
-    CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, ExpireAt, Extras, ExtrasEdit, FileInfo, FileName,
+    CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, ExpireAt, Extras, ExtrasEdit, FileId, FileInfo, FileName,
     FollowThread, KnownEdit, Level, Manifest, Mark, MarkItems, MarkRead, MarkThreadRead, MimeType, Packed,
     PositionMove, Post, PostPart, Proof, Purpose, React, RemoveChannel, RichPost, SealFile, SetChannelAttribute,
     SetLevel, Star, StorePositions, TIMESTAMP_MAX, Text, Timestamp, Unstar, UserName,
@@ -22,7 +22,7 @@ pub struct Targets<'a> {
 
 /// An upload.
 pub struct DrawnFile {
-    pub id: Timestamp,
+    pub id: FileId,
     pub channel: ChannelName,
     /// Bytes stored so far.
     pub received: u32,

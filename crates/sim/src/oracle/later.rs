@@ -6,7 +6,7 @@ use super::Oracle;
 use fastrand::Rng;
 use lockstep_chat::{
     Action, ChangeScheduled, ChannelName, Destination, PersonalList, Post, PostPart, RichPost, ScheduleMessage,
-    ScheduledChange, Text, Ticket, UserName,
+    ScheduledChange, ScheduledId, Text, Ticket, UserName,
 };
 use lockstep_protocol::feed::Change;
 use lockstep_protocol::ids::{Index, Timestamp};
@@ -25,13 +25,13 @@ struct Waiting {
 
 #[derive(Clone, Debug, Default)]
 pub struct Later {
-    all: BTreeMap<Timestamp, Waiting>,
+    all: BTreeMap<ScheduledId, Waiting>,
     /// The event of the last operation about the list. It follows `Oracle::change`, and the checker takes it.
     pub(crate) change: Option<Change>,
 }
 
 impl Later {
-    fn waiting(&mut self, user: &UserName, id: Timestamp) -> Option<&mut Waiting> {
+    fn waiting(&mut self, user: &UserName, id: ScheduledId) -> Option<&mut Waiting> {
         self.all.get_mut(&id).filter(|one| one.user == *user && one.ended_in.is_none())
     }
 
@@ -65,7 +65,7 @@ impl Later {
     }
 
     /// Whether the store may lack this message in some state since `floor`. Otherwise it has lost it.
-    pub(crate) fn may_be_missing(&self, id: Timestamp, floor: Index) -> bool {
+    pub(crate) fn may_be_missing(&self, id: ScheduledId, floor: Index) -> bool {
         self.all.get(&id).is_none_or(|one| one.scheduled_in > floor || one.ended_in.is_some())
     }
 
@@ -108,9 +108,10 @@ impl Oracle {
         if may {
             let (user, channel) = (user.clone(), channel.clone());
             self.later.tell(&user);
-            self.later
-                .all
-                .insert(at, Waiting { user, channel, scheduled_in: index, revisions: vec![at], ended_in: None });
+            self.later.all.insert(
+                ScheduledId(at),
+                Waiting { user, channel, scheduled_in: index, revisions: vec![at], ended_in: None },
+            );
         }
         may
     }

@@ -1,7 +1,9 @@
 //! Models the roles of accounts, such as guest and admin. It also models the end and the return of an account's access.
 
 use super::{Team, need};
-use lockstep_chat::{GuestAccess, PersonChange, ReachChange, SetReach, Source, Task, Timestamp, TokenHash, UserName};
+use lockstep_chat::{
+    GuestAccess, PersonChange, ReachChange, SetReach, Source, Task, Timestamp, TokenHash, TokenId, UserName,
+};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Person {
@@ -21,7 +23,7 @@ pub(super) struct Person {
 #[derive(Clone, Debug)]
 pub(super) struct Token {
     pub(super) user: UserName,
-    id: Timestamp,
+    id: TokenId,
     pub(super) has_ended: bool,
 }
 
@@ -111,12 +113,12 @@ impl Team {
         self.set_guest(user, true, access.ends_at)
     }
 
-    pub(super) fn add_token(&mut self, user: &UserName, id: Timestamp, hash: TokenHash) -> Option<()> {
+    pub(super) fn add_token(&mut self, user: &UserName, id: TokenId, hash: TokenHash) -> Option<()> {
         self.tokens.insert(hash, Token { user: user.clone(), id, has_ended: false });
         need(self.is_active(user))
     }
 
-    pub(super) fn token(&mut self, user: &UserName, id: Timestamp) -> Option<&mut Token> {
+    pub(super) fn token(&mut self, user: &UserName, id: TokenId) -> Option<&mut Token> {
         self.tokens.values_mut().find(|token| token.user == *user && token.id == id && !token.has_ended)
     }
 

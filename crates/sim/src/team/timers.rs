@@ -2,8 +2,8 @@
 
 use super::{Team, need};
 use lockstep_chat::{
-    ChangeScheduled, Destination, GrantTerms, ScheduleMessage, ScheduledChange, SetReminder, Task, Ticket, Timer,
-    Timestamp, UserName,
+    ChangeScheduled, Destination, GrantTerms, ScheduleMessage, ScheduledChange, ScheduledId, SetReminder, Task, Ticket,
+    Timer, Timestamp, TokenId, UserName,
 };
 
 #[derive(Clone, Debug)]
@@ -51,7 +51,7 @@ impl Team {
         Some(())
     }
 
-    pub(super) fn set_terms(&mut self, by: &UserName, id: Timestamp, terms: &GrantTerms) -> Option<()> {
+    pub(super) fn set_terms(&mut self, by: &UserName, id: TokenId, terms: &GrantTerms) -> Option<()> {
         self.token(by, id)?;
         self.set_timer(Task::EndGrant(by.clone(), id), Some(terms.ends_at));
         need(terms.channels.named().iter().all(|channel| self.sees(by, channel)))
@@ -74,7 +74,7 @@ impl Team {
         let repeats = new.destination.repeat().is_some();
         let scheduled =
             Scheduled { user: by.clone(), revision: at, due_at: new.due_at, gets_notice, repeats, is_returned: false };
-        self.scheduled.insert(at, scheduled);
+        self.scheduled.insert(ScheduledId(at), scheduled);
         Some(())
     }
 
@@ -108,8 +108,10 @@ impl Team {
     pub(super) fn return_scheduled(&mut self, at: Timestamp, ticket: &Ticket) -> Option<()> {
         let old = Scheduled { revision: at, ..self.redeem(ticket)? };
         if old.gets_notice && self.is_closed {
-            self.scheduled
-                .insert(at, Scheduled { gets_notice: false, repeats: false, is_returned: false, ..old.clone() });
+            self.scheduled.insert(
+                ScheduledId(at),
+                Scheduled { gets_notice: false, repeats: false, is_returned: false, ..old.clone() },
+            );
         }
         self.scheduled.insert(ticket.id, Scheduled { is_returned: true, ..old });
         Some(())

@@ -3,15 +3,14 @@
 use super::writer::{ExportError, Progress};
 use lockstep_actors::files::FileFolder;
 use lockstep_chat::files::stored;
-use lockstep_chat::{Manifest, PIECE_BYTES};
-use lockstep_protocol::ids::Timestamp;
+use lockstep_chat::{FileId, Manifest, PIECE_BYTES};
 use lockstep_protocol::storage::kv::ReadKv;
 use std::io::{self, Write};
 
 pub struct Content<'a> {
     kv: &'a dyn ReadKv,
     files: &'a FileFolder,
-    id: Timestamp,
+    id: FileId,
     bytes: u32,
     /// Without one, the bytes are in the store.
     manifest: Option<Manifest>,
@@ -19,12 +18,7 @@ pub struct Content<'a> {
 
 impl<'a> Content<'a> {
     /// `None` unless the file is whole. An interrupted import can leave a part of a file, and a file can be lost.
-    pub fn of(
-        kv: &'a dyn ReadKv,
-        files: &'a FileFolder,
-        id: Timestamp,
-        bytes: u32,
-    ) -> Result<Option<Self>, ExportError> {
+    pub fn of(kv: &'a dyn ReadKv, files: &'a FileFolder, id: FileId, bytes: u32) -> Result<Option<Self>, ExportError> {
         let manifest = stored::any_manifest(kv, id)?;
         let last_byte = bytes.saturating_sub(1);
         let is_whole = match &manifest {

@@ -8,8 +8,8 @@ use super::table::Answer;
 use super::upload;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    BeginFile, Caller, ChannelName, FILES_MAX, FileInfo, FileName, FilePlace, Mentions, MimeType, PlaceFile, PostPart,
-    Proof, ReadFilePlace, slack,
+    BeginFile, Caller, ChannelName, FILES_MAX, FileId, FileInfo, FileName, FilePlace, Mentions, MimeType, PlaceFile,
+    PostPart, Proof, ReadFilePlace, slack,
 };
 use lockstep_parse::file_type::{BYTES, kind_of, or_by_name};
 use lockstep_parse::media_type::MediaType;
@@ -66,7 +66,7 @@ impl SlackRequest<'_> {
                 bytes_max: self.api.file_limits.get().max_bytes,
             })
             .await;
-        let id = begun.map_err(|refused| refused.replace_code("files_full", "storage_limit_reached"))?.at;
+        let id = FileId(begun.map_err(|refused| refused.replace_code("files_full", "storage_limit_reached"))?.at);
         let code = upload::code(&self.api.outgoing.mail_keys, &self.query_caller(), id, now());
         Ok(json!({ "file_id": compact('F', id), "upload_url": format!("{}/api/upload/{code}", self.asked_url()) }))
     }
@@ -89,7 +89,7 @@ impl SlackRequest<'_> {
     }
 
     pub async fn file(&self) -> Answer {
-        let id = expand('F', self.parameters.needed("file")?).ok_or_else(unknown)?;
+        let id = expand('F', self.parameters.needed("file")?).map(FileId).ok_or_else(unknown)?;
         Ok(json!({ "file": self.file_json(&*self.read(ReadFilePlace { id }).await?), "comments": [] }))
     }
 
@@ -103,7 +103,7 @@ impl SlackRequest<'_> {
         };
         let mut all = Vec::<(FilePlace, String)>::new();
         for one in listed.ok_or_else(wrong)? {
-            let id = expand('F', one["id"].as_str().ok_or_else(wrong)?).ok_or_else(unknown)?;
+            let id = expand('F', one["id"].as_str().ok_or_else(wrong)?).map(FileId).ok_or_else(unknown)?;
             let found = *self.read_with(Proof::Gateway, ReadFilePlace { id }).await?;
             if found.user != self.me || found.received < found.file.info.bytes {
                 return Err(unknown());

@@ -86,12 +86,12 @@ impl Renderer<'_> {
         let address = format!("{}/v1/files/{id}", self.url);
         json!({
             "id": compact('F', *id),
-            "created": id.0 / SECOND_US,
+            "created": id.0.0 / SECOND_US,
             "name": info.name.as_str(),
             "title": info.name.as_str(),
             "mimetype": info.kind.as_str(),
             "size": info.bytes,
-            "timestamp": id.0 / SECOND_US,
+            "timestamp": id.0.0 / SECOND_US,
             "filetype": if extension == "txt" { "text" } else { &extension },
             "pretty_type": extension.to_uppercase(),
             "mode": "hosted",

@@ -10,7 +10,7 @@ use super::table::Answer;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
     ChangeScheduled, Destination, PAGE_MAX, ReadScheduled, ReadScheduledPage, ScheduleMessage, Scheduled,
-    ScheduledChange, Text, slack,
+    ScheduledChange, ScheduledId, Text, slack,
 };
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Map, Value, json};
@@ -29,7 +29,7 @@ fn due_at(at_s: u64, ahead_s_max: u64) -> Result<Timestamp, SlackError> {
     }
 }
 
-fn reminder_id(id: Timestamp) -> String {
+fn reminder_id(id: ScheduledId) -> String {
     format!("R{}", compact('m', id))
 }
 
@@ -60,20 +60,20 @@ impl SlackRequest<'_> {
             })?;
         Ok(json!({
             "channel": slack::channel_id(&channel),
-            "scheduled_message_id": compact('Q', done.at),
+            "scheduled_message_id": compact('Q', ScheduledId(done.at)),
             "post_at": due_at.0 / SECOND_US,
             "message": message,
         }))
     }
 
-    async fn delete_scheduled_with(&self, id: Option<Timestamp>, unknown: &'static str) -> Answer {
+    async fn delete_scheduled_with(&self, id: Option<ScheduledId>, unknown: &'static str) -> Answer {
         let id = id.ok_or_else(|| SlackError::because(unknown, "send the id that the answer to its adding had"))?;
         let deleted = self.write(ChangeScheduled { id, change: ScheduledChange::Delete.into() }).await;
         deleted.map(|_| json!({})).map_err(|refused| refused.replace_code("scheduled_not_found", unknown))
     }
 
     pub async fn delete_scheduled(&self) -> Answer {
-        let id = expand('Q', self.parameters.needed("scheduled_message_id")?);
+        let id = expand('Q', self.parameters.needed("scheduled_message_id")?).map(ScheduledId);
         self.delete_scheduled_with(id, "invalid_scheduled_message_id").await
     }
 
@@ -82,7 +82,11 @@ impl SlackRequest<'_> {
         let wanted = self.parameters.text("channel").map(channel).transpose()?;
         let period = self.seconds("oldest").unwrap_or(0)..=self.seconds("latest").unwrap_or(u64::MAX);
         let no_cursor = || SlackError::because("invalid_cursor", "send the next_cursor of the page before");
-        let after = self.parameters.text("cursor").map(|text| expand('Q', text).ok_or_else(no_cursor)).transpose()?;
+        let after = self
+            .parameters
+            .text("cursor")
+            .map(|text| expand('Q', text).map(ScheduledId).ok_or_else(no_cursor))
+            .transpose()?;
         let limit = self.parameters.limit_or(PAGE_MAX)?;
         let page = self.read_own(ReadScheduledPage { user: self.me.clone(), limit, after }).await?;
         let shown = |one: &Scheduled| {
@@ -94,7 +98,7 @@ impl SlackRequest<'_> {
                     "id": compact('Q', one.id),
                     "channel_id": slack::channel_id(channel),
                     "post_at": post_at,
-                    "date_created": one.id.0 / SECOND_US,
+                    "date_created": one.id.0.0 / SECOND_US,
                     "text": one.text.as_str(),
                 })
             })
@@ -103,7 +107,7 @@ impl SlackRequest<'_> {
         Ok(paged(json!({ "scheduled_messages": Vec::from_iter(page.all.iter().filter_map(shown)) }), next))
     }
 
-    fn reminder_json(&self, id: Timestamp, text: &Text, due_at: Timestamp) -> Value {
+    fn reminder_json(&self, id: ScheduledId, text: &Text, due_at: Timestamp) -> Value {
         let me = slack::user_id(self.me.as_str());
         let time = due_at.0 / SECOND_US;
         json!({ "id": reminder_id(id), "creator": me, "user": me, "text": text.as_str(), "recurring": false, "time": time, "complete_ts": 0 })
@@ -119,8 +123,8 @@ impl SlackRequest<'_> {
         Some(shown)
     }
 
-    fn asked_reminder(&self) -> Result<Option<Timestamp>, SlackError> {
-        Ok(self.parameters.needed("reminder")?.strip_prefix('R').and_then(|rest| expand('m', rest)))
+    fn asked_reminder(&self) -> Result<Option<ScheduledId>, SlackError> {
+        Ok(self.parameters.needed("reminder")?.strip_prefix('R').and_then(|rest| expand('m', rest).map(ScheduledId)))
     }
 
     /// `time` is a time since 1970, or up to a day of seconds from now.
@@ -142,7 +146,7 @@ impl SlackRequest<'_> {
         let done = self
             .write(ScheduleMessage { due_at, text: text.clone(), destination: Destination::Reminder.into() })
             .await?;
-        Ok(json!({ "reminder": self.reminder_json(done.at, &text, due_at) }))
+        Ok(json!({ "reminder": self.reminder_json(ScheduledId(done.at), &text, due_at) }))
     }
 
     pub async fn reminders(&self) -> Answer {

@@ -7,8 +7,8 @@ use lockstep_gateway::error::ApiError;
 use lockstep_protocol::ids::Timestamp;
 
 /// An id without its point, behind a letter.
-pub fn compact(letter: char, id: Timestamp) -> String {
-    format!("{letter}{}", id.to_string().replace('.', "").to_ascii_uppercase())
+pub fn compact(letter: char, id: impl Into<Timestamp>) -> String {
+    format!("{letter}{}", id.into().to_string().replace('.', "").to_ascii_uppercase())
 }
 
 pub fn expand(letter: char, compact: &str) -> Option<Timestamp> {

@@ -9,7 +9,7 @@ use actix_web::http::StatusCode;
 use actix_web::{HttpRequest, HttpResponse, web};
 use bytes::{Buf, BytesMut};
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{AddPart, By, Caller, PART_BYTES_MAX, Packed, Proof, ReadFile, ReadFilePart};
+use lockstep_chat::{AddPart, By, Caller, FileId, PART_BYTES_MAX, Packed, Proof, ReadFile, ReadFilePart};
 use lockstep_gateway::auth::mail_keys::MailKeys;
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::http::body::{Parts, media_type};
@@ -26,7 +26,7 @@ const LIFE_US: u64 = 30 * 60 * 1_000_000;
 const HEAD_BYTES_MAX: usize = 64 << 10;
 const FIELDS_MAX: usize = 32;
 
-pub fn code(keys: &MailKeys, caller: &Caller, id: Timestamp, now: Timestamp) -> String {
+pub fn code(keys: &MailKeys, caller: &Caller, id: FileId, now: Timestamp) -> String {
     keys.seal(PURPOSE, (caller, id, now))
 }
 
@@ -34,7 +34,7 @@ fn refused(code: &'static str, cause: &str) -> SlackError {
     SlackError::because(code, format!("{cause}; call files.getUploadURLExternal again"))
 }
 
-fn redeem(keys: &MailKeys, code: &str, now: Timestamp) -> Result<(Caller, Timestamp), SlackError> {
+fn redeem(keys: &MailKeys, code: &str, now: Timestamp) -> Result<(Caller, FileId), SlackError> {
     let (caller, id, Timestamp(issued_at)) =
         keys.open(PURPOSE, code).ok_or_else(|| refused("invalid_url", "this is no upload address"))?;
     if now.0.saturating_sub(issued_at) > LIFE_US {

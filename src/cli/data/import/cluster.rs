@@ -10,7 +10,7 @@ use lockstep_chat::{
     Act, Action, ChannelName, EMPTIED, EmailAddress, File, FoundGroup, IMPORT_ITEMS_MAX, ImportAnswer, ImportLink,
     ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson, ListedFile, Outcome, PAGE_MAX,
     Profile, ReadAccess, ReadAccounts, ReadAddresses, ReadChannelKey, ReadGroups, ReadImports, ReadWebhooks, Refusal,
-    TokenKind, TypedRead, UserName,
+    TokenId, TokenKind, TypedRead, UserName,
 };
 use lockstep_gateway::service::{ClientService, operator as as_operator};
 use lockstep_gateway::upkeep::file_limits::FileLimits;
@@ -222,7 +222,7 @@ impl Cluster {
     }
 
     /// The ids of the webhooks that post to a channel.
-    pub async fn webhooks(&self, channel: &ChannelName) -> Result<Vec<Timestamp>, CommandError> {
+    pub async fn webhooks(&self, channel: &ChannelName) -> Result<Vec<TokenId>, CommandError> {
         let kind = TokenKind::Webhook { channel: channel.clone() };
         let mut ids = Vec::new();
         let mut before = None;

@@ -2,7 +2,7 @@
 
 use super::cluster::{Cluster, stopped};
 use crate::cli::common::CommandError;
-use lockstep_chat::{ChannelName, File, ImportFile, ImportedPart, Outcome, PART_BYTES_MAX, Packed, Refusal};
+use lockstep_chat::{ChannelName, File, FileId, ImportFile, ImportedPart, Outcome, PART_BYTES_MAX, Packed, Refusal};
 use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_gateway::service::operator;
 use lockstep_protocol::operation::OperationError;
@@ -39,7 +39,7 @@ impl Cluster {
             async |part: ImportedPart| self.try_write(ImportFile { channel: channel.clone(), part: part.into() }).await;
         if content.len() == place.info.bytes as usize && self.takes_manifests().await? {
             let id = match write(place.clone()).await? {
-                Ok(Some(Outcome::Done(id))) => Some(id),
+                Ok(Some(Outcome::Done(id))) => Some(FileId(id)),
                 Ok(_) | Err(Refusal::NothingToChange(_)) => {
                     self.files(channel, place.posted_at).await?.0.get(place.position).map(|file| file.id)
                 }

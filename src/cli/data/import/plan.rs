@@ -162,7 +162,7 @@ impl<'a> Planner<'a> {
 
     async fn stop_webhooks(&mut self, target: &mut Target) -> Result<(), CommandError> {
         for old in target.former.iter().filter(|old| target.channel.is_private() && !old.is_private()) {
-            let ids = Vec::from_iter(self.cluster.webhooks(old).await?.iter().map(Timestamp::to_string));
+            let ids = Vec::from_iter(self.cluster.webhooks(old).await?.iter().map(ToString::to_string));
             if !ids.is_empty() {
                 let note =
                     format!("#{old} is archived, because these webhooks would post in public: {}", ids.join(", "));

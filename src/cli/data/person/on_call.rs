@@ -33,7 +33,7 @@ fn device(device: &RingDevice) -> Value {
     json!({
         "name": device.name,
         "kind": way_name(device.address.way()),
-        "added_at": instant(device.id),
+        "added_at": instant(device.id.0),
         "tested_at": device.tested_at.map(instant),
         "rang_at": device.rang_at.map(instant),
         "heard_at": device.heard_at.map(instant),
@@ -65,6 +65,7 @@ fn duties(team: &OnCallTeam, user: &UserName) -> Option<Value> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use lockstep_chat::RingDeviceId;
     use lockstep_chat::{
         ChannelName, DeviceAddress, EscalationPolicy, Label, Packed, Rotation, ShiftOverride, Timestamp,
     };
@@ -73,7 +74,7 @@ mod tests {
     fn an_exported_device_has_no_secret() {
         let url = "https://ntfy.example/secret";
         let shown = device(&RingDevice {
-            id: Timestamp(1),
+            id: RingDeviceId(Timestamp(1)),
             name: Label::new("Phone").expect("a label"),
             address: DeviceAddress::ForeignNtfy { url: Packed(url.as_bytes().to_vec()) },
             tested_at: None,

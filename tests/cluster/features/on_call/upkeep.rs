@@ -2,8 +2,7 @@
 
 use crate::support::accounts::operate;
 use crate::support::client_port::{get, restart_with};
-use crate::support::gate::eventually;
-use crate::support::gate::eventually_after;
+use crate::support::gate::{eventually, eventually_after};
 use crate::support::harness::{DEMO, Plan, SMALL, a_replica};
 use crate::support::mock_server::allowing;
 use crate::support::on_call::{OnCall, SETTINGS, group, has, text};

@@ -8,7 +8,7 @@ use crate::v1::on_call::test_alert::AlertTestAnswerJson;
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
     ChangePager, DeviceAddress, DeviceHealth, Invalid, Label, OnCallRefusal, Packed, Pager, PagerBy, PagerChange,
-    ReadDevices, ReadOnCallSetup, ReadPagers, ReadRings, RingDevice, Timestamp,
+    ReadDevices, ReadOnCallSetup, ReadPagers, ReadRings, RingDevice, RingDeviceId, Timestamp,
 };
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
@@ -36,7 +36,7 @@ parameters! {
     /// Ends the rings to a device.
     pub(super) struct Remove {
         /// The device's id.
-        id: Timestamp,
+        id: RingDeviceId,
     }
 }
 
@@ -109,7 +109,7 @@ impl RingDeviceJson {
         let link = url.as_deref().and_then(app_link);
 
         Self {
-            id: Id(device.id),
+            id: Id(device.id.0),
             kind: way_name(device.address.way()),
             name: device.name.to_string(),
             qr: link.as_deref().and_then(|link| qr::rows(link).ok()),
@@ -247,7 +247,7 @@ impl Endpoint for Add {
 
         let id = change(context, PagerChange::AddDevice { name, address }).await?;
         let pager = own_pager(context).await?;
-        let device = pager.devices.iter().find(|device| device.id == id).ok_or(OnCallRefusal::DeviceNotFound)?;
+        let device = pager.devices.iter().find(|device| device.id.0 == id).ok_or(OnCallRefusal::DeviceNotFound)?;
         Reply::of(&RingDeviceJson::of(context.api, device))
     }
 }

@@ -7,7 +7,7 @@ use actix_web::http::{Method, StatusCode};
 use lockstep_actors::wall_clock;
 use lockstep_chat::{
     ChangeScheduled, ChannelName, Destination, Invalid, PostPart, ReadScheduled, ReadScheduledPage, ReminderPlan,
-    ScheduleMessage, Scheduled, ScheduledChange, ScheduledPage, Text, Unsent,
+    ScheduleMessage, Scheduled, ScheduledChange, ScheduledId, ScheduledPage, Text, Unsent,
 };
 use lockstep_gateway::endpoint::spec::MESSAGE_BYTES;
 use lockstep_gateway::endpoint::values::{Cursor, Limit};
@@ -17,7 +17,6 @@ use lockstep_gateway::json::{Id, Instant};
 use lockstep_parse::instants::due_at;
 use lockstep_parse::names;
 use lockstep_parse::post_options::PostOptions;
-use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::ops::Not;
 use utoipa::ToSchema;
@@ -70,19 +69,19 @@ parameters! {
     /// Changes the text or the time of a scheduled message. A new time gives one that has failed another try.
     struct Change {
         /// The id of the scheduled message.
-        id: Timestamp,
+        id: ScheduledId,
     }
 
     /// Deletes a scheduled message, with its files.
     struct Delete {
         /// The id of the scheduled message.
-        id: Timestamp,
+        id: ScheduledId,
     }
 
     /// Posts a scheduled message now. A repeat gets `scheduled_not_found`, and posts nothing.
     struct SendNow {
         /// The id of the scheduled message.
-        id: Timestamp,
+        id: ScheduledId,
     }
 }
 
@@ -128,7 +127,7 @@ impl<'a> ScheduledJson<'a> {
         };
         let (thread, is_shown) = destination.parts().iter().find_map(reply).unzip();
         Some(Self {
-            id: Id(*id),
+            id: Id(id.0),
             at: Instant(*due_at),
             text: text.as_str(),
             channel: destination.channel().map(ChannelName::as_str),
@@ -136,7 +135,7 @@ impl<'a> ScheduledJson<'a> {
             repeat: destination.repeat().map(RepeatJson::from),
             thread,
             broadcast: is_shown == Some(true),
-            files: destination.files().map(Id).collect(),
+            files: destination.files().map(|id| Id(id.0)).collect(),
             failure: unsent.as_ref().map(|Unsent { code, detail }| FailureJson { code, detail }),
         })
     }
@@ -153,7 +152,7 @@ pub(in crate::v1) struct ScheduledList<'a> {
 impl<'a> From<&'a ScheduledPage> for ScheduledList<'a> {
     fn from(page: &'a ScheduledPage) -> Self {
         let next =
-            page.all.last().filter(|_| page.has_more).and_then(|last| Place::Scheduled { after: last.id }.encode());
+            page.all.last().filter(|_| page.has_more).and_then(|last| Place::Scheduled { after: last.id.0 }.encode());
         let scheduled = page.all.iter().filter_map(ScheduledJson::of).collect();
         Self { scheduled, next, has_more: page.has_more }
     }
@@ -165,8 +164,9 @@ impl Endpoint for List {
     type Answer<'a> = ScheduledList<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let decode =
-            |text: &str| if let Place::Scheduled { after } = Place::decode(text)? { Some(after) } else { None };
+        let decode = |text: &str| {
+            if let Place::Scheduled { after } = Place::decode(text)? { Some(ScheduledId(after)) } else { None }
+        };
         let read = ReadScheduledPage { user: context.me()?, limit: self.limit.0, after: self.cursor.decode(decode)? };
         let page = context.read_own(read).await?;
         Reply::of(&ScheduledList::from(&page))
@@ -174,14 +174,15 @@ impl Endpoint for List {
 }
 
 #[derive(Serialize, ToSchema)]
-struct ScheduledId {
+#[schema(as = ScheduledId)]
+struct ScheduledIdJson {
     id: Id,
 }
 
-async fn schedule(context: &Context<'_>, text: &str, at: &str, to: Destination) -> Result<ScheduledId, ApiError> {
+async fn schedule(context: &Context<'_>, text: &str, at: &str, to: Destination) -> Result<ScheduledIdJson, ApiError> {
     let schedule =
         ScheduleMessage { due_at: due_at(at, wall_clock::now())?, text: Text::new(text)?, destination: to.into() };
-    Ok(ScheduledId { id: Id(context.write(schedule).await?.at) })
+    Ok(ScheduledIdJson { id: Id(context.write(schedule).await?.at) })
 }
 
 #[derive(Deserialize, ToSchema)]
@@ -211,7 +212,7 @@ impl Endpoint for Schedule {
         .errors(OF_POST)
         .answer_bytes(0);
     type Body = NewScheduled;
-    type Answer<'a> = ScheduledId;
+    type Answer<'a> = ScheduledIdJson;
 
     async fn handle(self, context: &Context<'_>, new: NewScheduled) -> Answered<Self> {
         let parts = PostOptions::of_post(new.thread, new.broadcast, new.files).parts(wall_clock::now())?;
@@ -262,7 +263,7 @@ impl Endpoint for Remind {
         ])
         .answer_bytes(0);
     type Body = NewReminder;
-    type Answer<'a> = ScheduledId;
+    type Answer<'a> = ScheduledIdJson;
 
     async fn handle(self, context: &Context<'_>, new: NewReminder) -> Answered<Self> {
         Reply::of(&schedule(context, &new.text, &new.at, new.destination()?).await?)
@@ -287,7 +288,7 @@ impl Endpoint for Change {
         .errors(&[Code::ScheduledNotFound])
         .answer_bytes(0);
     type Body = ScheduledPatch;
-    type Answer<'a> = ScheduledId;
+    type Answer<'a> = ScheduledIdJson;
 
     async fn handle(self, context: &Context<'_>, patch: ScheduledPatch) -> Answered<Self> {
         let text = patch.text.as_deref().map(Text::new).transpose()?;
@@ -296,7 +297,7 @@ impl Endpoint for Change {
             due_at: patch.at.as_deref().map(|at| due_at(at, wall_clock::now())).transpose()?,
         };
         context.write(ChangeScheduled { id: self.id, change: change.into() }).await?;
-        Reply::of(&ScheduledId { id: Id(self.id) })
+        Reply::of(&ScheduledIdJson { id: Id(self.id.0) })
     }
 }
 
@@ -305,11 +306,11 @@ impl Endpoint for Delete {
         .errors(&[Code::ScheduledNotFound])
         .answer_bytes(0);
     type Body = ();
-    type Answer<'a> = ScheduledId;
+    type Answer<'a> = ScheduledIdJson;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         context.write(ChangeScheduled { id: self.id, change: ScheduledChange::Delete.into() }).await?;
-        Reply::of(&ScheduledId { id: Id(self.id) })
+        Reply::of(&ScheduledIdJson { id: Id(self.id.0) })
     }
 }
 

@@ -6,11 +6,10 @@ use super::{codes, state};
 use lockstep_actors::wall_clock::now_s;
 use lockstep_chat::{
     ChangeFactor, Factor, FactorChange, FactorSecret, PasswordUse, Proof, ReadSignIn, SignInRefusal, SignInState,
-    UserName,
+    TokenId, UserName,
 };
 use lockstep_gateway::endpoint::Context;
 use lockstep_gateway::error::ApiError;
-use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
 
 /// A try that loses against a parallel one is aborted. Its repetition gets the reason.
@@ -53,7 +52,7 @@ impl Enrolment {
         &self,
         context: &Context<'_>,
         user: &UserName,
-        kept: Option<Timestamp>,
+        kept: Option<TokenId>,
     ) -> Result<Vec<String>, ApiError> {
         let (codes, hashes) = codes::generate_recovery()?;
         let factor = Factor::new(self.secret.clone(), self.step, hashes);
@@ -113,7 +112,7 @@ impl Pass {
         &self,
         context: &Context<'_>,
         user: &UserName,
-        session: Timestamp,
+        session: TokenId,
     ) -> Result<Option<Vec<String>>, ApiError> {
         match self {
             Self::NoFactor => Self::check(context, user, Offered::default()).await.map(|_| None),

@@ -16,7 +16,8 @@ pub(super) fn ended((number, start, _): Host, end: u64) -> Host {
 
 fn member(&(number, start, end): &Host) -> GroupMember {
     let name = format!("db{number}");
-    GroupMember { fingerprint: number, starts_at: second(start), ends_at: second(end), severity: None, name }
+    let ends_at = (end > 0).then(|| second(end));
+    GroupMember { fingerprint: number, starts_at: Some(second(start)), ends_at, severity: None, name }
 }
 
 pub(super) fn roster(sender: u64, firing: &[Host], resolved: &[Host]) -> Roster {

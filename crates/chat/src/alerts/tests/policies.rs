@@ -116,7 +116,10 @@ fn a_test_lists_its_answers_and_makes_a_device_count() {
     let id = night.by("ada", send(Tested::Everybody));
     assert_eq!((night.rings("bob").ringing.len(), night.timers().len()), (1, 2));
 
-    night.by("bob", act(id, AlertAct::Acknowledge { way: RingWay::Ntfy, device, ring: Some(id) }));
+    night.by(
+        "bob",
+        act(id, AlertAct::Acknowledge { way: RingWay::Ntfy, device: device.map(RingDeviceId), ring: Some(id) }),
+    );
     night.by("bob", acknowledge(id));
     night.tick(TEST_SECONDS);
     assert!(night.rings("bob").ringing.is_empty() && night.rings("eve").ringing.is_empty());

@@ -11,6 +11,7 @@ use crate::table::kv::Result;
 use crate::table::notes;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::feature::Feature;
+use crate::types::ids::FileId;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::{File, FileInfo, Note};
 use crate::types::packed::Packed;
@@ -63,7 +64,10 @@ impl ImportFile {
             return require(position == files.len() && info.bytes > 0, unchanged).map(|()| (id, notes));
         }
         require(offset >= received, unchanged)?;
-        require(offset == received && info.accepts_part(received, bytes), Refusal::PartMisplaced(id, received))?;
+        require(
+            offset == received && info.accepts_part(received, bytes),
+            Refusal::PartMisplaced(FileId(id), received),
+        )?;
         Ok((id, notes))
     }
 }
@@ -102,7 +106,7 @@ impl Operation for ImportFile {
         let (id, mut notes) = self.check(context.store)?;
         context.require_newest()?;
         let mut files = notes::files(&notes).to_vec();
-        let file = files.get(part.position).map_or(context.at, |file| file.id);
+        let file = files.get(part.position).map_or(FileId(context.at), |file| file.id);
         if part.position == files.len() {
             files::begin(context.store, file, (channel, context.user), &part.info)?;
             files.push(File { id: file, info: part.info.clone() });

@@ -14,6 +14,7 @@ use crate::table::{blocks, notes};
 use crate::types::agents::AgentRefusal;
 use crate::types::audit::AccountChange;
 use crate::types::events::Change;
+use crate::types::ids::FileId;
 use crate::types::names::{Text, UserName};
 use crate::types::notes::{File, Note};
 use crate::types::refusal::Refusal;
@@ -26,7 +27,7 @@ use serde::{Deserialize, Serialize};
 pub struct RemoveFile {
     /// The message.
     pub id: Timestamp,
-    pub file: Timestamp,
+    pub file: FileId,
 }
 
 fn names(files: &[File]) -> String {

@@ -18,6 +18,7 @@ use crate::table::overlay::{Overlay, encode};
 use crate::table::{keys, notes};
 use crate::threads::{self, Visibility};
 use crate::types::feature::Feature;
+use crate::types::ids::{FileId, ScheduledId};
 use crate::types::names::{Extras, Label, TEXT_CHARS_MAX, UserName};
 use crate::types::notes::{File, Forward, Note};
 use crate::types::polls::NewPoll;
@@ -50,7 +51,7 @@ pub enum PostPart {
     Mentions(Vec<UserName>),
     Extras(Extras),
     /// The ids of files that the author has uploaded to the channel.
-    Files(Vec<Timestamp>),
+    Files(Vec<FileId>),
     /// The text calls all members. Added by the primary, from cluster version 10 on.
     Everyone,
     /// The call of `Everyone` is only `@here`.
@@ -82,7 +83,7 @@ pub enum PostPart {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Ticket {
     pub user: UserName,
-    pub id: Timestamp,
+    pub id: ScheduledId,
     pub revision: Timestamp,
 }
 

@@ -14,8 +14,9 @@ use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
+use crate::types::ids::TeamId;
 use crate::types::names::{ChannelName, UserName};
-use crate::types::on_call::{EscalationPolicy, OnCallAct, OnCallRefusal, PolicyStep, StepTarget, TeamId};
+use crate::types::on_call::{EscalationPolicy, OnCallAct, OnCallRefusal, PolicyStep, StepTarget};
 use crate::types::packed::Packed;
 use serde::{Deserialize, Serialize};
 

@@ -6,8 +6,9 @@ use crate::on_call::{self, AlertSource, OnCallTeam, TEAM_SOURCES_MAX, limits, so
 use crate::request::context::Context;
 use crate::table::failure::Failure;
 use crate::table::overlay::Overlay;
+use crate::types::ids::{SourceId, TeamId};
 use crate::types::names::{Label, UserName};
-use crate::types::on_call::{OnCallAct, OnCallRefusal, SourceFormat, SourceId, TeamId};
+use crate::types::on_call::{OnCallAct, OnCallRefusal, SourceFormat};
 use crate::types::packed::Packed;
 use crate::types::time::Timestamp;
 

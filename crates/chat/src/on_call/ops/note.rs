@@ -8,8 +8,8 @@ use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::feature::Feature;
+use crate::types::ids::{AlertId, RingDeviceId, SourceId};
 use crate::types::names::{ChannelName, UserName};
-use crate::types::on_call::{AlertId, SourceId};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -21,7 +21,7 @@ const RECEIPTS_MAX: usize = 20;
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum OnCallNote {
     SourceError { source: SourceId, error: String },
-    Device { user: UserName, device: Timestamp, at: Timestamp, news: DeviceNews },
+    Device { user: UserName, device: RingDeviceId, at: Timestamp, news: DeviceNews },
     Delivery(RingDelivery),
 }
 

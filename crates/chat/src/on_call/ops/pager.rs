@@ -7,10 +7,10 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::overlay::{Overlay, encode};
+use crate::types::ids::RingDeviceId;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::packed::Packed;
 use crate::types::refusal::Refusal;
-use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
 const PUSH_KEYS_BYTES_MAX: usize = 256;
@@ -23,7 +23,7 @@ pub enum PagerChange {
         name: Label,
         address: DeviceAddress,
     },
-    RemoveDevice(Timestamp),
+    RemoveDevice(RingDeviceId),
     /// Removes all devices.
     RemoveAll,
     Calendar(Option<Packed>),
@@ -99,7 +99,7 @@ impl Operation for ChangePager {
         let mut done = context.done();
         match (*self.change).clone() {
             PagerChange::AddDevice { name, address } => {
-                done.at = add_device(&mut pager, RingDevice::new(context.at, name, address));
+                done.at = add_device(&mut pager, RingDevice::new(RingDeviceId(context.at), name, address)).0;
             }
             PagerChange::RemoveDevice(id) => pager.devices.retain(|device| device.id != id),
             PagerChange::RemoveAll => pager.devices.clear(),
@@ -134,7 +134,7 @@ fn require_unused(store: &Overlay<'_>, index: &str, secret: &Packed) -> Result<(
     limits::require_valid(pagers::owner_of(store, index, secret)?.is_none(), "this topic or code is in use; try again")
 }
 
-fn add_device(pager: &mut Pager, new: RingDevice) -> Timestamp {
+fn add_device(pager: &mut Pager, new: RingDevice) -> RingDeviceId {
     if let Some(known) = pager.devices.iter_mut().find(|known| known.address.is_same_device(&new.address)) {
         known.name = new.name;
         known.address = new.address;

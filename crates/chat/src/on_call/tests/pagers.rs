@@ -22,7 +22,7 @@ fn browser(session: Timestamp) -> Box<Subscribed> {
         public_key: secret(1),
         secret: secret(2),
         name: label("Firefox"),
-        token: Some(session),
+        token: Some(TokenId(session)),
     })
 }
 
@@ -48,11 +48,11 @@ fn a_browser_rings_beyond_its_session_until_it_signs_out() {
 
     let later = Vec::from_iter((11..70).map(|number| sign_in(&mut cluster, number)));
     assert!(!cluster.reads("bob", Proof::Token(token(10))));
-    cluster.operate(RevokeToken { user: user("bob"), id: later[50] });
+    cluster.operate(RevokeToken { user: user("bob"), id: TokenId(later[50]) });
     assert_eq!(devices(&cluster).len(), 1);
 
     cluster.by("bob", add(DeviceAddress::WebPush(browser(later[51])))).expect("subscribed again");
-    cluster.operate(RevokeToken { user: user("bob"), id: later[51] });
+    cluster.operate(RevokeToken { user: user("bob"), id: TokenId(later[51]) });
     assert!(devices(&cluster).is_empty());
 }
 
@@ -113,7 +113,9 @@ fn a_device_keeps_its_last_trouble_and_its_newest_receipts() {
     let device = cluster.done("bob", Proof::Gateway, add(DeviceAddress::Pushover { key: secret(1) }));
     let at = Timestamp(5);
     let mut note = |news| {
-        cluster.operate(NoteOnCall { note: OnCallNote::Device { user: user("bob"), device, at, news }.into() });
+        cluster.operate(NoteOnCall {
+            note: OnCallNote::Device { user: user("bob"), device: RingDeviceId(device), at, news }.into(),
+        });
         devices(&cluster).remove(0)
     };
 

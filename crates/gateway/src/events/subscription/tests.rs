@@ -9,8 +9,10 @@ use crate::limits::table::USER_BYTES_MAX;
 use crate::service::Caller;
 use crate::signals::{ClientId, Interest, Signals};
 use futures_util::FutureExt;
-use lockstep_chat::{Account, AccountChange, Found, PeopleAct, Profile, Proof, Reach, Refusal, UserName, Visibility};
-use lockstep_chat::{ChannelName, FoundUser, Matches};
+use lockstep_chat::{
+    Account, AccountChange, ChannelName, Found, FoundUser, Matches, PeopleAct, Profile, Proof, Reach, Refusal,
+    UserName, Visibility,
+};
 use lockstep_protocol::feed::{Change, FeedEvent, Position, Subject};
 use lockstep_protocol::ids::{Index, Timestamp, ViewNumber};
 use lockstep_protocol::operation::{Answer, Receipt};

@@ -16,7 +16,7 @@ use bytes::Bytes;
 use cipher::OBJECT_BYTES_MAX;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use lockstep_chat::{
-    CopyName, Manifest, MoveFile, PIECE_BYTES, Piece, PiecePlace, ReadManifests, ReadPiece, Refusal, VaultName,
+    CopyName, FileId, Manifest, MoveFile, PIECE_BYTES, Piece, PiecePlace, ReadManifests, ReadPiece, Refusal, VaultName,
 };
 use lockstep_outgoing::OutgoingError;
 use lockstep_outgoing::bucket::{Bucket, BucketSettings};
@@ -51,7 +51,7 @@ pub struct BucketChoice {
     /// Why the last step has failed.
     pub trouble: Option<String>,
     /// The pieces that a download, a sweep or a check has missed, by file and number. The job reads them again.
-    pub suspects: BTreeSet<(Timestamp, u32)>,
+    pub suspects: BTreeSet<(FileId, u32)>,
     /// No file moves to the bucket, because another one is about to take its place. From cluster version 12 on.
     pub paused_at: Option<Timestamp>,
     /// The locations that have got files, and that no sweep reaches. From cluster version 12 on.
@@ -74,7 +74,7 @@ impl BucketChoice {
     }
 
     /// Returns whether the list has the piece now.
-    fn suspect(&mut self, id: Timestamp, number: u32) -> bool {
+    fn suspect(&mut self, id: FileId, number: u32) -> bool {
         if self.settings.is_some() && self.suspects.len() < SUSPECTS_MAX {
             self.suspects.insert((id, number));
         }
@@ -91,7 +91,7 @@ pub enum BucketError {
     Cluster(ServiceError),
     Bucket(String),
     /// The bucket answers, but has lost or changed a piece of this file.
-    Damaged(Timestamp),
+    Damaged(FileId),
 }
 
 impl From<ServiceError> for BucketError {
@@ -137,7 +137,7 @@ impl ClientService {
     }
 
     /// Returns false if the list of suspects is full.
-    pub async fn suspect(&self, id: Timestamp, number: u32) -> Result<bool, ServiceError> {
+    pub async fn suspect(&self, id: FileId, number: u32) -> Result<bool, ServiceError> {
         self.change_vault(|choice: &mut BucketChoice| choice.suspect(id, number)).await
     }
 }
@@ -254,7 +254,7 @@ impl FileBucket {
     /// Like `sweep`. Of each file that lacks objects, the first such piece becomes a suspect.
     pub async fn sweep_and_check(&self) -> Result<(), BucketError> {
         let mut listed = BTreeMap::new();
-        let mut after = Timestamp(0);
+        let mut after = FileId::default();
         loop {
             let page = self.service.read_as_operator(ReadManifests { is_in_bucket: true, after }).await?;
             let Some(last) = page.last() else { break };
@@ -326,7 +326,7 @@ impl FileBucket {
     }
 
     /// `None` if the file is removed.
-    pub async fn place(&self, id: Timestamp, number: u32) -> Result<Option<PiecePlace>, ServiceError> {
+    pub async fn place(&self, id: FileId, number: u32) -> Result<Option<PiecePlace>, ServiceError> {
         match self.service.read_as_operator(ReadPiece { id, number, is_operator: true }).await {
             Err(ServiceError::Operation(OperationError::Refused(Refusal::FileNotFound(_)))) => Ok(None),
             read => read.map(Some),

@@ -11,10 +11,10 @@ use bucket::FileBucket;
 use bytes::Bytes;
 use lockstep_actors::files::{FileAnswer, FileRequest};
 use lockstep_chat::{
-    Caller, ImportAnswer, ImportQuery, PIECE_BYTES, Piece, PiecePlace, Proof, ReadFilePart, ReadImports, ReadPiece,
-    Refusal,
+    Caller, FileId, ImportAnswer, ImportQuery, PIECE_BYTES, Piece, PiecePlace, Proof, ReadFilePart, ReadImports,
+    ReadPiece, Refusal,
 };
-use lockstep_protocol::ids::{Address, Timestamp};
+use lockstep_protocol::ids::Address;
 use lockstep_protocol::operation::OperationError;
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
@@ -45,18 +45,18 @@ pub struct StoredFile {
     service: ClientService,
     /// `None` for a caller without a proof.
     caller: Option<Caller>,
-    id: Timestamp,
+    id: FileId,
     /// Keeps its connection from one piece to the next.
     bucket: Rc<OnceCell<FileBucket>>,
 }
 
 impl ClientService {
-    pub fn file(&self, caller: Option<Caller>, id: Timestamp) -> StoredFile {
+    pub fn file(&self, caller: Option<Caller>, id: FileId) -> StoredFile {
         StoredFile { service: self.clone(), caller, id, bucket: Rc::default() }
     }
 
     /// A file of any conversation.
-    pub fn file_as_operator(&self, id: Timestamp) -> StoredFile {
+    pub fn file_as_operator(&self, id: FileId) -> StoredFile {
         self.file(Some(operator::caller()), id)
     }
 

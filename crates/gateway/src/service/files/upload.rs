@@ -9,8 +9,8 @@ use crate::service::ClientService;
 use bytes::{Bytes, BytesMut};
 use futures_util::future::join_all;
 use lockstep_actors::files::{FileAnswer, FileRequest};
-use lockstep_chat::{Caller, CopyName, Manifest, PIECE_BYTES, PieceHash, Proof, Refusal, SealFile};
-use lockstep_protocol::ids::{Address, Timestamp};
+use lockstep_chat::{Caller, CopyName, FileId, Manifest, PIECE_BYTES, PieceHash, Proof, Refusal, SealFile};
+use lockstep_protocol::ids::Address;
 use lockstep_protocol::operation::{IdempotencyKey, OperationError, Receipt, ScopedKey};
 use lockstep_protocol::walls::{self, Wall};
 use std::cell::RefCell;
@@ -41,7 +41,7 @@ pub struct Upload {
 
 struct Transfer {
     service: ClientService,
-    id: Timestamp,
+    id: FileId,
     /// The nodes that have taken all pieces so far.
     receivers: RefCell<Vec<Address>>,
 }
@@ -63,7 +63,7 @@ fn spawn<T: 'static>(
 }
 
 impl Upload {
-    pub(super) fn new(service: ClientService, id: Timestamp, sealed: Option<CopyName>) -> Self {
+    pub(super) fn new(service: ClientService, id: FileId, sealed: Option<CopyName>) -> Self {
         Self {
             transfer: Transfer { service, id, receivers: RefCell::default() }.into(),
             manifest: Manifest { id, bytes: 0, hashes: Vec::new(), generation: 0 },

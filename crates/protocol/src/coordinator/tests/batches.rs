@@ -1,6 +1,7 @@
 //! how large a batch becomes, and how often it is tried.
 
 use super::*;
+use lockstep_chat::FileId;
 
 /// The batch sizes for three waiting posts of three bytes each.
 fn sizes(ops_max: usize, bytes_max: usize) -> Vec<usize> {
@@ -65,7 +66,7 @@ fn r34_a_file_that_a_replica_lacks_is_refused_before_any_vote() {
     let mut primary = Primary::new(&[2, 3]);
     let _ = primary.machine.step(at(0), Input::Note(Note::Version { version: crate::version::NEWEST }));
     let refused = primary.submit(1, crate::testing::seal(&[3]));
-    let expected = Answer::Failed(lockstep_chat::Refusal::FileNotCopied(Timestamp(1)).into());
+    let expected = Answer::Failed(lockstep_chat::Refusal::FileNotCopied(FileId(Timestamp(1))).into());
     assert_eq!((answers(&refused), prepares(&refused).len()), (vec![(RequestId(1), expected)], 0));
     assert!(notes(&refused).iter().any(|note| matches!(note, Note::Release { .. })), "{refused:?}");
     assert_eq!(prepares(&primary.submit(2, crate::testing::seal(&[2, 3]))).len(), 2);

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::version::NEWEST;
-use lockstep_chat::{Act, BeginFile, FileInfo, FileName, Manifest, MimeType, Proof, RecordAct, SealFile};
+use lockstep_chat::{Act, BeginFile, FileId, FileInfo, FileName, Manifest, MimeType, Proof, RecordAct, SealFile};
 
 /// Applies the next entry. Returns whether a backlog has begun or ended, which must be told first.
 fn told(storage: &mut Storage<SimDisk>, entry: &Arc<Entry>) -> Option<bool> {
@@ -26,13 +26,13 @@ fn r34_a_lacking_file_is_a_backlog_until_it_is_fetched_or_lost() {
     let (name, kind) = (FileName::new("a").expect("a name"), MimeType::new("text/plain").expect("a type"));
     let info = FileInfo { name, kind, bytes: 5, pixels: None }.into();
     let begin = BeginFile { channel: channel("general"), info, bytes_max: 5 };
-    let manifest = Manifest::of(Timestamp(20), b"bytes");
+    let manifest = Manifest::of(FileId(Timestamp(20)), b"bytes");
     let seal = SealFile { manifest: manifest.clone().into(), holders: Box::default(), is_operator: false };
     let operations = vec![Operation::new(owner("ada", "a"), begin), Operation::new(owner("ada", "b"), seal)];
     assert_eq!(told(&mut storage, &history.operations(20, 0, operations)), Some(true));
     let (mut storage, recovered) = open(&disk);
     assert!(recovered.has_backlog);
-    assert_eq!(storage.lacking_files(Timestamp(0), 9).expect("reads"), std::slice::from_ref(&manifest));
+    assert_eq!(storage.lacking_files(FileId(Timestamp(0)), 9).expect("reads"), std::slice::from_ref(&manifest));
 
     storage.give_up_file(manifest.id);
     storage.check_file(manifest.id).expect("reads");

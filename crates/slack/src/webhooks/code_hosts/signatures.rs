@@ -4,7 +4,7 @@ use super::{Host, header};
 use crate::methods::refused::SlackError;
 use actix_web::http::header::HeaderMap;
 use data_encoding::{BASE64, HEXLOWER_PERMISSIVE};
-use lockstep_chat::{Proof, ReadWebhookSecrets, Timestamp, TokenHash};
+use lockstep_chat::{Proof, ReadWebhookSecrets, TokenHash, TokenId};
 use lockstep_gateway::state::ClientApi;
 use ring::hmac;
 
@@ -23,7 +23,7 @@ pub fn is_check_due(headers: &HeaderMap) -> bool {
 /// Returns the proof for the request's posts. The secret is not cached, so that a change holds at once.
 pub async fn check(
     api: &ClientApi,
-    (webhook, hash): (Timestamp, TokenHash),
+    (webhook, hash): (TokenId, TokenHash),
     headers: &HeaderMap,
     body: &[u8],
 ) -> Result<Proof, SlackError> {

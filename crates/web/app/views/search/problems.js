@@ -5,7 +5,7 @@ import { t } from "../../lib/language.js";
 import { daysDuring, withPlainDays } from "./period.js";
 import { hasFlag, isFilter, piecesOf, valuesOf } from "./query.js";
 
-/** As in `crates/gateway/src/parse/search_terms.rs`. */
+/** As in `crates/parse/src/search_terms.rs`. */
 const TERMS_MAX = 20;
 const DAY = /^(?:before|after|on):/i;
 

@@ -1,5 +1,5 @@
 // The filters inside a typed search, such as `from:ada`. The text of the search is their only state.
-// Mirrors `crates/gateway/src/parse/search_terms.rs`.
+// Mirrors `crates/parse/src/search_terms.rs`.
 
 import { QUOTES, wordsOf } from "../../text/found.js";
 

@@ -11,7 +11,7 @@ mod webauthn;
 
 use data_encoding::BASE64URL_NOPAD as BASE64;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{Invalid, PasskeyRefusal};
+use lockstep_chat::{Invalid, PasskeyRefusal, TokenId};
 use lockstep_gateway::auth::seals::Sealed;
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::error::ApiError;
@@ -47,7 +47,7 @@ struct Challenge {
     random: [u8; 32],
     at: Timestamp,
     /// The session that may add a passkey. `None` for a sign-in.
-    session: Option<Timestamp>,
+    session: Option<TokenId>,
 }
 
 impl Sealed for Challenge {
@@ -55,7 +55,7 @@ impl Sealed for Challenge {
 }
 
 impl Challenge {
-    fn fits(&self, session: Option<Timestamp>, now: Timestamp) -> bool {
+    fn fits(&self, session: Option<TokenId>, now: Timestamp) -> bool {
         self.session == session && now.0.abs_diff(self.at.0) <= LIFE_MS * 1_000
     }
 }
@@ -70,7 +70,7 @@ pub(super) struct PasskeyChallenge {
 }
 
 /// Adds a new challenge to the object `options`.
-fn begin(api: &ClientApi, session: Option<Timestamp>, mut options: Value) -> Result<PasskeyChallenge, ApiError> {
+fn begin(api: &ClientApi, session: Option<TokenId>, mut options: Value) -> Result<PasskeyChallenge, ApiError> {
     let challenge = Challenge { random: secrets::random()?, at: now(), session };
     options["challenge"] = json!(BASE64.encode(&challenge.random));
     options["timeout"] = json!(LIFE_MS);
@@ -78,7 +78,7 @@ fn begin(api: &ClientApi, session: Option<Timestamp>, mut options: Value) -> Res
 }
 
 /// Also returns the time of the challenge.
-fn resume(api: &ClientApi, session: Option<Timestamp>, state: &str) -> Result<(Ceremony, Timestamp), PasskeyRefusal> {
+fn resume(api: &ClientApi, session: Option<TokenId>, state: &str) -> Result<(Ceremony, Timestamp), PasskeyRefusal> {
     let host = host(&api.url).ok_or(PasskeyRefusal::NoHost)?;
     let challenge = api.seals.open::<Challenge>(state).filter(|challenge| challenge.fits(session, now()));
     let challenge = challenge.ok_or(PasskeyRefusal::ChallengeEnded)?;

@@ -8,12 +8,11 @@ use crate::v1::sign_in::{gate, own_state};
 use actix_web::http::Method;
 use data_encoding::BASE64URL_NOPAD as BASE64;
 use lockstep_chat::{
-    Label, Passkey, PasskeyChange, PasskeyOwner, PasskeyRefusal, PasskeyUse, Proof, TokenKind, UserName,
+    Label, Passkey, PasskeyChange, PasskeyOwner, PasskeyRefusal, PasskeyUse, Proof, TokenId, TokenKind, UserName,
 };
 use lockstep_gateway::actions::passwords::confirm;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_protocol::ids::Timestamp;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use utoipa::ToSchema;
@@ -27,7 +26,7 @@ parameters! {
 }
 
 /// The id of the caller's session. A program confirms nothing, so its token must not turn into a passkey.
-async fn session(context: &Context<'_>) -> Result<Timestamp, ApiError> {
+async fn session(context: &Context<'_>) -> Result<TokenId, ApiError> {
     let Proof::Token(hash) = context.caller.proof else { return Err(PasskeyRefusal::NoSession.into()) };
     let token = context.api.service.resolve_token(hash).await?;
     if token.kind == TokenKind::Browser { Ok(token.id) } else { Err(PasskeyRefusal::NoSession.into()) }

@@ -2,12 +2,11 @@
 
 use crate::v1::sign_in::second_factor::{FactorReset, RemovedFactor};
 use actix_web::http::Method;
-use lockstep_chat::{ChangePasskeys, Label, Passkey, PasskeyChange, PasskeyState, ReadPasskeys, UserName};
+use lockstep_chat::{ChangePasskeys, Label, Passkey, PasskeyChange, PasskeyId, PasskeyState, ReadPasskeys, UserName};
 use lockstep_gateway::actions::passwords::{confirm, confirm_admin};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::{Id, Instant};
-use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -18,13 +17,13 @@ parameters! {
     /// Renames one of the caller's passkeys.
     pub(in crate::v1::sign_in) struct Rename {
         /// The passkey's id.
-        id: Timestamp,
+        id: PasskeyId,
     }
 
     /// Removes one of the caller's passkeys. Sessions stay.
     pub(in crate::v1::sign_in) struct Remove {
         /// The passkey's id.
-        id: Timestamp,
+        id: PasskeyId,
     }
 
     /// Removes all passkeys of a user, and ends the user's sessions and the devices that alerts ring.
@@ -48,7 +47,7 @@ pub struct PasskeyJson {
 impl From<&Passkey> for PasskeyJson {
     fn from(passkey: &Passkey) -> Self {
         Self {
-            id: Id(passkey.id),
+            id: Id(passkey.id.0),
             name: passkey.name.to_string(),
             added_at: Instant(passkey.added_at),
             used_at: passkey.used_at.map(Instant),

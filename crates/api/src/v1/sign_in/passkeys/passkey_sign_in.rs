@@ -5,14 +5,13 @@ use crate::v1::session::{self, SignedIn};
 use crate::v1::sign_in::single_sign_on::is_provider_down;
 use actix_web::http::Method;
 use lockstep_chat::{
-    PasskeyAssertion, PasskeyOwner, PasskeyRefusal, Proof, ReadPasskeys, TokenHash, UsePasskey, UserName,
+    PasskeyAssertion, PasskeyOwner, PasskeyRefusal, Proof, ReadPasskeys, TokenHash, TokenId, UsePasskey, UserName,
 };
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Http, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::http::cookies::Identity;
 use lockstep_gateway::limits::key::subscriber;
-use lockstep_protocol::ids::Timestamp;
 use serde::Deserialize;
 use serde_json::json;
 use utoipa::ToSchema;
@@ -84,9 +83,9 @@ impl PasskeyProof {
     }
 }
 
-async fn write(context: &Context<'_>, user: &UserName, assertion: PasskeyAssertion) -> Result<Timestamp, ApiError> {
+async fn write(context: &Context<'_>, user: &UserName, assertion: PasskeyAssertion) -> Result<TokenId, ApiError> {
     match context.write_as((user.clone(), Proof::Gateway), None, UsePasskey { assertion: assertion.into() }).await {
-        Ok(done) => Ok(done.at),
+        Ok(done) => Ok(TokenId(done.at)),
         // The person's access has just ended.
         Err(error) if error.is_unauthenticated() => Err(PasskeyRefusal::Unknown.into()),
         Err(error) => Err(error),
@@ -98,7 +97,7 @@ async fn open_session(
     context: &Context<'_>,
     user: &UserName,
     assertion: PasskeyAssertion,
-) -> Result<Timestamp, ApiError> {
+) -> Result<TokenId, ApiError> {
     let refusal = match write(context, user, assertion.clone()).await {
         Err(error) if error.code() == Code::ProviderUp => error,
         written => return written,

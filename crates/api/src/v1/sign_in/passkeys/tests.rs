@@ -3,6 +3,7 @@
 use super::webauthn::Ceremony;
 use super::{Challenge, decode, host};
 use lockstep_chat::PasskeyRefusal as No;
+use lockstep_chat::TokenId;
 use lockstep_protocol::ids::Timestamp;
 use ring::digest::{SHA256, digest};
 
@@ -115,10 +116,10 @@ fn a_cut_deep_or_overlong_attestation_is_refused() {
 
 #[test]
 fn a_challenge_lasts_5_minutes_and_belongs_to_its_session() {
-    let session = Some(Timestamp(1));
+    let session = Some(TokenId(Timestamp(1)));
     let challenge = Challenge { random: [0; 32], at: Timestamp(0), session };
     assert_eq!([300_000_000, 300_000_001].map(|now| challenge.fits(session, Timestamp(now))), [true, false]);
-    assert_eq!([None, Some(Timestamp(2))].map(|other| challenge.fits(other, Timestamp(0))), [false, false]);
+    assert_eq!([None, Some(TokenId(Timestamp(2)))].map(|other| challenge.fits(other, Timestamp(0))), [false, false]);
 }
 
 #[test]

@@ -9,7 +9,7 @@ use crate::service::ClientService;
 use crate::service::vault::Vaulted;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{CopyName, Manifest, Piece, PiecePlace, ReadManifests, VaultName};
+use lockstep_chat::{CopyName, FileId, Manifest, Piece, PiecePlace, ReadManifests, VaultName};
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -21,7 +21,7 @@ pub struct BucketCheck {
     /// The record counts only for this `BucketChoice::location`.
     pub location: Option<String>,
     /// The file and the piece at which the running pass goes on.
-    pub next: Option<(Timestamp, u32)>,
+    pub next: Option<(FileId, u32)>,
     /// The end of the last complete pass.
     pub ended_at: Option<Timestamp>,
     /// The faulty files of the running pass that the list of suspects could not take.
@@ -86,7 +86,7 @@ impl FileBucket {
         self.probe().await?;
 
         let mut gaps = Vec::new();
-        let mut after = Timestamp(0);
+        let mut after = FileId::default();
         loop {
             let mut page = self.service.read_as_operator(ReadManifests { is_in_bucket: true, after }).await?;
             let Some(last) = page.last() else { return Ok(gaps) };

@@ -89,6 +89,7 @@ impl FileKey {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use lockstep_chat::FileId;
     use lockstep_chat::Manifest;
     use lockstep_protocol::ids::Timestamp;
 
@@ -96,7 +97,7 @@ mod tests {
     const TEXT: &[u8] = b"the salaries of next year";
 
     fn piece(id: u64) -> Piece {
-        Manifest::of(Timestamp(id), TEXT).pieces().next().expect("a piece")
+        Manifest::of(FileId(Timestamp(id)), TEXT).pieces().next().expect("a piece")
     }
 
     #[test]
