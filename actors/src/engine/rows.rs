@@ -8,9 +8,9 @@ use lockstep_protocol::storage::kv::{KeyRange, Table, TableError};
 use std::cell::{Cell, RefCell};
 use std::collections::HashMap;
 
-/// The first letters of the cached keys of the crate `protocol`.
+/// The first bytes of the keys of the crate `protocol` that are cached.
 const PROTOCOL_KINDS: &[u8] = b"bg";
-/// A full cache begins anew.
+/// The cache is cleared when it is full.
 const BYTES_MAX: usize = 16 << 20;
 const ROW_BYTES: usize = 100;
 
@@ -18,7 +18,7 @@ type Value = Option<Vec<u8>>;
 
 #[derive(Default)]
 pub struct Rows {
-    /// Also the absent rows. The prefix of an empty list counts as an absent row.
+    /// The cache also records that a row is absent. The prefix of an empty list counts as an absent row.
     by_key: RefCell<HashMap<Box<[u8]>, Value>>,
     bytes: Cell<usize>,
 }
@@ -29,7 +29,7 @@ fn is_cached(table: Table, key: &[u8]) -> bool {
 
 /// The prefix of the cached list that has this key.
 fn list_of(table: Table, key: &[u8]) -> Option<&[u8]> {
-    hot_list_of(key).filter(|_| table == Table::Store)
+    if table == Table::Store { hot_list_of(key) } else { None }
 }
 
 fn size(key: &[u8], value: &Value) -> usize {

@@ -76,7 +76,10 @@ pub(super) fn bytes_of(keyspace: &Keyspace) -> u64 {
 
 /// The segment, if this is the key of a block of messages.
 pub(super) fn segment_of(table: Table, key: &[u8]) -> Option<u64> {
-    let rest = key.strip_prefix(MESSAGES).filter(|_| table == Table::Store)?;
+    if table != Table::Store {
+        return None;
+    }
+    let rest = key.strip_prefix(MESSAGES)?;
     rest.first_chunk().copied().map(u64::from_be_bytes)
 }
 

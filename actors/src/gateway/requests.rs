@@ -79,7 +79,7 @@ pub struct NodeReport {
     /// The cluster version in the node's store. Also sent outside the report.
     #[serde(skip)]
     pub cluster_version: u16,
-    /// The answer to a request of its own. `None` if the node runs an earlier release.
+    /// Fetched with a separate request. `None` if the node runs an earlier release.
     #[serde(skip)]
     pub upkeep: Option<Upkeep>,
 }
@@ -113,9 +113,9 @@ pub struct ProcessFacts {
     pub running_s: u64,
     /// The time that the last flushes took. 0 before the first one.
     pub flush_us: u64,
-    /// Timers are due by the median of these.
+    /// The node's wall clock. The median of the nodes' clocks decides when a timer is due.
     pub wall_clock: Option<Timestamp>,
-    /// A wall has caught a panic within the last hour.
+    /// A `Wall` (a panic boundary) has caught a panic within the last hour.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_panicked: bool,
 }
@@ -263,7 +263,10 @@ impl ClusterReport {
         // Gateways probe the replicas of the view for certain. Earlier releases do not report the probes.
         let is_replica = |report: &&NodeReport| self.view.as_ref().is_some_and(|view| view.lists_replica(&report.me));
         let knows_probes = self.reports().filter(is_replica).any(|report| report.upkeep.is_some());
-        let Some(members) = self.members().filter(|_| knows_probes) else { return Vec::new() };
+        if !knows_probes {
+            return Vec::new();
+        }
+        let Some(members) = self.members() else { return Vec::new() };
         let witnesses = members.iter().map(|member| &member.peer.voter).filter(|voter| voter.node().is_none());
         let mut last: BTreeMap<String, Option<&GatewayContact>> =
             witnesses.map(|voter| (voter.process_name(), None)).collect();
@@ -283,7 +286,7 @@ impl ClusterReport {
     }
 }
 
-/// A place in the signals that one process of a data node has relayed.
+/// A position in the stream of signals that one process of a data node has relayed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SignalCursor {
     /// Differs after each start of the node.
@@ -331,7 +334,8 @@ pub trait GatewayHandle: Send + Sync {
         Box::pin(ready(Vec::new()))
     }
 
-    /// Sends a request for the bytes of a file to a data node, or else to the primary. `None` if the node does not answer.
+    /// Sends a request for the bytes of a file to a data node, or else to the primary. `None` if the node does not
+    /// answer.
     fn ask_for_file(&self, _to: Option<Address>, _request: FileRequest) -> BoxFuture<'static, Option<FileAnswer>> {
         Box::pin(ready(None))
     }

@@ -113,7 +113,7 @@ pub struct StorageHandle {
     backlog: watch::Receiver<BacklogSummary>,
     files: Arc<FileFolder>,
     index: Arc<Published>,
-    /// For the feeds of gateways. A feed that finds it in use does without.
+    /// The cache for the feeds of gateways. A feed that finds it locked reads without it.
     memo: Arc<Mutex<Memo>>,
     /// None once the thread has ended.
     freezer: Arc<Mutex<Option<Freezer>>>,
@@ -157,7 +157,7 @@ impl StorageHandle {
         let (freezer, memo) = (self.freezer.clone(), self.memo.clone());
         let read = move || {
             let frozen = lock(&freezer).as_ref().map(Freezer::freeze)?;
-            let mut memo = memo.try_lock().ok().filter(|_| consumer == Consumer::Gateway);
+            let mut memo = if consumer == Consumer::Gateway { memo.try_lock().ok() } else { None };
             memo.iter_mut().for_each(|memo| memo.as_of = frozen.as_of);
             let kv = Assisted { store: &frozen, team_time: None, memo: memo.as_deref(), index: None };
             store::within_wall(&kv, || feed::read_for(&kv, &consumer, after, bytes_max)).ok()
@@ -323,8 +323,8 @@ pub fn start_with_faults(
     })
 }
 
-/// Like [`start_with_faults`]. `open` may write before the thread starts. `on_events` also learns of each flush that takes
-/// longer than `flush_limit`.
+/// Like [`start_with_faults`]. `open` may write before the thread starts. `on_events` also learns of each flush that
+/// takes longer than `flush_limit`.
 pub(crate) fn start_opened_by(
     directory: &Path,
     (on_events, flush_limit): (OnEvents, Duration),

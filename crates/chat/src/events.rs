@@ -25,10 +25,11 @@ use std::collections::{BTreeMap, VecDeque};
 
 pub use crate::types::events::{ACCOUNTS, Change, Event};
 
-/// How many messages are read ahead, from a channel's second post on. Its messages are stored together, but a page takes
-/// about six scans, and a single message only one.
+/// How many messages are read ahead, from a channel's second post on. Its messages are stored together, but a page
+/// takes about six scans, and a single message only one.
 const READ_AHEAD: u32 = 100;
-/// After this much, messages are read one by one. Else events of many channels would each read and keep a full page.
+/// After this many bytes, messages are read one by one. Otherwise events of many channels would each read and keep a
+/// full page.
 const READ_AHEAD_BYTES_MAX: usize = 2 << 20;
 
 /// The object that an event refers to, in its state when the event was read. See [`Subject::as_of`] for exceptions.
@@ -293,7 +294,8 @@ impl<'k> Subjects<'k> {
         };
 
         // A direct conversation takes one lookup and has few readers, so the memo would cost more than it saves.
-        let subject = memo::recall(self.kv.memo().filter(|_| !channel.is_direct()), (Fact::Subject, channel), read)?;
+        let memo = if channel.is_direct() { None } else { self.kv.memo() };
+        let subject = memo::recall(memo, (Fact::Subject, channel), read)?;
         self.conversations.insert(channel.clone(), subject.clone());
         Ok(subject)
     }

@@ -143,6 +143,8 @@ impl Campaign {
         self.retry_at = None;
         self.campaigns += 1;
         let Voter::Replica(node) = self.me.voter else { return };
+        let alive =
+            if self.goals.as_primary { view.voters().map(|peer| peer.voter).collect() } else { BTreeSet::new() };
         self.run = Some(Run {
             campaign: self.campaigns,
             stage: Stage::Trial,
@@ -151,7 +153,7 @@ impl Campaign {
             no: BTreeSet::new(),
             is_unfit: false,
             answered: BTreeSet::new(),
-            alive: view.voters().map(|peer| peer.voter).filter(|_| self.goals.as_primary).collect(),
+            alive,
             accepted: None,
             proposal: None,
             resend_at: Millis(0),
@@ -302,8 +304,8 @@ impl Campaign {
         out.tell(Note::Learnt { view: next.clone() });
         let concerned: BTreeSet<Peer> = view.voters().chain(next.voters()).chain(self.goals.newcomers()).collect();
         for peer in concerned.iter().filter(|peer| peer.address != self.me.address) {
-            let (view, decision) = (next.clone(), Some(decision.clone()).filter(|_| next.is_primary(peer)));
-            out.send(&peer.address, PeerMessage::Victory { view, decision });
+            let decision = if next.is_primary(peer) { Some(decision.clone()) } else { None };
+            out.send(&peer.address, PeerMessage::Victory { view: next.clone(), decision });
         }
     }
 
@@ -352,7 +354,10 @@ impl Campaign {
 
     /// a primary that stepped down drops its goals, and campaigns like any other replica.
     fn on_not_serving(&mut self, view: ViewNumber, can_lead: bool, out: &mut Effects) {
-        if let Some(view) = self.view_if_replica(view).filter(|_| self.goals.as_primary && !can_lead) {
+        if self.goals.as_primary
+            && !can_lead
+            && let Some(view) = self.view_if_replica(view)
+        {
             self.fail(&view, false, "its primary has stepped down", out)
         }
     }

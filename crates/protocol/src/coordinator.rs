@@ -201,10 +201,16 @@ impl Coordinator {
     }
 
     fn on_write(&mut self, request: RequestId, mut operation: Operation, out: &mut Effects) {
-        let unquoted = operation.owner.key.unquoted().filter(|_| Feature::UnquotedKeys.is_in(self.upgrade.version));
+        let unquoted = operation.owner.key.unquoted();
+        let mut quoted = None;
         // S3: a write from before the upgrade is pending with its quotes, and its retry must find it.
-        let unquoted = unquoted.filter(|_| !self.is_pending(&operation.owner));
-        let quoted = unquoted.map(|key| std::mem::replace(&mut operation.owner.key, key));
+        if let Some(key) = unquoted
+            && Feature::UnquotedKeys.is_in(self.upgrade.version)
+            && !self.is_pending(&operation.owner)
+        {
+            quoted = Some(std::mem::replace(&mut operation.owner.key, key));
+        }
+
         let needs_upgrade = operation.action.since() > self.upgrade.version;
         if let Some(error) = self.refusal().or_else(|| needs_upgrade.then_some(OperationError::UpgradeUnfinished)) {
             return out.answer(request, Answer::Failed(error));
@@ -362,8 +368,13 @@ impl Coordinator {
         out.release(clients.tickets);
         let outcomes = clients.outcomes.expect("clients are answered after the batch is applied (R-7)");
         for (at, (_, pending)) in clients.operations.iter().enumerate() {
-            let outcome = if clients.aborted { Some(Outcome::Aborted) } else { outcomes.get(at).cloned() };
-            let outcome = outcome.filter(|_| self.awaits_learner_until.is_none()); // The gateway asks again.
+            let outcome = if self.awaits_learner_until.is_some() {
+                None // The gateway asks again.
+            } else if clients.aborted {
+                Some(Outcome::Aborted)
+            } else {
+                outcomes.get(at).cloned()
+            };
             out.answer_all(pending.requests.iter().copied(), &self.answer(outcome, index));
         }
     }
@@ -416,7 +427,7 @@ impl Machine for Coordinator {
             Input::Peer(from, P::Vote { view, attempt, index, refusal }) => {
                 let voting = self.flight.as_ref().filter(|flight| flight.stage == Stage::Voting);
                 let is_asked = voting.is_some_and(|flight| (flight.attempt, flight.entry.index) == (attempt, index));
-                if let Some(id) = self.voting_replica(&from, view).filter(|_| is_asked) {
+                if is_asked && let Some(id) = self.voting_replica(&from, view) {
                     self.on_vote(now, id, refusal, out);
                 }
             }
@@ -471,8 +482,11 @@ impl Machine for Coordinator {
         let flight = in_flight.flat_map(|flight| [flight.resend_at, flight.deadline]).min();
         let idle = self.is_idle();
         let locks = if idle { self.queue.deadline() } else { None };
-        let paced = Some(self.paced_until).filter(|_| idle && self.may_send() && self.queue.is_ready());
-        let stats_due_at = self.unlogged.deadline().filter(|_| self.may_log_stats());
+        let paced = if idle && self.may_send() && self.queue.is_ready() { Some(self.paced_until) } else { None };
+        let stats_due_at = match self.unlogged.deadline() {
+            Some(due_at) if self.may_log_stats() => Some(due_at),
+            _ => None,
+        };
         let waits = [self.campaign_until, self.leaving.retry_at, self.awaits_learner_until, self.disk_levels.report_at];
         [flight, locks, paced, stats_due_at].into_iter().chain(waits).flatten().filter(|at| at.0 < u64::MAX).min()
     }

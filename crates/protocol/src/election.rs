@@ -252,8 +252,8 @@ impl Election {
         }
     }
 
-    /// Waits at least `election_victory_timeout_ms`, and `takeover_backoff_ms` after the join or the last request. After
-    /// a probation, it waits much longer.
+    /// Waits at least `election_victory_timeout_ms`, and `takeover_backoff_ms` after the join or the last request.
+    /// After a probation, it waits much longer.
     fn plan_take_over(&mut self, now: Now) {
         let record = self.view.as_ref().and_then(|view| view.record_of(&self.me));
         let pause_ms = record.map_or(0, |record| record.takeover_pause_ms(now.wall, &self.timing));
@@ -286,7 +286,11 @@ impl Election {
     fn on_reached(&mut self, now: Now, from: &Peer, theirs: ViewNumber, out: &mut Effects) {
         let Some((view, _)) = self.view_if_replica() else { return };
         let counts = view.number == theirs && view.lists(from) && self.suspected.is_none();
-        let Some(take_over) = self.take_over.as_mut().filter(|_| counts) else { return };
+        if !counts {
+            return;
+        }
+
+        let Some(take_over) = &mut self.take_over else { return };
         let Some(reached) = &mut take_over.reached else { return };
         reached.insert(from.voter.clone());
         if view.voters().all(|peer| reached.contains(&peer.voter)) {

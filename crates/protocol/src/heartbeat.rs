@@ -100,7 +100,7 @@ impl Heartbeats {
         self.leading = view.is_primary(&self.me);
         self.suspected = false;
         self.answered_at = now.elapsed;
-        let watched = view.primary_peer().filter(|_| !self.leading && view.lists(&self.me));
+        let watched = if !self.leading && view.lists(&self.me) { view.primary_peer() } else { None };
         out.push(Effect::Watch(watched.map(|peer| peer.address)));
         self.meter.on_view(now, &view);
         self.meter.forget_removed(&self.members);
@@ -341,7 +341,10 @@ impl Heartbeats {
 
     /// R-11, on the primary: reports voters that were silent too long.
     fn report_silent(&mut self, now: Now, out: &mut Effects) {
-        let Some(view) = self.view.as_ref().filter(|_| self.leading && now.elapsed >= self.grace_until) else { return };
+        if !self.leading || now.elapsed < self.grace_until {
+            return;
+        }
+        let Some(view) = &self.view else { return };
         let is_silent =
             |(voter, status): &(&Voter, &PeerStatus)| now.elapsed.since(status.heard_at) >= self.timeout_ms(voter);
         let silent: Vec<Voter> = self.heard.iter().filter(is_silent).map(|(voter, _)| voter.clone()).collect();

@@ -25,7 +25,7 @@ impl IdempotencyKey {
     #[must_use]
     pub fn unquoted(&self) -> Option<Self> {
         let inner = self.0.strip_prefix('"')?.strip_suffix('"')?;
-        Self::new(inner).ok().filter(|_| !inner.starts_with('"'))
+        if inner.starts_with('"') { None } else { Self::new(inner).ok() }
     }
 }
 
@@ -112,7 +112,7 @@ pub enum OperationError {
     /// This `Refusal` comes from `lockstep_chat`. It is unrelated to `message::Refusal`, a replica's no vote.
     #[error("{0}")]
     Refused(Refusal),
-    /// A wall has caught a panic of the read or the validation. As with `Overloaded`, this try had no effect.
+    /// The read or the validation panicked, and a `Wall` caught it. As with `Overloaded`, this try had no effect.
     #[error("a bug in Lockstep has ended this request; the admins are told, and the log of the primary has the cause")]
     Panicked,
 }

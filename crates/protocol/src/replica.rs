@@ -219,7 +219,10 @@ impl Replica {
 
     /// writes the vote again. Without other writes under way, the vote in memory is the one on disk.
     fn test_disk(&mut self, out: &mut Effects) {
-        if let Some(view) = self.view.clone().filter(|_| self.writes.is_empty() && self.adopting.is_none()) {
+        if self.writes.is_empty()
+            && self.adopting.is_none()
+            && let Some(view) = self.view.clone()
+        {
             self.write_paxos_state(self.vote_record(&view), AfterWrite::Nothing, out);
         }
     }

@@ -314,7 +314,7 @@ mod tests {
                 let chain = if index.0 >= differ { hash(other) } else { hash(0) };
                 (index.0 + 1 >= first).then_some(chain)
             };
-            let one = known(first.0, 1).filter(|_| !lost(index.0));
+            let one = if lost(index.0) { None } else { known(first.0, 1) };
             bisect.hear(index, one, known(first.1, 2));
             questions += 1;
             assert!(questions < 200, "it goes on for ever: {bisect:?}");

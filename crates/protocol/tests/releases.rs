@@ -1,7 +1,7 @@
 //! Replays the logs of old releases. The records, the store after each entry, and the answers must be unchanged.
 //!
-//! Release N wrote `log.txt` and `questions.txt` in `tests/fixtures/releaseN`; `README.md` there explains them. With a difference,
-//! old and new nodes would hold different stores (S5), or an upgraded node could not read its log.
+//! Release N wrote `log.txt` and `questions.txt` in `tests/fixtures/releaseN`; `README.md` there explains them. With a
+//! difference, old and new nodes would hold different stores (S5), or an upgraded node could not read its log.
 
 mod releases {}
 
@@ -101,7 +101,9 @@ fn each_operation_of_an_old_release_takes_effect_in_its_log_with_its_cluster_ver
             is_upgraded |= record.entry.batch == Batch::Upgrade(version);
             let Batch::Operations { operations, .. } = &record.entry.batch else { continue };
             let applied = operations.iter().zip(outcomes).filter(|(_, outcome)| *outcome != Outcome::Aborted);
-            numbers.extend(applied.filter(|_| is_upgraded).map(|(logged, _)| number_of(&logged.operation.action)));
+            if is_upgraded {
+                numbers.extend(applied.map(|(logged, _)| number_of(&logged.operation.action)));
+            }
         }
         assert_eq!(numbers, numbers_in(release, "Action"), "release {release}");
         assert_eq!(numbers.len(), count, "release {release}");

@@ -227,7 +227,11 @@ pub fn draw(rng: &mut Rng, users: &[UserName], access: &Access, version: u16) ->
     let operator = UserName::operator();
     let (caller, other) = (users[rng.usize(0..users.len())].clone(), users[rng.usize(0..users.len())].clone());
     let channel = draw_channel(rng);
-    Some(match access.next_setup_step(users).filter(|_| rng.bool()).unwrap_or_else(|| rng.usize(0..30)) {
+    let number = match access.next_setup_step(users) {
+        Some(step) if rng.bool() => step,
+        _ => rng.usize(0..30),
+    };
+    Some(match number {
         0 => (operator, Proof::Operator, CloseCluster {}.into()),
         number @ 1..=3 => {
             let user = users.get(number - 1)?.clone();
@@ -262,7 +266,11 @@ pub fn draw(rng: &mut Rng, users: &[UserName], access: &Access, version: u16) ->
             (caller, Proof::Gateway, ChangeUser { user: other, change: change.into() }.into())
         }
         28 if version >= SetChannelAttribute::SINCE => {
-            let attribute = ChannelAttribute::Purpose(Purpose::new("Geheim").ok().filter(|_| rng.bool())).into();
+            let purpose = match Purpose::new("Geheim") {
+                Ok(purpose) if rng.bool() => Some(purpose),
+                _ => None,
+            };
+            let attribute = ChannelAttribute::Purpose(purpose).into();
             (caller, Proof::Gateway, SetChannelAttribute { channel, attribute }.into())
         }
         15 if version >= SetClosed::SINCE => {

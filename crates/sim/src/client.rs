@@ -143,7 +143,8 @@ impl Clients {
             let query = self.draw_query(&mut rng, oracle)?;
             return Some(RequestKind::Read(if has_accounts { self.draw_reader(&mut rng, query) } else { query }));
         }
-        // A double or a loss needs three writes about one scheduled message, so every fourth run has mostly such writes.
+        // It takes three writes about one scheduled message to send it twice or to lose it. So every fourth run has
+        // mostly such writes.
         let wants_later = version >= ScheduleMessage::SINCE && plan.calls[0].dice % 4 == 1 && rng.u8(0..4) > 0;
         let proof = if has_accounts { Proof::Gateway } else { Proof::Claimed };
         let (user, proof, action) = if wants_later {
@@ -269,7 +270,9 @@ impl Clients {
         let recent = self.known.len().saturating_sub(5);
         let from = if rng.bool() { recent } else { 0 };
         let known = (!self.known.is_empty()).then(|| self.known[rng.usize(from..self.known.len())]);
-        known.filter(|_| rng.u8(0..10) > 0).unwrap_or(Timestamp(WALL_AT_START + rng.u64(0..1_000_000)))
+        let prefers_known = known.is_some() && rng.u8(0..10) > 0;
+        let random = Timestamp(WALL_AT_START + rng.u64(0..1_000_000));
+        if prefers_known && let Some(known) = known { known } else { random }
     }
 
     fn draw_query(&self, rng: &mut Rng, oracle: &Oracle) -> Option<Query> {
@@ -376,7 +379,9 @@ impl World {
         let kind = &open.kind;
         self.trace.say(self.now, Verbosity::Call, || format!("call {call}, attempt {attempt}, asks {voter}: {kind:?}"));
         let is_lost = happens(&mut self.rng, self.conditions.loss_ppm);
-        if let Some(wait) = self.delay_us(gateway, node, false).filter(|_| !is_lost) {
+        if let Some(wait) = self.delay_us(gateway, node, false)
+            && !is_lost
+        {
             self.after(wait, Event::Ask { call, attempt, node });
         }
         if happens(&mut self.rng, self.conditions.repeat_ppm) {
@@ -465,7 +470,9 @@ impl World {
         let wait = self.rng.u64(100..=1_000 + self.plan.timeout_us() / 8);
         let data = self.plan.data as usize;
         let Some(open) = self.clients.calls[call].as_mut() else { return };
-        if let Some(gateway) = open.gateway.as_mut().filter(|_| open.attempt == attempt) {
+        if open.attempt == attempt
+            && let Some(gateway) = &mut open.gateway
+        {
             gateway.has_heard = true;
             let news = hint.filter(|(view, _)| *view > gateway.hinted);
             gateway.hinted = news.map_or(gateway.hinted, |(view, _)| view);

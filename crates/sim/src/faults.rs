@@ -171,8 +171,11 @@ impl World {
 
     /// Triggers the first crash point that waits for this kind of message.
     pub(super) fn trigger_crash_point(&mut self, sender: usize, receiver: usize, message: &PeerMessage) {
+        if sender == receiver {
+            return;
+        }
         let found = self.crash_points.iter().position(|crash_point| crash_point.at.matches(message));
-        let Some(index) = found.filter(|_| sender != receiver) else { return };
+        let Some(index) = found else { return };
         let CrashPoint { receiver: dies_there, effects, away_us, .. } = self.crash_points.remove(index);
         let victim = if dies_there { receiver } else { sender };
         if self.nodes[victim].process.is_some() {
@@ -229,7 +232,11 @@ impl World {
     fn hold_lock(&mut self, node: usize, channel: u32, lasts_us: u64) {
         let owner = LockOwner::Test(self.now);
         let is_new = !self.held.iter().any(|(.., known)| *known == owner); // An owner asks only once.
-        let Some(channel) = self.clients.channel(channel).filter(|_| is_new) else { return };
+        let Some(channel) = self.clients.channel(channel) else { return };
+        if !is_new {
+            return;
+        }
+
         self.coverage.add(Case::HeldLocks);
         let locks = Resource::locks_to_write(channel);
         let life = self.nodes[node].life;
@@ -286,7 +293,11 @@ impl World {
             |view: &View, index: usize| view.lists(&self.nodes[index].me) && !self.nodes[index].is_removal_requested;
         let mut others = (0..self.plan.seeds as usize).filter(|index| *index != node);
         let is_found = self.checker.views.last().is_some_and(|view| others.any(|index| is_listed(view, index)));
-        let Some(primary) = self.primary().filter(|_| is_found && !self.nodes[node].gone) else { return };
+        if !is_found || self.nodes[node].gone {
+            return;
+        }
+
+        let Some(primary) = self.primary() else { return };
         self.coverage.add(Case::Removals);
         self.nodes[node].is_removal_requested = true;
         let voter = self.nodes[node].me.voter.clone();
@@ -318,7 +329,11 @@ impl World {
             return;
         }
         self.after(self.plan.timeout_us(), Event::Upgrade { times: times - 1 });
-        let Some(primary) = self.primary().filter(|_| self.checker.version < target) else { return };
+        if self.checker.version >= target {
+            return;
+        }
+
+        let Some(primary) = self.primary() else { return };
         self.nodes[primary].process.iter_mut().for_each(|process| process.upgrade_to(target));
         let heard = self.nodes.iter().filter(|node| node.process.is_some());
         let versions = heard.map(|node| (node.me.voter.process_name(), NEWEST)).collect();
@@ -349,7 +364,7 @@ impl World {
     /// If its other seeds were all removed, a node also gets the replicas of the last view.
     pub(super) fn seeds_of(&self, node: usize) -> Vec<Address> {
         let seeds = self.nodes.iter().take(self.plan.seeds as usize).map(|seed| seed.me.address.clone());
-        let view = self.checker.views.last().filter(|_| self.has_no_seeds(node));
+        let view = if self.has_no_seeds(node) { self.checker.views.last() } else { None };
         seeds.chain(view.iter().flat_map(|view| view.replica_peers()).map(|peer| peer.address)).collect()
     }
 
@@ -389,7 +404,9 @@ impl World {
         self.coverage.add_if(kept < unflushed, Case::LostUnflushed);
         self.observer().say(node, Verbosity::Story, || "dies".to_owned());
         for request in process.requests.into_values() {
-            if let Some((call, attempt)) = request.call.filter(|_| self.rng.bool()) {
+            if let Some((call, attempt)) = request.call
+                && self.rng.bool()
+            {
                 self.after(300, Event::Answered { call, attempt, answer: None });
             }
         }

@@ -267,14 +267,17 @@ impl Oracle {
             return Some(Outcome::Aborted);
         }
         let outcome = self.post(index, logged, &rich.post, &rich.with)?;
-        if let Some(item) = rich.item().filter(|_| outcome != Outcome::Aborted) {
+        if outcome == Outcome::Aborted {
+            return Some(outcome);
+        }
+
+        if let Some(item) = rich.item() {
             self.inboxes.answered(index, user, self.messages.get(&item)?);
             self.second_change = Some(Change::InboxChanged { user: user.clone() });
         }
-        rich.ticket()
-            .filter(|_| outcome != Outcome::Aborted)
-            .into_iter()
-            .for_each(|ticket| self.later.sent(index, ticket));
+        if let Some(ticket) = rich.ticket() {
+            self.later.sent(index, ticket);
+        }
         Some(outcome)
     }
 
@@ -403,7 +406,7 @@ impl Oracle {
             return Outcome::Aborted;
         }
         let mut details = self.access.details(channel, index);
-        let edit = change.edit(channel, &details).filter(|_| Feature::ChannelEdits.is_in(self.version));
+        let edit = if Feature::ChannelEdits.is_in(self.version) { change.edit(channel, &details) } else { None };
         match &**change {
             ChannelChange::Title(title) => {
                 if Feature::ChannelNames.is_in(self.version) && channel.is_private() && *title != details.title {

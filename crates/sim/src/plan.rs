@@ -124,7 +124,8 @@ pub enum Fault {
     Remove { node: usize, times: u8 },
     /// The operator drains a node. A restart ends the drain early.
     Drain { node: usize, lasts_us: u64 },
-    /// The operator prepares all data nodes for a shutdown. No seed draws it, because the cluster may then stand still.
+    /// The operator prepares all data nodes for a shutdown. No seed draws it, because the cluster may then stand
+    /// still.
     PrepareShutdown,
 }
 
@@ -414,7 +415,7 @@ impl Plan {
 
     /// The number of the machine that runs this node.
     pub fn machine_of(&self, node: usize) -> usize {
-        node.checked_sub(self.data as usize).filter(|_| self.shares_machines).unwrap_or(node)
+        if self.shares_machines { node.checked_sub(self.data as usize).unwrap_or(node) } else { node }
     }
 
     /// The number of data nodes and witnesses.

@@ -263,7 +263,9 @@ impl World {
         }
         let terms = vec![Term::Words("text".into())];
         queries.push(Query::Search(ReadSearch { terms, page: Page { ascending: false, ..page } }));
-        if let Some(user) = self.clients.users.first().filter(|_| self.plan.has_accounts) {
+        if self.plan.has_accounts
+            && let Some(user) = self.clients.users.first()
+        {
             let caller = Caller { user: user.clone(), proof: Proof::Operator };
             queries = queries.into_iter().map(|query| Query::By(caller.clone(), Box::new(query))).collect();
         }

@@ -29,7 +29,7 @@ struct Upload {
     /// The entry that gave the file its manifest, and deleted its parts.
     sealed: Option<(Index, CopyName)>,
     removed: Option<Index>,
-    /// The limit for all files, if the file takes its room part by part.
+    /// The limit for all files, if this file counts against it part by part.
     bytes_max: Option<u64>,
 }
 
@@ -117,7 +117,7 @@ impl Uploads {
         for (id, upload) in self.all.iter_mut().rev() {
             if upload.user == user && upload.bytes_max.is_some() && upload.message.is_none() && upload.is_there(index) {
                 bytes += u64::from(upload.info.bytes);
-                upload.removed = Some(index).filter(|_| bytes > share_bytes && *id != newest);
+                upload.removed = if bytes > share_bytes && *id != newest { Some(index) } else { None };
             }
         }
     }

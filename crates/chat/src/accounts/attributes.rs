@@ -51,7 +51,7 @@ crate::types::attributes::attributes! {
     Language(language: Label) since 11,
     /// Applies while the user has chosen no language. An invitation sets it to the language of the admin.
     BrowserLanguage(browser_language: Label) since 11,
-    /// Of an app's bot: the app gets no event and no interaction of a guest.
+    /// Set on an app's bot. The app then gets no events and no interactions from guests.
     RefusesGuests(refuses_guests: bool) since 12,
 }
 
@@ -134,7 +134,8 @@ impl AccountAttributes {
 
     /// The status, unless it has ended.
     pub fn status_at(&self, now: Timestamp) -> Option<&Label> {
-        self.status.as_ref().filter(|_| self.status_until.is_none_or(|until| now < until))
+        let has_ended = self.status_until.is_some_and(|until| now >= until);
+        if has_ended { None } else { self.status.as_ref() }
     }
 }
 
@@ -142,7 +143,7 @@ pub(crate) fn of(store: &Overlay<'_>, user: &UserName) -> Result<AccountAttribut
     Ok(store.read(&keys::account_attributes(user))?.unwrap_or_default())
 }
 
-/// The account of webhooks counts, whatever kind an admin has given it.
+/// The account of webhooks counts as a bot, even if an admin has given it another kind.
 pub(crate) fn is_bot(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
     Ok(*user == UserName::webhook() || of(store, user)?.kind == Some(AccountKind::Bot))
 }

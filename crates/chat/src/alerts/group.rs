@@ -79,7 +79,7 @@ impl<'s> Incident<'s> {
         }
 
         if self.members.has_firing() || roster.is_cut {
-            // The sender calls a cut group resolved even if a member behind the cut has just begun.
+            // The sender reports a truncated group as resolved even if an omitted member has just begun to fire.
             let count = if roster.is_cut { self.members.follow_count(roster, self.ended) } else { 0 };
             let news = News { count, has_unseen: count > 0, ..News::default() };
             if !ended.is_empty() || news != News::default() {
@@ -92,7 +92,7 @@ impl<'s> Incident<'s> {
         Ok(id)
     }
 
-    /// Lets the held firings ring whose time is over.
+    /// Releases the held firings whose wait is over, so that they ring.
     pub(super) fn release<'e>(mut self, context: &mut Context<'_, '_, 'e>, text: &'e Text) -> Result<()> {
         let (roster, card) = self.group.release(context.store, self.duty.now)?;
         if roster.firing.is_empty() {
@@ -139,7 +139,11 @@ impl<'s> Incident<'s> {
     }
 
     fn tell_recovered(&self, context: &mut Context<'_, '_, '_>, mut members: Vec<String>) -> Result<()> {
-        let Some(alert) = self.alert.as_ref().filter(|_| !members.is_empty()) else { return Ok(()) };
+        let Some(alert) = &self.alert else { return Ok(()) };
+        if members.is_empty() {
+            return Ok(());
+        }
+
         let count = members.len() as u32;
         members.truncate(NAMED_MAX);
         timeline::add(context, alert, Happening::Recovered { members, count })
@@ -195,7 +199,8 @@ impl<'s> Incident<'s> {
     }
 }
 
-/// So the search finds a new member. A message of the current entry has no block yet, and keeps its text.
+/// Replaces the text of the alert's message, so that a search finds a new member. A message of the current entry has no
+/// block yet, and keeps its text.
 fn rewrite(context: &mut Context<'_, '_, '_>, alert: &Alert, text: &Text) -> Result<()> {
     let id = alert.id.0;
     if let Some(block) = blocks::find_block(context.store, id)? {

@@ -39,7 +39,9 @@ pub(super) fn go_on(context: &mut Context<'_, '_, '_>, team: &OnCallTeam, duty: 
 
     review.after = ids.get(ALERTS_PAGE_MAX - 1).copied();
     review.is_handover &= review.after.is_some();
-    review.requested_at = review.requested_at.filter(|_| review.after.is_some());
+    if review.after.is_none() {
+        review.requested_at = None;
+    }
     let next_shift = duty.shift_end.map(|end| end.max(seconds_after(duty.now, 1)));
     let due_at = if review.after.is_some() { Some(Timestamp(0)) } else { next_shift };
     on_call::put_review(context.store, team.id, review, due_at);
@@ -83,7 +85,7 @@ fn drop_leavers(context: &mut Context<'_, '_, '_>, alert: &mut Alert) -> Result<
     Ok(has_rung && alert.ringing.is_empty())
 }
 
-/// If nobody is on call, and nobody else is rung, it rings everybody. The policy goes on.
+/// Rings the person on call, or everybody if nobody is on call and nobody else is being rung. The policy continues.
 fn hand_over(context: &mut Context<'_, '_, '_>, alert: &mut Alert, duty: &Duty) -> Result<()> {
     let mut people = steps::people_of(context.store, alert, &StepTarget::OnCall, duty)?;
     if people.is_empty() && alert.ringing.is_empty() {
@@ -99,7 +101,8 @@ fn hand_over(context: &mut Context<'_, '_, '_>, alert: &mut Alert, duty: &Duty) 
     Ok(())
 }
 
-/// The team's time for acknowledgements, a pause, and the severities for which the source rings.
+/// Applies the current settings to an alert: the team's acknowledgement timeout, the source's pause, and the severities
+/// for which the source rings.
 fn follow_settings(context: &mut Context<'_, '_, '_>, alert: &mut Alert, team: &OnCallTeam, duty: &Duty) -> Result<()> {
     let source = alert.source().map(|id| on_call::source(context.store, id)).transpose()?.flatten();
     let was_low = alert.is_low;

@@ -1,4 +1,4 @@
-//! The rings of each person: those that go on, and those that a gateway has yet to send.
+//! The rings of each person: those that are active, and those that a gateway has yet to send.
 //!
 //! A step stores its rings as owed in its own entry. So they survive the gateway that should have sent them (S9).
 
@@ -65,7 +65,8 @@ pub(super) fn ways(pager: &Pager) -> Vec<RingWay> {
 /// Without an alert, the ring is the test that this operation sends.
 pub(super) fn start(context: &mut Context<'_, '_, '_>, user: &UserName, alert: Option<&Alert>) -> Result<()> {
     let id = alert.map_or(AlertId(context.at), |alert| alert.id);
-    let former = going_on(context.store, user, id)?.filter(|_| context.has(Feature::RingsAgain));
+    let ongoing = going_on(context.store, user, id)?;
+    let former = if context.has(Feature::RingsAgain) { ongoing } else { None };
     let ring = AlertRing {
         alert: id,
         id: context.at,
@@ -88,7 +89,7 @@ pub(super) fn going_on(store: &Overlay<'_>, user: &UserName, alert: AlertId) -> 
     Ok(store.read::<Stored>(&key(RINGING, user, alert))?.map(|(ring, _)| ring))
 }
 
-/// Does nothing unless the ring goes on. The stop replaces a ring that is still owed.
+/// Stops a ring, if it is active. The stop replaces a ring that a gateway has yet to send.
 pub(super) fn stop(context: &mut Context<'_, '_, '_>, user: &UserName, alert: AlertId, turn: u32) -> Result<()> {
     let Some((ring, channel)) = context.store.read::<Stored>(&key(RINGING, user, alert))? else { return Ok(()) };
     let stop = AlertRing { id: context.at, at: context.wall, turn, is_stop: true, ..ring };

@@ -1,6 +1,7 @@
 //! The life of an alert: it opens, advances through its policy, and stops.
 //!
-//! Its timers follow from its note: one for the next step, one for an untaken ring, and one for the end of a silence (S9).
+//! Its timers follow from its note: one for the next step, one for an untaken ring, and one for the end of a silence
+//! (S9).
 //!
 //! Not here: the reasons for a new start of the policy (`silences.rs`).
 
@@ -80,7 +81,9 @@ pub(super) fn open<'e>(context: &mut Context<'_, '_, 'e>, mut alert: Alert, text
     timeline::add(context, &alert, Happening::Opened)?;
     begin(context, &mut alert, duty)?;
 
-    if let Some(user) = duty.on_call.clone().filter(|_| alert.is_low) {
+    if alert.is_low
+        && let Some(user) = duty.on_call.clone()
+    {
         mentions::put(context, &alert.channel, std::slice::from_ref(&user))?;
         context.emit(Change::InboxChanged { user });
     }
@@ -202,7 +205,7 @@ pub(super) fn people_of(store: &Overlay<'_>, alert: &Alert, target: &StepTarget,
     Ok(people)
 }
 
-/// Returns the person's ways, and whether one of them counts.
+/// Rings a person. Returns the delivery methods, and whether a device or the webhook counts as reaching the person.
 pub(super) fn ring(
     context: &mut Context<'_, '_, '_>,
     alert: &mut Alert,
@@ -220,7 +223,8 @@ pub(super) fn ring(
     Ok((ways, has_webhook || pager.has_counting_device()))
 }
 
-/// Returns whether one of the step's people has a device that counts. Everybody replaces a named person who cannot be rung.
+/// Returns whether one of the step's people has a device that counts. If a named person cannot be rung, the step rings
+/// everybody instead.
 fn fire_step(
     context: &mut Context<'_, '_, '_>,
     alert: &mut Alert,

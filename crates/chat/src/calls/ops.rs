@@ -40,7 +40,7 @@ fn save(context: &mut Context<'_, '_, '_>, old: RunningCall, mut note: CallNote)
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Steering {
     MoveTo(Label),
-    /// The people who are connected, and those who have let it ring for too long.
+    /// The people who are connected, and those whose ring has timed out.
     Attend {
         present: Vec<UserName>,
         unanswered: Vec<UserName>,
@@ -67,7 +67,7 @@ impl RunningCall {
 /// A gateway's change of a call. It is refused if the call has moved or ended since the gateway has read it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct SteerCall {
-    /// Boxed to keep `Action` small, as the next one.
+    /// Both fields are boxed to keep `Action` small.
     pub place: Box<CallPlace>,
     pub steering: Box<Steering>,
 }
@@ -87,7 +87,10 @@ fn attend(context: &mut Context<'_, '_, '_>, call: &RunningCall, present: &[User
     let present = Vec::from_iter(present.iter().take(CALL_PEOPLE_MAX).cloned());
     let mut note = CallNote { present: present.clone(), ..call.note.clone() };
     // A ring waits for the caller's connection, so that nobody answers an empty call.
-    if let Some(caller) = present.first().filter(|_| note.joined.is_empty() && call.channel.is_direct()) {
+    if let Some(caller) = present.first()
+        && note.joined.is_empty()
+        && call.channel.is_direct()
+    {
         for user in memberships::all_members(context.store, &call.channel)? {
             note.rings.push(CallInvitation { user, by: caller.clone(), id: context.at });
         }

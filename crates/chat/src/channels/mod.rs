@@ -37,7 +37,7 @@ fn read(store: &Overlay<'_>, name: &ChannelName, key: fn(&ChannelName) -> Vec<u8
 pub(crate) fn find(store: &Overlay<'_>, name: &ChannelName) -> Result<Option<Channel>> {
     let known = read(store, name, keys::channel)?;
     let is_removed = known.is_some() && store.has(&keys::removed(name))?;
-    Ok(known.filter(|_| !is_removed))
+    Ok(if is_removed { None } else { known })
 }
 
 pub(crate) fn require_known(store: &Overlay<'_>, name: &ChannelName) -> Result<Channel, Failure> {
@@ -122,7 +122,7 @@ fn drop_limited_members(context: &mut Context<'_, '_, '_>, name: &ChannelName) -
 
 /// The conversation, if it exists and the reader may see it.
 pub(crate) fn require_visible(store: &Overlay<'_>, reader: Reader<'_>, name: &ChannelName) -> Result<Channel, Failure> {
-    // A limited reader is a member under the key, and `require_known` then names that key.
+    // A limited reader's membership is stored under the channel's key. `require_known` then names that key.
     let may_see = reader.may_see(store, name)? || reader.may_see(store, &renames::key_of(store, name)?)?;
     require(may_see, Refusal::ChannelNotFound(name.clone()))?;
     require_known(store, name)

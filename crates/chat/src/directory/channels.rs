@@ -24,11 +24,12 @@ pub struct FoundChannel {
     pub is_joined: bool,
 }
 
-/// The public channels that fit, by rank and then by their shown names.
+/// The public channels that match, by rank and then by their shown names.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct FindChannels {
     pub words: Option<Label>,
-    /// Only these, also private conversations that the reader may see. Only the first `LOOKUP_NAMES_MAX` count.
+    /// Limits the read to these names, which may include private conversations that the reader may see. Only the first
+    /// `LOOKUP_NAMES_MAX` count.
     pub names: Option<Vec<ChannelName>>,
     /// Only the archived channels, or only the others.
     pub is_archived: Option<bool>,
@@ -57,7 +58,7 @@ impl FindChannels {
         let mut next = Some(None);
         while let Some(after) = next {
             let page = ReadChannels { limit: PAGE_MAX, after }.answer(store, reader)?;
-            next = page.channels.last().filter(|_| page.has_more).map(|last| Some(last.channel.name.clone()));
+            next = if page.has_more { page.channels.last().map(|last| Some(last.channel.name.clone())) } else { None };
             page.channels.into_iter().for_each(&mut visit);
         }
         Ok(())
@@ -68,7 +69,7 @@ impl FindChannels {
 /// bytes. ASCII counts a sixteenth, because it folds much faster.
 const WORK_MAX: usize = 1 << 20;
 
-/// The rank of a channel that fits, and its shown name. Only the names count once `work` has reached its limit.
+/// The rank of a channel that matches, and its shown name. Only the names count once `work` has reached its limit.
 fn ranked(
     words: &Words,
     work: &mut usize,

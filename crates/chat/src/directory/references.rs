@@ -19,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub const REFERENCES_MAX: usize = 5_000;
 /// Only the first replies of a thread tell who has answered. All threads of a read share `PAGE_MAX` replies.
 const REPLIES_MAX: u32 = 100;
-/// A read of more names leaves the thread that writes votes.
+/// A read of more names does not run on the storage thread, which writes the votes.
 const FEW: usize = 8;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -53,13 +53,14 @@ impl Referred {
     fn add_users(&self, store: &Overlay<'_>, reader: Reader<'_>, found: &mut References) -> Result<(), Failure> {
         let sees_addresses = matches!(reader, Reader::User(Some(user))
             if attributes::of(store, user)?.kind == Some(AccountKind::Bot) && accounts::is_closed(store)?);
-        let address = self.address.as_ref().filter(|_| sees_addresses);
+        let address = if sees_addresses { self.address.as_ref() } else { None };
         let owner = address.map_or(Ok(None), |address| mail::addresses::owner(store, address))?;
         let known = reader.known_people(store)?;
         let is_known = |user: &&UserName| known.as_ref().is_none_or(|known| known.contains(*user));
         for user in self.users.iter().take(REFERENCES_MAX).chain(&owner).filter(is_known) {
             let Some(mut profile) = Profile::find(store, user)? else { continue };
-            let email = profile.attributes.email.take().filter(|_| sees_addresses);
+            let email = profile.attributes.email.take();
+            let email = if sees_addresses { email } else { None };
             found.users.entry(user.clone()).or_insert(profile.public()).attributes.email = email;
         }
         Ok(())

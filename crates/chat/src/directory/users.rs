@@ -28,7 +28,7 @@ pub enum UserFilter {
     Disabled,
     /// People who have not set a password yet.
     WithoutPassword,
-    /// From cluster version 11 on, as the next one. Disabled accounts count, too.
+    /// This filter and `NoGuests` need cluster version 11. Disabled accounts count, too.
     Guests,
     NoGuests,
 }
@@ -59,7 +59,7 @@ pub struct FoundUser {
     pub link_expires_at: Option<Timestamp>,
 }
 
-/// The accounts that fit, by rank and then by their shown names.
+/// The accounts that match, by rank and then by their shown names.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct FindUsers {
     pub words: Option<Label>,
@@ -101,7 +101,7 @@ impl FindUsers {
         let mut next = Some(None);
         while let Some(after) = next {
             let page = ReadAccounts { limit: PAGE_MAX, after }.answer(store, Reader::Unrestricted)?;
-            next = page.profiles.last().filter(|_| page.has_more).map(|last| Some(last.account.user.clone()));
+            next = if page.has_more { page.profiles.last().map(|last| Some(last.account.user.clone())) } else { None };
             page.profiles.into_iter().try_for_each(&mut visit)?;
         }
         Ok(())
@@ -131,7 +131,11 @@ impl Read for FindUsers {
             let user = &profile.account.user;
             let shown = fold(profile.account.display_name.as_ref().map_or(user.as_str(), Label::as_str));
             let names = [shown, fold(user.as_str())];
-            let Some(rank) = words.rank(&names).filter(|_| self.filter.admits(&profile)) else { return Ok(()) };
+            let Some(rank) = words.rank(&names) else { return Ok(()) };
+            if !self.filter.admits(&profile) {
+                return Ok(());
+            }
+
             let is_member =
                 self.channel.as_ref().map_or(Ok(false), |channel| conversations::is_member(store, channel, user))?;
             best.add((!is_member, rank, names, user.clone()), (profile, is_member));

@@ -37,7 +37,7 @@ fn require_free(store: &Overlay<'_>, handle: &UserName) -> Result<(), Failure> {
     require(!accounts::is_taken(store, handle)?, PeopleRefusal::HandleTaken(handle.clone()).into())
 }
 
-/// An admin's handle must be free. A directory's is a wish, which gets a number if it is taken.
+/// A handle that an admin chooses must be free. A handle from a directory gets a number if it is taken.
 ///
 /// SCIM and LDAP take back a released group with the same title. A new one beside it would lack its role.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -61,7 +61,8 @@ impl NewGroup {
 
     fn create(&self, context: &mut Context<'_, '_, '_>) -> Result<Group, Failure> {
         let handle = self.free_handle(context.store)?;
-        let title = self.title.as_ref().filter(|_| matches!(self.origin.source, Source::Scim | Source::Ldap));
+        let is_from_directory = matches!(self.origin.source, Source::Scim | Source::Ldap);
+        let title = if is_from_directory { self.title.as_ref() } else { None };
         let group = match title.map(|title| find_released(context.store, title)).transpose()?.flatten() {
             Some(released) => {
                 context.store.put(origin_key(self.origin.source, &self.origin.id), encode(&released.key));
@@ -144,7 +145,7 @@ impl GroupChange {
 pub struct ChangeGroup {
     /// Any of its handles.
     pub group: UserName,
-    /// In whose name the caller acts.
+    /// The source on whose behalf the caller acts.
     pub source: Source,
     /// Boxed to keep `Action` small.
     pub change: Box<GroupChange>,
@@ -271,7 +272,8 @@ fn renew(context: &mut Context<'_, '_, '_>, group: &Group, users: &[UserName]) -
     Ok(())
 }
 
-/// Makes a person a member of exactly these groups of the provider. It adds the missing ones, as far as there is room.
+/// Makes a person a member of exactly these groups of the provider. It adds the missing ones, up to the limit on
+/// groups.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct FollowClaim {
     pub user: UserName,

@@ -49,8 +49,12 @@ fn new_reactions<'m>(
     key: MessageKey<'_>,
     message: &'m ImportedMessage,
 ) -> Result<Vec<(&'m UserName, &'m Emoji)>> {
+    if deleted_at(message).is_some() {
+        return Ok(Vec::new());
+    }
+
     let mut new = Vec::new();
-    for part in message.with.iter().filter(|_| deleted_at(message).is_none()) {
+    for part in &message.with {
         if let ImportedDetail::Reaction(name, users) = part {
             new.extend(reactions::lacking(store, key, name, users)?.into_iter().map(|user| (user, name)));
         }
@@ -73,7 +77,8 @@ pub(super) fn remaining_files(message: &ImportedMessage, has_lost_one: bool) -> 
     remaining.or_else(|| message.with.iter().find_map(moved))
 }
 
-/// Runs when a user has removed a file of a message. No list replaces an empty one, so no import brings the file back.
+/// Runs when a user has removed a file of a message. Stores an empty list of remaining files. An import never replaces
+/// an empty list, so the file does not come back.
 pub(crate) fn add_no_more_files(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
     let Some(block) = blocks::find_block(store, id)? else { return Ok(()) };
     let posted_at = notes::posted_at(id, &notes::of(store, &block.channel, id)?);
@@ -177,7 +182,7 @@ pub(crate) fn apply(
         && !message.text.as_str().is_empty()
         && edited_at(message) == records::changed_at(&notes)
         && !records::is_changed_here(context.store, key, &notes)?;
-    if let Some(at) = deleted_at(message).filter(|_| has_new_text) {
+    if has_new_text && let Some(at) = deleted_at(message) {
         empty(context.store, (&block, id), &mut notes, at)?;
         context.emit(Change::MessageDeleted { channel: channel.clone(), id });
     } else if has_new_text || has_lost_file {
@@ -187,9 +192,11 @@ pub(crate) fn apply(
         }
         context.emit(Change::MessageEdited { channel: channel.clone(), id });
     }
-    for part in message.with.iter().filter(|_| has_new_text) {
-        let ImportedDetail::ChangedHere(at) = part else { continue };
-        context.store.put(records::changed_here(channel, id), encode(at));
+    if has_new_text {
+        for part in &message.with {
+            let ImportedDetail::ChangedHere(at) = part else { continue };
+            context.store.put(records::changed_here(channel, id), encode(at));
+        }
     }
     for (user, name) in new_reactions(context.store, key, message)? {
         if reactions::set(context.store, key, (user, name, true))?.is_some() && !notes.contains(&Note::HasReactions) {

@@ -26,7 +26,7 @@ const EXAMINED_MAX: usize = 1_000;
 /// The most old mentions that one move of a read position keeps.
 const KEPT_MAX: usize = 1_000;
 
-/// Whom a text calls. The primary finds this out and logs it, so that replicas with another parser agree.
+/// The mentions in a text. The primary parses and logs them, so that replicas with another parser agree.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Mentions {
     pub users: Vec<UserName>,
@@ -110,7 +110,7 @@ pub(crate) fn named_by(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Re
     store.read(&keys::mentioned_by(channel, id))
 }
 
-/// Those of the users whom the caller knows, and who can read the caller's message.
+/// Keeps the users that the caller knows and that can read the caller's message.
 fn readers(context: &Context<'_, '_, '_>, channel: &ChannelName, users: &[UserName]) -> Result<Vec<UserName>> {
     let is_open = !accounts::is_closed(context.store)?;
     let mut readers = Vec::new();

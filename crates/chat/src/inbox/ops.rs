@@ -44,7 +44,7 @@ fn finish(context: &mut Context<'_, '_, '_>) -> Done {
 pub struct MarkThreadRead {
     /// Any message of the thread.
     pub thread: Timestamp,
-    /// It never covers a later reply, also if it lies in the future.
+    /// The new read position. It never covers a reply that is posted later, even if this id lies in the future.
     pub id: Timestamp,
 }
 
@@ -164,7 +164,7 @@ impl Operation for FollowThread {
     }
 }
 
-/// Chooses what the caller wants to hear of a conversation, from now on.
+/// Sets the caller's notification level for a conversation, from now on.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct SetLevel {
     pub channel: ChannelName,
@@ -228,7 +228,12 @@ impl MarkItems {
                 Err(refused) => refusal = Some(refused),
             }
         }
-        refusal.filter(|_| found.is_empty()).map_or(Ok(found), |refusal| Err(refusal.into()))
+        if found.is_empty()
+            && let Some(refusal) = refusal
+        {
+            return Err(refusal.into());
+        }
+        Ok(found)
     }
 
     fn check_grant(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<(), Failure> {

@@ -34,7 +34,7 @@ impl ReadMentions {
             if !conversations::may_see(store, &channel, user)? {
                 continue;
             }
-            let after = newest.keys().next().copied().filter(|_| newest.len() == count);
+            let after = if newest.len() == count { newest.keys().next().copied() } else { None };
             let range = keys::mentions(user, &channel, &between(after, self.before));
             let mut ids = scan::take(store.kv(), &range, (count, Direction::Forward), |key, _| keys::id_of(key))?;
             ids.extend(group_mentions::between(store, (user, &channel), &mentioned.groups, (after, self.before))?);
@@ -60,7 +60,7 @@ impl Read for ReadMentions {
         let limit = self.limit.clamp(1, LIMIT_MAX) as usize;
         let mut newest = self.newest(store, limit + 1)?;
         let has_more = newest.len() > limit && newest.pop_first().is_some();
-        let stopped_at = newest.keys().next().copied().filter(|_| has_more);
+        let stopped_at = if has_more { newest.keys().next().copied() } else { None };
         let mut messages = Vec::new();
         for (id, channel) in newest.into_iter().rev() {
             // A mention from before cluster version 10 outlasts its message.

@@ -58,7 +58,7 @@ impl Read for ReadSummary {
 }
 
 impl Summary {
-    /// It also has the pending mentions and the reminders of other conversations than these.
+    /// The summary also has the pending mentions and the reminders of conversations outside `all`.
     pub(crate) fn of(store: &Overlay<'_>, user: &UserName, all: &[Candidate]) -> Result<Self> {
         let wanted = Wanted::newest(SUMMARY_SOURCE_MAX, SUMMARY_ITEMS_MAX);
         let Collected { items, complete_from, levels } = sources::collect_in(store, user, wanted, all)?;
@@ -110,7 +110,7 @@ impl Read for ReadInbox {
         let is_full = items.len() > limit;
         let shown = || items.values().rev().take(limit);
         let messages = shown().map(|item| (item.id, item.channel.clone())).collect();
-        let stopped_at = complete_from.filter(|_| !is_full);
+        let stopped_at = if is_full { None } else { complete_from };
         let page = Selection { stopped_at, ..Selection::across_channels(messages, is_full || stopped_at.is_some()) };
         Ok(Annotated { page, by_id: shown().map(|item| (item.id, item.reason)).collect() })
     }
@@ -142,7 +142,7 @@ impl Read for ReadMarked {
         for &id in &ids {
             messages.extend(readable(store, &self.user, id)?.map(|channel| (id, channel)));
         }
-        let stopped_at = ids.last().copied().filter(|_| has_more);
+        let stopped_at = if has_more { ids.last().copied() } else { None };
         Ok(Selection { stopped_at, ..Selection::across_channels(messages, has_more) })
     }
 }
@@ -194,7 +194,7 @@ impl Read for ReadThreads {
                 by_id.insert(thread, ThreadState::of(store, &self.user, thread)?);
             }
         }
-        let stopped_at = listed.last().map(|(active_at, _)| *active_at).filter(|_| has_more);
+        let stopped_at = if has_more { listed.last().map(|(active_at, _)| *active_at) } else { None };
         Ok(Annotated { page: Selection { stopped_at, ..Selection::across_channels(messages, has_more) }, by_id })
     }
 }

@@ -95,8 +95,8 @@ impl<'a> Standing<'a> {
         Ok(Self { store, user, channel, read, choice, joined_at, newest_marked: Timestamp(u64::MAX) })
     }
 
-    /// Like `item`, with fewer lookups. The message must not mention the user, must not be done, and must lie behind the
-    /// user's join, read position and last mute.
+    /// Like `item`, with fewer lookups. The message must not mention the user, must not be done, and must lie behind
+    /// the user's join, read position and last mute.
     pub(super) fn item_of_call(&self, id: Timestamp, call: &EveryoneMention) -> Result<Option<Item>> {
         let notes = notes::of(self.store, &self.channel, id)?;
         if notes::thread(&notes).is_some() || notes::growing(&notes).is_some() {
@@ -138,7 +138,8 @@ impl<'a> Standing<'a> {
         let Some(reason) = reason else { return Ok(None) };
         let item = Item { id, channel: channel.clone(), reason, thread: notes::thread(&notes), is_from_edit };
 
-        // A mention from before cluster version 10 outlasts its message. The lists of named users and groups go with it.
+        // A mention from before cluster version 10 outlasts its message. The lists of named users and groups go with
+        // it.
         if named.is_some() || (reason == Reason::Mention && !group_mentions::named_by(store, id)?.is_empty()) {
             return Ok(Some(item));
         }
@@ -164,7 +165,8 @@ impl<'a> Standing<'a> {
         let follow = thread.map(|(thread, _)| follows::of(store, user, thread)).transpose()?.unwrap_or_default();
         let is_shown = thread.is_none_or(|(_, is_shown)| is_shown);
         let is_passed = id <= self.read;
-        let stored = mentions::stored(store, user, (channel, id))?.filter(|_| is_named);
+        let stored = mentions::stored(store, user, (channel, id))?;
+        let stored = if is_named { stored } else { None };
         let is_mention = match stored {
             Some(Stored::Current) => true,
             Some(Stored::Old) => is_pending || !is_passed,
@@ -176,9 +178,10 @@ impl<'a> Standing<'a> {
         if stored == Some(Stored::Keyword) {
             return Ok(Some(Reason::Keyword));
         }
-        let is_reply = match thread.filter(|_| follow.after.is_some_and(|after| id > after)) {
-            Some((thread, _)) => follows::is_foreign_reply(store, user, (channel, thread), id)?,
-            None => false,
+        let is_followed = follow.after.is_some_and(|after| id > after);
+        let is_reply = match thread {
+            Some((thread, _)) if is_followed => follows::is_foreign_reply(store, user, (channel, thread), id)?,
+            _ => false,
         };
         let reaches_members = is_shown && self.joined_at.is_some_and(|joined_at| id > joined_at);
         let call = if reaches_members { store.read::<EveryoneMention>(&keys::for_all(channel).key(id))? } else { None };

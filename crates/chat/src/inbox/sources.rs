@@ -244,7 +244,8 @@ impl Collector<'_> {
 
     /// The bounds of a source, without the ids that are too old to be kept.
     fn bounds(&self, after: Timestamp) -> Page {
-        let oldest_kept = self.found.items.keys().next().filter(|_| self.found.items.len() == self.wanted.in_all);
+        let is_full = self.found.items.len() == self.wanted.in_all;
+        let oldest_kept = if is_full { self.found.items.keys().next() } else { None };
         between(oldest_kept.copied().max(Some(after)), self.wanted.before)
     }
 

@@ -175,7 +175,7 @@ impl Operation for ChangeScheduled {
             ScheduledChange::Delete => old.remove(context.store, user)?,
             ScheduledChange::Edit { text, due_at } => {
                 old.remove_record(context.store, user)?;
-                let unsent = old.unsent.filter(|_| due_at.is_none());
+                let unsent = if due_at.is_some() { None } else { old.unsent };
                 let text = text.unwrap_or(old.text);
                 let due_at = due_at.unwrap_or(old.due_at);
                 Scheduled { revision: context.at, due_at, text, unsent, ..old }.put(context.store, user)?;

@@ -43,7 +43,7 @@ impl Read for ReadInvitee {
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Invitee, Failure> {
         let owner = self.address.as_ref().map(|address| addresses::owner(store, address)).transpose()?.flatten();
-        let named = self.address.as_ref().filter(|_| self.is_guessed);
+        let named = if self.is_guessed { self.address.as_ref() } else { None };
         let invited = named.map(|address| addresses::invitee(store, address)).transpose()?.flatten();
         let user = owner.as_ref().or(invited.as_ref()).unwrap_or(&self.user);
         let Some(Profile { account, attributes }) = Profile::find(store, user)? else {

@@ -24,7 +24,7 @@ use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// An account causes this many mails of a kind at once, and then one in each `QUOTA_STEP_US`.
+/// The rate limit for each account and kind of mail: a burst of this many, and then one in each `QUOTA_STEP_US`.
 const QUOTA: u64 = 3;
 const QUOTA_STEP_US: u64 = 20 * 60 * 1_000_000;
 
@@ -62,7 +62,8 @@ fn key(letter: &str, user: &UserName, kind: LinkKind) -> Vec<u8> {
 /// An unconfirmed address gets a password link only for an account that nobody has used.
 fn address_for(kind: LinkKind, Profile { account, attributes }: Profile) -> Option<EmailAddress> {
     match kind {
-        LinkKind::Invitation => attributes.email.or(attributes.new_email.filter(|_| !account.was_used())),
+        LinkKind::Invitation if account.was_used() => attributes.email,
+        LinkKind::Invitation => attributes.email.or(attributes.new_email),
         LinkKind::Confirmation => attributes.new_email,
         LinkKind::Reset => attributes.email,
     }
@@ -91,8 +92,14 @@ pub(super) fn queue(
         attributes::set(context, user, [AccountAttribute::BrowserLanguage(of_admin)])?;
     }
     let store = &mut *context.store;
-    let caller = accounts::find(store, context.user)?.filter(|_| kind == LinkKind::Invitation);
-    let inviter = caller.and_then(|admin| admin.display_name.or_else(|| Label::new(context.user.as_str()).ok()));
+    let caller = accounts::find(store, context.user)?;
+    let inviter = if kind == LinkKind::Invitation
+        && let Some(admin) = caller
+    {
+        admin.display_name.or_else(|| Label::new(context.user.as_str()).ok())
+    } else {
+        None
+    };
     let mail = LinkMail { user: user.clone(), kind, address: address.clone(), nonce: *nonce, inviter };
     store.put(key("l", user, kind), encode(&mail));
     store.put(key("q", user, kind), encode(&full_at(store, user, kind, nonce)?));

@@ -30,7 +30,7 @@ impl MessagePage {
 
     /// The id beyond which the next page begins. `None` for the last page.
     pub fn next(&self) -> Option<Timestamp> {
-        self.stopped_at.or(self.messages.last()).filter(|_| self.has_more)
+        if self.has_more { self.stopped_at.or(self.messages.last()) } else { None }
     }
 
     pub fn notes_of(&self, id: Timestamp) -> &[Note] {

@@ -133,7 +133,8 @@ pub(crate) fn selected(store: &Overlay<'_>, selection: Selection) -> Result<Mess
         None => MessageList::AcrossChannels(read),
     };
     // A page that was cut continues after its last message.
-    let page = MessagePage { stopped_at: stopped_at.filter(|_| !is_cut), ..MessagePage::new(list, has_more || is_cut) };
+    let stopped_at = if is_cut { None } else { stopped_at };
+    let page = MessagePage { stopped_at, ..MessagePage::new(list, has_more || is_cut) };
     // No scan of notes: a year of other messages can lie between two chosen ones.
     messages::with_notes(store, page, None)
 }

@@ -26,7 +26,7 @@ use crate::types::refusal::{Kept, Refusal};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// A message ends after one to two such times without a piece. So a piece need not move the timer.
+/// The idle timeout. A message ends after one to two timeouts without a piece, so a piece need not move the timer.
 const SILENCE_US: u64 = 5 * 60 * 1_000_000;
 const PIECES_MAX: u32 = 20_000;
 /// Each streamed message has a timer, and the timers of all users wait while the due ones are read.
@@ -134,7 +134,8 @@ impl Stream {
     }
 }
 
-/// Runs when a message's timer fires. An abandoned answer gives its item back, so that another copy of the agent takes it.
+/// Runs when a message's timer fires. An abandoned answer gives its item back, so that another copy of the agent takes
+/// it.
 pub(crate) fn check(context: &mut Context<'_, '_, '_>, id: Timestamp) -> Result<()> {
     let Some(block) = blocks::find_block(context.store, id)? else { return release_share(context.store, id) };
     let message = MessageToChange::read(context.store, block, id)?;
@@ -180,7 +181,7 @@ impl AddPiece {
         }
         let old = blocks::read_at(store, &stream.message.block, self.id)?.text;
         let kept = if old.as_str() == NO_TEXT_YET && !self.piece.text.is_empty() { "" } else { old.as_str() };
-        let text = Text::new(&[kept, &self.piece.text].concat()).ok().filter(|_| count < PIECES_MAX);
+        let text = if count < PIECES_MAX { Text::new(&[kept, &self.piece.text].concat()).ok() } else { None };
         Ok((stream, Some(text.ok_or(Refusal::Agent(AgentRefusal::StreamFull))?)))
     }
 }
@@ -287,7 +288,7 @@ impl Operation for FinishMessage {
         let mut stream = self.check(context.store, context.user)?;
         stream.set_content(context.store, &self.last.text, &self.last.extras)?;
         let ended = stream.end(context, StreamEnd::Finished)?;
-        // Most texts call nobody, and then need no record of their mentions.
+        // Most texts mention nobody, and then need no record of their mentions.
         if self.last.mentions != Mentions::default() {
             arrivals::edited(context, (&ended.block.channel, self.id), &self.last.mentions)?;
         }

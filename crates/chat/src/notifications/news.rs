@@ -26,7 +26,7 @@ const CONVERSATIONS_MAX: usize = 100;
 const ITEMS_MAX: usize = 2_000;
 /// A mail shows this many messages of a conversation, and a push one.
 const MAILED_MAX: usize = 5;
-/// With four bytes each, these characters still fit into a push.
+/// This many characters fit into a push, even at four bytes each.
 const EXCERPT_CHARS_MAX: usize = 400;
 /// Only the beginning of a text is parsed, because one read has up to 500 excerpts.
 const PARSED_BYTES_MAX: usize = 2 << 10;
@@ -77,8 +77,11 @@ pub struct ReadNews {
 
 fn name_of(store: &Overlay<'_>, reader: &UserName, user: &UserName) -> Result<String> {
     let is_known = Reader::user(reader).knows(store, user)?;
-    let name = accounts::find(store, user)?.and_then(|account| account.display_name).filter(|_| is_known);
-    Ok(name.map_or_else(|| user.to_string(), |name| name.to_string()))
+    let name = accounts::find(store, user)?.and_then(|account| account.display_name);
+    if is_known && let Some(name) = name {
+        return Ok(name.to_string());
+    }
+    Ok(user.to_string())
 }
 
 fn title(store: &Overlay<'_>, channel: &ChannelName, reader: &UserName) -> Result<String> {
@@ -87,9 +90,14 @@ fn title(store: &Overlay<'_>, channel: &ChannelName, reader: &UserName) -> Resul
         let others = members.iter().filter(|member| *member != reader).map(|member| name_of(store, reader, member));
         return Ok(others.collect::<Result<Vec<_>>>()?.join(", "));
     }
-    let title = conversations::details(store, channel)?.title.filter(|_| channel.is_private());
+    let title = conversations::details(store, channel)?.title;
     let name = conversations::attributes(store, channel)?.name.unwrap_or_else(|| channel.clone());
-    Ok(format!("#{}", title.as_ref().map_or(name.as_str(), |title| title.as_str())))
+    if channel.is_private()
+        && let Some(title) = title
+    {
+        return Ok(format!("#{}", title.as_str()));
+    }
+    Ok(format!("#{}", name.as_str()))
 }
 
 fn excerpt(store: &Overlay<'_>, reader: &UserName, item: &Item, arrived_at: Timestamp) -> Result<Excerpt> {

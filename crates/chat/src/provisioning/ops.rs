@@ -57,7 +57,9 @@ impl PersonChange {
             }
         };
         // SCIM asks for a refusal of a name or an id that is in use. A sync of LDAP lists known people again.
-        if let Some(person) = self.person().filter(|_| source == Source::Scim) {
+        if source == Source::Scim
+            && let Some(person) = self.person()
+        {
             let is_update = matches!(self, Self::Update { .. });
             for index in [login_key(source, &person.login), id_key(source, &person.id)] {
                 let is_free = store.read::<UserName>(&index)?.is_none_or(|owner| is_update && owner == user);

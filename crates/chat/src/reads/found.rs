@@ -412,7 +412,8 @@ impl Complete for Hits<Ranked> {
     fn complete(self, store: &Overlay<'_>) -> Result<Self::Answer> {
         let (ranks, messages): (Vec<_>, Vec<_>) = self.page.into_iter().unzip();
         let page = history::of_messages(store, messages, self.next.is_some())?;
-        let cut_at = ranks[..page.messages.len()].last().filter(|_| page.messages.len() < ranks.len());
+        let is_cut = page.messages.len() < ranks.len();
+        let cut_at = if is_cut { ranks[..page.messages.len()].last() } else { None };
         Ok(Hits { page, next: cut_at.copied().map(Resume::below).or(self.next) })
     }
 }

@@ -80,7 +80,7 @@ impl<'m> Matcher<'m> {
                 self.work += LOOKUP_WORK;
                 let name = accounts::find(self.store, &user)?.and_then(|account| account.display_name);
                 let is_known = name.is_some() && self.reader.knows(self.store, &user)?;
-                self.names.insert((*handle).to_owned(), name.filter(|_| is_known));
+                self.names.insert((*handle).to_owned(), if is_known { name } else { None });
             }
         }
         let name_of = |handle: &str| self.names.get(handle)?.as_ref().map(Label::as_str);

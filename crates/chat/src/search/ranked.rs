@@ -30,7 +30,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const HELD_MAX: usize = 100;
 /// An index that lacks more revisions is not used.
 const REVISIONS_MAX: usize = 5_000;
-/// If the store rejects some proposals, it gets up to this many more.
+/// If the store rejects some proposals, the index proposes up to this many more.
 const PROPOSALS_MAX: usize = 4_000;
 
 /// Where a page of hits begins. Clients keep it in cursors, so it may be old or forged.
@@ -117,7 +117,8 @@ impl<'b> Best<'b> {
         }
     }
 
-    /// Whether the page can end once all hits from this rank on are known. One more hit tells that another page follows.
+    /// Whether the page can end once all hits from this rank on are known. One more hit tells that another page
+    /// follows.
     fn is_enough(&self, settled: Rank) -> bool {
         settled <= self.floor || (self.hits.len() > self.limit && self.hits.range(settled..).count() > self.limit)
     }
@@ -134,7 +135,8 @@ impl<'b> Best<'b> {
         Ok(ranks)
     }
 
-    /// Offers the highest first. Returns the rank at which the page is full or its budget is spent, if that happens.
+    /// Offers the highest rank first. Returns the rank at which the page is full or its budget is spent, if that
+    /// happens.
     fn offer_all(&mut self, walk: &mut Walk<'_>, ranks: BTreeSet<Rank>) -> Result<Option<Rank>> {
         for rank in ranks.into_iter().rev() {
             self.offer(walk, rank.id, None)?;
@@ -224,7 +226,10 @@ impl<'b> Best<'b> {
         while page.len() < self.limit && has_settled(&self.hits) {
             page.extend(self.hits.pop_last());
         }
-        let before = page.last().filter(|_| has_settled(&self.hits)).map_or(settled, |(rank, _)| *rank);
+        let before = match page.last() {
+            Some((rank, _)) if has_settled(&self.hits) => *rank,
+            _ => settled,
+        };
         self.keep(HELD_MAX);
         let held = self.hits.keys().map(|rank| rank.id).collect();
         let next = match before > self.floor {

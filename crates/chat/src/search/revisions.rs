@@ -40,9 +40,10 @@ pub fn next(kv: &dyn ReadKv) -> Result<u64> {
 pub fn since(kv: &dyn ReadKv, mut from: u64, limit: usize) -> Result<Option<(BTreeSet<Revision>, u64)>> {
     let (next, mut all) = (next(kv)?, Vec::new());
     while from < next && all.len() < limit {
-        let Some(bytes) = kv.get(Table::Meta, &key(from))?.filter(|_| next - from <= RECORDS_MAX) else {
+        let Some(bytes) = kv.get(Table::Meta, &key(from))? else { return Ok(None) };
+        if next - from > RECORDS_MAX {
             return Ok(None);
-        };
+        }
         all.extend(decode::<Vec<Revision>>(NEXT, &bytes)?);
         from += 1;
     }

@@ -74,7 +74,8 @@ impl<'w> Walk<'w> {
         Ok(Self { store, channel, matcher, reader, channels: BTreeMap::new(), after: None, period })
     }
 
-    /// Passes the candidates with these ids to `is_enough`. If the scan ends early, returns the lowest id that it covers.
+    /// Passes the candidates with these ids to `is_enough`. If the scan ends early, returns the lowest id that it
+    /// covers.
     pub(super) fn run(
         &mut self,
         Period { mut before, after }: Period,
@@ -113,27 +114,29 @@ impl<'w> Walk<'w> {
         Ok(())
     }
 
-    /// Adds the messages of a step that a forwarded copy or the name of a file could make a hit. The blocks hold neither.
+    /// Adds the messages of a step that a forwarded copy or the name of a file could make a hit. The blocks hold
+    /// neither.
     /// Once its budget is spent, it adds every message with files, because the page can end at any candidate.
     fn scan_files(&mut self, before: Option<Timestamp>, step: &mut Step) -> Result<()> {
         let after = step.last.map_or(self.after, |last| last.0.checked_sub(1).map(Timestamp));
         let page = Page { limit: PAGE_MAX, before, after, ascending: false };
         let work_max = self.matcher.work + WORK_MAX;
-        let needs_files = self.matcher.needs_files();
-        for (channel, ids) in step.channels.iter().filter(|_| needs_files) {
-            self.matcher.work += LOOKUP_WORK;
-            let read = |key: &[u8], value: &[u8]| Ok((keys::id_of(key)?, decode::<Vec<Note>>(key, value)?));
-            let look_up = |id: &Timestamp| Ok((*id, notes::of(self.store, channel, *id)?));
-            let all = match ids.len() <= LOOKUPS_PER_SEEK {
-                true => ids.iter().filter(|id| Some(**id) > after).map(look_up).collect(),
-                false => scan::all(self.store.kv(), &keys::all_notes(channel, &page), read),
-            };
-            for (id, own) in all? {
-                let files = notes::files(&own);
-                let may_match =
-                    !files.is_empty() && (self.matcher.work >= work_max || self.matcher.may_match_by_name(files));
-                if may_match || own.contains(&Note::HasForward) {
-                    step.found.push(Candidate { id, channel: channel.clone(), is_match: false });
+        if self.matcher.needs_files() {
+            for (channel, ids) in &step.channels {
+                self.matcher.work += LOOKUP_WORK;
+                let read = |key: &[u8], value: &[u8]| Ok((keys::id_of(key)?, decode::<Vec<Note>>(key, value)?));
+                let look_up = |id: &Timestamp| Ok((*id, notes::of(self.store, channel, *id)?));
+                let all = match ids.len() <= LOOKUPS_PER_SEEK {
+                    true => ids.iter().filter(|id| Some(**id) > after).map(look_up).collect(),
+                    false => scan::all(self.store.kv(), &keys::all_notes(channel, &page), read),
+                };
+                for (id, own) in all? {
+                    let files = notes::files(&own);
+                    let may_match =
+                        !files.is_empty() && (self.matcher.work >= work_max || self.matcher.may_match_by_name(files));
+                    if may_match || own.contains(&Note::HasForward) {
+                        step.found.push(Candidate { id, channel: channel.clone(), is_match: false });
+                    }
                 }
             }
         }
@@ -240,7 +243,7 @@ pub(crate) fn find(
         Ok(found.len() > limit)
     })?;
     let has_more = stopped_at.is_some();
-    let stopped_at = stopped_at.filter(|_| found.len() <= limit);
+    let stopped_at = if found.len() > limit { None } else { stopped_at };
     found.truncate(limit);
     Ok(Selection { stopped_at, ..Selection::across_channels(found, has_more) })
 }

@@ -35,7 +35,7 @@ pub(super) fn follow(
     was_connected: bool,
 ) -> Result<()> {
     let known = attributes::of(context.store, user)?;
-    let mut offered = visitor.address.as_ref().filter(|_| visitor.is_verified);
+    let mut offered = if visitor.is_verified { visitor.address.as_ref() } else { None };
     let is_of_provider = match context.store.read::<Option<EmailAddress>>(&key("a", user.as_str()))? {
         Some(_) if visitor.address.is_none() => return Ok(()),
         Some(recorded) => is_same(recorded.as_ref(), known.email.as_ref()),
@@ -49,7 +49,9 @@ pub(super) fn follow(
         offered = known.email.as_ref();
     } else if is_of_provider {
         let owner = offered.map(|address| addresses::owner(context.store, address)).transpose()?.flatten();
-        offered = offered.filter(|_| owner.is_none());
+        if owner.is_some() {
+            offered = None;
+        }
         if !is_same(offered, known.email.as_ref()) {
             addresses::set(context, user, offered)?;
             audit::add(context, AccountChange::EmailChanged { user: user.clone() })?;

@@ -1,7 +1,7 @@
 //! Decides which account a person of the provider gets.
 //!
-//! The issuer and the subject identify a person. An address finds an account only at the first sign-in, because it can change
-//! its owner.
+//! The issuer and the subject identify a person. An address finds an account only at the first sign-in, because it can
+//! change its owner.
 
 use super::rules::{self, SignInRules};
 use super::{address, ensure, factor, key, record, remove_passkeys};
@@ -111,7 +111,8 @@ impl Visitor {
         if self.address.is_some() && !self.is_verified { SignInRefusal::Unverified } else { SignInRefusal::NotAllowed }
     }
 
-    /// The account of a voucher. One that people can get by themselves makes no new guest.
+    /// The account of a voucher. A voucher that people can get by themselves (a session or a reset link) admits no new
+    /// guest.
     fn vouched(&self, store: &Overlay<'_>, rules: &SignInRules, voucher: &TokenHash) -> Result<UserName, Failure> {
         let token =
             accounts::token(store, voucher)?.filter(|token| matches!(token.kind, TokenKind::Link | TokenKind::Browser));
@@ -169,7 +170,7 @@ impl Visitor {
                 ensure(accounts::find_active(store, &invitee)?.is_some(), SignInRefusal::Removed)?;
                 ensure(is_connected(store, rules, &invitee)?, SignInRefusal::Invited)?;
             }
-            // Users can ask for any address, so theirs counts only together with the handle.
+            // Users can ask for any address, so an unconfirmed address counts only together with the handle.
             let named = attributes::of(store, &self.handle)?.new_email;
             ensure(
                 !named.is_some_and(|named| named.as_str().eq_ignore_ascii_case(address.as_str())),
@@ -191,7 +192,7 @@ impl Visitor {
         if voucher.is_some_and(|token| token.kind == TokenKind::Link) {
             let mut account = accounts::require_known(store, user)?;
             account.password = None;
-            store.delete(key("f", user.as_str())); // A factor guards only the password.
+            store.delete(key("f", user.as_str())); // A second factor guards only the password.
             remove_passkeys(store, user)?;
             accounts::put(store, user, &account);
             accounts::revoke_all(store, user, TokenKind::is_of_session)?;
@@ -204,7 +205,8 @@ impl Visitor {
         let found = accounts::find(context.store, user)?;
         let mut account = found.clone().unwrap_or_else(|| Record::new(context.at, false));
         account.display_name = account.display_name.or_else(|| self.name.clone());
-        // The first use of the session sets it. A person whom a group makes a guest before that has seen no join link.
+        // The first use of the session sets `seen_at`. A person whom a group makes a guest before that has seen no join
+        // link.
         if !context.has(Feature::People) {
             account.seen_at = Some(context.wall);
         }
@@ -214,7 +216,8 @@ impl Visitor {
             team::welcome(context, user)?;
         }
         context.emit(Change::UserChanged { user: user.clone() });
-        if let Some(address) = self.address.as_ref().filter(|_| self.is_verified)
+        if self.is_verified
+            && let Some(address) = &self.address
             && attributes::of(context.store, user)?.email.is_none()
             && addresses::owner(context.store, address)?.is_none()
         {
@@ -260,7 +263,9 @@ impl SignOn {
     pub(crate) fn check_account(&self, store: &Overlay<'_>) -> Result<(), Failure> {
         let visitor = &self.visitor;
         let connected = visitor.account(store)?;
-        if let Some(user) = connected.as_ref().filter(|_| visitor.voucher.is_some()) {
+        if visitor.voucher.is_some()
+            && let Some(user) = &connected
+        {
             let is_outside = visitor.is_outside(&rules::stored(store)?);
             ensure(!is_outside || reach::is_guest(store, user)? || is_exempt(store, user)?, SignInRefusal::NoGuest)?;
         }

@@ -9,7 +9,8 @@
 //! - A segment holds one range of ids for all channels. New blocks sort after all older segments, however many channels
 //!   exist. So the engine, an LSM tree, never merges them with older segments during compaction.
 //!
-//! `messages/history.rs` selects the messages of a page. Stars are stored separately, because texts are long and rarely change.
+//! `messages/history.rs` selects the messages of a page. Stars are stored separately, because texts are long and rarely
+//! change.
 
 use crate::table::hints::Hints;
 use crate::table::keys;
@@ -179,7 +180,9 @@ pub(crate) fn old_blocks(
     let mut blocks = Vec::new();
     let mut scanned = 0;
     let mut segments = keys::segments(channel, Timestamp(u64::MAX));
-    while let Some(segment) = first_segment(kv, &segments, Direction::Reverse)?.filter(|_| scanned < messages_max) {
+    while let Some(segment) = first_segment(kv, &segments, Direction::Reverse)?
+        && scanned < messages_max
+    {
         let range = keys::blocks(segment, channel, Timestamp(u64::MAX));
         kv.scan(Table::Store, &range, Direction::Reverse, &mut |key, value| {
             let ids = records(key, value).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>>>()?;
@@ -301,7 +304,7 @@ fn find_in_index(age: u64, index: &[u8]) -> postcard::Result<Option<(Timestamp, 
                 oldest = oldest.or(Some(found));
                 is_here |= found == age;
             }
-            if let Some(oldest) = oldest.filter(|_| is_here) {
+            if is_here && let Some(oldest) = oldest {
                 return Ok(Some((segment, name, oldest)));
             }
         }
@@ -435,7 +438,9 @@ type Visitor<'a> = &'a mut dyn FnMut(Record<'_>, &[u8]) -> ControlFlow<()>;
 /// Visits a channel's messages within the page's bounds and in its order, until the visitor breaks.
 pub(crate) fn walk(kv: &dyn ReadKv, channel: &ChannelName, page: &Page, visit: Visitor<'_>) -> Result<()> {
     let mut segments = keys::segments(channel, newest_of(page));
-    if let Some(after) = page.after.filter(|_| page.ascending) {
+    if page.ascending
+        && let Some(after) = page.after
+    {
         segments.to = after_first(kv, &keys::segments(channel, after))?.or(segments.to);
     }
     while let Some(segment) = first_segment(kv, &segments, keys::direction(page))? {
@@ -463,7 +468,9 @@ fn walk_segment(
     let is_late = |id| page.before.is_some_and(|before| id >= before);
     // The first and the last block may reach beyond the bounds of the page.
     let mut blocks = keys::blocks(segment, channel, newest_of(page));
-    if let Some(after) = page.after.filter(|_| page.ascending) {
+    if page.ascending
+        && let Some(after) = page.after
+    {
         blocks.to = after_first(kv, &keys::blocks(segment, channel, after))?.or(blocks.to);
     }
     let mut flow = ControlFlow::Continue(());

@@ -154,7 +154,7 @@ impl<'a> Overlay<'a> {
 
     /// `None` once there are changes, because the memo does not know them.
     pub(crate) fn memo(&self) -> Option<&'a Memo> {
-        self.kv.memo().filter(|_| self.writes.is_empty())
+        if self.writes.is_empty() { self.kv.memo() } else { None }
     }
 
     pub fn into_batch(self) -> WriteBatch {

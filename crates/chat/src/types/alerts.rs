@@ -166,7 +166,7 @@ tagged! {
     Turn(turn: u32),
     /// From 0.
     Round(round: u8),
-    /// The number of steps stands for the end of the round.
+    /// A value equal to the number of steps means the end of the round.
     NextStep(next_step: u8),
     /// The time of its next step, or of the policy's end.
     DueAt(due_at: Option<Timestamp>) = None,
@@ -175,7 +175,7 @@ tagged! {
     IsUnanswered(is_unanswered: bool) = false,
     /// The timestamp of the last operation that changed it.
     ChangedAt(changed_at: Timestamp),
-    /// The highest of its firing members. `None` if no sender has rated it.
+    /// The highest severity among the firing members. `None` if no sender has rated it.
     Severity(severity: Option<Severity>) = None,
     /// It rings nobody, because its source rings only for high severities.
     IsLow(is_low: bool) = false,
@@ -242,7 +242,7 @@ impl Alert {
     /// The people of the next step. `None` if the policy ends next.
     pub fn next_target(&self) -> Option<&StepTarget> {
         let goes_on = self.policy.until_answered || self.round < self.policy.repeats;
-        let of_next_round = self.policy.steps.first().filter(|_| goes_on);
+        let of_next_round = if goes_on { self.policy.steps.first() } else { None };
         self.policy.steps.get(usize::from(self.next_step)).or(of_next_round).map(|step| &step.target)
     }
 
@@ -290,7 +290,7 @@ pub enum Happening {
         round: u8,
         step: u8,
         target: StepTarget,
-        /// Each person, with the ways of their devices.
+        /// Each person, with the delivery methods of their devices.
         rung: Vec<(UserName, Vec<RingWay>)>,
         /// None of them has a device that counts, so the round's next step did not wait.
         is_skipped: bool,

@@ -26,7 +26,8 @@ impl Timestamp {
         let wrong = || format!("{text:?} is no message id: expected ten digits, a point and six digits");
         let (seconds, micros) = text.split_once('.').ok_or_else(wrong)?;
         let digits = |part: &str, count: usize| {
-            part.parse::<u64>().ok().filter(|_| part.len() == count && part.bytes().all(|b| b.is_ascii_digit()))
+            let is_well_formed = part.len() == count && part.bytes().all(|b| b.is_ascii_digit());
+            if is_well_formed { part.parse::<u64>().ok() } else { None }
         };
         let first =
             seconds.chars().next().filter(|first| !first.is_ascii_uppercase()).and_then(|first| first.to_digit(36));

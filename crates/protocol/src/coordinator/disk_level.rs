@@ -1,7 +1,7 @@
 //! Tells the primary of a disk that fills up.
 //!
-//! A secondary repeats its report once an interval, and the primary forgets a report after the heartbeat timeout. So a lost
-//! message or a new primary needs no rule, and a disk with enough room costs no message.
+//! A secondary repeats its report once an interval, and the primary forgets a report after the heartbeat timeout. So a
+//! lost message or a new primary needs no rule, and a disk with enough free space costs no message.
 
 use super::Coordinator;
 use crate::disk_level::DiskLevel;
@@ -30,7 +30,10 @@ impl Coordinator {
         let disk_level = self.disk_levels.own;
         self.disk_levels.report_at =
             (disk_level != DiskLevel::Enough).then(|| now.elapsed.plus(self.timing.heartbeat_interval_ms));
-        let Some(view) = self.view.as_ref().filter(|_| Feature::FullDisks.is_in(self.upgrade.version)) else { return };
+        if !Feature::FullDisks.is_in(self.upgrade.version) {
+            return;
+        }
+        let Some(view) = &self.view else { return };
         if let Some(primary) = view.primary_peer().filter(|primary| *primary != self.me && view.lists_replica(&self.me))
         {
             out.send(&primary.address, PeerMessage::RoomIs { disk_level });
@@ -43,7 +46,7 @@ impl Coordinator {
         }
     }
 
-    /// The room of the view's replicas together.
+    /// The combined disk level of the view's replicas.
     pub(super) fn disk_level(&self, now: Now) -> DiskLevel {
         let is_recent = |(_, at): &&(DiskLevel, Millis)| now.elapsed.since(*at) < self.timing.heartbeat_timeout_ms;
         let disk_level_of = |id: &NodeId| match self.disk_levels.reported.get(id).filter(is_recent) {

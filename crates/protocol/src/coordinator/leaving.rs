@@ -139,8 +139,9 @@ impl Coordinator {
     /// read.
     fn on_remove(&mut self, now: Now, request: RequestId, voter: Voter, out: &mut Effects) {
         let leads = matches!(self.phase, Phase::Serving | Phase::Recovering);
-        let Some(view) = self.view.clone().filter(|_| leads) else {
-            return out.answer(request, Answer::Failed(self.not_primary()));
+        let view = match &self.view {
+            Some(view) if leads => view.clone(),
+            _ => return out.answer(request, Answer::Failed(self.not_primary())),
         };
         if self.leaving.waiting.len() >= WAITING_MAX {
             return out.answer(request, Answer::Failed(OperationError::Overloaded));
@@ -225,30 +226,40 @@ impl Coordinator {
     /// Requests a view without the leaving voters, as far as `copies_min` replicas remain. This node leaves last.
     pub(super) fn evict_leavers(&mut self, now: Now, out: &mut Effects) {
         let hands_over = matches!(self.phase, Phase::HandingOver { .. });
-        self.leaving.retry_at = Some(now.elapsed.plus(self.timing.election_retry_ms)).filter(|_| hands_over);
-        let Some(view) = self.view.clone().filter(|_| self.phase == Phase::Serving) else { return };
+        self.leaving.retry_at = if hands_over { Some(now.elapsed.plus(self.timing.election_retry_ms)) } else { None };
+        if self.phase != Phase::Serving {
+            return;
+        }
+
+        let Some(view) = self.view.clone() else { return };
         let mut spare = view.replicas.len().saturating_sub(self.copies_min());
         let mut reasons = Vec::new();
         for peer in view.others(&self.me.voter) {
             let is_replica = peer.voter.node().is_some();
-            let Some(why) = self.leave_reason(&peer).filter(|_| !is_replica || spare > 0) else { continue };
+            let Some(why) = self.leave_reason(&peer) else { continue };
+            if is_replica && spare == 0 {
+                continue;
+            }
             spare -= usize::from(is_replica);
             reasons.push(Reason::Left { voter: peer.voter, why });
         }
-        let own = self.leave_reason(&self.me).filter(|_| spare > 0);
+        let own = if spare > 0 { self.leave_reason(&self.me) } else { None };
         if reasons.is_empty() && own.is_none() {
             return;
         }
         self.leaving.retry_at = Some(now.elapsed.plus(self.timing.election_retry_ms));
-        match own.filter(|_| reasons.is_empty()) {
-            Some(why) => self.hand_over(now, None, Some(why), out),
-            None => self.ask_next_view(now, reasons, out),
+        match own {
+            Some(why) if reasons.is_empty() => self.hand_over(now, None, Some(why), out),
+            _ => self.ask_next_view(now, reasons, out),
         }
     }
 
     /// finishes the entries in flight, then requests the next view. `None` picks the highest other replica.
     pub(super) fn hand_over(&mut self, now: Now, to: Option<NodeId>, leaves: Option<Leave>, out: &mut Effects) {
-        let Some(view) = self.view.clone().filter(|_| self.phase == Phase::Serving) else { return };
+        if self.phase != Phase::Serving {
+            return;
+        }
+        let Some(view) = self.view.clone() else { return };
         let others = || view.replicas.keys().copied().filter(|id| Voter::Replica(*id) != self.me.voter);
         let wanted = to.map_or_else(|| others().max(), |to| others().find(|id| *id == to));
         let Some(target) = wanted else { return };
@@ -262,8 +273,9 @@ impl Coordinator {
     /// This process was asked to stop.
     pub(super) fn on_stop(&mut self, now: Now, out: &mut Effects) {
         let is_secondary = |view: &&View| view.lists_replica(&self.me) && !view.is_primary(&self.me);
-        let view = self.view.as_deref().filter(is_secondary).filter(|_| Feature::Delays.is_in(self.upgrade.version));
-        if let Some(primary) = view.and_then(View::primary_peer) {
+        if Feature::Delays.is_in(self.upgrade.version)
+            && let Some(primary) = self.view.as_deref().filter(is_secondary).and_then(View::primary_peer)
+        {
             out.send(&primary.address, PeerMessage::Stopping { view: self.view_number() });
         }
         self.hand_over(now, None, Some(Leave::Stops), out)

@@ -891,8 +891,10 @@ fn r8_the_timeout_counts_from_the_last_progress_of_a_replica() {
         let _ = primary.submit(1, post("a"));
         let _ = primary.vote(3, None);
         let is_offline = |ms: &u64| {
-            for id in readers.iter().filter(|_| *ms <= 20_000) {
-                let _ = primary.machine.step(at(10 + ms), Input::Progress { address: node(*id).address });
+            if *ms <= 20_000 {
+                for id in readers {
+                    let _ = primary.machine.step(at(10 + ms), Input::Progress { address: node(*id).address });
+                }
             }
             notes(&primary.machine.tick(at(10 + ms))).iter().any(|note| matches!(note, Note::ChangeView { .. }))
         };

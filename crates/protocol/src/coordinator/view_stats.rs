@@ -89,7 +89,7 @@ impl UnloggedStats {
         let unserved = self.decision.as_ref().filter(|(of, ..)| *of == was && outage.is_awaiting_service);
         outage.began_by(unserved.map(|(.., at)| OutageStart::At(*at)));
         // Otherwise another primary serves next, or may have served in between.
-        let start = outage.start.filter(|_| names_me && next == was.next());
+        let start = if names_me && next == was.next() { outage.start } else { None };
         self.outage = Outage { start, suspicion: None, is_awaiting_service: names_me };
     }
 
@@ -130,7 +130,7 @@ impl UnloggedStats {
 
     /// Drops the statistics, because this node does not continue as primary.
     pub fn forget(&mut self) {
-        // These two may belong to the next view.
+        // The decision and the outage may belong to the next view.
         let decision = self.decision.take();
         let outage = std::mem::take(&mut self.outage);
         *self = Self { decision, outage, ..Self::default() };

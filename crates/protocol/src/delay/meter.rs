@@ -1,7 +1,8 @@
 //! Collects the evidence on slow nodes: pings, flushes, late timers, and the waits of writes.
 //!
 //! The primary pings the other data nodes once an interval. After a delay it watches *closely*: it pings many times an
-//! interval, and the secondaries ping each other and the learners. A close watch waits for each answer before the next ping.
+//! interval, and the secondaries ping each other and the learners. A close watch waits for each answer before the next
+//! ping.
 //! Otherwise that ping would let TCP repair a lost packet early, which a write cannot count on.
 //!
 //! Not here: the conclusions (`verdict.rs`).
@@ -31,7 +32,8 @@ pub struct Meter {
     pub(super) version: u16,
     pub(super) view: Option<Arc<View>>,
     leading: bool,
-    /// On the primary: the replicas, itself included, and the learners. On a secondary: the other secondaries, and the learners.
+    /// On the primary: the replicas, itself included, and the learners. On a secondary: the other secondaries, and the
+    /// learners.
     pub(super) nodes: BTreeMap<NodeId, Measure>,
     own: OwnDelays,
     stepped_at: Millis,
@@ -72,8 +74,8 @@ impl Meter {
         self.version = version;
     }
 
-    /// The measures survive a view change that keeps the primary. A node that leaves starts afresh. When one enters, all
-    /// accounts do, because accounts of different ages cannot be compared.
+    /// The measures survive a view change that keeps the primary. A node that leaves loses its accounts. When a node
+    /// enters, all accounts are reset, because accounts of different ages cannot be compared.
     pub fn on_view(&mut self, now: Now, view: &Arc<View>) {
         let mut known = std::mem::take(&mut self.nodes);
         if self.view.as_ref().is_some_and(|last| view.replica_peers().any(|peer| !last.lists(&peer))) {
@@ -88,7 +90,8 @@ impl Meter {
         let is_secondary = !self.leading && view.lists_replica(&self.me);
         let is_measured = |peer: &Peer| self.leading || (is_secondary && *peer != self.me && !view.is_primary(peer));
         let replicas = view.replica_peers().filter(is_measured).map(|peer| (peer, None));
-        let learners = view.learners().filter(|_| self.leading || is_secondary);
+        let learners = if self.leading || is_secondary { Some(view.learners()) } else { None };
+        let learners = learners.into_iter().flatten();
         for (peer, period_ms) in replicas.chain(learners.map(|it| (it.peer(), Some(it.period_ms(&self.timing))))) {
             let Some(id) = peer.voter.node() else { continue };
             let kept = known.remove(&id).filter(|measure| measure.peer == peer);
@@ -132,7 +135,10 @@ impl Meter {
     pub fn on_waited(&mut self, now: Now, view: ViewNumber, wait: Wait, out: &mut Effects) {
         self.fade(now);
         let is_current = self.leading && self.view.as_ref().is_some_and(|known| known.number == view);
-        let Some(measure) = self.nodes.get_mut(&wait.node).filter(|_| is_current) else { return };
+        if !is_current {
+            return;
+        }
+        let Some(measure) = self.nodes.get_mut(&wait.node) else { return };
         if measure.add_wait(Kind::Writes, wait.from, wait.until, &self.timing) {
             self.watch_closely(now);
             self.judge_wait(now, wait, out);
@@ -147,8 +153,11 @@ impl Meter {
         let answers = |measure: &&Measure| {
             measure.answered.is_some_and(|(sent_at, _)| now.elapsed.since(sent_at) < self.timing.heartbeat_timeout_ms)
         };
-        let best_link_ms = self.nodes.values().filter(answers).map(|measure| measure.ms(Kind::Link)).min();
-        let best_link_ms = best_link_ms.filter(|_| self.close.as_ref().is_some_and(has_watched));
+        let best_link_ms = if self.close.as_ref().is_some_and(has_watched) {
+            self.nodes.values().filter(answers).map(|measure| measure.ms(Kind::Link)).min()
+        } else {
+            None
+        };
         out.send(&from.address, PeerMessage::Pong { sent_at, own: self.own, best_link_ms });
         if self.view.as_ref().is_some_and(|view| view.is_primary(from)) {
             self.test_disk(now, out);
@@ -219,8 +228,11 @@ impl Meter {
     }
 
     pub fn deadline(&self) -> Option<Millis> {
+        if !Feature::Delays.is_in(self.version) {
+            return None;
+        }
         let pings = self.nodes.values().filter_map(|measure| self.ping_at(measure));
-        pings.chain(self.judges().then_some(self.judge_at)).min().filter(|_| Feature::Delays.is_in(self.version))
+        pings.chain(self.judges().then_some(self.judge_at)).min()
     }
 
     pub fn on_deadline(&mut self, now: Now, out: &mut Effects) {
@@ -231,7 +243,8 @@ impl Meter {
         if self.judges() && self.judge_at <= now.elapsed {
             self.judge_at = now.elapsed.plus(self.timing.heartbeat_interval_ms);
             self.judge(now, out);
-            // After the verdict, so that the next one also has the secondaries' reports. They may have been just as slow.
+            // After the verdict, so that the next one also has the secondaries' reports. They may have been just as
+            // slow.
             let own = self.me.voter.node().and_then(|id| self.nodes.get_mut(&id));
             if own.is_some_and(|measure| measure.add_report(now.elapsed, self.own)) {
                 self.watch_closely(now);
@@ -263,6 +276,6 @@ impl Meter {
                 probation_ms: period_ms.map(|period_ms| (period_ms, period_ms.saturating_sub(clean_ms))),
             }
         };
-        self.nodes.iter().filter(|_| self.leading).map(report).collect()
+        if self.leading { self.nodes.iter().map(report).collect() } else { Vec::new() }
     }
 }

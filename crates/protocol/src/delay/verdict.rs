@@ -31,7 +31,8 @@ impl Meter {
             && self.replicas().filter(is_better).count() >= COPIES_MIN
     }
 
-    /// Whether the primary's link is the suspect: its links to all secondaries, and to two data nodes or more, are late.
+    /// Whether the primary's link is the suspect: its links to all secondaries, and to two data nodes or more, are
+    /// late.
     fn is_own_link_suspect(&self, now: Now) -> bool {
         let is_late = |measure: &&Measure| measure.is_over_budget(Kind::Link, now.elapsed, &self.timing);
         self.secondaries().all(|secondary| is_late(&secondary)) && self.nodes.values().filter(is_late).count() >= 2
@@ -52,7 +53,9 @@ impl Meter {
             stands_out.then_some((self.me.voter.node()?, Some(Part::Link), ms))
         };
         let verdict = self.replicas().find_map(stands_out).or_else(own_link);
-        if let Some((node, part, ms)) = verdict.filter(|_| self.next_verdict_at <= now.elapsed) {
+        if let Some((node, part, ms)) = verdict
+            && self.next_verdict_at <= now.elapsed
+        {
             self.next_verdict_at = now.elapsed.plus(self.timing.slow_replica_window_ms);
             self.set_aside(now, node, part, ms, out);
         }
@@ -77,8 +80,8 @@ impl Meter {
 
     fn set_aside(&mut self, now: Now, node: NodeId, part: Option<Part>, ms: u64, out: &mut Effects) {
         let Some(view) = &self.view else { return };
-        // A primary that the floor of copies keeps still hands over, because no learner can join over its bad link. A
-        // replica on probation has just done that, and must not get the role back.
+        // A slow primary hands over even at the floor of copies, because no learner can join over its bad link. A
+        // replica on probation has just handed over, and must not get the role back.
         let can_hand_over = self.me.voter.node() == Some(node) && !view.has_replica_on_probation();
         if view.replicas.len() <= self.copies_floor && !can_hand_over {
             return;

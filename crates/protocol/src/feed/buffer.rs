@@ -82,7 +82,7 @@ impl<T> Buffer<T> {
 
     /// The position for the next request to a data node. `None` asks for the position of its last applied entry.
     pub fn next_request(&self) -> Option<Position> {
-        self.through().filter(|_| !self.is_lost)
+        if self.is_lost { None } else { self.through() }
     }
 
     /// Handles the answer of a data node. `form` converts an event to its buffered form, and returns its size in bytes.

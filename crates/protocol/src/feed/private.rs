@@ -57,7 +57,11 @@ impl Memberships {
             return false;
         }
         let channel = change.channel();
-        let Some(user) = self.user.as_ref().filter(|_| !self.is_open(channel)) else { return self.is_open(channel) };
+        if self.is_open(channel) {
+            return true;
+        }
+
+        let Some(user) = &self.user else { return false };
         let (is_added, is_removed) = match change {
             Change::ConversationOpened { members, .. } => (members.contains(user), false),
             Change::MemberAdded { member, .. } => (member == user, false),

@@ -111,5 +111,5 @@ fn read_events<K: ReadKv>(
         bytes += next.bytes();
         events.push(next);
     }
-    Ok((events, last_passed.filter(|_| !is_all)))
+    Ok((events, if is_all { None } else { last_passed }))
 }

@@ -32,9 +32,11 @@ impl Replica {
 
     /// R-13, phase 1. The promise is durable before it is sent.
     pub(super) fn on_promise(&mut self, from: &Peer, view: ViewNumber, ballot: Ballot, out: &mut Effects) {
-        let Some(known) = self.view_if_voter(from, view).filter(|_| from.voter.node() == Some(ballot.node)) else {
+        let Some(known) = self.view_if_voter(from, view) else { return };
+        if from.voter.node() != Some(ballot.node) {
             return;
-        };
+        }
+
         let answer = |answer| PeerMessage::Promised { view, ballot, answer };
         if let Some(higher) = self.promised.filter(|promised| *promised > ballot) {
             return self.reply_when_durable(&known, from, answer(BallotAnswer::Outbid(higher)), out);

@@ -1,5 +1,5 @@
-//! The work that a data node owes beside its log: files that it lacks, and a request to erase. A node with
-//! a backlog does not finish its join.
+//! The work that a data node owes beside its log: files that it lacks, and a request to erase. A node
+//! with a backlog does not finish its join.
 //!
 //! Not here: fetching and erasing, which need I/O. Their callers report the results.
 
@@ -28,7 +28,7 @@ pub(super) struct Backlog {
     lost: BTreeSet<FileId>,
     erase_request: Timestamp,
     erased: Timestamp,
-    /// The last request at which the node has failed. It no longer holds up a join, because a copy matters more.
+    /// The last request to erase that failed here. It no longer holds up a join, because another replica matters more.
     erase_failed: Timestamp,
     /// The snapshot that is being installed is the first data of this directory, so there is nothing to erase.
     is_first_snapshot: bool,
@@ -129,9 +129,9 @@ impl<K: Kv> Storage<K> {
 
     /// Compares one file of the store with the disk, after either has changed.
     pub fn check_file(&mut self, id: FileId) -> Result<(), TableError> {
-        let manifest = stored::manifest(&self.kv, id)?.filter(|_| !self.installing);
+        let manifest = stored::manifest(&self.kv, id)?;
         let Backlog { lacking, lost, .. } = &mut self.backlog;
-        if manifest.is_none_or(|manifest| self.kv.has_copy(&manifest.name())) {
+        if self.installing || manifest.is_none_or(|manifest| self.kv.has_copy(&manifest.name())) {
             lacking.remove(&id);
             lost.remove(&id);
         } else if !lost.contains(&id) {

@@ -177,7 +177,9 @@ impl LogTable {
 
     /// The hash of an entry in the log, or of the entry directly before the first one. Otherwise `None`.
     pub(super) fn hash_at<K: Kv>(&self, kv: &K, index: Index) -> Result<Option<Hash>, TableError> {
-        if let Some(hash) = self.end_hash.filter(|_| index == self.end) {
+        if index == self.end
+            && let Some(hash) = self.end_hash
+        {
             return Ok(Some(hash));
         }
         match self.read(kv, index)? {

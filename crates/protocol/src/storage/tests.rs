@@ -364,7 +364,10 @@ fn live(disk: &SimDisk, history: &History, steps: usize, is_killed_in_step: bool
         storage.perform(requests.clone()).expect("performs");
         told.hear(requests);
     }
-    let Some(requests) = scenario.get(steps).filter(|_| is_killed_in_step) else { return vec![told] };
+    if !is_killed_in_step {
+        return vec![told];
+    }
+    let Some(requests) = scenario.get(steps) else { return vec![told] };
     disk.fail_next(DiskFault::Flush);
     let flushes = !matches!(requests[..], [StorageRequest::Apply { .. }]);
     assert_eq!(storage.perform(requests.clone()).is_err(), flushes);

@@ -239,7 +239,9 @@ impl Joiner {
             self.stay_out(out);
         } else if !self.session().is_some_and(|session| view.is_primary(&session.source)) {
             // a session survives only a view change that keeps its source as primary.
-            if let Some(joined_at) = self.joined_at.take().filter(|_| view.record_of(&self.setup.me).is_none()) {
+            if let Some(joined_at) = self.joined_at.take()
+                && view.record_of(&self.setup.me).is_none()
+            {
                 self.backoff_until = now.elapsed.plus(self.backoff_ms(now.elapsed.since(joined_at)));
             }
             let reason = format!("not listed in view {}", view.number);

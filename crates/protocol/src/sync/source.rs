@@ -10,8 +10,8 @@
 //!
 //! Keeping the pause in writes short:
 //! - The source requests the lock only if at most one round is left, and the joiner made its previous round durable
-//!   within the largest allowance and the limit. A slow joiner also qualifies if it lacks no entry. In a view with one
-//!   replica, it qualifies after more than `sync_rounds_max` slow rounds.
+//!   within the largest allowance and the limit. A slow joiner also qualifies if it lacks no entry. In a view
+//!   with one replica, it qualifies after more than `sync_rounds_max` slow rounds.
 //! - It waits at most `lock_timeout_ms` for the lock, and releases it if `EndSync` is late. In both cases it retries
 //!   later.
 //! - If rounds bring the joiner no nearer, the primary pauses between batches. The pauses end after more than
@@ -400,7 +400,10 @@ impl Source {
 
     /// Releases the lock for now, unless the campaign relies on it.
     fn unlock(&mut self, now: Now, out: &mut Effects) {
-        let Some(session) = self.session.as_mut().filter(|_| self.adding.is_none()) else { return };
+        if self.adding.is_some() {
+            return;
+        }
+        let Some(session) = &mut self.session else { return };
         if !session.is_unlocked() {
             session.lock = Lock::Free { retry_at: now.elapsed.plus(self.setup.timing.lock_timeout_ms) };
             out.tell(Note::Release { owner: session.owner() });
@@ -439,7 +442,10 @@ impl Source {
     }
 
     fn unlock_at(&self) -> Option<Millis> {
-        match self.session.as_ref().filter(|_| self.adding.is_none())?.lock {
+        if self.adding.is_some() {
+            return None;
+        }
+        match self.session.as_ref()?.lock {
             Lock::Free { .. } => None,
             Lock::Waiting { until } | Lock::Held { until, .. } => Some(until),
         }
@@ -458,7 +464,9 @@ impl Source {
         if is_due(self.unlock_at()) {
             // Writes have waited long enough. Send an ordinary round, and retry the lock later.
             self.unlock(now, out);
-            if let Some(session) = self.session.as_mut().filter(|_| self.serving.is_some()) {
+            if self.serving.is_some()
+                && let Some(session) = &mut self.session
+            {
                 session.ask(Fetch::Entries(session.after), self.setup.limits.chunk_bytes, out);
             }
         }

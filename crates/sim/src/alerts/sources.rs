@@ -141,8 +141,8 @@ impl Source {
         let now = report.duty.now;
         let mut live = Vec::new();
         for listed in &roster.firing {
-            let end =
-                self.ends.get(&(report.key.clone(), listed.fingerprint)).filter(|_| !roll.fires(listed.fingerprint));
+            let is_firing = roll.fires(listed.fingerprint);
+            let end = if is_firing { None } else { self.ends.get(&(report.key.clone(), listed.fingerprint)) };
             let member = GroupMember { ends_at: end.and_then(|end| end.end), ..listed.clone() };
             let is_same = |one: &Waiting| one.key == report.key && one.member.fingerprint == listed.fingerprint;
             let is_doubtful = end.is_some_and(|end| {

@@ -156,7 +156,7 @@ impl Alerts {
         incident.place = 0;
         incident.is_low = source.is_some_and(|source| source.is_low(incident.severity));
 
-        let pause = source.and_then(|source| source.pause_at(duty.now)).filter(|_| !incident.is_low);
+        let pause = if incident.is_low { None } else { source.and_then(|source| source.pause_at(duty.now)) };
         if incident.is_low || pause.is_some() {
             self.corners.insert(Corner::Quiet);
             self.stop(id);
@@ -165,7 +165,7 @@ impl Alerts {
         }
 
         self.advance(id, Cause::AtOnce, duty)?;
-        if let Some((AlertActor::Person(owner, _), _)) = owner.filter(|_| rings_owner) {
+        if rings_owner && let Some((AlertActor::Person(owner, _), _)) = owner {
             self.ring(id, BTreeSet::from([owner]))?;
         }
         Some(())
@@ -206,7 +206,7 @@ impl Alerts {
         let gap_us = incident.gap_us();
         let late_us = if let Cause::Timer(due_at) = cause { duty.now.0 - due_at.0 } else { 0 };
         incident.due_at = Some(Timestamp(duty.now.0 + gap_us - late_us.min(gap_us / 2)));
-        incident.awaited = awaited.filter(|_| incident.next_step() > 0);
+        incident.awaited = if awaited.is_some() && incident.next_step() > 0 { awaited } else { None };
         Some(())
     }
 

@@ -5,8 +5,8 @@ use crate::plan::SECOND;
 use lockstep_chat::{
     ActOnAlert, Alert, AlertAct, AlertCard, AlertId, AlertList, AlertSignal, AlertTask, AlertTimer, AlertsAnswer,
     AnswerKind, DueTimer, Duty, GroupMember, INSTANCES_MAX, JobName, NewPage, OnCallTeam, OperationKind as Kind,
-    ReadAlertTimers, ReadAlerts, ReadRings, ReportAlertFrom, RingDelivery, RingWay, Roster, Settled, Severity,
-    SourceFormat, SourceId, SourceReport, TeamId, Tested, Timestamp, mentioned,
+    ReadAlertTimers, ReadAlerts, ReadRings, ReportAlertFrom, RingDelivery, RingDeviceId, RingWay, Roster, Settled,
+    Severity, SourceFormat, SourceId, SourceReport, TeamId, Tested, Timestamp, UserName, mentioned,
 };
 
 impl Dice<'_> {
@@ -53,7 +53,7 @@ impl Dice<'_> {
         let severities = roster.firing.iter().map(|member| member.severity);
         let severity =
             severities.max_by_key(|severity| severity.unwrap_or_default()).unwrap_or_else(|| self.severity());
-        roster.severity = self.or_odd(severity.filter(|_| fires), &[Some(Severity::Info)]);
+        roster.severity = self.or_odd(if fires { severity } else { None }, &[Some(Severity::Info)]);
         roster.count = self.u32(roster.firing.len() as u32);
         roster.is_cut = self.or_odd(!fires && !self.mostly(), &[true]);
 
@@ -77,8 +77,14 @@ impl Dice<'_> {
             kind: self.pick(&[AnswerKind::Acknowledge, AnswerKind::Resolve, snooze, snooze]),
             seen: self.bool().then(|| self.or_odd_time(self.pick(&[alert.id.0, alert.changed_at]))),
             way: RingWay::Page,
-            device: self.ring_device(&user).filter(|_| self.bool()),
+            device: self.ring_device_or_none(&user),
         })
+    }
+
+    /// Draws one of the user's devices in half of the cases.
+    fn ring_device_or_none(&self, user: &UserName) -> Option<RingDeviceId> {
+        let device = self.ring_device(user)?;
+        if self.bool() { Some(device) } else { None }
     }
 
     pub(super) fn ring_delivery(&self) -> RingDelivery {
@@ -98,7 +104,7 @@ impl Dice<'_> {
         }
     }
 
-    /// There are few instances, so that a twin's late report meets one that has ended.
+    /// There are few instances, so that a late report from a second sender names an instance that has ended.
     fn instances(&self) -> Vec<u64> {
         let count = self.or_odd(self.below(3), &[INSTANCES_MAX + 1]);
         (0..count).map(|_| self.u64(self.below(10) as u64)).collect()
@@ -149,10 +155,12 @@ impl Dice<'_> {
         let user = self.responder();
         self.act_as(&user);
         let way = self.pick(&[RingWay::Page, RingWay::Ntfy]);
-        let device = self.ring_device(&user).filter(|_| self.bool());
+        let device = self.ring_device_or_none(&user);
 
         let test = self.reference.read(ReadRings { user }).and_then(|rings| rings.test);
-        if let Some(test) = test.filter(|_| self.bool()) {
+        if let Some(test) = test
+            && self.bool()
+        {
             return Ok(ActOnAlert { alert: test.id, act: AlertAct::Acknowledge { way, device, ring: None }.into() });
         }
 

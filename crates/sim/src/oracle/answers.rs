@@ -48,9 +48,9 @@ impl Oracle {
     /// Draws a question, a reply, or an answer to a recent message by an agent that has read its thread a moment ago.
     pub(crate) fn draw_answer(&self, rng: &mut Rng, channel: ChannelName) -> Option<Action> {
         let text = Text::new(&format!("text {} @u0", rng.u32(..))).ok()?;
-        let recent = self.messages.values().rev().nth(rng.usize(0..3)).filter(|_| rng.u8(0..6) > 0);
-        let Some(Posted { message: item, .. }) = recent else {
-            return Some(Post { channel, text, create_channel: true }.into());
+        let item = match self.messages.values().rev().nth(rng.usize(0..3)) {
+            Some(recent) if rng.u8(0..6) > 0 => &recent.message,
+            _ => return Some(Post { channel, text, create_channel: true }.into()),
         };
         let thread = self.thread_of(item.id)?;
         let newest = self.replies_to(thread).rev().nth(usize::from(rng.u8(0..4) == 0));

@@ -140,7 +140,11 @@ impl Oracle {
     pub(super) fn follow_after_reply(&mut self, index: Index, id: Timestamp) -> Option<()> {
         let reply = self.messages.get(&id)?;
         let inboxes = &self.inboxes;
-        let Some((thread, _)) = reply.thread.filter(|_| inboxes.is_current(reply)) else { return Some(()) };
+        let Some((thread, _)) = reply.thread else { return Some(()) };
+        if !inboxes.is_current(reply) {
+            return Some(());
+        }
+
         let first = self.messages.get(&thread)?;
         let channel = &reply.message.channel;
         let mut people = [reply.mentions.clone(), vec![reply.message.user.clone()]].concat();

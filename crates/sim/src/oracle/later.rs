@@ -1,6 +1,7 @@
 //! The model of scheduled messages: each is sent at most once, and stays until it is sent or deleted.
 //!
-//! Simulated clients play the gateways that fire the timers. Several of them race for one message, also with old tickets.
+//! Simulated clients play the gateways that fire the timers. Several of them race for one message, also with old
+//! tickets.
 
 use super::Oracle;
 use fastrand::Rng;
@@ -77,7 +78,8 @@ impl Later {
 }
 
 impl Oracle {
-    /// Schedules a message of the user, or sends or changes one of the user's last two. A post first creates the channel.
+    /// Schedules a message of the user, or sends or changes one of the user's last two. A post first creates the
+    /// channel.
     pub(crate) fn draw_later(&self, rng: &mut Rng, user: &UserName, channel: ChannelName) -> Option<Action> {
         let text = Text::new(&format!("text {}", rng.u32(..))).ok()?;
         if self.channel_or_removed(&channel).is_none() {
@@ -85,9 +87,12 @@ impl Oracle {
         }
         let due_at = Timestamp(rng.u64(..1 << 50));
         let mut own = self.later.all.iter().rev().filter(|(_, one)| one.user == *user);
-        let Some((&id, one)) = own.nth(rng.usize(0..2)).filter(|_| rng.u8(0..5) > 0) else {
-            let destination = Destination::Conversation(channel, Vec::new()).into();
-            return Some(ScheduleMessage { due_at, text, destination }.into());
+        let (id, one) = match own.nth(rng.usize(0..2)) {
+            Some((&id, one)) if rng.u8(0..5) > 0 => (id, one),
+            _ => {
+                let destination = Destination::Conversation(channel, Vec::new()).into();
+                return Some(ScheduleMessage { due_at, text, destination }.into());
+            }
         };
         let change = match rng.u8(0..8) {
             0 => ScheduledChange::Delete,

@@ -240,7 +240,8 @@ impl Operation for ChangeChannel {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         let mut details = conversations::details(context.store, &self.channel)?;
-        let edit = self.change.edit(&self.channel, &details).filter(|_| context.has(Feature::ChannelEdits));
+        let has_edits = context.has(Feature::ChannelEdits);
+        let edit = if has_edits { self.change.edit(&self.channel, &details) } else { None };
         match &*self.change {
             ChannelChange::Title(title) => {
                 let lower = |title: &Option<Label>| title.as_ref().map(|title| title.as_str().to_lowercase());

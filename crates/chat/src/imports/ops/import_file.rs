@@ -115,7 +115,9 @@ impl Operation for ImportFile {
             notes.push(Note::Files(files));
             notes::put(context.store, channel, id, notes);
         }
-        if let Some(record) = files::find(context.store, file)?.filter(|_| !part.content.0.is_empty()) {
+        if let Some(record) = files::find(context.store, file)?
+            && !part.content.0.is_empty()
+        {
             files::append_part(context.store, file, record, &part.content)?;
         }
         Ok(context.done())

@@ -64,7 +64,7 @@ impl Operation for RecordImport {
     }
 }
 
-/// Records whose account each person has, and adds the missing accounts. These have no password and no link.
+/// Records the account of each person, and adds the missing accounts. These have no password and no link.
 /// An account follows the person's name, unless it has got another display name here.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ImportPeople {
@@ -72,8 +72,8 @@ pub struct ImportPeople {
 }
 
 /// An unused account follows the person's address, unless it has got another one here. An address can replace a
-/// password. So it leaves an account that was this person's by mistake. For the same reason, it stays away from an
-/// admin, and from an account to which somebody was invited by hand.
+/// password. So the import removes it from an account that was this person's by mistake. It also sets no address for an
+/// admin, or for an account to which somebody was invited by hand.
 fn follow_address(
     context: &mut Context<'_, '_, '_>,
     before: Option<&ImportedPerson>,
@@ -90,7 +90,8 @@ fn follow_address(
     {
         addresses::set(context, user, None)?;
     }
-    if let Some(new) = person.email.as_ref().filter(|_| account.is_some_and(|account| !account.is_admin))
+    if let Some(new) = person.email.as_ref()
+        && account.is_some_and(|account| !account.is_admin)
         && accounts::tokens(context.store, &person.user)?.is_empty()
         && attributes::of(context.store, &person.user)?.email.is_none()
         && addresses::owner(context.store, new)?.is_none()

@@ -189,7 +189,7 @@ impl Operation for EditMessage {
     }
 }
 
-/// An edit that also changes whom the message calls.
+/// An edit that also changes the mentions of the message.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct RichEdit {
     /// Boxed to keep `Action` small.
@@ -264,9 +264,13 @@ impl Operation for DeleteMessage {
         let id = self.id;
         if !notes::is_deleted(&notes) {
             // An agent deletes its unfinished answer when its model fails.
-            let item = notes::growing(&notes).and_then(|growing| growing.item).filter(|_| author == *context.user);
+            let item = notes::growing(&notes).and_then(|growing| growing.item);
             remove_content(context, &block, id, notes)?;
-            item.map(|item| arrivals::set_handled(context, &author, item, false)).transpose()?;
+            if author == *context.user
+                && let Some(item) = item
+            {
+                arrivals::set_handled(context, &author, item, false)?;
+            }
             if author != *context.user {
                 audit::add(context, AccountChange::MessageDeleted { user: author, id })?;
             }

@@ -106,8 +106,11 @@ impl Source {
 
     /// sends a round. Before the last one, requests the lock if the joiner qualifies (`source.rs`).
     pub(super) fn on_round(&mut self, now: Now, read: LogRange, out: &mut Effects) {
+        if self.serving.is_none() {
+            return;
+        }
         let is_learner = self.session.as_ref().is_some_and(|session| self.only_follows(session));
-        let Some(session) = self.session.as_mut().filter(|_| self.serving.is_some()) else { return };
+        let Some(session) = &mut self.session else { return };
         if read.hash.is_none() {
             return self.abort_session("the log does not reach back to it any more", Some(SyncRefusal::NoSession), out);
         }
