@@ -19,7 +19,8 @@ impl Job for SettingsJob {
         turn.api.watched.people.store(turn.api.signals.people(), Ordering::Relaxed);
         let limits = &turn.api.file_limits;
         let former = limits.get();
-        let shortage = turn.api.service.take_shortage().filter(|_| former.max_bytes > 0);
+        let shortage = turn.api.service.take_shortage();
+        let shortage = if former.max_bytes > 0 { shortage } else { None };
 
         let change = |settings: &mut TeamSettings| {
             apply_settings(turn, settings);

@@ -81,9 +81,10 @@ pub async fn open(
     let wanted = Wanted { is_joined: false, channels: is_app.then(ChannelName::accounts).into_iter().collect() };
     let events = api.events.follow(caller.clone(), None, wanted, &budget).await?;
     let (response, writer, reader) = websocket::accept(request, body, api.limits.body_bytes_max, &budget)?;
-    match caller.client_key().filter(|_| is_app) {
-        Some(client) => api.spawn_for(client, AppSocket::new(api, &me, writer, budget.claim(0)).serve(reader, events)),
-        None => start(api, request, (me, caller, kind), (writer, reader), (events, budget)),
+    if is_app && let Some(client) = caller.client_key() {
+        api.spawn_for(client, AppSocket::new(api, &me, writer, budget.claim(0)).serve(reader, events));
+    } else {
+        start(api, request, (me, caller, kind), (writer, reader), (events, budget));
     }
     Ok(response)
 }
@@ -210,7 +211,7 @@ impl Socket {
         }
     }
 
-    /// Sends the repeats that are due. Each is read again, so it has the text and the rights of now.
+    /// Sends the retries that are due. Each event is read again, so the current text and rights apply.
     async fn repeat(&mut self, heard_at: Instant) -> Result<(), Closed> {
         let Some(envelopes) = &mut self.envelopes else { return Ok(()) };
         for attempt in envelopes.due(heard_at, Instant::now(), now()) {

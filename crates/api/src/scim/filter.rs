@@ -63,13 +63,17 @@ impl Parser<'_> {
             return Some(Filter::Not(self.one()?.into()));
         }
         if self.take("(") {
-            return self.any().filter(|_| self.take(")"));
+            let inner = self.any()?;
+            return if self.take(")") { Some(inner) } else { None };
         }
         let path = without_urn(self.0.next()?).to_owned();
         if !self.take("[") {
             return self.test(path);
         }
-        let mut inner = self.any().filter(|_| self.take("]"))?;
+        let mut inner = self.any()?;
+        if !self.take("]") {
+            return None;
+        }
         // Entra writes `emails[type eq "work"].value eq "…"`.
         if let Some(part) = self.0.next_if(|token| token.starts_with('.')) {
             inner = Filter::And(inner.into(), self.test(part[1..].to_owned())?.into());
@@ -117,7 +121,8 @@ impl Filter {
     pub(super) fn parse(text: &str) -> Result<Self, Error> {
         let parse = || {
             let mut parser = Parser(tokens(text)?.into_iter().peekable());
-            parser.any().filter(|_| parser.0.next().is_none())
+            let filter = parser.any()?;
+            if parser.0.next().is_none() { Some(filter) } else { None }
         };
         parse()
             .ok_or_else(|| Error::bad("invalidFilter", r#"the filter is malformed; write it as in userName eq "ada""#))

@@ -128,7 +128,7 @@ struct Scim<'a> {
 trait Resources {
     const KIND: Kind;
 
-    /// At least those that fit the request's filter.
+    /// Returns at least the resources that match the request's filter.
     async fn candidates(scim: &Scim<'_>) -> Result<Vec<Value>, Error>;
 
     /// Adds the parts that cost further reads.
@@ -143,7 +143,7 @@ trait Resources {
     async fn delete(scim: &Scim<'_>, id: &str) -> Result<(), Error>;
 }
 
-/// The stored form of a resource: its attributes, and its times. They change only with the attributes.
+/// The stored form of a resource: its attributes, and its times. `lastModified` changes only if an attribute does.
 fn with_times(mut new: Value, old: Option<&Value>) -> Value {
     let at = json!(instant(now()));
     new["meta"] = old.map_or_else(|| json!({ "created": at }), |old| old["meta"].clone());
@@ -159,7 +159,7 @@ fn parse_stored(data: &str) -> Value {
 }
 
 impl Scim<'_> {
-    /// Adds the attributes that the server gives to a stored form.
+    /// Completes a stored resource with the attributes that the server assigns, such as `id` and `meta.location`.
     fn resource(&self, kind: Kind, id: &str, mut stored: Value) -> Value {
         stored["schemas"] = json!([kind.schema()]);
         stored["id"] = json!(id);
@@ -256,7 +256,9 @@ async fn note_change(service: &ClientService, last_at: Option<Timestamp>) {
 
 fn success(query: &Query, status: StatusCode, json: Value) -> HttpResponse {
     let mut response = HttpResponse::build(status);
-    if let Some(location) = json["meta"]["location"].as_str().filter(|_| status == StatusCode::CREATED) {
+    if status == StatusCode::CREATED
+        && let Some(location) = json["meta"]["location"].as_str()
+    {
         response.insert_header((LOCATION, location));
     }
     let json = if json["id"].is_string() { query.select(json) } else { json };

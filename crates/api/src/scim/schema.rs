@@ -53,8 +53,11 @@ pub(super) fn find(attributes: &[Attribute], name: &str) -> Option<Attribute> {
 
 /// A path may begin with the schema's URN.
 pub(super) fn without_urn(path: &str) -> &str {
-    let rest =
-        path.get(CORE.len() + 1..).filter(|_| path.get(..CORE.len()).is_some_and(|urn| urn.eq_ignore_ascii_case(CORE)));
+    let has_urn = path.get(..CORE.len()).is_some_and(|urn| urn.eq_ignore_ascii_case(CORE));
+    if !has_urn {
+        return path;
+    }
+    let rest = path.get(CORE.len() + 1..);
     rest.and_then(|rest| rest.split_once(':')).map_or(path, |(_, rest)| rest)
 }
 

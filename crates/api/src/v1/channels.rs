@@ -118,7 +118,7 @@ impl Endpoint for ListChannels {
         })?;
         context
             .read_shared(ReadChannels { limit: self.limit.0, after }, |page| {
-                let last = page.channels.last().filter(|_| page.has_more);
+                let last = if page.has_more { page.channels.last() } else { None };
                 let next = last.and_then(|last| Place::Channels { after: last.channel.name.clone() }.encode());
                 Reply::of(&ChannelList {
                     channels: page.channels.iter().map(ChannelJson::from).collect(),

@@ -55,7 +55,7 @@ impl DirectoryJson {
         let mut sources = Vec::new();
         for (source, changed_at) in all.into_iter().flatten() {
             let groups = service.read_as_operator(ReadGroups::All).await?;
-            let ldap = ldap.filter(|_| source == Source::Ldap);
+            let ldap = if source == Source::Ldap { ldap } else { None };
             sources.push(SourceJson {
                 source: source.name(),
                 host: ldap.map(|ldap| ldap.server.host()),

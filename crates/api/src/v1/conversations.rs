@@ -148,8 +148,8 @@ impl Endpoint for ListOwn {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let user = context.me()?;
         let (all, has_more) = self.read(context, &user).await?;
-        let last = all.last().filter(|_| has_more == Some(true)).map(|last| last.conversation.channel.name.clone());
-        let next = last.and_then(|after| Place::Joined { after }.encode());
+        let last = if has_more == Some(true) { all.last() } else { None };
+        let next = last.and_then(|last| Place::Joined { after: last.conversation.channel.name.clone() }.encode());
         let has_direct = all.iter().any(|listed| listed.conversation.channel.name.is_direct());
         let closings = if has_direct { context.read_or_empty(ReadClosings).await? } else { Closings::default() };
         let is_closed = |one: &Conversation| closings.hides(&one.channel.name, one.newest);

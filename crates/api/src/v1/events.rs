@@ -160,7 +160,9 @@ fn joined(items: &[StreamItem]) -> (Bytes, usize) {
     }
     let mut all = BytesMut::new();
     let mut count = 0;
-    while let Some(item) = items.get(count).filter(|_| all.len() < PART_BYTES) {
+    while all.len() < PART_BYTES
+        && let Some(item) = items.get(count)
+    {
         all.extend_from_slice(&item.server_sent());
         count += 1;
     }

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::HashSet;
 use utoipa::ToSchema;
 
-/// These invitations share their flushes.
+/// How many invitations are written concurrently, so that they share disk flushes.
 const AT_ONCE: usize = 16;
 
 parameters! {
@@ -60,7 +60,8 @@ async fn find(context: &Context<'_>, person: Person) -> Result<Result<(Person, b
     let read =
         ReadInvitee { user: person.user.clone(), is_guessed: person.is_guessed, address: person.address.clone() };
     let found = context.read(read.clone()).await?;
-    // A list can be misread in many ways, and the link opens the account's private messages.
+    // An existing account's link opens its private messages, and a list is easily misread. So the link is not mailed to
+    // an address that may be somebody else's.
     if let (Invitee::Awaited { user, owns_address: false }, Some(_)) = (&found, &person.address)
         && context.read(ReadInvitee { is_guessed: true, ..read }).await? != found
     {
@@ -72,7 +73,8 @@ async fn find(context: &Context<'_>, person: Person) -> Result<Result<(Person, b
             Err(format!("@{user} is the account of incoming webhooks"))
         }
         Invitee::Awaited { user, owns_address } => {
-            Ok((Person { user, address: person.address.filter(|_| !owns_address), name: None, ..person }, true))
+            let address = if owns_address { None } else { person.address };
+            Ok((Person { user, address, name: None, ..person }, true))
         }
         Invitee::Active(user) => Err(format!("@{user} is in the team already")),
         Invitee::Removed => {
@@ -101,7 +103,7 @@ async fn invite(
     let is_wanted = context.api.outgoing.has_mail() && (exists || address.is_some());
     let invitation = invite_by(context, (&user, Mailing { address, is_wanted }), store).await?;
     if name.is_some() {
-        // The link must not get lost, and its page asks for the name again.
+        // A failure is ignored, so that the caller still gets the link. The link's page asks for the name again.
         let _ = context.write_with_fresh_key(ChangeUser { user, change: UserChange::DisplayName(name).into() }).await;
     }
     Ok(invitation)
@@ -145,7 +147,10 @@ impl Endpoint for InviteList {
             confirm_admin(context, password).await?;
         }
         let rows = futures_util::stream::iter(plan(context, &list).await?).map(|(row, person)| async move {
-            let Some(person) = person.filter(|_| !dry_run) else { return row };
+            if dry_run {
+                return row;
+            }
+            let Some(person) = person else { return row };
             match invite(context, person, row.existing).await {
                 Ok(invitation) => ListedPerson { invitation: Some(invitation), ..row },
                 Err(error) => ListedPerson { error: Some(error.detail()), ..row },

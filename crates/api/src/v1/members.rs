@@ -33,7 +33,8 @@ pub(super) struct MemberList<'a> {
 impl<'a> From<&'a MemberPage> for MemberList<'a> {
     fn from(page: &'a MemberPage) -> Self {
         let members = Vec::from_iter(page.members.iter().map(UserName::as_str));
-        Self { next: members.last().copied().filter(|_| page.has_more), members, has_more: page.has_more }
+        let next = if page.has_more { members.last().copied() } else { None };
+        Self { members, next, has_more: page.has_more }
     }
 }
 

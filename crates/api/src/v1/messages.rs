@@ -142,9 +142,12 @@ impl Endpoint for PostMessage {
             true => context.write(post).await?,
             false => rich_post(context, RichPost { post: post.into(), with: parts }).await?,
         };
-        // Only a reply, so that a plain post takes no lock.
-        let reply = written.message.iter().filter(|noted| thread_of(&noted.notes).is_some());
-        reply.for_each(|noted| context.api.signals.has_replied(noted));
+        // Only a reply ends an agent's status here, so that a plain post takes no lock.
+        if let Some(noted) = &written.message
+            && thread_of(&noted.notes).is_some()
+        {
+            context.api.signals.has_replied(noted);
+        }
         Reply::of(&WrittenJson::from(&written))
     }
 }

@@ -106,7 +106,7 @@ pub(super) struct PollVoterList<'a> {
 
 impl<'a> From<&'a VoterPage> for PollVoterList<'a> {
     fn from(VoterPage { voters, has_more }: &'a VoterPage) -> Self {
-        let next = voters.last().filter(|_| *has_more).map(|(user, _)| user.as_str());
+        let next = if *has_more { voters.last().map(|(user, _)| user.as_str()) } else { None };
         let voters =
             voters.iter().map(|(user, vote)| PollVoter { user: user.as_str(), options: vote.places().collect() });
         Self { voters: voters.collect(), next, has_more: *has_more }

@@ -118,7 +118,7 @@ impl<'a> Session<'a> {
             cluster: if is_closed { "closed" } else { "open" },
             team: None,
             sign_in: None,
-            passkey_host: sign_in::passkeys::host(&context.api.url).filter(|_| is_closed),
+            passkey_host: if is_closed { sign_in::passkeys::host(&context.api.url) } else { None },
             changes: false,
             on_call: false,
             machine_names: context.api.machine_url.is_some(),
@@ -237,7 +237,7 @@ where
     let is_current = stored(context, &user).await? == checked;
     let finished = if is_current { pass.finish(context, &user, id).await } else { Err(ApiError::WrongPassword) };
     if finished.is_err() {
-        // Nobody learns the token, and the change that came first may have revoked it.
+        // A failure is ignored: the token is never sent, and a concurrent password change may have revoked it already.
         let _ = context.write_as((user.clone(), Proof::Gateway), None, RevokeToken { user: user.clone(), id }).await;
     }
     let answer = SignedIn { user: Some(user.as_str()), recovery_codes: finished? };
@@ -264,8 +264,8 @@ pub(super) async fn end_former(context: &Context<'_>, request: &HttpRequest, use
     revoke_session(context, request).await
 }
 
-/// The revocation of the old session would end this browser's rings. So its device leaves that session first, and the
-/// page adds it to the new one.
+/// Revoking the old session would stop on-call pushes to this browser. So the device is first detached from that
+/// session, and the page adds it to the new one.
 async fn keep_ringing(context: &Context<'_>, request: &HttpRequest, user: &UserName) -> Result<(), ApiError> {
     let service = &context.api.service;
     let Some(hash) = caller::cookie_token(context.api, request.headers()) else { return Ok(()) };

@@ -54,8 +54,12 @@ impl Body for IncomingFile {
         let bytes = u32::try_from(announced_bytes(request)).unwrap_or(u32::MAX);
         check_size(context, bytes)?;
         let mut rest = Parts::new(payload, PART_BYTES_MAX as usize, &context.api.limits);
-        let missing = "is missing: send the file as the body, with its length in Content-Length";
-        let first = rest.next().await?.filter(|_| bytes > 0).ok_or_else(|| Invalid::new("body", missing))?;
+        let missing =
+            || Invalid::new("body", "is missing: send the file as the body, with its length in Content-Length");
+        let first = rest.next().await?.ok_or_else(missing)?;
+        if bytes == 0 {
+            return Err(missing().into());
+        }
         let (kind, pixels) = kind_of(&first, media_type(request))?;
         Ok(Self { first, rest, bytes, kind, pixels })
     }

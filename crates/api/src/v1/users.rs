@@ -62,7 +62,8 @@ pub struct UserList<'a> {
 impl<'a> From<&'a AccountPage> for UserList<'a> {
     fn from(page: &'a AccountPage) -> Self {
         let users: Vec<_> = page.profiles.iter().map(UserJson::from).collect();
-        Self { next: users.last().filter(|_| page.has_more).map(|last| last.handle), users, has_more: page.has_more }
+        let next = if page.has_more { users.last().map(|last| last.handle) } else { None };
+        Self { users, next, has_more: page.has_more }
     }
 }
 
@@ -276,7 +277,7 @@ async fn change(context: &Context<'_>, user: UserName, patch: UserPatch) -> Resu
     match patch.property()? {
         Property::Attribute(attribute) => context.write(set(attribute)).await?,
         Property::OfAccount(change) => {
-            // A new admin could make the links that this session may not make.
+            // A session needs its password to create password links. It must not bypass that through a new admin.
             if change == UserChange::Admin(true) {
                 confirm_admin(context, patch.password).await?;
             }

@@ -107,7 +107,7 @@ impl Endpoint for ListWebhooks {
         let mut tokens = context.read(ReadWebhooks { limit: self.limit.0, before }).await?;
         let has_more = tokens.len() > self.limit.0 as usize;
         tokens.truncate(self.limit.0 as usize);
-        let next = tokens.last().filter(|_| has_more).map(|last| Id(last.id.0));
+        let next = if has_more { tokens.last().map(|last| Id(last.id.0)) } else { None };
         let ids = tokens.iter().map(|token| (token.user.clone(), token.id)).collect();
         let makers = context.read_or_empty(ReadTokenMakers { tokens: ids }).await?;
         let read = ReadWebhookSecrets { ids: tokens.iter().map(|token| token.id).collect() };

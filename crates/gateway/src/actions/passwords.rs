@@ -52,7 +52,8 @@ pub async fn check(context: &Context<'_>, user: &UserName, typed: String) -> Res
 
 /// Returns the account, and its stored hash unless the password is that of LDAP.
 ///
-/// A password that may begin no session counts as wrong. So the answer shows neither that it is right, nor who is an admin.
+/// If the user may not sign in with a password, any password counts as wrong. So the answer reveals neither that the
+/// password is right, nor which users are admins.
 pub async fn check_for_session(
     context: &Context<'_>,
     user: &UserName,
@@ -69,7 +70,8 @@ pub async fn check_for_session(
         let is_active = account.is_some_and(|account| !account.is_disabled);
         return if is_active { Ok((found, None)) } else { Err(ApiError::WrongPassword) };
     }
-    Ok((user.clone(), Some(compare(context, user, typed, stored.filter(|_| is_allowed)).await?)))
+    let stored = if is_allowed { stored } else { None };
+    Ok((user.clone(), Some(compare(context, user, typed, stored).await?)))
 }
 
 async fn compare(

@@ -153,5 +153,11 @@ impl Body for web::Payload {
 /// The one change of a patch that allows only one at a time.
 pub fn only_one<B: JsonBody, T>(changes: impl IntoIterator<Item = Option<T>>) -> Result<T, ApiError> {
     let mut sent = changes.into_iter().flatten();
-    sent.next().filter(|_| sent.next().is_none()).ok_or_else(|| malformed::<B>("one field at a time"))
+    if let Some(change) = sent.next()
+        && sent.next().is_none()
+    {
+        Ok(change)
+    } else {
+        Err(malformed::<B>("one field at a time"))
+    }
 }

@@ -35,10 +35,12 @@ pub fn unused_parameters(
     if has_body && !endpoint.takes_body {
         ignored.insert("body".to_owned());
     }
-    match ignored.first().filter(|_| !spec.is_lenient) {
-        Some(name) => Err(Invalid::new(name, "is unknown to this call; leave it out")),
-        None => Ok(shortened(ignored)),
+    if !spec.is_lenient
+        && let Some(name) = ignored.first()
+    {
+        return Err(Invalid::new(name, "is unknown to this call; leave it out"));
     }
+    Ok(shortened(ignored))
 }
 
 /// The names that fill the header, and no more. They stay in memory while their request waits.
@@ -54,6 +56,10 @@ pub fn shortened(names: BTreeSet<String>) -> BTreeSet<String> {
 
 /// The header's value. None when nothing was ignored. A list that is too long ends with `...`.
 pub fn header(names: &BTreeSet<String>) -> Option<HeaderValue> {
+    if names.is_empty() {
+        return None;
+    }
+
     let mut list = String::new();
     for name in names {
         if !list.is_empty() {
@@ -66,7 +72,7 @@ pub fn header(names: &BTreeSet<String>) -> Option<HeaderValue> {
             break;
         }
     }
-    HeaderValue::from_str(&list).ok().filter(|_| !names.is_empty())
+    HeaderValue::from_str(&list).ok()
 }
 
 #[cfg(test)]

@@ -39,7 +39,7 @@ pub struct Spec {
     pub errors: &'static [Code],
     /// Whether the endpoint may ask for the caller's password, or for a recent sign-in.
     pub is_confirmed: bool,
-    /// How much larger than its request an answer can be. A web socket reserves this room.
+    /// How much larger than its request an answer can be. A web socket reserves this much memory.
     pub answer_bytes: u32,
     /// Whether a request counts for its client's limits of rate, time and memory.
     pub has_limits: bool,
@@ -123,10 +123,12 @@ impl Spec {
         self.errors(&[Code::WaitYourTurn])
     }
 
-    /// `errors`, and those of a confirmation.
+    /// `errors`, plus the errors of the password confirmation if the endpoint asks for one.
     pub fn own_errors(&self) -> impl Iterator<Item = Code> {
-        let of_confirmation = [Code::PasswordNeeded, Code::SignInNeeded, Code::WrongPassword, Code::TooManyTries];
-        self.errors.iter().copied().chain(of_confirmation.into_iter().filter(|_| self.is_confirmed))
+        const OF_CONFIRMATION: &[Code] =
+            &[Code::PasswordNeeded, Code::SignInNeeded, Code::WrongPassword, Code::TooManyTries];
+        let of_confirmation = if self.is_confirmed { OF_CONFIRMATION } else { &[] };
+        self.errors.iter().chain(of_confirmation).copied()
     }
 
     pub fn is_read(&self) -> bool {

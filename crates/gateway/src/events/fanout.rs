@@ -11,7 +11,8 @@ use std::ops::Range;
 use std::sync::Arc;
 use tokio::sync::Notify;
 
-/// With more streams, news of profiles, of the team and of read positions waits for a stream's next event or keep-alive.
+/// Above this many streams, changes of profiles, of the team and of read positions wake no stream. They are sent with
+/// the stream's next event or keep-alive.
 const PROMPT_STREAMS_MAX: usize = 500;
 /// Further ranges of a stream are joined to its last one.
 const RANGES_MAX: usize = 64;
@@ -23,7 +24,7 @@ const TURN_STREAMS: usize = 32;
 #[derive(Clone, Copy, Hash)]
 pub(super) enum Topic<'t> {
     Channel(&'t ChannelName),
-    /// Has personal events, so it is only for that user, or for the members of that group.
+    /// The personal events of one user or group. Only that user, or the group's members, may have this topic.
     User(&'t str),
     Profile(&'t UserName),
     AllProfiles,
@@ -72,7 +73,7 @@ impl Fanout {
         self.streams.len() - self.free.len()
     }
 
-    /// Also returns the bell that wakes the stream.
+    /// Also returns the `Notify` that wakes the stream.
     pub(super) fn add(&mut self) -> (StreamId, Arc<Notify>) {
         let id = self.free.pop().unwrap_or_else(|| {
             self.streams.push(Stream::default());
@@ -189,15 +190,15 @@ pub(super) fn members_of(change: &Change) -> &[UserName] {
     }
 }
 
-/// The person whom a stream must name to get this event, if it names people. Everybody hears of a guest, because a page
-/// also warns of guests whom it does not show yet.
+/// The person whose profile a stream must follow to get this event, if the stream follows only some people. Events
+/// about a guest go to every stream, because a page also warns of guests that it does not show yet.
 pub(super) fn person_to_name(one: &FeedEvent) -> Option<&UserName> {
     let Change::UserChanged { user } = &one.event.change else { return None };
     let is_guest = matches!(&one.subject, Subject::Profile(profile) if profile.attributes.reach == Some(Reach::Guest));
     (!is_guest).then_some(user)
 }
 
-/// The person whom this change makes a member. Their `UserChanged` follows, and does not show what they were before.
+/// The guest whom this change makes a full member. The `UserChanged` that follows does not show the former role.
 pub(super) fn former_guest(change: &Change) -> Option<&UserName> {
     let AccountChange::People { user, act: PeopleAct::ReachSet(Reach::Team) } = change.account()? else { return None };
     Some(user)
@@ -211,7 +212,7 @@ fn topics_of(one: &FeedEvent) -> impl Iterator<Item = Topic<'_>> {
 
     let profile = person_to_name(one).map(Topic::Profile);
     let team = if profile.is_some() { Topic::AllProfiles } else { Topic::Team };
-    let channel = Some(change.channel()).filter(|_| only_for.is_none());
+    let channel = if only_for.is_none() { Some(change.channel()) } else { None };
     let all = channel.filter(|channel| !channel.is_private()).map(|_| Topic::AllPublic);
     let channel = channel.map(|channel| if *channel == *ACCOUNTS { team } else { Topic::Channel(channel) });
     let everybody = former_guest(change).map(|_| Topic::Team);

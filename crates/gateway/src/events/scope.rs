@@ -61,9 +61,10 @@ pub(super) struct Scope {
     joined: Joined,
     /// The people whose profiles the client wants, sorted. `None` for everybody.
     named_people: Option<Vec<UserName>>,
-    /// Each counts as named for one event.
+    /// Guests who have just become members. The client gets the next profile event of each, even if it has not named
+    /// them.
     former_guests: BTreeSet<UserName>,
-    /// Whether the fanout has older topics.
+    /// Whether the stream's topics have changed since the fanout got them.
     pub(super) has_changed: bool,
 }
 
@@ -118,9 +119,9 @@ impl Scope {
     }
 
     pub(super) fn topics(&self) -> impl Iterator<Item = Topic<'_>> {
-        let private = self.joined.private.channels().filter(|_| self.is_joined() || self.wants_all());
-        let channels =
-            self.joined.public.iter().filter(|_| self.is_joined()).chain(private).chain(&self.wanted.channels);
+        let public = if self.is_joined() { Some(&self.joined.public) } else { None };
+        let private = if self.is_joined() || self.wants_all() { Some(self.joined.private.channels()) } else { None };
+        let channels = public.into_iter().flatten().chain(private.into_iter().flatten()).chain(&self.wanted.channels);
         let groups = self.joined.groups.iter().map(|group| Topic::User(group.as_str()));
         channels
             .map(Topic::Channel)
@@ -190,8 +191,8 @@ impl Scope {
         if hides_source {
             shown.subject.hide_source();
         }
-        // The subject is the channel of now, whose topic may be later than the removal.
-        if let Some(described) = one.subject.channel().filter(|_| is_removed) {
+        // The subject is the channel's current state. Its topic may have been set after the user's removal.
+        if is_removed && let Some(described) = one.subject.channel() {
             shown.subject = Subject::Channel(described.channel);
         }
         Some(Frame::of(shown))
@@ -224,7 +225,7 @@ impl Scope {
         {
             people.insert(member.clone());
         }
-        // The fanout is not enough: its ranges merge, and fetched pages skip it.
+        // The fanout's filter is not enough: merged ranges include other events, and fetched pages bypass the fanout.
         if person_to_name(one).is_some_and(|user| !self.former_guests.remove(user) && !self.wants_profile(user)) {
             return None;
         }

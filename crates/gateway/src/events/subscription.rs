@@ -1,7 +1,7 @@
 //! The events of one client, in order and independent of the transport.
 //!
-//! A stream that has caught up is idle. It looks at the buffer and at its rights again only after its bell, its timer or
-//! a new setting. So the requests of its socket, which cancel each wait, cause no work here.
+//! A stream that has caught up is idle. It checks the buffer and its rights again only after a wake-up from the fanout,
+//! its timer or a new setting. So the requests of its socket, which cancel each wait, cause no work here.
 
 mod leavers;
 mod settings;
@@ -31,7 +31,7 @@ use tokio::time::{Sleep, sleep, sleep_until};
 
 /// After about this time without an event, the client gets its position as a keep-alive.
 const QUIET_MAX: Duration = Duration::from_secs(4);
-/// The keep-alives of this time share one wake-up of the thread.
+/// Keep-alives that are due within one slot of this length share one wake-up of the thread.
 const KEEP_ALIVE_SLOT_US: u32 = 20_000;
 /// The most events that one `take` passes on from the buffer. A page from a data node is passed on whole.
 const ITEMS_MAX: usize = 256;
@@ -95,9 +95,9 @@ pub struct Subscription {
     /// Putting off a timer is one atomic write. Letting it fire in vain would wake the task.
     keep_alive: Pin<Box<Sleep>>,
     leaves_at: Option<Instant>,
-    /// Counts the items that `next` gave last, or the fetch.
+    /// The memory of the items that `next` returned last, or of the fetch.
     claim: Claim,
-    /// Counts the named people.
+    /// The memory of the list of people whose profiles the client follows.
     people_claim: Claim,
     signals: Option<Listener>,
     /// The client's newest state, until it is applied.
@@ -399,7 +399,7 @@ impl Subscription {
         self.claim.set(FETCH_BYTES);
         let shared = self.slot.shared.clone();
         let after = self.position();
-        let feed =
+        let mut feed =
             self.fetch.get_or_insert_with(|| shared.fetch(self.scope.consumer(), after).boxed().shared()).clone().await;
         if let Some(Feed::Page(page)) = &feed {
             if !self.is_still_allowed().await {
@@ -413,7 +413,11 @@ impl Subscription {
         }
         self.fetch = None;
         self.claim.set(0);
-        match feed.filter(|_| !std::mem::take(&mut self.is_fetch_outdated)) {
+        if feed.is_some() && self.is_fetch_outdated {
+            self.is_fetch_outdated = false;
+            feed = None;
+        }
+        match feed {
             Some(Feed::Page(page)) if page.goes_beyond(self.position()) => {
                 items.extend(page.events.iter().filter_map(|one| self.scope.pass(&Frame::of(one.clone()))));
                 let is_reset = self.follower.on_read(&Feed::Page(page));

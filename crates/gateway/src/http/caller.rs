@@ -31,7 +31,8 @@ pub fn token(api: &ClientApi, headers: &HeaderMap) -> Option<(TokenHash, bool)> 
 
 /// The token in the cookie, unless a page of a listed website sent the request.
 pub fn cookie_secret(api: &ClientApi, headers: &HeaderMap) -> Option<String> {
-    cookies::token(headers).filter(|_| !api.origins.is_listed_website(headers))
+    let token = cookies::token(headers)?;
+    if api.origins.is_listed_website(headers) { None } else { Some(token) }
 }
 
 pub fn cookie_token(api: &ClientApi, headers: &HeaderMap) -> Option<TokenHash> {
@@ -104,7 +105,7 @@ impl Client {
         let token = token(api, request.headers()).map(|(hash, _)| hash);
         // An unknown token counts for its address. Else each made-up token would have a limit of its own.
         let known = token.and_then(|hash| Some(ClientKey::Token(api.service.seen_user(&hash)?, hash)));
-        let unknown_token = token.filter(|_| known.is_none());
+        let unknown_token = if known.is_none() { token } else { None };
         let key = known.or_else(|| named_by_proxy(api, request)).unwrap_or_else(|| address_key(api, request));
         Self { key, unknown_token, failed_lookup: None, proven: None }
     }
@@ -127,7 +128,10 @@ pub fn address_key(api: &ClientApi, request: &HttpRequest) -> ClientKey {
 }
 
 fn named_by_proxy(api: &ClientApi, request: &HttpRequest) -> Option<ClientKey> {
-    let name = request.headers().get(USER_HEADER).filter(|_| api.proxies.signs_in(request))?;
+    let name = request.headers().get(USER_HEADER)?;
+    if !api.proxies.signs_in(request) {
+        return None;
+    }
     UserName::new(name.to_str().ok()?).ok().map(ClientKey::User)
 }
 
@@ -135,8 +139,8 @@ fn change_client(change: impl FnOnce(&mut Client)) {
     let _ = CLIENT.try_with(|client| change(&mut client.borrow_mut())); // Only `with_client` keeps a client.
 }
 
-/// The primary knows this token. If the cache did not, the request now counts for the token, and its address gets it
-/// back. A whole office can come from one address, with tokens that this gateway has not seen yet.
+/// Called when the primary has accepted a token. If the cache lacked it, the request now counts for the token, and is
+/// refunded to the address. A whole office can share one address, with tokens that this gateway has not seen yet.
 fn count_for_token(api: &ClientApi, user: &UserName, hash: TokenHash) {
     change_client(|client| {
         if client.unknown_token.take_if(|unknown| *unknown == hash).is_some() {
@@ -148,7 +152,9 @@ fn count_for_token(api: &ClientApi, user: &UserName, hash: TokenHash) {
 
 /// The token of a request that counts for its address because this gateway has not seen the token.
 pub(crate) fn unseen_token() -> Option<TokenHash> {
-    let unseen = |client: &Client| client.unknown_token.filter(|_| matches!(client.key, ClientKey::Address { .. }));
+    let unseen = |client: &Client| {
+        if matches!(client.key, ClientKey::Address { .. }) { client.unknown_token } else { None }
+    };
     CLIENT.try_with(|client| unseen(&client.borrow())).ok().flatten()
 }
 
@@ -181,7 +187,8 @@ pub fn admit(api: &ClientApi, request: &HttpRequest, proven: Option<ClientKey>) 
     budget.check().map(|()| budget)
 }
 
-/// Comes before memory that the primary has not agreed to. Otherwise a revoked token could use up its owner's budget.
+/// Checks whether the token is revoked. Call it before a request takes memory without the primary's approval. Otherwise
+/// a revoked token could use up its owner's budget.
 pub async fn confirm_token(api: &ClientApi, request: &HttpRequest) {
     let Some((hash, _)) = token(api, request.headers()) else { return };
     Box::pin(api.service.forget_if_revoked(hash)).await; // Boxed to keep the usual future small.

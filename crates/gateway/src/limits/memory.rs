@@ -103,8 +103,8 @@ impl Claim {
         &self.budget
     }
 
-    /// Like `set`, but refuses bytes that the budget has no room for. A client's only claim may exceed its limit,
-    /// because an operator may allow larger bodies.
+    /// Like `set`, but refuses bytes that would exceed the budget. A client's only claim may exceed its limit, because
+    /// an operator may allow larger bodies.
     pub fn try_set(&mut self, bytes: usize) -> Result<(), ApiError> {
         let more = bytes.saturating_sub(self.bytes);
         let is_over = |budget: &&Budget| {
@@ -112,7 +112,10 @@ impl Claim {
             (others > FREE_BYTES && others + bytes > budget.0.bytes_max) || budget.is_total_exceeded(more)
         };
         let over = std::iter::once(&self.budget).chain(&self.budget.0.user).find(is_over);
-        if let Some(budget) = over.filter(|_| more > 0 && bytes > FREE_BYTES) {
+        if more > 0
+            && bytes > FREE_BYTES
+            && let Some(budget) = over
+        {
             return Err(budget.refusal());
         }
         self.set(bytes);
@@ -122,10 +125,14 @@ impl Claim {
     pub fn set(&mut self, bytes: usize) {
         // The difference wraps around if it is negative, and so does the addition.
         let difference = bytes.wrapping_sub(std::mem::replace(&mut self.bytes, bytes));
+        if difference == 0 {
+            return;
+        }
+
         let account = &self.budget.0;
         let of_user = account.user.as_ref().map(|user| &user.0.held);
         let counters = [Some(&account.held), account.total.as_deref(), of_user];
-        for counter in counters.into_iter().flatten().filter(|_| difference != 0) {
+        for counter in counters.into_iter().flatten() {
             counter.fetch_add(difference, Relaxed);
         }
     }

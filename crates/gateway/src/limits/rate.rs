@@ -71,11 +71,19 @@ mod tests {
         let rates = RequestRate::new(10);
         let begun = Instant::now();
         let [fast, slow] = ["fast", "slow"].map(ClientKey::user);
-        let taken = (0..100).filter(|_| rates.count(fast.clone(), begun).is_ok()).count();
-        assert_eq!(taken, 20, "two seconds' worth at once");
+        let accepted_of_100 = |now| {
+            let mut accepted = 0;
+            for _ in 0..100 {
+                if rates.count(fast.clone(), now).is_ok() {
+                    accepted += 1;
+                }
+            }
+            accepted
+        };
+        assert_eq!(accepted_of_100(begun), 20, "two seconds' worth at once");
         assert_eq!(rates.count(slow, begun), Ok(()));
         let later = begun + Duration::from_secs(1);
-        assert_eq!((0..100).filter(|_| rates.count(fast.clone(), later).is_ok()).count(), 10);
+        assert_eq!(accepted_of_100(later), 10);
     }
 
     #[test]

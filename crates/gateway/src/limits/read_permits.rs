@@ -15,14 +15,15 @@ use tokio::time::sleep;
 #[derive(Debug, Default)]
 pub struct ReadPermits {
     permits: KeyedSemaphore<UserName, PAGES_MAX>,
-    /// They wait behind users' scans at the primary. So they must not hold the permits that steps and rings need.
+    /// The operator's scans wait behind users' scans at the primary. They have their own permits, so that they do not
+    /// block the reads for escalation steps and rings.
     operator_scans: KeyedSemaphore<UserName, PAGES_MAX>,
     throttle: Option<Arc<Mutex<ReadThrottle>>>,
-    /// Each permit of the backlog has a clone.
+    /// Each permit that counts in `backlog()` holds a clone, so the reference count is their number plus one.
     backlog: Arc<()>,
 }
 
-/// The time until it is dropped counts for its user's throttle.
+/// The time for which a permit is held counts towards its user's throttle.
 #[derive(Debug)]
 pub struct ReadPermit {
     user: UserName,
@@ -54,7 +55,10 @@ impl ReadPermits {
     /// Waits until the query may be sent. Keep the result until its answer. Callers without a proof never wait, because
     /// nothing tells them apart.
     pub(crate) async fn take(&self, query: &Query) -> Option<ReadPermit> {
-        let caller = query.split().0.filter(|_| query.is_page())?;
+        let caller = query.split().0?;
+        if !query.is_page() {
+            return None;
+        }
         let pages = if query.is_long() { PAGES_PER_LONG_QUERY } else { 1 };
 
         let mut permit = self.take_pages(caller.user.clone(), caller.proof, pages).await?;
@@ -69,7 +73,7 @@ impl ReadPermits {
         if proof == Proof::Claimed {
             return None;
         }
-        let throttle = self.throttle.clone().filter(|_| proof != Proof::Operator);
+        let throttle = if proof == Proof::Operator { None } else { self.throttle.clone() };
         let is_operator_scan = proof == Proof::Operator && pages >= PAGES_PER_LONG_QUERY;
         let pool = if is_operator_scan { &self.operator_scans } else { &self.permits };
         let _permits = pool.take(user.clone(), pages).await?;

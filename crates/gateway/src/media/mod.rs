@@ -5,12 +5,12 @@
 //! | [`entry`] | passes a page's offer to the call's server, and replaces a server that is gone |
 //! | `attendance` | asks which gateways can carry calls |
 //! | [`host`] | answers these requests, and keeps the media process in step with the log |
-//! | `seats` | decides who may stay, and what the log must learn |
-//! | `waits` | the people and the rings that a call waits for |
+//! | `seats` | decides which participants may stay in a call, and which changes to write to the log |
+//! | `waits` | tracks the absent participants and the unanswered rings that a call waits for |
 //! | `one_seat` | keeps a person on one device, across gateways |
 //! | `hand_over` | moves the calls of a gateway that stops |
-//! | `child` | the media process |
-//! | [`addresses`] | where browsers reach it |
+//! | `child` | runs the media process |
+//! | [`addresses`] | the addresses at which browsers reach the media process |
 //! | [`web_port`] | names the client port in an answer |
 
 pub mod addresses;

@@ -1,4 +1,5 @@
-//! The sessions of this server. It decides who is admitted, who may stay, and what the log must learn. It does no I/O.
+//! The media sessions of this server, called seats. Decides which participants are admitted and may stay, and which
+//! changes to write to the log. It does no I/O.
 
 use super::waits::Waits;
 use crate::signals::ClientId;
@@ -39,9 +40,9 @@ pub(super) struct Seats {
     all: BTreeMap<SessionId, Seat>,
     last_session: u64,
     is_handing_over: bool,
-    /// For each call of this server.
+    /// The people and rings that each call of this server waits for.
     waits: BTreeMap<Timestamp, Waits>,
-    /// For the media process.
+    /// The instructions that wait to be sent to the media process.
     pub(super) instructions: Vec<Instruction>,
 }
 
@@ -54,7 +55,7 @@ impl Seats {
         self.all.values().any(|seat| seat.is_in(call) && seat.is_reachable)
     }
 
-    /// Tests of the port do not count, as in the next two.
+    /// Tests of the port do not count here, nor in `load` and `begin_hand_over`.
     pub(super) fn is_anybody_reached(&self) -> bool {
         self.all.values().any(|seat| seat.call.is_some() && seat.is_reachable)
     }
@@ -72,7 +73,8 @@ impl Seats {
         Vec::from_iter(places)
     }
 
-    /// Follows an admission at another server. An error is this server's objection.
+    /// Ends a person's seat here, because another server has admitted their other device. An error objects to that
+    /// admission.
     pub(super) fn yield_to(&mut self, seated: &Seated) -> Result<(), CallRefusal> {
         let is_rival =
             |seat: &Seat| seat.call.is_some() && seat.caller.user == seated.user && seat.client != seated.client;
@@ -101,7 +103,7 @@ impl Seats {
         self.leave(session, reason != Ending::Moved)
     }
 
-    /// Their pages send new offers.
+    /// Ends all seats as moved, so their pages reconnect with new offers.
     pub(super) fn dismiss_all(&mut self) {
         for session in Vec::from_iter(self.all.keys().copied()) {
             self.dismiss(session, Ending::Moved);
@@ -153,18 +155,19 @@ impl Seats {
 
     fn leave(&mut self, session: SessionId, is_for_good: bool) -> Option<Seat> {
         let seat = self.all.remove(&session)?;
-        if let Some(call) = seat.call.as_ref().filter(|_| is_for_good) {
+        if is_for_good && let Some(call) = &seat.call {
             self.waits.entry(call.id).or_default().give_up(seat.caller.user.clone());
         }
         Some(seat)
     }
 
-    /// The session has ended without an order.
+    /// Removes a session that has ended without an instruction from this gateway.
     pub(super) fn forget(&mut self, session: SessionId, has_hung_up: bool) {
         self.leave(session, has_hung_up);
     }
 
-    /// The sessions to reconcile, and their people for the read. A later session may be newer than the answer.
+    /// The sessions to reconcile, with the caller and channel of each for the read. Only these may be passed to
+    /// `reconcile`, because the answer does not cover a session that begins later.
     pub(super) fn people(&self) -> (Vec<SessionId>, Vec<(Caller, ChannelName)>) {
         let person = |seat: &Seat| Some((seat.caller.clone(), seat.call.as_ref()?.channel.clone()));
         self.all.iter().filter_map(|(session, seat)| Some((*session, person(seat)?))).unzip()

@@ -7,7 +7,7 @@ use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-/// A page tries this long to return.
+/// How long a page tries to reconnect.
 pub(super) const RETURN_MAX: Duration = Duration::from_secs(30);
 pub(super) const RING_MAX: Duration = Duration::from_secs(45);
 
@@ -33,7 +33,8 @@ impl Waits {
             self.absent.entry(user.clone()).or_insert(Some(now));
         }
         self.absent.retain(|user, _| !present.contains(user));
-        let first = Some(*self.begun_at.get_or_insert(now)).filter(|_| !self.has_met_somebody);
+        let begun_at = *self.begun_at.get_or_insert(now);
+        let first = if self.has_met_somebody { None } else { Some(begun_at) };
         self.absent.values().chain([&first]).flatten().any(|since| now - *since < RETURN_MAX)
     }
 

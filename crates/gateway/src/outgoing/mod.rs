@@ -30,14 +30,14 @@ pub struct Counts {
 
 pub struct Outgoing {
     pub policy: Arc<Policy>,
-    /// The one of this machine's file, or else the team's.
+    /// The mail server from this machine's configuration file, or else the one from the team's settings.
     pub mailer: watch::Sender<Option<Arc<Mailer>>>,
     has_own_mailer: bool,
     pub mail_timing: MailTiming,
     pub previews_any_host: bool,
     pub turn: Option<TurnServer>,
     pub mail_keys: MailKeys,
-    /// They come with the page.
+    /// The translations, which come with the web page.
     pub languages: Languages,
     /// In the order of `JobName::ALL`.
     pub counts: Arc<[Counts; JobName::ALL.len()]>,
@@ -49,9 +49,11 @@ impl Outgoing {
         OutgoingOptions { policy, mailer, mail_timing, previews_any_host, turn }: OutgoingOptions,
         secret: &str,
     ) -> Self {
+        let has_own_mailer = mailer.is_some();
+        let mailer = if policy.is_rehearsal() { None } else { mailer.map(Arc::new) };
         Self {
-            has_own_mailer: mailer.is_some(),
-            mailer: watch::Sender::new(mailer.filter(|_| !policy.is_rehearsal()).map(Arc::new)),
+            has_own_mailer,
+            mailer: watch::Sender::new(mailer),
             policy,
             mail_timing,
             previews_any_host,

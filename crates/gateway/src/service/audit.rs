@@ -8,7 +8,8 @@ use std::net::IpAddr;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-/// Strangers cause pauses, and must not fill the store. The gateway's log has every wrong password.
+/// Anybody can cause a sign-in pause with wrong passwords, and must not fill the store that way. The gateway's log
+/// still has every wrong password.
 const PAUSE_REPORT_INTERVAL: Duration = Duration::from_secs(10);
 
 impl ClientService {
@@ -24,10 +25,10 @@ impl ClientService {
     pub fn report_pause(&self, user: &UserName, address: Option<IpAddr>) {
         static LAST: Mutex<Option<Instant>> = Mutex::new(None);
         let mut last = lock_cache(&LAST);
-        let Some(address) = label(address).filter(|_| last.is_none_or(|at| at.elapsed() >= PAUSE_REPORT_INTERVAL))
-        else {
+        let Some(address) = label(address) else { return };
+        if last.is_some_and(|at| at.elapsed() < PAUSE_REPORT_INTERVAL) {
             return;
-        };
+        }
         *last = Some(Instant::now());
         let (service, act) = (self.clone(), Act::SignInPause { user: Some(user.clone()), address }.into());
         actix_rt::spawn(async move { service.write_as_operator(RecordAct { act }).await });
@@ -73,7 +74,7 @@ impl Filter {
         read: impl AsyncFn(ReadAudit) -> Result<AuditPage, E>,
     ) -> Result<Matches, E> {
         let mut entries = Vec::new();
-        let unfiltered = u32::try_from(limit).ok().filter(|_| *self == Self::default());
+        let unfiltered = if *self == Self::default() { u32::try_from(limit).ok() } else { None };
         for _ in 0..reads_max {
             let page = read(ReadAudit { limit: unfiltered.unwrap_or(PAGE_MAX).min(PAGE_MAX), before: next }).await?;
             // A wrong clock can misplace some entries, so only a whole page of older ones ends the search.
@@ -87,7 +88,9 @@ impl Filter {
                 next = Some(entry.number);
                 entries.extend(self.admits(&entry).then_some(entry));
             }
-            next = next.filter(|_| page.has_more);
+            if !page.has_more {
+                next = None;
+            }
             if next.is_none() || entries.len() == limit {
                 break;
             }

@@ -15,7 +15,7 @@ const CALLER_INTERVAL_MS: u128 = 25;
 #[derive(Default)]
 struct Window {
     end: Option<Instant>,
-    /// Their hashes.
+    /// The hashes of this window's callers.
     callers: Vec<u64>,
     was_busy: bool,
 }
@@ -32,7 +32,7 @@ impl Window {
         if self.callers.len() <= callers_max && !self.callers.contains(&caller) {
             self.callers.push(caller);
         }
-        self.end.filter(|_| self.was_busy)
+        if self.was_busy { self.end } else { None }
     }
 }
 

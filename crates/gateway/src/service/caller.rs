@@ -50,7 +50,7 @@ impl Caller<'_> {
 
     /// The user, if the caller has a proof.
     pub fn proven(&self) -> Option<&str> {
-        self.user.as_deref().filter(|_| self.proof != Proof::Claimed)
+        if self.proof == Proof::Claimed { None } else { self.user.as_deref() }
     }
 
     pub fn require_proof(&self) -> Result<(), ApiError> {

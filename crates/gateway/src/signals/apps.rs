@@ -19,7 +19,7 @@ pub(super) const SENDER: u64 = 0;
 /// A socket counts as closed if it has not announced itself for this time.
 const SOCKET_SILENCE: Duration = Duration::from_secs(5);
 const STEP_TIMEOUT: Duration = Duration::from_secs(3);
-/// Further signals are lost.
+/// Signals are dropped while this many bytes wait to be sent.
 const UNSENT_BYTES_MAX: usize = 8 << 20;
 /// A packet takes no further signal once it has this size.
 const PACKET_BYTES: usize = 256 << 10;
@@ -135,7 +135,9 @@ impl State {
             AppSignal::Step { call, step, shown } => {
                 let app = if let Step::Put { surface, .. } = &step { Some(surface.app.clone()) } else { None };
                 let verdict = apps.seal_records.apply(step);
-                if let Some(Shown { user, client, json }) = shown.filter(|_| verdict == Verdict::Done) {
+                if verdict == Verdict::Done
+                    && let Some(Shown { user, client, json }) = shown
+                {
                     clients.tell(&Notice::OfApp { app, user, client, json: json.into() });
                 }
                 answer(&mut apps.verdicts, call, verdict);

@@ -35,7 +35,7 @@ use tokio::time::sleep;
 const REPEAT_INTERVAL: Duration = Duration::from_secs(30);
 /// The shortest time between two packets of a gateway, and between two polls.
 const PAUSE: Duration = Duration::from_millis(50);
-/// The same after a signal of an app, because a person may wait for the next one.
+/// Replaces `PAUSE` after a signal of an app, because a person may be waiting for the next one.
 const APP_PAUSE: Duration = Duration::from_millis(2);
 const RETRY: Duration = Duration::from_millis(250);
 const SWEEP_INTERVAL: Duration = Duration::from_secs(5);
@@ -143,7 +143,8 @@ impl Default for Signals {
 }
 
 impl Signals {
-    /// A panic empties the hints. The rest stays: connections, heartbeats, and the uses of seals, which must not be forgotten.
+    /// After a panic, presence and statuses are cleared. Connections, heartbeats and the use counts of seals stay,
+    /// because they must not be forgotten.
     fn state(&self) -> MutexGuard<'_, State> {
         lock_or_repair(&self.0.state, |state| {
             state.active.clear();
@@ -237,7 +238,9 @@ impl Signals {
         loop {
             self.0.has_unsent.notified().await;
             let signals = Vec::from_iter(std::mem::take(&mut self.state().unsent).into_values());
-            if let Some(packet) = postcard::to_stdvec(&(self.0.id, &signals)).ok().filter(|_| !signals.is_empty()) {
+            if !signals.is_empty()
+                && let Ok(packet) = postcard::to_stdvec(&(self.0.id, &signals))
+            {
                 self.hear_all(self.0.id, signals);
                 gateway.send_signals(packet).await;
                 sleep(PAUSE).await;

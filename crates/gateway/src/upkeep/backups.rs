@@ -44,7 +44,8 @@ pub struct Backups {
     pub served: u64,
     /// The last request that wants all parts checked.
     pub full_check: u64,
-    /// The last nights with a success, in days since 1970. With only one, gateways whose clocks differ would never rest.
+    /// The last nights with a success, in days since 1970. If only one were kept, gateways whose clocks disagree on the
+    /// night would make backups endlessly.
     nights: Vec<u64>,
     /// The files that the last backup lacks, because no replica had them.
     pub lost_files: u64,
@@ -104,7 +105,8 @@ impl Backups {
         self.owner = Default::default();
     }
 
-    /// Returns the request of the backup that deletes them. A running one loses its claim, or it would list them again.
+    /// Drops the backups before `kept` from the catalog. Returns the request number of the backup that deletes them. A
+    /// running backup loses its claim, or it would list them again.
     pub fn drop_before(&mut self, kept: &Made) -> Option<u64> {
         if self.catalog.drop_before(kept) { Some(self.begin_again()) } else { None }
     }
@@ -184,7 +186,7 @@ impl Backups {
 
     /// The problem, if a try since the last request has met it.
     pub fn failure(&self) -> Option<&(String, Trouble)> {
-        self.problem.as_ref().filter(|_| !self.failed_at.is_empty())
+        if self.failed_at.is_empty() { None } else { self.problem.as_ref() }
     }
 }
 

@@ -20,12 +20,15 @@ impl Vaulted for Chores {
 }
 
 impl Chores {
-    /// For each chore: the processes at which it fails, or else one that does it. One that runs is preferred.
+    /// For each chore: the processes at which it fails, or else one at which it succeeds, preferably a live one.
     pub fn summary<'a>(&'a self, live: &BTreeSet<String>) -> Vec<(&'a str, &'a str, Option<&'a Trouble>)> {
         let of_chore = |(chore, results): (&'a String, &'a BTreeMap<String, Result<(), Trouble>>)| {
-            let example = results.iter().min_by_key(|(process, _)| !live.contains(*process));
-            let shown = results.iter().filter(|(_, result)| result.is_err());
-            let shown = shown.chain(example.filter(|_| results.values().all(Result::is_ok)));
+            let example = if results.values().all(Result::is_ok) {
+                results.iter().min_by_key(|(process, _)| !live.contains(*process))
+            } else {
+                None
+            };
+            let shown = results.iter().filter(|(_, result)| result.is_err()).chain(example);
             shown.map(move |(process, result)| (chore.as_str(), process.as_str(), result.as_ref().err()))
         };
         self.0.iter().flat_map(of_chore).collect()

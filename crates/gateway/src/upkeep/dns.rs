@@ -29,7 +29,10 @@ pub struct TeamName {
 impl TeamName {
     /// `None` without a name in the DNS, and behind a proxy, which finds the machines by itself.
     pub fn of(url: String, has_proxy: bool) -> Option<Self> {
-        let host = public_name(&url).filter(|_| !has_proxy)?;
+        if has_proxy {
+            return None;
+        }
+        let host = public_name(&url)?;
         Some(Self { port: Url::parse(&url).ok()?.port_or_known_default()?, host, url })
     }
 
@@ -83,7 +86,7 @@ struct Machine<'a> {
     tries: Vec<(IpAddr, bool)>,
 }
 
-/// If one machine has a name, each needs one with an address of its own.
+/// If any machine has a DNS name of its own, every machine needs one, and each name must have a different address.
 fn machine_name_problems(machines: &[Machine<'_>]) -> Vec<String> {
     if machines.iter().all(|machine| machine.host.is_none()) {
         return Vec::new();

@@ -48,7 +48,7 @@ pub struct Machine<'a> {
     pub gateways: Vec<String>,
     /// The processes that do not answer.
     pub silent: Vec<String>,
-    /// Of its data nodes that answer.
+    /// The reports of the machine's data nodes that answer.
     pub reports: Vec<&'a NodeReport>,
     pub delays: Vec<&'a NodeDelays>,
 }
@@ -161,7 +161,8 @@ pub fn all<'a>(report: &'a ClusterReport, known_names: &BTreeMap<String, String>
         |(host, machine): (&String, &Machine<'_>)| machine.host_name().or_else(|| known_names.get(host).cloned());
     let names = Vec::from_iter(machines.iter().map(name));
     let named = machines.into_iter().zip(&names).map(|((host, machine), name)| {
-        let name = name.clone().filter(|_| names.iter().filter(|other| *other == name).count() == 1);
+        let is_unique = names.iter().filter(|other| *other == name).count() == 1;
+        let name = if is_unique { name.clone() } else { None };
         Machine { name: name.unwrap_or_else(|| host.clone()), host, ..machine }
     });
     let mut machines = Vec::from_iter(named);

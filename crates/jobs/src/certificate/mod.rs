@@ -82,7 +82,8 @@ impl CertificateJob {
             };
             restarted.retain(|host| begun.as_ref().is_some_and(|(_, wanted)| wanted.host != *host));
             let mut fresh = Vec::from_iter(issued.iter().filter(|(host, issued)| shown.get(*host) != Some(*issued)));
-            // The own one comes last, because each waiting handshake takes it if its host has none.
+            // The certificate of `wanted.host` comes last, because a waiting handshake takes it if its own host has
+            // none.
             fresh.sort_by_key(|(host, _)| **host == self.wanted.host);
             for (host, issued) in fresh {
                 self.show(api, host, issued);
@@ -91,7 +92,9 @@ impl CertificateJob {
             if let Some((kept, wanted)) = begun {
                 log::info!("certificate: ordering one for {} at {}", wanted.host, wanted.directory);
                 let ordered = order(api, &wanted, kept).await;
-                if let Some(fault) = ordered.as_ref().err().filter(|_| self.former_hosts.contains(&wanted.host)) {
+                if let Err(fault) = &ordered
+                    && self.former_hosts.contains(&wanted.host)
+                {
                     log::warn!(
                         "certificate: the order for the former name {} has failed: {}",
                         wanted.host,

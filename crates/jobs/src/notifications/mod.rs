@@ -31,7 +31,8 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep};
 
 const FEED_RETRY: Duration = Duration::from_millis(100);
-/// Events that concern nobody are cheap to read again. They are stored after this time, or after this many entries.
+/// Events that concern nobody are cheap to read again. So the position after them is stored only after this time, or
+/// after `IDLE_SAVE_ENTRIES` entries.
 const IDLE_SAVE_INTERVAL: Duration = Duration::from_secs(600);
 const IDLE_SAVE_ENTRIES: u64 = 2_000;
 
@@ -49,7 +50,7 @@ struct Notifications<'a, M> {
 pub(super) async fn run(lease: &Lease<'_>, medium: &impl Medium) {
     let (started, mut new) = mpsc::unbounded_channel();
     let position = lease.found_position();
-    let due_since = medium.due_since().filter(|_| position.is_none());
+    let due_since = if position.is_none() { medium.due_since() } else { None };
     let through = due_since.map_or(lease.found.through, |since| since.min(lease.found.through));
     let groups = RecipientGroups::at(Cursor { position, through }).into();
     let notifications =

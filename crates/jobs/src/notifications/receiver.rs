@@ -16,7 +16,8 @@ use std::time::Duration;
 use tokio::sync::Notify;
 use tokio::time::{Instant, sleep_until};
 
-/// A span joins the one before it, if they are closer than this part of the delay. So it can be due that much earlier.
+/// A span is merged into the previous one if it begins within `delay / SPANS_PER_DELAY` of it. So it can be due that
+/// much earlier.
 const SPANS_PER_DELAY: u32 = 20;
 const SPANS_MAX: usize = 32;
 

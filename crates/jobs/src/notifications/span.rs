@@ -13,10 +13,13 @@ const CHANNELS_MAX: usize = 100;
 /// A smaller age may only be the difference between two clocks.
 const AGE_MIN: Duration = Duration::from_secs(5);
 
-/// The moment at which the clock showed a time. An id that is ahead of the clock counts as now.
+/// Converts a wall-clock time to an `Instant`. A time in the future, or less than `AGE_MIN` ago, counts as now.
 pub(super) fn moment_of(at: Timestamp) -> Instant {
     let age = Duration::from_micros(now().0.saturating_sub(at.0));
-    Instant::now().checked_sub(age).filter(|_| age >= AGE_MIN).unwrap_or_else(Instant::now)
+    if age < AGE_MIN {
+        return Instant::now();
+    }
+    Instant::now().checked_sub(age).unwrap_or_else(Instant::now)
 }
 
 #[derive(Clone, Debug)]

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) struct Keywords {
     changed_at: Option<Timestamp>,
     finder: Option<AhoCorasick>,
-    /// For each pattern of `finder`.
+    /// The users who have each keyword, in the order of the patterns of `finder`.
     users: Vec<Vec<UserName>>,
 }
 
@@ -29,7 +29,7 @@ impl Keywords {
             words.iter().for_each(|word| by_word.entry(fold(word.as_str())).or_default().push(user.clone()));
         }
         by_word.retain(|word, _| !word.trim().is_empty());
-        let finder = AhoCorasick::new(by_word.keys()).ok().filter(|_| !by_word.is_empty());
+        let finder = if by_word.is_empty() { None } else { AhoCorasick::new(by_word.keys()).ok() };
         Self { changed_at: None, finder, users: by_word.into_values().collect() }
     }
 
@@ -37,7 +37,7 @@ impl Keywords {
         self.finder.is_none()
     }
 
-    /// Reads them again if they have changed.
+    /// Reads the keywords again if they have changed.
     pub(super) async fn refresh(&mut self, lease: &Lease<'_>, changed_at: Option<Timestamp>) {
         if changed_at == self.changed_at {
             return;

@@ -17,13 +17,13 @@ pub struct Admins<'a> {
 }
 
 impl<'a> Admins<'a> {
-    /// The active people with that role.
+    /// Reads the admins, except bots and disabled accounts.
     pub async fn read(service: &'a ClientService) -> Result<Self, ServiceError> {
         let mut users = Vec::new();
         let mut after = None;
         loop {
             let page = service.read_as_operator(ReadAccounts { limit: PAGE_MAX, after }).await?;
-            after = page.profiles.last().filter(|_| page.has_more).map(|last| last.account.user.clone());
+            after = if page.has_more { page.profiles.last().map(|last| last.account.user.clone()) } else { None };
             let people = page.profiles.into_iter().filter(|profile| profile.attributes.kind != Some(AccountKind::Bot));
             let accounts = people.map(|profile| profile.account);
             users.extend(accounts.filter(|account| account.is_admin && !account.is_disabled).map(|admin| admin.user));
@@ -33,7 +33,7 @@ impl<'a> Admins<'a> {
         }
     }
 
-    /// Their confirmed addresses.
+    /// The admins' confirmed e-mail addresses.
     pub async fn addresses(&self) -> Result<Vec<String>, ServiceError> {
         let mut addresses = Vec::new();
         for user in &self.users {
@@ -62,7 +62,8 @@ impl<'a> Admins<'a> {
 
     async fn post_to(&self, admin: &UserName, id: &str, text: Text) -> Result<(), ServiceError> {
         let channel = self.service.open_with_own_bot(admin).await?;
-        // An abort uses a key up for good, so each try has the next one. All gateways try them in the same order.
+        // An aborted write uses up its idempotency key, so each try has a new one. All gateways try the keys in the
+        // same order.
         let mut attempt = 0;
         loop {
             let post = Post { channel: channel.clone(), text: text.clone(), create_channel: false };

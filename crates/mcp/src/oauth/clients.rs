@@ -29,7 +29,7 @@ const PROGRAM_SCHEMES: [&str; 8] =
 
 #[derive(Serialize, Deserialize)]
 pub struct Client {
-    /// Nobody has checked it.
+    /// The name that the client gives itself. It is not verified.
     pub name: Option<Label>,
     redirects: Vec<String>,
 }
@@ -75,8 +75,8 @@ pub fn receiver(url: &Url) -> Option<&str> {
 impl Client {
     /// The address for the code, if it is one of the client's. A program on loopback may choose any port (RFC 8252).
     pub fn redirect(&self, asked: Option<&str>) -> Option<Url> {
-        let asked =
-            asked.or_else(|| self.redirects.first().filter(|_| self.redirects.len() == 1).map(String::as_str))?;
+        let only = if self.redirects.len() == 1 { self.redirects.first() } else { None };
+        let asked = asked.or(only.map(String::as_str))?;
         let url = Url::parse(asked).ok().filter(|url| receiver(url).is_some())?;
         let differs_in_port = |known: &str| {
             Url::parse(known)
@@ -102,7 +102,7 @@ impl Client {
 
         log::info!("the description of an assistant at {id:.200} cannot be read: {cause}");
 
-        // The cause tells which names and paths the server's own network has.
+        // Only admins see the cause, because it reveals which hosts and paths exist in the server's own network.
         let is_admin = context.require_admin().await.is_ok();
         let shown = if is_admin { cause.trim_end_matches('.') } else { "an admin who opens this page sees why" };
         let remedy = "Let the assistant register itself instead (DCR), or give it a token";

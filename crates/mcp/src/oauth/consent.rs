@@ -49,7 +49,7 @@ pub struct Binding {
 struct Request {
     user: UserName,
     name: Label,
-    /// The host that gets the access. The grant keeps it, so that a later choice of the team judges it, too.
+    /// The host that gets the access. The grant stores it, so that a later change of the team's policy applies to it.
     receiver: String,
     binding: Binding,
     state: Option<String>,
@@ -62,7 +62,7 @@ impl Sealed for Request {
 
 #[derive(Serialize, Deserialize)]
 pub struct AuthorizationCode {
-    /// With the proof of the session. So a sign-out also ends a code.
+    /// Includes the proof of the browser's session, so a sign-out also invalidates the code.
     pub caller: Caller,
     pub consent: Consent,
     pub binding: Binding,
@@ -130,7 +130,7 @@ fn challenge(url: &Url, issuer: &str) -> Result<[u8; 32], Invalid> {
     let is_hashed = parameter(url, "code_challenge_method")?.as_deref() == Some("S256");
     let hash = parameter(url, "code_challenge")?.and_then(|text| BASE64.decode(text.as_bytes()).ok()?.try_into().ok());
     let rule = "the assistant must protect its code by PKCE with S256; update it, or tell its makers";
-    hash.filter(|_| is_hashed).ok_or_else(|| Invalid::new("code_challenge", rule))
+    if is_hashed && let Some(hash) = hash { Ok(hash) } else { Err(Invalid::new("code_challenge", rule)) }
 }
 
 /// Also returns the host that the assistant comes from.

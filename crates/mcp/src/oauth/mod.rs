@@ -44,7 +44,13 @@ pub fn routes() -> Vec<Route> {
 
 /// The team's address. A gateway without a public name has several, and a client compares with the one that it used.
 fn issuer(api: &ClientApi, used: Option<String>) -> String {
-    used.filter(|_| public_name(&api.url).is_none()).unwrap_or_else(|| api.url.to_string())
+    if let Some(used) = used
+        && public_name(&api.url).is_none()
+    {
+        used
+    } else {
+        api.url.to_string()
+    }
 }
 
 fn issuer_for(api: &ClientApi, request: &HttpRequest) -> String {

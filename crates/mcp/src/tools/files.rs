@@ -45,7 +45,7 @@ async fn content(session: &Session<'_>, id: FileId, Range { start, end }: Range<
 /// The text of a page, and how many bytes it covers. `None` for bytes that are no text.
 fn text_of(bytes: &[u8], is_last: bool) -> Option<(String, usize)> {
     // A page can end inside a character.
-    let broken = bytes.utf8_chunks().last().filter(|_| !is_last).map_or(0, |chunk| chunk.invalid().len());
+    let broken = if is_last { 0 } else { bytes.utf8_chunks().last().map_or(0, |chunk| chunk.invalid().len()) };
     let whole = &bytes[..bytes.len() - broken];
     let text = String::from_utf8_lossy(whole);
     // A few invalid bytes are the accents of an older encoding.
@@ -76,8 +76,10 @@ impl Tool for ReadFile {
         let start = start.filter(|start| *start <= info.bytes);
         let start = start.ok_or_else(|| Invalid::new("cursor", "must be the `next_cursor` of the previous page"))?;
         let end = start.saturating_add(PAGE_BYTES).min(info.bytes);
-        let page = text_of(&content(session, id, start..end).await?, end == info.bytes);
-        match page.filter(|_| info.kind.as_str() != "application/pdf") {
+        let bytes = content(session, id, start..end).await?;
+        let is_pdf = info.kind.as_str() == "application/pdf";
+        let page = if is_pdf { None } else { text_of(&bytes, end == info.bytes) };
+        match page {
             Some((text, _)) if end == info.bytes => result["text"] = text.into(),
             Some((text, length)) => {
                 result["text"] = text.into();

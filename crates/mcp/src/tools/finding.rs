@@ -161,9 +161,10 @@ impl Tool for ListConversations {
 
 fn person(Profile { account, attributes }: &Profile) -> Value {
     let has_status = attributes.status_until.is_none_or(|until| until > now());
+    let status = if has_status { attributes.status.as_ref() } else { None };
     compact(json!({
         "handle": account.user, "name": account.display_name, "title": attributes.title,
-        "status": attributes.status.as_ref().filter(|_| has_status), "time_zone": attributes.time_zone,
+        "status": status, "time_zone": attributes.time_zone,
         "bot": attributes.kind == Some(AccountKind::Bot), "left": account.is_disabled,
     }))
 }

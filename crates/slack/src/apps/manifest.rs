@@ -161,7 +161,7 @@ impl Draft {
             shortcuts: features.shortcuts,
             assistant: features.assistant_view.is_some() || features.agent_view.is_some(),
         };
-        let first = settings.urls().next().cloned().filter(|_| !connection.socket_mode_enabled);
+        let first = if connection.socket_mode_enabled { None } else { settings.urls().next().cloned() };
         if first.is_none() || settings.urls().all(|url| Some(url) == first.as_ref()) {
             settings.set_url(None);
         }

@@ -93,7 +93,8 @@ impl Settings {
 
     pub(super) fn wants(&self, event: &Value) -> bool {
         let kind = event["type"].as_str().unwrap_or_default();
-        let narrow = match event["channel_type"].as_str().filter(|_| kind == "message") {
+        let channel_type = if kind == "message" { event["channel_type"].as_str() } else { None };
+        let narrow = match channel_type {
             Some("channel") => "message.channels",
             Some("group") => "message.groups",
             Some("im") => "message.im",

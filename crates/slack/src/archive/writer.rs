@@ -160,7 +160,7 @@ impl<'k> Writer<'k> {
                 (.., true) => "mpims.json",
                 _ => "groups.json",
             };
-            let title = details.title.as_ref().filter(|_| list == "groups.json");
+            let title = if list == "groups.json" { details.title.as_ref() } else { None };
             let folder = title
                 .and_then(|title| folder_of(title.as_str(), &mut taken))
                 .unwrap_or_else(|| channel.name.to_string());

@@ -163,7 +163,9 @@ impl SlackRequest<'_> {
         let post = posted((channel.clone(), thread), is_shown, content().await?)?;
         let written = self.write_with_key(key.as_deref(), more.into_iter().fold(post, AnyPost::with)).await;
         let written = written.map_err(|refused| refused.replace_code("message_not_found", "thread_not_found"))?;
-        written.message.iter().for_each(|noted| self.api.signals.has_replied(noted));
+        if let Some(noted) = &written.message {
+            self.api.signals.has_replied(noted);
+        }
         Ok(self.shown(&channel, &written).await)
     }
 

@@ -215,16 +215,22 @@ impl SlackRequest<'_> {
         let limit = self.parameters.limit()? as usize;
         let mut all = Vec::new();
         let size = (self.parameters.limit()? + 1).clamp(100, PAGE_MAX);
-        let filter = private_filter(&types).filter(|_| after.as_ref().is_none_or(ChannelName::is_private));
+        let starts_in_private = after.as_ref().is_none_or(ChannelName::is_private);
+        let filter = if starts_in_private { private_filter(&types) } else { None };
         let page = |filter| ReadJoinedPage { user: self.me.clone(), filter, after: after.clone(), limit: size };
         let mut next = filter.map(page);
-        while let Some(page) = next.take().filter(|_| all.len() <= limit) {
+        while all.len() <= limit
+            && let Some(page) = next.take()
+        {
             let (channels, last) = self.private_channels(&page).await?;
             all.extend(channels.into_iter().filter(&is_wanted));
             next = last.map(|last| ReadJoinedPage { after: Some(last), ..page });
         }
-        let mut next = Some(after.filter(|after| !after.is_private())).filter(|_| types.contains(&TYPES[0].0));
-        while let Some(after) = next.take().filter(|_| all.len() <= limit) {
+        let wants_public = types.contains(&TYPES[0].0);
+        let mut next = if wants_public { Some(after.filter(|after| !after.is_private())) } else { None };
+        while all.len() <= limit
+            && let Some(after) = next.take()
+        {
             let (channels, last) = self.public_channels(after, size).await?;
             all.extend(channels.into_iter().filter(&is_wanted));
             next = last.map(Some);
@@ -234,7 +240,8 @@ impl SlackRequest<'_> {
         if types.contains(&"im") && self.is_bot().await? {
             all.iter_mut().for_each(unname_direct);
         }
-        let cursor = all.last().filter(|_| has_more).and_then(|last| last["id"].as_str().map(str::to_owned));
+        let last = if has_more { all.last() } else { None };
+        let cursor = last.and_then(|last| last["id"].as_str().map(str::to_owned));
         Ok(paged(json!({ "channels": all }), cursor))
     }
 
@@ -256,7 +263,7 @@ impl SlackRequest<'_> {
     ) -> Result<(Vec<Value>, Option<ChannelName>), SlackError> {
         let page = self.read(ReadChannels { limit, after }).await?;
         let json = |one| self.renderer().described(one, &[]);
-        let last = page.channels.last().filter(|_| page.has_more).map(|last| last.channel.name.clone());
+        let last = if page.has_more { page.channels.last().map(|last| last.channel.name.clone()) } else { None };
         Ok((page.channels.iter().filter(|one| !one.channel.name.is_private()).map(json).collect(), last))
     }
 }

@@ -21,7 +21,7 @@ async fn read_now<R: TypedRead>(api: &ClientApi, me: &UserName, read: R) -> Resu
     }
 }
 
-/// The message in its state of now. None if it has expired, or if `me` has lost access.
+/// The message in its current state. None if it has expired, or if `me` has lost access.
 async fn message_now(api: &ClientApi, me: &UserName, id: Timestamp) -> Result<Option<Subject>, SlackError> {
     match api.service.read(By::trusted(me, ReadMessage { id })).await.map_err(SlackError::from) {
         Err(refused) if refused.code == "message_not_found" => Ok(None),
@@ -35,7 +35,7 @@ pub fn without_message(change: &FeedEvent) -> FeedEvent {
     FeedEvent { id: change.id, event: change.event.clone(), subject, concerned: Vec::new() }
 }
 
-/// Undoes `without_message`, with the message in its state of now. None if `me` can no longer read it.
+/// Undoes `without_message`, with the message in its current state. None if `me` can no longer read it.
 pub async fn with_message(api: &ClientApi, me: &UserName, bare: &FeedEvent) -> Result<Option<FeedEvent>, SlackError> {
     let Some(id) = bare.event.message() else { return Ok(Some(bare.clone())) };
     Ok(message_now(api, me, id).await?.map(|subject| FeedEvent { subject, ..bare.clone() }))
@@ -193,7 +193,7 @@ impl EventRenderer<'_> {
         let ts = message.id.to_string();
         let author = slack::user_id(message.user.as_str());
         let hidden = |subtype: &str, field: &str, value: Value| {
-            // An earlier text never shows again.
+            // The previous text stays empty, because an edited or deleted text must never be shown again.
             let mut previous = json!({ "type": "message", "ts": ts, "user": author, "text": "" });
             self.view.mark_bot(&mut previous, message.user.as_str());
             if let Some((first, _)) = thread_of(notes) {
@@ -243,11 +243,13 @@ impl EventRenderer<'_> {
             mention["type"] = json!("app_mention");
             more.push(mention);
         }
-        for file in json["files"].as_array().filter(|_| is_exact).into_iter().flatten() {
-            more.push(json!({
-                "type": "file_shared", "file_id": file["id"], "file": { "id": file["id"] },
-                "user_id": self.by(), "channel_id": self.channel(),
-            }));
+        if is_exact && let Some(files) = json["files"].as_array() {
+            for file in files {
+                more.push(json!({
+                    "type": "file_shared", "file_id": file["id"], "file": { "id": file["id"] },
+                    "user_id": self.by(), "channel_id": self.channel(),
+                }));
+            }
         }
         std::iter::once(json).chain(more).collect()
     }
@@ -304,7 +306,7 @@ impl EventRenderer<'_> {
         all
     }
 
-    /// A message that no history has. Only bots get it, because other readers would take it for a post.
+    /// A notice that is only an event, and is in no history. Only bots get it: other readers would take it for a post.
     fn notice(&self, subtype: &str, user: &str, verb: &str) -> Option<Value> {
         let text = format!("<@{user}> {verb}");
         self.view.is_exact.then(|| json!({ "type": "message", "subtype": subtype, "user": user, "text": text }))

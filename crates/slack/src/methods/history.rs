@@ -22,9 +22,12 @@ fn instant(text: &str) -> Option<Timestamp> {
     }
     let (seconds, decimals) = text.split_once('.').unwrap_or((text, ""));
     let is_number = !seconds.is_empty() && seconds.bytes().chain(decimals.bytes()).all(|byte| byte.is_ascii_digit());
+    if !is_number {
+        return None;
+    }
     let us =
         decimals.bytes().chain(std::iter::repeat(b'0')).take(6).fold(0, |us, digit| us * 10 + u64::from(digit & 15));
-    let seconds = seconds.parse::<u64>().ok().filter(|_| is_number)?;
+    let seconds = seconds.parse::<u64>().ok()?;
     Some(Timestamp(seconds.saturating_mul(SECOND_US).saturating_add(us)))
 }
 

@@ -295,7 +295,9 @@ fn user_profile(shown: &str, profile: Option<&Profile>) -> Value {
     let status = attributes.and_then(|attributes| attributes.status_at(now())).map_or("", Label::as_str);
     let title = attributes.and_then(|attributes| attributes.title.as_ref()).map_or("", Label::as_str);
     let mut json = json!({ "team": TEAM, "status_text": status, "title": title, "fields": {} });
-    if let Some(until) = attributes.and_then(|attributes| attributes.status_until).filter(|_| !status.is_empty()) {
+    if !status.is_empty()
+        && let Some(until) = attributes.and_then(|attributes| attributes.status_until)
+    {
         json["status_expiration"] = json!(until.0 / SECOND_US);
     }
     for name in ["display_name", "display_name_normalized", "real_name", "real_name_normalized"] {

@@ -103,7 +103,7 @@ impl SlackRequest<'_> {
                 })
             })
         };
-        let next = page.all.last().filter(|_| page.has_more).map(|last| compact('Q', last.id));
+        let next = if page.has_more { page.all.last().map(|last| compact('Q', last.id)) } else { None };
         Ok(paged(json!({ "scheduled_messages": Vec::from_iter(page.all.iter().filter_map(shown)) }), next))
     }
 
@@ -155,7 +155,7 @@ impl SlackRequest<'_> {
         loop {
             let page = self.read_own(ReadScheduledPage { user: self.me.clone(), limit: PAGE_MAX, after }).await?;
             all.extend(page.all.iter().filter_map(|one| self.shown_reminder(one)));
-            after = page.all.last().filter(|_| page.has_more).map(|last| last.id);
+            after = if page.has_more { page.all.last().map(|last| last.id) } else { None };
             if after.is_none() {
                 return Ok(json!({ "reminders": all }));
             }

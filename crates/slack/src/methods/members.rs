@@ -58,7 +58,7 @@ impl SlackRequest<'_> {
         Ok(json)
     }
 
-    /// Without `force`, one wrong user stops all. Users who are members already stop nobody.
+    /// Without `force`, one invalid user fails the whole request. Users who are members already are skipped.
     pub async fn invite(&self) -> Answer {
         let list = self.parameters.text("users").ok_or_else(|| SlackError::because("no_user", "send `users`"))?;
         if list.split(',').count() > LOOKUP_NAMES_MAX {
@@ -86,7 +86,7 @@ impl SlackRequest<'_> {
         if new.is_empty() || (wrong.is_some() && !self.parameters.is_true("force")) {
             return Err(wrong.unwrap_or_else(|| SlackError::new("already_in_channel")));
         }
-        // Only members add others, and `is_member` has told the caller that it need not join.
+        // The caller is added first, because only members may add others. Its `is_member` was true without a join.
         for member in std::iter::once(&self.me).chain(new) {
             self.add(&channel, member).await?;
         }
@@ -143,11 +143,11 @@ impl SlackRequest<'_> {
     ) -> Result<(Vec<UserName>, Option<UserName>), SlackError> {
         if channel.is_private() || self.is_bot().await? {
             let page = self.read(ReadMembers { channel: channel.clone(), limit, after }).await?;
-            let last = page.members.last().filter(|_| page.has_more).cloned();
+            let last = if page.has_more { page.members.last().cloned() } else { None };
             return Ok((page.members, last));
         }
         let page = self.read(ReadAccounts { limit, after: after.clone() }).await?;
-        let mut last = page.profiles.last().filter(|_| page.has_more).map(|last| last.account.user.clone());
+        let mut last = if page.has_more { page.profiles.last().map(|last| last.account.user.clone()) } else { None };
         let active = page.profiles.into_iter().map(|profile| profile.account).filter(|account| !account.is_disabled);
         let mut members = Vec::from_iter(active.map(|account| account.user));
         // In an open cluster, the caller may have no account.

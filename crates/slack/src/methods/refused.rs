@@ -108,7 +108,7 @@ impl From<ApiError> for SlackError {
             ApiError::EditsOff => "restricted_action",
             _ => "internal_error",
         };
-        let retry_after_s = error.retry_after_s().filter(|_| code == "ratelimited");
+        let retry_after_s = if code == "ratelimited" { error.retry_after_s() } else { None };
         Self {
             retry_after_s,
             is_upgrade_unfinished: error.is_upgrade_unfinished(),

@@ -57,7 +57,8 @@ impl Added {
             match (chunk["type"].as_str(), chunk["text"].as_str(), chunk["title"].as_str()) {
                 (Some("markdown_text"), Some(more), _) => added.text += more,
                 (Some("task_update" | "plan_update"), _, Some(title)) => {
-                    added.status = Some(names::status(title).filter(|_| chunk["status"] != "complete"));
+                    let is_complete = chunk["status"] == "complete";
+                    added.status = Some(if is_complete { None } else { names::status(title) });
                 }
                 (Some("blocks"), ..) => added.blocks.extend(chunk["blocks"].as_array().cloned().unwrap_or_default()),
                 _ => {}
@@ -97,7 +98,8 @@ impl Added {
         let mut extras = extras_of(old);
         let blocks = joined(self.all_blocks(&mut extras)?, list(sent, "blocks", "invalid_blocks_format")?)?;
         let raw = self.behind(old.message.text.as_str());
-        let task = growing(&old.notes).and_then(|growing| growing.status.as_ref()).filter(|_| raw == NO_TEXT_YET);
+        let task =
+            if raw == NO_TEXT_YET { growing(&old.notes).and_then(|growing| growing.status.as_ref()) } else { None };
         let text = task.map_or_else(
             || markdown::text_of(&raw).map_or(raw.clone(), |text| text.to_string()),
             |task| markdown::escaped(task.as_str()),
@@ -116,7 +118,7 @@ impl Added {
         let section = json!({ "type": "section", "text": { "type": "mrkdwn", "text": text } });
         match with(&text, &[&[section], &blocks[..]].concat()) {
             Ok(whole) if whole.has_blocks() => Ok(whole),
-            // A long answer does not fit into the extras. The text has room for the words of the blocks.
+            // A long answer does not fit into the extras. The blocks' words are then appended to the text, if they fit.
             _ => Ok(with(&format!("{text}\n{}", text_of(&texts)), &controls).or_else(|_| with(&text, &controls))?),
         }
     }

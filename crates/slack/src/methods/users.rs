@@ -17,7 +17,7 @@ impl SlackRequest<'_> {
         slack::user_of(cursor).map(Some).ok_or_else(SlackError::invalid_cursor)
     }
 
-    /// A bot also gets the addresses.
+    /// If the caller is a bot, the users include their e-mail addresses.
     async fn users_json(&self, profiles: &[Profile]) -> Result<Vec<Value>, SlackError> {
         let mut known = std::collections::BTreeMap::new();
         if self.is_bot().await? {
@@ -39,7 +39,7 @@ impl SlackRequest<'_> {
             let bytes: usize = more.iter().map(json_guard::bytes_of).sum();
             claim.try_set(claim.bytes() + bytes)?;
             members.extend(more);
-            after = page.profiles.last().filter(|_| page.has_more).map(|last| last.account.user.clone());
+            after = if page.has_more { page.profiles.last().map(|last| last.account.user.clone()) } else { None };
             if after.is_none() || limit <= PAGE_MAX || claim.bytes() + bytes > PAGE_BYTES_MAX {
                 return Ok(paged(
                     Value::from_iter([("members", members)]),

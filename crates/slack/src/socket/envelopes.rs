@@ -16,7 +16,7 @@ use std::time::Instant;
 const EVENTS_MAX: usize = 1_000;
 /// The memory of one event in the queue.
 const EVENT_BYTES: usize = 600;
-/// For one round. Each repeat is read again, and new events wait meanwhile.
+/// The most retries in one round. Each retried event is read again, and new events wait meanwhile.
 const REPEATS_MAX: usize = 20;
 
 pub(super) struct Envelopes {
@@ -40,7 +40,9 @@ impl Envelopes {
         let bare = Rc::new(without_message(change));
         let mut texts = Vec::new();
         for (id, event) in with_ids(change, all) {
-            if let Some(oldest) = self.queue.oldest().filter(|_| self.queue.count() >= EVENTS_MAX) {
+            if self.queue.count() >= EVENTS_MAX
+                && let Some(oldest) = self.queue.oldest()
+            {
                 self.end(oldest, now);
             }
             let payload = callback(event, id, &self.reader).to_string();
@@ -75,7 +77,8 @@ impl Envelopes {
         std::iter::from_fn(next).take(REPEATS_MAX).collect()
     }
 
-    /// The envelope of a repeat. `all` has the events that its change gives now. If it is not among them, it ends.
+    /// The envelope of a retry. `all` has the events that its change yields now. If the event is missing there, it
+    /// ends.
     pub(super) fn repeat(&mut self, attempt: &Attempt, all: &[Value], now: Instant) -> Option<String> {
         let Some((id, event)) = with_ids(&attempt.change, all).find(|(id, _)| *id == attempt.id) else {
             self.end(attempt.id, now);

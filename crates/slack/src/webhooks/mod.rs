@@ -46,7 +46,7 @@ pub async fn answer(api: &ClientApi, secret: &str, request: &HttpRequest, payloa
 
 async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web::Payload) -> Result<(), SlackError> {
     let in_query = request.query_string().split('&').find_map(|pair| pair.strip_prefix("token="));
-    let secret = in_query.filter(|_| secret.is_empty()).unwrap_or(secret);
+    let secret = if secret.is_empty() { in_query.unwrap_or(secret) } else { secret };
     let hash = secrets::hash(&format!("{TOKEN_PREFIX}{secret}"));
     let token = api.service.resolve_token(hash).await?;
     let TokenKind::Webhook { channel: own } = &token.kind else { return Err(SlackError::new("invalid_auth")) };
@@ -75,7 +75,7 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     // A name marks the message as a program's, so that bots do not answer it.
     sent.0.entry("username").or_insert_with(|| token.user.as_str().into());
     // The webhook of a private channel ignores `channel`. Otherwise its messages could reach a public channel.
-    let to = sent.text("channel").filter(|_| !own.is_private());
+    let to = if own.is_private() { None } else { sent.text("channel") };
     let content = Content::of_webhook(&sent);
     let (to, proof) = match to.and_then(addressee) {
         Some(user) if content.is_ok() => {
@@ -100,7 +100,8 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     written
 }
 
-/// Opens the webhook's conversation with a user. A webhook under a person's name must not write into theirs.
+/// Opens the webhook's direct conversation with a user. A webhook that posts as a person is refused, because it would
+/// write into that person's direct conversations.
 async fn direct(api: &ClientApi, (me, proof): (&UserName, Proof), user: UserName) -> Result<ChannelName, SlackError> {
     api.service.may_enter(&Caller { proof, ..Caller::default() }).await?;
     if *me != UserName::webhook() && !is_bot(api, me).await? {

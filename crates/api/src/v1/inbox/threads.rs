@@ -84,7 +84,7 @@ impl Endpoint for ListThreads {
             message: MessageJson::new(message, page.notes_of(message.id)),
         });
         let last = page.messages.last().and_then(|last| Some(by_id.get(&last)?.active_at));
-        let next = OwnList::Threads.cursor(page.stopped_at.or(last).filter(|_| page.has_more));
+        let next = OwnList::Threads.cursor(if page.has_more { page.stopped_at.or(last) } else { None });
         Reply::of(&ThreadPage { threads: threads.collect(), next, has_more: page.has_more })
     }
 }

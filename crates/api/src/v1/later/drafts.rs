@@ -63,8 +63,8 @@ pub(in crate::v1) struct DraftList<'a> {
 
 impl<'a> From<&'a DraftPage> for DraftList<'a> {
     fn from(DraftPage { drafts, has_more }: &'a DraftPage) -> Self {
-        let next =
-            drafts.last().filter(|_| *has_more).and_then(|last| Place::Drafts { after: last.place.clone() }.encode());
+        let last = if *has_more { drafts.last() } else { None };
+        let next = last.and_then(|last| Place::Drafts { after: last.place.clone() }.encode());
         Self { drafts: drafts.iter().map(DraftJson::from).collect(), next, has_more: *has_more }
     }
 }

@@ -151,8 +151,8 @@ pub(in crate::v1) struct ScheduledList<'a> {
 
 impl<'a> From<&'a ScheduledPage> for ScheduledList<'a> {
     fn from(page: &'a ScheduledPage) -> Self {
-        let next =
-            page.all.last().filter(|_| page.has_more).and_then(|last| Place::Scheduled { after: last.id.0 }.encode());
+        let last = if page.has_more { page.all.last() } else { None };
+        let next = last.and_then(|last| Place::Scheduled { after: last.id.0 }.encode());
         let scheduled = page.all.iter().filter_map(ScheduledJson::of).collect();
         Self { scheduled, next, has_more: page.has_more }
     }

@@ -137,7 +137,8 @@ impl JsonBody for SignOnWish {
     const EXAMPLE: &str = r#"{"next": "/c/general"}"#;
 }
 
-/// The link or the session whose account is to be connected. The provider then replaces both factors, so both count.
+/// The hash of the password link or session whose account is to be connected to the provider. The provider then
+/// replaces both the password and the second factor, so both are checked here.
 async fn voucher(
     context: &Context<'_>,
     request: &HttpRequest,
@@ -234,7 +235,9 @@ async fn account(context: &Context<'_>, pending: &PendingSignOn, code: &str) -> 
     let Redeemed { claims, user_info_fault } =
         client.redeem(&pending.attempt(), code, is_complete).await.map_err(|fault| failed(context, fault))?;
     let rules = ClaimRules { provider, options, claims: &claims };
-    if let Some(fault) = user_info_fault.filter(|_| !rules.is_enough()) {
+    if let Some(fault) = user_info_fault
+        && !rules.is_enough()
+    {
         return Err(failed(context, fault));
     }
     service.setbacks.clear(PURPOSE);
@@ -247,7 +250,10 @@ async fn account(context: &Context<'_>, pending: &PendingSignOn, code: &str) -> 
         .await
         .map_err(|failure| explained(failure, &rules))?;
     let state = state(context, read).await?;
-    let user = state.account.filter(|_| state.is_connected).ok_or(SignInRefusal::Removed)?.user;
+    if !state.is_connected {
+        return Err(SignInRefusal::Removed.into());
+    }
+    let user = state.account.ok_or(SignInRefusal::Removed)?.user;
     // This comes before the session, because a group may make the person a guest.
     if let Some(groups) = groups {
         service.write_as_operator(FollowClaim { user: user.clone(), groups: groups.into() }).await?;

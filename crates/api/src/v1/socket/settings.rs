@@ -14,7 +14,7 @@ use serde::de::DeserializeOwned;
 use serde_json::value::RawValue;
 
 const PEOPLE_MAX: usize = 500;
-/// Room for that many of the longest handles.
+/// Enough for `PEOPLE_MAX` handles of the greatest length.
 const KIB_MAX: usize = 48;
 
 /// Any other field makes the message a request.
@@ -35,13 +35,13 @@ pub fn parse(text: &str) -> Option<Setting<'_>> {
 /// The settings that one socket accepts.
 #[derive(Clone, Copy, Default)]
 pub struct Takes {
-    /// Also stands for `follow`.
+    /// Whether the socket accepts `people` and `follow`.
     people: bool,
     presence: bool,
 }
 
 impl Takes {
-    /// The kind of a token never changes. The stream notices its end.
+    /// One check is enough, because a token's kind never changes. The event stream notices when the token ends.
     pub async fn of(context: &Context<'_>, events: &Subscription) -> Result<Self, ApiError> {
         let presence = events.has_signals()
             && match context.caller.proof {
@@ -55,7 +55,7 @@ impl Takes {
         Ok(Self { people: events.is_joined(), presence })
     }
 
-    /// As `hello` lists them.
+    /// The names of the accepted settings, for the `hello` message.
     pub fn names(self) -> Vec<&'static str> {
         self.people.then_some("people").into_iter().chain(self.presence.then_some("presence")).collect()
     }
@@ -70,19 +70,36 @@ impl Setting<'_> {
                     decode("follow", json).map_err(|invalid| ApiError::Malformed(invalid.to_string()))?;
                 require_few(keys.len())?;
                 let channels = keys.iter().map(|key| names::channel(key)).collect::<Result<_, _>>()?;
-                events.filter(|_| takes.people).ok_or_else(|| needs_joined("follow"))?.name_channels(channels);
-                Ok(())
+                if takes.people
+                    && let Some(events) = events
+                {
+                    events.name_channels(channels);
+                    Ok(())
+                } else {
+                    Err(needs_joined("follow").into())
+                }
             }
             Self::People(json) => {
                 let people = people(json)?;
-                events.filter(|_| takes.people).ok_or_else(|| needs_joined("people"))?.name_people(people)
+                if takes.people
+                    && let Some(events) = events
+                {
+                    events.name_people(people)
+                } else {
+                    Err(needs_joined("people").into())
+                }
             }
             Self::Presence(json) => {
                 let reason =
                     "needs a socket with events and signals=ID; open one with a session or a token of scope all";
-                let events = events.filter(|_| takes.presence).ok_or_else(|| Invalid::new("presence", reason))?;
-                let state: ClientState = decode("presence", json)?;
-                events.set_presence(state.interest()?, state.people)
+                if takes.presence
+                    && let Some(events) = events
+                {
+                    let state: ClientState = decode("presence", json)?;
+                    events.set_presence(state.interest()?, state.people)
+                } else {
+                    Err(Invalid::new("presence", reason).into())
+                }
             }
         }
     }

@@ -71,15 +71,18 @@ pub fn slowness_remedy(part: Option<Part>) -> &'static str {
 }
 
 fn slow(machine: &Machine<'_>) -> Option<Problem> {
-    let answering = machine.delays.iter().filter(|_| machine.silent.is_empty());
-    let (delays, slowness) = answering.into_iter().find_map(|delays| Some((delays, delays.slowness?)))?;
+    if !machine.silent.is_empty() {
+        return None;
+    }
+    let (delays, slowness) = machine.delays.iter().find_map(|delays| Some((delays, delays.slowness?)))?;
     let part = slowness.part.map_or_else(|| "it answers late".to_owned(), |part| part.to_string());
     let effect = if delays.probation_ms.is_some() { "It was set aside" } else { "Each message waits for it" };
     let cause = format!("Node {} on {} is slow: {part}. {effect}", delays.node, machine.title());
     Some(Problem::new(Kind::Slow, &machine.host, cause, slowness_remedy(slowness.part)))
 }
 
-/// Also returns the room of the whole cluster. Each worse state is a new problem, so the admins hear of it.
+/// Also returns the disk level of the whole cluster. Each worse level is a new problem, so the admins hear of
+/// it.
 pub fn disks(
     report: &ClusterReport,
     machines: &[Machine<'_>],
@@ -170,14 +173,17 @@ fn upgrade(report: &ClusterReport) -> Option<Problem> {
     Some(Problem::new(Kind::Upgrade, "", "The upgrade is not finished, so the new features are off", remedy))
 }
 
-/// An ordered certificate may live only for days. Its failed renewal is a problem of its own, so only its end counts here.
+/// A certificate from ACME may be valid for only days. A failed renewal is a separate problem, so such a certificate is
+/// reported here only once it has expired.
 pub(super) fn certificates(report: &ClusterReport, chores: Option<&Chores>, now: Timestamp) -> Vec<Problem> {
     let now_s = now.0 / 1_000_000;
     let problem = |((process, port), ends_at): ((&str, &str), u64)| {
         let is_ordered = port == "clients" && chores.is_some_and(|chores| chores.is_done_by(CERTIFICATE, process));
         let notice_s = if is_ordered { 0 } else { CERTIFICATE_NOTICE_S };
-        let end =
-            jiff::Timestamp::from_second(ends_at.try_into().ok()?).ok().filter(|_| ends_at <= now_s + notice_s)?;
+        if ends_at > now_s + notice_s {
+            return None;
+        }
+        let end = jiff::Timestamp::from_second(ends_at.try_into().ok()?).ok()?;
         let verb = if ends_at <= now_s { "ended" } else { "ends" };
         let cause = format!("the certificate that {process} shows {port} {verb} on {}", end.strftime("%Y-%m-%d"));
         Some(Problem::new(

@@ -14,7 +14,7 @@ use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 use std::collections::BTreeSet;
 
-/// Older backups stay damaged for months, which nobody can mend.
+/// Damage is reported only for this many of the newest backups. Older ones are kept for months, and cannot be repaired.
 const RECENT_BACKUPS: usize = 7;
 /// An operator's own script may run only once a week.
 const FORGOTTEN_US: u64 = 8 * DAY_US;
@@ -112,14 +112,20 @@ fn bucket(BucketChoice { settings, trouble, .. }: &BucketChoice) -> Option<Probl
 }
 
 fn mail(stored: &Stored, live: &BTreeSet<String>) -> Option<Problem> {
-    let job = stored.jobs.get(&JobName::Mail).filter(|_| stored.settings.has_mail())?;
+    if !stored.settings.has_mail() {
+        return None;
+    }
+    let job = stored.jobs.get(&JobName::Mail)?;
     let holder = job.lease.as_ref()?.holder.as_str();
     if !live.contains(holder) {
         let cause = format!("Nobody sends mail: {holder} did so, but it does not answer");
         return Some(Problem::new(Kind::Mail, "", cause, "Run `lockstep set mail`, so that every machine can send it"));
     }
-    // Without a retry, only one receiver's address was wrong.
-    let Trouble { host, cause, .. } = job.progress.trouble.as_ref().filter(|_| job.progress.retrying > 0)?;
+    // If no mail waits for a retry, the failure was only one receiver's wrong address.
+    if job.progress.retrying == 0 {
+        return None;
+    }
+    let Trouble { host, cause, .. } = job.progress.trouble.as_ref()?;
     let remedy = "Mend that, or change the server with `lockstep set mail`. The mails wait for a day";
     Some(Problem::new(Kind::Mail, "job", format!("Mail through {host} fails: {cause}"), remedy))
 }

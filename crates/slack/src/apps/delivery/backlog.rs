@@ -39,7 +39,7 @@ impl<'a> Backlog<'a> {
         Self { api, app, listener: Listener::new(api, app), progress, cursors, is_main_next: true, is_behind }
     }
 
-    /// Waits up to `wait` for events of conversations that have room.
+    /// Waits up to `wait` for events of the conversations that `has_space` accepts.
     ///
     /// The caller adds the id of each to `AppProgress::finished` once it has ended or is stored.
     pub(super) async fn next(
@@ -55,7 +55,7 @@ impl<'a> Backlog<'a> {
 
         let ready = self.cursors.next_parked(&has_space);
         let wait = if ready.is_some() { Duration::ZERO } else { wait };
-        let parked = ready.filter(|_| !self.is_main_next);
+        let parked = if self.is_main_next { None } else { ready };
         self.is_main_next = parked.is_some();
         match self.api.gateway.feed(Consumer::App, self.cursors.of(parked.as_ref()).after, wait).await {
             Some(Feed::Page(page)) => return self.read(page, parked.as_ref(), has_space).await,

@@ -244,9 +244,10 @@ impl Queue {
         }
     }
 
-    /// The id of a late event that must make room. The user with the most loses first.
+    /// The id of a late event to give up, if there are more than `LATE_MAX`. The user with the most loses first.
     ///
-    /// While the events of that user are too young, the others lose one only if they are too many by themselves.
+    /// An event stays for at least `LATE_FOR_MIN`. While that protects this user's events, the oldest event of all is
+    /// given up only if the other users together have more than `LATE_MAX`.
     pub(super) fn surplus(&self, now: Instant) -> Option<u64> {
         let count = self.late.entries().len();
         if count <= LATE_MAX {

@@ -14,7 +14,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::Instant;
 use tokio::time::sleep;
 
-/// The events and bytes of each stage after which a request takes no further one. Repeats must not delay new events.
+/// For each stage, the most events and bytes after which a request takes no more. Retries must not delay new events.
 const REQUEST_LIMITS: [(Stage, usize, usize); 3] =
     [(Stage::First, 200, 512 << 10), (Stage::Quick, 20, 64 << 10), (Stage::Late, 10, 64 << 10)];
 const UNACKNOWLEDGED: &str = "it has no listener for the event, or has not acknowledged it in time";
@@ -27,7 +27,7 @@ pub(super) struct SocketDelivery<'a> {
     is_busy: bool,
     /// Whether the socket takes no further event for now.
     is_full: bool,
-    /// Whether a failure came after the last reading. The texts of that reading are then not used.
+    /// Whether a round has failed since events were last read. Their texts may be outdated then, and are not used.
     has_waited: bool,
 }
 
@@ -56,7 +56,7 @@ impl<'a> SocketDelivery<'a> {
         }
     }
 
-    /// The tries under way begin again at the newest socket. If that is the same one, it leaves them out.
+    /// Restarts the tries under way at the newest socket. If that is the same socket, it skips those that it has.
     fn leave_socket(&mut self) {
         if self.socket.take().is_some() {
             self.worker.queue.borrow_mut().restart(Instant::now());
@@ -124,9 +124,9 @@ impl<'a> SocketDelivery<'a> {
         for id in due.iter().map(|repeat| repeat.id).chain(given_up) {
             self.fail(id);
         }
-        // An event that kills the app must become late, or it would come first for ever.
+        // An event that crashes the app must count as failed and reach `Stage::Late`, or it would always be sent first.
         let unanswered = worker.queue.borrow().oldest_under_way();
-        if let Some(id) = unanswered.filter(|_| !is_open) {
+        if !is_open && let Some(id) = unanswered {
             self.fail(id);
         }
         if !is_open || (is_stalled && worker.app.socket(&worker.api).is_some_and(|new| Some(new) != self.socket)) {

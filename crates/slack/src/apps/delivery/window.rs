@@ -24,8 +24,10 @@ impl Sent {
     /// If all its events are finished, it takes their ids out of the set, and returns true.
     fn settle(&self, finished: &mut BTreeSet<u64>) -> bool {
         let is_finished = self.ids.iter().all(|id| finished.contains(id));
-        for id in self.ids.iter().filter(|_| is_finished) {
-            finished.remove(id);
+        if is_finished {
+            for id in &self.ids {
+                finished.remove(id);
+            }
         }
         is_finished
     }

@@ -55,7 +55,7 @@ impl<'a> Control<'a> {
         self.kind().ends_with("external_select")
     }
 
-    /// The name of its value. The names of lists end with `s`. A button has none.
+    /// The name of the field that holds the control's value. It ends with `s` for a list. A button has none.
     fn field(&self) -> Option<&'static str> {
         Some(match self.kind() {
             "plain_text_input" | "email_text_input" | "url_text_input" | "number_input" | "rich_text_input" => "value",
@@ -142,7 +142,7 @@ impl<'a> Control<'a> {
 }
 
 impl Person<'_> {
-    /// Leaves the block out, because a generated `block_id` can change with an update of the view.
+    /// Identifies a menu without its block, because a generated `block_id` can change with an update of the view.
     fn menu(&self, app: &App, control: &Control<'_>) -> String {
         format!("{} {} {}", app.name(), self.user, control.ids().1)
     }
@@ -157,7 +157,7 @@ impl Person<'_> {
     fn option(&self, app: &App, control: &Control<'_>, sent: &Value) -> Option<Value> {
         control.own_option(&sent["value"]).or_else(|| {
             let Offered { menu, option } = self.api.seals.open(sent["proof"].as_str()?)?;
-            json_guard::tree(&option).filter(|_| control.is_external() && menu == self.menu(app, control))
+            if control.is_external() && menu == self.menu(app, control) { json_guard::tree(&option) } else { None }
         })
     }
 

@@ -29,7 +29,7 @@ use std::time::Instant;
 use utoipa::ToSchema;
 use views::Trigger;
 
-/// A signal counts once more in its sender's quota for each such part.
+/// A signal counts once in its sender's quota, and once more for each `QUOTA_BYTES` of its size.
 const QUOTA_BYTES: usize = 8 << 10;
 
 parameters! {
@@ -121,7 +121,8 @@ impl JsonBody for Interaction {
 }
 
 impl Interaction {
-    /// An app may answer with anything that it knows. So a guest uses only what an app has put before the guest.
+    /// Refuses commands and shortcuts from a guest, because an app may answer with anything that it knows. A guest may
+    /// only use the elements that an app has shown to the guest.
     async fn check_caller(&self, context: &Context<'_>) -> Result<(), ApiError> {
         context.check_writer(None).await?;
         let picks_app = matches!(self.r#type, InteractionKind::Command | InteractionKind::Shortcut);
@@ -259,7 +260,7 @@ impl Person<'_> {
         payload["enterprise"] = Value::Null;
         payload["is_enterprise_install"] = json!(false);
         charge(self.api, &self.user, payload.to_string().len())?;
-        let url = app.settings.options_url.as_ref().filter(|_| kind == "block_suggestion");
+        let url = if kind == "block_suggestion" { app.settings.options_url.as_ref() } else { None };
         Ok(json_guard::tree(&app.ask(self.api, url, payload).await?).filter(Value::is_object).unwrap_or_default())
     }
 }

@@ -72,7 +72,8 @@ impl Place {
     }
 }
 
-/// A step in the life of `Original::Answer`. The grant's id counts the uses of the address, and its neighbours hold these.
+/// A flag about `Original::Answer` that all gateways share. It is stored as a use count under the grant's id plus the
+/// flag's value. The grant's id itself counts the uses of the address.
 #[derive(Clone, Copy)]
 enum Mark {
     Taken = 1,
@@ -144,7 +145,9 @@ impl Grant {
         if let Original::Message(id) = self.original {
             parameters.0.insert("ts".to_owned(), id.to_string().into());
         }
-        if let Some(thread) = self.place.thread.filter(|_| parameters.text("thread_ts").is_none()) {
+        if let Some(thread) = self.place.thread
+            && parameters.text("thread_ts").is_none()
+        {
             parameters.0.insert("thread_ts".to_owned(), thread.to_string().into());
         }
         let caller =

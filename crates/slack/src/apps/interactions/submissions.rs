@@ -14,7 +14,10 @@ use std::time::Duration;
 impl Person<'_> {
     async fn view(&self, grace: Duration) -> Result<(App, Surface, Value), ApiError> {
         let kept = self.kept(grace).await?;
-        let view = json_guard::tree(&kept.json).filter(|_| kept.place.is_none()).ok_or_else(outdated)?;
+        if kept.place.is_some() {
+            return Err(outdated());
+        }
+        let view = json_guard::tree(&kept.json).ok_or_else(outdated)?;
         Ok((App::named(self.api, &kept.surface.app).await?, kept.surface, view))
     }
 

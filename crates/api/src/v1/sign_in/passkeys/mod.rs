@@ -31,7 +31,7 @@ const FIELD_CHARS_MAX: usize = 16 << 10;
 pub(crate) fn host(team_url: &str) -> Option<String> {
     let url = url::Url::parse(team_url).ok()?;
     let is_secure = url.scheme() == "https" || public_name(team_url).is_none();
-    url.domain().filter(|_| is_secure).map(str::to_owned)
+    if is_secure { url.domain().map(str::to_owned) } else { None }
 }
 
 fn decode(field: &str, text: &str) -> Result<Vec<u8>, Invalid> {

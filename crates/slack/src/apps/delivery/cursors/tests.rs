@@ -87,7 +87,8 @@ fn each_change_is_read_once_and_in_order_whenever_conversations_have_space() {
         for _ in 0..2_000 {
             let full = name(random.usize(..4));
             let has_space = |one: &ChannelName, _: &UserName| *one != full;
-            let parked = reader.cursors.next_parked(has_space).filter(|_| random.bool());
+            let ready = reader.cursors.next_parked(has_space);
+            let parked = if ready.is_some() && random.bool() { ready } else { None };
             let ids = reader.read(parked.as_ref(), has_space);
             read.extend(&ids);
             unfinished.extend(ids);

@@ -45,16 +45,16 @@ pub struct Limit {
 
 #[derive(Clone, Debug, Default)]
 pub struct App {
-    /// Beside one good copy, each of these treats all requests in its way.
+    /// The app's faulty instances, beside one good instance. Each answers all its requests with its `Work`.
     pub faulty: Vec<Work>,
-    /// The seed of a load balancer that draws copies. The default is a round robin.
+    /// The seed of a load balancer that picks instances at random. The default is round robin.
     pub seed: Option<u64>,
     pub workers: Workers,
     pub limit: Option<Limit>,
     pub outage: Range<Duration>,
     /// Events get 500 in this time, and checks pass.
     pub database_outage: Range<Duration>,
-    /// The header of each failure.
+    /// The `Retry-After` header of each failure.
     pub retry_after: Duration,
 }
 
@@ -128,7 +128,8 @@ impl Server {
     fn begin(&mut self, request: Request, work: Work) {
         let Work(status, time) = self.admit(work);
         let ends_at = self.now + TRANSIT + time.min(TIMEOUT);
-        self.running.push(Running { request, began_at: self.now, ends_at, status: status.filter(|_| time < TIMEOUT) });
+        let status = if time < TIMEOUT { status } else { None };
+        self.running.push(Running { request, began_at: self.now, ends_at, status });
     }
 
     /// Ends a request whose time has come. Returns it with its duration and its result.
