@@ -199,7 +199,10 @@ pub fn read_from<E: From<BackupError>>(
         let mut bytes = Vec::new();
         let length = length.ok_or_else(damaged)?;
         records.by_ref().take(length as u64).read_to_end(&mut bytes).map_err(failed)?;
-        let record = postcard::from_bytes(&bytes).ok().filter(|_| bytes.len() == length).ok_or_else(damaged)?;
+        if bytes.len() != length {
+            return Err(damaged().into());
+        }
+        let record = postcard::from_bytes(&bytes).map_err(|_| damaged())?;
         match record {
             Record::End(end) if end.records == digest(hasher.clone(), (end.index, end.hash), end.content) => {
                 return Ok(Summary { head: head.ok_or_else(damaged)?, end });

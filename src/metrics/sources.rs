@@ -177,7 +177,8 @@ fn add_replicas(page: &mut Page, status: &NodeStatus, now: Millis) {
         &Voter::Replica(id) => Some((id.to_string(), peer)),
         Voter::Witness(_) => None,
     };
-    let replicas: Vec<_> = status.peers.iter().filter(|_| status.serving.is_some()).filter_map(replica).collect();
+    let replicas: Vec<_> =
+        if status.serving.is_some() { status.peers.iter().filter_map(replica).collect() } else { Vec::new() };
     let lag = |peer: &lockstep_protocol::status::PeerStatus| status.commit_index.0.saturating_sub(peer.commit_index.0);
     page.each(names::LAG, replicas.iter().map(|(id, peer)| (vec![("node", id.as_str())], lag(peer) as f64)));
     let silence = |peer: &lockstep_protocol::status::PeerStatus| now.since(peer.heard_at) as f64 / 1e3;

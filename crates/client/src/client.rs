@@ -135,7 +135,8 @@ impl Client {
         loop {
             let gateway = &self.gateways[connection.place()];
             let trying = self.once(&mut connection, call, tries.key.as_deref());
-            let tried = match self.time_left(begun).filter(|_| call.patience().is_none()) {
+            let time_left = if call.patience().is_none() { self.time_left(begun) } else { None };
+            let tried = match time_left {
                 Some(left) => timeout(left, trying).await.unwrap_or_else(|_| Try::unanswered(gateway, Trouble::Late)),
                 None => trying.await,
             };

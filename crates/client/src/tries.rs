@@ -140,16 +140,15 @@ impl RetryState {
     }
 
     fn unavailable(&self, reason: String) -> Error {
-        Error::Unavailable { reason, in_doubt: self.key.clone().filter(|_| self.in_doubt) }
+        Error::Unavailable { reason, in_doubt: if self.in_doubt { self.key.clone() } else { None } }
     }
 
     /// `retry_after` applies only after a full round, so that the other gateways are tried soon.
     fn pause(&self, retry_after: Option<Duration>) -> Duration {
         let rounds = self.count / u32::try_from(self.gateways.max(1)).unwrap_or(u32::MAX);
         let pause = (PAUSE * 2_u32.saturating_pow(rounds.min(8))).min(PAUSE_MAX);
-        retry_after
-            .filter(|_| (self.count as usize).is_multiple_of(self.gateways))
-            .map_or(pause, |wish| wish.max(pause))
+        let is_round_over = (self.count as usize).is_multiple_of(self.gateways);
+        if is_round_over && let Some(wish) = retry_after { wish.max(pause) } else { pause }
     }
 }
 
@@ -219,7 +218,7 @@ mod tests {
             else {
                 panic!("the patience is at its end");
             };
-            assert_eq!(in_doubt, tries.key.filter(|_| is_in_doubt), "{first}");
+            assert_eq!(in_doubt, if is_in_doubt { tries.key } else { None }, "{first}");
         }
     }
 

@@ -1,5 +1,5 @@
-//! Paths as people type them. A shell expands `~` at the beginning of a word only, and nothing between single quotes. `--dir=~/chat` and
-//! `--dir='$HOME/chat'` arrive here unexpanded, and would name a folder `~` or `$HOME`.
+//! Paths as people type them. A shell expands `~` at the beginning of a word only, and nothing between single quotes.
+//! `--dir=~/chat` and `--dir='$HOME/chat'` arrive here unexpanded, and would name a folder `~` or `$HOME`.
 
 use crate::output::complain;
 use clap::builder::{PathBufValueParser, TypedValueParser};
@@ -23,7 +23,9 @@ fn expand(path: PathBuf, variable: impl Fn(&str) -> Option<OsString>) -> Result<
     let unexpanded = parts.clone().find(|part| variable_of(part).is_some());
     let unexpanded =
         unexpanded.or(first.filter(|first| text_of(first).is_some_and(|text| text.len() > 1 && text.starts_with('~'))));
-    if let Some(part) = unexpanded.filter(|_| !holds_something(&path)) {
+    if let Some(part) = unexpanded
+        && !holds_something(&path)
+    {
         let part = Path::new(&part).display();
         return Err(format!("only a leading ~ or variable is expanded, and not {part}; write the whole path"));
     }

@@ -204,7 +204,10 @@ impl Place {
 
 /// Reads at most one byte more than announced, so that a false size cannot hide a zip bomb.
 fn read_exactly(size: u64, file: impl Read) -> Option<Vec<u8>> {
-    let mut bytes = Vec::with_capacity(usize::try_from(size).ok().filter(|_| size <= FILE_BYTES_MAX)?);
+    if size > FILE_BYTES_MAX {
+        return None;
+    }
+    let mut bytes = Vec::with_capacity(usize::try_from(size).ok()?);
     (file.take(size + 1).read_to_end(&mut bytes).ok()? as u64 == size).then_some(bytes)
 }
 

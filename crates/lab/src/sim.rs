@@ -165,7 +165,9 @@ fn run_many(args: &SimArgs, seeds: Range<u64>, shape: Shape) -> ExitCode {
     let mut failed = std::mem::take(&mut *lock(&shared.failed));
     failed.sort_by_key(|report| report.seed);
     failed.iter().for_each(|report| say(describe(report)));
-    if let Some(first) = failed.first().filter(|_| !args.no_story) {
+    if !args.no_story
+        && let Some(first) = failed.first()
+    {
         sim::shrunk_trace(first.seed, shape).iter().for_each(say);
     }
     exit_code(failed.is_empty())

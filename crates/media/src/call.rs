@@ -84,7 +84,8 @@ impl Call {
                 // People who speak at the same time would swap their ranks with each packet.
                 let is_heard = member.is_speaking(now) && holders.contains(&Some(sender));
                 let rank = (kind == Kind::Camera, !is_heard, !member.is_speaking(now));
-                let rank = (rank, Reverse(member.spoke_at.filter(|_| !member.is_speaking(now))));
+                let silent_since = if member.is_speaking(now) { None } else { member.spoke_at };
+                let rank = (rank, Reverse(silent_since));
                 let layers = if is_on { member.source(kind).layers(kind, now) } else { Vec::new() };
                 all.extend((!layers.is_empty()).then_some((rank, Picture { sender, kind, layers })));
             }

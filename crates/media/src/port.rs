@@ -70,7 +70,9 @@ impl Connection {
     }
 
     fn send(&mut self, bytes: &[u8], traffic: &mut Traffic) {
-        if let Some(length) = u16::try_from(bytes.len()).ok().filter(|_| self.unsent.len() < UNSENT_BYTES_MAX) {
+        if self.unsent.len() < UNSENT_BYTES_MAX
+            && let Ok(length) = u16::try_from(bytes.len())
+        {
             self.unsent.extend(length.to_be_bytes());
             self.unsent.extend_from_slice(bytes);
             traffic.tcp_out_bytes += u64::from(length);
@@ -80,7 +82,7 @@ impl Connection {
         self.flush();
     }
 
-    /// The next read reports an error.
+    /// Ignores a write error, because the next read reports it.
     fn flush(&mut self) {
         while !self.unsent.is_empty()
             && let Ok(count @ 1..) = self.stream.write(&self.unsent)
@@ -202,7 +204,8 @@ impl Port {
 
     fn accept(&mut self, registry: &Registry, server: &Server) -> bool {
         let Ok((mut stream, remote)) = self.listener.accept() else { return false };
-        let oldest = self.unproven(server).next().filter(|_| self.unproven(server).count() >= UNPROVEN_MAX);
+        let is_full = self.unproven(server).count() >= UNPROVEN_MAX;
+        let oldest = if is_full { self.unproven(server).next() } else { None };
         let remote = canonical(remote);
         for token in oldest.map(|(token, _)| token).into_iter().chain(self.tokens.get(&remote).copied()) {
             self.close(token);

@@ -14,9 +14,9 @@ use str0m::ice::StunMessage;
 use str0m::net::{DatagramSend, Protocol, Transmit};
 
 const PLAN_INTERVAL: Duration = Duration::from_millis(100);
-/// By then, the page has long sent a new offer.
+/// The timeout of a silent session. A page that has lost its connection sends a new offer much earlier.
 const SILENCE_MAX: Duration = Duration::from_secs(10);
-/// The time for the notice that a session has ended.
+/// How long an ended session is kept, so that its page can be told of the end.
 const LINGER: Duration = Duration::from_millis(200);
 /// A browser tries each of its networks with each of our addresses. The library never forgets one.
 const LINKS_MAX: usize = 64;
@@ -124,11 +124,15 @@ impl Server {
         let Some(id) = named_session(bytes).or(owner) else { return };
         let is_new = owner != Some(id);
         let has_space = self.sessions.get(&id).is_some_and(|session| !is_new || session.links < LINKS_MAX);
-        let Some(member) = self.member(id).filter(|_| has_space) else { return };
+        if !has_space {
+            return;
+        }
+
+        let Some(member) = self.member(id) else { return };
         if member.peer.receive(link, bytes, now) {
             member.heard_at = now;
             self.routes.insert(link, (id, own_ip));
-            if let Some(session) = self.sessions.get_mut(&id).filter(|_| is_new) {
+            if is_new && let Some(session) = self.sessions.get_mut(&id) {
                 session.links += 1;
             }
         }
@@ -142,7 +146,7 @@ impl Server {
             Some(Session { lingering: Some((member, _)), .. }) => while member.peer.next(send, now).is_some() {},
             Some(Session { call, .. }) => {
                 let Some(call) = calls.get_mut(call) else { return };
-                // Silence tells a page that its packets do not arrive.
+                // A lost member gets no packets. So its page notices that its own packets do not arrive.
                 let is_lost = call.members.get(&id).is_some_and(|member| member.is_lost(now));
                 let send = &mut |transmit| {
                     if !is_lost {

@@ -47,7 +47,7 @@ struct Guest {
 struct Scene {
     now: Instant,
     server: Server,
-    /// The index is the mark and the session.
+    /// A guest's index is also its mark and its session id.
     guests: Vec<Guest>,
 }
 
@@ -94,8 +94,10 @@ impl Scene {
                 guest.client.receive(server_address(), &bytes, now);
             }
             guest.client.advance(now);
-            for (_, bytes) in guest.client.outgoing.drain(..).filter(|_| guest.is_heard) {
-                self.server.receive((Protocol::Udp, address(mark as u8)), None, &bytes, now);
+            for (_, bytes) in guest.client.outgoing.drain(..) {
+                if guest.is_heard {
+                    self.server.receive((Protocol::Udp, address(mark as u8)), None, &bytes, now);
+                }
             }
             if let Some(estimate) = guest.estimate {
                 let member = self.server.call(CallKey(1)).members.get_mut(&SessionId(mark as u64));

@@ -11,7 +11,7 @@ use str0m::rtp::{VideoOrientation, Vp8Descriptor, Vp8Patch};
 pub(crate) const RATE: u32 = 90_000;
 /// The least time between two requests for a key frame of one layer, if a slot waits for it.
 const SWITCH_PAUSE: Duration = Duration::from_millis(500);
-/// The same if a receiver has lost packets. All receivers of the layer pay for a key frame.
+/// The least time between two such requests after packet loss. A key frame costs all receivers of the layer bandwidth.
 const REPAIR_PAUSE: Duration = Duration::from_secs(2);
 const MEASURED_FOR: Duration = Duration::from_secs(2);
 
@@ -127,7 +127,8 @@ impl Source {
     pub(crate) fn layers(&self, kind: Kind, now: Instant) -> Vec<(usize, u64)> {
         let known = || self.0.iter().enumerate().filter_map(|(number, layer)| Some((number, layer.as_ref()?)));
         // A screen that stands still may send nothing at all, and still answers a request for a key frame.
-        let newest = known().map(|(_, layer)| layer.seen_at).max().filter(|_| kind == Kind::Screen).unwrap_or(now);
+        let newest =
+            if kind == Kind::Screen { known().map(|(_, layer)| layer.seen_at).max().unwrap_or(now) } else { now };
         let arriving = known().filter(|(_, layer)| newest - layer.seen_at < kind.silence_max());
         arriving.map(|(number, layer)| (number, layer.rate.max(kind.rates()[number]))).collect()
     }
@@ -159,7 +160,7 @@ impl Source {
 #[derive(Debug, Default)]
 pub(crate) struct VideoSlot {
     wanted: Option<Feed>,
-    /// It flows until the wanted one has a key frame.
+    /// The feed that is being forwarded. It continues until `wanted` has a key frame.
     flowing: Option<Feed>,
     slot: Slot,
 }

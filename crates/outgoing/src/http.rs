@@ -57,13 +57,13 @@ const RETRY_AFTER_MAX_S: u64 = 3_600;
 pub struct Policy {
     /// Each is `host:port`.
     allowed_hosts: Vec<String>,
-    /// They count unless the machine has a list of its own.
+    /// The team's allowed hosts. They apply only if the machine has no `allowed_hosts`.
     team_hosts: Arc<RwLock<Vec<String>>>,
     /// A rehearsal of a restore has the real team's data, and must reach none of its people or programs.
     is_rehearsal: bool,
     /// Nobody waits for these transfers, so they must leave the link's queue to the chat.
     is_background: bool,
-    /// For a server of the operator's choice that names further ones.
+    /// Allows every host. It is set for a server that the operator has chosen, and that refers to further servers.
     trusts_all: bool,
     proxy: Option<Arc<Proxy>>,
     /// Why the settings allow no request.
@@ -101,9 +101,12 @@ impl Policy {
         self.proxy.as_deref().filter(|proxy| proxy.serves(host, port))
     }
 
-    /// The proxy, if it reads the requests to this address.
+    /// The proxy that forwards plain HTTP requests to this address. `None` for HTTPS, which is tunnelled.
     fn forwarder(&self, url: &Url) -> Option<&Proxy> {
-        self.proxy_for(url.host_str()?, url.port_or_known_default()?).filter(|_| url.scheme() == "http")
+        if url.scheme() != "http" {
+            return None;
+        }
+        self.proxy_for(url.host_str()?, url.port_or_known_default()?)
     }
 
     /// The same rules for slower transfers, so that the chat keeps its share of the link.
@@ -228,7 +231,7 @@ type Body = BoxStream<'static, Result<Bytes, OutgoingError>>;
 /// A client for one thread. It keeps its connections open.
 pub struct Client {
     policy: Arc<Policy>,
-    /// One for each origin, the last used one last. The library does not limit the origins of a pool.
+    /// One pool for each origin, least recently used first. The library does not limit the origins of a pool.
     pools: RefCell<VecDeque<(Origin, Pool)>>,
     permits: Semaphore,
 }
@@ -274,7 +277,7 @@ impl Client {
         let host = url.host_str().unwrap_or_default().to_owned();
         let mut request = http::Request::builder().uri(&url[..Position::AfterQuery]).header(USER_AGENT, "Lockstep");
         if method == Method::POST || method == Method::PUT {
-            // The library leaves it out for an empty body, which some servers refuse.
+            // The library omits `Content-Length` for an empty body, and some servers refuse such a request.
             request = request.header(CONTENT_LENGTH, body.len());
         }
         for &(name, value) in headers {

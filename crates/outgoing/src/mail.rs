@@ -93,8 +93,10 @@ impl Mailer {
     }
 
     fn advice(&self, with_keys: &str) -> String {
-        let flags = FLAGS.iter().filter(|_| self.is_of_team);
-        flags.fold(with_keys.to_owned(), |advice, (key, flag)| advice.replace(key, flag))
+        if !self.is_of_team {
+            return with_keys.to_owned();
+        }
+        FLAGS.iter().fold(with_keys.to_owned(), |advice, (key, flag)| advice.replace(key, flag))
     }
 
     pub fn host(&self) -> &str {

@@ -41,7 +41,11 @@ pub fn served_types() -> impl Iterator<Item = &'static str> {
 
 /// Gives audio and video without a type the one of their extension. curl and `lockstep post` declare no type.
 pub fn or_by_name(kind: MimeType, name: &str) -> MimeType {
-    let extension = name.rsplit_once('.').filter(|_| kind.as_str() == BYTES).unwrap_or_default().1;
+    if kind.as_str() != BYTES {
+        return kind;
+    }
+
+    let extension = name.rsplit_once('.').unwrap_or_default().1;
     let known = MEDIA.iter().find(|known| known.1.eq_ignore_ascii_case(extension));
     known.and_then(|known| MimeType::new(known.0).ok()).unwrap_or(kind)
 }
@@ -64,6 +68,6 @@ pub fn kind_of(first: &[u8], declared: MediaType<'_>) -> Result<(MimeType, Optio
     let declared = declared.essence();
     // curl sends the form type by default, so that type is ignored.
     let is_type = !declared.starts_with("image/") && declared != "application/x-www-form-urlencoded";
-    let kind = MimeType::new(declared).ok().filter(|_| is_type);
+    let kind = if is_type { MimeType::new(declared).ok() } else { None };
     Ok((kind.map_or_else(|| MimeType::new(BYTES), Ok)?, None))
 }

@@ -101,8 +101,11 @@ impl Edits<'_> {
     /// Slack's markup has no backslash. So an escaped sign that could begin markup becomes an entity.
     fn unescape(&mut self, backslash: usize) {
         let (before, rest) = self.text.split_at_checked(backslash).unwrap_or_default();
-        // A path of Windows keeps its backslashes.
-        let Some(sign) = rest.get(1..2).filter(|_| !last_word(before).contains(":\\")) else { return };
+        let Some(sign) = rest.get(1..2) else { return };
+        // A Windows path keeps its backslashes.
+        if last_word(before).contains(":\\") {
+            return;
+        }
         let is_in_word = sign == "_" && before.ends_with(char::is_alphanumeric);
         let entity = SIGNS.iter().find(|(_, known)| *known == sign && !is_in_word);
         self.replace(
@@ -111,10 +114,15 @@ impl Edits<'_> {
         );
     }
 
-    /// A table needs a backslash before a bar also in code. The page does not.
+    /// In a Markdown table, `|` needs a backslash even in inline code. The page needs none, so it is removed.
     fn inline_code(&mut self, range: &Range<usize>) {
-        let source = self.text.get(range.clone()).filter(|_| self.is_in_table).unwrap_or_default();
-        source.match_indices("\\|").for_each(|(at, _)| self.replace(range.start + at..range.start + at + 1, ""));
+        if self.is_in_table
+            && let Some(source) = self.text.get(range.clone())
+        {
+            for (at, _) in source.match_indices("\\|") {
+                self.replace(range.start + at..range.start + at + 1, "");
+            }
+        }
         if self.is_declared {
             self.escape_code(range);
         }
@@ -199,7 +207,9 @@ impl Edits<'_> {
             Event::End(TagEnd::Heading(_)) => self.is_in_heading = false,
             Event::End(TagEnd::BlockQuote(_)) => self.quotes = self.quotes.saturating_sub(1),
             Event::End(TagEnd::CodeBlock) => {
-                if let Some((language, code)) = self.code.take().filter(|_| self.quotes == 0) {
+                if let Some((language, code)) = self.code.take()
+                    && self.quotes == 0
+                {
                     self.fence(&range, &language, &code);
                 }
             }

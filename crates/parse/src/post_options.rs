@@ -163,9 +163,12 @@ pub fn extras(text: &str) -> Result<Extras, Invalid> {
             && serde_json::from_str::<Value>(&format!("[[[[[[[[{text}]]]]]]]]")).is_ok()
             && serde_json::from_str::<serde::de::IgnoredAny>(text).is_ok()
     };
-    let extras = Extras::new(&on_one_line(text.trim())).ok().filter(|_| is_readable());
-    let invalid = || Invalid::new(EXTRAS, "must be one JSON object, at most 32 KiB long and not deeply nested");
-    extras.ok_or_else(invalid)
+    if let Ok(extras) = Extras::new(&on_one_line(text.trim()))
+        && is_readable()
+    {
+        return Ok(extras);
+    }
+    Err(Invalid::new(EXTRAS, "must be one JSON object, at most 32 KiB long and not deeply nested"))
 }
 
 /// The same JSON without control characters, because a line break would end the line of an event.

@@ -52,7 +52,7 @@ fn is_quote(letter: char) -> bool {
     matches!(letter, '"' | '\u{201c}'..='\u{201f}' | '«' | '»' | '‹' | '›' | '〈'..='』' | '〝'..='〟' | '＂' | '｢' | '｣')
 }
 
-/// The phrase at the beginning of a text, and the rest behind it. The end of single quotes is also an apostrophe.
+/// The phrase at the beginning of a text, and the rest behind it. A closing single quote is also an apostrophe.
 fn quoted(typed: &str) -> Option<(&str, &str)> {
     if let Some(inner) = typed.strip_prefix(['‘', '‚']) {
         let is_end = |(at, sign): &(usize, &str)| !inner[at + sign.len()..].starts_with(char::is_alphanumeric);
@@ -76,7 +76,9 @@ pub struct Named<'t> {
 pub fn named(typed: &str) -> Vec<Named<'_>> {
     let mut all = Vec::new();
     let mut rest = typed.trim_start();
-    while let Some((piece, is_phrase, mut behind)) = next(rest).filter(|_| all.len() < TERMS_MAX) {
+    while all.len() < TERMS_MAX
+        && let Some((piece, is_phrase, mut behind)) = next(rest)
+    {
         let filter = ["from:@", "from:", "in:@", "in:#", "in:"].into_iter().find(|filter| {
             !is_phrase && piece.get(..filter.len()).is_some_and(|head| head.eq_ignore_ascii_case(filter))
         });

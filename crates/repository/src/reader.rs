@@ -22,7 +22,10 @@ impl BackupName {
         let is_plain = name.bytes().all(|sign| sign.is_ascii_alphanumeric() || b"._-".contains(&sign));
         let [time, series, number] = Vec::from_iter(name.strip_suffix(".age")?.split('_')).try_into().ok()?;
         let is_series = series.bytes().all(|sign| sign.is_ascii_hexdigit());
-        let number = number.parse().ok().filter(|_| is_plain && is_series)?;
+        if !is_plain || !is_series {
+            return None;
+        }
+        let number = number.parse().ok()?;
         Some(Self { series: series.to_owned(), number, time: time.to_owned() })
     }
 

@@ -51,7 +51,8 @@ impl<'a, S: AsyncFn(&Catalog) -> Result<(), Error>> Writer<'a, S> {
         {
             catalog = catalog.successor(fastrand::u64(..));
         }
-        // A failed try keeps its number. A node that knows only that try would take a later head for its garbage.
+        // A retry reuses the number of the failed try. Otherwise a node that knows only the failed try would treat
+        // the later head as garbage.
         let number = catalog.last_head.saturating_add(1);
         let mut writer = Self {
             repository,
@@ -179,7 +180,7 @@ impl<'a, S: AsyncFn(&Catalog) -> Result<(), Error>> Writer<'a, S> {
             let list = self.read_list(&made.list, &mut wanted).await?;
             let has_all = list.as_ref().is_some_and(|list| list.values().all(|object| object.is_in(&listing)));
             made.is_damaged = heads.remove(&made.name(&self.series)).is_none() || !has_all;
-            made.listless_since = made.listless_since.or(Some(self.number)).filter(|_| list.is_none());
+            made.listless_since = if list.is_some() { None } else { made.listless_since.or(Some(self.number)) };
             last = list.unwrap_or(last);
         }
         last.extend(self.read_list(&catalog.partial, &mut wanted).await?.unwrap_or_default());

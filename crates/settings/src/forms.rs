@@ -153,7 +153,7 @@ fn parse_integer(text: &str) -> Option<i64> {
     let text = unquote(text).replace('_', "");
     let (number, zeros) = text.split_once('.').unwrap_or((&text, "0"));
     let is_whole = !zeros.is_empty() && zeros.len() != 3 && zeros.bytes().all(|b| b == b'0');
-    number.parse().ok().filter(|_| is_whole)
+    if is_whole { number.parse().ok() } else { None }
 }
 
 fn level(text: &str) -> Option<String> {

@@ -36,7 +36,10 @@ impl Settings {
     /// The certificate to order, and the port for its challenges.
     pub fn acme(&self) -> Option<(Wanted, SocketAddr)> {
         let AcmeSettings { enabled, directory, email, http_port, .. } = self.acme.clone();
-        let host = certifiable_host(&self.gateway.url).filter(|_| enabled)?;
+        if !enabled {
+            return None;
+        }
+        let host = certifiable_host(&self.gateway.url)?;
         Some((Wanted { host, directory, email }, SocketAddr::new(self.gateway.listen.ip(), http_port)))
     }
 

@@ -9,10 +9,14 @@ use std::path::Path;
 use tokio_rustls::rustls::client::verify_server_name;
 use tokio_rustls::rustls::server::ParsedCertificate;
 
-/// Passes if this machine shows no given certificate.
+/// Succeeds at once if this machine does not serve a certificate from the operator.
 pub fn check(settings: &Settings) -> Result<(), SetupError> {
     let gateway = &settings.gateway;
-    let Some(files) = settings.gateway_tls().filter(|_| !gateway.name.is_empty()) else { return Ok(()) };
+    if gateway.name.is_empty() {
+        return Ok(());
+    }
+
+    let Some(files) = settings.gateway_tls() else { return Ok(()) };
     files.server().map_err(SetupError)?;
     let wrong = |problem: &str| SetupError(format!("the certificate {} {problem}", files.certificate.display()));
     // Comments in a PEM file may have any encoding.
@@ -31,7 +35,11 @@ pub fn check(settings: &Settings) -> Result<(), SetupError> {
 pub(crate) fn check_names(settings: &Settings) -> Result<(), SetupError> {
     // A proxy may know this server by another name.
     let is_shown = !settings.gateway.name.is_empty() && settings.gateway.forwarding_proxies.is_empty();
-    let Some(files) = settings.gateway_tls().filter(|_| is_shown) else { return Ok(()) };
+    if !is_shown {
+        return Ok(());
+    }
+
+    let Some(files) = settings.gateway_tls() else { return Ok(()) };
     let chain = certificates(&files.certificate).map_err(SetupError)?;
     let own = chain.first().and_then(|own| ParsedCertificate::try_from(own).ok());
     let has = |host: &str| {

@@ -18,7 +18,7 @@ pub const INSTALLED: &str = "/var/lib/lockstep";
 pub const SETTINGS_FILE: &str = "lockstep.toml";
 pub(crate) const AUTHORITY: &str = "authority.pem";
 pub(crate) const AUTHORITY_KEY: &str = "authority-key.pem";
-/// It lies beside the data directory, so that it outlasts the loss of that one.
+/// Marks a server that has had data. The file lies beside the data directory, so it survives that directory's loss.
 const FOUNDED: &str = "founded";
 /// A copy of the ordered certificate and its key. The cluster has the original, but gives it out only with a quorum.
 const ORDERED: &str = "ordered.pem";
@@ -36,8 +36,10 @@ impl Folder {
     /// The default of this user. For root, it is the folder of the installed service.
     pub fn usual() -> Self {
         let installed = crate::service::folder().unwrap_or_else(|| Self(INSTALLED.into()));
-        let home = std::env::home_dir().filter(|_| !geteuid().is_root() && !installed.has_server());
-        home.map_or(installed, |home| Self(home.join(".local/share/lockstep")))
+        if geteuid().is_root() || installed.has_server() {
+            return installed;
+        }
+        std::env::home_dir().map_or(installed, |home| Self(home.join(".local/share/lockstep")))
     }
 
     /// The folder of a settings file, if `serve` or `join` has made it.
@@ -189,7 +191,9 @@ impl Folder {
         }
         let written = NamedTempFile::new_in(&self.0).and_then(|mut file| {
             file.write_all(text.as_bytes())?;
-            if let Some(owner) = self.settings().metadata().ok().filter(|_| geteuid().is_root()) {
+            if geteuid().is_root()
+                && let Ok(owner) = self.settings().metadata()
+            {
                 fchown(file.as_file(), Some(owner.uid()), Some(owner.gid()))?;
             }
             file.as_file().sync_all()?;

@@ -70,7 +70,7 @@ struct Parsed {
 impl Parsed {
     fn add_line(&mut self, source: &str) {
         // Slack's sign for "quote all the rest". It is always escaped, unlike a typed prompt of Python.
-        let rest = source.strip_prefix("&gt;&gt;&gt;").filter(|_| !self.quotes_rest).map(without_one_blank);
+        let rest = if self.quotes_rest { None } else { source.strip_prefix("&gt;&gt;&gt;").map(without_one_blank) };
         self.quotes_rest |= rest.is_some();
         let inner = rest.or_else(|| quoted(source));
         let line = inner.unwrap_or(source);
@@ -79,7 +79,7 @@ impl Parsed {
     }
 
     fn add_code(&mut self, source: &str, is_in_quote: bool) {
-        let unquoted = |(place, line)| quoted(line).filter(|_| is_in_quote && place > 0).unwrap_or(line);
+        let unquoted = |(place, line)| if is_in_quote && place > 0 { quoted(line).unwrap_or(line) } else { line };
         let mut lines: Vec<&str> = source.split('\n').enumerate().map(unquoted).collect();
         if matches!(lines[..], [_, .., last] if is_blank(last)) {
             lines.pop();

@@ -12,9 +12,9 @@ use std::sync::LazyLock;
 const TONE_2: char = '\u{1f3fb}';
 const TONE_3: char = '\u{1f3fc}';
 const TONE_6: char = '\u{1f3ff}';
-/// Asks for the coloured form. Writers often leave it out, or add it.
+/// The variation selector for the coloured form of an emoji. Writers often leave it out, or add it.
 const SELECTOR: char = '\u{fe0f}';
-/// No longer text is a picture, or shrinks to a name.
+/// A text above this length is no emoji, and normalization cannot shorten it to a valid name.
 const TYPED_BYTES_MAX: usize = 512;
 
 #[derive(Clone, Copy)]
@@ -55,7 +55,7 @@ pub fn emoji_of(name: &str) -> Option<String> {
     let (base, suffix) = name.split_once("::").unwrap_or((name, ""));
     let Pictures { plain, toned, mixed, .. } = *BY_NAME.get(base)?;
     let Some((toned, (first, second))) = toned.zip(modifiers(suffix)) else { return Some(plain.to_owned()) };
-    let model = mixed.filter(|_| first != second).unwrap_or(toned);
+    let model = if first == second { toned } else { mixed.unwrap_or(toned) };
     let tint = |letter| match letter {
         TONE_2 => first,
         TONE_3 => second,

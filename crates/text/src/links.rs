@@ -33,7 +33,10 @@ fn address(text: &str) -> &str {
 
 /// The bare address at the beginning of a text. `is_open` tells which signs of emphasis wait for their closing sign.
 pub fn bare_link(before: char, text: &str, is_open: impl Fn(char) -> bool) -> Option<&str> {
-    let rest = behind_any(text, &SCHEMES[..2]).filter(|_| !is_of_word(before))?;
+    let rest = behind_any(text, &SCHEMES[..2])?;
+    if is_of_word(before) {
+        return None;
+    }
     let mut found = address(rest);
     while let Some(shorter) = found.strip_suffix(|sign| ".,;:!?'([{".contains(sign) || is_open(sign))
         && !found.ends_with("&amp;")
@@ -61,7 +64,8 @@ fn label_end(text: &str) -> Option<usize> {
 /// The address at the beginning of a text, and the index of the round bracket that closes it.
 fn destination(text: &str) -> Option<(Rc<str>, usize)> {
     if let Some(found) = angle(text) {
-        return found.span.link.filter(|_| text[found.length..].starts_with(')')).map(|link| (link, found.length));
+        let link = found.span.link?;
+        return if text[found.length..].starts_with(')') { Some((link, found.length)) } else { None };
     }
     let (host, mut depth) = (text.len() - behind_any(text, &SCHEMES)?.len(), 0_usize);
     for (at, byte) in text.bytes().enumerate().skip(host) {

@@ -14,9 +14,9 @@ pub fn is_of_handle(byte: u8) -> bool {
 #[derive(Clone, Copy)]
 pub struct Place {
     pub before: char,
-    /// An underscore waits for its closing sign.
+    /// Whether an underscore has opened italics that are not closed yet.
     pub is_italic: bool,
-    /// A name ends one character before the sign, as in `@ada/@bob`.
+    /// Whether another name ends one character before this name's sign, as in `@ada/@bob`.
     pub follows_name: bool,
 }
 
@@ -72,7 +72,7 @@ pub fn emoji(before: char, text: &str) -> Option<Span> {
     let name = emoji_name(text)?;
     let tone = emoji_name(&text[name.len() + 2..]).filter(|tone| is_skin_tone(tone));
     let (whole, behind) = text.split_at(name.len() + 2 + tone.map_or(0, |tone| tone.len() + 2));
-    let next = behind.strip_prefix(':').filter(|_| emoji_name(behind).is_none()).unwrap_or(behind);
+    let next = if emoji_name(behind).is_some() { behind } else { behind.strip_prefix(':').unwrap_or(behind) };
     let touched = usize::from(is_of_word(before)) + usize::from(is_of_word(first(next)));
     let is_no_number = name.bytes().any(|byte| matches!(byte, b'g'..=b'z'));
     let is_long = name == "+1" || !name.is_ascii() || (name.len() >= 3 && (is_no_number || before == ' '));

@@ -1,6 +1,6 @@
 //! Answers requests for the page: which path is which file, how long browsers keep it, and what the page may load.
 
-use crate::site::{File, HTML, SCREENS, Site, WORKER};
+use crate::site::{HTML, SCREENS, Site, WORKER};
 use actix_web::http::Method;
 use actix_web::http::header::{
     ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_SECURITY_POLICY, CONTENT_TYPE, REFERRER_POLICY, VARY,
@@ -70,10 +70,12 @@ pub fn response(
             .insert_header((CONTENT_SECURITY_POLICY, policy(team_url)))
             .insert_header((REFERRER_POLICY, "no-referrer"));
     }
-    Some(match Some(file).filter(|_| accepts_gzip(request)).and_then(File::gzip) {
-        Some(gzip) => response.insert_header((CONTENT_ENCODING, "gzip")).body(gzip.clone()),
-        None => response.body(file.plain.clone()),
-    })
+    if accepts_gzip(request)
+        && let Some(gzip) = file.gzip()
+    {
+        return Some(response.insert_header((CONTENT_ENCODING, "gzip")).body(gzip.clone()));
+    }
+    Some(response.body(file.plain.clone()))
 }
 
 fn accepts_gzip(request: &HttpRequest) -> bool {

@@ -102,10 +102,14 @@ fn text<'a>(sources: &'a Sources, name: &str) -> Option<&'a str> {
     std::str::from_utf8(sources.get(name)?).ok()
 }
 
-/// None if the file is served as it is. Other projects' files in `vendor` are, and workers, which have no document.
+/// The built form of a file, or `None` if it is served unchanged. Third-party files in `vendor` stay unchanged. So do
+/// workers, which have no document.
 fn built(name: &str, sources: &Sources, joined: &Joined, version: &str) -> Result<Option<String>, String> {
-    let is_own_script = name.starts_with("vendor/") || name.ends_with(".worker.js");
-    let Some(source) = text(sources, name).filter(|_| !is_own_script) else { return Ok(None) };
+    if name.starts_with("vendor/") || name.ends_with(".worker.js") {
+        return Ok(None);
+    }
+
+    let Some(source) = text(sources, name) else { return Ok(None) };
     Ok(match name {
         HTML => Some(source.replace("{version}", version)),
         WORKER => Some(worker(source, sources, joined, version)),

@@ -37,7 +37,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
             break page.cursor.is_some();
         }
     };
-    let last = found.last().map(|last| terminal::field(last, "id")).filter(|_| has_more);
+    let last = if has_more { found.last().map(|last| terminal::field(last, "id")) } else { None };
     let answer = json!({ "messages": found, "has_more": has_more });
     let mut lines = terminal::messages(&answer, true, terminal::message_with_channel);
     lines.splice(0..0, last.map(|id| format!("(earlier ones: --before {id})")));

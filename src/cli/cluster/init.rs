@@ -84,7 +84,7 @@ fn parse_endpoint(default: u16) -> impl Fn(&str) -> Result<HostPort, String> + C
     move |typed| {
         let typed = typed.trim();
         let url = url::Url::parse(&format!("http://{typed}")).ok().filter(|url| url.path() == "/");
-        let host = url.as_ref().and_then(url::Url::host_str).filter(|_| !typed.contains('/'));
+        let host = if typed.contains('/') { None } else { url.as_ref().and_then(url::Url::host_str) };
         let host = host.ok_or_else(|| format!("{typed:?} is not a host, such as 10.0.0.1 or db1.example.com:7101"))?;
         let port = match typed.rsplit_once(':') {
             Some((_, port)) if !port.contains(']') => {

@@ -142,7 +142,9 @@ impl Operator {
         }
         // A typing error must not take the last living copies.
         let is_down = |machine: &Machine<'_>| machine.state() == State::Down;
-        if let Some(dead) = all.iter().find(|other| is_down(other)).filter(|_| !is_down(machine)) {
+        if !is_down(machine)
+            && let Some(dead) = all.iter().find(|other| is_down(other))
+        {
             let (dead, typed) = (dead.title(), machine.title());
             return Err(CommandError::new(safe(&format!(
                 "{typed} runs, but {dead} does not answer. First start or remove that one"
@@ -201,7 +203,7 @@ impl Operator {
         }
     }
 
-    /// Returns whether the process had any. A cluster before version 10 has none.
+    /// Deletes a process's chores, and returns whether it had any. A cluster before version 10 has none.
     async fn forget_chores(&self, process: &str) -> bool {
         let _ = self.service().change_vault(|settings: &mut TeamSettings| settings.differing.remove(process)).await;
         self.service().change_vault(|chores: &mut Chores| chores.forget(process)).await.unwrap_or(false)

@@ -59,13 +59,15 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let settings = Settings::load(Some(&config), Role::Node)?;
     become_owner(&settings.node.data_dir)?;
     let ended = recover(&settings, &config, &mut std::io::stdin().lock(), &mut std::io::stdout().lock())?;
-    if let Some(server) = Folder::of(&config).filter(|_| ended == ExitCode::SUCCESS) {
+    if ended == ExitCode::SUCCESS
+        && let Some(server) = Folder::of(&config)
+    {
         server.forget_other_seeds(&settings)?;
     }
     Ok(ended)
 }
 
-/// Even a look at the data writes files, and the node could not open those of root. So root acts as the directory's owner.
+/// Makes root act as the directory's owner. Even reading the data writes files, and the node could not open root's.
 pub(super) fn become_owner(data_dir: &Path) -> Result<(), CommandError> {
     let Some(about) = data_dir.metadata().ok().filter(|about| geteuid().is_root() && about.uid() != 0) else {
         return Ok(());

@@ -182,7 +182,7 @@ impl<'a> FileBackup<'a> {
             Some((index, hash)) => source.part(CopyFrom::Entry(index, hash)).await?,
             None => None,
         };
-        let head = source.head(since.filter(|_| first.is_some()));
+        let head = source.head(if first.is_some() { since } else { None });
         let (parts, writer) = spawn_writer(Writer::create(self.file, &head, source.version, self.level)?);
         let put = async |record| {
             if self.keeps_reserve {

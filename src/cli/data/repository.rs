@@ -77,9 +77,12 @@ impl Access {
         let variable = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
         let key_id = self.access_key.clone().or_else(|| variable("AWS_ACCESS_KEY_ID"));
         let key_id = key_id.ok_or_else(|| CommandError::usage("a bucket needs credentials. Add --access-key ID"))?;
-        let secret = match variable("AWS_SECRET_ACCESS_KEY").filter(|_| self.secret_file.is_none()) {
-            Some(secret) => secret,
-            None => secret::read(self.secret_file.as_deref(), "the secret of the access key", "--secret-file")?.0,
+        let secret = if self.secret_file.is_none()
+            && let Some(secret) = variable("AWS_SECRET_ACCESS_KEY")
+        {
+            secret
+        } else {
+            secret::read(self.secret_file.as_deref(), "the secret of the access key", "--secret-file")?.0
         };
         let region = self.region.clone().unwrap_or_else(|| address.likely_region());
         let mut settings =
@@ -159,7 +162,7 @@ impl Opening {
     }
 }
 
-/// Without a file, it is asked for.
+/// Reads the recovery key from `file`, or else prompts for it.
 pub fn recovery_key(file: Option<&Path>) -> Result<RecoveryKey, CommandError> {
     let text = secret::read(file, "the recovery key", "--key-file")?;
     RecoveryKey::find_in(&text.0).ok_or_else(|| {
@@ -242,11 +245,13 @@ impl Opened {
                 Err(error) if error.is_damage() && self.skips_damage => (None, error.to_string()),
                 part => (part.map_err(with_damage_hint)?, "it was unreadable when the backup was made".to_owned()),
             };
-            let Some(part) = part.filter(|_| skipped != Some(id)) else {
-                if skipped.replace(id) != Some(id) {
-                    left_out += 1;
-                    complain(format_args!("lockstep: WARNING: file {id} is left out: {cause}"));
-                }
+            if skipped == Some(id) {
+                continue;
+            }
+            let Some(part) = part else {
+                skipped = Some(id);
+                left_out += 1;
+                complain(format_args!("lockstep: WARNING: file {id} is left out: {cause}"));
                 continue;
             };
             let mut chunks = part.chunks(PIECE_BYTES as usize);

@@ -107,8 +107,8 @@ impl Restore {
         let directory = &settings.node.data_dir.clone();
         let (origin, last) = Origin::check(&self.files, opened, directory).await?;
 
-        // A damaged backup must not stop a server that works. So its data move last.
-        let replaced = server.as_ref().filter(|_| self.replace && directory.join("engine").exists());
+        // A damaged backup must not break a working server. So the server's old data are moved away last.
+        let replaced = if self.replace && directory.join("engine").exists() { server.as_ref() } else { None };
         match &server {
             Some(_) if replaced.is_some() => {}
             Some(folder) => clear_server(folder, &settings, self.replace)?,

@@ -262,10 +262,11 @@ impl Things {
         let mut path = route.spec.path.to_owned();
         for parameter in route.endpoint().iter().flat_map(|call| &call.parameters) {
             let (name, schema) = (parameter.name, json!(parameter.schema));
-            let example = schema["examples"][0].as_str().filter(|_| parameter.is_required);
-            let value =
-                self.value(route, name).or(example).filter(|_| parameter.is_required || optional.contains(&name));
-            match value {
+            if !parameter.is_required && !optional.contains(&name) {
+                continue;
+            }
+            let example = if parameter.is_required { schema["examples"][0].as_str() } else { None };
+            match self.value(route, name).or(example) {
                 Some(value) if route.spec.has_variable(name) => path = path.replace(&format!("{{{name}}}"), value),
                 Some(value) => path = format!("{path}{}{name}={value}", if path.contains('?') { '&' } else { '?' }),
                 None => {}

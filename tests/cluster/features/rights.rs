@@ -113,9 +113,10 @@ fn rights_a_failure_of_the_server_is_neither_allowed_nor_refused() {
 
 /// Compares the outcome of a request with the rights and the errors that its endpoint declares.
 fn judge(wrong: &mut Vec<String>, route: &Route, role: &str, (place, status, code): (&str, u64, &str)) {
-    let is_declared = route.endpoint().filter(|_| status >= 400).is_none_or(|call| {
-        common_errors(&route.spec, call).chain(route.spec.own_errors()).any(|known| known.name() == code)
-    });
+    let is_declared = status < 400
+        || route.endpoint().is_none_or(|call| {
+            common_errors(&route.spec, call).chain(route.spec.own_errors()).any(|known| known.name() == code)
+        });
     // Such an endpoint is open to members, but not for every object.
     let is_about_object = code == Code::AdminNeeded.name() && route.spec.errors.contains(&Code::AdminNeeded);
     // `/mcp` takes any token, and each tool needs its own rights.

@@ -16,7 +16,7 @@ use std::process::Command;
 use std::time::Duration;
 use tempfile::TempDir;
 
-/// Each has 500 messages.
+/// Each channel has 500 messages.
 const CHANNELS: u64 = 1_000;
 const FILES: usize = 20;
 const FILE_BYTES: usize = 10 << 20;
@@ -82,7 +82,7 @@ impl Team {
         found["messages"].as_array().map_or(0, Vec::len)
     }
 
-    /// Of the running servers, and of the commands that have ended.
+    /// The CPU time of the running servers and of the finished commands.
     fn cpu_seconds(&self) -> f64 {
         let commands = getrusage(UsageWho::RUSAGE_CHILDREN).expect("the usage");
         let commands_us = (commands.user_time() + commands.system_time()).num_microseconds();
@@ -106,7 +106,10 @@ impl Team {
 
 impl Drop for Team {
     fn drop(&mut self) {
-        for server in self.servers.iter().filter(|_| std::thread::panicking()) {
+        if !std::thread::panicking() {
+            return;
+        }
+        for server in &self.servers {
             eprintln!("--- {} said:\n{}", server.name, server.lines());
         }
     }

@@ -74,7 +74,7 @@ fn s8_three_copies_of_the_example_answer_each_mention_once_while_all_is_killed()
     let mut threads = Vec::<String>::new();
     for number in 0..MENTIONS {
         // Each thread gets four mentions, and as many replies of another person between them.
-        let thread = threads.last().filter(|_| number % 4 > 0);
+        let thread = if number % 4 == 0 { None } else { threads.last() };
         let id = post(
             &cluster,
             &tokens["member"],

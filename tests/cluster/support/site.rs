@@ -136,7 +136,10 @@ impl Site {
 
 impl Drop for Site {
     fn drop(&mut self) {
-        for process in self.processes.values().filter(|_| std::thread::panicking()) {
+        if !std::thread::panicking() {
+            return;
+        }
+        for process in self.processes.values() {
             eprintln!("--- {} said:\n{}", process.name, process.lines());
         }
     }

@@ -71,7 +71,10 @@ fuzz_target!(|data: &[u8]| {
         assert_eq!(reply.status, 400, "{reply:?}");
         return;
     }
-    let Some(asked) = query(&reply).filter(|_| path != CHANGES) else { return };
+    let Some(asked) = query(&reply) else { return };
+    if path == CHANGES {
+        return;
+    }
     if let Some(page) = page(&asked) {
         assert!((1..=PAGE_MAX).contains(&page.limit));
     }

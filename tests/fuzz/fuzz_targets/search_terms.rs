@@ -51,7 +51,10 @@ fuzz_target!(|data: &[u8]| {
         assert!(fold(typed).contains('-') || fewer.iter().all(|hit| hits.contains(hit)), "{fewer:?} is not a part of {hits:?}");
     }
     // Markup is not searched as it is typed.
-    let words = text.split_whitespace().filter(|_| !text.contains(['<', '&', '`', '[']));
+    if text.contains(['<', '&', '`', '[']) {
+        return;
+    }
+    let words = text.split_whitespace();
     for word in words.filter(|word| word.chars().all(char::is_alphanumeric) && !fold(word).trim().is_empty()).take(3) {
         let hits = search(&port, &format!("{word} from:bob in:general"));
         assert!(hits.is_some_and(|hits| hits.contains(&id)), "{word:?} does not find {text:?}");

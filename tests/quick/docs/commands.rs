@@ -50,7 +50,7 @@ fn calls(line: &str) -> Vec<Vec<String>> {
 fn parse(program: &Command, arguments: &[String]) -> Result<(), String> {
     let try_with = |number: Option<&str>| {
         let is_placeholder = |word: &str| !word.is_empty() && word.chars().all(|c| c.is_ascii_uppercase());
-        let words = arguments.iter().map(|word| number.filter(|_| is_placeholder(word)).unwrap_or(word));
+        let words = arguments.iter().map(|word| if is_placeholder(word) { number.unwrap_or(word) } else { word });
         match program.clone().try_get_matches_from(["lockstep"].into_iter().chain(words)) {
             Err(error) if !matches!(error.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion) => {
                 Err(error.to_string().lines().next().unwrap_or_default().to_owned())

@@ -43,7 +43,8 @@ impl Topic {
         Some((AlertId(Timestamp(u64::from_str_radix(alert, 16).ok()?)), u32::from_str_radix(turn, 16).ok()?))
     }
 
-    /// `since` is the client's last message. After any other text, the newest ring comes again; the app drops a known id.
+    /// `since` is the id of the client's last message. If it names no ring of this topic, the newest ring is sent
+    /// again. The app drops a message whose id it knows.
     pub(super) fn resume(&mut self, since: &str, rings: &Rings) {
         let Some((alert, turn)) = self.step_of(since) else { return };
         let former = AlertRing {
@@ -92,7 +93,9 @@ impl Topic {
                 Move::Ring(ring) => {
                     rings.push(self.ring(url, &ring, &Words::of_ring(language, situation, &ring, target)));
                     self.rang_at = self.rang_at.max(Some(ring.at));
-                    self.sent = self.sent.max(Some(ring.id).filter(|_| !ring.is_test));
+                    if !ring.is_test {
+                        self.sent = self.sent.max(Some(ring.id));
+                    }
                 }
                 Move::Stop(ring, turns) => stops.extend(turns.into_iter().map(|turn| self.clear(&ring, turn))),
             }

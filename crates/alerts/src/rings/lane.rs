@@ -22,16 +22,16 @@ const PAUSE: Duration = Duration::from_secs(5);
 /// The longest `Retry-After` that counts.
 const PAUSE_MAX: Duration = Duration::from_secs(60);
 const RING_RETRIED_FOR: Duration = Duration::from_secs(600);
-/// After this time without a way to a ring's server, another gateway gets a try.
+/// If a ring's server stays unreachable for this time, another gateway gets a try.
 const UNREACHED_FOR: Duration = Duration::from_secs(10);
-/// Without a primary, a retry waits this long for a new reading.
+/// The timeout for refreshing `Latest` before a retry. It matters while the cluster has no primary.
 const READ_WAIT: Duration = Duration::from_secs(2);
 const STOP_RETRIED_FOR: Duration = Duration::from_secs(60);
 
-/// The last reading of a person, which all their lanes share.
+/// A person's rings, devices and settings, as last read from the cluster. All lanes of the person share this cache.
 pub(super) struct Latest {
     pub situation: RefCell<Rc<Situation>>,
-    /// Whether a note has changed a device since.
+    /// Whether the cache may be stale: a device was updated since the last read, or a refresh has failed.
     pub is_outdated: Cell<bool>,
 }
 
@@ -108,7 +108,10 @@ impl Lane {
             let permits = ways.permits(self.target.way, self.is_for_tests).await;
             let situation = latest.get();
             let is_wanted = ways.targets(&situation).contains(&self.target) || self.is_winding_down(&situation);
-            let Some(next) = self.next_move(&situation).filter(|_| is_wanted) else { break };
+            let Some(next) = self.next_move(&situation) else { break };
+            if !is_wanted {
+                break;
+            }
             let since = tried.filter(|(last, _)| *last == next).map_or_else(Instant::now, |(_, since)| since);
 
             let sent = self.send(ways, &situation, &next).await;
@@ -124,7 +127,9 @@ impl Lane {
                 ways.lease.offer(ring.id);
             }
 
-            if let Some(delivery) = self.delivery(&situation, &next, sent.is_ok()).filter(|_| pause.is_none()) {
+            if pause.is_none()
+                && let Some(delivery) = self.delivery(&situation, &next, sent.is_ok())
+            {
                 note_delivery(ways.lease.api, delivery).await;
             }
             if let Some(device) = self.target.device.and_then(|id| situation.device(id)) {
@@ -137,7 +142,7 @@ impl Lane {
             if let Some(pause) = pause {
                 let _retrying = Retrying::new(&ways.lease.counts().retrying);
                 sleep(pause).await;
-                // This gateway may have been frozen, and the ring acknowledged. In doubt, it rings.
+                // The ring may have been acknowledged while this gateway was frozen. If the refresh fails, it rings.
                 let _ = timeout(READ_WAIT, latest.renew(ways.lease.api, false)).await;
             }
             tried = Some((next, since));
@@ -145,7 +150,7 @@ impl Lane {
         self.is_running.set(false);
     }
 
-    /// `None` for a move that no step waits for.
+    /// The delivery to record for a move. `None` if no escalation step waits for that move.
     fn delivery(&self, situation: &Situation, done: &Move, is_accepted: bool) -> Option<RingDelivery> {
         let Move::Ring(ring) = done else { return None };
         let Target { way, device } = self.target;
@@ -172,7 +177,7 @@ fn is_unreached(fault: &OutgoingError) -> bool {
     !matches!(fault.step, Step::SignIn | Step::Answer)
 }
 
-/// `None` gives the move up.
+/// The pause before the next try of a failed move. `None` if the move is not retried.
 pub(super) fn retry_pause(failed: &Move, fault: &OutgoingError, tried_for: Duration) -> Option<Duration> {
     let Next::Retry(wanted) = fault.next else { return None };
     let limit = match failed {

@@ -6,7 +6,7 @@ use lockstep_chat::{Timestamp, UserName};
 use lockstep_parse::instants::DAY_US;
 use std::collections::BTreeMap;
 
-/// For each person and day.
+/// The most test messages for each person and day.
 const TESTS_MAX: u32 = 20;
 /// Below this part of the quota, tests stop, and the admins are told.
 const LOW_PERCENT: u64 = 20;
@@ -38,7 +38,7 @@ impl Quota {
         Ok(())
     }
 
-    /// Takes the numbers of an answer. Returns a warning while the quota is nearly spent.
+    /// Records the quota that Pushover's answer reports. Returns a warning while the quota is nearly spent.
     pub(super) fn follow(&mut self, remaining: u64, limit: u64, now: Timestamp) -> Option<String> {
         self.day = self.day.max(now.0 / DAY_US);
         self.scarce = Some(remaining).filter(|left| left.saturating_mul(100) < limit.saturating_mul(LOW_PERCENT));
@@ -56,7 +56,13 @@ mod tests {
         let [today, tomorrow] = [DAY_US, 2 * DAY_US].map(Timestamp);
         let mut quota = Quota::default();
 
-        assert_eq!((0..30).filter(|_| quota.admit_test(&ada, today).is_ok()).count(), 20);
+        let mut admitted = 0;
+        for _ in 0..30 {
+            if quota.admit_test(&ada, today).is_ok() {
+                admitted += 1;
+            }
+        }
+        assert_eq!(admitted, 20);
         assert_eq!(quota.follow(2_000, 10_000, today), None);
         assert!(quota.admit_test(&bob, today).is_ok());
 

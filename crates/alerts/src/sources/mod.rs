@@ -32,7 +32,7 @@ fn route(label: &'static str, method: Method, path: &'static str, foreign: Forei
 
 /// The head of an error's answer. `unknown` is the format's status for a wrong secret.
 ///
-/// Alertmanager's webhook retries only a 5xx. So each error that may pass becomes 503.
+/// Alertmanager's webhook retries only a 5xx. So each transient error becomes 503.
 fn refusal(error: &ApiError, unknown: StatusCode) -> HttpResponseBuilder {
     let status = if error.code() == Code::AlertSourceNotFound { unknown } else { error.status() };
     let mut response = HttpResponse::build(status);

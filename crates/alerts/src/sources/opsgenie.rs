@@ -37,7 +37,7 @@ pub enum Action {
     Delete,
     UnAcknowledge,
     UpdatePriority,
-    /// Also for tags and details. All three are dropped.
+    /// Also stands for requests about tags and details. Lockstep drops notes, tags and details.
     AddNote,
 }
 
@@ -219,7 +219,7 @@ pub fn notice(action: Action, alert: &str, query: &str, body: &Value) -> Result<
     }
 
     let card = tidy(card(body));
-    // Alertmanager sends no priority unless its settings name one, but its labels as details.
+    // Alertmanager sends a priority only if its settings name one. It does send its labels, as details.
     let severity = severity_of(&body["priority"]).or(severity_of(&body["details"]["severity"]));
     let signal = match action {
         Action::Create => return Ok(Notice::fire(shown(&body["alias"]).as_deref(), card, Vec::new())?.rated(severity)),
@@ -234,7 +234,10 @@ pub fn notice(action: Action, alert: &str, query: &str, body: &Value) -> Result<
     };
 
     match parameter(query, "identifierType").unwrap_or("id") {
-        "alias" => Ok(Notice::new(alert, signal).rated(severity.filter(|_| action == Action::UpdatePriority))),
+        "alias" => {
+            let new_severity = if action == Action::UpdatePriority { severity } else { None };
+            Ok(Notice::new(alert, signal).rated(new_severity))
+        }
         _ if action == Action::AddNote => Ok(Notice::ping()),
         "id" if matches!(action, Action::Close | Action::Delete | Action::Acknowledge) => {
             // Opsgenie accepts an unknown id, too.

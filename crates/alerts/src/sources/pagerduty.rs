@@ -1,4 +1,4 @@
-//! PagerDuty's Events API v2. The secret is in the body, so no source's row can show a body that is no JSON.
+//! PagerDuty's Events API v2. The secret is in the body, so invalid JSON cannot be reported as an error of its source.
 //!
 //! Source: PagerDuty/api-schema, and the Python client `pagerduty`.
 
@@ -76,7 +76,7 @@ pub fn notice(body: &Value) -> Result<Notice, ApiError> {
         }
     };
 
-    // Alertmanager sends `error` unless its settings name a severity, so the members know better.
+    // Alertmanager sends `error` unless its settings name a severity. So the severities of the firing alerts win.
     let mut roster = listing.roster(&body["client_url"]);
     if firing.is_empty() {
         roster.severity = severity_of(&body["payload"]["severity"]);
@@ -119,7 +119,7 @@ fn card(body: &Value, listing: &Listing<'_>) -> Result<AlertCard, ApiError> {
 
     let details = &payload["custom_details"];
     let mut further = pairs(details);
-    let mut lines = Vec::from_iter(shown(details).filter(|_| !details.is_object()));
+    let mut lines = if details.is_object() { Vec::new() } else { Vec::from_iter(shown(details)) };
     if !listing.newest().is_null() {
         further.retain(|(name, _)| !OF_LISTS.contains(&name.as_str()));
         lines = listing.lines(&[]);

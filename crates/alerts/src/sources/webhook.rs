@@ -39,7 +39,7 @@ async fn receive(ForeignRequest { api, variables, request, payload }: ForeignReq
     let mut intake = Intake::admit(api, request, &secret, &[SourceFormat::Alertmanager, SourceFormat::Grafana]).await?;
     let notice = read_json(api, request, payload).await.and_then(|body| notice(&body));
 
-    // The largest groups come in the worst outages, which must not be the ones that ring nobody.
+    // The worst outages send the largest groups. So a body that is too large must still ring somebody.
     if let Err(error) = &notice
         && (matches!(error, ApiError::BodyTooLarge { .. }) || error.field() == Some("body"))
     {
@@ -91,7 +91,8 @@ pub fn notice(body: &Value) -> Result<Notice, ApiError> {
     Ok(Notice { roster, ended, ..notice })
 }
 
-/// Empty unless each alert is known. Cluster version 12 ignores a request by this list, so a part of it could lose an alert.
+/// The hashes that identify the alerts, or an empty list if one is missing. Cluster version 12 decides by this list
+/// whether to ignore a request, so a partial list could lose an alert.
 fn instances(alerts: &[&Value], truncated: u64) -> Vec<u64> {
     if truncated > 0 || alerts.len() > INSTANCES_MAX {
         return Vec::new();
@@ -163,7 +164,7 @@ fn of_grafana_7(body: &Value) -> Result<Notice, ApiError> {
 fn card_of_grafana_7(body: &Value, has_no_data: bool) -> AlertCard {
     let rule = text(&body["ruleName"]).unwrap_or_default();
     let series = |found: &Value| Some(format!("{}: {}", shown(&found["metric"])?, shown(&found["value"])?));
-    let message = text(&body["message"]).filter(|_| !has_no_data).map(str::to_owned);
+    let message = if has_no_data { None } else { text(&body["message"]).map(str::to_owned) };
     let lines = Vec::from_iter(items(&body["evalMatches"]).iter().filter_map(series).chain(message));
 
     AlertCard {

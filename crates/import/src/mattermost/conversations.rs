@@ -11,7 +11,7 @@ use crate::names::{first, label};
 use lockstep_chat::{Details, ImportLink, Origin, Timestamp, UserName};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Whether a public channel would be news to this person outside of its team.
+/// Whether this person would gain access if a channel of another team became public.
 /// Old releases have no lines for bots, and list them as users at localhost.
 fn would_gain(named: &Named, lists_bots: bool) -> bool {
     let Some(record) = &named.record else { return false };
@@ -37,7 +37,7 @@ impl BulkExport {
         self.has_several_teams || self.survey.teams.values().any(|team| !team.is_open && has_outsiders(team))
     }
 
-    /// A forgotten flag must not take a channel from the people who use it here.
+    /// Refuses to make an imported public channel private only because the operator has forgotten a flag.
     pub(super) fn check_public(&self, links: &[ImportLink]) -> Result<(), String> {
         if !self.has_walls() {
             return Ok(());
@@ -160,8 +160,9 @@ impl BulkExport {
 
         let header = text::converted(conversation.header.trim(), &Known { export: self, team: None });
         let header = Some(header.replace(char::is_control, " ")).filter(|line| !line.trim().is_empty());
+        let needs_title = kind != Kind::Direct && public_name.as_ref() != Some(&title);
         let details = Details {
-            title: label(&title).filter(|_| kind != Kind::Direct && public_name.as_ref() != Some(&title)),
+            title: if needs_title { label(&title) } else { None },
             topic: header.and_then(|line| self.state.topic(line, &conversation.id)),
             is_archived: conversation.record.as_ref().is_some_and(|record| record.deleted_at > 0),
             retention_us: None,

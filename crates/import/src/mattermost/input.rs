@@ -119,8 +119,10 @@ fn split(file: &mut dyn Read, report: &mut Report, take: Lines<'_>) -> Result<()
     if head.starts_with(ZIP) {
         return Err(Unreadable::Packed("a zip in another archive"));
     }
-    // The mark of tar lies within the first lines, where a text can have the same letters.
-    if let Some(packed) = packing(&head).filter(|_| !head.starts_with(b"{")) {
+    // Tar's magic bytes are not at offset 0, so a text in the first JSON lines can match them.
+    if !head.starts_with(b"{")
+        && let Some(packed) = packing(&head)
+    {
         return Err(packed);
     }
 
@@ -162,10 +164,11 @@ pub(super) fn locate(files: &Files, named: &str) -> Option<(String, u64)> {
     let paths = [format!("data/{named}"), named.to_owned(), named.trim_start_matches("data/").to_owned()];
     let sized = |path: &str| Some((path.to_owned(), files.size(path)?));
 
-    // macOS stores accents as characters of their own. Each attachment has a folder of its own.
+    // macOS stores accents as combining characters. Each attachment has a folder of its own.
     let alike = |path: &String| {
         let found = files.find(path.trim_end_matches(|letter: char| letter != '/'))?;
-        sized(found).filter(|_| !found.is_ascii() && without_accents(found) == without_accents(path))
+        let is_alike = !found.is_ascii() && without_accents(found) == without_accents(path);
+        if is_alike { sized(found) } else { None }
     };
     paths.iter().map(String::as_str).find_map(sized).or_else(|| paths.iter().find_map(alike))
 }

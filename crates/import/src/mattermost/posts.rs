@@ -36,7 +36,8 @@ impl BulkExport {
         let found = channel.and_then(|channel| Ok((channel, self.survey.ordered(index).map_err(|_| UNREAD)?)));
         let team = match &conversation.address {
             Address::Channel { team, .. } => Some(team.clone()),
-            Address::Direct(_) => self.survey.teams.keys().next().filter(|_| !self.has_several_teams).cloned(),
+            Address::Direct(_) if self.has_several_teams => None,
+            Address::Direct(_) => self.survey.teams.keys().next().cloned(),
         };
 
         match found {
@@ -161,8 +162,11 @@ impl Reader<'_> {
 
         let said = text::converted(&post.message, &known);
         let said = self.export.state.cut(said, place);
-        let plain =
-            Text::new(&said).ok().filter(|_| !said.trim().is_empty()).map(|text| Content { text, extras: None });
+        let plain = if said.trim().is_empty() {
+            None
+        } else {
+            Text::new(&said).ok().map(|text| Content { text, extras: None })
+        };
         let is_set =
             |flag: &str| props.get(flag).is_some_and(|value| *value == "true" || value.as_bool() == Some(true));
         let name = props.get("override_username").and_then(Value::as_str);
@@ -236,7 +240,8 @@ impl Reader<'_> {
         all.into_iter().map(|(name, users)| ImportedDetail::Reaction(name, Vec::from_iter(users))).collect()
     }
 
-    /// Returns the star of a pin. A new message brings it along, and a known one gets it from `pins`.
+    /// Records a post's saves and its pin. Returns the star that stands for the pin, to be sent with a new message.
+    /// A message from an earlier import gets the star from `pins`.
     fn marks(&mut self, post: &Post, posted_at: Timestamp, place: &str) -> Option<ImportedDetail> {
         for name in &post.flagged_by {
             match self.export.account(name).cloned() {

@@ -48,10 +48,12 @@ impl Ids {
             let channel = self.channels.get(id).map(|channel| format!("<#{}{bar}{label}>", slack::channel_id(channel)));
             return channel.unwrap_or_else(|| format!("#{}", if label.is_empty() { id } else { label }));
         }
-        match self.groups.get(label.trim_start_matches('@')).filter(|_| target.starts_with("!subteam^")) {
-            Some(key) => format!("<!subteam^{}|{label}>", slack::group_id(key)),
-            None => format!("<{inner}>"),
+        if target.starts_with("!subteam^")
+            && let Some(key) = self.groups.get(label.trim_start_matches('@'))
+        {
+            return format!("<!subteam^{}|{label}>", slack::group_id(key));
         }
+        format!("<{inner}>")
     }
 }
 

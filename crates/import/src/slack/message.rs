@@ -159,7 +159,7 @@ impl<'a> Reader<'a> {
             return None;
         }
         self.walk.state.report.read += 1;
-        let Some(at) = instant(&record["ts"]).filter(|_| record.is_object()) else {
+        let Some(at) = instant(&record["ts"]) else {
             self.walk.state.report.leave_out("record without a valid `ts`", place);
             return None;
         };
@@ -231,7 +231,8 @@ impl<'a> Reader<'a> {
         let is_rich = list("blocks").iter().any(|block| block["type"] != "rich_text" && has_known_type(block))
             || parameters.0.get("attachments").is_some_and(|all| !all[0].is_null())
             || parameters.0.contains_key("username");
-        let mut extras: Option<Value> = extras.filter(|_| is_rich).and_then(|extras| extras.as_str().parse().ok());
+        let mut extras: Option<Value> =
+            if is_rich { extras.and_then(|extras| extras.as_str().parse().ok()) } else { None };
         extras.iter_mut().for_each(|extras| self.walk.state.ids.rewrite(extras));
         let is_kept = |part| {
             parameters.0.get(part).is_none_or(|sent| sent[0].is_null())
@@ -290,7 +291,7 @@ impl<'a> Reader<'a> {
         if listed.contains(&ListedFile::Deleted) && listed.contains(&ListedFile::Hidden) {
             self.walk.state.report.lose(FILES_UNCLEAR, place);
         }
-        listed.truncate(LISTED_FILES_MAX + 1); // Still too long to remove a file.
+        listed.truncate(LISTED_FILES_MAX + 1); // A list above the limit is ignored, and removes no file.
         (links, listed)
     }
 

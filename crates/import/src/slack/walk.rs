@@ -149,7 +149,7 @@ fn owners<'c>(
     channels: &'c [(String, Option<ChannelName>)],
 ) -> Vec<(String, &'c ChannelName)> {
     let named: BTreeSet<_> = channels.iter().map(|(folder, _)| folder).collect();
-    // macOS stores accents as characters of their own.
+    // macOS stores accents as combining characters.
     let others = folders.keys().filter(|folder| !folder.is_ascii() && !named.contains(folder));
     let others: Vec<_> = others.map(|folder| (without_accents(folder), folder)).collect();
     let mut claims = BTreeMap::<&String, Vec<_>>::new();
@@ -163,7 +163,9 @@ fn owners<'c>(
     let mut owners = BTreeMap::new();
     for (folder, claims) in claims.into_iter().filter(|(folder, _)| folders.contains_key(*folder)) {
         let are_public = claims.iter().all(|(_, channel)| channel.is_some_and(|channel| !channel.is_private()));
-        if let Some((index, Some(channel))) = claims.first().filter(|_| are_public || claims.len() == 1) {
+        if (are_public || claims.len() == 1)
+            && let Some((index, Some(channel))) = claims.first()
+        {
             owners.entry(*index).or_insert((folder.clone(), *channel));
         }
     }

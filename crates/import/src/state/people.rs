@@ -95,10 +95,12 @@ impl State {
     /// Finds an account for each listed person. The report names the handles that need a confirmation.
     pub fn find_accounts(&mut self, all: &[Person], directory: Directory) {
         let prefix = format!("{}/", self.report.workspace);
+        let mut taken = BTreeSet::from_iter(directory.chosen.values().cloned());
         // Exports of different clusters share the workspace `TEAM`, so the operator must judge their equal handles.
-        let known = directory.imported.values().filter(|person| person.source.as_str().starts_with(&prefix));
-        let known = known.filter(|_| self.report.workspace != TEAM).map(|person| &person.user);
-        let mut taken = BTreeSet::from_iter(known.chain(directory.chosen.values()).cloned());
+        if self.report.workspace != TEAM {
+            let known = directory.imported.values().filter(|person| person.source.as_str().starts_with(&prefix));
+            taken.extend(known.map(|person| person.user.clone()));
+        }
         taken.extend([UserName::operator(), UserName::webhook()]);
         let owners = self.owners_of_addresses(all, &directory, &taken);
         for name in

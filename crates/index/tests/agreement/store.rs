@@ -116,7 +116,9 @@ impl Store {
 
     /// The ids on all pages, with or without the index. `None` for a refusal.
     pub fn find(&self, user: &UserName, read: &FindMessages, has_index: bool) -> Option<Vec<Timestamp>> {
-        let (mut read, mut ids, index) = (read.clone(), Vec::new(), self.published.for_search().filter(|_| has_index));
+        let (mut read, mut ids) = (read.clone(), Vec::new());
+        let published = self.published.for_search(); // Also marks the index as used.
+        let index = if has_index { published } else { None };
         let store = Assisted { store: &&self.tables, team_time: None, memo: None, index: index.as_deref() };
         for _ in 0..10_000 {
             let hits = ask(&store, user, read.clone())?;

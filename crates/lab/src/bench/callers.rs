@@ -17,7 +17,7 @@ pub struct Caller {
 impl Caller {
     fn encoder(&self) -> Encoder {
         // A token names its user.
-        let user = Some(self.user.as_str()).filter(|_| self.token.is_none());
+        let user = if self.token.is_some() { None } else { Some(self.user.as_str()) };
         Encoder::of(user, self.token.as_deref())
     }
 }

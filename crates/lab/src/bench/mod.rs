@@ -91,8 +91,11 @@ async fn prepare(plan: &Plan) -> Result<Rc<Shared>, LabError> {
     });
     let mut reader = Reader::new(shared.expected.callers.encoder(), &shared.gateways[0]);
     let elsewhere = format!("bench-{run}-elsewhere");
-    for channel in shared.expected.channels.iter().chain(Some(&elsewhere).filter(|_| plan.follow_elsewhere > 0)) {
+    for channel in &shared.expected.channels {
         reader.create(channel).await?;
+    }
+    if plan.follow_elsewhere > 0 {
+        reader.create(&elsewhere).await?;
     }
     stage::preload(&shared, plan).await?;
     let Shared { gateways, expected, followers, .. } = &*shared;

@@ -22,8 +22,10 @@ impl Pace {
             Self::Closed { until } => (now < *until).then_some(now),
             Self::Open(turns) => turns.next().await,
             Self::Count { left, errors_left } => {
-                let rest = left.get().checked_sub(1).filter(|_| errors_left.get() > 0)?;
-                left.set(rest);
+                if errors_left.get() == 0 {
+                    return None;
+                }
+                left.set(left.get().checked_sub(1)?);
                 Some(now)
             }
         }

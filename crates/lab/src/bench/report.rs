@@ -45,7 +45,7 @@ pub struct CostLine {
     pub pid: u32,
     /// CPU time during the measurement. `None` if the process ended meanwhile.
     pub cpu_s: Option<f64>,
-    /// The same for 1,000 operations.
+    /// CPU time per 1,000 operations.
     pub cpu_s_per_1000: Option<f64>,
     /// The most memory that was resident since it started. Bytes.
     pub peak_bytes: Option<u64>,
@@ -55,7 +55,7 @@ impl CostLine {
     pub fn new(process: String, pid: u32, cost: Option<Cost>, operations: u64) -> Self {
         let cpu_s = cost.map(|cost| cost.cpu_s);
         let each = |cpu_s: f64| cpu_s * 1_000.0 / operations as f64;
-        let cpu_s_per_1000 = cpu_s.filter(|_| operations > 0).map(each);
+        let cpu_s_per_1000 = if operations > 0 { cpu_s.map(each) } else { None };
         Self { process, pid, cpu_s, cpu_s_per_1000, peak_bytes: cost.map(|cost| cost.peak_bytes) }
     }
 }

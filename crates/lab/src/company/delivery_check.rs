@@ -1,4 +1,4 @@
-//! Checks that each member gets each post once, and times the way to the last member who is in.
+//! Checks that each member gets each post once, and measures the latency until the last connected member has it.
 
 use super::chart::{Chart, EVERYBODY};
 use super::report::Report;
@@ -18,7 +18,7 @@ struct Post {
     due_at: Instant,
     /// Each member's attendance at the time of the post. `None` after the delivery.
     waiting: Vec<Option<Attendance>>,
-    /// Of the members who were in.
+    /// How many members still lack the post, among those who were connected (`Attendance::In`) when it was sent.
     missing: usize,
 }
 

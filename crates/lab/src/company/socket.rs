@@ -1,4 +1,4 @@
-//! The least of a web socket's client (RFC 6455). A general one would take much of the machine for 10,000 people.
+//! A minimal WebSocket client (RFC 6455). For 10,000 people, a full client would use much of the machine's resources.
 
 use super::scan;
 use lockstep_client::{Gateway, connection};

@@ -113,7 +113,7 @@ async fn follow(mut events: Events, told: Rc<RefCell<Told>>) {
         match events.next().await {
             Ok(Event { r#type, .. }) if r#type == "reset" => told.borrow_mut().resets += 1,
             Ok(event) => {
-                let message = event.message.as_ref().filter(|_| event.r#type == "message_posted");
+                let message = if event.r#type == "message_posted" { event.message.as_ref() } else { None };
                 let id = message.and_then(|message| Timestamp::parse(&message.id).ok()).map(|id| Id(id.0));
                 told.borrow_mut().events.push((event.id.parse().ok(), id));
             }

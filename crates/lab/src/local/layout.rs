@@ -242,7 +242,10 @@ pub fn member_of(name: &str) -> Option<(Kind, u32)> {
         "gateway" => Kind::Gateway,
         _ => return None,
     };
-    Some(kind).zip(number.parse().ok().filter(|_| number.bytes().all(|b| b.is_ascii_digit())))
+    if !number.bytes().all(|b| b.is_ascii_digit()) {
+        return None;
+    }
+    Some((kind, number.parse().ok()?))
 }
 
 /// The id in a pid file, if that process runs and is one of ours.

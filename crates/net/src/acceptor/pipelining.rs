@@ -21,7 +21,8 @@ use tokio::sync::Notify;
 
 /// After this many chunks, other connections get their turn.
 const CHUNKS_PER_TURN: usize = 64;
-/// A connection is closed when its chunks have lacked this many bytes to `CHUNK_BYTES_MIN`. Longer ones make up for it.
+/// A chunk below `CHUNK_BYTES_MIN` adds its missing bytes to a deficit, and a longer chunk reduces that deficit.
+/// The connection is closed when the deficit exceeds this many bytes.
 const CHUNKS_LACK_MAX: u64 = 16 << 10;
 const CHUNK_BYTES_MIN: u64 = 8;
 
@@ -86,7 +87,9 @@ impl Part {
     /// Advances over these bytes, up to the end of a head. Returns how many may pass.
     fn pass(&mut self, bytes: &[u8], chunks: &mut Chunks) -> usize {
         let mut passed = 0;
-        while let Some(&byte) = bytes.get(passed).filter(|_| chunks.in_turn < CHUNKS_PER_TURN) {
+        while chunks.in_turn < CHUNKS_PER_TURN
+            && let Some(&byte) = bytes.get(passed)
+        {
             let rest = (bytes.len() - passed) as u64;
             let (next, step) = match *self {
                 Self::Queued => break,
@@ -121,11 +124,14 @@ impl Part {
     }
 
     fn in_chunk_size(bytes: u64, has_all_digits: bool, byte: u8) -> Self {
-        match char::from(byte).to_digit(16).filter(|_| !has_all_digits) {
-            Some(digit) => Self::ChunkSize { bytes: bytes.saturating_mul(16) | u64::from(digit), has_all_digits },
-            None if byte != b'\n' => Self::ChunkSize { bytes, has_all_digits: true },
-            None if bytes == 0 => Self::Trailer { is_line_empty: true },
-            None => Self::Chunk { left: bytes.saturating_add(2) },
+        if !has_all_digits && let Some(digit) = char::from(byte).to_digit(16) {
+            Self::ChunkSize { bytes: bytes.saturating_mul(16) | u64::from(digit), has_all_digits }
+        } else if byte != b'\n' {
+            Self::ChunkSize { bytes, has_all_digits: true }
+        } else if bytes == 0 {
+            Self::Trailer { is_line_empty: true }
+        } else {
+            Self::Chunk { left: bytes.saturating_add(2) }
         }
     }
 }

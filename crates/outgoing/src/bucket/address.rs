@@ -53,7 +53,10 @@ impl BucketAddress {
         };
         // Servers differ in how they encode other characters in a listing.
         let is_plain = |part: &&str| part.bytes().all(|sign| sign.is_ascii_alphanumeric() || b"._-".contains(&sign));
-        let server = Url::parse(&server).ok().filter(|_| path.iter().chain([&name]).all(is_plain)).ok_or(FORM)?;
+        if !path.iter().chain([&name]).all(is_plain) {
+            return Err(FORM.to_owned());
+        }
+        let server = Url::parse(&server).map_err(|_| FORM)?;
         let bucket = rusty_s3::Bucket::new(server, style, name.to_owned(), region.to_owned()).map_err(|_| FORM)?;
         Ok((bucket, path.iter().map(|part| format!("{part}/")).collect()))
     }

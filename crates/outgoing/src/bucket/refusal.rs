@@ -36,7 +36,7 @@ impl Refusal {
         Self {
             status: answer.status().as_u16(),
             body: if is_refused { String::from_utf8_lossy(answer.body()).into_owned() } else { String::new() },
-            region: header("x-amz-bucket-region").filter(|_| is_refused).map(str::to_owned),
+            region: if is_refused { header("x-amz-bucket-region").map(str::to_owned) } else { None },
             clock_error_s: date.map_or(0, |date| apart(date).as_secs()),
         }
     }

@@ -88,8 +88,12 @@ impl Answer {
     }
 
     fn success(&self, tag: u8) -> Result<(), WireError> {
+        if self.tag != tag {
+            return Err(WireError::Malformed);
+        }
+
         let mut result = Reader(&self.content);
-        match result.number(ENUMERATED).filter(|_| self.tag == tag).ok_or(WireError::Malformed)? {
+        match result.number(ENUMERATED).ok_or(WireError::Malformed)? {
             0 => Ok(()),
             code => {
                 let message = result.any().and_then(|_matched| result.text()).unwrap_or_default();

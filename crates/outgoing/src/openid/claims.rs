@@ -50,8 +50,8 @@ impl Claims {
     /// A single text counts as a list of one. Zitadel sends its roles as the keys of an object.
     pub fn list(&self, name: &str) -> impl Iterator<Item = &str> {
         let items = self.0.get(name).and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
-        let keys =
-            self.0.get(name).filter(|_| name != "aud").and_then(Value::as_object).into_iter().flat_map(Map::keys);
+        let object = if name == "aud" { None } else { self.0.get(name).and_then(Value::as_object) };
+        let keys = object.into_iter().flat_map(Map::keys);
         items.chain(keys.map(String::as_str)).chain(self.text(name))
     }
 

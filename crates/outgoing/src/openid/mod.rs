@@ -26,7 +26,7 @@ use url::{Url, form_urlencoded};
 /// Enough for a token with a few thousand groups.
 const ANSWER_BYTES_MAX: usize = 512 << 10;
 
-/// Lockstep's entry at the provider.
+/// Lockstep's client registration at the provider.
 pub struct Registration<'a> {
     pub issuer: &'a str,
     pub client_id: &'a str,
@@ -188,9 +188,12 @@ impl OpenId {
             tokens["id_token"].as_str().ok_or_else(|| self.fault("its answer has no ID token with a subject"))?;
         let checked = self.check(token, &attempt.nonce);
         let mut claims = checked.map_err(|cause| self.fault(format!("its ID token is invalid: {cause}")))?;
-        let user_info_fault = match self.metadata.userinfo_endpoint().filter(|_| !is_enough(&claims)) {
-            Some(url) => self.add_user_info(&mut claims, url, tokens["access_token"].as_str()).await.err(),
-            None => None,
+        let user_info_fault = if let Some(url) = self.metadata.userinfo_endpoint()
+            && !is_enough(&claims)
+        {
+            self.add_user_info(&mut claims, url, tokens["access_token"].as_str()).await.err()
+        } else {
+            None
         };
         Ok(Redeemed { claims, user_info_fault })
     }

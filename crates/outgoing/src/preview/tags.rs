@@ -12,7 +12,7 @@ const TITLE: &str = "<title>";
 const CHARSET: &str = "<charset>";
 const BASE: &str = "<base>";
 const REFRESH: &str = "<refresh>";
-/// A page that stays for longer is meant to be read.
+/// The longest delay of a refresh that counts as a redirect. A page with a longer delay is meant to be read.
 const REFRESH_DELAY_MAX_S: f32 = 10.0;
 const TITLES: [&str; 3] = ["og:title", "twitter:title", TITLE];
 const DESCRIPTIONS: [&str; 3] = ["og:description", "twitter:description", "description"];
@@ -100,7 +100,9 @@ impl Found {
             .into_iter()
             .flatten()
             .find(|wanted| names.iter().any(|name| name == wanted));
-        if let Some(name) = wanted.filter(|_| !content.trim().is_empty()) {
+        if let Some(name) = wanted
+            && !content.trim().is_empty()
+        {
             self.0.entry(name).or_insert(content);
         }
     }
@@ -115,7 +117,7 @@ impl Found {
             match token {
                 Token::StartTag(tag) if *tag.name == b"meta" => found.add_meta(&tag),
                 Token::StartTag(tag) if *tag.name == b"base" => found.add_base(&tag),
-                // A drawing in the body has titles of its own.
+                // An SVG image in the body has `<title>` elements of its own.
                 Token::StartTag(tag) => {
                     is_in_body |= *tag.name == b"body" || *tag.name == b"svg";
                     is_in_title = *tag.name == b"title" && !is_in_body && !found.0.contains_key(TITLE);

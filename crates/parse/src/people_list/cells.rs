@@ -129,7 +129,7 @@ pub(super) fn words(cell: &str) -> Vec<Word<'_>> {
     let is_gap = |letter| is_blank(letter) || "<>()[]（）\"\\".contains(letter);
     let mut all = Vec::new();
     for (index, part) in cell.split('<').enumerate() {
-        let (inside, outside) = part.split_once('>').filter(|_| index > 0).unwrap_or(("", part));
+        let (inside, outside) = if index == 0 { ("", part) } else { part.split_once('>').unwrap_or(("", part)) };
         all.extend(Some(bare(inside)).filter(|inside| !inside.is_empty()).map(Word::Address));
         let is_filled = |word: &&str| !["", "-", "–", "*", "•"].contains(&word.trim_matches(is_quote));
         all.extend(outside.split(is_gap).filter(is_filled).map(Word::of));

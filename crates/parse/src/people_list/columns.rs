@@ -9,7 +9,7 @@ pub(super) struct Columns {
     headings: Vec<Heading>,
     /// The columns with the person's own address by their headings, the best first.
     own: Vec<usize>,
-    /// The column that only its cells mark as the one of addresses.
+    /// The address column as guessed from the cells, if no heading names one.
     guessed: Option<usize>,
 }
 
@@ -36,7 +36,7 @@ impl Columns {
             let is_own = |index: &usize| headings[*index] == rank && (rank == Heading::Address || has_address(*index));
             own.extend((0..headings.len()).filter(is_own));
         }
-        let guessed = guess(&headings, rows).filter(|_| own.is_empty());
+        let guessed = if own.is_empty() { guess(&headings, rows) } else { None };
         Self { headings, own, guessed }
     }
 

@@ -5,7 +5,9 @@ use serde_json::{Map, Value, json};
 
 /// Turns a bot's `markdown` block into a section. Slack also returns other blocks for it.
 pub fn convert_block(block: &mut Value) {
-    if let Some(text) = block["text"].as_str().filter(|_| block["type"] == "markdown") {
+    if block["type"] == "markdown"
+        && let Some(text) = block["text"].as_str()
+    {
         let text = converted(text, Sender::Bot).unwrap_or_else(|| text.to_owned());
         block["type"] = json!("section");
         block["text"] = json!({ "type": "mrkdwn", "text": text });

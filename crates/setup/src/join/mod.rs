@@ -1,7 +1,7 @@
 //! Adds a machine: it trades a code for the cluster's secret, authority and settings, at the join port of a server.
 //!
-//! The code pins the authority, so the new machine shows it to no stranger. The replication protocol then copies the
-//! data, as for any new node.
+//! The code pins the certificate authority, so the new machine sends the code only to a server of the cluster. The
+//! replication protocol then copies the data, as for any new node.
 
 mod client;
 mod code;
@@ -56,7 +56,8 @@ pub fn listen(settings: &Settings) -> SocketAddr {
 /// A code that leads to the server in `folder`.
 pub async fn make_code(folder: &Folder, settings: &Settings, service: &ClientService) -> Result<String, SetupError> {
     let authority = lockstep_net::tls::certificates(&folder.0.join(AUTHORITY)).unwrap_or_default();
-    let Some(authority) = authority.first().filter(|_| folder.0.join(AUTHORITY_KEY).exists()) else {
+    let authority = if folder.0.join(AUTHORITY_KEY).exists() { authority.first() } else { None };
+    let Some(authority) = authority else {
         let next = "Add a node to another cluster as docs/run/nodes.md says";
         return Err(SetupError(format!("{} is no folder of `lockstep serve`. {next}", folder.0.display())));
     };

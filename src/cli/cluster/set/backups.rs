@@ -68,7 +68,8 @@ impl Arguments {
 
         let mut folder_id = None;
         if let Place::Folder(folder) = &place {
-            let id = stored.folder_id(&place).filter(|_| !is_replaced).unwrap_or_else(|| fastrand::u64(..));
+            let kept_id = if is_replaced { None } else { stored.folder_id(&place) };
+            let id = kept_id.unwrap_or_else(|| fastrand::u64(..));
             Repository::with_id(&place, Some(id), &policy)?.prepare().await.map_err(unchanged)?;
             prepare_folder(team, folder).map_err(|error| unchanged(CommandError::new(format!("{place}: {error}"))))?;
             folder_id = Some((place.to_string(), id));
@@ -77,8 +78,8 @@ impl Arguments {
         }
 
         let before = stored.backups;
-        let known_key =
-            self.public_key.clone().or(before.as_ref().filter(|_| !self.new_key).map(|plan| plan.key.clone()));
+        let kept_key = if self.new_key { None } else { before.as_ref().map(|plan| plan.key.clone()) };
+        let known_key = self.public_key.clone().or(kept_key);
         let plan = BackupPlan {
             key: known_key.map_or_else(print_new_key, Ok)?,
             hour: self.hour.or(before.as_ref().map(|plan| plan.hour)).unwrap_or(HOUR),

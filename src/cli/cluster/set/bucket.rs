@@ -75,8 +75,8 @@ impl Arguments {
             return Ok(());
         }
         team.change(NAME, format!("All files now move to {}", settings.address), |_| {}).await?;
-        if let Some(BucketSettings { address, .. }) =
-            before.settings.as_ref().filter(|_| before.phase == Phase::Emptying)
+        if before.phase == Phase::Emptying
+            && let Some(BucketSettings { address, .. }) = &before.settings
         {
             complain(format_args!(
                 "lockstep: warning: {address}/{} may still hold files. Delete that folder",
@@ -143,7 +143,9 @@ async fn forget(team: &Team, location: &str) -> Result<(), CommandError> {
 async fn leave(team: &Team) -> Result<(), CommandError> {
     let service = team.operator.service();
     let before: BucketChoice = service.read_vault().await?;
-    if let Some(BucketSettings { address, .. }) = before.settings.as_ref().filter(|_| before.phase == Phase::Filling) {
+    if before.phase == Phase::Filling
+        && let Some(BucketSettings { address, .. }) = &before.settings
+    {
         team.change(NAME, format!("All files now move back from {address} to the machines"), |_| {}).await?;
         say("This goes on if you press Ctrl-C.");
     }

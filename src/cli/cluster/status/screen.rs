@@ -66,7 +66,8 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
     let (replicas, witnesses) = (names("replicas"), names("witnesses"));
     let next = Some(field(&cluster["outlook"], "text")).filter(|text| !text.is_empty());
     // Scripts rely on the exit code, so only the words change.
-    let but = super::problems::headline(cluster).filter(|_| health == Health::Healthy).unwrap_or_default();
+    let but =
+        if health == Health::Healthy { super::problems::headline(cluster).unwrap_or_default() } else { String::new() };
     let mut lines = vec![
         format!("Cluster {}: {}{but}", or_none(&field(cluster, "cluster_id")), health.word()),
         String::new(),
@@ -139,7 +140,11 @@ fn version(cluster: &Value) -> Option<String> {
 
 /// The age of the last backup. An older gateway does not report it, and without a view no data node has answered.
 fn backup(cluster: &Value, now: Timestamp) -> Option<String> {
-    let at = cluster.get("last_backup_at").filter(|_| !cluster["view"].is_null())?;
+    if cluster["view"].is_null() {
+        return None;
+    }
+
+    let at = cluster.get("last_backup_at")?;
     let Some(at) = at.as_str() else { return Some("Last backup: none is known".to_owned()) };
     let age_s = now.duration_since(at.parse().ok()?).as_secs().try_into().unwrap_or(0);
     Some(format!("Last backup: {} ago, at {} UTC", span(age_s), moment(at)))
@@ -235,7 +240,7 @@ fn members(cluster: &Value) -> Vec<Member> {
     nodes.iter().map(node).chain(witnesses.iter().map(witness)).chain(gateways).collect()
 }
 
-/// The gateway has no witness, or the view has no room for it.
+/// The gateway has no witness, or the view has no free seat for that witness.
 fn gateway_without_vote(gateway: &Value) -> Member {
     gateway_row(gateway, "running", "no vote".to_owned())
 }

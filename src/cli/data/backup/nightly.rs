@@ -91,7 +91,8 @@ async fn copy(source: &Source, writer: &Writer<'_, impl Save>) -> Result<u64, Co
     let manifests = copy_store(source, writer).await?;
     let send = async |(name, pieces): (String, Vec<Piece>)| {
         let is_whole = writer.reuse(&name).await? || send_part(source, writer, &name, &pieces).await?;
-        Ok::<_, CommandError>(pieces.first().filter(|_| !is_whole).map(|piece| piece.copy.id))
+        let lost_file = if is_whole { None } else { pieces.first().map(|piece| piece.copy.id) };
+        Ok::<_, CommandError>(lost_file)
     };
     let lost = stream::iter(manifests.iter().flat_map(parts_of)).map(send).buffer_unordered(PARTS_AT_ONCE);
     Ok(lost.try_collect::<BTreeSet<_>>().await?.into_iter().flatten().count() as u64)
@@ -127,7 +128,7 @@ async fn send_part(
         match source.fetch(*piece).await? {
             Fetched::Bytes(bytes) => part.extend(bytes),
             Fetched::Removed => return Ok(true),
-            // The messages must not go without a backup. The next one sends this part.
+            // A lost file must not stop the backup of the messages. The next backup sends this part.
             Fetched::Lost | Fetched::Unreachable(_) => return Ok(false),
         }
     }
@@ -182,7 +183,9 @@ pub async fn wait(operator: &Operator, plan: &BackupPlan, request: u64) -> Resul
     loop {
         sleep(POLL / 4).await;
         let backups: Backups = operator.service().read_vault().await?;
-        if let Some(made) = backups.made(plan).last().filter(|_| backups.served >= request) {
+        if backups.served >= request
+            && let Some(made) = backups.made(plan).last()
+        {
             if backups.lost_files > 0 {
                 let next = "`lockstep status` names the cause";
                 return Err(CommandError::new(format!(

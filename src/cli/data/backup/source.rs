@@ -80,7 +80,7 @@ impl Source {
         is_last_resort: bool,
     ) -> Result<Self, CommandError> {
         let operator = Operator::new(config, patience)?;
-        let fallback = |cluster: &ClusterReport| furthest_node(cluster).filter(|_| is_last_resort);
+        let fallback = |cluster: &ClusterReport| if is_last_resort { furthest_node(cluster) } else { None };
         let has_source = |cluster: &ClusterReport| source_of(cluster).or_else(|| fallback(cluster)).is_some();
         let report = async || {
             if is_last_resort {

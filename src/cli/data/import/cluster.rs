@@ -98,7 +98,9 @@ impl Cluster {
 
     /// Adds an entry to the audit trail, unless this is a dry run.
     pub async fn record(&self, act: Act) {
-        if let Some(operator) = self.operator.as_ref().filter(|_| !self.is_dry_run) {
+        if !self.is_dry_run
+            && let Some(operator) = &self.operator
+        {
             operator.record(act).await;
         }
     }
@@ -132,7 +134,11 @@ impl Cluster {
 
     /// The outcome is None in a dry run.
     pub async fn try_write(&self, action: impl Into<Action>) -> Result<Result<Option<Outcome>, Refusal>, CommandError> {
-        let Some(operator) = self.operator.as_ref().filter(|_| !self.is_dry_run) else { return Ok(Ok(None)) };
+        if self.is_dry_run {
+            return Ok(Ok(None));
+        }
+
+        let Some(operator) = &self.operator else { return Ok(Ok(None)) };
         let action = action.into();
         for _ in 0..TRIES_MAX {
             // The same key would get the stored outcome `Aborted` again.

@@ -31,7 +31,8 @@ pub struct Target {
     pub needs_write: bool,
     /// The conversations whose imported messages move to this one.
     pub former: Vec<ChannelName>,
-    /// The public ones of them whose webhooks would go on to post what is private now.
+    /// The public channels in `former` that have webhooks. The import archives them, because the webhooks would keep
+    /// posting in public although the conversation is now private.
     pub to_archive: Vec<ChannelName>,
     /// Whether the channel has another source, which gives it up.
     pub is_taken_over: bool,

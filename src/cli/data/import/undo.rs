@@ -114,7 +114,7 @@ fn choose(mut runs: Vec<Run>, name: Option<&str>) -> Result<Run, CommandError> {
     let (found, problem) = match name {
         Some(name) => (runs.into_iter().find(|run| run.name == name), format!("there is no import {name}")),
         None if runs.is_empty() => return Err(CommandError::new("this cluster has no imports")),
-        None => (runs.pop().filter(|_| is_clear), "name the import to undo".to_owned()),
+        None => (if is_clear { runs.pop() } else { None }, "name the import to undo".to_owned()),
     };
     found.ok_or_else(|| CommandError::new(format!("{problem}; `lockstep import list` shows all")))
 }

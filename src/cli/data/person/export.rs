@@ -175,7 +175,10 @@ impl Archive<'_> {
         let mut next = ReadDrafts { user: self.user.clone(), after: None };
         while let Ok(page) = read(&self.kv, &next)? {
             all.extend(page.drafts.iter().map(|draft| json!(DraftJson::from(draft))));
-            let Some(last) = page.drafts.last().filter(|_| page.has_more) else { break };
+            if !page.has_more {
+                break;
+            }
+            let Some(last) = page.drafts.last() else { break };
             next.after = Some(last.place.clone());
         }
         Ok(all.into())
@@ -186,7 +189,10 @@ impl Archive<'_> {
         let mut next = ReadScheduledPage { user: self.user.clone(), limit: PAGE_MAX, after: None };
         while let Ok(page) = read(&self.kv, &next)? {
             all.extend(page.all.iter().filter_map(ScheduledJson::of).map(|one| json!(one)));
-            let Some(last) = page.all.last().filter(|_| page.has_more) else { break };
+            if !page.has_more {
+                break;
+            }
+            let Some(last) = page.all.last() else { break };
             next.after = Some(last.id);
         }
         Ok(all.into())

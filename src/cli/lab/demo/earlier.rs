@@ -72,7 +72,7 @@ fn missing(view: &View, addresses: &BTreeMap<Voter, Address>) -> Option<Peer> {
     let there: BTreeSet<_> = there.into_iter().map(|peer| peer.voter).collect();
     let has_copy = there.iter().any(|voter| voter.node().is_some());
     let can_serve = has_copy && view.is_quorum(&there);
-    gone.into_iter().filter(|_| !can_serve).max_by_key(|peer| peer.voter.node())
+    if can_serve { None } else { gone.into_iter().max_by_key(|peer| peer.voter.node()) }
 }
 
 fn explain(layout: &Layout, port_offset: u32, peer: &Peer, now_at: Option<&Address>) -> CommandError {

@@ -63,7 +63,7 @@ async fn start(plan: Option<NodePlan>) -> Result<Option<Running>, CommandError> 
     OptionFuture::from(plan.map(node::start)).await.transpose().map_err(CommandError::new)
 }
 
-/// Only a seed founds a cluster. So a server that has had data is none of its own seeds.
+/// Removes a server from its own seeds once it has had data. Only a seed can bootstrap a new cluster.
 fn node_plan(folder: &Folder, settings: &Settings) -> Result<NodePlan, CommandError> {
     let mut plan = process::node_plan(settings)?;
     plan.config.seeds.retain(|seed| *seed != settings.node_address() || !folder.is_founded());
@@ -92,7 +92,7 @@ impl Parts {
         let has_waiting_page = folder.is_founded() && settings.gateway.forwarding_proxies.is_empty();
         let (has_started, started) = oneshot::channel::<()>();
         actix_rt::spawn(chores::tell_of_long_wait(folder.clone(), settings.clone(), operator.service(), started));
-        wait_for_cluster(&operator, plan.as_ref().filter(|_| has_waiting_page)).await?;
+        wait_for_cluster(&operator, if has_waiting_page { plan.as_ref() } else { None }).await?;
         drop(has_started);
         folder.mark_founded()?;
         if let Some(plan) = plan {

@@ -74,7 +74,7 @@ impl Welcome {
                 "{cause}. An earlier name with an ordered certificate still serves; to go back, repeat the command with that name"
             ))
         })?;
-        // The team's name serves without it.
+        // The team's host name works without the certificate for this machine's own name.
         if let Some(host) = settings.machine_url().as_deref().and_then(public_name)
             && let Err(cause) = self.wait_for_order(operator, &Wanted { host, ..wanted }).await
         {
@@ -128,7 +128,7 @@ impl Welcome {
     }
 }
 
-/// Says what distance costs, and what the operator must still change elsewhere.
+/// Reports the latency that the distance between machines adds, and the changes that the operator must make elsewhere.
 async fn advise(operator: &Operator, settings: &Settings) {
     let report = operator.gateway.cluster().await;
     if let Some(line) = distance(&json!(ClusterJson::from(&report))) {
@@ -170,7 +170,10 @@ async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usiz
     };
     // The cluster remembers the former process for some seconds, so only the port shows that the new one runs.
     let is_up = || TcpStream::connect_timeout(&lockstep_setup::join::listen(settings), POLL).is_ok();
-    let copies = |report: &ClusterReport| copies_if_seated(report, settings).filter(|_| has_gateway(report) && is_up());
+    let copies = |report: &ClusterReport| {
+        let count = copies_if_seated(report, settings)?;
+        if has_gateway(report) && is_up() { Some(count) } else { None }
+    };
     let probation = |report: &ClusterReport| probation_of(&json!(ClusterJson::from(report)), settings.node.id);
     let mut has_told_of_probation = false;
     loop {
@@ -180,7 +183,9 @@ async fn wait_for_parts(operator: &Operator, settings: &Settings) -> Result<usiz
         if let Some(copies) = copies(&report) {
             return Ok(copies);
         }
-        if let Some(line) = probation(&report).filter(|_| !has_told_of_probation || has_gateway(&report)) {
+        if let Some(line) = probation(&report)
+            && (!has_told_of_probation || has_gateway(&report))
+        {
             complain(format_args!("lockstep: {line} Its server runs meanwhile."));
             has_told_of_probation = true;
             continue;

@@ -124,7 +124,10 @@ impl Program {
     async fn serve_socket(&self, url: String) -> Option<()> {
         let mut socket = awc::Client::new().ws(url).connect().await.ok()?.1;
         loop {
-            let frame = socket.next().await?.ok().filter(|_| !self.state().is_down)?;
+            let frame = socket.next().await?.ok()?;
+            if self.state().is_down {
+                return None;
+            }
             while self.state().is_frozen {
                 tokio::time::sleep(Duration::from_millis(100)).await;
             }

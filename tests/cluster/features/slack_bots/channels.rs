@@ -35,7 +35,7 @@ async fn each_change_of_a_channel_has_its_event() {
             &team.ask("conversations.info", fields)["channel"],
             json!({ "topic/creator": BOT, "purpose/creator": BOT }),
         );
-        let key = id.as_str().filter(|_| kind == "group").unwrap_or("fire");
+        let key = if kind == "group" { id.as_str().unwrap_or("fire") } else { "fire" };
         let path = format!("/v1/channels/{key}");
         team.cluster.insist(&crate::support::http::Request::new("DELETE", &path).with("Authorization", &team.bot));
         has(&socket.until("/type", &format!("{kind}_deleted")).await, json!({ "channel": id }));

@@ -46,7 +46,7 @@ async fn current(api: &ClientApi, shows_secret: bool) -> Result<RingSettings, Ap
     Ok(RingSettings {
         pushover: settings.pushover_token.is_some(),
         webhook: webhook.as_ref().and_then(Url::host_str).map(str::to_owned),
-        webhook_secret: settings.webhook_secret.as_ref().filter(|_| shows_secret).map(secret_text),
+        webhook_secret: if shows_secret { settings.webhook_secret.as_ref().map(secret_text) } else { None },
         ntfy_servers: settings.ntfy_servers,
         monthly_test: monthly_test_at.is_some(),
         webhook_counts: settings.webhook_counts,

@@ -160,8 +160,10 @@ async fn list(team: &Team, title: Option<&str>) -> Result<Vec<Value>, LabError> 
         let page = team.ask(PEOPLE[0], "GET", format!("/v1/alerts?limit={limit}{before}"), None).await?;
         all.extend(page["alerts"].as_array().into_iter().flatten().cloned());
 
-        let is_found = title.is_some_and(|title| all.iter().any(|alert| alert["title"] == title));
-        let Some(next) = page["next"].as_str().filter(|_| !is_found) else { return Ok(all) };
+        if title.is_some_and(|title| all.iter().any(|alert| alert["title"] == title)) {
+            return Ok(all);
+        }
+        let Some(next) = page["next"].as_str() else { return Ok(all) };
         before = format!("&before={next}");
     }
 }

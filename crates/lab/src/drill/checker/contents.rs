@@ -43,7 +43,11 @@ impl Posts {
             verdict.add(reader.answer(place, call).err());
             for shown in call.shown() {
                 // Report each post once, although later answers show it again.
-                verdict.add(reader.shown(place, shown).err().filter(|_| told.insert(shown.post)));
+                if let Err(violation) = reader.shown(place, shown)
+                    && told.insert(shown.post)
+                {
+                    verdict.add(Some(violation));
+                }
             }
         }
         reader.finish()

@@ -120,7 +120,9 @@ impl Order<'_> {
         if let Some(missed) = expected.clone().map(id_at).find(|id| ids.binary_search(id).is_err()) {
             return Err(Box::new(self.gap(place, missed, shown)));
         }
-        if let Some(newest) = there.checked_sub(1).filter(|_| !shown.is_empty()) {
+        if !shown.is_empty()
+            && let Some(newest) = there.checked_sub(1)
+        {
             self.graph.add(self.posts.all[all[newest]].call, place, Reason::Shows(id_at(newest)));
         }
         let is_full = page.ascending && shown.len() == page.limit;
@@ -148,7 +150,7 @@ impl Order<'_> {
             self.flags_on(place, message, |_| false)?;
         }
         let all = self.posts.channel(channel);
-        let oldest = shown.last().filter(|_| shown.len() == limit).map(|message| message.id);
+        let oldest = if shown.len() == limit { shown.last().map(|message| message.id) } else { None };
         let first = oldest.map_or(0, |oldest| all.partition_point(|post| self.posts.all[*post].id <= oldest));
         let ids: std::collections::BTreeSet<_> = shown.iter().map(|message| message.id).collect();
         let left_out: Vec<_> = all[first..].iter().map(|post| self.posts.all[*post].id).collect();
