@@ -1,5 +1,6 @@
 //! One word has one meaning in all identifiers.
 
+use super::source::Source;
 use super::{all_sources, has_word, nothing_found};
 
 /// Words that identifiers must not contain, with their replacements.
@@ -60,6 +61,14 @@ fn a_common_word_names_one_type() {
         }
     }
     nothing_found("These types need a name of their own:", &findings);
+}
+
+#[test]
+fn a_condition_is_an_if() {
+    let hides_one =
+        |source: &&Source| source.code.contains(".filter(|_|") && !source.path.starts_with("tests/fixtures/");
+    let findings = Vec::from_iter(all_sources().iter().filter(hides_one).map(|source| source.path.clone()));
+    nothing_found("These files have a `filter` that ignores its argument. Write `if`:", &findings);
 }
 
 /// `setOffline`, `SET_OFFLINE` and `set_offline` are `set`, `offline`; a plural is its singular.
