@@ -53,7 +53,7 @@ pub use crate::sign_in::factor::{Factor, FactorChange, FactorSecret};
 pub use crate::sign_in::identity::{SubjectHash, Visitor};
 pub use crate::sign_in::rules::{Provider, SignInRules};
 pub use crate::sign_in::{Concealed, SignInState};
-pub use crate::table::notes::{call as call_of, edited_at, growing, stream_end, thread as thread_of};
+pub use crate::table::notes::{call as call_of, edited_at, growing, posted_at, stream_end, thread as thread_of};
 pub use crate::team::{DEFAULT_CHANNELS_MAX, Team, TeamChange};
 pub use crate::timers::{TIMERS_MAX, Task, Timer};
 pub use crate::types::agents::{AgentRefusal, Growing, NO_TEXT_YET, StreamEnd};

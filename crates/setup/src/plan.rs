@@ -19,9 +19,33 @@ const HTTPS_PORT: u16 = 443;
 pub struct Plan {
     pub folder: Folder,
     pub(crate) changes: Changes,
+    /// The choices of an existing server that these flags end, as sentences.
+    pub losses: Vec<String>,
     /// Each name with its text.
     files: Vec<(String, String)>,
     signer: Signer,
+}
+
+/// A host without `--proxy` or `--certificate` makes the server order a certificate.
+fn lost_way(flags: &Serve, old: &Settings) -> Option<String> {
+    if !flags.proxy.is_empty() || flags.certificate.is_some() || old.acme.enabled {
+        return None;
+    }
+
+    if let Some(own) = old.gateway_tls() {
+        let file = own.certificate.display();
+        return Some(format!(
+            "the server stops showing {file}, and orders a certificate. To keep yours, leave the host out"
+        ));
+    }
+
+    let proxies = old.gateway.forwarding_proxies.join(", ");
+    let port = old.gateway.listen.port();
+    (!proxies.is_empty()).then(|| {
+        format!(
+            "the server leaves port {port}, so the proxy at {proxies} loses it. To keep the proxy, leave the host out"
+        )
+    })
 }
 
 impl Plan {
@@ -85,13 +109,19 @@ impl Plan {
                 file.display()
             )));
         }
-        Ok(Self { signer: folder.signer()?, folder, changes: Changes::default(), files: Vec::new() })
+        Ok(Self {
+            signer: folder.signer()?,
+            folder,
+            changes: Changes::default(),
+            losses: Vec::new(),
+            files: Vec::new(),
+        })
     }
 
     pub(crate) fn fresh(folder: Folder, signer: Signer, secret: &str, (number, only): (u32, Option<Part>)) -> Self {
         let files = vec![(AUTHORITY_KEY.to_owned(), signer.key.clone())];
         let authority = signer.certificate.clone();
-        let mut plan = Self { folder, changes: Changes::default(), files, signer };
+        let mut plan = Self { folder, changes: Changes::default(), losses: Vec::new(), files, signer };
         plan.add_file("cluster.secret_file", "secret", format!("{secret}\n"));
         plan.add_file("cluster.tls_authority", AUTHORITY, authority);
         plan.changes.set("cluster.tls_required", true);
@@ -126,6 +156,8 @@ impl Plan {
                 "no authority issues a certificate for {url}. Use a name in the DNS, add --certificate or --proxy, or leave the host out"
             )));
         }
+        self.losses.extend(lost_way(flags, old));
+
         let path = |file: &Option<PathBuf>| file.clone().unwrap_or_default().display().to_string();
         self.changes.set("gateway.url", url);
         self.changes.set("acme.enabled", orders);

@@ -2,10 +2,15 @@
 
 use super::private_channels;
 use super::target::Target;
+use crate::cli::common::countdown::Countdown;
+use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::print;
 use crate::cli::common::{CommandError, block_on};
 use clap::Args;
-use lockstep_chat::{ChangeChannel, ChannelChange};
+use lockstep_actors::wall_clock::now;
+use lockstep_chat::{
+    ChangeChannel, ChannelChange, ChannelName, Note, PAGE_MAX, Page, ReadHistory, Timestamp, is_deleted, posted_at,
+};
 use lockstep_parse::instants::DAY_US;
 use serde_json::json;
 use std::process::ExitCode;
@@ -18,13 +23,74 @@ pub struct Retain {
     #[arg(value_parser = clap::value_parser!(u64).range(..=36_500))]
     days: u64,
     #[command(flatten)]
+    countdown: Countdown,
+    #[command(flatten)]
     target: Target,
+}
+
+/// The count ends after this many pages of the history, which take a few seconds.
+const PAGES_MAX: usize = 100;
+
+#[derive(Default)]
+struct Loss {
+    messages: u64,
+    files: usize,
+    is_all: bool,
+}
+
+/// Imported messages can follow younger ones, so the count does not end at the first young message.
+async fn older_than(operator: &Operator, channel: &ChannelName, cutoff: Timestamp) -> Result<Loss, CommandError> {
+    let mut loss = Loss::default();
+    let mut page = Page { limit: PAGE_MAX, before: None, after: None, ascending: true };
+    for _ in 0..PAGES_MAX {
+        let found = operator.read(ReadHistory { channel: channel.clone(), page }).await?;
+        for message in found.messages.iter() {
+            let notes = found.notes_of(message.id);
+            if posted_at(message.id, notes) < cutoff && !is_deleted(notes) {
+                loss.messages += 1;
+                loss.files +=
+                    notes.iter().map(|note| if let Note::Files(all) = note { all.len() } else { 0 }).sum::<usize>();
+            }
+        }
+
+        page.after = found.next();
+        if page.after.is_none() {
+            return Ok(Loss { is_all: true, ..loss });
+        }
+    }
+    Ok(loss)
+}
+
+async fn effect(operator: &Operator, channel: &ChannelName, days: u64) -> Result<Option<String>, CommandError> {
+    if days == 0 {
+        return Ok(None);
+    }
+
+    let cutoff = Timestamp(now().0.saturating_sub(days * DAY_US));
+    let Loss { messages, files, is_all } = older_than(operator, channel, cutoff).await?;
+    let at_least = if is_all { "" } else { "at least " };
+    let lost = format!(
+        "this deletes {at_least}{} with {} in {channel} for good",
+        counted(messages, "message"),
+        counted(files as u64, "file")
+    );
+    Ok((messages > 0 || !is_all).then_some(lost))
+}
+
+fn counted(count: u64, thing: &str) -> String {
+    format!("{count} {thing}{}", if count == 1 { "" } else { "s" })
 }
 
 /// Sets how long a channel keeps its messages.
 pub fn retain(arguments: &Retain) -> Result<ExitCode, CommandError> {
-    let Retain { channel, days, target } = arguments;
-    let channel = block_on(async { private_channels::named(&target.operator()?, channel).await })?;
+    let Retain { channel, days, countdown, target } = arguments;
+    let channel = block_on(async {
+        let operator = target.operator()?;
+        let channel = private_channels::named(&operator, channel).await?;
+        countdown.announce(effect(&operator, &channel, *days).await?.as_slice()).await;
+        Ok::<_, CommandError>(channel)
+    })?;
+
     let retention_us = (*days > 0).then(|| days * DAY_US);
     let change = ChannelChange::Retention(retention_us).into();
     target.write(ChangeChannel { channel: channel.clone(), change })?;

@@ -1,7 +1,10 @@
 //! The commands of `lockstep auth` for single sign-on and the second factor. They need no gateway and no provider.
 
+mod effects;
+
 use super::target::{Output, Target};
 use crate::cli::common::CommandError;
+use crate::cli::common::countdown::Countdown;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::safe;
 use clap::{Args, Subcommand};
@@ -25,6 +28,12 @@ pub enum Command {
     Show,
     /// Set up single sign-on with OpenID Connect. It replaces all earlier values
     Sso(Box<Sso>),
+    /// Replace only the client's secret
+    SsoSecret {
+        /// A file with the new secret. It is read only now
+        #[arg(value_parser = typed_path())]
+        file: PathBuf,
+    },
     /// End single sign-on, and switch passwords on
     SsoOff,
     /// Choose whether the people of single sign-on may have passkeys
@@ -94,8 +103,8 @@ fn domain(text: &str) -> Result<String, &'static str> {
     address.map(|address| address.as_str().replacen("a@", "", 1)).map_err(|_| "must be a domain such as example.com")
 }
 
-fn secret(path: &Path) -> Result<String, CommandError> {
-    let failure = |reason: &str| CommandError::new(format!("--client-secret-file {}: {reason}", path.display()));
+fn secret(flag: &str, path: &Path) -> Result<String, CommandError> {
+    let failure = |reason: &str| CommandError::new(format!("{flag}{}: {reason}", path.display()));
     let text = std::fs::File::open(path).and_then(|file| std::io::read_to_string(file.take(SECRET_BYTES_MAX)));
     let text = text.map_err(|error| failure(&error.to_string()))?;
     let secret = text.trim_start_matches('\u{feff}').trim();
@@ -110,7 +119,7 @@ async fn provider(sso: &Sso, target: &Target) -> Result<Provider, CommandError> 
         name: Label::new(sso.name.as_deref().or(url.host_str()).unwrap_or_default())?,
         issuer: issuer.to_owned(),
         client_id: sso.client_id.trim().to_owned(),
-        client_secret: Concealed(secret(&sso.client_secret_file)?),
+        client_secret: Concealed(secret("--client-secret-file ", &sso.client_secret_file)?),
         scopes: sso.scope.clone(),
         domains: sso.domain.clone(),
         groups: sso.group.clone(),
@@ -158,7 +167,11 @@ impl Command {
                 ignores_verification: sso.ignore_verification,
             }),
             Self::SsoOff => Some(SignOnOptions::default()),
-            Self::Show | Self::Passwords { .. } | Self::SecondFactor { .. } | Self::SsoPasskeys { .. } => None,
+            Self::Show
+            | Self::SsoSecret { .. }
+            | Self::Passwords { .. }
+            | Self::SecondFactor { .. }
+            | Self::SsoPasskeys { .. } => None,
         }
     }
 }
@@ -175,14 +188,22 @@ async fn set_options(operator: &Operator, options: SignOnOptions) -> Result<(), 
     Ok(service.release_provider().await?)
 }
 
-pub async fn run(command: &Command, target: &Target) -> Result<Output, CommandError> {
+pub async fn run(command: &Command, countdown: &Countdown, target: &Target) -> Result<Output, CommandError> {
     let operator = &target.operator()?;
     if !operator.is_closed().await? {
         return Err(CommandError::new("the cluster is open, so nobody must sign in; close it with `lockstep auth on`"));
     }
+
+    let before = operator.read(ReadSignIn::Rules).await?.rules;
     let change = match command {
         Command::Show => None,
         Command::Sso(sso) => Some(ChangeSignIn::Provider(Some(provider(sso, target).await?.into()))),
+        Command::SsoSecret { file } => {
+            let none = || CommandError::new("single sign-on is off; set it up with `lockstep auth sso`");
+            let provider =
+                Provider { client_secret: Concealed(secret("", file)?), ..before.provider.clone().ok_or_else(none)? };
+            Some(ChangeSignIn::Provider(Some(provider.into())))
+        }
         Command::SsoOff => Some(ChangeSignIn::Provider(None)),
         Command::SsoPasskeys { rule } => Some(ChangeSignIn::SsoPasskeys(rule == "on")),
         Command::Passwords { rule } => PasswordUse::named(rule).map(ChangeSignIn::Passwords),
@@ -191,9 +212,11 @@ pub async fn run(command: &Command, target: &Target) -> Result<Output, CommandEr
     // Some providers give a person another id for each client.
     let client =
         |rules: &SignInRules| rules.provider.as_ref().map(|one| format!("{} at {}", one.client_id, one.issuer));
-    let client_before = client(&operator.read(ReadSignIn::Rules).await?.rules);
+    let client_before = client(&before);
+
     // The options come second, so that a failure cannot loosen the rules for the former provider.
     if let Some(change) = change {
+        countdown.announce(&effects::of(operator, &before, &change).await?).await;
         operator.write(change).await?;
     }
     if let Some(options) = command.options() {

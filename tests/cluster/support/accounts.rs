@@ -125,8 +125,13 @@ pub fn command(cluster: &Cluster, token: Option<&str>, arguments: &[&str]) -> (b
 
 /// Runs an operator's command in the cluster's folder. No argument may have a space.
 pub fn operate(cluster: &Cluster, arguments: &str) -> Ended {
+    Ended::of(&mut operators_command(cluster, arguments))
+}
+
+pub fn operators_command(cluster: &Cluster, arguments: &str) -> Command {
     let mut command = Command::new(BINARY);
-    Ended::of(command.current_dir(cluster.path("")).env("LOCKSTEP_CONFIG", "node-1.toml").args(arguments.split(' ')))
+    command.current_dir(cluster.path("")).env("LOCKSTEP_CONFIG", "node-1.toml").args(arguments.split(' '));
+    command
 }
 
 pub fn get(cluster: &Cluster, bearer: &str, path: &str) -> Value {

@@ -42,6 +42,7 @@ pub mod slapd;
 pub mod small_disk;
 pub mod streams;
 pub mod team;
+pub mod terminal;
 pub mod times;
 pub mod view;
 pub mod web_site;

@@ -26,7 +26,7 @@ pub fn is_deleted(notes: &[Note]) -> bool {
 }
 
 /// The time of posting of the message with this id and these notes.
-pub(crate) fn posted_at(id: Timestamp, notes: &[Note]) -> Timestamp {
+pub fn posted_at(id: Timestamp, notes: &[Note]) -> Timestamp {
     notes.iter().find_map(|note| if let Note::PostedAt(at) = note { Some(*at) } else { None }).unwrap_or(id)
 }
 

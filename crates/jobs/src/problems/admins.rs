@@ -1,8 +1,6 @@
 //! Finds the admins, and writes to each in a direct conversation with the program's own bot. Pushes follow from there.
 
-use lockstep_chat::{
-    AccountKind, By, Caller, PAGE_MAX, Post, Proof, ReadAccess, ReadAccounts, Text, TypedWrite, UserName,
-};
+use lockstep_chat::{By, Caller, Post, Proof, ReadAccess, Text, TypedWrite, UserName};
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::upkeep::bulletins::Bulletin;
@@ -17,20 +15,8 @@ pub struct Admins<'a> {
 }
 
 impl<'a> Admins<'a> {
-    /// Reads the admins, except bots and disabled accounts.
     pub async fn read(service: &'a ClientService) -> Result<Self, ServiceError> {
-        let mut users = Vec::new();
-        let mut after = None;
-        loop {
-            let page = service.read_as_operator(ReadAccounts { limit: PAGE_MAX, after }).await?;
-            after = if page.has_more { page.profiles.last().map(|last| last.account.user.clone()) } else { None };
-            let people = page.profiles.into_iter().filter(|profile| profile.attributes.kind != Some(AccountKind::Bot));
-            let accounts = people.map(|profile| profile.account);
-            users.extend(accounts.filter(|account| account.is_admin && !account.is_disabled).map(|admin| admin.user));
-            if after.is_none() {
-                return Ok(Self { service, users });
-            }
-        }
+        Ok(Self { service, users: service.admins().await? })
     }
 
     /// The admins' confirmed e-mail addresses.

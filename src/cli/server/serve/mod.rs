@@ -10,6 +10,7 @@ pub mod service;
 mod welcome;
 
 use crate::cli::cluster::process;
+use crate::cli::common::countdown::Countdown;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::print;
@@ -39,6 +40,8 @@ pub struct Arguments {
     /// Fail if the folder has no server, instead of making a new one
     #[arg(long)]
     existing: bool,
+    #[command(flatten)]
+    countdown: Countdown,
 }
 
 #[derive(Debug, Args)]
@@ -59,7 +62,7 @@ impl From<lockstep_setup::SetupError> for CommandError {
     }
 }
 
-pub fn run(Arguments { flags, no_link, existing }: &Arguments) -> Result<ExitCode, CommandError> {
+pub fn run(Arguments { flags, no_link, existing, countdown }: &Arguments) -> Result<ExitCode, CommandError> {
     let folder = flags.machine.folder();
     if *existing && !folder.has_server() {
         let next =
@@ -68,6 +71,8 @@ pub fn run(Arguments { flags, no_link, existing }: &Arguments) -> Result<ExitCod
     }
     folder.require_own()?;
     let plan = Plan::of(flags)?;
+    block_on(countdown.announce(&plan.losses));
+
     let _lock = plan.folder.lock()?;
     check_ports(&plan.settings()?)?;
     moving::leave_old_address(&plan)?;

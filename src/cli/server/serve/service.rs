@@ -2,6 +2,7 @@
 
 use super::TIMEOUT;
 use super::welcome::Welcome;
+use crate::cli::common::countdown::Countdown;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::{CommandError, block_on};
 use crate::cli::server::install::{
@@ -47,6 +48,8 @@ struct Install {
     /// Start a gateway of --folder although the cluster is open: every client can use any name
     #[arg(long, requires = "folders", conflicts_with_all = server_flags())]
     open: bool,
+    #[command(flatten)]
+    countdown: Countdown,
 }
 
 fn server_flags() -> Vec<clap::Id> {
@@ -63,6 +66,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
             refuse_lost_folder(&flags.machine)?;
             let plan = Plan::of(flags)?;
             certificate::check(&plan.settings()?)?;
+            block_on(wanted.countdown.announce(&plan.losses));
             install(&plan, &program, flags.admin.clone())
         }
         ServiceCommand::Join(flags) => {

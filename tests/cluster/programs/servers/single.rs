@@ -32,6 +32,11 @@ fn a_server_begins_closed_on_loopback_and_later_gets_a_proxy_or_a_certificate() 
         run("curl -s 10.0.0.1:8080").is(7, &[]);
         server.stop();
 
+        let server = Server::start(1, &format!("serve {ORDERING}"));
+        server.says("so the proxy at 127.0.0.1 loses it");
+        server.says("has no certificate yet");
+        server.stop();
+
         let _server = Server::ready(1, &format!("serve {GIVEN}"));
         until("curl -s --cacert certificate.pem https://chat.example.com/readyz", "ready");
         run("cat /var/lib/1/lockstep.toml").is(0, &["[sessions] # mine\nidle_hours = 5", "forwarding_proxies = []"]);

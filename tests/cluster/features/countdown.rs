@@ -1,0 +1,61 @@
+//! A command shows its harmful effects before its first write, and waits only on a terminal.
+
+use crate::support::accounts::{Person, closed, operate, operators_command};
+use crate::support::harness::{Cluster, SMALL};
+use crate::support::terminal::Terminal;
+use serde_json::json;
+
+fn on_terminal(cluster: &Cluster, arguments: &str) -> Terminal {
+    Terminal::run(operators_command(cluster, arguments))
+}
+
+#[test]
+fn retain_counts_the_messages_that_it_deletes() {
+    let (cluster, roles) = closed(SMALL);
+    let old =
+        json!([1, 2].map(
+            |day| json!({ "type": "message", "user": "U1", "text": "old", "ts": format!("160{day}000000.000001") })
+        ));
+    let files = [
+        ("users.json", json!([{ "id": "U1", "name": "olga" }])),
+        ("channels.json", json!([{ "id": "C1", "name": "history" }])),
+        ("history/2020-01-01.json", old),
+    ];
+    std::fs::create_dir_all(cluster.path("export/history")).expect("a folder");
+    for (name, content) in files {
+        std::fs::write(cluster.path(&format!("export/{name}")), content.to_string()).expect("written");
+    }
+    operate(&cluster, "import slack export").is(0, &[]);
+
+    let admin = Person(&cluster, &roles["admin"]);
+    admin.posts("history", &json!({ "text": "young" }));
+    let changes = || admin.does("GET", "/v1/audit", &json!(null)).to_string().matches("retention_set").count();
+
+    let shown = on_terminal(&cluster, "retain history 3").interrupt();
+    assert!(shown.contains("this deletes 2 messages with 0 files in history for good"), "{shown}");
+    assert_eq!(changes(), 0);
+
+    assert!(on_terminal(&cluster, "retain history 36500").ends_at_once(), "it deletes nothing");
+    assert!(on_terminal(&cluster, "retain history 3 --yes").ends_at_once());
+    assert_eq!(changes(), 2);
+
+    admin.does("POST", "/v1/conversations", &json!({ "title": "hiring", "members": ["bob"] }));
+    operate(&cluster, "retain hiring 3").is(0, &["keeps its messages for 3 days"]);
+}
+
+#[test]
+fn a_repeated_set_up_of_single_sign_on_names_what_it_drops_and_a_new_secret_drops_nothing() {
+    let (cluster, _) = closed(SMALL);
+    std::fs::write(cluster.path("secret.txt"), "hush").expect("written");
+    let set_up = "auth sso https://id.example.org --client-id chat --client-secret-file secret.txt --unchecked";
+    operate(&cluster, "auth sso-secret secret.txt").is(1, &["single sign-on is off"]);
+    assert!(on_terminal(&cluster, &format!("{set_up} --domain example.org")).ends_at_once());
+
+    assert!(on_terminal(&cluster, set_up).interrupt().contains("this drops --domain example.org"));
+    assert!(on_terminal(&cluster, "auth passwords off").interrupt().contains("lose their passwords: ada"));
+    assert!(on_terminal(&cluster, "auth sso-secret secret.txt").ends_at_once());
+    operate(&cluster, "auth show").is(0, &["@example.org", "passwords:        on"]);
+
+    let script = operate(&cluster, set_up);
+    assert!(!script.is(0, &["this drops --domain"]).contains("Ctrl-C"));
+}
