@@ -75,6 +75,13 @@ pub struct GatewayPlan {
     pub settings_file: PathBuf,
 }
 
+impl GatewayPlan {
+    /// Whether other machines may reach the client port.
+    pub(crate) fn is_exposed(&self) -> bool {
+        !self.listen.ip().is_loopback() || public_name(&self.url).is_some()
+    }
+}
+
 /// Runs a gateway until a signal arrives or its witness is removed. Needs an actix system. `site` builds the client port
 /// from the gateway's handle. An error tells the operator why the start failed.
 pub async fn run(plan: GatewayPlan, site: impl FnOnce(Arc<dyn GatewayHandle>) -> Site) -> Result<Stopped, String> {
@@ -151,7 +158,7 @@ pub(crate) fn start(
     let reported_certificates = certificates.clone();
     let handle: Arc<dyn GatewayHandle> = Arc::new(gateway.clone());
     let holder = Label::new(&name).map_err(|invalid| invalid.to_string())?;
-    let is_exposed = !listen.ip().is_loopback() || public_name(&url).is_some();
+    let is_exposed = plan.is_exposed();
 
     let site = site(handle);
     let people = site.api.watched.people.clone();
@@ -301,7 +308,7 @@ pub fn with_metrics(mut site: Site, metrics: Arc<GatewayMetrics>, others: Source
     (site, sources)
 }
 
-/// Learns whether the cluster is closed. `is_exposed` says that other machines may reach the client port.
+/// Learns whether the cluster is closed.
 async fn warn_if_open(service: ClientService, is_exposed: bool) {
     service.learn_access().await;
     if is_exposed && !service.is_closed() {

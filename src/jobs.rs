@@ -22,6 +22,7 @@ use lockstep_jobs::problems::ProblemsJob;
 use lockstep_jobs::proxy::ProxyJob;
 use lockstep_jobs::push::PushJob;
 use lockstep_jobs::retention::RetentionJob;
+use lockstep_jobs::risks::RisksJob;
 use lockstep_jobs::settings::SettingsJob;
 use lockstep_jobs::timers::TimersJob;
 use lockstep_net::acceptor::tls::Tls;
@@ -44,6 +45,7 @@ fn all() -> Vec<Listed> {
         listed(|_| Some(PingJob::default())),
         listed(|_| Some(PostsJob)),
         listed(problems),
+        listed(risks),
         listed(|host| host.api.outgoing.policy.proxy().map(ProxyJob::new)),
         listed(|_| Some(PushJob)),
         listed(|_| Some(RetentionJob::default())),
@@ -111,6 +113,10 @@ fn certificate(Host { plan, tls, .. }: &Host) -> Option<CertificateJob> {
         tls: tls.clone()?,
         keep_copy: Box::new(keep_copy),
     })
+}
+
+fn risks(Host { api, plan, .. }: &Host) -> Option<RisksJob> {
+    (plan.is_exposed() || !api.proxies.is_empty()).then(|| RisksJob { settings_file: plan.settings_file.clone() })
 }
 
 fn problems(Host { api, plan, .. }: &Host) -> Option<ProblemsJob> {

@@ -246,6 +246,11 @@ pub fn machines() -> Call<Value> {
     Call::new("GET", "/v1/machines".to_owned())
 }
 
+/// The things that will hurt on a bad day. Needs an admin, and release 0.6.0.
+pub fn risks() -> Call<Value> {
+    Call::new("GET", "/v1/risks".to_owned())
+}
+
 /// The files, summed up by channel and by person. Only admins may ask.
 pub fn storage() -> Call<Value> {
     Call::new("GET", "/v1/storage".to_owned())

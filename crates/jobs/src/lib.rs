@@ -18,5 +18,6 @@ pub mod push;
 mod quiet;
 pub mod retention;
 mod retries;
+pub mod risks;
 pub mod settings;
 pub mod timers;

@@ -19,6 +19,7 @@ use lockstep_api::v1::storage::StorageJson;
 use lockstep_chat::ReadFileUsage;
 use lockstep_client::{Client, Error, call};
 use lockstep_console::typed_path;
+use lockstep_gateway::upkeep::risks;
 use lockstep_gateway::upkeep::{Findings, Stored, problems};
 use serde_json::{Value, json};
 use std::path::PathBuf;
@@ -44,6 +45,16 @@ pub struct Connection {
 pub enum Inspector {
     Gateways(Client),
     PeerPorts(Box<Operator>),
+}
+
+/// As `GET /v1/risks`, or null if the cluster gives no answer soon.
+async fn risks_of(operator: &Operator, stored: &Stored) -> Value {
+    let read =
+        async { Ok::<_, CommandError>(risks::read(&operator.service(), stored, operator.file_limits().await?).await?) };
+    match timeout(ADMINS_TIMEOUT, read).await {
+        Ok(Ok(risks)) => json!({ "risks": risks }),
+        _ => Value::Null,
+    }
 }
 
 impl Inspector {
@@ -74,8 +85,9 @@ impl Inspector {
             Self::Gateways(_) if !serves => Vec::new(),
             Self::Gateways(client) => {
                 let ask = async |call| timeout(ADMINS_TIMEOUT, client.ask(&call)).await.ok()?.ok();
-                let (jobs, machines) = tokio::join!(ask(call::jobs()), ask(call::machines()));
-                jobs.into_iter().chain(machines).collect()
+                let (jobs, machines, risks) =
+                    tokio::join!(ask(call::jobs()), ask(call::machines()), ask(call::risks()));
+                jobs.into_iter().chain(machines).chain(risks).collect()
             }
             Self::PeerPorts(operator) => {
                 let service = operator.service();
@@ -87,6 +99,7 @@ impl Inspector {
                 fields.extend(operator.is_rehearsal().then(|| json!({ "is_rehearsal": true })));
                 match stored {
                     Some(Ok(Ok((stored, warnings)))) => fields.extend([
+                        risks_of(operator, &stored).await,
                         json!(JobList::new(&crate::jobs::specs(), &stored, warnings, &report)),
                         json!(MachineList::new(&report, &stored, &Findings { dns, ..Findings::default() })),
                     ]),

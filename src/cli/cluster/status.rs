@@ -3,6 +3,7 @@
 pub mod delays;
 mod jobs;
 mod problems;
+mod risks;
 mod screen;
 mod storage;
 

@@ -1,9 +1,12 @@
 //! The cluster screen in a browser, while data nodes fail.
 
+use crate::support::accounts::{closed, operate, operator};
 use crate::support::browser::{Browser, LAPTOP};
+use crate::support::client_port::restart_with;
 use crate::support::element::button;
-use crate::support::harness::{Cluster, DEMO};
-use crate::support::page::{accept, enter, picture_in_each_look, pictures, say};
+use crate::support::gate::eventually;
+use crate::support::harness::{Cluster, DEMO, SMALL};
+use crate::support::page::{accept, enter, picture_in_each_look, pictures, say, url};
 use crate::support::site::{STATUS, Site};
 
 const TOOLS: &str = r#"const all = (id) => [...document.querySelectorAll(`[data-testid=${id}]`)];
@@ -131,4 +134,24 @@ fn a_single_server_is_well_and_only_suggests_a_backup() {
     bob.wait_for(".receipt");
     bob.wait_for_no(".warn");
     picture_in_each_look(&mut bob, "machines-member");
+}
+
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn an_admin_accepts_a_risk_and_takes_that_back() {
+    let (mut cluster, _) = closed(SMALL);
+    operate(&cluster, "set backups vault").is(0, &[]);
+    restart_with(&mut cluster, 0, &[("forwarding_proxies", "127.0.0.1")]);
+    eventually("the risks", || operate(&cluster, "status").is(0, &[]).contains("own disk").then_some(()));
+
+    let mut eve = Browser::start(LAPTOP);
+    accept(&mut eve, &operator(&cluster, &["user", "add", "eve", "--admin"]), "eve");
+    eve.open(&format!("{}/cluster", url(cluster.client_ports[0])));
+    eve.click(button("Accept risk"));
+    wait_for_words(&mut eve, "Accepted by @eve");
+    eve.run(r#"document.querySelector(".risks").scrollIntoView()"#);
+    picture_in_each_look(&mut eve, "machines-risks");
+
+    eve.click(button("Undo"));
+    eve.wait_for_no(".risks .accepted");
 }

@@ -39,6 +39,7 @@ mod reach;
 pub mod reimport;
 mod repository;
 pub mod rights;
+mod risks;
 mod search_index;
 mod signals;
 mod slack;

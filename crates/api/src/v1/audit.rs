@@ -94,9 +94,9 @@ impl<'a> From<&'a AccountChange> for DetailsJson<'a> {
             }
             AccountChange::Reported(Act::SignInPause { address, .. }) => json.address = Some(address.as_str()),
             AccountChange::Reported(Act::JoinCodeUse { address }) => json.address = Some(address.as_str()),
-            AccountChange::Reported(Act::SettingChange { name } | Act::Removal { name }) => {
-                json.name = Some(name.as_str())
-            }
+            AccountChange::Reported(
+                Act::SettingChange { name } | Act::Removal { name } | Act::RiskAcceptance { name, .. },
+            ) => json.name = Some(name.as_str()),
             AccountChange::Reported(
                 Act::Backup | Act::Erase | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore,
             )

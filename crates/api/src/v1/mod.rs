@@ -39,6 +39,7 @@ mod polls;
 mod preferences;
 mod previews;
 mod reactions;
+mod risks;
 pub mod search;
 mod session;
 mod sidebar;
@@ -237,6 +238,9 @@ fn notification_routes() -> Vec<Route> {
         Route::of::<machines::ListMachines>(),
         Route::of::<machines::RequestBackup>(),
         Route::of::<machines::TestMail>(),
+        Route::of::<risks::List>(),
+        Route::of::<risks::Accept>(),
+        Route::of::<risks::Reopen>(),
         Route::of::<storage::GetStorage>(),
     ]
 }

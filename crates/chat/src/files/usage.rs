@@ -43,6 +43,24 @@ pub struct FileUsage {
     pub users: Vec<(UserName, FileSum)>,
 }
 
+/// The total that counts against the team's limit. Unlike `ReadFileUsage`, it reads one record.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadFileBytes;
+
+impl Read for ReadFileBytes {
+    type Output = u64;
+
+    const COST: Cost = Cost::Record;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        Some(Right::Admin)
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<u64, Failure> {
+        Ok(super::used(store)?)
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadFileUsage;
 

@@ -235,6 +235,7 @@ found! {
     Passkeys(Box<PasskeyState>) as plain,
     OpenAlerts(Box<OpenAlerts>) as unboxed(OpenAlerts),
     HeldCard(Box<Option<AlertCard>>) as unboxed(Option<AlertCard>),
+    Bytes(u64) as plain,
 }
 
 impl Found {

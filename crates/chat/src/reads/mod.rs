@@ -30,7 +30,7 @@ pub use crate::emoji::{ReadEmoji, ReadEmojiPicture};
 pub use crate::files::bucket::ReadManifests;
 pub use crate::files::reads::*;
 pub use crate::files::seal::{PiecePlace, ReadPiece};
-pub use crate::files::usage::{FileSum, FileUsage, ReadFileUsage};
+pub use crate::files::usage::{FileSum, FileUsage, ReadFileBytes, ReadFileUsage};
 pub use crate::groups::reads::*;
 pub use crate::imports::reads::*;
 pub use crate::inbox::keywords::ReadKeywords;
@@ -325,6 +325,7 @@ reads! {
     WebhookSecrets(ReadWebhookSecrets) since 12 unsimulated,
     OpenAlerts(ReadOpenAlerts) since 13 unsimulated,
     HeldCard(ReadHeldCard) since 13 unsimulated,
+    FileBytes(ReadFileBytes) since 13 unsimulated,
 }
 
 impl Query {

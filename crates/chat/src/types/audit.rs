@@ -152,6 +152,11 @@ pub enum Act {
     Removal {
         name: Label,
     },
+    /// An admin has accepted the risk with this id, or has taken that back.
+    RiskAcceptance {
+        name: Label,
+        is_accepted: bool,
+    },
 }
 
 impl Act {
@@ -163,6 +168,7 @@ impl Act {
             Self::Erase => Feature::Erasing.since(),
             Self::SettingChange { .. } | Self::PersonExport { .. } | Self::PersonErase { .. } => 11,
             Self::JoinCode | Self::JoinCodeUse { .. } | Self::JoinCodesEnd | Self::Removal { .. } => 11,
+            Self::RiskAcceptance { .. } => 13,
         }
     }
 }
@@ -206,6 +212,8 @@ impl AccountChange {
             Self::Reported(Act::Erase) => "erase_started",
             Self::Reported(Act::SettingChange { .. }) => "setting_changed",
             Self::Reported(Act::Removal { .. }) => "process_removed",
+            Self::Reported(Act::RiskAcceptance { is_accepted: true, .. }) => "risk_accepted",
+            Self::Reported(Act::RiskAcceptance { is_accepted: false, .. }) => "risk_reopened",
             Self::Reported(Act::JoinCode) => "join_code_created",
             Self::Reported(Act::JoinCodeUse { .. }) => "join_code_used",
             Self::Reported(Act::JoinCodesEnd) => "join_codes_ended",
@@ -222,7 +230,9 @@ impl AccountChange {
             Self::Closed
             | Self::JoinLinkSet { .. }
             | Self::RetentionSet { .. }
-            | Self::Reported(Act::Erase | Act::SettingChange { .. } | Act::Removal { .. })
+            | Self::Reported(
+                Act::Erase | Act::SettingChange { .. } | Act::Removal { .. } | Act::RiskAcceptance { .. },
+            )
             | Self::Reported(Act::JoinCode | Act::JoinCodeUse { .. } | Act::JoinCodesEnd)
             | Self::Reported(Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::Restore) => None,
             Self::Reported(Act::SignInPause { user, .. })

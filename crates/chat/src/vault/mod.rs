@@ -43,6 +43,8 @@ pub enum VaultName {
     BucketCheck,
     /// The items that jobs have set aside, and the jobs and services that fail.
     Setbacks,
+    /// The risks that the admins know of, or have accepted.
+    Risks,
 }
 
 impl VaultName {
@@ -51,6 +53,7 @@ impl VaultName {
             Self::Certificate | Self::JoinCodes | Self::Chores => 10,
             Self::Settings | Self::Backups | Self::Bulletins | Self::Bucket | Self::Directory => 11,
             Self::FileKey | Self::BucketCheck | Self::Setbacks => 12,
+            Self::Risks => 13,
         }
     }
 

@@ -25,6 +25,10 @@ impl Proxies {
         Self { sign_in: networks(sign_in), forwarding: networks(forwarding) }
     }
 
+    pub fn is_empty(&self) -> bool {
+        self.sign_in.is_empty() && self.forwarding.is_empty()
+    }
+
     /// Whether a sign-in proxy sent the request. Its user names count as a proof only in a closed cluster.
     pub fn signs_in(&self, request: &HttpRequest) -> bool {
         peer(request).is_some_and(|peer| contains(&self.sign_in, peer))

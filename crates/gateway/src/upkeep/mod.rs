@@ -1,7 +1,7 @@
 //! The things that an operator looks after. `docs/internals/problems.md` has the design.
 //!
 //! Reading order: the records in the vault ([`settings`], [`backups`], [`chores`], [`directory`], [`bulletins`]), then [`machines`],
-//! [`flushes`] and [`dns`], and last [`problems`], which judges them all.
+//! [`flushes`] and [`dns`], and last [`problems`] and [`risks`], which judge them all.
 //!
 //! Not here: the tasks that keep them current (`lockstep_jobs`).
 
@@ -16,6 +16,7 @@ pub mod flushes;
 pub mod jobs;
 pub mod machines;
 pub mod problems;
+pub mod risks;
 pub mod settings;
 
 use crate::error::ServiceError;

@@ -19,6 +19,10 @@ impl<'a> Admins<'a> {
         Ok(Self { service, users: service.admins().await? })
     }
 
+    pub fn is_empty(&self) -> bool {
+        self.users.is_empty()
+    }
+
     /// The admins' confirmed e-mail addresses.
     pub async fn addresses(&self) -> Result<Vec<String>, ServiceError> {
         let mut addresses = Vec::new();

@@ -89,6 +89,7 @@ fn head(cluster: &Value, health: Health) -> Vec<String> {
     lines.extend(list(cluster, "jobs").iter().map(job));
     let warnings = list(cluster, "warnings");
     lines.extend(warnings.iter().filter_map(Value::as_str).map(|text| format!("WARNING: {}.", safe(text))));
+    lines.extend(super::risks::lines(cluster));
     lines.push(String::new());
     lines
 }

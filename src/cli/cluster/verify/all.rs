@@ -12,6 +12,7 @@ use lockstep_actors::wall_clock::now;
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::files::bucket::{BucketChoice, Flaw};
 use lockstep_gateway::upkeep::backups::Backups;
+use lockstep_gateway::upkeep::risks::RiskRecord;
 use lockstep_gateway::upkeep::settings::TeamSettings;
 use lockstep_protocol::verify::Finding;
 use lockstep_repository::{BackupName, Place, Reader, RecoveryKey, Repository};
@@ -146,8 +147,13 @@ async fn backup(service: &ClientService, key: Option<RecoveryKey>) -> Result<Par
     // After a failed decryption, the hashes tell damage from other causes, such as a wrong key.
     let mut if_intact = intact("is intact. Decryption was not tested: add --key-file");
     if let Some(key) = key {
+        let key_test = Some((key.public(), now()));
         match decrypt(service, &plan.place, &name, key).await {
-            Ok(()) => return Ok(intact("was decrypted and read")),
+            Ok(()) => {
+                // The backup is whole, also if the cluster takes no write now. The risk then stays on the list.
+                let _ = service.change_vault(|record: &mut RiskRecord| record.key_test.clone_from(&key_test)).await;
+                return Ok(intact("was decrypted and read"));
+            }
             Err(failure) => if_intact = State::Unchecked.because(failure.text),
         }
     }

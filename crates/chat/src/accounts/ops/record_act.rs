@@ -60,7 +60,7 @@ impl Operation for RecordAct {
                 }
             }
             Act::Erase => context.store.put(keys::ERASE_REQUEST.to_vec(), encode(&context.at)),
-            Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo => {}
+            Act::Backup | Act::Export { .. } | Act::Import | Act::ImportUndo | Act::RiskAcceptance { .. } => {}
             Act::SettingChange { .. } | Act::PersonExport { .. } | Act::PersonErase { .. } => {}
             Act::JoinCode | Act::JoinCodeUse { .. } | Act::JoinCodesEnd | Act::Removal { .. } => {}
             // `CreateToken` has added the entry, without the address.

@@ -117,6 +117,8 @@ export function wordsFor(
     export_started: t("Started an export"),
     private_export_started: t("Started an export with private conversations"),
     setting_changed: t("Changed the team's setting “{name}”", { name }),
+    risk_accepted: t("Accepted the risk “{name}”", { name }),
+    risk_reopened: t("Took back the acceptance of the risk “{name}”", { name }),
     process_removed: t("Removed {name} from the cluster", { name }),
     join_code_created: t("Made a code for a new machine"),
     join_code_used: t("Gave all data to a new machine"),

@@ -14,6 +14,7 @@ import { Screen } from "../ui/screen.js";
 import { Advice } from "./advice.js";
 import { take } from "./attention.js";
 import { Cards } from "./cards.js";
+import { Risks } from "./risks.js";
 import { Services } from "./services.js";
 import { eventOf, summary } from "./words.js";
 /** @import { MachineList, ViewChange } from "../../api/types.js" */
@@ -55,6 +56,7 @@ function Overview({ list, changes }) {
     h(Cards, { machines: list.machines }),
     problems.map((problem) => h(Advice, { key: problem.id, problem, list, changes })),
     h(Services, { list }),
+    h(Risks, { key: "risks" }),
     h(Events, { list, changes }),
   ];
 }

@@ -1,0 +1,141 @@
+//! Derives the risks from the present state.
+
+use super::{Risk, RiskRecord};
+use crate::upkeep::Stored;
+use crate::upkeep::file_limits::FileLimits;
+use lockstep_parse::instants::DAY_US;
+use lockstep_protocol::ids::Timestamp;
+
+const KEY_TEST_LASTS_US: u64 = 365 * DAY_US;
+const FILES_PERCENT: u128 = 80;
+const SET_BACKUPS: &str = "Run `lockstep set backups https://HOST/BUCKET --access-key ID`";
+
+pub(super) struct Facts<'a> {
+    pub stored: &'a Stored,
+    pub record: &'a RiskRecord,
+    pub admins: usize,
+    pub file_bytes: u64,
+    pub limits: FileLimits,
+    pub now: Timestamp,
+}
+
+fn risk(id: &str, cause: &str, remedy: &str) -> Risk {
+    Risk { id: id.to_owned(), cause: cause.to_owned(), remedy: remedy.to_owned(), accepted_by: None }
+}
+
+/// The gravest first.
+pub(super) fn all(facts: &Facts<'_>) -> Vec<Risk> {
+    let single = [access, backup_place, recovery_key, mail, ping, files].into_iter().filter_map(|find| find(facts));
+    single.chain(on_call(facts)).collect()
+}
+
+fn access(facts: &Facts<'_>) -> Option<Risk> {
+    const ADD_ADMIN: &str = "Run `lockstep user change HANDLE --admin true`";
+    if !facts.stored.is_closed {
+        let cause = "The cluster is open: everybody who reaches it can read, and post under any name";
+        return Some(risk("open", cause, "Add an admin with `lockstep user add`, and run `lockstep auth on`"));
+    }
+
+    match facts.admins {
+        0 => Some(risk("no_admin", "The team has no admin, so nobody hears of problems", ADD_ADMIN)),
+        1 => Some(risk(
+            "one_admin",
+            "The team has one admin, so nobody hears of problems while that person is away",
+            ADD_ADMIN,
+        )),
+        _ => None,
+    }
+}
+
+/// A team without any backup has the problem `no_backup` instead.
+fn backup_place(Facts { stored, record, .. }: &Facts<'_>) -> Option<Risk> {
+    let Some(plan) = &stored.settings.backups else {
+        let cause = "Lockstep sends no backup to another place, so the backups may be lost with the machine";
+        return stored.backups.last_at.is_some().then(|| risk("local_backups", cause, SET_BACKUPS));
+    };
+
+    let place = plan.place.to_string();
+    let cause = format!("The backups at {place} are on the server's own disk, and would be lost with it");
+    record.own_disks.values().any(|own| *own == place).then(|| risk("own_disk", &cause, SET_BACKUPS))
+}
+
+fn recovery_key(Facts { stored, record, now, .. }: &Facts<'_>) -> Option<Risk> {
+    let plan = stored.settings.backups.as_ref()?;
+    let cause = match &record.key_test {
+        Some((key, at)) if *key == plan.key && now.0.saturating_sub(at.0) < KEY_TEST_LASTS_US => return None,
+        Some((key, _)) if *key == plan.key => {
+            "Nobody has tested the recovery key for a year, and no backup opens without it"
+        }
+        _ => "Nobody has tested the recovery key, and no backup opens without it",
+    };
+
+    let remedy = "Copy it from your password manager into a file, and run `lockstep verify --all --key-file FILE`";
+    Some(risk("untested_key", cause, remedy))
+}
+
+fn mail(facts: &Facts<'_>) -> Option<Risk> {
+    let cause = "The team has no mail server, so nobody gets a new password, or a mail about an outage";
+    let remedy = "Run `lockstep set mail HOST --from ADDRESS --user NAME`";
+    (!facts.stored.settings.has_mail()).then(|| risk("no_mail", cause, remedy))
+}
+
+fn ping(facts: &Facts<'_>) -> Option<Risk> {
+    let cause = "No outside service watches Lockstep, so nobody is told if all machines are down";
+    let remedy = "Make a check with a period of one minute at such a service, and run `lockstep set ping URL`";
+    facts.stored.settings.ping.is_none().then(|| risk("no_ping", cause, remedy))
+}
+
+/// A limit of 0 switches uploads off on purpose.
+fn files(facts: &Facts<'_>) -> Option<Risk> {
+    let percent = (u128::from(facts.file_bytes) * 100).checked_div(facts.limits.max_bytes.into())?;
+    let cause = format!("The files take {percent} % of their limit, at which uploads stop");
+    (percent >= FILES_PERCENT).then(|| risk("file_limit", &cause, "Raise it with `lockstep set files --max-bytes`"))
+}
+
+fn on_call<'a>(facts: &Facts<'a>) -> impl Iterator<Item = Risk> + use<'a> {
+    facts.stored.on_call.iter().filter(|view| view.team.acknowledged_s.is_none()).map(|view| {
+        let cause =
+            format!("In the on-call team {}, an acknowledged and forgotten alert never rings again", view.handle);
+        let remedy = "Choose how long an acknowledgement lasts, in the team's escalation policy";
+        risk(&format!("no_time_out-{}", view.team.group), &cause, remedy)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::upkeep::settings::BackupPlan;
+    use lockstep_repository::{Place, RecoveryKey};
+
+    fn facts<'a>(stored: &'a Stored, record: &'a RiskRecord) -> Facts<'a> {
+        let limits = FileLimits { max_bytes: 1_000, ..FileLimits::default() };
+        Facts { stored, record, admins: 2, file_bytes: 0, limits, now: Timestamp(KEY_TEST_LASTS_US) }
+    }
+
+    #[test]
+    fn a_test_counts_for_one_key_and_one_year() {
+        let key = RecoveryKey::generate().public();
+        let mut stored = Stored::default();
+        stored.settings.backups =
+            Some(BackupPlan { place: Place::Folder("/vault".into()), key: key.clone(), hour: 3, months: 1 });
+        let is_risk = |key, at| {
+            let record = RiskRecord { key_test: Some((key, Timestamp(at))), ..RiskRecord::default() };
+            recovery_key(&facts(&stored, &record)).is_some()
+        };
+
+        assert!(!is_risk(key.clone(), 1));
+        assert!(is_risk(key, 0));
+        assert!(is_risk(RecoveryKey::generate().public(), 1));
+    }
+
+    #[test]
+    fn the_files_are_a_risk_before_an_upload_is_refused() {
+        let (stored, record) = Default::default();
+        let is_risk = |(file_bytes, max_bytes)| {
+            let limits = FileLimits { max_bytes, ..FileLimits::default() };
+            files(&Facts { file_bytes, limits, ..facts(&stored, &record) }).is_some()
+        };
+
+        assert_eq!([(799, 1_000), (800, 1_000), (5, 0)].map(is_risk), [false, true, false]);
+    }
+}

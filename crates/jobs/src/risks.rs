@@ -1,0 +1,76 @@
+//! Tells the admins of each new risk. It runs on each gateway that other machines can reach, so not in a trial.
+//!
+//! Two gateways make the same message with the same key, so each admin gets it once.
+
+use crate::problems::admins::Admins;
+use lockstep_actors::wall_clock::now;
+use lockstep_gateway::compat::v12;
+use lockstep_gateway::error::ServiceError;
+use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
+use lockstep_gateway::state::ClientApi;
+use lockstep_gateway::upkeep::Stored;
+use lockstep_gateway::upkeep::risks::{self, RiskRecord};
+use lockstep_repository::Place;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+pub struct RisksJob {
+    /// Its disk counts as the server's own.
+    pub settings_file: PathBuf,
+}
+
+impl Job for RisksJob {
+    const NAME: &'static str = "risks";
+    const RUNNER: Runner = Runner::EveryGateway;
+    const SCHEDULE: Schedule = Schedule::Every(Duration::from_secs(60));
+
+    async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
+        Ok(!api.outgoing.policy.is_rehearsal() && v12::has_risks(&api.service).await?)
+    }
+
+    async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
+        let service = &turn.api.service;
+        let stored = Stored::read(service).await?;
+
+        let own_disk = self.place_on_own_disk(&stored).await;
+        let report = |record: &mut RiskRecord| {
+            record.is_in_use = true;
+            match &own_disk {
+                Some(place) => record.own_disks.insert(turn.gateway.to_string(), place.clone()),
+                None => record.own_disks.remove(turn.gateway.as_str()),
+            };
+        };
+        service.change_vault(report).await?;
+
+        let all = risks::read(service, &stored, turn.api.file_limits.get()).await?;
+        let due = service.change_vault(|record: &mut RiskRecord| record.follow(&all, now())).await?;
+        if due.is_empty() || !stored.is_closed {
+            return Ok(());
+        }
+
+        let admins = Admins::read(service).await?;
+        if admins.is_empty() {
+            return Ok(()); // The messages wait for the first admin.
+        }
+
+        for (id, bulletin) in due {
+            admins.post(&bulletin).await?;
+            service.change_vault(|record: &mut RiskRecord| record.set_told(&id)).await?;
+        }
+        Ok(())
+    }
+}
+
+impl RisksJob {
+    async fn place_on_own_disk(&self, stored: &Stored) -> Option<String> {
+        let place = &stored.settings.backups.as_ref()?.place;
+        let Place::Folder(folder) = place else { return None };
+
+        // A share can hang, and must not stop the other jobs of this thread.
+        let paths = [folder.clone(), self.settings_file.clone()];
+        let disk_of = |path: &Path| path.metadata().ok().map(|found| found.dev());
+        let disks = tokio::task::spawn_blocking(move || paths.map(|path| disk_of(&path))).await.ok()?;
+        (disks[0]? == disks[1]?).then(|| place.to_string())
+    }
+}
