@@ -40,9 +40,9 @@ fn another_service_for_calls_needs_its_address(ada: &mut Browser) {
     ada.fill(field("call-service", "pattern"), "off");
     ada.wait_for(css("[data-testid=call-service]").showing("must begin with https://"));
 
-    ada.fill(field("call-service", "pattern"), "https://meet.example/{space}");
+    ada.fill(field("call-service", "pattern"), "https://meet.example/{room}");
     ada.wait_for("[data-setting=calls][data-state=saved]");
-    assert_eq!(stored(ada, "calls"), "https://meet.example/{space}");
+    assert_eq!(stored(ada, "calls"), "https://meet.example/{room}");
 }
 
 fn leaving_saves_typed_text(ada: &mut Browser) {

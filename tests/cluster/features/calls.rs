@@ -227,15 +227,12 @@ fn a_taken_port_is_named_and_a_link_leads_to_another_service() {
     );
     assert!(ada.does("POST", "/v1/calls/servers", &Value::Null)["servers"][0]["fault"].is_string());
 
-    for wrong in [
-        "https://meet.example",
-        "javascript:{space}",
-        "http://meet.example/{space}",
-        "https://a.example/{space} @channel",
-    ] {
+    for wrong in
+        ["https://meet.example", "javascript:{room}", "http://meet.example/{room}", "https://a.example/{room} @channel"]
+    {
         assert_eq!(ada.asks("PATCH", "/v1/team", &json!({ "calls": wrong })).status, 400, "{wrong}");
     }
-    ada.does("PATCH", "/v1/team", &json!({ "calls": " https://meet.example/{space} " }));
+    ada.does("PATCH", "/v1/team", &json!({ "calls": " https://meet.example/{room} " }));
     let post = || ada.does("POST", "/v1/channels/general/call/link", &Value::Null)["message"]["text"].to_string();
     let texts = [post(), post()];
     assert!(texts[0] != texts[1] && texts[0].contains("Started a call: https://meet.example/"), "{texts:?}");

@@ -23,7 +23,7 @@ use serde::{Deserialize, Serialize};
 use std::time::SystemTime;
 use utoipa::ToSchema;
 
-const MEETING: &str = "{meeting}";
+const NAME_MARK: &str = "{room}";
 const LINK_BYTES_MAX: usize = 500;
 
 parameters! {
@@ -81,13 +81,13 @@ pub(super) fn service(text: &str) -> Result<CallService, ApiError> {
     match text {
         "off" => Ok(CallService::Off),
         "built_in" => Ok(CallService::BuiltIn),
-        _ if is_plain && text.contains(MEETING) && text.replace(MEETING, "room").parse().is_ok_and(is_link) => {
+        _ if is_plain && text.contains(NAME_MARK) && text.replace(NAME_MARK, "room").parse().is_ok_and(is_link) => {
             Ok(CallService::Link(text.to_owned()))
         }
         _ => Err(Invalid::new(
             "calls",
             format!(
-                "must be off, built_in, or an https address with {MEETING} in it, such as https://meet.example.com/{MEETING}"
+                "must be off, built_in, or an https address with {NAME_MARK} in it, such as https://meet.example.com/{NAME_MARK}"
             ),
         )
         .into()),
@@ -242,7 +242,7 @@ impl Endpoint for PostLink {
         // The room follows from the key, so that a retry posts the same text.
         let key = context.key.map_or_else(secrets::generate_token, |key| Ok(key.to_owned()))?;
         let meeting = context.api.outgoing.mail_keys.meeting_name(&context.me()?, &key);
-        let text = Text::new(&format!("{}: {}", entry::TEXT, pattern.replace(MEETING, &meeting)))?;
+        let text = Text::new(&format!("{}: {}", entry::TEXT, pattern.replace(NAME_MARK, &meeting)))?;
         Reply::of(&WrittenJson::from(
             &context.write(Post { channel: self.channel, text, create_channel: false }).await?,
         ))

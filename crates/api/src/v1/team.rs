@@ -90,7 +90,7 @@ pub(super) struct TeamPatch {
     mail_text: Option<bool>,
     /// With true, the server requests the pages that people link to.
     link_previews: Option<bool>,
-    /// `off`, `built_in`, or an https address in which `{space}` stands for a random name.
+    /// `off`, `built_in`, or an https address in which `{room}` stands for a random name.
     calls: Option<String>,
     /// `off`, `all`, or up to 50 hosts with commas between them. `localhost` stands for programs on a person's computer.
     assistants: Option<String>,

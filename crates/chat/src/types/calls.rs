@@ -14,7 +14,7 @@ pub enum CallService {
     #[default]
     Off,
     BuiltIn,
-    /// The address of another service, with `{space}` in it. A call is then a plain message with a link.
+    /// The address of another service, with `{room}` in it. A call is then a plain message with a link.
     Link(String),
 }
 
