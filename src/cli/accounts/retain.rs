@@ -9,7 +9,8 @@ use crate::cli::common::{CommandError, block_on};
 use clap::Args;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    ChangeChannel, ChannelChange, ChannelName, Note, PAGE_MAX, Page, ReadHistory, Timestamp, is_deleted, posted_at,
+    By, Caller, ChangeChannel, ChannelChange, ChannelName, Note, PAGE_MAX, Page, Proof, ReadHistory, Timestamp,
+    UserName, is_deleted, posted_at,
 };
 use lockstep_parse::instants::DAY_US;
 use serde_json::json;
@@ -39,11 +40,18 @@ struct Loss {
 }
 
 /// Imported messages can follow younger ones, so the count does not end at the first young message.
-async fn older_than(operator: &Operator, channel: &ChannelName, cutoff: Timestamp) -> Result<Loss, CommandError> {
+async fn older_than(
+    operator: &Operator,
+    caller: &Caller,
+    channel: &ChannelName,
+    cutoff: Timestamp,
+) -> Result<Loss, CommandError> {
+    let service = operator.service();
     let mut loss = Loss::default();
     let mut page = Page { limit: PAGE_MAX, before: None, after: None, ascending: true };
     for _ in 0..PAGES_MAX {
-        let found = operator.read(ReadHistory { channel: channel.clone(), page }).await?;
+        let read = ReadHistory { channel: channel.clone(), page };
+        let found = service.read(By { caller: caller.clone(), read }).await?;
         for message in found.messages.iter() {
             let notes = found.notes_of(message.id);
             if posted_at(message.id, notes) < cutoff && !is_deleted(notes) {
@@ -61,13 +69,33 @@ async fn older_than(operator: &Operator, channel: &ChannelName, cutoff: Timestam
     Ok(loss)
 }
 
+/// Only a member can read a private channel. The command shows nothing but the count.
+async fn reader_of(operator: &Operator, channel: &ChannelName) -> Result<Option<UserName>, CommandError> {
+    if !channel.is_private() {
+        return Ok(Some(UserName::operator()));
+    }
+
+    let all = private_channels::all(operator).await?.unwrap_or_default();
+    Ok(all
+        .into_iter()
+        .find(|listed| listed.channel.name == *channel)
+        .and_then(|listed| listed.members.into_iter().next()))
+}
+
 async fn effect(operator: &Operator, channel: &ChannelName, days: u64) -> Result<Option<String>, CommandError> {
     if days == 0 {
         return Ok(None);
     }
 
+    let Some(user) = reader_of(operator, channel).await? else {
+        return Ok(Some(format!(
+            "this deletes the older messages in {channel} for good. It has no active member, so they are not counted"
+        )));
+    };
+
+    let caller = Caller { user, proof: Proof::Operator };
     let cutoff = Timestamp(now().0.saturating_sub(days * DAY_US));
-    let Loss { messages, files, is_all } = older_than(operator, channel, cutoff).await?;
+    let Loss { messages, files, is_all } = older_than(operator, &caller, channel, cutoff).await?;
     let at_least = if is_all { "" } else { "at least " };
     let lost = format!(
         "this deletes {at_least}{} with {} in {channel} for good",

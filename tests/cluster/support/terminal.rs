@@ -1,11 +1,15 @@
 //! Runs a command whose standard error is a terminal.
 
 use super::process::Program;
-use nix::pty::{OpenptyResult, openpty};
+use nix::fcntl::OFlag;
+use nix::libc::O_NOCTTY;
+use nix::pty::{grantpt, posix_openpt, ptsname_r, unlockpt};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use std::fs::File;
 use std::io::Read;
+use std::os::fd::AsFd;
+use std::os::unix::fs::OpenOptionsExt;
 use std::process::{Command, Stdio};
 
 pub struct Terminal {
@@ -16,7 +20,13 @@ pub struct Terminal {
 
 impl Terminal {
     pub fn run(mut command: Command) -> Self {
-        let OpenptyResult { master: screen, slave: program_side } = openpty(None, None).expect("a terminal");
+        // The processes of other tests must inherit neither side, or the screen would never end.
+        let screen = posix_openpt(OFlag::O_RDWR | OFlag::O_NOCTTY | OFlag::O_CLOEXEC).expect("a terminal");
+        let path =
+            grantpt(&screen).and_then(|()| unlockpt(&screen)).and_then(|()| ptsname_r(&screen)).expect("its name");
+        let program_side = File::options().write(true).custom_flags(O_NOCTTY).open(path).expect("its other side");
+        let screen = screen.as_fd().try_clone_to_owned().expect("a copy");
+
         let child = command.stdout(Stdio::null()).stderr(program_side).spawn().expect("the program starts");
         Self { program: Program(child), screen: screen.into(), shown: String::new() }
     }
@@ -31,10 +41,12 @@ impl Terminal {
         true
     }
 
-    /// Waits for the countdown, and presses Ctrl-C. Returns all that the command has shown.
+    /// Waits for the countdown, and ends the command. Returns all that it has shown.
+    ///
+    /// The command handles no signal, so SIGTERM ends it as Ctrl-C does. A test in the background inherits an ignored SIGINT.
     pub fn interrupt(mut self) -> String {
         assert!(self.shows("Ctrl-C changes nothing"), "no countdown: {}", self.shown);
-        kill(Pid::from_raw(self.program.0.id().cast_signed()), Signal::SIGINT).expect("it runs");
+        kill(Pid::from_raw(self.program.0.id().cast_signed()), Signal::SIGTERM).expect("it runs");
         assert!(!self.program.0.wait().expect("it ends").success());
         self.shown
     }

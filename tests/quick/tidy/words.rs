@@ -19,8 +19,8 @@ const BANNED_WORDS: &[(&str, &str)] = &[
 ];
 /// The names of libraries, and those that the fixtures of a release pin.
 const EXEMPT: &[&str] = &["UNIX_EPOCH", "NoRoom", "NoRoomForFiles", "NoRoomForTexts", "RoomIs"];
-/// The first has old names for the programs of the fixtures. The second uses a library's names for a terminal.
-const EXEMPT_FILES: &[&str] = &["crates/protocol/src/lib.rs", "tests/cluster/support/terminal.rs"];
+/// This file has the old names of a module and a type, for the programs of the fixtures.
+const ALIASES: &str = "crates/protocol/src/lib.rs";
 
 /// Each word names only the types in these files.
 const TYPE_NAMES: &[(&str, &str, &[&str])] = &[
@@ -34,9 +34,8 @@ const TYPE_NAMES: &[(&str, &str, &[&str])] = &[
 #[test]
 fn one_word_has_one_meaning() {
     let mut findings = Vec::new();
-    for source in all_sources()
-        .iter()
-        .filter(|source| !EXEMPT_FILES.contains(&source.path.as_str()) && !source.path.starts_with("tests/fixtures/"))
+    for source in
+        all_sources().iter().filter(|source| source.path != ALIASES && !source.path.starts_with("tests/fixtures/"))
     {
         for identifier in source.identifiers() {
             let words = words_of(&identifier);
