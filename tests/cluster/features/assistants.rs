@@ -318,3 +318,17 @@ fn the_teams_hosts_judge_the_receiver_of_the_access() {
     assert_eq!(local.open(&[]).code(), "assistant_forbidden");
     assert!(assistant.tries("read_person", json!({})).is_err_and(|error| error.starts_with("assistant_forbidden")));
 }
+
+#[test]
+fn a_registration_outlasts_a_new_secret_of_the_cluster() {
+    let (mut cluster, [_, bob]) = team(SMALL);
+    let client_id = Flow::register(Person(&cluster, &bob)).client_id;
+
+    // A restore on a fresh machine has the same effect.
+    cluster.kill_all();
+    std::fs::write(cluster.path("secret"), "another secret of more than thirty-two characters").expect("written");
+    cluster.nodes.values_mut().chain(&mut cluster.gateways).for_each(|process| process.start());
+    cluster.wait_for_all();
+
+    assert_eq!(Flow { person: Person(&cluster, &bob), client_id }.open(&[]).status, 200);
+}

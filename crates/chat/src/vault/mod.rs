@@ -45,6 +45,8 @@ pub enum VaultName {
     Setbacks,
     /// The risks that the admins know of, or have accepted.
     Risks,
+    /// The key of the seals that must outlast a restore. It is written once.
+    SealKey,
 }
 
 impl VaultName {
@@ -53,7 +55,7 @@ impl VaultName {
             Self::Certificate | Self::JoinCodes | Self::Chores => 10,
             Self::Settings | Self::Backups | Self::Bulletins | Self::Bucket | Self::Directory => 11,
             Self::FileKey | Self::BucketCheck | Self::Setbacks => 12,
-            Self::Risks => 13,
+            Self::Risks | Self::SealKey => 13,
         }
     }
 

@@ -1,8 +1,10 @@
 //! Cluster version 12, of release 0.5.0.
 
 use super::{EmptyBefore, if_supported};
-use crate::error::ServiceError;
+use crate::auth::seals::Sealed;
+use crate::error::{ApiError, ServiceError};
 use crate::service::ClientService;
+use crate::state::ClientApi;
 use crate::upkeep::risks::RiskRecord;
 
 impl EmptyBefore for RiskRecord {}
@@ -10,4 +12,20 @@ impl EmptyBefore for RiskRecord {}
 /// Version 12 has no record for them.
 pub async fn has_risks(service: &ClientService) -> Result<bool, ServiceError> {
     Ok(if_supported(service.read_vault::<RiskRecord>().await)?.is_some())
+}
+
+impl ClientApi {
+    /// Makes a seal that outlasts a restore. Version 12 has only the key of the cluster's secret.
+    pub async fn seal_lasting<T: Sealed>(&self, value: &T) -> Result<String, ApiError> {
+        let lasting = if_supported(self.service.lasting_seals().await)?;
+        lasting.as_ref().unwrap_or(&self.seals).seal(value)
+    }
+
+    /// Also opens the seals that version 12 has made.
+    pub async fn open_lasting<T: Sealed>(&self, seal: &str) -> Result<Option<T>, ApiError> {
+        if let Some(value) = self.seals.open(seal) {
+            return Ok(Some(value));
+        }
+        Ok(if_supported(self.service.lasting_seals().await)?.and_then(|lasting| lasting.open(seal)))
+    }
 }

@@ -3,9 +3,10 @@
 use super::OauthError;
 use actix_web::{HttpRequest, web};
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::Label;
+use lockstep_chat::{Invalid, Label};
 use lockstep_gateway::auth::seals::Sealed;
 use lockstep_gateway::endpoint::Context;
+use lockstep_gateway::error::ApiError;
 use lockstep_gateway::http::{body, caller};
 use lockstep_gateway::limits::key::subscriber;
 use lockstep_gateway::state::ClientApi;
@@ -85,12 +86,11 @@ impl Client {
         self.redirects.iter().any(|known| known == asked || differs_in_port(known)).then_some(url)
     }
 
-    /// The error is a sentence for the person.
-    pub fn registered(api: &ClientApi, id: &str) -> Result<Self, String> {
-        let registration = api.seals.open::<Registration>(id).filter(|known| known.ends_at > now());
+    pub async fn registered(api: &ClientApi, id: &str) -> Result<Self, ApiError> {
+        let registration = api.open_lasting::<Registration>(id).await?.filter(|known| known.ends_at > now());
         let unknown = "this server does not know the assistant, or its registration has expired. Remove the server in the \
             assistant, and add it again";
-        registration.map(|known| known.client).ok_or_else(|| unknown.to_owned())
+        registration.map(|known| known.client).ok_or_else(|| Invalid::new("client_id", unknown).into())
     }
 
     /// Reads the document through the guard for outgoing requests. The error is a sentence for the person.
@@ -168,7 +168,7 @@ pub(super) async fn register(
         answer["client_name"] = json!(name);
     }
     let ends_at = Timestamp(now().0 + REGISTRATION_LIFE_US);
-    answer["client_id"] = api.seals.seal(&Registration { client, ends_at })?.into();
+    answer["client_id"] = api.seal_lasting(&Registration { client, ends_at }).await?.into();
     Ok(answer)
 }
 

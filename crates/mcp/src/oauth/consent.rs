@@ -152,9 +152,11 @@ async fn open(context: &Context<'_>, url: &Url) -> Result<(Request, String), Api
     {
         require_allowed(host)?;
     }
-    let client =
-        if described_at.is_some() { Client::fetched(context, &id).await } else { Client::registered(api, &id) };
-    let client = client.map_err(|cause| Invalid::new("client_id", cause))?;
+    let client = if described_at.is_some() {
+        Client::fetched(context, &id).await.map_err(|cause| Invalid::new("client_id", cause))?
+    } else {
+        Client::registered(api, &id).await?
+    };
 
     let unlisted =
         || Invalid::new("redirect_uri", "the assistant wants its access at an address that it has not registered");
