@@ -606,11 +606,11 @@ pub(crate) fn token_maker(user: &UserName, id: TokenId) -> Vec<u8> {
 }
 
 pub(crate) fn webhook_secret(webhook: TokenId) -> Vec<u8> {
-    compose(b'S', &["webhook", &webhook.0.to_string()], None)
+    compose(b'S', &["webhook", &webhook.0.0.to_string()], None)
 }
 
 pub(crate) fn webhook_digests(webhook: TokenId, bucket: u64) -> Vec<u8> {
-    compose(b'S', &["webhook", &webhook.0.to_string()], Some(bucket))
+    compose(b'S', &["webhook", &webhook.0.0.to_string()], Some(bucket))
 }
 
 /// The secret and all digests.
@@ -619,7 +619,7 @@ pub(crate) fn of_webhook(webhook: TokenId) -> KeyRange {
 }
 
 pub(crate) fn host_card(channel: &ChannelName, webhook: TokenId, subject: u64) -> Vec<u8> {
-    compose(b'S', &["host-card", channel.as_str(), &webhook.0.to_string()], Some(subject))
+    compose(b'S', &["host-card", channel.as_str(), &webhook.0.0.to_string()], Some(subject))
 }
 
 pub(crate) fn host_card_of(id: Timestamp) -> Vec<u8> {
