@@ -30,11 +30,12 @@ pub(super) fn go_on(context: &mut Context<'_, '_, '_>, team: &OnCallTeam, duty: 
     for &id in &ids {
         let Some(alert) = find(context.store, id)? else { continue };
         let is_from_later = review.requested_at.is_some_and(|at| at < id.0);
-        let has_begun_with_holder =
-            is_from_later && review.holder.as_ref().is_some_and(|user| alert.ringing.contains(user));
+        let has_holder = review.holder.as_ref().is_some_and(|user| alert.ringing.contains(user));
+        let begins_with_others = alert.policy.steps.first().is_some_and(|step| step.target != StepTarget::OnCall);
+        let is_from_this_shift = is_from_later && (has_holder || begins_with_others);
 
-        is_inherited |= !has_begun_with_holder;
-        look_at(context, alert, team, (duty, review.is_handover && !has_begun_with_holder))?;
+        is_inherited |= !is_from_this_shift;
+        look_at(context, alert, team, (duty, review.is_handover && !is_from_this_shift))?;
     }
 
     review.after = ids.get(ALERTS_PAGE_MAX - 1).copied();

@@ -2,7 +2,7 @@
 
 use super::members::News;
 use super::{Alerts, Corner, after};
-use lockstep_chat::{AlertActor, AlertId, Duty, SilenceKind, TeamId, Timestamp};
+use lockstep_chat::{AlertActor, AlertId, Duty, SilenceKind, StepTarget, TeamId, Timestamp};
 use std::collections::BTreeSet;
 
 impl Alerts {
@@ -88,7 +88,8 @@ impl Alerts {
         for (id, incident) in Vec::from_iter(open.map(|(id, one)| (*id, one.clone()))) {
             if incident.owner.is_none() && incident.silence.is_none() && !incident.is_low {
                 let is_rung = incident.ringing.iter().any(|user| Some(user) == duty.on_call.as_ref());
-                let is_their_own = is_rung && changed_at.is_some_and(|at| id.0 > at);
+                let is_spared = incident.policy.steps.first().is_some_and(|step| step.target != StepTarget::OnCall);
+                let is_their_own = (is_rung || is_spared) && changed_at.is_some_and(|at| id.0 > at);
                 self.hand_over(id, duty, holder != duty.on_call && !is_their_own)?;
             } else if let Some((AlertActor::Person(owner, _), _)) = &incident.owner
                 && !self.accounts.can_ring(owner, &incident.channel)

@@ -30,7 +30,7 @@ pub(super) struct Fired {
 pub(super) struct Incident {
     pub(super) team: TeamId,
     pub(super) channel: ChannelName,
-    policy: EscalationPolicy,
+    pub(super) policy: EscalationPolicy,
     pub(super) key: Option<Key>,
     pub(super) count: u32,
     pub(super) fired_at: Timestamp,

@@ -3,6 +3,7 @@
 use crate::support::accounts::{Person, add_user, operate};
 use crate::support::client_port::{PASSWORD, admin, cookie, get, send};
 use crate::support::files::{MARK_BYTES, found, noise};
+use crate::support::gate::eventually;
 use crate::support::harness::{Plan, SMALL};
 use crate::support::on_call::{OnCall, TEAM, act, column, has, path_of, text};
 use crate::support::phone::{Phone, button};
@@ -104,6 +105,10 @@ fn a_leaver_is_no_longer_rung_and_an_erasure_leaves_no_trace() {
     let inbox = team.get("/v1/inbox?reason=mention").to_string();
     assert!(inbox.contains("is on call now, and 2 alerts are open"), "{inbox}");
 
+    eventually("the end of bob's acknowledgement", || {
+        (team.alert(&answered)["ringing"] == json!(["ada"])).then_some(())
+    });
+    act(&team.ada(), "acknowledge", &answered);
     act(&team.ada(), "escalate", text(&own));
     assert_eq!(team.get("/v1/me/rings")["count"], 1);
 

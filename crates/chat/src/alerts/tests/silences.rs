@@ -119,6 +119,20 @@ fn a_handover_rings_for_each_unanswered_alert_of_a_storm() {
 }
 
 #[test]
+fn a_late_review_takes_no_alert_of_the_present_shift_for_an_inherited_one() {
+    let mut night = Night::upgraded();
+    night.hand_over_to("eve");
+
+    // The next review finds bob on call, and comes after the alert.
+    let steps = vec![PolicyStep { after_s: 0, target: StepTarget::Person(user("eve")) }];
+    night.change(OnCallChange::Policy(EscalationPolicy { steps, round_s: 900, repeats: 0, until_answered: false }));
+    night.take(0, roster(1, &[DB1], &[]));
+    night.pass(1);
+
+    assert_eq!(["eve", "bob"].map(|name| night.rings(name).ringing.len()), [1, 0]);
+}
+
+#[test]
 fn a_storm_with_a_healthy_phone_fires_no_step_early() {
     let mut night = Night::upgraded();
     let steps =
