@@ -360,10 +360,16 @@ fn reach_no_stream_shows_anything_outside() {
     let world = World::new();
     let (cluster, gateway) = (&world.cluster, world.cluster.client_ports[0]);
     let (owner, admin) = (Person(cluster, &world.owner), Person(cluster, &world.admin));
+    let mut earlier = events(cluster, &world.admin);
     admin.does("POST", "/v1/channels/shared/members", &json!({ "handle": "ada" }));
     for name in ["bob", &format!("{PEOPLE}-app")] {
         admin.does("POST", "/v1/channels/shared/members", &json!({ "handle": name }));
     }
+
+    // A stream begins at its gateway's position, which may be before an answered write.
+    admin.posts("shared", &json!({ "text": "all are in" }));
+    assert!(earlier.any(|event| event.to_string().contains("all are in")));
+
     let open =
         |token: &str, query: &str| Wire::open(gateway, &format!("/v1/socket?{query}"), &[("Authorization", token)]);
     let named = format!("joined=true&signals=1&channel={}&channel={}", world.public.channel, world.private.channel);
