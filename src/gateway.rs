@@ -14,7 +14,7 @@ use lockstep_gateway::auth::origins::Origins;
 use lockstep_gateway::auth::proxies::Proxies;
 use lockstep_gateway::endpoint::site::Page;
 use lockstep_gateway::endpoint::{Route, Site};
-use lockstep_gateway::http::headers::fresh_key;
+use lockstep_gateway::headers::fresh_key;
 use lockstep_gateway::languages::Languages;
 use lockstep_gateway::limits::request::ClientLimits;
 use lockstep_gateway::media::{self, addresses::CallPort};

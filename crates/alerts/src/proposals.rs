@@ -10,7 +10,7 @@ use lockstep_chat::{
 };
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::http::headers;
+use lockstep_gateway::headers;
 use lockstep_gateway::state::ClientApi;
 use lockstep_parse::literal::literal;
 use lockstep_protocol::ids::Timestamp;

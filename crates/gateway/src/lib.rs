@@ -29,6 +29,7 @@
 //! | [`service`] | typed reads and writes |
 //! | [`auth`] | passwords, secrets, origins and proxies |
 //! | [`limits`] | all limits of clients |
+//! | [`headers`] | the caller's name and the idempotency key |
 //! | [`repeats`] | the turns of a repeating reminder |
 //! | [`json`] | the JSON that answers and events share |
 //! | [`error`] | errors and their codes |
@@ -40,6 +41,7 @@ pub mod compat;
 pub mod endpoint;
 pub mod error;
 pub mod events;
+pub mod headers;
 pub mod http;
 pub mod job;
 pub mod json;

@@ -12,7 +12,7 @@ use lockstep_gateway::auth::secrets;
 use lockstep_gateway::endpoint::route::{Foreign, ForeignRequest, Handler};
 use lockstep_gateway::endpoint::{Context, Rights, Route, Site, Spec};
 use lockstep_gateway::error::{ApiError, Code, ServiceError};
-use lockstep_gateway::http::headers::{USER_HEADER, single};
+use lockstep_gateway::headers::{USER_HEADER, single};
 use lockstep_gateway::http::{body, caller};
 use lockstep_gateway::service::Caller;
 use lockstep_gateway::state::ClientApi;

@@ -7,7 +7,7 @@ use lockstep_chat::{
 use lockstep_gateway::compat::if_supported;
 use lockstep_gateway::endpoint::Context;
 use lockstep_gateway::error::{ApiError, ServiceError};
-use lockstep_gateway::http::headers;
+use lockstep_gateway::headers;
 use lockstep_gateway::service::{ClientService, own_bot};
 
 /// Version 12 takes each firing of an ended instance for a late copy.

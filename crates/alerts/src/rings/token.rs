@@ -9,7 +9,7 @@ use lockstep_chat::{
 };
 use lockstep_gateway::auth::mail_keys::MailKeys;
 use lockstep_gateway::error::ApiError;
-use lockstep_gateway::http::headers;
+use lockstep_gateway::headers;
 use lockstep_gateway::state::ClientApi;
 use lockstep_protocol::ids::Index;
 

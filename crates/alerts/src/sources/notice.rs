@@ -5,7 +5,7 @@
 use crate::proposals::{text_of, tidy};
 use lockstep_chat::{AlertCard, AlertSignal, Invalid, Roster, Severity};
 use lockstep_gateway::error::ApiError;
-use lockstep_gateway::http::headers;
+use lockstep_gateway::headers;
 use lockstep_parse::{json_guard, surrogates};
 use serde_json::Value;
 

@@ -4,7 +4,7 @@ use super::schema::Kind;
 use super::{Error, Resources, Scim, parse_stored, with_times};
 use futures_util::future::try_join_all;
 use lockstep_chat::{AddGroup, Group, GroupChange, ReadGroups, ReadListings, Source, UserName};
-use lockstep_gateway::http::headers::fresh_key;
+use lockstep_gateway::headers::fresh_key;
 use lockstep_gateway::provisioning::{self, editor, label, new_group};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;

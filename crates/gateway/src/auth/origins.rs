@@ -8,7 +8,7 @@
 //! it. A listed website never acts as the browser's user: `caller.rs` ignores the cookies of its requests.
 
 use crate::error::ApiError;
-use crate::http::headers::{KEY_HEADER, USER_HEADER};
+use crate::headers::{KEY_HEADER, USER_HEADER};
 use actix_web::HttpResponse;
 use actix_web::http::header::{
     ACCESS_CONTROL_ALLOW_CREDENTIALS, ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS,

@@ -1,17 +1,13 @@
 //! A seal is a value that a client keeps for the gateways. The client can neither read nor change it.
 //!
 //! All gateways derive the key from the cluster's secret. So any of them opens a seal, also after a restart.
-//! A restore on a fresh machine makes a new secret. So the key of a lasting seal is in the store.
 
 use crate::auth::secrets::random;
-use crate::error::{ApiError, ServiceError};
-use crate::service::ClientService;
-use crate::service::vault::Vaulted;
+use crate::error::ApiError;
 use data_encoding::BASE64URL_NOPAD as BASE64;
-use lockstep_chat::VaultName;
 use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
+use serde::Serialize;
 use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
 
 pub trait Sealed: Serialize + DeserializeOwned {
     /// Keeps a seal from being opened as another type. Change it when the type's encoding changes.
@@ -40,24 +36,5 @@ impl Seals {
         let (nonce, rest) = bytes.split_first_chunk_mut::<NONCE_LEN>()?;
         let plain = self.0.open_in_place(Nonce::assume_unique_for_key(*nonce), Aad::from(T::PURPOSE), rest).ok()?;
         postcard::from_bytes(plain).ok()
-    }
-}
-
-/// It lacks `Debug`, so that no log shows it.
-#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-struct SealKey {
-    secret: Option<String>,
-}
-
-impl Vaulted for SealKey {
-    const NAME: VaultName = VaultName::SealKey;
-}
-
-impl ClientService {
-    /// The first call draws the key.
-    pub(crate) async fn lasting_seals(&self) -> Result<Seals, ServiceError> {
-        let drawn: [u8; 32] = random().map_err(|_| ServiceError::Internal("cannot draw a key"))?;
-        let keep_first = |key: &mut SealKey| Seals::new(key.secret.get_or_insert_with(|| BASE64.encode(&drawn)));
-        self.change_vault(keep_first).await
     }
 }

@@ -3,7 +3,7 @@
 use super::{EmptyBefore, if_supported};
 use crate::endpoint::Context;
 use crate::error::{ApiError, ServiceError};
-use crate::http::headers::scoped_key;
+use crate::headers::scoped_key;
 use crate::service::ClientService;
 use crate::service::files::bucket::{BucketCheck, FileKey};
 use crate::service::positions::Moved;

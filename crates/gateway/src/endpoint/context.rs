@@ -4,7 +4,7 @@
 
 use super::{Answered, Endpoint, Reply, Site};
 use crate::error::ApiError;
-use crate::http::headers;
+use crate::headers;
 use crate::service::Caller;
 use crate::state::ClientApi;
 use actix_web::web;

@@ -3,7 +3,7 @@
 use super::route::Erased;
 use super::{Rights, Route, Spec};
 use crate::error::{Code, PROBLEM_JSON, Problem, status_of};
-use crate::http::headers::{KEY_HEADER, USER_HEADER};
+use crate::headers::{KEY_HEADER, USER_HEADER};
 use actix_web::http::{Method, StatusCode};
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};

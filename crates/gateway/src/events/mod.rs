@@ -22,7 +22,7 @@ pub use scope::{NAMED_MAX, Wanted};
 pub use subscription::{StreamItem, Subscription};
 
 use crate::error::ApiError;
-use crate::http::headers;
+use crate::headers;
 use crate::limits::memory::Budget;
 use crate::limits::slots::{Slot, Slots};
 use crate::service::Caller;

@@ -9,9 +9,9 @@
 
 use crate::auth::secrets::{TOKEN_PREFIX, hash, without_slack_prefix};
 use crate::error::{ApiError, ServiceError};
+use crate::headers;
+use crate::headers::{USER_HEADER, single};
 use crate::http::cookies;
-use crate::http::headers;
-use crate::http::headers::{USER_HEADER, single};
 use crate::limits::key::{ClientKey, subscriber};
 use crate::limits::memory::Budget;
 use crate::service::Caller;

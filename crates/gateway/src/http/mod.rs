@@ -5,7 +5,6 @@ pub mod byte_range;
 pub mod caller;
 pub mod cookies;
 pub mod gzip;
-pub mod headers;
 pub mod hosts;
 pub mod metered;
 pub mod posted;

@@ -2,7 +2,7 @@
 
 use super::attendance::{Attendance, Roll, ask_all, next_reply, own_presence, unavailable};
 use crate::error::{ApiError, ServiceError};
-use crate::http::headers;
+use crate::headers;
 use crate::signals::calls::{Applicant, Presence, Reply, Request, Welcome};
 use crate::state::ClientApi;
 use lockstep_chat::{

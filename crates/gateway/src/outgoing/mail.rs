@@ -1,6 +1,6 @@
 //! Writes the text and the HTML of a mail from one list of parts. Only this file writes HTML, and it escapes all parts.
 
-use crate::http::headers::fresh_key;
+use crate::headers::fresh_key;
 use crate::languages::{ENGLISH, Language};
 use lockstep_outgoing::OutgoingError;
 use lockstep_outgoing::mail::{Mail, Mailer};

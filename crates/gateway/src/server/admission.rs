@@ -8,8 +8,8 @@
 
 use crate::endpoint::Spec;
 use crate::error::ApiError;
+use crate::headers;
 use crate::http::caller;
-use crate::http::headers;
 use crate::limits::arrivals::{Arrivals, Joined, Place};
 use crate::service::{Caller, ClientService};
 use crate::state::ClientApi;

@@ -10,7 +10,7 @@ use crate::endpoint::route::{Erased, ForeignRequest, Handler};
 use crate::endpoint::site::Match;
 use crate::endpoint::{Context, Rights, Route, Site, Spec};
 use crate::error::ApiError;
-use crate::http::headers::{KEY_HEADER, single};
+use crate::headers::{KEY_HEADER, single};
 use crate::http::{caller, hosts, metered};
 use crate::limits::memory::Budget;
 use crate::limits::request::announced_bytes;

@@ -2,7 +2,7 @@
 
 use super::ClientService;
 use crate::error::{ApiError, ServiceError};
-use crate::http::headers;
+use crate::headers;
 use crate::limits::key::ClientKey;
 use lockstep_chat::{
     By, Caller as QueryCaller, Found, PeopleRefusal, Proof, Query, ReadAccess, Refusal, TokenHash, TokenKind,

@@ -4,7 +4,7 @@
 
 use super::ClientService;
 use crate::error::ServiceError;
-use crate::http::headers::fresh_key;
+use crate::headers::fresh_key;
 use lockstep_chat::{
     By, Caller, ChangeGroup, GROUP_STEP_MAX, GroupChange, PAGE_MAX, PeopleRefusal, ReadGroupMembers, Refusal, Source,
     TypedWrite, UserName,

@@ -17,6 +17,7 @@ pub mod pages;
 pub mod positions;
 mod recent;
 mod renames;
+mod seal_key;
 pub mod setbacks;
 pub mod tokens;
 pub mod vault;

@@ -3,7 +3,7 @@
 
 use super::{BROKEN_PEER, ClientService};
 use crate::error::ServiceError;
-use crate::http::headers::fresh_key;
+use crate::headers::fresh_key;
 use lockstep_chat::{Action, By, Caller, Proof, TypedRead, TypedWrite, UserName};
 use lockstep_protocol::operation::{IdempotencyKey, Operation, Receipt, ScopedKey};
 

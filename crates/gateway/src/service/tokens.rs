@@ -6,7 +6,7 @@
 //! Not here: whether a token is revoked. The primary decides that for each request.
 
 use crate::error::ServiceError;
-use crate::http::headers;
+use crate::headers;
 use crate::service::ClientService;
 use crate::service::batcher::Batcher;
 use lockstep_actors::wall_clock::now;

@@ -7,7 +7,7 @@
 use super::ClientService;
 use crate::auth::secrets;
 use crate::error::{ApiError, ServiceError};
-use crate::http::headers::scoped_key;
+use crate::headers::scoped_key;
 use lockstep_chat::{
     AccountKind, AddUser, By, Caller, Invalid, Profile, Proof, ReadAccess, ReadSignIn, ReadTokens, Refusal, Token,
     TokenKind, TypedWrite, UserName,

@@ -11,7 +11,7 @@ use lockstep_chat::{
 use lockstep_gateway::actions::conversations::open_operation;
 use lockstep_gateway::actions::messages::missed_replies;
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::http::headers;
+use lockstep_gateway::headers;
 use lockstep_gateway::json::Id;
 use lockstep_parse::instants::due_at;
 use lockstep_parse::names;

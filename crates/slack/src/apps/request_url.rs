@@ -5,7 +5,7 @@ use super::delivery::retries::Reason;
 use data_encoding::HEXLOWER;
 use lockstep_actors::wall_clock::now;
 use lockstep_gateway::endpoint::bodies::JSON;
-use lockstep_gateway::http::headers::fresh_key;
+use lockstep_gateway::headers::fresh_key;
 use lockstep_gateway::state::ClientApi;
 use lockstep_outgoing::http::{Client, Method, Policy, Response};
 use lockstep_outgoing::{Next, Step};

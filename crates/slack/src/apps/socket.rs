@@ -11,7 +11,7 @@ use actix_http::ws::CloseCode;
 use lockstep_chat::{ChannelName, CheckWriter, ReadApps, Refusal, UserName};
 use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_gateway::events::{StreamItem, Subscription};
-use lockstep_gateway::http::headers::fresh_key;
+use lockstep_gateway::headers::fresh_key;
 use lockstep_gateway::http::queue::Closed;
 use lockstep_gateway::http::websocket::{Incoming, Reader, Writer};
 use lockstep_gateway::limits::memory::Claim;

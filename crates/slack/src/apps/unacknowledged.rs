@@ -9,7 +9,7 @@ use super::app::ACK_TIMEOUT;
 use super::delivery::queue::EVENTS_MAX;
 use super::delivery::retries::{LATE_PAUSE_MAX, RETRY_NUMBER_MAX};
 use crate::methods::envelopes::envelope;
-use lockstep_gateway::http::headers::fresh_key;
+use lockstep_gateway::headers::fresh_key;
 use std::collections::{BTreeMap, HashMap};
 use std::time::{Duration, Instant};
 

@@ -10,8 +10,9 @@ use lockstep_chat::{
 };
 use lockstep_gateway::auth::secrets::{self, TOKEN_PREFIX};
 use lockstep_gateway::error::ServiceError;
-use lockstep_gateway::http::headers::{KEY_HEADER, fresh_key, single};
-use lockstep_gateway::http::{caller, headers};
+use lockstep_gateway::headers;
+use lockstep_gateway::headers::{KEY_HEADER, fresh_key, single};
+use lockstep_gateway::http::caller;
 use lockstep_gateway::limits::memory::Budget;
 use lockstep_gateway::service::{Caller, ClientService};
 use lockstep_gateway::state::ClientApi;

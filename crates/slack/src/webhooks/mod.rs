@@ -21,7 +21,7 @@ use code_hosts::{Host, signatures};
 use lockstep_chat::{ChannelName, Opening, Proof, TokenKind, UserName};
 use lockstep_gateway::actions::conversations::open_operation;
 use lockstep_gateway::auth::secrets::{self, TOKEN_PREFIX};
-use lockstep_gateway::http::headers::{KEY_HEADER, single};
+use lockstep_gateway::headers::{KEY_HEADER, single};
 use lockstep_gateway::http::{body, caller};
 use lockstep_gateway::limits::key::ClientKey;
 use lockstep_gateway::service::Caller;

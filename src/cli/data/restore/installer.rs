@@ -6,7 +6,7 @@ use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_actors::wall_clock;
 use lockstep_chat::files::stored;
 use lockstep_chat::{Action, ChannelName, Manifest, Packed, ReadVault, SealFile, UserName, WriteVault, export};
-use lockstep_gateway::http::headers::fresh_key;
+use lockstep_gateway::headers::fresh_key;
 use lockstep_gateway::service::files::bucket::BucketChoice;
 use lockstep_gateway::service::vault::Vaulted;
 use lockstep_protocol::backup::Record;

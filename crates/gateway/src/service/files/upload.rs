@@ -4,7 +4,7 @@
 
 use super::{PATIENCE, POLL, RETRY, refused};
 use crate::error::ServiceError;
-use crate::http::headers::fresh_key;
+use crate::headers::fresh_key;
 use crate::service::ClientService;
 use bytes::{Bytes, BytesMut};
 use futures_util::future::join_all;

@@ -1,0 +1,29 @@
+//! The key of the seals that must outlast a restore. A fresh machine has a new secret, so this key is in the store.
+
+use super::ClientService;
+use super::vault::Vaulted;
+use crate::auth::seals::Seals;
+use crate::auth::secrets::random;
+use crate::error::ServiceError;
+use data_encoding::BASE64;
+use lockstep_chat::VaultName;
+use serde::{Deserialize, Serialize};
+
+/// It lacks `Debug`, so that no log shows it.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+struct SealKey {
+    secret: Option<String>,
+}
+
+impl Vaulted for SealKey {
+    const NAME: VaultName = VaultName::SealKey;
+}
+
+impl ClientService {
+    /// The first call draws the key.
+    pub(crate) async fn lasting_seals(&self) -> Result<Seals, ServiceError> {
+        let drawn: [u8; 32] = random().map_err(|_| ServiceError::Internal("cannot draw a key"))?;
+        let keep_first = |key: &mut SealKey| Seals::new(key.secret.get_or_insert_with(|| BASE64.encode(&drawn)));
+        self.change_vault(keep_first).await
+    }
+}
