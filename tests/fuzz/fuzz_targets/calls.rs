@@ -8,6 +8,7 @@
 #[path = "../../../crates/media/src"]
 mod media {
     pub mod budget;
+    pub mod call;
     pub mod cameras;
     pub mod clock;
     pub mod control;
@@ -16,7 +17,6 @@ mod media {
     pub mod member;
     pub mod pairing;
     pub mod peer;
-    pub mod call;
     pub mod server;
     pub mod signalling;
     pub mod slot;
@@ -24,11 +24,11 @@ mod media {
     pub mod voices;
 }
 
-use control::{Admission, Instruction, Report, CallKey, SessionId};
+use control::{Admission, CallKey, Instruction, Report, SessionId};
 use libfuzzer_sys::fuzz_target;
 use lockstep_fuzz::child;
 use media::{
-    budget, cameras, clock, control, crypto, loudness, member, pairing, peer, call, server, signalling, slot, video,
+    budget, call, cameras, clock, control, crypto, loudness, member, pairing, peer, server, signalling, slot, video,
     voices,
 };
 use std::net::SocketAddr;

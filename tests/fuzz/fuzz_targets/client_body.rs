@@ -9,8 +9,8 @@ use actix_web::http::header::CONTENT_TYPE;
 use actix_web::test::TestRequest;
 use libfuzzer_sys::fuzz_target;
 use lockstep_actors::gateway::ClientRequest;
-use lockstep_fuzz::client::{Reply, call};
 use lockstep_chat::{Action, Post, Text};
+use lockstep_fuzz::client::{Reply, call};
 use serde_json::{Map, Value};
 
 const KINDS: [Option<&str>; 8] = [

@@ -9,8 +9,8 @@ use actix_web::http::Uri;
 use actix_web::test::TestRequest;
 use libfuzzer_sys::fuzz_target;
 use lockstep_actors::gateway::ClientRequest;
-use lockstep_fuzz::client::{NEWEST, OLDEST, Reply, call};
 use lockstep_chat::{PAGE_MAX, Page, Query, ReadChannels, ReadHistory, ReadStars, ReadStarsOf};
+use lockstep_fuzz::client::{NEWEST, OLDEST, Reply, call};
 
 /// This list has no cursor, and its only read checks the caller's rights.
 const CHANGES: &str = "/v1/cluster/changes";

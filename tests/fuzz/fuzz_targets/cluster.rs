@@ -7,13 +7,13 @@
 
 use arbitrary::Unstructured;
 use libfuzzer_sys::fuzz_target;
+use lockstep_chat::{ChannelName, Page, Query, ReadHistory};
 use lockstep_fuzz::messages::node;
 use lockstep_fuzz::store;
 use lockstep_protocol::ids::{Address, Incarnation, Peer, Voter, WitnessName};
 use lockstep_protocol::invariant::{Checked, Invariant};
 use lockstep_protocol::machine::{Limits, Timing};
 use lockstep_protocol::operation::Answer;
-use lockstep_chat::{ChannelName, Page, Query, ReadHistory};
 use lockstep_protocol::operator::OperatorRequest;
 use lockstep_protocol::route::MachineName;
 use lockstep_sim::stage::{Observation, Packet, Stage};

@@ -8,8 +8,8 @@
 use actix_web::test::TestRequest;
 use libfuzzer_sys::fuzz_target;
 use lockstep_actors::gateway::ClientRequest;
-use lockstep_fuzz::client::{Reply, call, percent_encoded};
 use lockstep_chat::{PAGE_MAX, Query, ReadChannels, ReadHistory, ReadStars, ReadStarsOf};
+use lockstep_fuzz::client::{Reply, call, percent_encoded};
 
 const LISTS: [&str; 6] = [
     "/v1/channels/general/messages?cursor=",

@@ -10,9 +10,9 @@ use lockstep_fuzz::store;
 use lockstep_protocol::ids::{Attempt, Ballot, Index, NodeId, ViewNumber, WriteId};
 use lockstep_protocol::log::{LogRecord, seal};
 use lockstep_protocol::message::Pair;
-use lockstep_protocol::storage::sim_disk::SimDisk;
 use lockstep_protocol::storage::kv::{Direction, KeyRange, Kv, ReadKv, TABLES, Table, WriteBatch};
-use lockstep_protocol::storage::{Recovered, StorageRequest, PaxosState};
+use lockstep_protocol::storage::sim_disk::SimDisk;
+use lockstep_protocol::storage::{PaxosState, Recovered, StorageRequest};
 use std::ops::ControlFlow;
 
 /// A sealed record begins with its checksum.

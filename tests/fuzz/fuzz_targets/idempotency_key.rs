@@ -7,11 +7,13 @@
 
 use arbitrary::Unstructured;
 use libfuzzer_sys::fuzz_target;
+use lockstep_chat::{Action, ChannelName, CreateChannel, Outcome, Post, Star, Text, Unstar};
 use lockstep_fuzz::store;
 use lockstep_protocol::ids::{Hash, Index, Timestamp};
 use lockstep_protocol::log::{Batch, Entry};
-use lockstep_chat::{Action, ChannelName, CreateChannel, Outcome, Post, Star, Text, Unstar};
-use lockstep_protocol::operation::{IdempotencyKey, KEY_BYTES_MAX, ScopedKey, LoggedOperation, Operation, OperationError};
+use lockstep_protocol::operation::{
+    IdempotencyKey, KEY_BYTES_MAX, LoggedOperation, Operation, OperationError, ScopedKey,
+};
 use lockstep_protocol::storage::sim_disk::SimDisk;
 use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest, Verdict};
 use std::collections::BTreeMap;

@@ -6,12 +6,12 @@
 
 use arbitrary::Unstructured;
 use libfuzzer_sys::fuzz_target;
+use lockstep_chat::{ChannelName, Page, Query, ReadChannels, ReadHistory, ReadMessage, ReadStars, Star, Unstar};
 use lockstep_fuzz::lone::Lone;
 use lockstep_fuzz::messages::{node, peer};
 use lockstep_fuzz::store;
 use lockstep_protocol::ids::{NodeId, Timestamp, WriteId};
 use lockstep_protocol::machine::{Limits, Note};
-use lockstep_chat::{ChannelName, Page, Query, ReadChannels, ReadHistory, ReadMessage, ReadStars, Star, Unstar};
 use lockstep_protocol::operation::{Operation, ScopedKey};
 use lockstep_protocol::operator::OperatorRequest;
 use lockstep_protocol::route;
@@ -75,7 +75,8 @@ fn event(bytes: &mut Unstructured<'_>, lone: &mut Lone) -> arbitrary::Result<()>
         4 => {
             let voter = peer(bytes)?.voter;
             let on = bytes.arbitrary()?;
-            let call = if bytes.arbitrary()? { OperatorRequest::Remove { voter } } else { OperatorRequest::Drain { on } };
+            let call =
+                if bytes.arbitrary()? { OperatorRequest::Remove { voter } } else { OperatorRequest::Drain { on } };
             lone.ask(|request| route::operator(request, call));
         }
         5 => lone.hear(route::unreachable(&peer(bytes)?.address)),

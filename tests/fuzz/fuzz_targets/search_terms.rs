@@ -7,10 +7,10 @@
 
 use actix_web::test::TestRequest;
 use libfuzzer_sys::fuzz_target;
+use lockstep_chat::ChannelName;
 use lockstep_fuzz::client::percent_encoded;
 use lockstep_fuzz::port::Port;
 use lockstep_fuzz::team::{ADA, BOB, general, private};
-use lockstep_chat::ChannelName;
 use lockstep_text::fold;
 use serde_json::{Value, json};
 
@@ -48,7 +48,10 @@ fuzz_target!(|data: &[u8]| {
         assert!(may_find_other || !hits.contains(&other), "{typed:?} finds {OTHER:?}");
         let fewer = search(&port, &format!("a {typed}")).unwrap_or_default();
         // Beside another word, `-word` excludes.
-        assert!(fold(typed).contains('-') || fewer.iter().all(|hit| hits.contains(hit)), "{fewer:?} is not a part of {hits:?}");
+        assert!(
+            fold(typed).contains('-') || fewer.iter().all(|hit| hits.contains(hit)),
+            "{fewer:?} is not a part of {hits:?}"
+        );
     }
     // Markup is not searched as it is typed.
     if text.contains(['<', '&', '`', '[']) {

@@ -7,10 +7,10 @@
 
 use arbitrary::Unstructured;
 use libfuzzer_sys::fuzz_target;
+use lockstep_chat::{ChannelName, Page, Query, ReadChannels, ReadHistory, ReadMessage, ReadStars};
 use lockstep_fuzz::store;
 use lockstep_protocol::ids::{RequestId, SessionId, Timestamp, WriteId};
 use lockstep_protocol::message::Pair;
-use lockstep_chat::{ChannelName, Page, Query, ReadChannels, ReadHistory, ReadMessage, ReadStars};
 use lockstep_protocol::storage::sim_disk::SimDisk;
 use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest};
 use lockstep_protocol::sync::chunk_checksum;

@@ -15,7 +15,7 @@ use lockstep_actors::gateway::{ClientRequest, ClusterReport, GatewayHandle};
 use lockstep_chat::{
     Action, Channel, ChannelName, CreateChannel, File, FileInfo, FileName, Found, Message, MimeType, OpenConversation,
     Outcome, PiecePlace, Query, ReadFile, ReadHistory, ReadMessage, ReadReplies, ReadSearch, ReadStars, ReadStarsOf,
-    ReadWithoutHiddenReplies, RemoveChannel, Text, Token, TokenKind, UserName,
+    ReadWithoutHiddenReplies, RemoveChannel, Text, Token, TokenId, TokenKind, UserName,
 };
 use lockstep_gateway::error::PROBLEM_JSON;
 use lockstep_gateway::server::dispatch::configure;
@@ -86,7 +86,7 @@ fn found(query: &Query) -> Result<Found, OperationError> {
         Query::Piece(_) => Found::Piece(PiecePlace::Store),
         Query::Token(_) => {
             let user = UserName::new("ada").expect("a name");
-            Found::Token(Token::new(user, OLDEST, TokenKind::Browser))
+            Found::Token(Token::new(user, TokenId(OLDEST), TokenKind::Browser))
         }
         other => query_empty(other)?,
     })

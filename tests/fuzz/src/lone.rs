@@ -12,8 +12,8 @@ use lockstep_protocol::message::{BallotAnswer, Envelope, PROTOCOL_VERSION, PeerM
 use lockstep_protocol::node::Machines;
 use lockstep_protocol::route::{self, Delivery, LocalView, MachineName};
 use lockstep_protocol::storage::sim_disk::SimDisk;
-use lockstep_sim::node::{Mirror, WALL_AT_START};
 use lockstep_protocol::storage::{Storage, StorageRequest};
+use lockstep_sim::node::{Mirror, WALL_AT_START};
 use std::collections::{BTreeSet, VecDeque};
 
 /// More turns than any event needs.

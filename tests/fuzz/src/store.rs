@@ -1,13 +1,13 @@
 //! The storage of data node 1 in memory, and sample data for it.
 
+use lockstep_chat::{Action, ChannelName, Post, Star, Text};
 use lockstep_protocol::change::{Cause, Reason};
 use lockstep_protocol::ids::{
     Address, ClusterId, Hash, Incarnation, Index, NodeId, Timestamp, ViewNumber, Voter, WitnessName, WriteId,
 };
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::machine::Limits;
-use lockstep_chat::{Action, ChannelName, Post, Star, Text};
-use lockstep_protocol::operation::{ScopedKey, LoggedOperation, Operation};
+use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
 use lockstep_protocol::storage::sim_disk::SimDisk;
 use lockstep_protocol::storage::{Recovered, Storage, StorageError, StorageRequest};
 use lockstep_protocol::view::{Seat, View};

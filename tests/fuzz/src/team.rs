@@ -6,12 +6,15 @@ use crate::store;
 use futures_util::FutureExt;
 use futures_util::future::{BoxFuture, pending, ready};
 use lockstep_actors::gateway::{ClientRequest, ClusterReport, GatewayHandle};
+use lockstep_chat::{
+    Action, AddUser, ChannelName, CloseCluster, CreateChannel, CreateToken, Label, Message, OpenConversation, Opening,
+    Outcome, PRIVATE_ID_DIGITS, Proof, Query, Scope, TokenKind, UserName,
+};
 use lockstep_gateway::auth::secrets::hash;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Index, RequestId, Timestamp, ViewNumber};
 use lockstep_protocol::log::{Batch, Entry};
-use lockstep_chat::{Action, AddUser, ChannelName, CloseCluster, CreateChannel, CreateToken, Label, Message, OpenConversation, Opening, Outcome, PRIVATE_ID_DIGITS, Proof, Query, Scope, TokenKind, UserName};
 use lockstep_protocol::operation::{Answer, LoggedOperation, Operation, OperationError, Receipt, ScopedKey};
 use lockstep_protocol::storage::sim_disk::SimDisk;
 use lockstep_protocol::storage::{Storage, StorageEvent, StorageRequest, Verdict};
