@@ -328,7 +328,7 @@ fn a_registration_outlasts_a_new_secret_of_the_cluster() {
     cluster.kill_all();
     std::fs::write(cluster.path("secret"), "another secret of more than thirty-two characters").expect("written");
     cluster.nodes.values_mut().chain(&mut cluster.gateways).for_each(|process| process.start());
-    cluster.wait_for_all();
+    eventually("the gateway", || cluster.client(0).get("/readyz").ok().filter(|reply| reply.status == 200));
 
     assert_eq!(Flow { person: Person(&cluster, &bob), client_id }.open(&[]).status, 200);
 }

@@ -2340,6 +2340,21 @@
 
 /**
  * @typedef {{
+ *   accepted_by?: string | null,
+ *   cause: string,
+ *   id: string,
+ *   remedy: string,
+ * }} Risk
+ */
+
+/**
+ * @typedef {{
+ *   risks: Array<Risk>,
+ * }} RiskList
+ */
+
+/**
+ * @typedef {{
  *   at: string,
  *   every: string,
  *   people: Array<string>,
