@@ -45,7 +45,7 @@ fn choose(audit: &mut Audit, menu: impl Into<Element>, item: &str, name: &str) {
     audit.browser.wait_for(css("dialog [role=menu]").showing(item));
     picture_in_each_look(&mut audit.browser, name);
     audit.browser.look_like(LAPTOP);
-    audit.browser.click(css("dialog [role=menuitem]").showing(item));
+    audit.browser.click(named("dialog [role=menuitem]", item));
 }
 
 fn finish(mut audit: Audit) {

@@ -326,7 +326,7 @@ fn a_registration_outlasts_a_new_secret_of_the_cluster() {
 
     // A restore on a fresh machine has the same effect.
     cluster.kill_all();
-    std::fs::write(cluster.path("secret"), "another secret of more than thirty-two characters").expect("written");
+    std::fs::write(cluster.path("secret"), "the-secret-of-a-fresh-machine").expect("written");
     cluster.nodes.values_mut().chain(&mut cluster.gateways).for_each(|process| process.start());
     eventually("the gateway", || cluster.client(0).get("/readyz").ok().filter(|reply| reply.status == 200));
 
