@@ -4,10 +4,11 @@ use crate::support::accounts::{Person, closed, operate};
 use crate::support::client_port::restart_with;
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL, TWO_GATEWAYS};
+use crate::support::on_call::{OnCall, TEAM};
 use crate::support::peer_port::as_operator;
 use lockstep_gateway::upkeep::risks::RiskRecord;
 use lockstep_protocol::ids::Timestamp;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 fn ids(cluster: &Cluster, token: &str) -> String {
     let list = Person(cluster, token).does("GET", "/v1/risks", &Value::Null);
@@ -85,4 +86,27 @@ fn two_gateways_tell_an_admin_of_a_risk_once() {
     let channel = inbox["items"][0]["channel"].as_str().expect("a conversation");
     let history = admin.does("GET", &format!("/v1/channels/{channel}/messages"), &Value::Null).to_string();
     assert_eq!(history.matches("*Risk:*").count(), 3, "{history}");
+}
+
+#[test]
+fn an_open_cluster_and_backups_only_in_files_are_risks() {
+    let mut cluster = Cluster::ready(SMALL);
+    operate(&cluster, "backup all.backup").is(0, &[]);
+    run_job(&mut cluster);
+
+    eventually("the first risk", || {
+        operate(&cluster, "status").text.contains("Risk: The cluster is open").then_some(())
+    });
+    operate(&cluster, "status").is(0, &["Risk: Lockstep sends no backup to another place"]);
+}
+
+#[test]
+fn an_on_call_team_is_a_risk_until_its_acknowledgements_end() {
+    let mut team = OnCall::start(SMALL);
+    run_job(&mut team.cluster);
+    let is_listed = || team.get("/v1/risks").to_string().contains("In the on-call team ops");
+    eventually("the risk", || is_listed().then_some(()));
+
+    team.ada().does("PATCH", TEAM, &json!({ "acknowledged_s": 14_400 }));
+    assert!(!is_listed());
 }
