@@ -5,6 +5,7 @@ pub use crate::accounts::audit::AuditEntry;
 pub use crate::accounts::grants::{AssistantPolicy, GRANTED_MAX, Grant, GrantTerms};
 pub use crate::accounts::join_link::JoinLink;
 pub use crate::accounts::pictures::{PICTURE_BYTES_MAX, Picture};
+pub use crate::accounts::reads::AccountPage;
 pub use crate::accounts::{Account, Token, UserChange};
 pub use crate::alerts::records::*;
 pub use crate::apps::late::{LateChanges, LateEvent};
@@ -53,7 +54,9 @@ pub use crate::sign_in::factor::{Factor, FactorChange, FactorSecret};
 pub use crate::sign_in::identity::{SubjectHash, Visitor};
 pub use crate::sign_in::rules::{Provider, SignInRules};
 pub use crate::sign_in::{Concealed, SignInState};
-pub use crate::table::notes::{call as call_of, edited_at, growing, posted_at, stream_end, thread as thread_of};
+pub use crate::table::notes::{
+    call as call_of, edited_at, files as files_of, growing, posted_at, stream_end, thread as thread_of,
+};
 pub use crate::team::{DEFAULT_CHANNELS_MAX, Team, TeamChange};
 pub use crate::timers::{TIMERS_MAX, Task, Timer};
 pub use crate::types::agents::{AgentRefusal, Growing, NO_TEXT_YET, StreamEnd};

@@ -9,10 +9,9 @@ use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
 use lockstep_gateway::state::ClientApi;
 use lockstep_gateway::upkeep::Stored;
-use lockstep_gateway::upkeep::risks::{self, RiskRecord};
+use lockstep_gateway::upkeep::risks::{RiskRecord, Survey, is_same_disk};
 use lockstep_repository::Place;
-use std::os::unix::fs::MetadataExt;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 
 pub struct RisksJob {
@@ -32,28 +31,23 @@ impl Job for RisksJob {
     async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
         let service = &turn.api.service;
         let stored = Stored::read(service).await?;
-
+        let survey = Survey::read(service, turn.api.file_limits.get()).await?;
         let own_disk = self.place_on_own_disk(&stored).await;
-        let report = |record: &mut RiskRecord| {
+
+        let follow = |record: &mut RiskRecord| {
             record.is_in_use = true;
             match &own_disk {
                 Some(place) => record.own_disks.insert(turn.gateway.to_string(), place.clone()),
                 None => record.own_disks.remove(turn.gateway.as_str()),
             };
+            record.follow(&survey.risks(&stored, record), now())
         };
-        service.change_vault(report).await?;
-
-        let all = risks::read(service, &stored, turn.api.file_limits.get()).await?;
-        let due = service.change_vault(|record: &mut RiskRecord| record.follow(&all, now())).await?;
-        if due.is_empty() || !stored.is_closed {
-            return Ok(());
-        }
-
-        let admins = Admins::read(service).await?;
-        if admins.is_empty() {
+        let due = service.change_vault(follow).await?;
+        if !stored.is_closed || survey.admins.is_empty() {
             return Ok(()); // The messages wait for the first admin.
         }
 
+        let admins = Admins::new(service, survey.admins);
         for (id, bulletin) in due {
             admins.post(&bulletin).await?;
             service.change_vault(|record: &mut RiskRecord| record.set_told(&id)).await?;
@@ -68,9 +62,8 @@ impl RisksJob {
         let Place::Folder(folder) = place else { return None };
 
         // A share can hang, and must not stop the other jobs of this thread.
-        let paths = [folder.clone(), self.settings_file.clone()];
-        let disk_of = |path: &Path| path.metadata().ok().map(|found| found.dev());
-        let disks = tokio::task::spawn_blocking(move || paths.map(|path| disk_of(&path))).await.ok()?;
-        (disks[0]? == disks[1]?).then(|| place.to_string())
+        let (folder, own) = (folder.clone(), self.settings_file.clone());
+        let is_own = tokio::task::spawn_blocking(move || is_same_disk(&folder, &own)).await.ok()?;
+        is_own.then(|| place.to_string())
     }
 }

@@ -2,7 +2,8 @@
 
 use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
-use lockstep_chat::{Account, PAGE_MAX, Profile, ReadAccounts, UserName};
+use lockstep_chat::{Account, Profile, UserName};
+use lockstep_gateway::service::admins;
 use lockstep_parse::names::page_of_account;
 
 /// The account that an operator means. `Bob` means `bob`, unless both exist.
@@ -32,15 +33,7 @@ pub fn parse_handle(handle: &str) -> Result<UserName, CommandError> {
 }
 
 pub async fn all_profiles(operator: &Operator) -> Result<Vec<Profile>, CommandError> {
-    let mut all: Vec<Profile> = Vec::new();
-    loop {
-        let after = all.last().map(|last| last.account.user.clone());
-        let page = operator.read(ReadAccounts { limit: PAGE_MAX, after }).await?;
-        all.extend(page.profiles);
-        if !page.has_more {
-            return Ok(all);
-        }
-    }
+    admins::all_profiles(async |read| operator.read(read).await).await
 }
 
 async fn find_account(operator: &Operator, user: &UserName) -> Result<Option<Account>, CommandError> {

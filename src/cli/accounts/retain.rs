@@ -9,8 +9,8 @@ use crate::cli::common::{CommandError, block_on};
 use clap::Args;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    By, Caller, ChangeChannel, ChannelChange, ChannelName, Note, PAGE_MAX, Page, Proof, ReadHistory, Timestamp,
-    UserName, is_deleted, posted_at,
+    By, Caller, ChangeChannel, ChannelChange, ChannelName, PAGE_MAX, Page, Proof, ReadHistory, Timestamp, UserName,
+    files_of, is_deleted, posted_at,
 };
 use lockstep_parse::instants::DAY_US;
 use serde_json::json;
@@ -56,8 +56,7 @@ async fn older_than(
             let notes = found.notes_of(message.id);
             if posted_at(message.id, notes) < cutoff && !is_deleted(notes) {
                 loss.messages += 1;
-                loss.files +=
-                    notes.iter().map(|note| if let Note::Files(all) = note { all.len() } else { 0 }).sum::<usize>();
+                loss.files += files_of(notes).len();
             }
         }
 

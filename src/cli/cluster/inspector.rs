@@ -49,9 +49,7 @@ pub enum Inspector {
 
 /// As `GET /v1/risks`, or null if the cluster gives no answer soon.
 async fn risks_of(operator: &Operator, stored: &Stored) -> Value {
-    let read =
-        async { Ok::<_, CommandError>(risks::read(&operator.service(), stored, operator.file_limits().await?).await?) };
-    match timeout(ADMINS_TIMEOUT, read).await {
+    match timeout(ADMINS_TIMEOUT, risks::read(&operator.service(), stored, operator.own_file_limits)).await {
         Ok(Ok(risks)) => json!({ "risks": risks }),
         _ => Value::Null,
     }

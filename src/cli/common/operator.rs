@@ -39,7 +39,7 @@ pub struct Operator {
     pub gateway: Gateway,
     /// Calls one specific node.
     pub port: RequestClient,
-    own_file_limits: OwnFileLimits,
+    pub own_file_limits: OwnFileLimits,
     pub mail_keys: MailKeys,
     pub patience: Duration,
     team_name: Option<TeamName>,

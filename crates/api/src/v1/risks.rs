@@ -36,7 +36,7 @@ async fn list(context: &Context<'_>) -> Result<RiskList, ApiError> {
     context.require_admin().await?;
     let api = context.api;
     let stored = Stored::read(&api.service).await?;
-    Ok(RiskList { risks: risks::read(&api.service, &stored, api.file_limits.get()).await? })
+    Ok(RiskList { risks: risks::read(&api.service, &stored, api.file_limits.own).await? })
 }
 
 /// A risk that has just ended is no error. The answer lacks it.

@@ -13,7 +13,7 @@ use crate::types::model::PAGE_MAX;
 use crate::types::names::UserName;
 use serde::{Deserialize, Serialize};
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AccountPage {
     /// Sorted by name.
     pub profiles: Vec<Profile>,

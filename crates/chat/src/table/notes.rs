@@ -30,7 +30,7 @@ pub fn posted_at(id: Timestamp, notes: &[Note]) -> Timestamp {
     notes.iter().find_map(|note| if let Note::PostedAt(at) = note { Some(*at) } else { None }).unwrap_or(id)
 }
 
-pub(crate) fn files(notes: &[Note]) -> &[File] {
+pub fn files(notes: &[Note]) -> &[File] {
     notes.iter().find_map(|note| if let Note::Files(all) = note { Some(&all[..]) } else { None }).unwrap_or_default()
 }
 

@@ -5,7 +5,7 @@
 
 mod aborts;
 mod activity;
-mod admins;
+pub mod admins;
 pub mod audit;
 pub(crate) mod batcher;
 mod caller;

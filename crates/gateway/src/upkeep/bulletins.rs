@@ -27,6 +27,14 @@ pub struct Bulletin {
     pub text: String,
 }
 
+impl Bulletin {
+    /// Gateways that name the same time and subject make the same id, so that each admin gets one message.
+    pub fn new((at, subject): (Timestamp, &str), title: &str, text: &str) -> Self {
+        let id = format!("{:.32}", blake3::hash(format!("{} {subject}", at.0).as_bytes()).to_hex());
+        Self { id, title: title.to_owned(), text: text.to_owned() }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Told {
     cause: String,
@@ -109,8 +117,7 @@ impl Sightings {
 
 impl Bulletins {
     fn send(&mut self, title: &str, text: String, now: Timestamp) {
-        let id = format!("{:.32}", blake3::hash(format!("{} {text}", now.0).as_bytes()).to_hex());
-        self.outbox.push(Bulletin { id, title: title.to_owned(), text });
+        self.outbox.push(Bulletin::new((now, &text), title, &text));
         self.outbox.drain(..self.outbox.len().saturating_sub(OUTBOX_MAX));
     }
 

@@ -15,12 +15,12 @@ pub struct Admins<'a> {
 }
 
 impl<'a> Admins<'a> {
-    pub async fn read(service: &'a ClientService) -> Result<Self, ServiceError> {
-        Ok(Self { service, users: service.admins().await? })
+    pub fn new(service: &'a ClientService, users: Vec<UserName>) -> Self {
+        Self { service, users }
     }
 
-    pub fn is_empty(&self) -> bool {
-        self.users.is_empty()
+    pub async fn read(service: &'a ClientService) -> Result<Self, ServiceError> {
+        Ok(Self::new(service, service.admins().await?))
     }
 
     /// The admins' confirmed e-mail addresses.

@@ -8,6 +8,7 @@ use clap::Args;
 use lockstep_console::output::{self, complain, say};
 use lockstep_console::typed_path;
 use lockstep_gateway::upkeep::backups::Backups;
+use lockstep_gateway::upkeep::risks::is_same_disk;
 use lockstep_gateway::upkeep::settings::{BackupPlan, TeamSettings};
 use lockstep_outgoing::http::Policy;
 use lockstep_repository::{Error, Place, PublicKey, RecoveryKey, Repository};
@@ -163,7 +164,7 @@ fn prepare_folder(team: &Team, folder: &Path) -> std::io::Result<()> {
         // Some shares have no owners. The first backup shows whether the server can write.
         let _ = chown(folder, Some(wanted.uid()), Some(wanted.gid()));
     }
-    if own.dev() == wanted.dev() {
+    if is_same_disk(folder, &team.config) {
         complain(format_args!(
             "lockstep: warning: {} is on this server's own disk, and would be lost with it",
             folder.display()

@@ -9,9 +9,10 @@ use lockstep_actors::gateway::ClientRequest;
 use lockstep_chat::{
     Act, Action, ChannelName, EMPTIED, EmailAddress, File, FoundGroup, IMPORT_ITEMS_MAX, ImportAnswer, ImportLink,
     ImportQuery, ImportedArchive, ImportedDetail, ImportedMessage, ImportedPerson, ListedFile, Outcome, PAGE_MAX,
-    Profile, ReadAccess, ReadAccounts, ReadAddresses, ReadChannelKey, ReadGroups, ReadImports, ReadWebhooks, Refusal,
-    TokenId, TokenKind, TypedRead, UserName,
+    Profile, ReadAccess, ReadAddresses, ReadChannelKey, ReadGroups, ReadImports, ReadWebhooks, Refusal, TokenId,
+    TokenKind, TypedRead, UserName,
 };
+use lockstep_gateway::service::admins::all_profiles;
 use lockstep_gateway::service::{ClientService, operator as as_operator};
 use lockstep_gateway::upkeep::file_limits::FileLimits;
 use lockstep_protocol::ids::Timestamp;
@@ -204,15 +205,7 @@ impl Cluster {
     }
 
     pub async fn profiles(&self) -> Result<Vec<Profile>, CommandError> {
-        let mut all = Vec::<Profile>::new();
-        loop {
-            let read = ReadAccounts { limit: PAGE_MAX, after: all.last().map(|last| last.account.user.clone()) };
-            let Some(page) = self.read(read).await? else { return Ok(all) };
-            all.extend(page.profiles);
-            if !page.has_more {
-                return Ok(all);
-            }
-        }
+        all_profiles(async |read| Ok(self.read(read).await?.unwrap_or_default())).await
     }
 
     pub async fn addresses(&self, users: &[UserName]) -> Result<BTreeMap<UserName, EmailAddress>, CommandError> {

@@ -7,7 +7,7 @@ mod causes;
 
 use super::Stored;
 use super::bulletins::Bulletin;
-use super::file_limits::FileLimits;
+use super::file_limits::{FileLimits, OwnFileLimits};
 use crate::error::ServiceError;
 use crate::service::ClientService;
 use crate::service::vault::Vaulted;
@@ -18,6 +18,8 @@ use lockstep_protocol::ids::Timestamp;
 use lockstep_repository::PublicKey;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
 use utoipa::ToSchema;
 
 /// An operator who sets a server up needs no message about the steps that come next.
@@ -71,12 +73,7 @@ impl RiskRecord {
         for Risk { id, cause, remedy, .. } in risks {
             let known = self.entry(id, now);
             if !known.is_told && now.0.saturating_sub(known.since.0) >= GRACE_US {
-                // All gateways make the same id, so that each admin gets one message.
-                let key = format!("{:.32}", blake3::hash(format!("{} {id}", known.since.0).as_bytes()).to_hex());
-                due.push((
-                    id.clone(),
-                    Bulletin { id: key, title: "Risk".to_owned(), text: format!("{cause}.\n{remedy}.") },
-                ));
+                due.push((id.clone(), Bulletin::new((known.since, id), "Risk", &format!("{cause}.\n{remedy}."))));
             }
         }
         due
@@ -96,21 +93,53 @@ impl RiskRecord {
     }
 }
 
-/// The gravest first. It reads all accounts, so nothing should poll it each second.
-pub async fn read(service: &ClientService, stored: &Stored, limits: FileLimits) -> Result<Vec<Risk>, ServiceError> {
+/// What the risks depend on, beside [`Stored`] and the record.
+pub struct Survey {
+    pub admins: Vec<UserName>,
+    file_bytes: u64,
+    limits: FileLimits,
+}
+
+impl Survey {
+    /// It reads all accounts, so nothing should poll it each second.
+    pub async fn read(service: &ClientService, limits: FileLimits) -> Result<Self, ServiceError> {
+        let (admins, file_bytes) = tokio::try_join!(service.admins(), service.read_as_operator(ReadFileBytes))?;
+        Ok(Self { admins, file_bytes, limits })
+    }
+
+    /// The gravest first.
+    pub fn risks(&self, stored: &Stored, record: &RiskRecord) -> Vec<Risk> {
+        let Self { admins, file_bytes, limits } = self;
+        let facts = causes::Facts {
+            stored,
+            record,
+            admins: admins.len(),
+            file_bytes: *file_bytes,
+            limits: *limits,
+            now: now(),
+        };
+
+        let mut all = causes::all(&facts);
+        for risk in &mut all {
+            risk.accepted_by =
+                record.known.get(&risk.id).and_then(|known| Some(known.accepted_by.as_ref()?.to_string()));
+        }
+        all
+    }
+}
+
+pub async fn read(service: &ClientService, stored: &Stored, own: OwnFileLimits) -> Result<Vec<Risk>, ServiceError> {
     let record: RiskRecord = service.read_vault_or_empty().await?;
     if !record.is_in_use || stored.is_rehearsal {
         return Ok(Vec::new());
     }
 
-    let (admins, file_bytes) = tokio::try_join!(service.admins(), service.read_as_operator(ReadFileBytes))?;
-    let facts = causes::Facts { stored, record: &record, admins: admins.len(), file_bytes, limits, now: now() };
+    Ok(Survey::read(service, own.over(stored.settings.files)).await?.risks(stored, &record))
+}
 
-    let mut all = causes::all(&facts);
-    for risk in &mut all {
-        risk.accepted_by = record.known.get(&risk.id).and_then(|known| Some(known.accepted_by.as_ref()?.to_string()));
-    }
-    Ok(all)
+/// Whether both paths exist, and would be lost with the same disk. A share can hang.
+pub fn is_same_disk(one: &Path, other: &Path) -> bool {
+    matches!((one.metadata(), other.metadata()), (Ok(one), Ok(other)) if one.dev() == other.dev())
 }
 
 #[cfg(test)]
