@@ -93,7 +93,7 @@ impl RiskRecord {
     }
 }
 
-/// What the risks depend on, beside [`Stored`] and the record.
+/// The facts on which the risks depend, beside [`Stored`] and the record.
 pub struct Survey {
     pub admins: Vec<UserName>,
     file_bytes: u64,
