@@ -48,8 +48,8 @@ pub enum Unreadable {
     )]
     NoRecords(String),
     #[error(
-        "has a {0}, which may list people or channels. Each line must be one JSON object. Nothing was written: repair \
-         the line, or download the export again"
+        "has a {0}, which may list people or channels. Nothing was written: repair the line. If it is not one \
+         JSON object, download the export again"
     )]
     Line(String),
     #[error("has a format other than version 1, which alone this release reads: upgrade Lockstep")]

@@ -12,22 +12,29 @@ use std::collections::BTreeSet;
 pub(super) const DAMAGED: &str = "damaged line";
 pub(super) const TOO_LONG: &str = "line longer than 32 MiB";
 
-/// Whether the start of a line shows a kind that lists nobody. With sorted keys, the record comes before `type`.
-fn is_dispensable(line: &[u8]) -> bool {
+/// The kind that the start of a line shows. With sorted keys, the record comes before `type`.
+fn kind_of(line: &[u8]) -> Option<&str> {
     let parts = line.splitn(5, |byte| *byte == b'"').map(|part| std::str::from_utf8(part).unwrap_or_default());
     match Vec::from_iter(parts)[..] {
-        [_, "type", _, kind, _] => {
-            !matches!(kind, "" | "version" | "team" | "channel" | "user" | "bot" | "direct_channel")
-        }
-        [_, "post" | "direct_post" | "emoji", ..] => true,
-        _ => false,
+        [_, "type", _, kind, _] | [_, kind @ ("post" | "direct_post" | "emoji"), ..] => Some(kind),
+        _ => None,
     }
+}
+
+/// Counts posts that the first pass has dropped.
+pub(super) fn count_left_out(posts: usize, report: &mut Report) {
+    report.read += posts as u64;
+    report.left_out += posts as u64;
 }
 
 /// Reports an unreadable line as a loss, or refuses the export.
 pub(super) fn skip(line: &[u8], reason: &str, place: &str, report: &mut Report) -> Result<(), Unreadable> {
-    if !is_dispensable(line) {
-        return Err(Unreadable::Line(format!("{reason} ({place})")));
+    match kind_of(line) {
+        None | Some("" | "version" | "team" | "channel" | "user" | "bot" | "direct_channel") => {
+            return Err(Unreadable::Line(format!("{reason} ({place})")));
+        }
+        Some("post" | "direct_post") => count_left_out(1, report),
+        Some(_) => {}
     }
 
     report.lose(reason, place);
@@ -38,7 +45,8 @@ impl BulkExport {
     /// Posts identify a channel. If some are missing, a channel that seems new may be an earlier one.
     pub(super) fn check_missing_posts(&self, histories: &Histories) -> Result<(), String> {
         let all = &self.survey.conversations;
-        let damage = match self.state.report.losses.values().find_map(|loss| loss.places.first()) {
+        let losses = &self.state.report.losses;
+        let damage = match [DAMAGED, TOO_LONG].into_iter().find_map(|reason| losses.get(reason)?.places.first()) {
             Some(place) => format!("is damaged ({place})"),
             None if all.iter().all(|one| one.posts == 0) => "has no posts, as if cut short".to_owned(),
             None => return Ok(()),

@@ -1,6 +1,6 @@
 //! The first pass over an export. The lines may come in any order.
 
-use super::damage::{DAMAGED, skip};
+use super::damage::{DAMAGED, count_left_out, skip};
 use super::records::{self, Channel, DirectChannel, Info, Post, User, cause, has_role, parse, whole_number};
 use super::spool::Head;
 use super::survey::{Address, Survey, required};
@@ -13,6 +13,8 @@ use std::collections::BTreeMap;
 const KINDS_MAX: usize = 100;
 const MIXED_UP: &str = "Some direct conversations have posts of people who are no members. Old releases of Mattermost leave \
     deactivated members out, which mixes their conversations. Upgrade Mattermost, and export again";
+const NO_MEMBERS: &str = "direct conversation that lists no members";
+const NO_READERS: &str = "direct post that lists no members, so its readers are unknown";
 
 enum Problem {
     Damaged(String),
@@ -31,6 +33,10 @@ fn count_unknown(kind: &str, report: &mut Report) {
         kind = "other kinds".to_owned();
     }
     *report.unknown_lines.entry(kind).or_default() += 1;
+}
+
+fn lists_nobody(members: &[String]) -> bool {
+    members.iter().all(String::is_empty)
 }
 
 impl Survey {
@@ -54,7 +60,7 @@ impl Survey {
             "team" => self.team(parse(record?)?)?,
             "channel" => self.channel(parse(record?)?)?,
             "user" | "bot" => self.user(parse(record?)?, kind == "bot")?,
-            "direct_channel" => self.direct_channel(parse(record?)?)?,
+            "direct_channel" => self.direct_channel(number, parse(record?)?, report)?,
             "post" | "direct_post" => self.thread((number, record?), kind == "direct_post", report)?,
             "emoji" => self.emoji.push(parse(record?)?),
             "role" | "scheme" => {}
@@ -119,8 +125,13 @@ impl Survey {
         Ok(())
     }
 
-    fn direct_channel(&mut self, mut record: DirectChannel) -> Result<(), String> {
+    fn direct_channel(&mut self, line: u64, mut record: DirectChannel, report: &mut Report) -> Result<(), String> {
         record.members.extend(record.participants.iter().map(|one| one.username.clone()));
+        if lists_nobody(&record.members) {
+            report.lose(NO_MEMBERS, &format!("line {line}"));
+            return Ok(());
+        }
+
         let index = self.among(&record.members)?;
         self.conversations[index].header = record.header;
 
@@ -133,15 +144,29 @@ impl Survey {
 
     fn thread(&mut self, (line, json): (u64, &str), is_direct: bool, report: &mut Report) -> Result<(), Problem> {
         let first: Post = parse(json)?;
+        if is_direct && lists_nobody(&first.channel_members) {
+            let posts = usize::from(!first.is_notice()) + first.replies.len();
+            report.events += u64::from(first.is_notice());
+            report.lose_many(NO_READERS, &format!("line {line}"), posts as u64);
+            count_left_out(posts, report);
+            return Ok(());
+        }
+
         let index =
-            if is_direct { self.among(&first.channel_members)? } else { self.in_team(&first.team, &first.channel)? };
-        self.post((index, line), (&first, json), false, report)?;
+            if is_direct { self.among(&first.channel_members) } else { self.in_team(&first.team, &first.channel) };
+        let begun = index.map_err(Problem::Damaged);
+        let begun = begun.and_then(|index| self.post((index, line), (&first, json), false, report).map(|()| index));
+        // `skip` counts the first post.
+        let index = begun.inspect_err(|_| count_left_out(first.replies.len(), report))?;
 
         for json in first.replies.iter().map(|reply| reply.get()) {
             let reply = parse::<Post>(json).map_err(|cause| Problem::Damaged(format!("a reply: {cause}")));
             match reply.and_then(|reply| self.post((index, line), (&reply, json), true, report)) {
                 Ok(()) => {}
-                Err(Problem::Damaged(cause)) => report.lose(DAMAGED, &format!("line {line}: {cause}")),
+                Err(Problem::Damaged(cause)) => {
+                    report.lose(DAMAGED, &format!("line {line}: {cause}"));
+                    count_left_out(1, report);
+                }
                 Err(fatal) => return Err(fatal),
             }
         }

@@ -156,10 +156,6 @@ impl Survey {
     }
 
     pub fn among(&mut self, names: &[String]) -> Result<usize, String> {
-        if names.is_empty() {
-            return Err("the members are missing".to_owned());
-        }
-
         let members = names.iter().map(|name| self.person(name, "username")).collect::<Result<_, _>>()?;
         Ok(self.conversation(Address::Direct(members)))
     }

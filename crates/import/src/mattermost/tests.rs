@@ -1,5 +1,7 @@
 //! Whole exports, read as the command reads them.
 
+mod odd_lines;
+
 use super::*;
 use crate::export::{Histories, Kind};
 use crate::files::tests::packed;
@@ -309,7 +311,7 @@ fn an_odd_line_costs_itself_alone() {
     let damaged = run.report.losses[damage::DAMAGED].places.iter().map(|place| &place[..7]);
     assert_eq!(Vec::from_iter(damaged), ["line 5:", "line 7:", "line 9:"]);
     assert_eq!(run.report.losses["line longer than 32 MiB"].places, ["line 8"]);
-    assert_eq!((run.report.unknown_lines["board"], run.report.events, run.report.left_out), (1, 1, 1));
+    assert_eq!((run.report.unknown_lines["board"], run.report.events, run.report.left_out), (1, 1, 5));
     assert_eq!(run.texts(), ["stays"]);
 }
 
