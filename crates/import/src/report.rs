@@ -13,6 +13,8 @@ use std::collections::BTreeMap;
 const SHOWN_MAX: usize = 20;
 /// The most places that are kept for one reason.
 const PLACES_MAX: usize = 1_000;
+/// A place can quote the archive.
+const PLACE_CHARS_MAX: usize = 2_000;
 
 /// Things that were left out or changed for one reason.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -143,7 +145,7 @@ impl Report {
         if count > 0 {
             let loss = self.losses.entry(reason.to_owned()).or_default();
             loss.count = loss.count.saturating_add(count); // The archive can claim any number.
-            loss.places.extend((loss.places.len() < PLACES_MAX).then(|| place.to_owned()));
+            loss.places.extend((loss.places.len() < PLACES_MAX).then(|| format!("{place:.PLACE_CHARS_MAX$}")));
         }
     }
 

@@ -1,16 +1,19 @@
 //! The first pass over an export. The lines may come in any order.
 
 use super::damage::{DAMAGED, count_left_out, skip};
-use super::records::{self, Channel, DirectChannel, Info, Post, User, cause, has_role, parse, whole_number};
+use super::records::{
+    self, Channel, DirectChannel, InTeam, Info, Line, Post, User, cause, has_role, parse, whole_number,
+};
 use super::spool::Head;
 use super::survey::{Address, Survey, required};
 use crate::report::Report;
 use crate::unreadable::Unreadable;
 use serde_json::value::RawValue;
-use std::collections::BTreeMap;
 
 /// Further unknown kinds of lines are counted together.
 const KINDS_MAX: usize = 100;
+/// The most channels or authors that one line may bring. Each takes about 1 KiB until the import ends.
+const NAMES_MAX: usize = 50_000;
 const MIXED_UP: &str = "Some direct conversations have posts of people who are no members. Old releases of Mattermost leave \
     deactivated members out, which mixes their conversations. Upgrade Mattermost, and export again";
 const NO_MEMBERS: &str = "direct conversation that lists no members";
@@ -35,6 +38,10 @@ fn count_unknown(kind: &str, report: &mut Report) {
     *report.unknown_lines.entry(kind).or_default() += 1;
 }
 
+fn needed<'a>(field: Option<&'a RawValue>, name: &str) -> Result<&'a str, String> {
+    field.map(RawValue::get).ok_or_else(|| format!("`{name}` is missing"))
+}
+
 fn lists_nobody(members: &[String]) -> bool {
     members.iter().all(String::is_empty)
 }
@@ -49,20 +56,20 @@ impl Survey {
     }
 
     fn line(&mut self, number: u64, line: &str, report: &mut Report) -> Result<(), Problem> {
-        let fields: BTreeMap<String, &RawValue> = serde_json::from_str(line).map_err(|error| cause(&error))?;
-        let field =
-            |name: &str| fields.get(name).copied().map(RawValue::get).ok_or_else(|| format!("`{name}` is missing"));
-        let kind: String = parse(field("type")?)?;
-        let record = field(&kind);
+        let line: Line<'_> = serde_json::from_str(line).map_err(|error| cause(&error))?;
+        let kind: String = parse(needed(line.kind, "type")?)?;
+        let record = |field| needed(field, &kind);
 
         match kind.as_str() {
-            "version" => self.version(record?, field("info").ok())?,
-            "team" => self.team(parse(record?)?)?,
-            "channel" => self.channel(parse(record?)?)?,
-            "user" | "bot" => self.user(parse(record?)?, kind == "bot")?,
-            "direct_channel" => self.direct_channel(number, parse(record?)?, report)?,
-            "post" | "direct_post" => self.thread((number, record?), kind == "direct_post", report)?,
-            "emoji" => self.emoji.push(parse(record?)?),
+            "version" => self.version(record(line.version)?, line.info.map(RawValue::get))?,
+            "team" => self.team(parse(record(line.team)?)?)?,
+            "channel" => self.channel(parse(record(line.channel)?)?)?,
+            "user" => self.user(parse(record(line.user)?)?, false)?,
+            "bot" => self.user(parse(record(line.bot)?)?, true)?,
+            "direct_channel" => self.direct_channel(number, parse(record(line.direct_channel)?)?, report)?,
+            "post" => self.thread((number, record(line.post)?), false, report)?,
+            "direct_post" => self.thread((number, record(line.direct_post)?), true, report)?,
+            "emoji" => self.emoji.push(parse(record(line.emoji)?)?),
             "role" | "scheme" => {}
             unknown => count_unknown(unknown, report),
         }
@@ -111,11 +118,18 @@ impl Survey {
 
         let named = &mut self.people[person];
         named.is_bot |= is_bot;
-        named.is_guest |=
-            has_role(&record.roles, "system_guest") || teams.iter().any(|team| has_role(&team.roles, "team_guest"));
+        named.is_guest |= has_role(&record.roles, "system_guest");
         named.record = Some(record);
 
-        for team in &teams {
+        let mut items = teams.len();
+        for team in teams {
+            let team: InTeam = parse(team.get())?;
+            items += team.channels.len();
+            if items > NAMES_MAX {
+                return Err("a user has more than 50,000 teams and channels".to_owned());
+            }
+
+            self.people[person].is_guest |= has_role(&team.roles, "team_guest");
             self.teams.entry(required(&team.name, "team")?).or_default().members.insert(person);
             for channel in &team.channels {
                 let index = self.in_team(&team.name, &channel.name)?;
@@ -159,7 +173,14 @@ impl Survey {
         // `skip` counts the first post.
         let index = begun.inspect_err(|_| count_left_out(first.replies.len(), report))?;
 
-        for json in first.replies.iter().map(|reply| reply.get()) {
+        let people_max = self.people.len() + NAMES_MAX;
+        for (done, json) in first.replies.iter().map(|reply| reply.get()).enumerate() {
+            if self.people.len() > people_max {
+                report.lose(DAMAGED, &format!("line {line}: a thread has more than 50,000 unknown authors"));
+                count_left_out(first.replies.len() - done, report);
+                break;
+            }
+
             let reply = parse::<Post>(json).map_err(|cause| Problem::Damaged(format!("a reply: {cause}")));
             match reply.and_then(|reply| self.post((index, line), (&reply, json), true, report)) {
                 Ok(()) => {}

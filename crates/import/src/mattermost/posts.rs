@@ -20,7 +20,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
 use std::sync::atomic::Ordering;
 
+/// Far more than the cards and the text of a message can have here.
+const PROPS_BYTES_MAX: usize = 512 << 10;
 const PROPS_TREE_BYTES_MAX: usize = 8 << 20;
+/// The most files and marks that wait for the end of their conversation.
+const WAITING_MAX: usize = 20_000;
+const TITLE_CHARS_MAX: usize = 1_000;
 /// The id of the account whose stars are the pins. No user's id has this form.
 const PINS: &str = "pins";
 const UNLISTED: &str = "post of a conversation that is left out or not listed";
@@ -66,7 +71,6 @@ struct Reader<'a> {
 
 impl Reader<'_> {
     fn run(mut self, channel: &ChannelName, entries: &[Entry], send: Steps<'_>) -> Option<()> {
-        let write = |messages| Step::Messages(Import { channel: channel.clone(), messages });
         let mut batch = Batch::default();
         for entry in entries {
             let place = format!("line {}", entry.head.line);
@@ -80,23 +84,32 @@ impl Reader<'_> {
             match message {
                 Ok(message) => {
                     state.report.cover(entry.posted_at);
-                    if let Some(full) = batch.add(message) {
-                        send(write(full))?;
+                    if let Some(messages) = batch.add(message) {
+                        send(Step::Messages(Import { channel: channel.clone(), messages }))?;
                     }
                 }
                 Err(reason) => state.report.leave_out(reason, &place),
             }
+
+            if self.uploads.len() + self.saved.len() >= WAITING_MAX {
+                self.flush(channel, take(&mut batch), send)?;
+            }
         }
-        if let Some(rest) = batch.finish() {
-            send(write(rest))?;
+        self.flush(channel, batch, send)
+    }
+
+    /// Sends the waiting messages, and then their files and marks.
+    fn flush(&mut self, channel: &ChannelName, batch: Batch, send: Steps<'_>) -> Option<()> {
+        if let Some(messages) = batch.finish() {
+            send(Step::Messages(Import { channel: channel.clone(), messages }))?;
         }
 
-        for upload in self.uploads {
+        for upload in take(&mut self.uploads) {
             if let Some(step) = upload.step(channel, &mut self.export.files, &mut self.export.state.report) {
                 send(step)?;
             }
         }
-        for (kind, all) in [(ImportedMark::Star, self.pins), (ImportedMark::Saved, self.saved)] {
+        for (kind, all) in [(ImportedMark::Star, take(&mut self.pins)), (ImportedMark::Saved, take(&mut self.saved))] {
             for marks in all.chunks(IMPORT_ITEMS_MAX) {
                 send(Step::Marks(ImportMarks { channel: channel.clone(), kind, marks: marks.into() }))?;
             }
@@ -138,11 +151,12 @@ impl Reader<'_> {
 
     fn props(&mut self, post: &Post, place: &str) -> Map<String, Value> {
         let Some(props) = &post.props else { return Map::new() };
-        if tree_bytes(props.get()) > PROPS_TREE_BYTES_MAX || has_reserved_key(props.get()) {
+        let json = props.get();
+        if json.len() > PROPS_BYTES_MAX || tree_bytes(json) > PROPS_TREE_BYTES_MAX || has_reserved_key(json) {
             self.lose(CARDS_UNFIT, place);
             return Map::new();
         }
-        parse(props.get()).unwrap_or_default()
+        parse(json).unwrap_or_default()
     }
 
     /// The text and the extras, as a webhook would make them.
@@ -199,6 +213,7 @@ impl Reader<'_> {
 
         for file in post.attachments.iter().take(LISTED_FILES_MAX) {
             let title = file.path.rsplit(['/', '\\']).next().unwrap_or_default();
+            let title = title.char_indices().nth(TITLE_CHARS_MAX).map_or(title, |(end, _)| &title[..end]);
             let name = FileName::without_direction_marks(title);
             let found = locate(&self.export.files, &file.path);
             let reason = if found.is_some() { FILE_UNFIT } else { FILE_MISSING };

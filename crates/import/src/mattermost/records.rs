@@ -1,16 +1,24 @@
 //! The fields of an export that the import uses. Times are milliseconds, and 0 means never.
+//!
+//! A parsed list or text takes many times its bytes in the line. So each has a limit, which acts while it is read.
 
 use lockstep_chat::{DECIMAL_TIMESTAMP_MAX, Timestamp};
 use lockstep_parse::surrogates;
-use serde::de::DeserializeOwned;
+use serde::de::{DeserializeOwned, Error as _, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use serde_json::value::RawValue;
+use std::fmt;
 use std::ops::Range;
 
 /// The years 2001 to 2286 in seconds. As milliseconds, they all lie in 1970.
 const SECONDS: Range<u64> = 1_000_000_000..10_000_000_000;
 /// A float holds each whole number below this one.
 const EXACT_MAX: f64 = 9e15;
+/// A line of 32 MiB holds about as many of the shortest real replies.
+pub(super) const ITEMS_MAX: usize = 200_000;
+pub(super) const TOO_MANY: &str = "a list has more than 200,000 items";
+/// Far more than a message can have here. So the report tells of each text that is cut.
+const TEXT_BYTES_MAX: usize = 512 << 10;
 
 /// Scripts also write `"7"`, `7.0` and `7e0`. A fraction is dropped.
 pub(super) fn whole_number(json: &str) -> Result<u64, String> {
@@ -26,10 +34,45 @@ trait Field: Default + DeserializeOwned {
     }
 }
 
-impl Field for String {}
 impl Field for bool {}
 impl Field for Option<Box<RawValue>> {}
-impl<T: DeserializeOwned> Field for Vec<T> {}
+
+impl Field for String {
+    fn read<'de, D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        let text = Option::<Self>::deserialize(from)?.unwrap_or_default();
+        Ok(if text.len() > TEXT_BYTES_MAX { text[..text.floor_char_boundary(TEXT_BYTES_MAX)].to_owned() } else { text })
+    }
+}
+
+impl<T: DeserializeOwned> Field for Vec<T> {
+    fn read<'de, D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        from.deserialize_any(Items(Self::new()))
+    }
+}
+
+struct Items<T>(Vec<T>);
+
+impl<'de, T: Deserialize<'de>> Visitor<'de> for Items<T> {
+    type Value = Vec<T>;
+
+    fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("a list")
+    }
+
+    fn visit_unit<E>(self) -> Result<Vec<T>, E> {
+        Ok(self.0)
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(mut self, mut items: A) -> Result<Vec<T>, A::Error> {
+        while let Some(item) = items.next_element()? {
+            if self.0.len() == ITEMS_MAX {
+                return Err(A::Error::custom(TOO_MANY));
+            }
+            self.0.push(item);
+        }
+        Ok(self.0)
+    }
+}
 
 impl Field for Option<u64> {
     fn read<'de, D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
@@ -89,7 +132,8 @@ records! {
         roles: String,
         delete_at: u64,
         profile_image: String,
-        teams: Vec<InTeam>,
+        /// Each is an `InTeam`. They are parsed one by one, because their lists share one limit.
+        teams: Vec<Box<RawValue>>,
     }
     InTeam {
         name: String,
@@ -141,6 +185,23 @@ records! {
     Attachment {
         path: String,
     }
+}
+
+/// A line has its record under the name of its kind. Other keys take no memory.
+#[derive(Deserialize)]
+pub(super) struct Line<'a> {
+    #[serde(borrow, rename = "type")]
+    pub kind: Option<&'a RawValue>,
+    pub info: Option<&'a RawValue>,
+    pub version: Option<&'a RawValue>,
+    pub team: Option<&'a RawValue>,
+    pub channel: Option<&'a RawValue>,
+    pub user: Option<&'a RawValue>,
+    pub bot: Option<&'a RawValue>,
+    pub direct_channel: Option<&'a RawValue>,
+    pub post: Option<&'a RawValue>,
+    pub direct_post: Option<&'a RawValue>,
+    pub emoji: Option<&'a RawValue>,
 }
 
 pub(super) fn has_role(roles: &str, role: &str) -> bool {

@@ -9,6 +9,9 @@ use lockstep_chat::Label;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 const WAITING_BYTES_MAX: usize = 16 << 20;
+/// Mattermost allows 64 bytes, and 8 members. The id of a conversation repeats these names.
+const NAME_BYTES_MAX: usize = 255;
+const MEMBERS_MAX: usize = 1_000;
 
 /// A user name that occurs in the export.
 pub(super) struct Named {
@@ -71,7 +74,7 @@ pub(super) fn digest(name: &str) -> String {
 
 /// Mattermost ignores the case of names.
 pub(super) fn required(name: &str, field: &str) -> Result<String, String> {
-    if name.is_empty() || name.contains('/') || name.starts_with('@') {
+    if name.is_empty() || name.len() > NAME_BYTES_MAX || name.contains('/') || name.starts_with('@') {
         return Err(format!("`{field}` is missing, or no name"));
     }
     Ok(name.to_lowercase())
@@ -156,6 +159,10 @@ impl Survey {
     }
 
     pub fn among(&mut self, names: &[String]) -> Result<usize, String> {
+        if names.len() > MEMBERS_MAX {
+            return Err("a direct conversation lists more than 1,000 members".to_owned());
+        }
+
         let members = names.iter().map(|name| self.person(name, "username")).collect::<Result<_, _>>()?;
         Ok(self.conversation(Address::Direct(members)))
     }

@@ -9,7 +9,7 @@ use lockstep_chat::{
     Extras, FILES_MAX, FileName, ImportedDetail, ImportedMessage, LISTED_FILES_MAX, ListedFile, Text, Timestamp,
     UserName, slack,
 };
-use lockstep_parse::json_guard::has_reserved_key;
+use lockstep_parse::json_guard::{has_reserved_key, tree_bytes};
 use lockstep_parse::slack::blocks::has_known_type;
 use lockstep_parse::slack::content::Content;
 use lockstep_parse::slack::parameters::Parameters;
@@ -18,6 +18,9 @@ use serde_json::value::RawValue;
 use serde_json::{Map, Value, json};
 use std::collections::HashSet;
 
+/// The tree of a record can be a hundred times as large as its text.
+const TREE_BYTES_MAX: usize = 32 << 20;
+const TOO_MANY: &str = "record with too many values: more than about 40,000 objects, or 500,000 others";
 const FILE_HIDDEN: &str = "file that Slack hides, for example by the limit of a free plan: an imported copy stays";
 const FILE_LINKED: &str = "file that came as a link: its content is missing, or larger than files.max_file_bytes";
 const FILES_UNCLEAR: &str = "message with a deleted and a hidden file, which both lack a name: if an earlier import \
@@ -114,7 +117,13 @@ impl<'a> Reader<'a> {
         let content = self.walk.content(path);
         let mut messages = Vec::new();
         for (number, record) in (1..).zip(self.walk.records(path, &content)) {
-            messages.extend(self.message(&parse(record), &format!("{path}, record {number}")));
+            let place = format!("{path}, record {number}");
+            if tree_bytes(record.get()) > TREE_BYTES_MAX {
+                self.walk.state.report.read += 1;
+                self.walk.state.report.leave_out(TOO_MANY, &place);
+                continue;
+            }
+            messages.extend(self.message(&parse(record), &place));
         }
         messages.sort_by_key(|message| message.posted_at);
         let mut complete = Vec::with_capacity(messages.len());

@@ -42,6 +42,15 @@ fn an_odd_record_costs_itself_alone() {
 }
 
 #[test]
+fn a_record_with_too_many_values_is_left_out_with_its_cause() {
+    let huge = format!(r#"{{"ts":"T1","text":"a","user":"U1","reactions":[{}{{}}]}}"#, "{},".repeat(60_000));
+    let (messages, report) = read(&format!(r#"[{huge},{{"ts":"T2","text":"b","user":"U1"}}]"#));
+
+    assert_eq!((messages.len(), report.read, report.left_out), (1, 2, 1));
+    assert_eq!(losses(&report), [(TOO_MANY, 1)]);
+}
+
+#[test]
 fn a_thread_is_tied_by_its_instants_and_never_lost() {
     let broadcast = r#"[{"ts":"T1","text":"start","user":"U1","thread_ts":"T1"},{"ts":"T2","text":"r","user":"U2","thread_ts":"T1"},
         {"ts":"T3","text":"b","user":"U2","thread_ts":"T1","subtype":"thread_broadcast","root":{"text":"start"}}]"#;
