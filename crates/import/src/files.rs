@@ -157,6 +157,16 @@ impl Files {
         self.all.insert(path, vec![FileLocation::Path(file)]);
     }
 
+    /// Like `add`, for all files of a folder.
+    pub(crate) fn add_folder(&mut self, name: &str, folder: &Path) -> std::io::Result<()> {
+        let mut found = Vec::new();
+        list(folder, &format!("{name}/"), &mut found)?;
+
+        found.retain(|(path, _)| !is_of_system(path));
+        self.all.extend(found.into_iter().map(|(path, file)| (path, vec![file])));
+        Ok(())
+    }
+
     pub fn paths(&self) -> impl Iterator<Item = &str> {
         self.all.keys().map(String::as_str)
     }

@@ -17,6 +17,8 @@ pub(super) const LINE_BYTES_MAX: u64 = 32 << 20;
 const BUFFER_BYTES: usize = 64 << 10;
 const ZIP: &[u8] = b"PK";
 const GZIP: &[u8] = b"\x1f\x8b";
+/// The folders beside a bare file. Old releases put the emoji into one of their own.
+const FOLDERS: [&str; 2] = ["data", "exported_emoji"];
 
 /// Takes each line that is not blank, with its number.
 type Lines<'a> = &'a mut dyn FnMut(u64, &str, &mut Report) -> Result<(), Unreadable>;
@@ -38,17 +40,18 @@ pub(super) fn read(path: &Path, report: &mut Report, take: Lines<'_>) -> Result<
     Ok(files.below(main.trim_end_matches(|letter: char| letter != '/')))
 }
 
-/// The folder `data` may be missing, or belong to something else.
+/// Each folder may be missing, or belong to something else.
 fn files_beside(path: &Path, report: &mut Report) -> Files {
-    let data = path.with_file_name("data");
-    if !data.is_dir() {
-        return Files::default();
+    let mut files = Files::default();
+    for name in FOLDERS {
+        let folder = path.with_file_name(name);
+        if folder.is_dir()
+            && let Err(error) = files.add_folder(name, &folder)
+        {
+            report.notes.push(format!("{} {}", folder.display(), Unreadable::File(error)));
+        }
     }
-
-    Files::open(&data).unwrap_or_else(|error| {
-        report.notes.push(format!("{} {error}", data.display()));
-        Files::default()
-    })
+    files
 }
 
 fn depth(path: &str) -> usize {

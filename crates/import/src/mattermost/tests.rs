@@ -378,6 +378,22 @@ fn a_repacked_zip_brings_files_pictures_marks_and_cards() {
 }
 
 #[test]
+fn a_bare_file_brings_the_pictures_of_both_folders_beside_it() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let emoji = |name: &str, image: &str| line("emoji", json!({ "name": name, "image": image }));
+    let export = red(&[emoji("a", "exported_emoji/image"), emoji("b", "image"), emoji("c", "data/image")]);
+    std::fs::write(folder.path().join("export.json"), export).expect("written");
+    for (name, content) in [("exported_emoji", 1), ("data", 2)] {
+        std::fs::create_dir(folder.path().join(name)).expect("made");
+        std::fs::write(folder.path().join(name).join("image"), [content]).expect("written");
+    }
+
+    let run = Run::of(&folder.path().join("export.json"), None, &Run::default()).expect("an export");
+
+    assert_eq!(run.others, [":a: [1]", ":b: [2]", ":c: [2]"]);
+}
+
+#[test]
 fn a_script_may_change_numbers_line_ends_and_the_name() {
     let export = red(&[line("version", json!("1")), post("ada", 70, "hi", json!({}))]);
     let expected = read(export.as_bytes()).messages;

@@ -9,6 +9,8 @@ use std::ops::Range;
 
 /// Stands for a `<` during the conversion, so that the parser sees no HTML. Unicode reserves it for such uses.
 const ANGLE: char = '\u{fdd0}';
+/// Stands for the blank in `![a](address =300x200)`, so that the parser sees an image.
+const SIZE_MARK: char = '\u{fdd1}';
 const FENCE: &str = "```";
 
 /// The text in Slack's markup. Typed names stay as they are.
@@ -18,8 +20,32 @@ pub fn of_person(text: &str) -> String {
         return text.to_owned();
     }
 
-    let prepared = without_angles(&with_lone_fences(text));
-    converted(&prepared, Sender::Person).map_or_else(|| escaped(text), |ours| ours.replace(ANGLE, "&lt;"))
+    let prepared = with_marked_sizes(without_angles(&with_lone_fences(text)));
+    let restored = |ours: String| ours.replace(ANGLE, "&lt;").replace(SIZE_MARK, " ");
+    converted(&prepared, Sender::Person).map_or_else(|| escaped(text), restored)
+}
+
+/// Mattermost allows a width, a height or both behind the address of an image.
+fn with_marked_sizes(text: String) -> String {
+    if !text.contains("![") {
+        return text;
+    }
+
+    let mut all = String::with_capacity(text.len());
+    let mut pieces = text.split(" =");
+    let mut before = pieces.next().unwrap_or_default();
+    all.push_str(before);
+
+    for piece in pieces {
+        let behind = piece.trim_start_matches(|sign: char| sign.is_ascii_digit() || sign == 'x');
+        let is_size = behind.len() < piece.len() && behind.trim_start().starts_with([')', '"']);
+        let follows_address = before.rsplit(char::is_whitespace).next().is_some_and(|word| word.contains("]("));
+
+        all.extend([if is_size && follows_address { SIZE_MARK } else { ' ' }, '=']);
+        all.push_str(piece);
+        before = piece;
+    }
+    all
 }
 
 /// People put code on the line of a fence. Markdown would hide that code, or miss the end of the block.
@@ -78,6 +104,9 @@ impl Edits<'_> {
             Event::Start(Tag::Link { link_type, dest_url, .. } | Tag::Image { link_type, dest_url, .. }) => {
                 if matches!(link_type, LinkType::Reference | LinkType::Shortcut) {
                     *link_type = LinkType::Inline;
+                }
+                if let Some((address, _)) = dest_url.split_once(SIZE_MARK) {
+                    *dest_url = address.to_owned().into();
                 }
                 if dest_url.starts_with("www.") {
                     *dest_url = format!("https://{dest_url}").into();
@@ -185,6 +214,18 @@ mod tests {
             ("__init__.py __call__() 2*3*4", "__init__.py __call__() 2*3*4"),
         ] {
             assert_eq!(of_person(theirs), ours);
+        }
+    }
+
+    #[test]
+    fn an_image_with_a_size_becomes_a_link() {
+        for size in ["=300x200", "=300", "=x200", "=300x200 \"A title\""] {
+            let theirs = format!("![plot](https://x.example/p.png {size}) a =1");
+            assert_eq!(of_person(&theirs), "<https://x.example/p.png|plot> a =1");
+        }
+
+        for text in ["`![a](https://x.example =3x2)`", "```\n![a](https://x.example =3)\n```", "![a](a.png =3x2)"] {
+            assert_eq!(of_person(text), text);
         }
     }
 

@@ -100,7 +100,8 @@ async function post(place, { question, options: typed, multiple, anonymous, hour
 
 /** @param {{ place: Place, words: string, mayPost: MayPost, close: () => void, onPosted: () => void }} props */
 function NewPoll({ place, words, mayPost, close, onPosted }) {
-  const first = { ...readPoll(words), multiple: false, anonymous: false, hours: 24 };
+  const typed = readPoll(words);
+  const first = { ...typed, anonymous: typed.anonymous && isShared(), hours: 24 };
   const [kept, keep, forget] = useTyped(["poll", place.channel, place.thread, words].join(" "), JSON.stringify(first));
   /** @type {Draft} */
   const draft = JSON.parse(kept);

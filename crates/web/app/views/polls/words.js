@@ -6,13 +6,19 @@ export const OPTIONS_MAX = 10;
 export const OPTION_CHARS_MAX = 80;
 
 const QUOTED = /["“„«「]([^"“”»」]*)["“”»」]/g;
+/** A setting of Mattermost's Matterpoll. Phones turn two hyphens into a dash. */
+const FLAG = /^(?:--|[–—])[a-z]/;
 
 /** The parts stand in quotes, or on lines of their own. The first is the question. @param {string} words */
 export function readPoll(words) {
-  const isQuoted = !words.replace(QUOTED, "").trim();
+  const unquoted = words.replace(QUOTED, " ").split(/[\s,;，、]+/).filter(Boolean);
+  const isQuoted = unquoted.every((word) => FLAG.test(word));
   const parts = isQuoted ? [...words.matchAll(QUOTED)].map(([, part]) => part) : words.split("\n");
   const [question = "", ...options] = tidied(parts);
-  return { question, options };
+
+  const flags = isQuoted ? unquoted.map((flag) => flag.replace(/^[-–—]+/, "")) : [];
+  const multiple = flags.some((flag) => /^votes=\d+$/.test(flag) && flag !== "votes=1");
+  return { question, options, multiple, anonymous: flags.includes("anonymous") };
 }
 
 /** A pasted cell of a table brings a tab, which the server refuses. @param {string[]} texts */
