@@ -52,8 +52,9 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     let TokenKind::Webhook { channel: own } = &token.kind else { return Err(SlackError::new("invalid_auth")) };
     caller::admit(api, request, Some(ClientKey::Webhook(hash)))?;
 
-    let body = body::read_plain(api, request, payload).await?;
-    let check_signature = || signatures::check(api, (token.id, hash), request.headers(), &body);
+    let raw = body::read_plain(api, request, payload).await?;
+    let body = code_hosts::unpacked(request.headers(), &raw);
+    let check_signature = || signatures::check(api, (token.id, hash), request.headers(), &raw);
     let proof = if signatures::is_check_due(request.headers()) { check_signature().await? } else { Proof::Token(hash) };
     // A signature does not cover the query.
     let query = if matches!(proof, Proof::Signed(_)) { "" } else { request.query_string() };

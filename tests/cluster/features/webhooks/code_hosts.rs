@@ -54,7 +54,7 @@ fn a_signed_pull_request_is_one_card_through_races_and_redeliveries() {
         }
     });
     for (action, second) in [("closed", 3), ("edited", 2), ("labeled", 4)] {
-        assert_eq!(send(1, action, &json_event(action, second)), 200);
+        assert_eq!(send(1, "a replay with another id", &json_event(action, second)), 200);
     }
 
     let messages = || get("/v1/channels/code/messages")["messages"].as_array().expect("messages").clone();

@@ -14,6 +14,7 @@ mod tests;
 use crate::methods::refused::SlackError;
 use crate::methods::request::write;
 use actix_web::http::header::HeaderMap;
+use bytes::Bytes;
 use event::Event;
 use lockstep_chat::{
     ChannelName, Code, HostCard, HostDelivery, Post, PostFromHost, PostPart, Proof, RichPost, Timestamp, Token,
@@ -22,6 +23,7 @@ use lockstep_gateway::state::ClientApi;
 use lockstep_parse::slack::content::Content;
 use lockstep_parse::slack::parameters::Parameters;
 use serde_json::{Map, Value};
+use url::form_urlencoded;
 
 /// A message for Slack or Discord has one of these. The hosts send such messages with their own headers, too.
 const MESSAGE_FIELDS: [&str; 6] = ["text", "markdown_text", "blocks", "attachments", "content", "embeds"];
@@ -32,6 +34,18 @@ fn header<'h>(headers: &'h HeaderMap, name: &str) -> Option<&'h str> {
 
 fn short_hash(bytes: &[u8]) -> u64 {
     blake3::hash(bytes).as_bytes().first_chunk().copied().map_or(0, u64::from_be_bytes)
+}
+
+/// The JSON of an event that has come as a form. Any other body stays as it is.
+pub(super) fn unpacked(headers: &HeaderMap, body: &Bytes) -> Bytes {
+    if Host::named_in(headers).is_some()
+        && body.starts_with(b"payload=")
+        && let Some((_, json)) = form_urlencoded::parse(body).next()
+        && json.starts_with('{')
+    {
+        return json.into_owned().into();
+    }
+    body.clone()
 }
 
 /// The sender, with the kind of event that its header names.
@@ -73,12 +87,12 @@ impl<'h> Host<'h> {
         Ok(event)
     }
 
-    /// Equal in a redelivery. Gitea gives a redelivery a new id, and old releases of GitLab send none.
+    /// Equal in a redelivery, and in a replay. Only GitLab's signature covers an id, and its old releases send none.
+    /// Its bodies alone are not enough: a branch that is created twice gives two equal ones.
     pub(super) fn digest(self, headers: &HeaderMap, body: &[u8]) -> u64 {
         let id = match self {
-            Self::GitHub(_) => header(headers, "x-github-delivery"),
             Self::GitLab(_) => header(headers, "webhook-id").or(header(headers, "idempotency-key")),
-            Self::Gitea(_) => None,
+            Self::GitHub(_) | Self::Gitea(_) => None,
         };
         short_hash(id.map_or(body, str::as_bytes))
     }

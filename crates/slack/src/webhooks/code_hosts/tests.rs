@@ -176,7 +176,7 @@ fn a_host_is_known_by_header_and_body_and_a_redelivery_in_its_own_way() {
     }
 
     for (host, name, keeps_id) in [
-        (Host::GitHub("push"), "x-github-delivery", true),
+        (Host::GitHub("push"), "x-github-delivery", false),
         (Host::GitLab("Push Hook"), "idempotency-key", true),
         (Host::GitLab("Push Hook"), "x-gitlab-event-uuid", false),
         (Host::Gitea("push"), "x-github-delivery", false),
