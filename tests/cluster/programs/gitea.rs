@@ -1,4 +1,4 @@
-//! A real Gitea posts to two webhooks: in its own format with a signature, and in Slack's.
+//! A real Gitea posts to two webhooks: in its own format as a signed form, and in Slack's.
 
 use super::nginx::NOBODY;
 use crate::support::accounts::operator;
@@ -115,6 +115,7 @@ fn gitea_posts_in_its_own_format_and_in_slacks() {
         let url = format!("http://{}{path}", cluster.client(0).address());
         let mut config = json!({ "url": url, "content_type": "json", "channel": "#slack" });
         if kind == "gitea" {
+            config["content_type"] = json!("form");
             config["secret"] =
                 operator(&cluster, &["webhook", "secret", hook["id"].as_str().expect("an id")])["secret"].take();
         }

@@ -54,7 +54,7 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
 
     let raw = body::read_plain(api, request, payload).await?;
     let body = code_hosts::unpacked(request.headers(), &raw);
-    let check_signature = || signatures::check(api, (token.id, hash), request.headers(), &raw);
+    let check_signature = || signatures::check(api, (token.id, hash), request.headers(), [&raw, &body]);
     let proof = if signatures::is_check_due(request.headers()) { check_signature().await? } else { Proof::Token(hash) };
     // A signature does not cover the query.
     let query = if matches!(proof, Proof::Signed(_)) { "" } else { request.query_string() };

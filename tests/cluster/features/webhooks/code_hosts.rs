@@ -1,8 +1,8 @@
-//! A pull request of GitHub, signed, through two gateways at once.
+//! Signed events of code hosts, as JSON and as forms.
 
 use crate::support::accounts::{Person, closed, operator};
 use crate::support::gate::eventually;
-use crate::support::harness::TWO_GATEWAYS;
+use crate::support::harness::{SMALL, TWO_GATEWAYS};
 use crate::support::http::{Client, Request};
 use crate::support::slack::webhook;
 use data_encoding::HEXLOWER;
@@ -87,4 +87,29 @@ fn a_signed_pull_request_is_one_card_through_races_and_redeliveries() {
     assert_eq!(ping(), 200);
     operator(&cluster, &["token", "revoke", "webhook", &id]);
     assert_eq!(ping(), 404);
+}
+
+#[test]
+fn a_form_of_gitea_counts_only_with_the_json_that_is_signed() {
+    let (cluster, tokens) = closed(SMALL);
+    let get = |path: &str| Person(&cluster, &tokens["admin"]).does("GET", path, &Value::Null);
+    let path = webhook(&cluster, &["code"]);
+    let id = get("/v1/webhooks")["webhooks"][0]["id"].as_str().expect("an id").to_owned();
+    let printed = operator(&cluster, &["webhook", "secret", &id]);
+    let key = hmac::Key::new(hmac::HMAC_SHA256, printed["secret"].as_str().expect("a secret").as_bytes());
+    let signature = HEXLOWER.encode(hmac::sign(&key, json_event("closed", 1).as_bytes()).as_ref());
+    let send = |body: &str| {
+        let request = Request::text(&path, body).with("X-Gitea-Event", "pull_request");
+        cluster.insist(&request.with("X-Gitea-Signature", &signature)).status
+    };
+
+    let form = event("closed", 1);
+    assert_eq!(send(&event("reopened", 2)), 403);
+    for body in [form.clone(), form.replace("eve", "%65ve"), format!("{form}&{}", event("reopened", 2))] {
+        assert_eq!(send(&body), 200);
+    }
+
+    let messages = get("/v1/channels/code/messages")["messages"].to_string();
+    assert_eq!(messages.matches("eve merged this").count(), 1, "{messages}");
+    assert!(!messages.contains("reopened"), "{messages}");
 }

@@ -21,15 +21,17 @@ pub fn is_check_due(headers: &HeaderMap) -> bool {
 }
 
 /// Returns the proof for the request's posts. The secret is not cached, so that a change holds at once.
+///
+/// GitHub signs a whole form, and Gitea only its JSON. `bodies` has both, and the caller must read only the second.
 pub async fn check(
     api: &ClientApi,
     (webhook, hash): (TokenId, TokenHash),
     headers: &HeaderMap,
-    body: &[u8],
+    bodies: [&[u8]; 2],
 ) -> Result<Proof, SlackError> {
     let secrets = api.service.read_as_operator_or_empty(ReadWebhookSecrets { ids: vec![webhook] }).await?;
     let Some(Some(secret)) = secrets.first() else { return Ok(Proof::Token(hash)) };
-    if !is_proven(secret.0.as_str(), headers, body) {
+    if !bodies.iter().any(|body| is_proven(secret.0.as_str(), headers, body)) {
         return Err(SlackError::because("invalid_signature", REFUSED));
     }
     Ok(Proof::Signed(hash))
