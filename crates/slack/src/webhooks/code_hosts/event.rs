@@ -35,7 +35,7 @@ pub struct Push {
     pub compare_url: String,
     /// Hosts list only some of the commits.
     pub count: usize,
-    /// Each with its hash as the label, and its message.
+    /// The newest ones, oldest first. Each has its hash as the label, and its message.
     pub commits: Vec<(Link, String)>,
 }
 
@@ -111,6 +111,13 @@ impl Push {
         let total = first_text(&[&body["total_commits"], &body["total_commits_count"]]);
         let commit = |one: &Value| (Link::of(&one["id"], &one["url"]), text(&one["message"]));
 
+        // Gitea lists the newest commit first, and the others list it last.
+        let mut ordered = Vec::from_iter(listed);
+        if listed.first().is_some_and(|first| first["id"] == body["after"]) {
+            ordered.reverse();
+        }
+        let newest = ordered.split_off(listed.len().saturating_sub(COMMITS_SHOWN_MAX));
+
         Self {
             reference: text(&body["ref"]),
             is_new: is_zero("before"),
@@ -119,7 +126,7 @@ impl Push {
             is_forced: body["forced"] == "true",
             compare_url,
             count: listed.len().max(total.parse().unwrap_or(0)),
-            commits: listed.iter().take(COMMITS_SHOWN_MAX).map(commit).collect(),
+            commits: newest.into_iter().map(commit).collect(),
         }
     }
 }

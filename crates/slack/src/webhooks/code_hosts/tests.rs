@@ -114,6 +114,15 @@ fn pushes_releases_and_failed_runs_are_shown_and_other_events_are_not() {
 }
 
 #[test]
+fn a_push_shows_its_newest_commits_in_one_order() {
+    for (host, order) in [(Host::GitHub("push"), "12345678"), (Host::Gitea("push"), "87654321")] {
+        let commits = Vec::from_iter(order.chars().map(|id| json!({ "id": id, "message": "a" })));
+        let text = shown(host, json!({ "ref": "refs/heads/main", "after": "8", "commits": commits }));
+        assert!(text.contains("main*\n4 a\n5 a\n6 a\n7 a\n8 a\nand 3 more"), "{text}");
+    }
+}
+
+#[test]
 fn gitlab_has_its_own_numbers_and_times_and_keeps_its_confidences() {
     let item = json!({ "id": 99, "iid": 7, "title": "Fix", "state": "merged", "action": "merge" });
     let merge = json!({ "object_kind": "merge_request", "object_attributes": item });
