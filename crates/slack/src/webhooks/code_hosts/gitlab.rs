@@ -19,7 +19,9 @@ pub fn read(kind: &str, body: &Value) -> Option<Event> {
     let news = match body["object_kind"].as_str()? {
         "push" | "tag_push" => push(body, &repository.url),
         "merge_request" => News::Subject(subject(MERGE_REQUEST, item, &item["url"]), change(item, &body["changes"])?),
-        "issue" => News::Subject(subject(ISSUE, item, &item["url"]), change(item, &body["changes"])?),
+        // An epic belongs to a group. A refusal would count towards switching the webhook off.
+        "work_item" | "note" if !body["project"].is_object() => return None,
+        "issue" | "work_item" => News::Subject(subject(ISSUE, item, &item["url"]), change(item, &body["changes"])?),
         "note" => note(body, item)?,
         "release" if body["action"] == "create" => News::Release {
             name: Link { label: first_text(&[&body["name"], &body["tag"]]), url: text(&body["url"]) },

@@ -145,6 +145,22 @@ fn gitlab_has_its_own_numbers_and_times_and_keeps_its_confidences() {
 }
 
 #[test]
+fn an_incident_of_gitlab_shares_its_card_with_its_comments() {
+    let item = json!({ "id": 99, "iid": 7, "title": "Down", "state": "closed", "action": "close" });
+    let mut closing = json!({ "object_kind": "work_item", "object_attributes": item });
+    let note = json!({ "object_kind": "note", "object_attributes": { "noteable_type": "Issue" }, "issue": item });
+    let host = Host::GitLab("Issue Hook");
+    let subject = |body: &Value| read(host, body.clone()).and_then(|event| event.card()).expect("a card").subject;
+
+    assert_eq!(subject(&closing), subject(&note));
+    assert_eq!(shown(host, closing.clone()), "*#7 Down*\n*Closed* issue\nacme/shop\nbob closed this issue");
+    assert!(host.read(parameters(&closing)).is_ok_and(|event| event.is_none()), "it has no project");
+
+    closing["object_attributes"]["confidential"] = json!(true);
+    assert_eq!(shown(host, closing), "");
+}
+
+#[test]
 fn the_texts_of_strangers_are_short_and_mention_nobody() {
     let odd = "a> <!channel> @ada *b* | c";
     for url in ["javascript:alert(1)", "https://git.example/|> <!channel>"] {
