@@ -120,7 +120,7 @@ fn gitea_posts_in_its_own_format_and_in_slacks() {
                 operator(&cluster, &["webhook", "secret", hook["id"].as_str().expect("an id")])["secret"].take();
         }
 
-        let events = ["push", "pull_request", "issues", "release"];
+        let events = ["push", "delete", "pull_request", "issues", "release"];
         gitea.post(
             "ada",
             "repos/ada/shop/hooks",
@@ -133,7 +133,7 @@ fn gitea_posts_in_its_own_format_and_in_slacks() {
         ("ada", "pulls", json!({ "head": "fix", "base": "main", "title": "Fix" })),
         ("bob", "issues/1/comments", json!({ "body": "Why?" })),
         ("bob", "pulls/1/reviews", json!({ "event": "APPROVED", "body": "Fine" })),
-        ("ada", "pulls/1/merge", json!({ "Do": "merge" })),
+        ("ada", "pulls/1/merge", json!({ "Do": "merge", "delete_branch_after_merge": true })),
         ("ada", "issues", json!({ "title": "Bug" })),
         ("ada", "releases", json!({ "tag_name": "v1", "name": "One" })),
     ] {
@@ -141,7 +141,7 @@ fn gitea_posts_in_its_own_format_and_in_slacks() {
     }
 
     let shown = |words: &str| wait_for(&cluster, "/v1/channels/gitea/messages", words);
-    for words in ["Add a cart", "Open issue by ada", "Released"] {
+    for words in ["Add a cart", "ada deleted the branch fix", "Open issue by ada", "Released"] {
         shown(words);
     }
     let card = shown("Merged pull request by ada from fix into main").remove(0);
@@ -149,5 +149,6 @@ fn gitea_posts_in_its_own_format_and_in_slacks() {
         wait_for(&cluster, &format!("/v1/messages/{}/replies", card["id"].as_str().expect("an id")), words);
     }
     assert_eq!(shown("pull request by ada").len(), 1);
+    assert_eq!(shown("deleted the branch").len(), 1);
     wait_for(&cluster, "/v1/channels/slack/messages", "pushed by ada");
 }

@@ -1,13 +1,19 @@
 //! Reads the events of GitHub, and those of Gitea and Forgejo, which differ mainly in their reviews.
 //!
-//! Source: GitHub's example payloads, and the requests of Gitea 1.25.
+//! Source: GitHub's example payloads, the requests of Gitea 1.25, and Forgejo's type `ActionRun`.
 
+use super::Host;
 use super::event::{Act, Event, Link, News, Push, State, Subject, first_text, text, time};
 use serde_json::Value;
 
-pub fn read(kind: &str, body: &Value) -> Option<Event> {
+pub fn read(host: Host<'_>, kind: &str, body: &Value) -> Option<Event> {
     let news = match (kind, body["action"].as_str().unwrap_or_default()) {
         ("push", _) => News::Push(Push::of(body, first_text(&[&body["compare"], &body["compare_url"]]))),
+        // GitHub also sends a push for a deleted branch, and all hosts do so for a tag.
+        ("delete", _) if matches!(host, Host::Gitea(_)) && body["ref_type"] == "branch" => {
+            News::Push(Push { is_deleted: true, ..Push::of(body, String::new()) })
+        }
+        ("action_run_failure", _) => return Some(failed_run_of_forgejo(&body["run"])),
         ("release", "published") => release(&body["release"])?,
         ("workflow_run", "completed") => failed_run(&body["workflow_run"])?,
         ("pull_request" | "issues", action) => about(body, change(action)?),
@@ -21,8 +27,12 @@ pub fn read(kind: &str, body: &Value) -> Option<Event> {
         _ => return None,
     };
 
-    let repository = Link::of(&body["repository"]["full_name"], &body["repository"]["html_url"]);
-    Some(Event { repository, actor: first_text(&[&body["sender"]["login"], &body["pusher"]["name"]]), news })
+    let actor = first_text(&[&body["sender"]["login"], &body["pusher"]["name"]]);
+    Some(Event { repository: repository(body), actor, news })
+}
+
+fn repository(holder: &Value) -> Link {
+    Link::of(&holder["repository"]["full_name"], &holder["repository"]["html_url"])
 }
 
 fn change(action: &str) -> Option<Act> {
@@ -102,4 +112,10 @@ fn failed_run(run: &Value) -> Option<News> {
         branch: text(&run["head_branch"]),
         commit: first_text(&[&run["display_title"], &run["head_commit"]["message"]]),
     })
+}
+
+fn failed_run_of_forgejo(run: &Value) -> Event {
+    let name = Link { label: first_text(&[&run["workflow_id"], &run["id"]]), url: text(&run["html_url"]) };
+    let news = News::FailedRun { name, branch: text(&run["prettyref"]), commit: text(&run["title"]) };
+    Event { repository: repository(run), actor: text(&run["trigger_user"]["login"]), news }
 }

@@ -76,7 +76,7 @@ impl<'h> Host<'h> {
     pub(super) fn read(self, sent: Parameters) -> Result<Option<Event>, SlackError> {
         let body = Value::Object(sent.0);
         let event = match self {
-            Self::GitHub(kind) | Self::Gitea(kind) => github::read(kind, &body),
+            Self::GitHub(kind) | Self::Gitea(kind) => github::read(self, kind, &body),
             Self::GitLab(kind) => gitlab::read(kind, &body),
         };
 

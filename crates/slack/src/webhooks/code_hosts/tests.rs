@@ -114,6 +114,18 @@ fn pushes_releases_and_failed_runs_are_shown_and_other_events_are_not() {
 }
 
 #[test]
+fn a_deletion_is_shown_once_and_forgejo_has_its_own_failed_runs() {
+    let deleted = |host, kind: &str| shown(host, json!({ "ref": "fix", "ref_type": kind }));
+    assert_eq!(deleted(Host::Gitea("delete"), "branch"), "*bob deleted the branch fix*\nacme/shop");
+    assert_eq!([deleted(Host::Gitea("delete"), "tag"), deleted(Host::GitHub("delete"), "branch")], ["", ""]);
+
+    let repository = json!({ "full_name": "acme/site" });
+    let run = json!({ "workflow_id": "ci.yml", "prettyref": "main", "title": "Fix", "repository": repository });
+    let text = shown(Host::Gitea("action_run_failure"), json!({ "action": "failure", "run": run }));
+    assert_eq!(text, "*Run ci.yml failed on main*\nFix\nacme/site");
+}
+
+#[test]
 fn a_push_shows_its_newest_commits_in_one_order() {
     for (host, order) in [(Host::GitHub("push"), "12345678"), (Host::Gitea("push"), "87654321")] {
         let commits = Vec::from_iter(order.chars().map(|id| json!({ "id": id, "message": "a" })));
