@@ -14,27 +14,45 @@ pub trait Sealed: Serialize + DeserializeOwned {
     const PURPOSE: &'static str;
 }
 
-pub struct Seals(LessSafeKey);
+pub struct Seals {
+    key: LessSafeKey,
+    nonce_key: [u8; 32],
+}
+
+const FAILED: ApiError = ApiError::Internal("cannot seal a value");
 
 impl Seals {
     pub fn new(secret: &str) -> Self {
         let key = blake3::derive_key("lockstep 2026-12 seals", secret.as_bytes());
-        Self(LessSafeKey::new(UnboundKey::new(&CHACHA20_POLY1305, &key).expect("the key has 32 bytes")))
+        Self {
+            key: LessSafeKey::new(UnboundKey::new(&CHACHA20_POLY1305, &key).expect("the key has 32 bytes")),
+            nonce_key: blake3::derive_key("lockstep 2027-01 nonces of stable seals", secret.as_bytes()),
+        }
     }
 
     pub fn seal<T: Sealed>(&self, value: &T) -> Result<String, ApiError> {
-        const FAILED: ApiError = ApiError::Internal("cannot seal a value");
-        let nonce = random()?;
+        self.seal_with(random()?, value)
+    }
+
+    /// Equal values get equal seals. The nonce is a keyed hash of the value, so different values share none.
+    pub fn seal_stable<T: Sealed>(&self, value: &T) -> Result<String, ApiError> {
+        let bytes = postcard::to_stdvec(&(T::PURPOSE, value)).or(Err(FAILED))?;
+        let mut nonce = [0; NONCE_LEN];
+        blake3::Hasher::new_keyed(&self.nonce_key).update(&bytes).finalize_xof().fill(&mut nonce);
+        self.seal_with(nonce, value)
+    }
+
+    fn seal_with<T: Sealed>(&self, nonce: [u8; NONCE_LEN], value: &T) -> Result<String, ApiError> {
         let mut bytes = postcard::to_stdvec(value).or(Err(FAILED))?;
         let sealed =
-            self.0.seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(T::PURPOSE), &mut bytes);
+            self.key.seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(T::PURPOSE), &mut bytes);
         sealed.map(|()| BASE64.encode(&[&nonce[..], &bytes].concat())).or(Err(FAILED))
     }
 
     pub fn open<T: Sealed>(&self, seal: &str) -> Option<T> {
         let mut bytes = BASE64.decode(seal.as_bytes()).ok()?;
         let (nonce, rest) = bytes.split_first_chunk_mut::<NONCE_LEN>()?;
-        let plain = self.0.open_in_place(Nonce::assume_unique_for_key(*nonce), Aad::from(T::PURPOSE), rest).ok()?;
+        let plain = self.key.open_in_place(Nonce::assume_unique_for_key(*nonce), Aad::from(T::PURPOSE), rest).ok()?;
         postcard::from_bytes(plain).ok()
     }
 }

@@ -21,6 +21,11 @@ impl ClientApi {
         lasting.as_ref().unwrap_or(&self.seals).seal(value)
     }
 
+    /// Makes a seal that outlasts a restore, and is equal for equal values. `None` in version 12.
+    pub async fn seal_stable<T: Sealed>(&self, value: &T) -> Result<Option<String>, ApiError> {
+        if_supported(self.service.lasting_seals().await)?.map(|lasting| lasting.seal_stable(value)).transpose()
+    }
+
     /// Also opens the seals that version 12 has made.
     pub async fn open_lasting<T: Sealed>(&self, seal: &str) -> Result<Option<T>, ApiError> {
         if let Some(value) = self.seals.open(seal) {

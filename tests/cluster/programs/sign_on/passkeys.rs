@@ -8,6 +8,8 @@ use crate::support::accounts::operate;
 use crate::support::gate::eventually;
 use crate::support::harness::Cluster;
 use crate::support::http::{Reply, Request};
+use data_encoding::BASE64URL_NOPAD;
+use lockstep_chat::{PasskeyOwner, UserName};
 use ring::hmac;
 use serde_json::{Value, json};
 
@@ -102,6 +104,35 @@ fn a_passkey_needs_both_factors_and_replaces_them_until_it_is_removed() {
     is_refused(&sign_in(cluster, &lost, 1, TEAM), "wrong_passkey", "removed");
     let kinds = ["passkey_added", "passkey_used", "passkey_removed", "passkeys_reset"];
     assert_eq!(kinds.map(|kind| audited(cluster, kind)), [2, 1, 1, 1]);
+}
+
+#[test]
+fn a_user_handle_belongs_to_its_team_and_the_handles_of_old_passkeys_still_work() {
+    let begin_twice = |cluster: &Cluster| {
+        let set = json!({ "secret": link_secret(cluster, "bob"), "password": PASSWORD });
+        let bob = cookie(&post(cluster, (0, ""), "/v1/password", &set));
+        let begin = |gateway| post(cluster, (gateway, &bob), BEGIN_TO_ADD, &json!({ "password": PASSWORD })).json;
+        ([begin(0), begin(1)], bob)
+    };
+    let handle = |begun: &Value| begun["options"]["user"]["id"].as_str().expect("a handle").to_owned();
+    let of_other_team = handle(&begin_twice(&named_team()).0[0]);
+
+    let cluster = &named_team();
+    let ([new, mut old], bob) = begin_twice(cluster);
+    assert_eq!(handle(&new), handle(&old));
+    assert_ne!(handle(&new), of_other_team);
+
+    let bare = PasskeyOwner::of(&UserName::new("bob").expect("a name"));
+    old["options"]["user"]["id"] = json!(BASE64URL_NOPAD.encode(&bare.0));
+    for begun in [new, old] {
+        let (passkey, body) = Authenticator::create(&begun, TEAM);
+        assert_eq!(post(cluster, (0, &bob), "/v1/me/passkeys", &body).status, 200);
+        assert_eq!(user_of(cluster, &cookie(&sign_in(cluster, &passkey, 1, TEAM))), "bob");
+
+        let mut foreign = proof(cluster, &passkey, TEAM);
+        foreign["user_handle"] = json!(of_other_team);
+        is_refused(&post(cluster, (0, ""), SIGN_IN, &foreign), "wrong_passkey", "no account here");
+    }
 }
 
 #[test]

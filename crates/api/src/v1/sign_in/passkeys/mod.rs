@@ -7,6 +7,7 @@
 pub(super) mod new_passkey;
 pub mod own_passkeys;
 pub(super) mod passkey_sign_in;
+mod user_handle;
 mod webauthn;
 
 use data_encoding::BASE64URL_NOPAD as BASE64;

@@ -2,14 +2,12 @@
 
 use super::own_passkeys::{self, PasskeyList};
 use super::webauthn::ALGORITHMS;
-use super::{PasskeyChallenge, begin, decode, host, resume};
+use super::{PasskeyChallenge, begin, decode, host, resume, user_handle};
 use crate::v1::sign_in::second_factor::BothFactors;
 use crate::v1::sign_in::{gate, own_state};
 use actix_web::http::Method;
 use data_encoding::BASE64URL_NOPAD as BASE64;
-use lockstep_chat::{
-    Label, Passkey, PasskeyChange, PasskeyOwner, PasskeyRefusal, PasskeyUse, Proof, TokenId, TokenKind, UserName,
-};
+use lockstep_chat::{Label, Passkey, PasskeyChange, PasskeyRefusal, PasskeyUse, Proof, TokenId, TokenKind, UserName};
 use lockstep_gateway::actions::passwords::confirm;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
@@ -32,12 +30,12 @@ async fn session(context: &Context<'_>) -> Result<TokenId, ApiError> {
     if token.kind == TokenKind::Browser { Ok(token.id) } else { Err(PasskeyRefusal::NoSession.into()) }
 }
 
-fn options(host: &str, user: &UserName, known: &[Passkey]) -> Value {
+fn options(host: &str, (user, handle): (&UserName, &str), known: &[Passkey]) -> Value {
     let algorithms = ALGORITHMS.map(|number| json!({ "type": "public-key", "alg": number }));
     let excluded = known.iter().map(|one| json!({ "type": "public-key", "id": BASE64.encode(&one.credential.id.0) }));
     json!({
         "rp": { "id": host, "name": host },
-        "user": { "id": BASE64.encode(&PasskeyOwner::of(user).0), "name": user, "displayName": user },
+        "user": { "id": handle, "name": user, "displayName": user },
         "pubKeyCredParams": algorithms,
         "excludeCredentials": Vec::from_iter(excluded),
         "authenticatorSelection": { "residentKey": "required", "requireResidentKey": true, "userVerification": "required" },
@@ -57,13 +55,15 @@ impl Endpoint for Begin {
         let session = session(context).await?;
         let host = host(&context.api.url).ok_or(PasskeyRefusal::NoHost)?;
         own.works.admit(own.passkeys.len())?;
+        let me = context.me()?;
+        let handle = user_handle::of(context.api, &me).await?;
 
         confirm(context, both.password).await?;
         if own.works == PasskeyUse::Always {
             gate::use_code(context, &own_state(context).await?, both.one_time_code.as_deref()).await?;
         }
 
-        Reply::of(&begin(context.api, Some(session), options(&host, &context.me()?, &own.passkeys))?)
+        Reply::of(&begin(context.api, Some(session), options(&host, (&me, &handle), &own.passkeys))?)
     }
 }
 

@@ -1,12 +1,10 @@
 //! The two steps of a sign-in with a passkey. The authenticator names the account, so nobody types a handle.
 
-use super::{PasskeyChallenge, begin, decode, host, resume};
+use super::{PasskeyChallenge, begin, decode, host, resume, user_handle};
 use crate::v1::session::{self, SignedIn};
 use crate::v1::sign_in::single_sign_on::is_provider_down;
 use actix_web::http::Method;
-use lockstep_chat::{
-    PasskeyAssertion, PasskeyOwner, PasskeyRefusal, Proof, ReadPasskeys, TokenHash, TokenId, UsePasskey, UserName,
-};
+use lockstep_chat::{PasskeyAssertion, PasskeyRefusal, Proof, ReadPasskeys, TokenHash, TokenId, UsePasskey, UserName};
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Http, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
@@ -62,11 +60,10 @@ impl PasskeyProof {
         let client_data = decode("client_data", &self.client_data)?;
         let data = decode("authenticator_data", &self.authenticator_data)?;
         let signature = decode("signature", &self.signature)?;
-        let owner =
-            <[u8; 32]>::try_from(decode("user_handle", &self.user_handle)?).map_err(|_| PasskeyRefusal::Unknown)?;
 
         context.api.sign_on_quotas.admit(context.address.map(subscriber))?;
-        let state = *context.api.service.read_as_operator(ReadPasskeys::Owner(PasskeyOwner(owner))).await?;
+        let owner = user_handle::owner(context.api, &self.user_handle).await?;
+        let state = *context.api.service.read_as_operator(ReadPasskeys::Owner(owner)).await?;
         let passkey = state.passkeys.into_iter().find(|passkey| passkey.credential.id.0 == id);
         let (user, passkey) = state.user.zip(passkey).ok_or(PasskeyRefusal::Unknown)?;
 
