@@ -11,7 +11,7 @@ pub use crate::alerts::records::*;
 pub use crate::apps::late::{LateChanges, LateEvent};
 pub use crate::apps::{AppProgress, AppRecord, AppSettings, StoredApp};
 pub use crate::assistants::{Activity, keep_newest_activity};
-pub use crate::bookmarks::Bookmark;
+pub use crate::bookmarks::{BOOKMARKS_MAX, Bookmark};
 pub use crate::calls::RunningCall;
 pub use crate::channels::attributes::*;
 pub use crate::channels::conversations::{ChannelChange, Conversation, DIRECT_MEMBERS_MAX, Details};

@@ -4,7 +4,10 @@ use crate::report::Report;
 use crate::state::State;
 use crate::state::people::Person;
 use crate::steps::Steps;
-use lockstep_chat::{ChannelName, DIRECT_MEMBERS_MAX, ImportLink, ImportedPerson, Label, Origin, Timestamp, UserName};
+use lockstep_chat::{
+    ChannelName, DIRECT_MEMBERS_MAX, ImportLink, ImportedDescription, ImportedPerson, Label, Origin, Timestamp,
+    UserName,
+};
 use std::collections::BTreeMap;
 
 /// The sorted `posted_at` of all imported messages, by the source of their conversation.
@@ -68,6 +71,7 @@ pub struct Source {
     pub title: String,
     /// A key that identifies the conversation across imports, its creator, its details and its sorted members.
     pub origin: Origin,
+    pub description: ImportedDescription,
     /// False if the record lacks its list of members. That is not the same as an empty list.
     pub lists_members: bool,
     /// Whether the operator wants it public, even if an earlier import has made it private.

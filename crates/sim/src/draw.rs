@@ -164,6 +164,7 @@ draws! { d;
         kind: d.pick(&[chat::ImportedMark::Star, chat::ImportedMark::Saved]),
         marks: (0..4).map(|_| (d.old_time(), d.user())).collect(),
     },
+    ImportDescription { channel: d.imported_channel()?, description: d.imported_description().into() },
     MarkImportRead {
         channel: d.imported_channel()?,
         reading: chat::ImportReading { members: d.users(), stretches: vec![(Timestamp(0), d.time())] }.into(),

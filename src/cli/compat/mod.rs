@@ -2,6 +2,7 @@
 
 pub mod v10;
 pub mod v11;
+pub mod v12;
 pub mod v9;
 
 use super::common::CommandError;

@@ -4,12 +4,13 @@
 //! after a crash, or with another archive, and writes only the differences.
 //!
 //! Reading order: `sources`, `cluster` (the requests), `prepare`, `reassign` and `plan` (all decisions, before the
-//! first write), `fetch`, `writer`, `personal`, `positions`, `undo`.
+//! first write), `fetch`, `writer`, `descriptions`, `personal`, `positions`, `undo`.
 //!
 //! Not here: the format of the archive (`lockstep_import`).
 
 mod arguments;
 pub mod cluster;
+mod descriptions;
 mod fetch;
 mod files;
 mod personal;
@@ -116,6 +117,7 @@ async fn import(
 
     cluster.record(Act::Import).await;
     people_and_conversations(cluster, &writer, state, &prepared).await?;
+    descriptions::write(cluster, &prepared.targets, &mut state.report).await?;
     let report = messages(writer, export, prepared.channels, "importing").await?;
 
     let phase = Phase::of("marking conversations as read", prepared.targets.len());

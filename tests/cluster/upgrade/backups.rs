@@ -5,8 +5,11 @@
 use super::finish::{copy, finish_the_upgrade};
 use super::pinned::{compare, path, read, record};
 use super::team::{BACKUPS, Team};
+use crate::support::accounts::lockstep;
 use crate::support::files::Uploader;
 use crate::support::process::Release::{self, Fifth, Fourth, Second, Third, Today};
+use crate::support::samples::archive;
+use serde_json::json;
 use std::fs;
 use std::path::Path;
 
@@ -52,6 +55,29 @@ fn the_backups_of_release_4_restore_with_version_11_and_upgrade() {
 #[test]
 fn the_backups_of_release_5_restore_with_version_12_and_upgrade() {
     the_files_restore_and_upgrade(Fifth);
+}
+
+#[test]
+fn an_import_into_version_12_names_the_purposes_that_must_wait_for_the_upgrade() {
+    let mut team = Team::start(Fifth, Today);
+    team.use_token(read(team.story, "token.txt").trim().to_owned());
+    let [whole, changes] = BACKUPS.map(|name| path(team.story, name));
+    team.restore(&[&whole, &changes]);
+
+    let files = [
+        ("users.json", json!([{ "id": "U9", "team_id": "T9", "name": "zora" }])),
+        ("channels.json", json!([{ "id": "C9", "name": "quay", "purpose": { "value": "Ships" } }])),
+        ("quay/2023-11-14.json", json!([{ "user": "U9", "ts": "1700000000.000100", "text": "hi" }])),
+    ];
+    let export = archive(&team.cluster.path("quay"), &files);
+    let import = || lockstep(&team.cluster, &["import", "slack", &export]);
+
+    let (code, report) = import();
+    assert_eq!((code, &report["new"]), (Some(1), &json!(1)), "{report}");
+    assert!(report["losses"].to_string().contains("finish the upgrade"), "{report}");
+
+    finish_the_upgrade(&team.cluster);
+    assert_eq!(import().0, Some(0));
 }
 
 fn the_repository_restores_and_upgrades(old: Release) {

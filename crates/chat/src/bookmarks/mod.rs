@@ -21,7 +21,7 @@ use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-const BOOKMARKS_MAX: usize = 30;
+pub const BOOKMARKS_MAX: usize = 30;
 
 tagged! {
     #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,8 +32,17 @@ tagged! {
     Url(url: BookmarkUrl),
 }
 
-fn of(store: &Overlay<'_>, channel: &ChannelName) -> Result<Vec<Bookmark>> {
+pub(crate) fn of(store: &Overlay<'_>, channel: &ChannelName) -> Result<Vec<Bookmark>> {
     Ok(store.read(&keys::bookmarks(channel))?.unwrap_or_default())
+}
+
+pub(crate) fn put(context: &mut Context<'_, '_, '_>, channel: &ChannelName, all: &[Bookmark]) -> Result<()> {
+    let mut attributes = conversations::attributes(context.store, channel)?;
+    attributes.bookmarked_at = (!all.is_empty()).then_some(context.at);
+
+    context.store.set(keys::bookmarks(channel), (!all.is_empty()).then(|| encode(&all)));
+    conversations::put_attributes(context.store, channel, &attributes);
+    Ok(())
 }
 
 /// Stored in the log: add new variants at the end.
@@ -116,11 +125,7 @@ impl Operation for ChangeBookmarks {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         context.require_newest()?;
         let all = self.changed(context.store, context.user, BookmarkId(context.at))?;
-        let mut attributes = conversations::attributes(context.store, &self.channel)?;
-        attributes.bookmarked_at = (!all.is_empty()).then_some(context.at);
-
-        context.store.set(keys::bookmarks(&self.channel), (!all.is_empty()).then(|| encode(&all)));
-        conversations::put_attributes(context.store, &self.channel, &attributes);
+        put(context, &self.channel, &all)?;
         context.emit(Change::ChannelChanged { channel: self.channel.clone() });
         Ok(context.done())
     }

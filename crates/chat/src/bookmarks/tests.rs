@@ -1,6 +1,5 @@
 //! Tests of bookmarks.
 
-use super::BOOKMARKS_MAX;
 use crate::testing::prelude::*;
 
 fn change(name: &str, change: BookmarkChange) -> ChangeBookmarks {

@@ -20,7 +20,7 @@ crate::types::attributes::attributes! {
     PurposeSet(purpose_set: Setter) since 10,
     /// Only admins and bots post.
     ReadOnly(read_only: ()) since 11,
-    /// The last change of the bookmarks, while there are any. Only `ChangeBookmarks` sets it.
+    /// The last change of the bookmarks, while there are any. Only `bookmarks::put` sets it.
     BookmarkedAt(bookmarked_at: Timestamp) since 12,
 }
 

@@ -76,6 +76,11 @@ pub(crate) fn progress(channel: &ChannelName) -> Vec<u8> {
     compose(b'I', &["s", channel.as_str()], None)
 }
 
+/// Marks a conversation that has got the purpose and the bookmarks of its source. From cluster version 13 on.
+pub(crate) fn described(channel: &ChannelName) -> Vec<u8> {
+    compose(b'I', &["a", channel.as_str()], None)
+}
+
 /// Marks a user whom the source lists as a member.
 pub(crate) fn listed(channel: &ChannelName, user: &UserName) -> Vec<u8> {
     compose(b'I', &["b", channel.as_str(), user.as_str()], None)

@@ -340,6 +340,36 @@ fn an_imported_mark_arrives_once_and_only_for_a_reader() {
 }
 
 #[test]
+fn a_description_arrives_once_and_replaces_nothing() {
+    let mut cluster = Cluster::team(ImportDescription::SINCE);
+    let private = ChannelName::of_private([1; PRIVATE_ID_DIGITS]);
+    cluster.try_it("operator", Proof::Operator, begin(&private, "T1/C1", &["ada"])).expect("begun");
+    let link = |title: &str, number: usize| {
+        let url = BookmarkUrl::new(&format!("https://example.org/{number}")).expect("an address");
+        (Label::new(title).expect("a label"), url)
+    };
+    for (title, url) in [link("Ours", 0), link("Ours", 99)] {
+        let change = BookmarkChange::Add { title, url }.into();
+        cluster.by("ada", ChangeBookmarks { channel: private.clone(), change }).expect("added");
+    }
+    let attribute = ChannelAttribute::Purpose(Purpose::new("Ours").ok()).into();
+    cluster.by("ada", SetChannelAttribute { channel: private.clone(), attribute }).expect("set");
+
+    let bookmarks = (0..BOOKMARKS_MAX).map(|number| link("Theirs", number)).collect();
+    let description = ImportedDescription { purpose: Purpose::new("Theirs").ok(), bookmarks }.into();
+    let import = ImportDescription { channel: private.clone(), description };
+    cluster.at += 100;
+    assert_eq!(cluster.try_it("operator", Proof::Operator, import.clone()), Ok(Outcome::Imported(1)));
+    assert_eq!(cluster.try_it("operator", Proof::Operator, import), refused(Refusal::NothingToChange(Timestamp(0))));
+
+    let all = cluster.read("ada", ReadBookmarks { channel: private.clone() }).expect("bookmarks");
+    assert_eq!([0, 1, 2].map(|place| all[place].title.as_str()), ["Ours", "Ours", "Theirs"]);
+    assert!(all.len() == BOOKMARKS_MAX && all.is_sorted_by(|one, next| one.id.0 < next.id.0), "{all:?}");
+    let described = cluster.read("ada", ReadChannel { channel: private }).expect("a channel");
+    assert_eq!(described.attributes.purpose, Purpose::new("Ours").ok());
+}
+
+#[test]
 fn a_walk_finds_the_id_at_the_source_of_each_message_in_any_order() {
     let mut cluster = begun_import();
     let order = Vec::from_iter((501..=2_600).chain(1..=500));

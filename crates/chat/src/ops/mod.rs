@@ -383,6 +383,7 @@ operations! {
     AnswerAlerts since 13,
     SetPasswordKeepingDevices since 13,
     PagePerson since 13,
+    ImportDescription since 13,
 }
 
 impl Action {

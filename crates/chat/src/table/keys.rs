@@ -49,10 +49,11 @@
 //! | `I` `f`, name | the local channel that imports this source channel |
 //! | `I` `o`, channel | the name of its source channel |
 //! | `I` `m`, channel, timestamp | the imported message that had this timestamp at its source |
-//! | `I` `r`, timestamp | the archive whose import began then (`imports/records.rs`, as the next ten) |
+//! | `I` `r`, timestamp | the archive whose import began then (`imports/records.rs`, as the next eleven) |
 //! | `I` `p`, name | the account of this person of the source |
 //! | `I` `g`, user | nothing: an import has seen this person as a guest |
 //! | `I` `s`, channel | how far the channel follows its source |
+//! | `I` `a`, channel | nothing: an import has brought the purpose and the bookmarks |
 //! | `I` `b`, channel, user | nothing: the source lists this member |
 //! | `I` `e`, channel, id | the time of an edit or a deletion that an import wrote |
 //! | `I` `h`, channel, id | the time of an edit or a deletion that a user made before the message moved |

@@ -158,12 +158,15 @@ impl BulkExport {
             }
         };
 
-        let header = text::converted(conversation.header.trim(), &Known { export: self, team: None });
-        let header = Some(header.replace(char::is_control, " ")).filter(|line| !line.trim().is_empty());
+        let purpose = conversation.record.as_ref().map_or("", |record| &record.purpose);
+        let known = Known { export: self, team: None };
+        let [header, purpose] = [conversation.header.as_str(), purpose].map(|one| text::converted(one.trim(), &known));
+        let (topic, description) = self.state.describe(&header, &purpose, &conversation.id);
+
         let needs_title = kind != Kind::Direct && public_name.as_ref() != Some(&title);
         let details = Details {
             title: if needs_title { label(&title) } else { None },
-            topic: header.and_then(|line| self.state.topic(line, &conversation.id)),
+            topic,
             is_archived: conversation.record.as_ref().is_some_and(|record| record.deleted_at > 0),
             retention_us: None,
         };
@@ -173,6 +176,7 @@ impl BulkExport {
             name: public_name.unwrap_or_else(|| conversation.id.clone()),
             title,
             origin: Origin { source: conversation.key.clone()?, created_by: UserName::operator(), details, members },
+            description,
             lists_members: true,
             is_opened: self.is_opened(conversation),
             read_until: self.read_until(conversation),

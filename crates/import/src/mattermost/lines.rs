@@ -101,11 +101,7 @@ impl Survey {
 
         let conversation = &mut self.conversations[index];
         if conversation.record.as_ref().is_none_or(Channel::is_open) {
-            conversation.header.clone_from(if record.header.trim().is_empty() {
-                &record.purpose
-            } else {
-                &record.header
-            });
+            conversation.header.clone_from(&record.header);
             conversation.record = Some(record);
         }
         Ok(())

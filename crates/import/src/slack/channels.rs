@@ -5,7 +5,7 @@ use super::walk::Walk;
 use super::{OURS, strings, text};
 use crate::export::{Kind, Source};
 use crate::names::label;
-use lockstep_chat::{Details, Origin, Topic, UserName};
+use lockstep_chat::{Details, ImportedDescription, Origin, Topic, UserName};
 use lockstep_parse::slack::archive::LISTS;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -59,9 +59,10 @@ fn source(walk: &mut Walk, kind: Kind, channel: &Value, public: &Names, place: &
     let mut members: Vec<_> = listed.filter_map(member).collect();
     members.sort_unstable();
     members.dedup();
+    let (topic, description) = describe(walk, channel, public, place);
     let details = Details {
         title: label(text(&channel[OURS], "title")),
-        topic: topic(walk, channel, public, place),
+        topic,
         is_archived: channel["is_archived"] == true,
         retention_us: None,
     };
@@ -74,21 +75,29 @@ fn source(walk: &mut Walk, kind: Kind, channel: &Value, public: &Names, place: &
         name: if name.is_empty() { id } else { name }.to_owned(),
         title: if kind == Kind::Direct { handles.join(", ") } else { name.to_owned() },
         origin: Origin { source, created_by, details, members },
+        description,
         lists_members: channel["members"].is_array() || channel["user"].is_string(),
         is_opened: false,
         read_until: BTreeMap::new(),
     })
 }
 
-/// The topic, or else the purpose, on one line. `public` has Slack's names of its public channels, by id.
-fn topic(walk: &mut Walk, channel: &Value, public: &Names, place: &str) -> Option<Topic> {
-    let given = ["topic", "purpose"].map(|name| text(&channel[name], "value").trim());
-    let mut line = given.iter().find(|text| !text.is_empty())?.replace(char::is_control, " ");
-    // The ids in Lockstep's own exports need no translation.
-    if !channel[OURS].is_object() {
-        line = walk.state.ids.translate_ids(&with_channel_names(&without_tokens(&line), public));
+/// `public` has Slack's names of its public channels, by id.
+fn describe(walk: &mut Walk, channel: &Value, public: &Names, place: &str) -> (Option<Topic>, ImportedDescription) {
+    let [topic, purpose] = ["topic", "purpose"].map(|name| {
+        let given = text(&channel[name], "value");
+        // The ids in Lockstep's own exports need no translation.
+        if channel[OURS].is_object() {
+            return given.to_owned();
+        }
+        walk.state.ids.translate_ids(&with_channel_names(&without_tokens(given), public))
+    });
+
+    let (topic, mut description) = walk.state.describe(&topic, &purpose, place);
+    for one in channel[OURS]["bookmarks"].as_array().into_iter().flatten() {
+        walk.state.bookmark(text(one, "title"), text(one, "url"), &mut description, place);
     }
-    walk.state.topic(line, place)
+    (topic, description)
 }
 
 /// Turns `<#C1>` into `<#C1|general>`. The channels have no names of ours yet when their topics are read.

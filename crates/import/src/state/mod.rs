@@ -1,13 +1,13 @@
 //! The state of an import that all readers share: our names for the export's ids, the limits, and the report so far.
 
+pub mod description;
 pub mod people;
 
 use crate::files::FILE_BYTES_MAX;
 use crate::report::{Program, Report};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    ChannelName, FILE_BYTES_DEFAULT, ImportedDetail, ImportedMessage, TEXT_CHARS_MAX, TOPIC_CHARS_MAX, Text, Timestamp,
-    Topic, UserName,
+    ChannelName, FILE_BYTES_DEFAULT, ImportedDetail, ImportedMessage, TEXT_CHARS_MAX, Text, Timestamp, UserName,
 };
 use lockstep_parse::instants::DAY_US;
 use people::People;
@@ -75,15 +75,5 @@ impl State {
     pub(crate) fn deleted(&mut self, at: Timestamp) -> Option<ImportedMessage> {
         let user = self.nobody()?;
         Some(ImportedMessage { posted_at: at, user, text: Text::deleted(), with: vec![ImportedDetail::DeletedAt(at)] })
-    }
-
-    /// `line` has our markup.
-    pub(crate) fn topic(&mut self, mut line: String, place: &str) -> Option<Topic> {
-        if line.chars().count() > TOPIC_CHARS_MAX {
-            self.report.lose("topic that was cut to 250 characters", place);
-            // A cut must not leave half of a link's markup.
-            line = lockstep_text::parse(&line).plain().replace(char::is_control, " ");
-        }
-        Topic::new(&line.chars().take(TOPIC_CHARS_MAX).collect::<String>()).ok()
     }
 }

@@ -2,7 +2,8 @@
 
 use super::dice::{Dice, Drawn, valid};
 use lockstep_chat::{
-    Action, BookmarkChange, BookmarkId, BookmarkUrl, ChangeBookmarks, Label, NewPoll, PollVote, PostPart, Timestamp,
+    Action, BookmarkChange, BookmarkId, BookmarkUrl, ChangeBookmarks, ImportedDescription, Label, NewPoll, PollVote,
+    PostPart, Purpose, Timestamp,
 };
 
 impl Dice<'_> {
@@ -20,6 +21,12 @@ impl Dice<'_> {
 
     pub(super) fn poll_vote(&self) -> PollVote {
         PollVote(self.or_odd(self.pick(&[0, 0b1, 0b10, 0b101]), &[0b1000, u16::MAX]))
+    }
+
+    pub(super) fn imported_description(&self) -> ImportedDescription {
+        const ADDRESSES: [&str; 2] = ["https://example.org/plan", "http://a.example"];
+        let bookmarks = self.list(|dice| (dice.label(), valid(BookmarkUrl::new(dice.pick(&ADDRESSES)))));
+        ImportedDescription { purpose: Purpose::new(&self.word()).ok(), bookmarks }
     }
 
     pub(super) fn change_bookmarks(&self) -> ChangeBookmarks {

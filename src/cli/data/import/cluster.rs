@@ -135,20 +135,27 @@ impl Cluster {
 
     /// The outcome is None in a dry run.
     pub async fn try_write(&self, action: impl Into<Action>) -> Result<Result<Option<Outcome>, Refusal>, CommandError> {
+        match self.send(action.into()).await? {
+            Ok(outcome) => Ok(Ok(outcome)),
+            Err(OperationError::Refused(refusal)) => Ok(Err(refusal)),
+            Err(error) => Err(import_failure(error)),
+        }
+    }
+
+    /// Like `try_write`, but returns each failure.
+    pub async fn send(&self, action: Action) -> Result<Result<Option<Outcome>, OperationError>, CommandError> {
         if self.is_dry_run {
             return Ok(Ok(None));
         }
 
         let Some(operator) = &self.operator else { return Ok(Ok(None)) };
-        let action = action.into();
         for _ in 0..TRIES_MAX {
             // The same key would get the stored outcome `Aborted` again.
             let call = ClientRequest::write(as_operator::operation(action.clone()));
             match retry_overloaded(PAUSE, async || operator.call(call.clone()).await).await.map_err(stopped)? {
                 Answer::Written(Outcome::Aborted, _) | Answer::Failed(OperationError::Aborted) => {}
                 Answer::Written(outcome, _) => return Ok(Ok(Some(outcome))),
-                Answer::Failed(OperationError::Refused(refusal)) => return Ok(Err(refusal)),
-                Answer::Failed(error) => return Err(import_failure(error)),
+                Answer::Failed(error) => return Ok(Err(error)),
                 Answer::Read(..) | Answer::Operator(_) => return Err(unexpected()),
             }
         }

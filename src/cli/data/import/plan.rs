@@ -7,7 +7,7 @@
 
 use super::cluster::{Cluster, REQUESTS_AT_ONCE, at_once};
 use crate::cli::common::CommandError;
-use lockstep_chat::{ChannelName, ImportLink, Label, Origin, Refusal, UserName};
+use lockstep_chat::{ChannelName, ImportLink, ImportedDescription, Label, Origin, Refusal, UserName};
 use lockstep_gateway::auth::secrets;
 use lockstep_import::export::{Kind, Source, split};
 use lockstep_import::names::{Names, label};
@@ -38,7 +38,8 @@ pub struct Target {
     pub is_taken_over: bool,
     /// The retention period that it takes over from `former`.
     pub retention_us: Option<u64>,
-    /// As in `Source`.
+    /// This field and the next are as in `Source`.
+    pub description: ImportedDescription,
     pub read_until: BTreeMap<UserName, Timestamp>,
 }
 
@@ -54,6 +55,7 @@ impl Target {
             to_archive: Vec::new(),
             is_taken_over: false,
             retention_us: None,
+            description: ImportedDescription::default(),
             read_until: BTreeMap::new(),
         }
     }

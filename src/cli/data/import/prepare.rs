@@ -109,7 +109,8 @@ pub async fn prepare(cluster: &Cluster, export: &mut dyn Export, arguments: &Com
         let channel = target.as_ref().map(|target| target.channel.clone());
         state.ids.channels.extend(channel.clone().map(|channel| (source.id, channel)));
         channels.push((source.name, channel));
-        targets.extend(target.map(|target| Target { read_until: source.read_until, ..target }));
+        let Source { description, read_until, .. } = source;
+        targets.extend(target.map(|target| Target { description, read_until, ..target }));
         phase.advance(1);
     }
     drop(phase);

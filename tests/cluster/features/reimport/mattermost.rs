@@ -3,6 +3,7 @@
 mod again;
 mod export;
 mod forms;
+mod headers;
 mod walls;
 
 use super::{Team, text};

@@ -1,6 +1,7 @@
 //! The operations on imports.
 
 mod import;
+mod import_description;
 mod import_file;
 mod import_guests;
 mod import_marks;
@@ -8,6 +9,7 @@ mod reimport;
 mod undo_import;
 
 pub use import::*;
+pub use import_description::*;
 pub use import_file::*;
 pub use import_guests::*;
 pub use import_marks::*;

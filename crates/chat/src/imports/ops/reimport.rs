@@ -188,6 +188,9 @@ impl ImportConversation {
         context.store.put(records::progress(channel), encode(&progress));
         context.store.put(keys::import_of(&change.origin.source), encode(channel));
         context.store.put(keys::origin(channel), encode(&change.origin.source));
+        if is_created || !is_linked {
+            context.store.delete_if_present(records::described(channel))?;
+        }
         if is_created || !is_linked && context.last_message(channel)?.is_none() {
             conversations::reset_details(context.store, channel, change.origin.details.clone())?;
             context.hints.forget_channel(channel); // The channel may be archived now.
