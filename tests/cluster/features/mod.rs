@@ -40,6 +40,7 @@ pub mod reimport;
 mod repository;
 pub mod rights;
 mod risks;
+mod routine;
 mod search_index;
 mod signals;
 mod slack;

@@ -23,6 +23,12 @@ const HEARTBEAT: Duration = Duration::from_secs(1);
 const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(8);
 /// A holder that offers its lease sends no heartbeat for this time.
 const OFFER: Duration = Duration::from_secs(15);
+/// A gateway waits this much longer for a lease that it has offered, so that a gateway without a try comes first.
+const HEAD_START: Duration = Duration::from_secs(3);
+/// A gateway that has delivered something within this time has a way out.
+const SUCCESS_COUNTS_FOR: Duration = Duration::from_secs(300);
+/// The time between two offers of a gateway without a way out.
+const OFFER_PAUSE: Duration = Duration::from_secs(600);
 const READ_RETRY: Duration = Duration::from_millis(500);
 const LAG_RETRY: Duration = Duration::from_millis(5);
 /// A lasting trouble is stored and logged again after this time.
@@ -50,6 +56,7 @@ pub struct Lease<'a> {
     trouble: RefCell<Option<Trouble>>,
     /// Whether the server of `trouble` has taken a delivery since its last fault.
     has_recovered: Cell<bool>,
+    delivered_at: Cell<Option<Instant>>,
     /// It outlasts this lease.
     offer: &'a Cell<Option<Offer>>,
 }
@@ -74,8 +81,10 @@ pub(super) async fn acquire<'a>(
 
     let current = known.and_then(|known| known.lease);
     let is_restart = std::mem::take(is_first);
+    let has_offered = offer.get().is_some_and(|offer| offer.at.elapsed() < OFFER_PAUSE);
+    let silence = if has_offered { HEARTBEAT_TIMEOUT + HEAD_START } else { HEARTBEAT_TIMEOUT };
     if let Some(current) = current.as_ref().filter(|current| !(is_restart && current.holder == *gateway))
-        && !api.signals.falls_silent(job, current.number, HEARTBEAT_TIMEOUT).await
+        && !api.signals.falls_silent(job, current.number, silence).await
     {
         return Ok(None);
     }
@@ -87,6 +96,7 @@ pub(super) async fn acquire<'a>(
         number,
         trouble: found.trouble.clone().into(),
         has_recovered: false.into(),
+        delivered_at: None.into(),
         offer,
         found,
     };
@@ -111,6 +121,14 @@ impl Lease<'_> {
         if self.offer.get().is_none_or(|last| last.item < item) {
             log::info!("{}: this gateway offers its lease to the others", self.job.as_str());
             self.offer.set(Some(Offer { item, at: Instant::now() }));
+        }
+    }
+
+    /// Like `offer`, for a job whose deliveries wait for hours. It offers only while nothing arrives, but repeatedly.
+    pub fn offer_if_cut_off(&self) {
+        let has_way_out = self.delivered_at.get().is_some_and(|at| at.elapsed() < SUCCESS_COUNTS_FOR);
+        if !has_way_out && self.offer.get().is_none_or(|last| last.at.elapsed() >= OFFER_PAUSE) {
+            self.offer(now());
         }
     }
 
@@ -173,6 +191,7 @@ impl Lease<'_> {
 
     pub fn record_success(&self, host: &str) {
         self.counts().sent.fetch_add(1, Ordering::Relaxed);
+        self.delivered_at.set(Some(Instant::now()));
         if self.trouble.borrow().as_ref().is_some_and(|trouble| trouble.host == host) {
             self.has_recovered.set(true);
         }

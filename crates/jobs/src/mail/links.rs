@@ -107,7 +107,7 @@ async fn send<'a>(
         match mailer.send(compose(lease.api, language, mail, team)).await {
             Ok(()) => lease.record_success(mailer.host()),
             Err(fault) => {
-                if let Some(retry) = Retry::after(retry, &fault, lease) {
+                if let Some(retry) = Retry::after(retry, &fault, mail.nonce.at, lease) {
                     return Some(retry);
                 }
             }

@@ -166,7 +166,7 @@ impl ReceiverTask<'_> {
             }
             let Some(mut span) = backlog.take(delay) else { return };
             let delivered = self.attempt(medium, &mut span).await;
-            retry = delivered.as_ref().err().and_then(|fault| Retry::after(retry, fault, self.lease));
+            retry = delivered.as_ref().err().and_then(|fault| Retry::after(retry, fault, span.since, self.lease));
             later = None;
             match delivered {
                 Ok(Delivered::Sent) => backlog.sent_at.set(Some((now(), Instant::now()))),

@@ -1,0 +1,3 @@
+//! Routine work on machines must not stop the chat: updates, renewals, and changes of the network.
+
+mod way_out;
