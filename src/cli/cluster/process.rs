@@ -1,5 +1,6 @@
 //! `lockstep node` and `lockstep gateway`: settings, the logger, the pid file, and then the process itself.
 
+use super::seeds;
 use crate::cli::common::interruption::on_interruption;
 use crate::cli::common::peer_key::peer_key_at;
 use crate::cli::common::{CommandError, block_on};
@@ -44,8 +45,8 @@ pub struct Arguments {
 pub fn node(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let (settings, _pid_file) = begin(arguments, Role::Node)?;
     refuse_unfinished_restore(&settings.node.data_dir)?;
-    let stopped =
-        block_on(crate::node::run(node_plan(&settings)?, settings.metrics_listen())).map_err(CommandError::new)?;
+    let node = crate::node::run(node_plan(&settings)?, settings.metrics_listen());
+    let stopped = block_on(seeds::beside(&arguments.config, &settings, node)).map_err(CommandError::new)?;
     Ok(exit_code(stopped))
 }
 
@@ -54,8 +55,8 @@ pub fn gateway(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let (settings, _pid_file) = begin(arguments, Role::Gateway)?;
     let plan = gateway_plan(&settings, &arguments.config)?;
     let outgoing = settings.outgoing()?;
-    let stopped =
-        block_on(gateway::run(plan, |handle| gateway::mount(gateway::client_api(handle, &settings, outgoing))));
+    let gateway = gateway::run(plan, |handle| gateway::mount(gateway::client_api(handle, &settings, outgoing)));
+    let stopped = block_on(seeds::beside(&arguments.config, &settings, gateway));
     Ok(exit_code(stopped.map_err(CommandError::new)?))
 }
 

@@ -1,3 +1,4 @@
 //! Routine work on machines must not stop the chat: updates, renewals, and changes of the network.
 
+mod seeds;
 mod way_out;

@@ -46,16 +46,21 @@ pub struct Site {
 impl Site {
     /// Runs `init` with the machines of the data nodes and of the gateways. Starts nothing.
     pub fn new(nodes: &[u8], gateways: &[u8]) -> Self {
+        let site = Self::empty(nodes.len() + gateways.len());
+        site.init("cluster", nodes, gateways);
+        site
+    }
+
+    /// Only the addresses and a folder, for this number of processes.
+    pub fn empty(processes: usize) -> Self {
         static NEXT: AtomicU8 = AtomicU8::new(0);
         let network = format!("127.{}.{}", 1 + std::process::id() % 250, NEXT.fetch_add(1, Ordering::Relaxed));
-        let site = Self {
+        Self {
             processes: BTreeMap::new(),
             folder: TempDir::with_prefix("lockstep-site-").expect("a folder"),
             network,
-            _turn: gate::enter_with(nodes.len() + gateways.len()),
-        };
-        site.init("cluster", nodes, gateways);
-        site
+            _turn: gate::enter_with(processes),
+        }
     }
 
     pub fn init(&self, dir: &str, nodes: &[u8], gateways: &[u8]) {
@@ -82,10 +87,19 @@ impl Site {
         for name in names {
             let config = self.path(&format!("cluster/{name}/lockstep.toml"));
             let command = name.split('-').next().expect("node or gateway");
-            let mut process = Process::new(name, self.folder.path(), &[command, "--config", &config.to_string_lossy()]);
-            process.start();
-            self.processes.insert((*name).to_owned(), process);
+            self.launch(name, &[command, "--config", &config.to_string_lossy()]);
         }
+    }
+
+    /// Starts any command as a process. Its paths must be absolute.
+    pub fn launch(&mut self, name: &str, arguments: &[&str]) {
+        let mut process = Process::new(name, self.folder.path(), arguments);
+        process.start();
+        self.processes.insert(name.to_owned(), process);
+    }
+
+    pub fn process(&mut self, name: &str) -> &mut Process {
+        self.processes.get_mut(name).expect("it was started")
     }
 
     /// Freezes the processes first, so that none of them sees another one die.

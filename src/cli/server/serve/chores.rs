@@ -1,12 +1,10 @@
-//! The work that a server does for its operator: nightly backups into files, a current list of seeds, and a
-//! mail if it cannot start.
+//! The work that a server does for its operator: nightly backups into files, and a mail if it cannot start.
 
 use crate::backup::{BackupError, read};
 use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::data::backup::{self, FileBackup};
-use crate::settings::{BackupSettings, Changes, Settings};
-use lockstep_actors::gateway::GatewayHandle;
+use crate::settings::{BackupSettings, Settings};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::Trouble;
 use lockstep_gateway::service::ClientService;
@@ -19,37 +17,14 @@ use lockstep_outgoing::mail::Mailer;
 use lockstep_protocol::ids::ClusterId;
 use lockstep_setup::folder::Folder;
 use lockstep_setup::nightly;
-use std::collections::BTreeSet;
 use std::convert::Infallible;
 use std::path::Path;
 use std::time::{Duration, SystemTime};
 use tokio::sync::oneshot::error::TryRecvError;
 use tokio::sync::{oneshot, watch};
 
-const SEEDS_INTERVAL: Duration = Duration::from_secs(5);
 const BACKUP_POLL: Duration = Duration::from_secs(5);
 const BACKUP_RETRY: Duration = Duration::from_secs(600);
-
-/// With old seeds, a gateway might find no data node after a restart.
-pub(super) async fn keep_seeds(folder: &Folder, settings: &Settings, operator: &Operator) -> Infallible {
-    let mut known = BTreeSet::from_iter(settings.seeds());
-    loop {
-        tokio::time::sleep(SEEDS_INTERVAL).await;
-        let report = operator.gateway.cluster().await;
-        let Some((primary, view)) = report.primary().zip(report.view.as_ref()) else { continue };
-        // After a restore, the members include those of the former cluster.
-        let members = primary.status.members.data_addresses().filter(|address| known.contains(address));
-        let seeds = BTreeSet::from_iter(members.chain(view.replica_peers().map(|peer| peer.address)));
-        if seeds != known {
-            let mut changes = Changes::default();
-            changes.set("cluster.seeds", Vec::from_iter(seeds.iter().map(ToString::to_string)));
-            if let Err(failure) = folder.change_settings(&changes) {
-                log::warn!("the data nodes have changed, but `cluster.seeds` is as before: {failure}");
-            }
-            known = seeds;
-        }
-    }
-}
 
 /// Without a quorum the gateway does not start, so it cannot mail the admins itself. `started` closes when it starts.
 pub(super) async fn tell_of_long_wait(
@@ -90,8 +65,7 @@ pub(super) async fn back_up_nightly(folder: &Folder, settings: &Settings, operat
         let tell = tell.clone();
         std::thread::spawn(move || nightly.run(&tell));
     }
-    let process =
-        if settings.node.id > 0 { settings.node_voter().process_name() } else { settings.gateway.name.clone() };
+    let process = super::process_name(settings);
     let trouble = |cause| Trouble { at: now(), host: settings.backup.dir.display().to_string(), cause };
     while results.changed().await.is_ok() {
         let result = results.borrow_and_update().clone().map(|result| result.map_err(trouble));

@@ -102,6 +102,11 @@ fn load(folder: &Folder) -> Result<(Settings, Role), CommandError> {
     Ok((settings, role))
 }
 
+/// The name under which a server reports its chores.
+fn process_name(settings: &Settings) -> String {
+    if settings.node.id > 0 { settings.node_voter().process_name() } else { settings.gateway.name.clone() }
+}
+
 fn run_in(folder: &Folder, welcome: &Welcome) -> Result<ExitCode, CommandError> {
     let (mut settings, role) = load(folder)?;
     process::prepare(&mut settings, role);

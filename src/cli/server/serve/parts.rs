@@ -6,6 +6,7 @@
 use super::welcome::Welcome;
 use super::{TIMEOUT, chores};
 use crate::cli::cluster::members::served;
+use crate::cli::cluster::seeds::{self, Kept};
 use crate::cli::cluster::process;
 use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
@@ -105,7 +106,7 @@ impl Parts {
         tokio::select! {
             never = chores::back_up_nightly(folder, settings, &operator) => match never {},
             never = greet(welcome, &operator, settings) => match never {},
-            never = chores::keep_seeds(folder, settings, &operator) => match never {},
+            never = seeds::keep_current(folder, settings, &operator, Kept::Members) => match never {},
             () = self.stop_removed_parts() => Ok(()),
         }
     }
