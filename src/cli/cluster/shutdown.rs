@@ -6,9 +6,10 @@ use crate::cli::common::operator::Operator;
 use crate::cli::common::{CommandError, block_on};
 use crate::cli::compat::v10::can_prepare_shutdown;
 use clap::Args;
+use lockstep_actors::Node;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
 use lockstep_console::output::say;
-use lockstep_protocol::ids::Peer;
+use lockstep_protocol::ids::{Peer, ViewNumber};
 use lockstep_protocol::operator::{OperatorRequest, SHUTDOWN_MS};
 use lockstep_protocol::outlook::MachineTolerance;
 use lockstep_protocol::view::View;
@@ -73,6 +74,19 @@ async fn end(operator: &Operator) -> Result<String, CommandError> {
         return Err(CommandError::unavailable(&report));
     }
     Ok(format!("The preparation has ended at {}. The cluster goes on without stopped machines.", told.join(", ")))
+}
+
+/// Runs the stop of a server. Warns if the other machines have stopped before it, without a preparation.
+pub async fn warn_of_last_copy(node: Option<Node>, stop: impl Future<Output = ()>) {
+    let Some(node) = node else { return stop.await };
+    let (status, ()) = tokio::join!(node.status(), stop);
+
+    let me = node.me();
+    let has_others = status.is_some_and(|status| status.members.data_addresses().any(|other| other != me.address));
+    let is_last = node.leading(ViewNumber(0)).view.is_some_and(|view| view.replicas.len() == 1 && view.lists(me));
+    if has_others && is_last {
+        log::warn!("this machine has the only current copy of the data. The others cannot start the chat without it");
+    }
 }
 
 fn needed_for_start(report: &ClusterReport, view: &View) -> String {

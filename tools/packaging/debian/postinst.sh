@@ -15,8 +15,15 @@ invoke() {
   [ ! -d /run/systemd/system ] || deb-systemd-invoke "$1" "$2" || echo "$2 did not start. See: journalctl -u $2" >&2
 }
 
+# All machines may get the package at once, so each waits for its turn. The command explains its own failure.
+restart() {
+  if [ -d /run/systemd/system ] && systemctl --quiet is-active lockstep.service; then
+    /usr/bin/lockstep service restart -- deb-systemd-invoke try-restart lockstep.service || true
+  fi
+}
+
 if runs_our_program "$service"; then
-  invoke try-restart lockstep.service
+  restart
 elif [ "$1" = configure ] && [ -z "$2" ] && [ ! -e /var/lib/lockstep ]; then
   echo "To start a server, run with your host name: sudo lockstep service install chat.example.com"
 fi

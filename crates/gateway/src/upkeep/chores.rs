@@ -10,6 +10,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub const BACKUP: &str = "backup";
 pub const CERTIFICATE: &str = "certificate";
+/// Names the process whose machine may restart now. Earlier releases keep this entry, so it works during an upgrade.
+pub const RESTART: &str = "restart";
 
 /// The last result, by chore and then by process.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -31,7 +33,7 @@ impl Chores {
             let shown = results.iter().filter(|(_, result)| result.is_err()).chain(example);
             shown.map(move |(process, result)| (chore.as_str(), process.as_str(), result.as_ref().err()))
         };
-        self.0.iter().flat_map(of_chore).collect()
+        self.0.iter().filter(|(chore, _)| *chore != RESTART).flat_map(of_chore).collect()
     }
 
     pub fn status(&self, chore: &str) -> Status {
@@ -43,8 +45,22 @@ impl Chores {
         self.0.get(chore).is_some_and(|results| results.contains_key(process))
     }
 
+    /// Gives `process` the turn to restart, also in place of `abandoned`. The error is another process that has it.
+    pub fn claim_restart(&mut self, process: &str, abandoned: Option<&str>) -> Result<(), String> {
+        let turn = self.0.entry(RESTART.to_owned()).or_default();
+        if let Some(other) = turn.keys().find(|holder| *holder != process && Some(holder.as_str()) != abandoned) {
+            return Err(other.clone());
+        }
+
+        *turn = BTreeMap::from([(process.to_owned(), Ok(()))]);
+        Ok(())
+    }
+
     /// Returns whether the process had a chore.
     pub fn forget(&mut self, process: &str) -> bool {
+        if let Some(turn) = self.0.get_mut(RESTART) {
+            turn.remove(process);
+        }
         self.0.values_mut().filter_map(|results| results.remove(process)).count() > 0
     }
 }
@@ -61,4 +77,21 @@ pub async fn report(
         None => all.get_mut(chore)?.remove(process),
     };
     service.change_vault(change).await.map(drop)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn one_process_has_the_turn_to_restart_and_it_is_no_chore() {
+        let mut chores = Chores::default();
+        let claims = [("a", None), ("b", None), ("a", None), ("b", Some("a")), ("c", Some("a"))];
+        let holders = claims.map(|(process, abandoned)| chores.claim_restart(process, abandoned).err());
+
+        assert_eq!(holders, [None, Some("a".into()), None, None, Some("b".into())]);
+        assert!(chores.summary(&BTreeSet::new()).is_empty());
+        assert!(!chores.forget("b"));
+        assert_eq!(chores.claim_restart("c", None), Ok(()));
+    }
 }

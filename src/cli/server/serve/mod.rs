@@ -6,6 +6,7 @@ mod chores;
 mod moving;
 mod parts;
 mod readiness;
+mod restart;
 pub mod service;
 mod welcome;
 

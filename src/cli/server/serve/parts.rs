@@ -7,7 +7,7 @@ use super::welcome::Welcome;
 use super::{TIMEOUT, chores};
 use crate::cli::cluster::members::served;
 use crate::cli::cluster::seeds::{self, Kept};
-use crate::cli::cluster::process;
+use crate::cli::cluster::{process, shutdown};
 use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::peer_key::peer_key;
@@ -53,8 +53,9 @@ pub(super) async fn run(folder: &Folder, settings: &Settings, welcome: &Welcome)
         }
         removed = parts.serve(folder, settings, welcome) => removed.map(|()| Stopped::Removed),
     };
+    let node = parts.node.as_ref().map(|running| running.node.clone());
     tokio::select! {
-        () = parts.stop() => {}
+        () = shutdown::warn_of_last_copy(node, parts.stop()) => {}
         why = signals.next() => log::warn!("{why} again: stopping at once"),
     }
     stopped

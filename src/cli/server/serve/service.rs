@@ -22,7 +22,7 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-const UNIT: &str = "lockstep.service";
+pub(super) const UNIT: &str = "lockstep.service";
 
 #[derive(Debug, Args)]
 pub struct Arguments {
@@ -36,6 +36,10 @@ enum ServiceCommand {
     Install(Box<Install>),
     /// Like `join`, as a service
     Join(Box<flags::Join>),
+    /// Restart the server when the other machines can do without it
+    ///
+    /// Machines that ask at the same time take turns. The command ends when this one serves again
+    Restart(super::restart::Arguments),
 }
 
 #[derive(Debug, Args)]
@@ -79,6 +83,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
             ));
             install(&plan, &program, None)
         }
+        ServiceCommand::Restart(arguments) => super::restart::run(arguments),
     }
 }
 

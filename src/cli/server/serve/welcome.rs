@@ -38,11 +38,7 @@ impl Welcome {
 
     /// A bad certificate is an error. The link is printed anyway, because it works once a good one is there.
     pub async fn print(&self, operator: &Operator, settings: &Settings) -> Result<(), CommandError> {
-        let copies = tokio::select! {
-            copies = wait_for_parts(operator, settings) => copies?,
-            failure = wait_until_excluded(operator, settings) => return Err(failure),
-        };
-        let has_gateway = wait_for_gateway(operator, settings).await?;
+        let (copies, has_gateway) = wait_until_serving(operator, settings).await?;
         let certificate = self.wait_for_certificate(operator, settings).await;
         if certificate.is_ok() {
             let place = if has_gateway { format!("at {}", settings.gateway_url()) } else { "as a data node".into() };
@@ -126,6 +122,18 @@ impl Welcome {
         let user = self.admin.clone().map_or_else(|| UserName::handle("admin"), Ok)?;
         Link::create(operator, &user, |link| AddUser { user: user.clone(), is_admin: true, link }).await.map(Some)
     }
+}
+
+/// Returns the number of copies, and whether this machine runs a gateway.
+pub(super) async fn wait_until_serving(
+    operator: &Operator,
+    settings: &Settings,
+) -> Result<(usize, bool), CommandError> {
+    let copies = tokio::select! {
+        copies = wait_for_parts(operator, settings) => copies?,
+        failure = wait_until_excluded(operator, settings) => return Err(failure),
+    };
+    Ok((copies, wait_for_gateway(operator, settings).await?))
 }
 
 /// Reports the latency that the distance between machines adds, and the changes that the operator must make elsewhere.
