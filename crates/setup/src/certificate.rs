@@ -7,6 +7,8 @@ use lockstep_net::tls::{Certified, certificates, server_name};
 use lockstep_settings::Settings;
 use std::path::Path;
 use tokio_rustls::rustls::client::verify_server_name;
+use tokio_rustls::rustls::pki_types::CertificateDer;
+use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::server::ParsedCertificate;
 
 /// Succeeds at once if this machine does not serve a certificate from the operator.
@@ -41,10 +43,7 @@ pub(crate) fn check_names(settings: &Settings) -> Result<(), SetupError> {
 
     let Some(files) = settings.gateway_tls() else { return Ok(()) };
     let chain = certificates(&files.certificate).map_err(SetupError)?;
-    let own = chain.first().and_then(|own| ParsedCertificate::try_from(own).ok());
-    let has = |host: &str| {
-        own.as_ref().zip(server_name(host).ok()).is_some_and(|(own, name)| verify_server_name(own, &name).is_ok())
-    };
+    let has = |host: &str| chain.first().is_some_and(|own| is_for(own, host));
     let urls = Vec::from_iter([settings.gateway.url.clone()].into_iter().chain(settings.machine_url()));
     let Some(host) = urls.iter().filter_map(|url| host_in(url)).find(|host| !has(host)) else { return Ok(()) };
     Err(SetupError(format!(
@@ -53,7 +52,54 @@ pub(crate) fn check_names(settings: &Settings) -> Result<(), SetupError> {
     )))
 }
 
+/// Whether a new chain has each name of this machine that the old one has. False if the old one has none.
+pub fn can_replace(settings: &Settings, old: &str, new: &str) -> bool {
+    let [Ok(old), Ok(new)] = [old, new].map(|chain| CertificateDer::from_pem_slice(chain.as_bytes())) else {
+        return false;
+    };
+
+    let urls = Vec::from_iter([settings.gateway.url.clone()].into_iter().chain(settings.machine_url()));
+    // A proxy may know this server by its address.
+    let proxied = (!settings.gateway.forwarding_proxies.is_empty()).then(|| host_of(&settings.node.address));
+    let hosts = urls.iter().filter_map(|url| host_in(url)).chain(proxied);
+    let needed = Vec::from_iter(hosts.filter(|host| is_for(&old, host)));
+
+    !needed.is_empty() && needed.iter().all(|host| is_for(&new, host))
+}
+
+fn is_for(certificate: &CertificateDer<'_>, host: &str) -> bool {
+    let parsed = ParsedCertificate::try_from(certificate).ok();
+    parsed.zip(server_name(host).ok()).is_some_and(|(parsed, name)| verify_server_name(&parsed, &name).is_ok())
+}
+
 fn host_in(url: &str) -> Option<&str> {
     let address = url.strip_prefix("https://")?.split('/').next()?;
     Some(if address.ends_with(']') { address } else { host_of(address) })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use lockstep_settings::Changes;
+
+    #[test]
+    fn a_renewal_needs_the_names_of_this_machine() {
+        let mut changes = Changes::default();
+        changes.set("gateway.url", "https://chat.example.com");
+        changes.set("gateway.subdomain", "two");
+        let settings = changes.preview(None).expect("settings");
+        let chain = |names: &str| {
+            let names = Vec::from_iter(names.split(' ').map(|name| format!("{name}.example.com")));
+            rcgen::generate_simple_self_signed(names).expect("a certificate").cert.pem()
+        };
+
+        for (old, new, fits) in [
+            ("chat two.chat www", "chat *.chat", true),
+            ("chat two.chat", "chat one.chat", false),
+            ("chat", "talk", false),
+            ("inner", "other", false),
+        ] {
+            assert_eq!(can_replace(&settings, &chain(old), &chain(new)), fits, "{old} by {new}");
+        }
+    }
 }

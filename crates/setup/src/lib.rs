@@ -6,6 +6,7 @@
 
 pub mod authority;
 pub mod certificate;
+mod copies;
 pub mod flags;
 pub mod folder;
 pub mod join;

@@ -7,7 +7,7 @@ use crate::flags::{Machine, Part, Serve};
 use crate::folder::{self, AUTHORITY, AUTHORITY_KEY, Folder};
 use crate::network::{self, LOOPBACK, METRICS_OFFSET, WITNESS_OFFSET, address, host_of};
 use crate::portable::Portable;
-use crate::{SetupError, certificate, generate_secret, join};
+use crate::{SetupError, certificate, copies, generate_secret, join};
 use lockstep_net::tls::{TlsFiles, certificates};
 use lockstep_settings::{Changes, Settings, certifiable_host};
 use std::net::{IpAddr, SocketAddr};
@@ -87,11 +87,7 @@ impl Plan {
     pub(crate) fn adopt(&mut self, Portable { settings, files }: Portable) -> Result<(), SetupError> {
         self.changes.0.extend(settings.0);
         for (key, text) in files {
-            self.add_file(
-                &key,
-                &format!("copy-of-{}", key.replace(|sign: char| !sign.is_ascii_alphanumeric(), "-")),
-                text,
-            );
+            self.add_file(&key, &copies::name(&key), text);
         }
         let listen = self.settings()?.gateway.listen;
         if listen.ip().is_unspecified() {

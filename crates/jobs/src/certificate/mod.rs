@@ -7,6 +7,7 @@
 //! Not here: the talk with the authority (`lockstep_outgoing::acme`).
 
 mod advice;
+pub mod given;
 pub mod port;
 mod state;
 

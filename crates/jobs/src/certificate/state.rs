@@ -2,6 +2,7 @@
 //!
 //! An order is recorded before it begins. So neither crashes nor restarts nor several gateways exceed the limits.
 
+use super::given::Originals;
 use lockstep_chat::VaultName;
 use lockstep_gateway::service::vault::Vaulted;
 use lockstep_outgoing::acme::{RETRY_AFTER_MAX_S, Wanted};
@@ -66,6 +67,8 @@ pub(super) struct State {
 #[serde(default)]
 pub struct Certificates {
     states: Vec<State>,
+    #[serde(skip_serializing_if = "Originals::is_empty")]
+    pub given: Originals,
 }
 
 impl Vaulted for Certificates {
@@ -212,11 +215,15 @@ mod tests {
         State { host: "h".into(), directory: "d".into(), account: Some("a".into()), issued, ..State::default() }
     }
 
+    fn only(state: State) -> Certificates {
+        Certificates { states: vec![state], ..Certificates::default() }
+    }
+
     /// The minutes of the first six orders, which all fail.
     fn orders(state: State, is_restart: bool) -> Vec<u64> {
         let host = "h".into();
         let directory = "d".into();
-        let mut all = Certificates { states: vec![State { host, directory, ..state }] };
+        let mut all = only(State { host, directory, ..state });
         (0..).filter(|minute| all.begin_order(&wanted("h", "d"), "g", minute * 60, is_restart)).take(6).collect()
     }
 
@@ -236,7 +243,7 @@ mod tests {
     #[test]
     fn the_authority_can_advance_the_renewal_of_the_present_certificate() {
         let first_day = |lifetime_days, advised_day| {
-            let mut all = Certificates { states: vec![state(90)] };
+            let mut all = only(state(90));
             all.advise(&state(lifetime_days).issued.expect("a certificate"), advised_day * DAY_S);
             orders(all.states.remove(0), true)[0] / (24 * 60)
         };
@@ -252,7 +259,7 @@ mod tests {
     #[test]
     fn another_host_keeps_the_account_and_another_authority_the_certificate() {
         for (host, directory, kept) in [("new", "d", (true, false)), ("h", "new", (false, true))] {
-            let mut all = Certificates { states: vec![State { orders: vec![0], ..state(90) }] };
+            let mut all = only(State { orders: vec![0], ..state(90) });
             let new = wanted(host, directory);
             assert!(all.begin_order(&new, "g", 1, false));
             assert_eq!((all.state(&new).account.is_some(), all.issued_for(&new).is_some()), kept);
@@ -263,7 +270,7 @@ mod tests {
     #[test]
     fn a_former_name_is_renewed_only_while_its_certificate_is_valid() {
         let is_begun = |host, day| {
-            let mut all = Certificates { states: vec![state(90)] };
+            let mut all = only(state(90));
             all.begin_renewal(&wanted(host, "d"), "g", day * DAY_S)
         };
         assert_eq!([10, 60, 89, 91].map(|day| is_begun("h", day)), [false, true, true, false]);

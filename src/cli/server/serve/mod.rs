@@ -2,6 +2,7 @@
 //!
 //! Not here: the server's files, and the trade of a code (`lockstep_setup`).
 
+mod certificate;
 mod chores;
 mod moving;
 mod parts;

@@ -4,7 +4,7 @@
 //! is closed.
 
 use super::welcome::Welcome;
-use super::{TIMEOUT, chores};
+use super::{TIMEOUT, certificate, chores};
 use crate::cli::cluster::members::served;
 use crate::cli::cluster::seeds::{self, Kept};
 use crate::cli::cluster::{process, shutdown};
@@ -75,6 +75,7 @@ fn node_plan(folder: &Folder, settings: &Settings) -> Result<NodePlan, CommandEr
 impl Parts {
     async fn serve(&mut self, folder: &Folder, settings: &Settings, welcome: &Welcome) -> Result<(), CommandError> {
         process::refuse_unfinished_restore(&settings.node.data_dir)?;
+        folder.finish_renewal()?;
         let plan = (!settings.gateway.name.is_empty())
             .then(|| process::gateway_plan(settings, &folder.settings()))
             .transpose()?;
@@ -108,6 +109,7 @@ impl Parts {
             never = chores::back_up_nightly(folder, settings, &operator) => match never {},
             never = greet(welcome, &operator, settings) => match never {},
             never = seeds::keep_current(folder, settings, &operator, Kept::Members) => match never {},
+            never = certificate::share(folder, settings, &operator) => match never {},
             () = self.stop_removed_parts() => Ok(()),
         }
     }
