@@ -83,6 +83,7 @@ pub fn remove(arguments: &Remove) -> Result<ExitCode, CommandError> {
         }
         if arguments.machine.is_some() {
             operator.forget_unlisted_gateways(&voters).await;
+            say("Its disk still has the data and the cluster's secrets. Erase it before it leaves your hands.");
             say("The machine can join again with an empty folder, and a code of `lockstep join-code`.");
         }
         // A machine's gateway leaves last. Until then, the check would ask for the A record that was just deleted.
