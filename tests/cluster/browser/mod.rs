@@ -38,5 +38,6 @@ mod sending;
 mod settings;
 mod sharing;
 mod shell;
+mod unreached;
 mod unread;
 mod writing;

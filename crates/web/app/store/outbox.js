@@ -24,6 +24,7 @@ import { confirmed, isWaiting, me } from "./session.js";
 import { addMessage } from "./timelines.js";
 import { skipUnread } from "./inbox.js";
 import { resolveNames, tellOfUnknown } from "./typed-names.js";
+import { tellOfUnreached } from "./unreached.js";
 import { markRead, readUpTo } from "./unread.js";
 import { isExpired, isOnlyInMemory, needsUpload, renewed, withChange } from "./unsent-file.js";
 /** @import { Timeline } from "./timeline.js" */
@@ -288,6 +289,7 @@ async function deliver(id) {
 function stored(id, message, copies) {
   listeners.get(id)?.(message.text);
   tellOfUnknown(entryOf(id)?.unknown ?? []);
+  tellOfUnreached(message.channel, message.text, { posted: message });
   // The event of a message from before this page's start may never come.
   const isLate = (entryOf(id)?.at ?? Infinity) < Math.max(Date.now() - WAITING_AFTER_MS, performance.timeOrigin);
   if (isLate && !message.thread) passing = passing.then(() => passOwn(message)).catch(() => {});

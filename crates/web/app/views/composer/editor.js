@@ -10,6 +10,7 @@ import { keepEdit, unsavedEdit } from "../../store/edits.js";
 import { peekMessage, reread } from "../../store/messages.js";
 import { notify } from "../../store/notice.js";
 import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
+import { tellOfUnreached } from "../../store/unreached.js";
 import { editable, escape } from "../../text/escape.js";
 import { ownText } from "../cards/content.js";
 import { lengthError, TextField } from "./field.js";
@@ -52,6 +53,7 @@ function useEdit(message, onClose) {
       const { text, unknown } = await resolveNamesNow(escape(edit.text));
       await editMessage(message, { text, extras, edited_at: edit.known });
       tellOfUnknown(unknown.filter((word) => !first.includes(`@${word}`)));
+      tellOfUnreached(message.channel, text, { before: message.text });
       end();
     } catch (failure) {
       const isOvertaken = failure instanceof ApiError && failure.code === "edited_meanwhile";

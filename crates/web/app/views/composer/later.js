@@ -7,6 +7,7 @@ import { daysAgo, showClock } from "../../lib/time.js";
 import { draft, dropText, setDraft } from "../../store/drafts.js";
 import { schedule } from "../../store/later.js";
 import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
+import { tellOfUnreached } from "../../store/unreached.js";
 import { escape } from "../../text/escape.js";
 import { filesToSend } from "../files/drafts.js";
 import { chooseTime } from "../times/times.js";
@@ -70,6 +71,7 @@ export async function sendLater(anchor, place, broadcast) {
   setDraft(place, { files: draft(place).files.filter(({ id }) => !files.includes(id)) });
   dropText(place, typed);
   tellOfUnknown(unknown);
+  tellOfUnreached(place.channel, text);
   return true;
 }
 

@@ -1,10 +1,11 @@
-// The steps before a typed text is sent: `/me` and `/shrug`, and the question before a whole channel is notified.
+// The steps before a typed text is sent: `/me` and `/shrug`, and the question about `@channel`.
 
 import { plural, t } from "../../lib/language.js";
 import { isOfApp } from "../../store/apps.js";
 import { channel as channelOf, isDirect, labelOf } from "../../store/channels.js";
+import { isShared } from "../../store/session.js";
+import { callOfEverybody } from "../../store/unreached.js";
 import { escape } from "../../text/escape.js";
-import { partsOf } from "../../text/parse.js";
 /** @import { Place } from "../../store/drafts.js" */
 
 const ASKS_FROM_MEMBERS = 10;
@@ -20,18 +21,34 @@ export function messageOf(text) {
 /** A pasted table ends with an empty line for further typing, which is not sent. @param {string} typed */
 export const textToSend = (typed) => messageOf(typed).replace(/\|\n+$/, "|");
 
-/** The question before a text notifies a large channel, or nothing. @param {Place} place @param {string} text @param {boolean} broadcast */
+/** @param {string} channel @param {string} mention */
+const questionInThread = (channel, mention) => ({
+  title: t("{mention} notifies nobody in a thread", { mention }),
+  text: t("Only the thread’s followers hear of this reply. To notify everybody, tick “Also in {channel}”.", {
+    channel: labelOf(channel),
+  }),
+  action: t("Send anyway"),
+  cancel: t("Keep editing"),
+  isCautious: true,
+});
+
+/**
+ * The question before a call of everybody reaches a large channel, or nobody.
+ * @param {Place} place @param {string} text @param {boolean} broadcast
+ */
 export function questionBefore({ channel, thread }, text, broadcast) {
+  const mention = !isDirect(channel) && callOfEverybody(escape(text));
+  if (!mention) return null;
+  if (thread && !broadcast) return isShared() && questionInThread(channel, mention);
+
   const count = channelOf(channel).member_count ?? 0;
-  const isLarge = count >= ASKS_FROM_MEMBERS && !isDirect(channel) && (!thread || broadcast);
-  const group = isLarge && partsOf(escape(text)).flatMap(({ spans }) => spans).find(({ kind }) => kind === "group");
-  return group && {
+  return count >= ASKS_FROM_MEMBERS && {
     title: t("Notify everybody in {channel}?", { channel: labelOf(channel) }),
     text: plural(
       count,
       "The channel has {count} member, and {mention} reaches all of them.",
       "The channel has {count} members, and {mention} reaches all of them.",
-      { mention: `@${group.target}` },
+      { mention },
     ),
     action: t("Notify everybody"),
     cancel: t("Keep editing"),

@@ -9,6 +9,7 @@ import { join, openConversation } from "../../store/joined.js";
 import { isGrowing } from "../../store/streams.js";
 import { addMessage } from "../../store/timelines.js";
 import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
+import { tellOfUnreached } from "../../store/unreached.js";
 import { escape } from "../../text/escape.js";
 import { copyFiles } from "../files/copies.js";
 import { NO_COMMENT } from "../text/stock.js";
@@ -79,5 +80,6 @@ export async function postForward(message, target, comment, tries) {
 
   addMessage(answer.body.message, { copies: answer.copies, storedAt: Date.now() });
   tellOfUnknown(unknown);
+  tellOfUnreached(channel, answer.body.message.text, { posted: answer.body.message });
   join(channel).catch(() => {});
 }

@@ -11,10 +11,12 @@ import { isJoined, isJoinedKnown, join } from "../../store/joined.js";
 import { nameOf } from "../../store/people.js";
 import { me } from "../../store/session.js";
 import { skipUnread } from "../../store/inbox.js";
+import { addOffers } from "../../store/unreached.js";
 import { mentioned } from "../../text/plain.js";
 import { mayAddPeople } from "../channels/rights.js";
 import { focusComposer } from "../composer/composer.js";
 import { attempt, toast } from "../ui/toast.js";
+/** @import { Message } from "../../api/types.js" */
 /** @import { PeoplePage } from "../../store/people.js" */
 
 /** @typedef {{ channel: string, thread?: string }} Place */
@@ -54,13 +56,20 @@ async function findAbsent(key, text) {
 export function AddOffer({ place }) {
   const key = place.channel;
   const [absent, setAbsent] = useState(/** @type {string[]} */ ([]));
-  useEffect(() =>
-    onEvent(async ({ type, message }) => {
-      if (type !== "message_posted" || message?.user !== me() || !mayAddPeople(key)) return;
-      if (message.channel !== key || (message.thread ?? undefined) !== place.thread) return;
+  useEffect(() => {
+    const covers = (/** @type {Message} */ { user, channel, thread }) =>
+      user === me() && channel === key && (thread ?? undefined) === place.thread && mayAddPeople(key);
+    addOffers.add(covers);
+    const stop = onEvent(async ({ type, message }) => {
+      if (type !== "message_posted" || !message || !covers(message)) return;
       const found = await findAbsent(key, message.text);
       if (found.length) setAbsent(found);
-    }), [key, place.thread]);
+    });
+    return () => {
+      addOffers.delete(covers);
+      stop();
+    };
+  }, [key, place.thread]);
   if (!absent.length) return null;
   const names = listed(absent.slice(0, 5).map(nameOf), absent.length);
   const close = () => {

@@ -6,6 +6,7 @@ import { useEffect, useRef } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
 import { loadScheduled } from "../../store/later.js";
 import { resolveNamesNow, tellOfUnknown } from "../../store/typed-names.js";
+import { tellOfUnreached } from "../../store/unreached.js";
 import { editable, escape } from "../../text/escape.js";
 import { lengthError, TextField } from "../composer/field.js";
 import { Formats } from "../composer/formats.js";
@@ -75,6 +76,7 @@ function Edit({ scheduled: { id, text: stored, channel }, close }) {
     const { text, unknown } = await resolveNamesNow(escape(value));
     await write("PATCH", id, { text });
     tellOfUnknown(unknown);
+    if (channel) tellOfUnreached(channel, text);
     end();
   };
   const onSubmit = () => disabled || field.current?.closest("form")?.requestSubmit();

@@ -8,6 +8,7 @@ import { remindOf } from "../../../store/later.js";
 import { searchPeople } from "../../../store/people.js";
 import { me } from "../../../store/session.js";
 import { resolveNamesNow, tellOfUnknown } from "../../../store/typed-names.js";
+import { tellOfUnreached } from "../../../store/unreached.js";
 import { escape } from "../../../text/escape.js";
 import { showTurns } from "../../times/when.js";
 import { toast } from "../../ui/toast.js";
@@ -53,5 +54,6 @@ export async function setReminder(reminder) {
   const when = [showTurns(reminder), channel && labelOf(channel)].filter(Boolean).join(" · ");
   toast(t("Reminder set: {when}", { when }));
   tellOfUnknown(unknown);
+  if (channel) tellOfUnreached(channel, text);
   return true;
 }
