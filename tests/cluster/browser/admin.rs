@@ -84,6 +84,8 @@ fn an_admin_manages_the_team_its_people_and_its_webhooks() {
     assert_eq!(post(), 403);
     ada.click(button("Change"));
     ada.click(button("Remove the secret"));
+    ada.wait_for(css("[data-testid=confirm]").showing("address alone"));
+    ada.click("[data-testid=confirm] .primary");
     ada.wait_for(css("[data-testid=webhook]").showing("Set up"));
     ada.click(button("Revoke"));
     ada.wait_for(css("[data-testid=confirm]").showing("#alerts"));

@@ -337,6 +337,7 @@ fn a_preview_is_plain_text_from_this_server_and_can_be_removed() {
     team.pictures("previews");
     assert_eq!(site.requests().len(), 3, "only the server asks the site");
     team.ada.click(last("[aria-label='Remove the preview']"));
+    team.ada.click(named("[data-testid=confirm] button", "Remove"));
     team.until("one preview", r#"return all("preview").length === 1"#);
     let newest = || team.ask("GET", "/v1/channels/general/messages?limit=1", &Value::Null)["messages"][0].take();
     eventually("the removal", || newest()["preview"].is_null().then_some(()));

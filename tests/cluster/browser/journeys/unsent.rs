@@ -36,10 +36,13 @@ fn a_refused_message_is_shown_wherever_the_user_is() {
     let buttons = r#"return [...message("The fix is out").querySelectorAll(".row button")].map((it) => it.innerText)"#;
     assert_eq!(team.until("the buttons", buttons), json!(["Try again", "Copy text", "Discard"]));
     team.ada.click(button("Discard"));
+    team.ada.wait_for(css("[data-testid=confirm]").showing("its text is lost"));
+    team.ada.click("[data-testid=confirm] .primary");
     team.ada.wait_for(css(BAR).showing("1 message was not sent"));
 
     team.ada.click(button("Show"));
     team.ada.click(button("Discard"));
+    team.ada.click("[data-testid=confirm] .primary");
     team.ada.wait_for_no("[data-testid=unsent], dialog");
 }
 

@@ -6,6 +6,7 @@ import { useEffect } from "../../lib/hooks.js";
 import { t } from "../../lib/language.js";
 import { replace, route } from "../../store/router.js";
 import { loadSession, session } from "../../store/session.js";
+import { confirmed } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
 import { Setting } from "../ui/setting.js";
 import { attempt, toast } from "../ui/toast.js";
@@ -15,8 +16,8 @@ import { savePreference } from "./pause.js";
 /** @param {string} code the part of the mail's link after `#` */
 async function confirm(code) {
   replace(location.pathname);
-  const confirmed = request("POST", "/v1/me/email/confirm", { code }).finally(loadSession);
-  if (await attempt(confirmed)) toast(t("Your address is confirmed."));
+  const asked = request("POST", "/v1/me/email/confirm", { code }).finally(loadSession);
+  if (await attempt(asked)) toast(t("Your address is confirmed."));
 }
 
 /** @param {Record<string, string>} fields */
@@ -27,11 +28,18 @@ async function send({ email }) {
   return answer;
 }
 
+async function remove() {
+  const text = t("You get no more mails: none about missed messages, and none for a lost password.");
+  if (!await confirmed({ title: t("Remove your address?"), text, action: t("Remove"), danger: true })) return;
+
+  await attempt(request("DELETE", "/v1/me/email"));
+  await loadSession();
+}
+
 export function Email() {
   const { mail, email, new_email, missed_mail = true } = session.value ?? {};
   const { hash } = route.value;
   useEffect(() => void (hash && confirm(hash)), [hash]);
-  const remove = () => attempt(request("DELETE", "/v1/me/email")).then(loadSession);
   const removeButton = (email || new_email) &&
     h("p", null, h("button", { type: "button", class: "link", onClick: remove }, t("Remove your address")));
   if (!mail) {

@@ -61,6 +61,7 @@ async function toggleAdmin({ handle, admin }) {
 async function removePicture({ handle }) {
   const question = {
     title: t("Remove the photo of {name}?", { name: nameOf(handle) }),
+    text: t("The picture is deleted. People see initials instead."),
     action: t("Remove"),
     danger: true,
   };

@@ -143,8 +143,9 @@ function listed(props, { list, title, testid, addTitle, editTitle, words, fields
     edit(props, heading, fields(all[at] ?? {}), (typed) => ({ [list]: all.toSpliced(at, 1, read(typed)) }));
   const rows = all.map((one, at) => {
     const [name, remark] = words(one);
+    const text = t("Nobody can use it any more, and its settings are lost.");
     const remove = async () =>
-      await confirmed({ title: t("Remove {name}?", { name }), action: t("Remove"), danger: true }) &&
+      await confirmed({ title: t("Remove {name}?", { name }), text, action: t("Remove"), danger: true }) &&
       isDone(await save(props, { [list]: all.toSpliced(at, 1) }));
     const tool = { type: "button", class: "tool" };
     return h(

@@ -8,7 +8,7 @@ import { plural, t } from "../../lib/language.js";
 import { showClock, showDate } from "../../lib/time.js";
 import { askAsAdmin } from "../account/password.js";
 import { rules } from "../account/single-sign-on.js";
-import { openDialog } from "../ui/dialog.js";
+import { confirmed, openDialog } from "../ui/dialog.js";
 import { copy, Field, Form } from "../ui/form.js";
 import { openMenu } from "../ui/menu.js";
 import { attempt } from "../ui/toast.js";
@@ -60,7 +60,11 @@ export function JoinLink() {
   useEffect(() => void getOrNull(PATH).then((answer) => setLink(answer?.link ?? null)), []);
   if (rules().passwords !== "on") return null;
   const create = () => void openCreate(setLink);
-  const end = async () => void (await attempt(request("DELETE", PATH)) && setLink(null));
+  const end = async () => {
+    const text = t("Nobody can join with it any more. People who have joined stay.");
+    if (!await confirmed({ title: t("End the join link?"), text, action: t("End link"), danger: true })) return;
+    if (await attempt(request("DELETE", PATH))) setLink(null);
+  };
   const more = (/** @type {any} */ event) =>
     openMenu(event.currentTarget, {
       label: t("Actions for the join link"),

@@ -4,7 +4,7 @@ import { request, withQuery } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { labelOf } from "../../store/channels.js";
-import { openDialog } from "../ui/dialog.js";
+import { confirmed, openDialog } from "../ui/dialog.js";
 import { Field, Form, Secret } from "../ui/form.js";
 import { attempt, toast } from "../ui/toast.js";
 /** @import { Webhook } from "../../api/types.js" */
@@ -31,6 +31,8 @@ export function editSecret({ id, user, channel, has_secret }, onChange) {
       finish(t("The secret is saved."));
     };
     const remove = async () => {
+      const text = t("The webhook’s address alone is then enough to post. The secret cannot be shown again.");
+      if (!await confirmed({ title: t("Remove the secret?"), text, action: t("Remove"), danger: true })) return;
       if (await attempt(request("DELETE", path))) finish(t("The secret is removed."));
     };
 

@@ -6,7 +6,7 @@ import { useEffect, useState } from "../../lib/hooks.js";
 import { icon } from "../../lib/icons.js";
 import { plural, t } from "../../lib/language.js";
 import { isSameDay, showClock, showDate, showDay, showWhole } from "../../lib/time.js";
-import { canDelete, removePreview } from "../../store/actions.js";
+import { canDelete } from "../../store/actions.js";
 import { labelOf } from "../../store/channels.js";
 import { isJoined, needsMembership } from "../../store/joined.js";
 import { message as messageOf, peekMessage, reread } from "../../store/messages.js";
@@ -20,6 +20,7 @@ import { localText } from "../text/stock.js";
 import { Text } from "../text/text.js";
 import { Avatar } from "../ui/avatar.js";
 import { gistLine } from "./content.js";
+import { askToRemovePreview } from "./remove-preview.js";
 /** @import { Child } from "../../lib/dom.js" */
 /** @import { Message } from "../../store/messages.js" */
 
@@ -103,7 +104,7 @@ function Preview({ message, preview: { url, title, description, picture } }) {
       picture && !isBroken &&
         h("img", { loading: "lazy", src: urlOf(picture.path), alt: "", onError: () => setBroken(true) }),
     ),
-    canDelete(message) && h("button", { ...remove, onClick: () => removePreview(message) }, icon("close", "s")),
+    canDelete(message) && h("button", { ...remove, onClick: () => askToRemovePreview(message) }, icon("close", "s")),
   );
 }
 

@@ -6,7 +6,8 @@ import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { checkDevices, mayCheckDevices } from "../call/entrance.js";
-import { canDelete, canEdit, removePreview } from "../../store/actions.js";
+import { askToRemovePreview } from "../cards/remove-preview.js";
+import { canDelete, canEdit } from "../../store/actions.js";
 import { runShortcut, shortcutsOf } from "../../store/apps.js";
 import { channel, isDirect, partnersOf } from "../../store/channels.js";
 import { levelOf, setLevel, summary } from "../../store/inbox.js";
@@ -142,7 +143,7 @@ export function openMessageMenu(button, message, reader) {
       "-",
       removeFileItem(message),
       message.preview && canDelete(message) &&
-      { label: t("Remove the preview"), icon: "close", run: () => removePreview(message) },
+      { label: t("Remove the preview"), icon: "close", run: () => askToRemovePreview(message) },
       canDelete(message) &&
       {
         label: t("Delete"),

@@ -16,6 +16,7 @@ import { focusComposer, insertText } from "../composer/composer.js";
 import { PendingFiles } from "../files/tray.js";
 import { MessageAvatar, MessageHead } from "../people/author.js";
 import { spokenText, Text } from "../text/text.js";
+import { confirmed } from "../ui/dialog.js";
 import { copyText } from "./actions.js";
 /** @import { Entry } from "../../store/outbox.js" */
 
@@ -39,6 +40,12 @@ function edit(entry) {
 }
 
 /** @param {Entry} entry */
+async function askToDiscard(entry) {
+  const text = t("It will not be sent, and its text is lost.");
+  if (await confirmed({ title: t("Discard this message?"), text, action: t("Discard"), danger: true })) discard(entry);
+}
+
+/** @param {Entry} entry */
 function whyWaiting({ state, reason = "" }) {
   if (state === "waiting") return reason;
   if (connection.value.isTroubled) return t("Waiting for the connection");
@@ -50,7 +57,7 @@ function wayOut(entry) {
   const link = (/** @type {string} */ label, /** @type {(entry: Entry) => void} */ run) =>
     h("button", { type: "button", class: "link", onClick: () => run(entry) }, label);
   if (entry.state === "waiting") return entry.canStop && link(t("Stop trying"), stopTrying);
-  return entry.fields ? link(t("Discard"), discard) : link(t("Cancel"), edit);
+  return entry.fields ? link(t("Discard"), askToDiscard) : link(t("Cancel"), edit);
 }
 
 /** @param {Entry} entry */
@@ -69,7 +76,7 @@ const failed = (entry, canEdit) => [
     h("button", { type: "button", class: "button s", onClick: () => tryAgain(entry) }, icon("retry"), t("Try again")),
     canEdit && h("button", { type: "button", class: "button s", onClick: () => edit(entry) }, t("Edit")),
     h("button", { type: "button", class: "button s", onClick: () => copyText(wholeText(entry)) }, t("Copy text")),
-    h("button", { type: "button", class: "button s", onClick: () => discard(entry) }, t("Discard")),
+    h("button", { type: "button", class: "button s", onClick: () => askToDiscard(entry) }, t("Discard")),
   ]),
 ];
 

@@ -14,6 +14,7 @@ import { Portrait } from "../account/portrait.js";
 import { askToSignOut } from "../account/sign-out.js";
 import { saveBrowserZone } from "../account/zone.js";
 import { Avatar } from "../ui/avatar.js";
+import { confirmed } from "../ui/dialog.js";
 import { onDemand } from "../ui/on-demand.js";
 import { Screen } from "../ui/screen.js";
 import { ofBrowser, Setting } from "../ui/setting.js";
@@ -26,6 +27,11 @@ import { WaysIn } from "./ways-in.js";
 
 /** @param {Blob | null} picture */
 async function savePicture(picture) {
+  const text = t("The picture is deleted. People see initials instead.");
+  if (!picture && !await confirmed({ title: t("Remove your picture?"), text, action: t("Remove"), danger: true })) {
+    return;
+  }
+
   const answer =
     await (picture
       ? request("PUT", "/v1/me/picture", picture)

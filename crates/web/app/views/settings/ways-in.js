@@ -23,6 +23,9 @@ function setUp() {
 }
 
 async function renew() {
+  const text = t("Your present codes stop working at once.");
+  if (!await confirmed({ title: t("Replace your recovery codes?"), text, action: t("Replace"), danger: true })) return;
+
   const answer = await askWithPassword("POST", "/v1/me/recovery-codes", {});
   await showRecoveryCodes(answer);
   return answer;
