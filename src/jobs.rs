@@ -13,6 +13,7 @@ use lockstep_gateway::upkeep::contacts::Contacts;
 use lockstep_jobs::backup::BackupJob;
 use lockstep_jobs::bucket::BucketJob;
 use lockstep_jobs::certificate::CertificateJob;
+use lockstep_jobs::devices::DevicesJob;
 use lockstep_jobs::dns::DnsJob;
 use lockstep_jobs::ldap::LdapJob;
 use lockstep_jobs::mail::MailJob;
@@ -38,6 +39,7 @@ fn all() -> Vec<Listed> {
         listed(backup),
         listed(|host| Some(BucketJob::new(&host.api.service))),
         listed(certificate),
+        listed(|_| Some(DevicesJob)),
         listed(|host| host.plan.team_name.clone().map(DnsJob)),
         listed(|_| Some(LdapJob::default())),
         listed(|_| Some(MailJob::default())),

@@ -5,12 +5,10 @@ use data_encoding::HEXLOWER;
 use lockstep_actors::wall_clock;
 use lockstep_chat::{
     ALERT_TEXT_BYTES_MAX, ALERT_TITLE_CHARS_MAX, AlertCard, Duty, LABEL_VALUE_CHARS_MAX, LABELS_MAX, OnCallRefusal,
-    OnCallTeam, Packed, PolicyStep, Post, Proof, ReadOnCallTeams, Refusal, SUMMARY_CHARS_MAX, StepTarget, Text,
-    URL_BYTES_MAX, UserName,
+    OnCallTeam, Packed, PolicyStep, ReadOnCallTeams, Refusal, SUMMARY_CHARS_MAX, StepTarget, Text, URL_BYTES_MAX,
 };
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::headers;
 use lockstep_gateway::state::ClientApi;
 use lockstep_parse::literal::literal;
 use lockstep_protocol::ids::Timestamp;
@@ -121,15 +119,6 @@ pub(crate) fn new_secret() -> Result<Packed, ApiError> {
 
 pub(crate) fn secret_text(secret: &Packed) -> String {
     String::from_utf8_lossy(&secret.0).into_owned()
-}
-
-/// A direct message from the bot. A repeat with the same `occasion` posts nothing new.
-pub(crate) async fn tell_once(api: &ClientApi, user: &UserName, occasion: &str, text: Text) -> Result<(), ApiError> {
-    let channel = api.service.open_with_own_bot(user).await?;
-    let key = format!("{occasion}-{channel}");
-    let owner = headers::scoped_key(UserName::own_bot(), Some(key.as_str()))?;
-    api.service.write_past_aborts(owner, Proof::Operator, Post { channel, text, create_channel: false }).await?;
-    Ok(())
 }
 
 #[cfg(test)]

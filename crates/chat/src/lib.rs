@@ -15,8 +15,8 @@
 //! Each folder imports only those that are named before it. A feature's folder holds its records, `ops` and `reads`.
 //!
 //! 1. The base: [`types`], [`table`], [`request`].
-//! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`], [`jobs`], [`vault`], [`push`], [`mail`], [`sign_in`],
-//!    [`apps`], [`timers`], [`guests`], [`groups`], [`leavers`], [`provisioning`], [`passkeys`],
+//! 2. People and places: [`accounts`], [`channels`], [`access`], [`team`], [`jobs`], [`vault`], [`timers`], [`push`], [`mail`],
+//!    [`sign_in`], [`apps`], [`guests`], [`groups`], [`leavers`], [`provisioning`], [`passkeys`],
 //!    [`emoji`], [`assistants`], [`on_call`], [`bookmarks`].
 //! 3. The parts of a message: [`files`], [`reactions`], [`stars`], [`threads`], [`polls`].
 //! 4. Features that find something: [`inbox`], [`notifications`], [`unread`], [`search`], [`directory`], [`drafts`], [`sidebar`].

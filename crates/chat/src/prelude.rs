@@ -44,7 +44,7 @@ pub use crate::ops::*;
 pub use crate::passkeys::{Passkey, PasskeyState, PasskeyUse};
 pub use crate::previews::lacks_preview;
 pub use crate::provisioning::{Listing, Person};
-pub use crate::push::{DEVICES_MAX, Device, PushKey, Subscribed};
+pub use crate::push::{DEVICES_MAX, Device, OwnedDevice, PushKey, Subscribed};
 pub use crate::reactions::{NAMES_BYTES_MAX, USERS_BYTES_MAX};
 pub use crate::reads::*;
 pub use crate::request::reach::Granted;
@@ -58,7 +58,7 @@ pub use crate::table::notes::{
     call as call_of, edited_at, files as files_of, growing, posted_at, stream_end, thread as thread_of,
 };
 pub use crate::team::{DEFAULT_CHANNELS_MAX, Team, TeamChange};
-pub use crate::timers::{TIMERS_MAX, Task, Timer};
+pub use crate::timers::{DeviceLoss, TIMERS_MAX, Task, Timer};
 pub use crate::types::agents::{AgentRefusal, Growing, NO_TEXT_YET, StreamEnd};
 pub use crate::types::alerts::*;
 pub use crate::types::audit::{AccountChange, Act};

@@ -5,6 +5,7 @@
 pub mod backup;
 pub mod bucket;
 pub mod certificate;
+pub mod devices;
 pub mod dns;
 pub mod ldap;
 pub mod mail;

@@ -266,10 +266,7 @@ impl Alerts {
             AlertTask::Rearm { source } => self.sources.get_mut(&source)?.rearm(duty.now),
             AlertTask::Release { source, key, .. } => self.release(source, key, duty)?,
             AlertTask::Review { team } => self.review(team, duty)?,
-            AlertTask::TellLeft { .. }
-            | AlertTask::EndTest { .. }
-            | AlertTask::MonthlyTest
-            | AlertTask::TellLoss { .. } => {}
+            AlertTask::TellLeft { .. } | AlertTask::EndTest { .. } | AlertTask::MonthlyTest => {}
         }
         Some(())
     }

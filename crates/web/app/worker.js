@@ -14,6 +14,8 @@ const DOWNLOADS_MAX = 4;
 const TIMEOUT_MS = 2500;
 /** A browser lets a worker open a window only for a few seconds after a tap. */
 const ACKNOWLEDGE_MS = 4000;
+/** The warning that the session ends. A request would prolong the session, which only a person may do. */
+const WARNING_TAG = "@session";
 
 /** @typedef {Event & { waitUntil(work: Promise<unknown>): void }} WorkerEvent */
 /** @typedef {WorkerEvent & { request: Request, respondWith(answer: Promise<Response>): void }} RequestEvent */
@@ -158,7 +160,7 @@ async function show(pushed, isDeclarative) {
 /** @param {{ notification?: Shown, data: { json(): { notification: Shown } } }} event */
 function hearPush({ notification, data }) {
   const pushed = notification ?? data.json().notification;
-  return show(pushed, Boolean(notification)).finally(() => tidy(pushed.tag));
+  return show(pushed, Boolean(notification)).finally(() => pushed.tag !== WARNING_TAG && tidy(pushed.tag));
 }
 
 /** @param {Notification} notification */

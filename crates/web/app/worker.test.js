@@ -46,6 +46,10 @@ test("only a declarative push names its address, as WebKit demands", async () =>
   assert.deepEqual(addresses, ["https://chat.example/c/general", undefined]);
 });
 
+test("the warning of a session's end causes no request, which would prolong the session", async () => {
+  assert.equal(await badgeAfter({ notification: { ...PUSH, tag: "@session" } }, () => Promise.resolve()), undefined);
+});
+
 test("the icon gets its number, also if the browser refuses the notification", async () => {
   assert.equal(await badgeAfter({ notification: PUSH }, () => Promise.reject(new TypeError())), 1);
 });

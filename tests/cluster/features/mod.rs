@@ -25,6 +25,7 @@ mod init;
 mod jobs;
 mod joined;
 mod later;
+mod lost_devices;
 mod metrics;
 mod on_call;
 mod outgoing_proxy;

@@ -38,7 +38,7 @@ pub fn start_without_candidacy(cluster: &mut Cluster, id: u32) {
     });
 }
 
-fn with_operator<T: Send>(cluster: &Cluster, work: impl AsyncFnOnce(&Operator) -> T + Send) -> T {
+pub fn with_operator<T: Send>(cluster: &Cluster, work: impl AsyncFnOnce(&Operator) -> T + Send) -> T {
     let config = cluster.path("node-1.toml");
     let run = async || {
         let operator = Operator::new(&config, WIDE).expect("the settings are valid");

@@ -1,12 +1,10 @@
 //! The texts that timers post.
 
-use crate::proposals::{tell_once, text_of};
-use crate::rings::situation::Situation;
+use crate::proposals::text_of;
 use lockstep_chat::{
-    Alert, AlertList, AlertOrigin, AlertPage, AlertTask, Duty, ReadAlert, ReadAlerts, ReadHeldCard, Rings, TeamId,
-    TeamView, Text, Timestamp, UserName,
+    Alert, AlertList, AlertOrigin, AlertPage, AlertTask, Duty, ReadAlert, ReadAlerts, ReadHeldCard, TeamId, TeamView,
+    UserName,
 };
-use lockstep_gateway::error::ApiError;
 use lockstep_gateway::json::instant;
 use lockstep_gateway::state::ClientApi;
 use lockstep_parse::literal::literal;
@@ -51,30 +49,13 @@ pub(super) async fn of(api: &ClientApi, task: &AlertTask, view: Option<&TeamView
         | AlertTask::EndTest { .. }
         | AlertTask::MonthlyTest
         | AlertTask::Wake { .. }
-        | AlertTask::Untaken { .. }
-        | AlertTask::TellLoss { .. } => None,
+        | AlertTask::Untaken { .. } => None,
     }
 }
 
 async fn counts(api: &ClientApi, team: TeamId) -> AlertPage {
     let read = ReadAlerts { list: AlertList::Open, team: Some(team), before: None, limit: 0 };
     api.service.read_as_operator(read).await.unwrap_or_default()
-}
-
-/// Each gateway may do this, so the message has one key for each minute.
-pub(super) async fn tell_loss(api: &ClientApi, user: &UserName, now: Timestamp) -> Result<(), ApiError> {
-    let situation = Situation::read(api, user, Rings::default()).await?;
-    if situation.pager.has_counting_device() {
-        return Ok(());
-    }
-
-    let language = api.outgoing.languages.get(situation.language.as_ref());
-    let words = language.text("No device rings for you any more, so an alert will not wake you. Add one here:", &[]);
-    let text = Text::new(&format!("{words} {}/settings/rings", api.url))?;
-    match tell_once(api, user, &format!("lost-device-{}", now.0 / 60_000_000), text).await {
-        Err(error) if error.refusal().is_some() => Ok(()), // The person has left.
-        told => told,
-    }
 }
 
 fn unanswered(alert: &Alert, url: &str) -> String {

@@ -84,9 +84,6 @@ async fn fire(api: &ClientApi, timer: AlertTimer, view: Option<&TeamView>) -> Re
         duty = duty_of(api, team).await;
         duty.shift_end = matches!(timer.task, AlertTask::Review { .. }).then(|| shift_at(team, duty.now).until);
     }
-    if let AlertTask::TellLoss { user } = &timer.task {
-        notices::tell_loss(api, user, duty.now).await?;
-    }
 
     let words = Wall::Job.around(pin!(notices::of(api, &timer.task, view, &duty))).await.ok().flatten();
     let text = Text::new(words.as_deref().unwrap_or(notices::FIXED))?;

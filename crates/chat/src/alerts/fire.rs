@@ -176,7 +176,6 @@ impl Operation for FireAlertTimer {
             AlertTask::Untaken { alert, .. } => due.change(context, *alert, deliveries::judge)?,
             AlertTask::Release { source, key, .. } => due.release(context, *source, *key)?,
             AlertTask::Review { team } => due.review(context, *team)?,
-            AlertTask::TellLoss { .. } => {}
         }
         Ok(context.done())
     }

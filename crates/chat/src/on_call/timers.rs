@@ -59,10 +59,6 @@ pub enum AlertTask {
     Review {
         team: TeamId,
     },
-    /// Tells a person that their last device is lost. The gateway sends the message.
-    TellLoss {
-        user: UserName,
-    },
 }
 
 impl AlertTask {
@@ -76,7 +72,7 @@ impl AlertTask {
             | Self::Untaken { team, .. }
             | Self::Release { team, .. }
             | Self::Review { team } => Some(team),
-            Self::Rearm { .. } | Self::EndTest { .. } | Self::MonthlyTest | Self::TellLoss { .. } => None,
+            Self::Rearm { .. } | Self::EndTest { .. } | Self::MonthlyTest => None,
         }
     }
 
@@ -90,8 +86,7 @@ impl AlertTask {
             | Self::EndTest { .. }
             | Self::MonthlyTest
             | Self::Release { .. }
-            | Self::Review { .. }
-            | Self::TellLoss { .. } => None,
+            | Self::Review { .. } => None,
         }
     }
 

@@ -10,6 +10,7 @@ use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::overlay::Overlay;
 use crate::timers::{Task, Timer};
+use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
 use crate::{assistants, leavers, passkeys};
@@ -30,6 +31,10 @@ impl Operation for FireTimer {
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
+
+    fn content_since(&self) -> u16 {
+        Feature::LostDevices.since_if(matches!(self.timer.task, Task::TellLoss(..)))
+    }
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"FireTimer", self)
@@ -55,7 +60,7 @@ impl Operation for FireTimer {
             Task::ClosePoll(id) => polls::fire(context, *id)?,
             Task::EndGrant(user, id) => assistants::end(context, user, *id, self.timer.due_at)?,
             Task::EndSession(user, id) => passkeys::session::end(context, user, *id)?,
-            Task::Send(..) => {}
+            Task::Send(..) | Task::TellLoss(..) => {}
         }
         Ok(context.done())
     }

@@ -2,6 +2,10 @@
 //!
 //! A device belongs to the token that added it. So a sign-out, a new password and a disabled account end its pushes.
 
+mod losses;
+
+pub use losses::{OwnedDevice, ReadAllDevices};
+
 use crate::accounts::{self, Token};
 use crate::jobs::{self, JobName};
 use crate::request::context::Context;
@@ -45,10 +49,14 @@ fn key(user: &UserName) -> Vec<u8> {
     compose(b'S', &["d", user.as_str()], None)
 }
 
+fn stored(store: &Overlay<'_>, user: &UserName) -> Result<Vec<Device>> {
+    Ok(store.read(&key(user))?.unwrap_or_default())
+}
+
 /// The user's devices whose tokens are not revoked, the oldest first.
 pub(crate) fn devices(store: &Overlay<'_>, user: &UserName) -> Result<Vec<Device>> {
     let mut live = Vec::new();
-    for device in store.read::<Vec<Device>>(&key(user))?.unwrap_or_default() {
+    for device in stored(store, user)? {
         if device.subscribed.token.map_or(Ok(true), |id| store.has(&keys::token_of(user, id)))? {
             live.push(device);
         }
@@ -104,7 +112,7 @@ impl Operation for AddDevice {
         let mut all = devices(context.store, context.user)?;
         all.retain(|other| other.subscribed.endpoint != self.subscribed.endpoint);
         all.push(Device { id: PushDeviceId(context.at), subscribed: (*self.subscribed).clone() });
-        put(context.store, context.user, &all[all.len().saturating_sub(DEVICES_MAX)..]);
+        losses::replace(context, context.user, &all[all.len().saturating_sub(DEVICES_MAX)..], None)?;
         jobs::begin(context, JobName::Push)?;
         Ok(context.done())
     }
@@ -141,7 +149,8 @@ impl Operation for RemoveDevice {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let mut all = devices(context.store, &self.user)?;
         all.retain(|device| device.id != self.id);
-        put(context.store, &self.user, &all);
+        let given_up = (*context.user == self.user).then_some(self.id);
+        losses::replace(context, &self.user, &all, given_up)?;
         Ok(context.done())
     }
 }

@@ -49,7 +49,7 @@ use crate::passkeys::PasskeyState;
 use crate::polls::reads::VoterPage;
 use crate::previews::PostWork;
 use crate::provisioning::Listing;
-use crate::push::{Device, PushKey};
+use crate::push::{Device, OwnedDevice, PushKey};
 use crate::request::read::{Annotated, Reader, Selection};
 use crate::search::ranked::{Hits, Ranked, Resume};
 use crate::sidebar::Sidebar;
@@ -236,6 +236,7 @@ found! {
     OpenAlerts(Box<OpenAlerts>) as unboxed(OpenAlerts),
     HeldCard(Box<Option<AlertCard>>) as unboxed(Option<AlertCard>),
     Bytes(u64) as plain,
+    OwnedDevices(Vec<OwnedDevice>) as plain,
 }
 
 impl Found {

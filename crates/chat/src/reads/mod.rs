@@ -52,7 +52,7 @@ pub use crate::passkeys::ReadPasskeys;
 pub use crate::polls::reads::*;
 pub use crate::previews::{PostWork, ReadPostWork, ReadPreviewPicture};
 pub use crate::provisioning::reads::*;
-pub use crate::push::{ReadDevices, ReadPushKey};
+pub use crate::push::{ReadAllDevices, ReadDevices, ReadPushKey};
 pub use crate::request::read::{Annotated, Cost};
 pub use crate::retention::reads::*;
 pub use crate::search::ranked::{Hits, Resume};
@@ -326,6 +326,7 @@ reads! {
     OpenAlerts(ReadOpenAlerts) since 13 unsimulated,
     HeldCard(ReadHeldCard) since 13 unsimulated,
     FileBytes(ReadFileBytes) since 13 unsimulated,
+    AllDevices(ReadAllDevices) since 13 unsimulated,
 }
 
 impl Query {

@@ -10,8 +10,8 @@ use crate::table::keys::{compose, under};
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::table::scan;
-use crate::types::ids::{ScheduledId, TokenId};
-use crate::types::names::UserName;
+use crate::types::ids::{PushDeviceId, ScheduledId, TokenId};
+use crate::types::names::{Label, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -35,6 +35,24 @@ pub enum Task {
     ClosePoll(Timestamp),
     /// Ends this session of the user, which a passkey began during an outage of the provider.
     EndSession(UserName, TokenId),
+    /// Tells the user of a lost device. The gateway sends the message, and then fires the timer.
+    TellLoss(UserName, Box<DeviceLoss>),
+}
+
+/// Stored: add new variants at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum DeviceLoss {
+    /// No device rings for alerts any more.
+    Rings,
+    /// This device gets no more pushes about messages.
+    Pushes(PushDeviceId, Label),
+}
+
+impl DeviceLoss {
+    /// The timer is due at once. So a loss that two operations of one entry notice is told once.
+    pub(crate) fn tell(self, store: &mut Overlay<'_>, user: &UserName) {
+        Timer { due_at: Timestamp(0), task: Task::TellLoss(user.clone(), self.into()) }.start(store);
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -59,7 +77,8 @@ impl Queued for Task {
             | Self::CheckStream(_)
             | Self::EndGrant(..)
             | Self::ClosePoll(_)
-            | Self::EndSession(..) => 0,
+            | Self::EndSession(..)
+            | Self::TellLoss(..) => 0,
         };
         [&compose(b'S', &["timer"], Some(due_at.0))[..], &order.to_be_bytes(), &encode(self)].concat()
     }

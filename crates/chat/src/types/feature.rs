@@ -94,6 +94,8 @@ pub enum Feature {
     PrivateTitles,
     /// An open alert rings again: for news, at a handover, and at the end of a silence. Only a taken ring counts.
     RingsAgain,
+    /// A person is told of a device that gets no more pushes.
+    LostDevices,
 }
 
 impl Feature {
@@ -125,6 +127,7 @@ impl Feature {
             Self::DueReminders | Self::CheckedForwards => 12,
             Self::SharedIds | Self::Walls | Self::AllOrNothing | Self::AbortMarks => 12,
             Self::PrivateTitles | Self::RingsAgain => 13,
+            Self::LostDevices => 13,
         }
     }
 

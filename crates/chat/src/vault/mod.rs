@@ -47,6 +47,8 @@ pub enum VaultName {
     Risks,
     /// The key of the seals that must outlast a restore. It is written once.
     SealKey,
+    /// The devices that were warned of the end of their session.
+    WarnedDevices,
 }
 
 impl VaultName {
@@ -56,6 +58,7 @@ impl VaultName {
             Self::Settings | Self::Backups | Self::Bulletins | Self::Bucket | Self::Directory => 11,
             Self::FileKey | Self::BucketCheck | Self::Setbacks => 12,
             Self::Risks | Self::SealKey => 13,
+            Self::WarnedDevices => 13,
         }
     }
 

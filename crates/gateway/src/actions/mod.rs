@@ -3,6 +3,7 @@
 pub mod bot_words;
 pub mod conversations;
 pub mod logins;
+pub mod lost_devices;
 pub mod messages;
 pub mod passwords;
 pub mod scheduled;

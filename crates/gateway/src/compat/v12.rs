@@ -6,7 +6,9 @@ use crate::error::{ApiError, ServiceError};
 use crate::service::ClientService;
 use crate::state::ClientApi;
 use crate::upkeep::risks::RiskRecord;
+use lockstep_chat::ReadAllDevices;
 
+impl EmptyBefore for ReadAllDevices {}
 impl EmptyBefore for RiskRecord {}
 
 /// Version 12 has no record for them.

@@ -67,7 +67,7 @@ impl Tokens {
     }
 
     /// When a session ends if it is not used again. None for the tokens of programs, which do not end.
-    fn ends_at(&self, token: &Token) -> Option<Timestamp> {
+    pub fn ends_at(&self, token: &Token) -> Option<Timestamp> {
         let after = |since: Timestamp, hours: u64| Timestamp(since.0.saturating_add(hours * HOUR_US));
         let idle = after(token.used_at.unwrap_or(token.id.0), self.sessions.idle_hours);
         (token.kind == TokenKind::Browser).then(|| idle.min(after(token.id.0, self.sessions.lifetime_hours)))

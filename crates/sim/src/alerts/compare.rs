@@ -73,7 +73,7 @@ impl Alerts {
         agree("the open alerts", &store.state.index, BTreeSet::from_iter(listed), BTreeSet::from_iter(open))?;
 
         let mut stored = promise::timers(store);
-        stored.retain(|timer| !matches!(timer.task, AlertTask::TellLeft { .. } | AlertTask::TellLoss { .. }));
+        stored.retain(|timer| !matches!(timer.task, AlertTask::TellLeft { .. }));
         let modelled = self.timers();
         let is_right = stored.len() == modelled.len()
             && modelled.iter().all(|timer| stored.contains(timer))

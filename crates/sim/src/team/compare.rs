@@ -4,7 +4,7 @@ use super::Team;
 use crate::reference::Reference;
 use lockstep_chat::{
     Proof, Reach, ReadAccess, ReadAssistantPolicy, ReadChannel, ReadGroups, ReadTimers, ReadVisibility, TIMERS_MAX,
-    UserName, Visibility,
+    Task, UserName, Visibility,
 };
 use lockstep_protocol::invariant::{Checked, Invariant, require};
 use std::fmt::{Arguments, Debug};
@@ -27,9 +27,10 @@ impl Team {
     }
 
     fn compare_timers(&self, store: &Reference) -> Checked {
-        let stored = store.read(ReadTimers { after: None }).unwrap_or_default();
+        let mut stored = store.read(ReadTimers { after: None }).unwrap_or_default();
+        let losses = stored.extract_if(.., |timer| matches!(timer.task, Task::TellLoss(..))).count();
         let modelled = self.all_timers();
-        let is_right = stored.len() == modelled.len().min(TIMERS_MAX)
+        let is_right = stored.len() == modelled.len().min(TIMERS_MAX - losses)
             && stored.iter().all(|timer| modelled.contains(timer))
             && stored.is_sorted_by_key(|timer| timer.due_at);
         require(is_right, Invariant::WrongAnswer, || {

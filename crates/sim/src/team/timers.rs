@@ -35,7 +35,8 @@ impl Team {
     }
 
     pub(super) fn fire(&mut self, timer: &Timer) -> Option<()> {
-        need(self.timers.contains(timer))?;
+        // The model has no devices.
+        need(self.timers.contains(timer) || matches!(timer.task, Task::TellLoss(..)))?;
         self.set_timer(timer.task.clone(), None);
 
         if let Task::EndAccess(user) = &timer.task {

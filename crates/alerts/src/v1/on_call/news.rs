@@ -2,7 +2,7 @@
 //!
 //! Each gets a direct message, because the bot is no member of a team's private channel.
 
-use crate::proposals::{team_now, tell_once};
+use crate::proposals::team_now;
 use crate::shifts::{shift_at, shifts};
 use lockstep_chat::{OnCallTeam, TeamView, Text, UserName};
 use lockstep_gateway::actions::bot_words::language_of;
@@ -107,7 +107,7 @@ async fn post(
 
     let language = language_of(context.api, user).await;
     let text = Text::new(&words(language, &author, team, news, &context.api.url))?;
-    tell_once(context.api, user, &format!("shifts-{changed_at}"), text).await
+    Ok(context.api.service.tell_once(user, &format!("shifts-{changed_at}"), text).await?)
 }
 
 /// The change is stored already, so a failure is only logged. A person without access to the team learns nothing.
