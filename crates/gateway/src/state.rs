@@ -25,7 +25,7 @@ use crate::upkeep::Watched;
 use crate::upkeep::file_limits::{GatewayFileLimits, OwnFileLimits};
 use ipnet::IpNet;
 use lockstep_actors::gateway::GatewayHandle;
-use lockstep_chat::UserName;
+use lockstep_chat::{TokenId, UserName};
 use lockstep_net::Connections;
 use lockstep_outgoing::openid::Traffic;
 use lockstep_outgoing::options::OutgoingOptions;
@@ -82,6 +82,8 @@ pub struct ClientApi {
     pub reset_quotas: Quotas<Option<IpNet>>,
     /// The code of a mail needs no sign-in, and outlasts its account.
     pub unsubscribe_quotas: Quotas<UserName>,
+    /// For telling the admins that a webhook posts to an archived channel.
+    pub(crate) webhook_notice_quotas: Quotas<TokenId>,
     /// For interactions, views and ephemeral messages, which reach all gateways. By sender and person.
     pub signal_quotas: Quotas<(UserName, UserName)>,
 }
@@ -137,6 +139,7 @@ impl ClientApi {
             provider_traffic: Traffic::default(),
             reset_quotas: Quotas::new(table::PASSWORD_MAILS),
             unsubscribe_quotas: Quotas::new(table::UNSUBSCRIBES),
+            webhook_notice_quotas: Quotas::new(table::WEBHOOK_NOTICES),
             signal_quotas: Quotas::new(table::APP_SIGNALS),
             proxies: options.proxies,
             url: options.url.trim_end_matches('/').into(),

@@ -8,6 +8,7 @@ use crate::support::page::{
     LIVE, accept, channel_action, enter, pick, picture, say, sign_in_again, text, wait_for_membership,
     wait_for_messages, wait_for_sidebar, wait_for_title,
 };
+use crate::support::slack::webhook;
 use serde_json::json;
 
 const COMPOSER: &str = r#"const one = document.querySelector("[data-testid=composer]"); return JSON.stringify([one?.readOnly, one?.value])"#;
@@ -57,7 +58,18 @@ fn a_channel_is_described_and_archived_while_others_watch() {
     bob.type_keys("half a tho");
     channel_action(&mut ada, "Details");
     picture(&mut ada, "details");
+    webhook(&cluster, &["general"]);
+    operator(&cluster, &["app", "add", "deploy"]);
+    let add = r#"return fetch("/v1/channels/general/members", { method: "POST",
+        headers: { "Content-Type": "application/json" }, body: '{"handle": "deploy"}' }).then((answer) => answer.status)"#;
+    assert_eq!(ada.run(add), 201);
     ada.click(button("Archive channel"));
+    let question = text(&mut ada, "confirm");
+    assert!(
+        question.contains("cuts off the webhook “webhook” from") && question.contains("app “deploy”"),
+        "{question}"
+    );
+    picture(&mut ada, "archive-question");
     ada.click("[data-testid=confirm] .primary");
     let is = |state: &str| format!("{COMPOSER} === {:?}", state);
     bob.until("a composer that takes no text", &is(r#"[true,"half a tho"]"#));

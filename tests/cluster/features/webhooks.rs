@@ -1,6 +1,7 @@
 //! Incoming webhooks: their channels, their texts, their refusals and their secrets.
 
 mod account;
+mod archived;
 mod code_hosts;
 
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};

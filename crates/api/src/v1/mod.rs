@@ -4,6 +4,7 @@ pub mod audit;
 mod bookmarks;
 mod calls;
 mod changes;
+mod channel_webhooks;
 mod channels;
 mod closing;
 pub mod cluster;
@@ -154,6 +155,7 @@ fn account_routes() -> Vec<Route> {
         Route::of::<webhooks::Revoke>(),
         Route::of::<webhooks::SetSecret>(),
         Route::of::<webhooks::RemoveSecret>(),
+        Route::of::<channel_webhooks::List>(),
     ]
 }
 

@@ -6,6 +6,7 @@ pub mod logins;
 pub mod lost_devices;
 pub mod messages;
 pub mod passwords;
+pub mod refused_webhooks;
 pub mod scheduled;
 pub mod search;
 pub mod tokens;

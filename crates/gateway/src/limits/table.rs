@@ -92,6 +92,8 @@ pub const DEVICES: Quota = Quota { burst: 30, step: Duration::from_secs(10) };
 /// A whole office may share one address.
 pub const SIGN_ONS: Quota = Quota { burst: 600, step: Duration::from_secs(1) };
 pub const PASSWORD_MAILS: Quota = Quota { burst: 10, step: Duration::from_secs(60) };
+/// A sender may repeat a refused post each second, and each try to tell the admins costs writes.
+pub const WEBHOOK_NOTICES: Quota = Quota { burst: 1, step: Duration::from_secs(3_600) };
 pub const UNSUBSCRIBES: Quota = Quota { burst: 10, step: Duration::from_secs(60) };
 pub const CALLS: Quota = Quota { burst: 60, step: Duration::from_secs(1) };
 pub const REGISTRATIONS: Quota = Quota { burst: 100, step: Duration::from_secs(10) };

@@ -18,8 +18,9 @@ use actix_web::http::StatusCode;
 use actix_web::http::header::RETRY_AFTER;
 use actix_web::{HttpRequest, HttpResponse, web};
 use code_hosts::{Host, signatures};
-use lockstep_chat::{ChannelName, Opening, Proof, TokenKind, UserName};
+use lockstep_chat::{ChannelName, Opening, Proof, Token, TokenKind, UserName};
 use lockstep_gateway::actions::conversations::open_operation;
+use lockstep_gateway::actions::refused_webhooks;
 use lockstep_gateway::auth::secrets::{self, TOKEN_PREFIX};
 use lockstep_gateway::headers::{KEY_HEADER, single};
 use lockstep_gateway::http::{body, caller};
@@ -66,7 +67,8 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
             return Ok(());
         };
         let digest = host.digest(request.headers(), &body);
-        return code_hosts::Delivery { api, token: &token, proof, channel: own, digest }.post(&event).await;
+        let written = code_hosts::Delivery { api, token: &token, proof, channel: own, digest }.post(&event).await;
+        return report_archived(api, &token, own, written).await;
     }
 
     let is_of_discord = ["content", "embeds"].iter().any(|name| sent.0.contains_key(*name));
@@ -88,7 +90,7 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
         None => (to.map_or_else(|| Ok(own.clone()), channel)?, proof),
     };
     let restores = to == *own && !own.is_private();
-    let post = posted((to, sent.text("thread_ts")), sent.is_true("reply_broadcast"), content?)?;
+    let post = posted((to.clone(), sent.text("thread_ts")), sent.is_true("reply_broadcast"), content?)?;
     // The creator of a channel may remove it while it is empty. That must not end its webhook.
     let post = if restores { post.creating_channel() } else { post };
     // Idempotency keys belong to a user, and webhooks can share one user. The token's id keeps their keys apart.
@@ -97,6 +99,19 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
     if written.as_ref().is_err_and(|refused| refused.code == "missing_scope") {
         // A missing signature has a refusal of its own.
         check_signature().await?;
+    }
+    report_archived(api, &token, &to, written).await
+}
+
+/// Passes `written` on.
+async fn report_archived(
+    api: &ClientApi,
+    webhook: &Token,
+    channel: &ChannelName,
+    written: Result<(), SlackError>,
+) -> Result<(), SlackError> {
+    if written.as_ref().is_err_and(|refused| refused.code == "is_archived") {
+        Box::pin(refused_webhooks::tell_admins(api, webhook, channel)).await; // Boxed to keep the usual future small.
     }
     written
 }

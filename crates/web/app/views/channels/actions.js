@@ -8,6 +8,7 @@ import { go, openChannel } from "../../store/router.js";
 import { skipUnread } from "../../store/inbox.js";
 import { confirmed } from "../ui/dialog.js";
 import { attempt } from "../ui/toast.js";
+import { whatIsCutOff } from "./senders.js";
 
 /** The server takes one change at a time. It throws an `ApiError`. @param {string} key @param {object} change */
 export async function changeChannel(key, change) {
@@ -15,22 +16,20 @@ export async function changeChannel(key, change) {
   await reloadChannel(key);
 }
 
-/** Whether it was done. @param {string} key @param {boolean} archived */
-export async function setArchived(key, archived) {
+/** @param {string} key */
+async function mayArchive(key) {
   const text = t("Nobody can write here until it is unarchived. Its messages stay, and search finds them.");
-  if (
-    archived &&
-    !await confirmed({
-      title: t("Archive {channel}?", { channel: labelOf(key) }),
-      text,
-      action: t("Archive"),
-      danger: true,
-    })
-  ) {
-    return false;
-  }
-  return attempt(changeChannel(key, { archived }));
+  return confirmed({
+    title: t("Archive {channel}?", { channel: labelOf(key) }),
+    text: [text, " ", await whatIsCutOff(key)],
+    action: t("Archive"),
+    danger: true,
+  });
 }
+
+/** Whether it was done. @param {string} key @param {boolean} archived */
+export const setArchived = async (key, archived) =>
+  (!archived || await mayArchive(key)) && attempt(changeChannel(key, { archived }));
 
 /** Whether it was done. @param {string} key */
 export async function leaveChannel(key) {

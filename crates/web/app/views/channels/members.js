@@ -71,7 +71,9 @@ async function readMembers(key, q, cursor, signal) {
 async function remove(key, handle) {
   const question = {
     title: t("Remove {name}?|person", { name: nameOf(handle) }),
-    text: t("{name} can no longer read {channel}.", { name: handle, channel: labelOf(key) }),
+    text: handle === "webhook"
+      ? t("The webhooks of {channel} can no longer post.", { channel: labelOf(key) })
+      : t("{name} can no longer read {channel}.", { name: handle, channel: labelOf(key) }),
   };
   if (!await confirmed({ ...question, action: t("Remove"), danger: true })) return;
   await attempt(request("DELETE", withQuery(`${channelApi(key)}/members`, { user: handle })));
