@@ -42,6 +42,7 @@ use lockstep_setup::folder::Folder;
 use std::net::{SocketAddr, TcpListener};
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 /// The validated settings of a gateway.
@@ -161,6 +162,7 @@ pub(crate) fn start(
     let is_exposed = plan.is_exposed();
 
     let site = site(handle);
+    site.api.watched.is_exposed.store(is_exposed || !site.api.proxies.is_empty(), Ordering::Relaxed);
     let people = site.api.watched.people.clone();
     let on_thread = move || {
         let port = RequestClient::new(&key, &name, Some(&url)).with_people(people);

@@ -31,6 +31,7 @@ use lockstep_net::forms::public_name;
 use lockstep_slack::apps::AppsJob;
 use std::rc::Rc;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 fn all() -> Vec<Listed> {
     vec![
@@ -118,7 +119,7 @@ fn certificate(Host { plan, tls, .. }: &Host) -> Option<CertificateJob> {
 }
 
 fn risks(Host { api, plan, .. }: &Host) -> Option<RisksJob> {
-    (plan.is_exposed() || !api.proxies.is_empty()).then(|| RisksJob { settings_file: plan.settings_file.clone() })
+    api.watched.is_exposed.load(Ordering::Relaxed).then(|| RisksJob { settings_file: plan.settings_file.clone() })
 }
 
 fn problems(Host { api, plan, .. }: &Host) -> Option<ProblemsJob> {

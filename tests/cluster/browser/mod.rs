@@ -27,6 +27,7 @@ mod later;
 mod messages;
 mod offline;
 mod on_call;
+mod open_cluster;
 mod passkeys;
 mod people;
 mod polls;

@@ -28,6 +28,7 @@ mod later;
 mod lost_devices;
 mod metrics;
 mod on_call;
+mod open_cluster;
 mod outgoing_proxy;
 mod peer_certificates;
 pub mod people;

@@ -26,6 +26,7 @@ use lockstep_gateway::service::Caller;
 use lockstep_parse::names;
 use serde::{Deserialize, Serialize};
 use std::ops::Not;
+use std::sync::atomic::Ordering;
 use utoipa::ToSchema;
 
 /// None if the cluster gives no answer in time, or fails with an error other than `Unauthenticated`. The page must also
@@ -72,6 +73,9 @@ pub(super) struct Session<'a> {
     edits: bool,
     /// `open` or `closed`.
     cluster: &'a str,
+    /// Whether the cluster is open to other machines. False behind a sign-in proxy that has named the caller.
+    #[serde(skip_serializing_if = "Not::not")]
+    exposed: bool,
     /// The team's name, also before the sign-in.
     #[serde(skip_serializing_if = "Option::is_none")]
     team: Option<&'a str>,
@@ -116,6 +120,9 @@ impl<'a> Session<'a> {
             admin: account.is_some_and(|account| account.is_admin),
             edits: is_closed || has_account || context.api.rules.edits,
             cluster: if is_closed { "closed" } else { "open" },
+            exposed: !is_closed
+                && caller.proof != Proof::Gateway
+                && context.api.watched.is_exposed.load(Ordering::Relaxed),
             team: None,
             sign_in: None,
             passkey_host: if is_closed { sign_in::passkeys::host(&context.api.url) } else { None },

@@ -111,6 +111,8 @@ pub struct Watched {
     pub people: Arc<AtomicU32>,
     /// Whether an on-call team has ever existed. The look for the lease of the rings sets it, so it costs no read.
     pub has_on_call: Arc<AtomicBool>,
+    /// Whether other machines can reach this gateway: it is not on loopback, or has a host name or a proxy.
+    pub is_exposed: Arc<AtomicBool>,
 }
 
 #[derive(Clone, Default)]

@@ -3,6 +3,7 @@
 import { h } from "../../lib/dom.js";
 import { icon, logo } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
+import { OpenClusterBar } from "../ui/open-cluster.js";
 /** @import { Child } from "../../lib/dom.js" */
 
 /** @param {number} number */
@@ -35,6 +36,7 @@ export const Welcome = ({ title, text, note, wide, children }) =>
   h(
     "div",
     { class: "welcome" },
+    h(OpenClusterBar),
     poster(),
     h(
       "main",

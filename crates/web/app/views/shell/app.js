@@ -10,6 +10,7 @@ import { hasOnCall, me, session } from "../../store/session.js";
 import { onCallViews } from "../alerts/entrance.js";
 import { CallPart, returnToCall } from "../call/entrance.js";
 import { allNew, isSidebarOpen, newText, openSidebar } from "../ui/back.js";
+import { OpenClusterBar } from "../ui/open-cluster.js";
 import { Announcer } from "./announcer.js";
 import { showCaptures } from "./captures.js";
 import { ConnectionBar } from "./connection.js";
@@ -92,6 +93,7 @@ function Frame() {
     h(
       "div",
       { class: "workspace" },
+      h(OpenClusterBar),
       h(ConnectionBar),
       h(UnsentBar),
       onCallViews()?.dock(),
