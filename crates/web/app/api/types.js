@@ -672,6 +672,19 @@
 
 /**
  * @typedef {{
+ *   created_at: Instant,
+ *   user: string,
+ * }} ChannelWebhook
+ */
+
+/**
+ * @typedef {{
+ *   webhooks: Array<ChannelWebhook>,
+ * }} ChannelWebhookList
+ */
+
+/**
+ * @typedef {{
  *   level: Level,
  * }} Choice
  */
@@ -2441,6 +2454,7 @@
  *   cluster: string,
  *   display_name?: string | null,
  *   edits: boolean,
+ *   exposed?: boolean,
  *   machine_names?: boolean,
  *   mail?: boolean,
  *   on_call?: boolean,
