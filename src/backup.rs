@@ -6,6 +6,7 @@
 //! Not here: the records (`lockstep_protocol::backup`).
 
 mod flushing;
+pub mod salvage;
 
 use flushing::FlushingFile;
 use lockstep_chat::Feature;

@@ -4,6 +4,7 @@
 //!
 //! Not here: parsing the command line and the settings file.
 
+use crate::backup::salvage;
 use crate::metrics::server as metrics_server;
 use crate::metrics::sources::{NodeSource, Sources};
 use crate::system::unix_seconds;
@@ -135,7 +136,8 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     let own_name = config.voter.process_name();
     key.log_faults(&config.address);
     let (remove, removed) = watch::channel(false);
-    let opened = open(config, on_end(remove)).map_err(|error| format!("{dir}: {error}{}", error.remedy()))?;
+    let opened =
+        open(config, salvage::write, on_end(remove)).map_err(|error| format!("{dir}: {error}{}", error.remedy()))?;
     let listener = listen_on(listen)?;
     let node: Arc<OnceLock<Node>> = Arc::default();
     let (stop, stopping) = watch::channel(false);

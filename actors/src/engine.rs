@@ -82,6 +82,9 @@ pub struct FaultPlan {
     pub fail_flush_file: Option<PathBuf>,
 }
 
+/// Writes a backup of these tables and files into this data directory. An error is a sentence for the operator.
+pub type Salvager = fn(&Frozen, &FileFolder, &Path) -> Result<(), String>;
+
 /// An open data directory.
 pub struct Engine {
     // Fields are dropped in order, and the directory lock must be released last.
@@ -103,6 +106,8 @@ pub struct Engine {
     /// See [`Engine::begin_cut`].
     is_cutting: bool,
     pub files: Arc<FileFolder>,
+    /// The format of backups belongs to the program.
+    pub(crate) salvager: Option<Salvager>,
     /// The newest segment of messages that was written since the start.
     segment: Option<u64>,
     mark: Mark,
@@ -220,6 +225,7 @@ impl Engine {
             retired: None,
             is_cutting: false,
             files: FileFolder::open(directory).map_err(at(directory))?.into(),
+            salvager: None,
             segment: None,
             mark,
             directory: directory.to_owned(),
@@ -514,6 +520,11 @@ impl Kv for Engine {
 
     fn unpin(&mut self) {
         self.pinned = None;
+    }
+
+    fn salvage(&mut self) -> Result<(), TableError> {
+        let Some(salvager) = self.salvager else { return Ok(()) };
+        salvager(&self.freeze(), &self.files, &self.directory).map_err(TableError::Engine)
     }
 
     fn has_copy(&self, name: &CopyName) -> bool {

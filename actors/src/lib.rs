@@ -25,6 +25,7 @@ pub mod lock_manager;
 pub mod metrics;
 mod moving;
 pub mod node;
+pub mod old_data;
 pub mod panics;
 pub mod priority;
 pub mod runtime;

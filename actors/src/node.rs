@@ -6,7 +6,7 @@
 //! A witness runs the same actors. The machines that it does not need stay idle.
 
 use crate::election::ElectionActor;
-use crate::engine::{FaultPlan, Frozen, StoredBytes};
+use crate::engine::{Engine, FaultPlan, Frozen, Salvager, StoredBytes};
 use crate::files::folder::Pin;
 use crate::gateway::{BatchReplies, ClientRequest, Leading, NodeReport};
 use crate::heartbeat::HeartbeatActor;
@@ -121,7 +121,7 @@ pub struct Opened {
 ///
 /// # Errors
 /// When the directory belongs to another node, is damaged, or cannot be read.
-pub fn open(config: NodeConfig, on_end: OnEnd) -> Result<Opened, StorageError> {
+pub fn open(config: NodeConfig, salvager: Salvager, on_end: OnEnd) -> Result<Opened, StorageError> {
     let executor_slot: Arc<OnceLock<Arc<Executor>>> = Arc::default();
     let (slot, end) = (executor_slot.clone(), on_end.clone());
     let on_events = move |events: Vec<StorageEvent>| match slot.get() {
@@ -139,7 +139,8 @@ pub fn open(config: NodeConfig, on_end: OnEnd) -> Result<Opened, StorageError> {
         log::error!("{failure}{}", failure.remedy());
         end(End::Halted(&failure.to_string()));
     };
-    let open = |engine| {
+    let open = |mut engine: Engine| {
+        engine.salvager = Some(salvager);
         let (mut storage, mut recovered) =
             Storage::open(engine, config.voter.clone(), Incarnation(random()?), &config.limits)?;
         crate::moving::adopt_address(&mut storage, &mut recovered, &config.address)?;

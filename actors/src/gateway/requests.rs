@@ -3,6 +3,7 @@
 pub use lockstep_protocol::client_request::{BatchReplies, ClientRequest, RequestBatch};
 
 use crate::files::{FileAnswer, FileRequest};
+use crate::old_data::OldData;
 use crate::storage::EraseFailure;
 use futures_util::future::BoxFuture;
 use lockstep_protocol::change::Change;
@@ -103,6 +104,8 @@ pub struct Upkeep {
     pub file_failure: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub process: Option<ProcessFacts>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub old_data: Vec<OldData>,
 }
 
 /// A node's measurements of itself.

@@ -8,6 +8,7 @@ use crate::engine::erasing::JOURNAL_BYTES;
 use crate::engine::threads::Background;
 use crate::engine::{Engine, Freezer};
 use crate::files::sweep::sweep;
+use crate::old_data;
 use crate::wall_clock::now;
 use lockstep_protocol::ids::{Incarnation, Index, Timestamp};
 use lockstep_protocol::storage::Storage;
@@ -110,6 +111,9 @@ impl Pass<'_> {
                 start = if is_requested() { self.start()? } else { start };
             }
             tried = start.request;
+            if let Err(error) = old_data::delete_expired(self.directory, start.at) {
+                log::warn!("{}: an expired salvage cannot be deleted: {error}", self.directory.display());
+            }
             let reason = match self.run(&start) {
                 Ok(()) => None,
                 Err(PassError::Stopped) => return Err(PassError::Stopped),

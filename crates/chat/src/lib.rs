@@ -22,7 +22,7 @@
 //! 4. Features that find something: [`inbox`], [`notifications`], [`unread`], [`search`], [`directory`], [`drafts`], [`sidebar`].
 //! 5. Whole messages: [`previews`], [`calls`], [`alerts`], [`messages`], [`code_hosts`], [`later`], [`imports`], [`retention`], [`erasure`].
 //!    [`changes`] reads the lists of several features at once.
-//! 6. The numbered lists, and their users: [`ops`], [`reads`], [`mod@recall`], [`export`], [`events`].
+//! 6. The numbered lists, and their users: [`ops`], [`reads`], [`mod@recall`], [`export`], [`restoring`], [`events`].
 //! 7. The rules of old releases: `compat`.
 //!
 //! So a feature can lie below `messages` and still answer with messages. It returns a `ChangedMessage` or a
@@ -74,6 +74,7 @@ pub mod reactions;
 pub mod reads;
 pub mod recall;
 pub mod request;
+pub mod restoring;
 pub mod retention;
 pub mod search;
 pub mod sidebar;

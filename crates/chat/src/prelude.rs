@@ -58,7 +58,7 @@ pub use crate::table::notes::{
     call as call_of, edited_at, files as files_of, growing, posted_at, stream_end, thread as thread_of,
 };
 pub use crate::team::{DEFAULT_CHANNELS_MAX, Team, TeamChange};
-pub use crate::timers::{DeviceLoss, TIMERS_MAX, Task, Timer};
+pub use crate::timers::{AccountNotice, TIMERS_MAX, Task, Timer};
 pub use crate::types::agents::{AgentRefusal, Growing, NO_TEXT_YET, StreamEnd};
 pub use crate::types::alerts::*;
 pub use crate::types::audit::{AccountChange, Act};

@@ -31,7 +31,7 @@ impl Job for RisksJob {
     async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {
         let service = &turn.api.service;
         let stored = Stored::read(service).await?;
-        let survey = Survey::read(service, turn.api.file_limits.get()).await?;
+        let survey = Survey::read(service, &stored, turn.api.file_limits.own).await?;
         let own_disk = self.place_on_own_disk(&stored).await;
 
         let follow = |record: &mut RiskRecord| {
@@ -40,6 +40,7 @@ impl Job for RisksJob {
                 Some(place) => record.own_disks.insert(turn.gateway.to_string(), place.clone()),
                 None => record.own_disks.remove(turn.gateway.as_str()),
             };
+            survey.add_to(record, turn.gateway.as_str(), service.session_limits().lifetime_hours);
             record.follow(&survey.risks(&stored, record), now())
         };
         let due = service.change_vault(follow).await?;

@@ -5,7 +5,7 @@
 
 use futures_util::{StreamExt, stream};
 use lockstep_chat::{FireTimer, ReadTimers, Refusal, TIMERS_MAX, Task, Timer, UserName};
-use lockstep_gateway::actions::lost_devices;
+use lockstep_gateway::actions::account_notices;
 use lockstep_gateway::actions::scheduled::send_if_due;
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
@@ -36,7 +36,7 @@ const AT_ONCE_MAX: usize = 100;
 enum Queue {
     Messages(UserName),
     Reminders(UserName),
-    Losses(UserName),
+    Notices(UserName),
     Streams,
     Polls,
 }
@@ -52,10 +52,12 @@ struct Round {
 impl Round {
     fn add(&mut self, timer: Timer) {
         let queue = match &timer.task {
-            Task::EndAccess(_) | Task::EndGrant(..) | Task::EndSession(..) => return self.ends.push(timer),
+            Task::EndAccess(_) | Task::EndGrant(..) | Task::EndSession(..) | Task::DestroyWithheld(_) => {
+                return self.ends.push(timer);
+            }
             Task::Send(user, _) => Queue::Messages(user.clone()),
             Task::Remind(user, _) => Queue::Reminders(user.clone()),
-            Task::TellLoss(user, _) => Queue::Losses(user.clone()),
+            Task::Tell(user, _) => Queue::Notices(user.clone()),
             Task::CheckStream(_) => Queue::Streams,
             Task::ClosePoll(_) => Queue::Polls,
         };
@@ -110,7 +112,7 @@ impl Round {
     }
 }
 
-/// The end of a right and the notice of a lost device are never set aside: each round tries them again.
+/// The end of a right and a notice are never set aside: each round tries them again.
 async fn fire(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), ServiceError> {
     const PANICKED: Result<(), ServiceError> = Err(ServiceError::Operation(OperationError::Panicked));
     let once = async || {
@@ -119,7 +121,7 @@ async fn fire(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), Servi
     };
 
     let user = match &timer.task {
-        Task::EndAccess(_) | Task::EndGrant(..) | Task::EndSession(..) | Task::TellLoss(..) => {
+        Task::EndAccess(_) | Task::EndGrant(..) | Task::EndSession(..) | Task::DestroyWithheld(_) | Task::Tell(..) => {
             let ending = pin!(once());
             return Wall::Job.around(ending).await.unwrap_or(PANICKED);
         }
@@ -140,8 +142,8 @@ async fn fire_once(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), 
     if let Task::Send(user, id) = &timer.task {
         return send_if_due(api, user, *id, now).await;
     }
-    if let Task::TellLoss(user, loss) = &timer.task {
-        lost_devices::tell(api, user, loss, now).await?;
+    if let Task::Tell(user, notice) = &timer.task {
+        account_notices::tell(api, user, notice, now).await?;
     }
 
     match api.service.write_as_operator(FireTimer { timer: timer.into() }).await {

@@ -54,6 +54,7 @@ use futures_util::Stream;
 use futures_util::stream::unfold;
 use lockstep_actors::Node;
 use lockstep_actors::gateway::{RequestBatch, SignalCursor, Upkeep};
+use lockstep_actors::old_data;
 use lockstep_net::Connections;
 use lockstep_net::acceptor::{self, Port, PortLimits, Server};
 use lockstep_protocol::feed::ParsePositionError;
@@ -372,7 +373,16 @@ async fn upkeep(api: web::Data<PeerApi>) -> actix_web::Result<HttpResponse> {
     let node = api.node()?;
     let backlog = node.me().voter.node().map(|_| node.storage().backlog().borrow().clone());
     let upkeep = api.upkeep.report(api.key.is_tls_optional());
+
+    let mut old_data = Vec::new();
+    if backlog.is_some() {
+        let directory = api.data_dir.clone();
+        let listed = timeout(DISK_TIMEOUT, web::block(move || old_data::list(&directory))).await;
+        old_data = listed.ok().and_then(Result::ok).unwrap_or_default();
+    }
+
     json(&Upkeep {
+        old_data,
         backlog,
         erase_failure: node.erase_failure(),
         file_failure: api.keeper()?.failure(),

@@ -80,6 +80,8 @@ pub enum SyncRefusal {
     NotPrimary,
     /// The session is unknown, or the source has ended it: begin again.
     NoSession,
+    /// From cluster version 13 on: the cluster's history lacks the joiner's committed entry with this index.
+    Diverged(Index),
 }
 
 /// One stored pair of a snapshot: key and value.

@@ -27,7 +27,7 @@ pub(crate) mod tests;
 
 pub use backlog::BacklogSummary;
 pub use lockstep_chat::table::kv;
-pub use recover::is_half_installed;
+pub use recover::{is_half_installed, last_view};
 pub use serve::Storage;
 
 use crate::ids::{Ballot, Hash, Incarnation, Index, RequestId, SessionId, Timestamp, Voter, WriteId};
@@ -124,6 +124,8 @@ pub enum StorageRequest {
     ReadLog { session: SessionId, after: Index, bytes_max: usize },
     /// drops the log above the last applied entry. Durable before the next request is answered.
     DropTail,
+    /// keeps a durable copy of the store outside of the tables, because the cluster lacks some of its entries.
+    Salvage,
     /// drops the store and the log, to install a snapshot. A restart before `InstallEnd` finds both empty.
     InstallBegin,
     /// puts a chunk's pairs. Answered by `Durable`.
@@ -143,6 +145,7 @@ impl StorageRequest {
             Self::WritePaxosState { .. }
             | Self::WriteLog { .. }
             | Self::DropTail
+            | Self::Salvage
             | Self::InstallBegin
             | Self::InstallChunk { .. }
             | Self::InstallEnd { .. }
@@ -179,8 +182,15 @@ pub enum StorageEvent {
     ChunkRead { session: SessionId, cursor: Option<Vec<u8>>, chunk: Option<(Vec<Pair>, bool)> },
     /// Committed entries in order, and the last applied index. `hash` is the hash of entry `after`, or `None` if the
     /// store has not applied that entry, or the log no longer knows its hash, or a marked entry follows ([`abort`]).
-    /// `entries` is empty then.
-    LogRead { session: SessionId, after: Index, hash: Option<Hash>, entries: Vec<Arc<Entry>>, applied: Index },
+    /// `entries` is empty then. `version` is the cluster version.
+    LogRead {
+        session: SessionId,
+        after: Index,
+        hash: Option<Hash>,
+        entries: Vec<Arc<Entry>>,
+        applied: Index,
+        version: u16,
+    },
     /// all members, after a request that may have changed them. Sent before the answer to that request.
     Members { members: Members },
     /// the cluster version has changed.

@@ -24,6 +24,7 @@ pub use lockstep_chat::{Hints, Segment};
 pub use members::all as members;
 pub use views::{VIEWS_MAX, last as view_changes};
 
+use crate::change::Reason;
 use crate::ids::{Hash, Index, Timestamp, ViewNumber};
 use crate::log::{Batch, Entry};
 use crate::operation::{Operation, OperationError};
@@ -31,6 +32,7 @@ use crate::storage::Verdict;
 use crate::version::FIRST;
 use crate::walls::{self, Panicked, Wall};
 use answers::NewKeys;
+use lockstep_chat::files::recovery;
 use lockstep_chat::table::keys::{LAST_OF_VERSION_9, LAST_OF_VERSION_11};
 use lockstep_chat::table::kv::{Direction, KeyRange, Table, WriteBatch};
 use lockstep_chat::table::overlay::{decode, encode};
@@ -125,6 +127,10 @@ pub fn apply<K: ReadKv>(kv: &K, state: &State, entry: &Entry, marked: &[usize], 
         Batch::View(view) => {
             members::listed(&mut changes, view)?;
             views::begin(&mut changes, view)?;
+            let is_recovery = view.cause.reasons.iter().any(|reason| matches!(reason, Reason::Recovered { .. }));
+            if is_recovery && Feature::RecoveryGaps.is_in(version) {
+                recovery::record(&mut changes, state.last_timestamp, view.cause.at)?;
+            }
             if Feature::Events.is_in(version) {
                 events::begin_view(&mut changes, entry.index, view.number)?;
             }

@@ -327,4 +327,6 @@ draws! { d;
     SendTestAlert { whom: d.tested()?.into(), now: d.clock() },
     SettleRings { settled: d.settled()?.into() },
     SilenceAlerts = chat::SilenceAlerts,
+    BringBack { user: d.person_of_a_wrong_run()? },
+    ResetStolen = chat::ResetStolen(chat::CreatePasswordLink { user: d.user(), link: d.hash().into() }),
 }

@@ -55,7 +55,8 @@ impl Mirror {
                 self.applied = entries.last().map_or(self.applied, |entry| entry.index);
                 return entries.clone();
             }
-            StorageRequest::Validate { .. }
+            StorageRequest::Salvage
+            | StorageRequest::Validate { .. }
             | StorageRequest::Query { .. }
             | StorageRequest::Pin { .. }
             | StorageRequest::ReadChunk { .. }

@@ -582,6 +582,11 @@ impl World {
         let waiting = process.disk_queue.len();
         let count = if is_slow { waiting } else { self.rng.usize(1..=waiting.max(1)).min(waiting) };
         let asked: Vec<_> = process.disk_queue.drain(..count).collect();
+        // No fault of a run takes a disk back in time, so each rejoin is an ordinary one.
+        require(!asked.contains(&StorageRequest::Salvage), Invariant::Diverged, || {
+            "a node salvages its data, although the cluster has all of its committed entries".to_owned()
+        })?;
+
         process.storage.set_team_time(Timestamp(WALL_AT_START + self.now));
         match process.storage.perform(asked.clone()) {
             Ok(events) => {

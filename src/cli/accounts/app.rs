@@ -1,12 +1,15 @@
 //! `lockstep app`: manages apps, for operators. An address that an operator gives may be private.
 
+use super::lookup::all_profiles;
 use super::lookup::parse_handle;
 use super::target::{Output, Target};
+use crate::cli::common::countdown::{Countdown, counted};
 use crate::cli::common::operator::Operator;
 use crate::cli::common::requests::refusal;
 use crate::cli::common::terminal::{field, moment, print};
 use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand};
+use lockstep_chat::Reach;
 use lockstep_chat::{
     Action, AppChange, AppSecrets, ChangeApp, LimitApp, ReachChange, ReadAccess, ReadApps, SetReach, UserName,
 };
@@ -30,6 +33,8 @@ const GUESTS_WARNING: &str =
 pub struct App {
     #[command(subcommand)]
     what: AppCommand,
+    #[command(flatten)]
+    countdown: Countdown,
     #[command(flatten)]
     target: Target,
 }
@@ -154,12 +159,12 @@ impl Named {
     }
 }
 
-pub fn run(App { what, target }: &App) -> Result<ExitCode, CommandError> {
+pub fn run(App { what, countdown, target }: &App) -> Result<ExitCode, CommandError> {
     let (answer, lines) = block_on(async {
         let operator = &target.operator()?;
         match what {
             AppCommand::Add { name, flags } => {
-                add(operator, name.as_deref(), flags, target.settings()?.channels.invite_apps).await
+                add(operator, name.as_deref(), (flags, countdown), target.settings()?.channels.invite_apps).await
             }
             AppCommand::List => {
                 let apps = operator.read(ReadApps::All).await?;
@@ -188,7 +193,9 @@ pub fn run(App { what, target }: &App) -> Result<ExitCode, CommandError> {
                 with_secrets(operator, &app.find(operator).await?.0, AppChange::Renew, false).await
             }
             AppCommand::Remove(app) => {
-                change(operator, &app.find(operator).await?.0, AppChange::Remove, "is removed").await
+                let (name, _) = app.find(operator).await?;
+                countdown.announce(&[format!("this deletes the settings and the secrets of {name} for good")]).await;
+                change(operator, &name, AppChange::Remove, "is removed").await
             }
         }
     })?;
@@ -210,7 +217,19 @@ async fn allow(operator: &Operator, name: &UserName, settings: &Settings) -> Res
     change(operator, name, AppChange::Allow(urls), &result).await
 }
 
-async fn add(operator: &Operator, name: Option<&str>, flags: &Flags, invites: bool) -> Result<Output, CommandError> {
+async fn admitted_guests(operator: &Operator) -> Result<Option<String>, CommandError> {
+    let all = all_profiles(operator).await?;
+    let guests =
+        all.iter().filter(|one| one.attributes.reach == Some(Reach::Guest) && !one.account.is_disabled).count();
+    Ok((guests > 0).then(|| format!("this opens the app to {}", counted(guests, "guest"))))
+}
+
+async fn add(
+    operator: &Operator,
+    name: Option<&str>,
+    (flags, countdown): (&Flags, &Countdown),
+    invites: bool,
+) -> Result<Output, CommandError> {
     let draft = flags.draft(Settings::default())?;
     let mut warnings = Vec::new();
     let is_limited = is_limited(flags.reach(), invites, &mut warnings)?;
@@ -219,6 +238,10 @@ async fn add(operator: &Operator, name: Option<&str>, flags: &Flags, invites: bo
     }
     warnings.iter().for_each(|warning| complain(format_args!("lockstep: {warning}")));
     let name = draft.name(name)?;
+    if !is_limited && flags.guests.is_none() {
+        countdown.announce(admitted_guests(operator).await?.as_slice()).await;
+    }
+
     let settings = draft.settings.clone().stored(&name)?;
     let rule = flags.guest_rule(operator, &name).await?;
     let position = match operator.ask(ReadAccess.into()).await? {

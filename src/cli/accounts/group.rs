@@ -2,6 +2,7 @@
 
 use super::lookup::account;
 use super::target::{Output, Target};
+use crate::cli::common::countdown::{Countdown, counted};
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{field, join_non_empty, print};
 use crate::cli::common::{CommandError, block_on};
@@ -52,7 +53,12 @@ enum GroupCommand {
         flags: Flags,
     },
     /// Remove a group. Its members keep their channels, and guests stay guests
-    Remove(Named),
+    Remove {
+        #[command(flatten)]
+        named: Named,
+        #[command(flatten)]
+        countdown: Countdown,
+    },
 }
 
 #[derive(Debug, Args)]
@@ -131,7 +137,7 @@ async fn carry_out(operator: &Operator, what: &GroupCommand) -> Result<Output, C
     let (GroupCommand::Add { named, .. }
     | GroupCommand::Change { named, .. }
     | GroupCommand::Members(named)
-    | GroupCommand::Remove(named)) = what
+    | GroupCommand::Remove { named, .. }) = what
     else {
         return listed(operator, ReadGroups::All).await;
     };
@@ -154,7 +160,10 @@ async fn carry_out(operator: &Operator, what: &GroupCommand) -> Result<Output, C
             changes.push(GroupChange::Leave(users(operator, remove).await?));
             changes.extend(flags.changes(operator).await?);
         }
-        GroupCommand::Remove(_) => {
+        GroupCommand::Remove { countdown, .. } => {
+            let count = editor.members().await?.len();
+            let loss = format!("this removes @{group} with its list of {} for good", counted(count, "member"));
+            countdown.announce((count > 0).then_some(loss).as_slice()).await;
             editor.change(GroupChange::Remove).await?;
             return Ok((json!({ "handle": group, "removed": true }), vec![format!("@{group} is removed")]));
         }

@@ -1,8 +1,10 @@
 //! `lockstep user guest`, and the flags that it shares with `lockstep user add --guest`.
 
 use super::leavers::secret_lines;
+use super::private_channels;
 use super::target::Output;
 use crate::cli::common::CommandError;
+use crate::cli::common::countdown::{Countdown, counted};
 use crate::cli::common::operator::Operator;
 use clap::Args;
 use jiff::tz::TimeZone;
@@ -10,7 +12,7 @@ use lockstep_actors::wall_clock::now;
 use lockstep_api::v1::guests::end_of_access;
 use lockstep_api::v1::leavers::Removal;
 use lockstep_chat::{
-    FindUsers, GUEST_CHANNELS_MAX, GuestAccess, ReachChange, ReadLeaving, ReadPersonFacts, SetReach, UserFilter,
+    FindUsers, GUEST_CHANNELS_MAX, GuestAccess, Reach, ReachChange, ReadLeaving, ReadPersonFacts, SetReach, UserFilter,
     UserName, Window,
 };
 use lockstep_gateway::json::instant;
@@ -53,14 +55,39 @@ impl GuestFlags {
     }
 }
 
-pub async fn make_guest(operator: &Operator, user: UserName, flags: &GuestFlags) -> Result<Output, CommandError> {
-    let mut access = flags.access()?;
-    if flags.until.is_none() {
-        let window = Window { skip: 0, limit: 1 };
-        let find =
-            FindUsers { words: None, names: Some(vec![user.clone()]), filter: UserFilter::All, channel: None, window };
-        access.ends_at = operator.read(find).await?.found.pop().and_then(|found| found.profile.attributes.ends_at);
+/// The flags name only public channels, and nobody can join a private one again by themselves.
+async fn lost_channels(
+    operator: &Operator,
+    user: &UserName,
+    access: &GuestAccess,
+) -> Result<Option<String>, CommandError> {
+    if access.channels.is_none() {
+        return Ok(None);
     }
+
+    let all = private_channels::all(operator).await?.unwrap_or_default();
+    let count = all.iter().filter(|listed| listed.members.contains(user)).count();
+    Ok((count > 0).then(|| format!("{user} leaves at least {}", counted(count, "private channel"))))
+}
+
+pub async fn make_guest(
+    operator: &Operator,
+    user: UserName,
+    flags: &GuestFlags,
+    countdown: &Countdown,
+) -> Result<Output, CommandError> {
+    let mut access = flags.access()?;
+    let window = Window { skip: 0, limit: 1 };
+    let find =
+        FindUsers { words: None, names: Some(vec![user.clone()]), filter: UserFilter::All, channel: None, window };
+    let present = operator.read(find).await?.found.pop().map(|found| found.profile.attributes).unwrap_or_default();
+    if flags.until.is_none() {
+        access.ends_at = present.ends_at;
+    }
+    if present.reach != Some(Reach::Guest) {
+        countdown.announce(lost_channels(operator, &user, &access).await?.as_slice()).await;
+    }
+
     let end = access.ends_at.map_or_else(|| "without an end".to_owned(), |at| format!("until {}", instant(at)));
     // An admin is taken to know the older secrets, so this read comes before the end of the role.
     let leaving = json!(Removal::from(&*operator.read(ReadLeaving { user: user.clone() }).await?));

@@ -3,10 +3,11 @@
 use super::private_channels;
 use super::target::Output;
 use crate::cli::common::CommandError;
+use crate::cli::common::countdown::{Countdown, counted};
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::field;
 use lockstep_api::v1::leavers::Removal;
-use lockstep_chat::{DisableUser, ReadLeaving, UserName};
+use lockstep_chat::{DisableUser, Leaving, ReadLeaving, UserName};
 use serde_json::{Value, json};
 
 fn secret_line(user: &UserName, secret: &Value) -> String {
@@ -26,10 +27,21 @@ pub fn secret_lines(user: &UserName, removal: &Value) -> Vec<String> {
     removal["secrets"].as_array().into_iter().flatten().map(|secret| secret_line(user, secret)).collect()
 }
 
-pub async fn disable_user(operator: &Operator, user: UserName) -> Result<Output, CommandError> {
+/// The things that no `user reset` brings back. The end of sessions and of the password is the purpose of the command.
+fn lasting_loss(user: &UserName, leaving: &Leaving) -> Option<String> {
+    let tokens = leaving.tokens.iter().filter(|token| token.kind.is_lasting()).count();
+    let mut parts = Vec::from_iter(leaving.is_admin.then(|| "the admin's role".to_owned()));
+    parts.extend((tokens > 0).then(|| counted(tokens, "token")));
+    parts.extend((leaving.scheduled > 0).then(|| counted(leaving.scheduled as usize, "scheduled message")));
+    (!parts.is_empty()).then(|| format!("{user} loses for good: {}", parts.join(", ")))
+}
+
+pub async fn disable_user(operator: &Operator, user: UserName, countdown: &Countdown) -> Result<Output, CommandError> {
     let channels = private_channels::all(operator).await?.unwrap_or_default();
     let leaving = operator.try_read(ReadLeaving { user: user.clone() }).await?;
     let ended = json!(leaving.as_deref().map(Removal::from));
+    countdown.announce(leaving.as_deref().and_then(|leaving| lasting_loss(&user, leaving)).as_slice()).await;
+
     operator.write(DisableUser { user: user.clone() }).await?;
     let left = private_channels::left_behind(&channels, &user);
     let listed = Vec::from_iter(left.iter().map(|(listed, _)| listed.channel.name.as_str()));

@@ -14,6 +14,7 @@ mod leavers;
 mod lines;
 pub mod lookup;
 pub mod private_channels;
+mod resets;
 pub mod retain;
 pub mod sign_in;
 pub mod target;

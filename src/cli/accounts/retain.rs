@@ -2,7 +2,7 @@
 
 use super::private_channels;
 use super::target::Target;
-use crate::cli::common::countdown::Countdown;
+use crate::cli::common::countdown::{Countdown, counted};
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::print;
 use crate::cli::common::{CommandError, block_on};
@@ -34,7 +34,7 @@ const PAGES_MAX: usize = 100;
 
 #[derive(Default)]
 struct Loss {
-    messages: u64,
+    messages: usize,
     files: usize,
     is_all: bool,
 }
@@ -99,13 +99,9 @@ async fn effect(operator: &Operator, channel: &ChannelName, days: u64) -> Result
     let lost = format!(
         "this deletes {at_least}{} with {} in {channel} for good",
         counted(messages, "message"),
-        counted(files as u64, "file")
+        counted(files, "file")
     );
     Ok((messages > 0 || !is_all).then_some(lost))
-}
-
-fn counted(count: u64, thing: &str) -> String {
-    format!("{count} {thing}{}", if count == 1 { "" } else { "s" })
 }
 
 /// Sets how long a channel keeps its messages.

@@ -1,12 +1,14 @@
 //! `lockstep user`: adds, lists, changes, disables, exports and erases accounts.
 
 use super::guests::GuestFlags;
-use super::invitations::{Link, add_bot, add_user, set_email};
+use super::invitations::{add_bot, add_user, set_email};
 use super::leavers::disable_user;
 use super::lines::{rows, seen};
 use super::lookup::{account, active, all_profiles};
 use super::private_channels;
+use super::resets::{bring_back, reset, reset_stolen};
 use super::target::{Output, Target};
+use crate::cli::common::countdown::Countdown;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{field, join_non_empty, moment, print};
 use crate::cli::common::{CommandError, block_on};
@@ -14,9 +16,8 @@ use crate::cli::data::person;
 use clap::{Args, Subcommand};
 use lockstep_api::v1::users::UserList;
 use lockstep_chat::{
-    AccountPage, Action, AddMemberAsOperator, ChangeFactor, ChangePasskeys, ChangeUser, CreatePasswordLink,
-    EraseProfile, FactorChange, Label, PasskeyChange, ReachChange, ReadHasOnCall, SetReach, UnblockUser, UserChange,
-    UserName,
+    AccountPage, Action, AddMemberAsOperator, ChangeFactor, ChangePasskeys, ChangeUser, EraseProfile, FactorChange,
+    Label, PasskeyChange, ReachChange, ReadHasOnCall, SetReach, UnblockUser, UserChange, UserName,
 };
 use lockstep_console::typed_path;
 use lockstep_parse::names;
@@ -38,6 +39,11 @@ enum UserCommand {
     Manage(Manage),
     #[command(flatten)]
     Access(Access),
+    /// Give users back the role, the password and the tokens that a deactivation by SCIM has taken within the last week
+    BringBack {
+        /// The handles. Without one, it lists the users
+        handles: Vec<String>,
+    },
     /// Write a zip with a user's account, messages, files and reactions, also those in private conversations
     Export {
         /// The handle
@@ -89,6 +95,8 @@ enum Manage {
     Disable {
         /// The handle
         handle: String,
+        #[command(flatten)]
+        countdown: Countdown,
     },
     /// Print a link for a new password. A disabled user is active again
     Reset {
@@ -97,6 +105,9 @@ enum Manage {
         /// Also mail the link to the user's address
         #[arg(long)]
         mail: bool,
+        /// First end all ways into the account: password, second factor, passkeys, sessions, tokens, devices and address
+        #[arg(long, conflicts_with = "mail")]
+        stolen: bool,
     },
     /// Remove a user's second factor, and end the user's sessions and the devices that alerts ring
     ResetSecondFactor {
@@ -142,6 +153,8 @@ enum Access {
         handle: String,
         #[command(flatten)]
         flags: GuestFlags,
+        #[command(flatten)]
+        countdown: Countdown,
     },
     /// Make a guest a member
     Member {
@@ -160,6 +173,7 @@ pub fn user(arguments: &User) -> Result<ExitCode, CommandError> {
     let (answer, lines) = match what {
         UserCommand::Export { handle, file } => export_user(target, handle, file)?,
         UserCommand::Erase { handle, yes } => block_on(erase_user(target, handle, *yes))?,
+        UserCommand::BringBack { handles } => block_on(bring_back(target, handles))?,
         UserCommand::Manage(what) => manage(what, target)?,
         UserCommand::Access(what) => block_on(set_access(target, what))?,
     };
@@ -223,12 +237,11 @@ fn manage(what: &Manage, target: &Target) -> Result<Output, CommandError> {
                 }
                 add_user(operator, (user, *admin), guest.then(|| flags.access()).transpose()?, (name, address)).await
             }
-            Manage::Reset { handle, mail } => {
-                let user = account(operator, handle).await?.user;
-                let create = |link| CreatePasswordLink { user: user.clone(), link };
-                Ok(Link::create(operator, &user, create).await?.finish(operator, *mail).await)
+            Manage::Reset { handle, stolen: true, .. } => reset_stolen(operator, active(operator, handle).await?).await,
+            Manage::Reset { handle, mail, .. } => reset(operator, account(operator, handle).await?, *mail).await,
+            Manage::Disable { handle, countdown } => {
+                disable_user(operator, account(operator, handle).await?.user, countdown).await
             }
-            Manage::Disable { handle } => disable_user(operator, account(operator, handle).await?.user).await,
             Manage::ResetPasskeys { handle } => reset_passkeys(operator, active(operator, handle).await?).await,
             Manage::ResetSecondFactor { handle } => reset_factor(operator, active(operator, handle).await?).await,
             Manage::Change { handle, admin, email, .. } => {
@@ -301,7 +314,9 @@ async fn set_access(target: &Target, what: &Access) -> Result<Output, CommandErr
     let (Access::Guest { handle, .. } | Access::Member { handle } | Access::Unblock { handle }) = what;
     let user = account(&operator, handle).await?.user;
     let (action, result): (Action, _) = match what {
-        Access::Guest { flags, .. } => return super::guests::make_guest(&operator, user, flags).await,
+        Access::Guest { flags, countdown, .. } => {
+            return super::guests::make_guest(&operator, user, flags, countdown).await;
+        }
         Access::Member { .. } => {
             let set = SetReach { user: user.clone(), change: ReachChange::Team.into() };
             (set.into(), "sees all public channels and all people")

@@ -7,6 +7,7 @@
 //!
 //! Not here: when and how a node may leave (`lockstep_protocol`).
 
+use crate::cli::common::countdown::Countdown;
 use crate::cli::common::operator::{NODE_TIMEOUT, Operator, POLL_INTERVAL};
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::safe;
@@ -14,7 +15,7 @@ use crate::cli::common::{CommandError, block_on};
 use clap::Args;
 use lockstep_actors::gateway::{ClientRequest, ClusterReport, GatewayHandle, NodePort};
 use lockstep_chat::{Act, Label};
-use lockstep_console::output::say;
+use lockstep_console::output::{complain, say};
 use lockstep_gateway::upkeep::bulletins::Bulletins;
 use lockstep_gateway::upkeep::chores::Chores;
 use lockstep_gateway::upkeep::machines::{self, Machine, State};
@@ -49,6 +50,8 @@ pub struct Remove {
     #[arg(long, value_name = "MACHINE", conflicts_with = "node")]
     machine: Option<String>,
     #[command(flatten)]
+    countdown: Countdown,
+    #[command(flatten)]
     target: Target,
 }
 
@@ -67,6 +70,8 @@ pub struct Drain {
 #[derive(Debug, Args)]
 pub struct Upgrade {
     #[command(flatten)]
+    countdown: Countdown,
+    #[command(flatten)]
     target: Target,
 }
 
@@ -78,12 +83,14 @@ pub fn remove(arguments: &Remove) -> Result<ExitCode, CommandError> {
             Some(machine) => operator.voters_on(machine).await?,
             None => Vec::from_iter(arguments.node.clone()),
         };
+        arguments.countdown.announce(&operator.live_nodes_among(&voters).await).await;
+
         for voter in &voters {
             say(operator.remove(voter.clone()).await?);
         }
         if arguments.machine.is_some() {
             operator.forget_unlisted_gateways(&voters).await;
-            say("Its disk still has the data and the cluster's secrets. Erase it before it leaves your hands.");
+            complain("lockstep: its disk still has the data and the cluster's secrets. Erase it before you pass it on");
             say("The machine can join again with an empty folder, and a code of `lockstep join-code`.");
         }
         // A machine's gateway leaves last. Until then, the check would ask for the A record that was just deleted.
@@ -103,7 +110,7 @@ pub fn drain(arguments: &Drain) -> Result<ExitCode, CommandError> {
 
 /// Finishes an upgrade: raises the cluster version.
 pub fn upgrade(arguments: &Upgrade) -> Result<ExitCode, CommandError> {
-    let said = block_on(async { Operator::of(&arguments.target)?.upgrade().await })?;
+    let said = block_on(async { Operator::of(&arguments.target)?.upgrade(&arguments.countdown).await })?;
     say(said);
     Ok(ExitCode::SUCCESS)
 }
@@ -122,6 +129,15 @@ fn data_node(text: &str) -> Result<NodeId, String> {
 impl Operator {
     pub(super) fn of(target: &Target) -> Result<Self, CommandError> {
         Self::new(&target.config.find()?, Duration::from_secs(target.patience))
+    }
+
+    /// People mostly remove a lost machine, so one that answers may be a mistyped name.
+    async fn live_nodes_among(&self, voters: &[Voter]) -> Vec<String> {
+        let report = self.gateway.cluster().await;
+        let live =
+            report.reports().map(|node| &node.me).filter(|me| me.voter.node().is_some() && voters.contains(&me.voter));
+        live.map(|me| format!("{} at {} still runs, and can never return with its data", me.voter, me.address))
+            .collect()
     }
 
     /// The data nodes come first, so that a refusal leaves the machine whole.
@@ -232,7 +248,7 @@ impl Operator {
         Ok(format!("{voter} is removed for good, and out of view {}: {}{rest}", view.number, copies(&view)))
     }
 
-    async fn upgrade(&self) -> Result<String, CommandError> {
+    async fn upgrade(&self, countdown: &Countdown) -> Result<String, CommandError> {
         // A primary of the first release does not know this request.
         let report = self.gateway.cluster().await;
         if let Some(old) = report.primary().filter(|primary| primary.speaks < NEWEST) {
@@ -241,6 +257,11 @@ impl Operator {
                 "{voter} still runs an older program, and is the primary. Restart it with the new one"
             )));
         }
+        if let Some(primary) = report.primary().filter(|primary| primary.cluster_version < NEWEST) {
+            let from = primary.cluster_version;
+            countdown.announce(&[format!("after this, no machine can go back to cluster version {from}")]).await;
+        }
+
         require_success(self.call(ClientRequest::Operator(OperatorRequest::Upgrade)).await?)?;
         Ok(format!(
             "the cluster has version {NEWEST}: the upgrade is finished, and older programs are refused from now on"

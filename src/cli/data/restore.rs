@@ -4,7 +4,9 @@
 //! With `--replace`, that folder lies beside the server's data, which stay as they are until then.
 
 mod installer;
+mod later_ends;
 mod origin;
+mod scheduled;
 
 pub use installer::{Installer, read_vault};
 
@@ -14,12 +16,14 @@ use super::repository::{self, Opening};
 use crate::backup::Summary;
 use crate::cli::cluster::process::DRAFT;
 use crate::cli::cluster::recover::{VIEWS_SKIPPED, fresh_incarnation, single_node_view, write_vote};
+use crate::cli::common::countdown::Countdown;
 use crate::cli::common::settings_file::{self, Wanted};
 use crate::cli::common::terminal::print;
 use crate::cli::common::{CommandError, block_on};
 use crate::settings::{Changes, Role, Settings};
 use clap::Args;
 use installer::NameConflict;
+use later_ends::{LaterEnds, Repeated};
 use lockstep_actors::engine::Engine;
 use lockstep_chat::{Act, ReadHasOnCall, RecordAct, SilenceAlerts, export};
 use lockstep_console::output::complain;
@@ -49,6 +53,9 @@ const WARNING: &str = "The accounts are as they were at the backup. Users who we
                        revoked tokens, removed passkeys and replaced passwords work again.";
 const REMEDY: &str = "disable these users and revoke these tokens again. Remove these passkeys with \
                       `lockstep user reset-passkeys HANDLE`. Also correct the e-mail addresses that have changed.";
+const NEWER_DATA: &str = "Access that has ended since the backup stays ended, unless you restore with --keep-access:";
+const REAL_SERVER: &str =
+    "this makes a real server, which sends mail, rings people and writes backups. For a trial, add --rehearsal";
 const OTHER_NODES: &str = "Then start the other data nodes, each with an empty data directory.";
 
 #[derive(Debug, Args)]
@@ -66,12 +73,17 @@ pub struct Restore {
     /// End all browser sessions and password links, and add the restore to the audit trail
     #[arg(long)]
     sign_out: bool,
+    /// Do not repeat the removals, revocations and erasures of people that the server's newer data know
+    #[arg(long)]
+    keep_access: bool,
     /// Print the answer as JSON
     #[arg(long)]
     json: bool,
     /// Make a new server that contacts nobody, and that only this machine can open
     #[arg(long)]
     rehearsal: bool,
+    #[command(flatten)]
+    countdown: Countdown,
     #[command(flatten)]
     opening: Opening,
     #[command(flatten, next_help_heading = "For a new server")]
@@ -82,6 +94,9 @@ struct Founded {
     cluster: ClusterId,
     is_signed_out: bool,
     former_folder: Option<String>,
+    /// `None` without newer data, or with `--keep-access`.
+    repeated: Option<Repeated>,
+    held_messages: usize,
     /// The settings that the new data needs. The earlier data would not start with them.
     changes: Changes,
 }
@@ -100,6 +115,10 @@ impl Restore {
         };
         let portable = opened.as_ref().map(|opened| opened.settings()).transpose()?;
         let portable = portable.map(|portable| portable.restored(self.rehearsal));
+        if portable.is_some() && !self.rehearsal && !self.replace {
+            self.countdown.announce(&[REAL_SERVER.to_owned()]).await;
+        }
+
         let config = &self.settings_file(portable.as_ref())?;
         let mut settings = Settings::load(Some(config), Role::Node)?;
         let server = Folder::of(config);
@@ -142,6 +161,7 @@ impl Restore {
         last: &Summary,
     ) -> Result<Founded, CommandError> {
         let server = Folder::of(config);
+        let former_voter = settings.node_voter();
         let mut changes = Changes::default();
         let mut installer = fill(settings, draft, origin)?;
         if let Some(NameConflict { cause, free_id, gateway }) = installer.name_conflict(settings)? {
@@ -170,10 +190,18 @@ impl Restore {
         }
 
         silence_alerts(&mut installer)?;
+        let mut later = LaterEnds::find(&mut installer, last, (settings, config), &former_voter)?;
+        let outdated = later.as_mut().map(|later| std::mem::take(&mut later.outdated)).unwrap_or_default();
+        let repeated = match later {
+            Some(later) if !self.keep_access => Some(later.repeat(&mut installer, last.head.made_at)?),
+            Some(_) | None => None,
+        };
+        let held_messages = scheduled::hold(&mut installer, settings.gateway_url().trim_end_matches('/'), &outdated)?;
+
         let (cluster, is_signed_out) = bootstrap(installer, settings, last, self.sign_out)?;
         // After a rehearsal, the real cluster still needs its folder.
         let former_folder = if settings.outgoing.rehearsal { None } else { former_folder };
-        Ok(Founded { cluster, is_signed_out, former_folder, changes })
+        Ok(Founded { cluster, is_signed_out, former_folder, repeated, held_messages, changes })
     }
 
     /// On a machine without settings, first makes the folder of a server.
@@ -203,7 +231,7 @@ impl Restore {
         settings: &Settings,
         config: &Path,
         last: &Summary,
-        Founded { cluster, is_signed_out, former_folder, .. }: Founded,
+        Founded { cluster, is_signed_out, former_folder, repeated, held_messages, .. }: Founded,
         differing: Option<String>,
     ) {
         let sessions = match (self.sign_out, is_signed_out) {
@@ -220,10 +248,23 @@ impl Restore {
             Some(_) => "Block the port for browsers in the firewall before you start the server. Then",
             None => "Before you start the gateways,",
         };
-        let warning = format!("{WARNING} {first} {REMEDY}");
+        let is_complete = repeated.as_ref().is_some_and(|repeated| repeated.is_complete);
+        let repeated = repeated.map(|repeated| repeated.lines);
+        let warning = if is_complete { NEWER_DATA.to_owned() } else { format!("{WARNING} {first} {REMEDY}") };
+
         let mut lines = vec![format!("{} has {}.", settings.node.data_dir.display(), describe(last))];
-        if !settings.outgoing.rehearsal {
+        if let Some(repeated) = repeated.as_ref().filter(|repeated| is_complete || !repeated.is_empty()) {
+            lines.push(NEWER_DATA.to_owned());
+            lines.extend(repeated.iter().map(|line| format!("  {line}")));
+            lines.extend(repeated.is_empty().then(|| "  Nobody has lost any.".to_owned()));
+        }
+        if is_complete {
+            lines.extend(self.sign_out.then(|| sessions.to_owned()));
+        } else if !settings.outgoing.rehearsal {
             lines.extend([format!("WARNING: {warning}"), sessions.to_owned()]);
+        }
+        if held_messages > 0 {
+            lines.push(format!("Scheduled messages that return to their authors as drafts: {held_messages}."));
         }
         lines.extend(former_folder.clone().map(|place| format!("WARNING: {}.", Leftover::former_folder(place))));
         lines.extend(differing);
@@ -249,6 +290,8 @@ impl Restore {
             "warning": warning,
             "signed_out": is_signed_out,
             "former_folder": former_folder,
+            "repeated": repeated,
+            "held_messages": held_messages,
         });
         print(self.json, &answer, lines);
     }

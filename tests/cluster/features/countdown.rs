@@ -27,6 +27,8 @@ fn retain_counts_the_messages_that_it_deletes() {
     }
     operate(&cluster, "import slack export").is(0, &[]);
 
+    assert!(on_terminal(&cluster, "import undo").interrupt().contains("removes up to 2 messages"));
+
     let admin = Person(&cluster, &roles["admin"]);
     admin.posts("history", &json!({ "text": "young" }));
     let changes = || admin.does("GET", "/v1/audit", &json!(null)).to_string().matches("retention_set").count();
@@ -58,4 +60,38 @@ fn a_repeated_set_up_of_single_sign_on_names_what_it_drops_and_a_new_secret_drop
 
     let script = operate(&cluster, set_up);
     assert!(!script.is(0, &["this drops --domain"]).contains("Ctrl-C"));
+}
+
+#[test]
+fn each_other_step_that_cannot_be_undone_names_its_loss_and_can_be_stopped() {
+    let (cluster, roles) = closed(SMALL);
+    let admin = Person(&cluster, &roles["admin"]);
+    admin.posts("general", &json!({ "text": "first" }));
+    admin.does("POST", "/v1/conversations", &json!({ "title": "hiring", "members": ["bob"] }));
+    for command in ["group add team --add bob", "app add deploy", "user add kim --guest", "user add lea"] {
+        operate(&cluster, command).is(0, &[]);
+    }
+    let printed = operate(&cluster, "set backups vault");
+    std::fs::write(cluster.path("key"), printed.is(0, &["AGE-SECRET-KEY-1"])).expect("written");
+    let trail = || admin.does("GET", "/v1/audit", &json!(null));
+    let before = trail();
+
+    for (command, effect) in [
+        ("user disable bob", "bob loses for good: 3 tokens"),
+        ("user guest bob --channels general", "bob leaves at least 1 private channel"),
+        ("group remove team", "its list of 1 member"),
+        ("app remove deploy", "the secrets of deploy"),
+        ("app add other --reach team", "opens the app to 1 guest"),
+        ("remove 1", "still runs"),
+        ("restore vault --key-file key --dir trial", "add --rehearsal"),
+    ] {
+        let shown = on_terminal(&cluster, command).interrupt();
+        assert!(shown.contains(effect), "{command}: {shown}");
+    }
+    assert_eq!(trail(), before);
+    assert!(!cluster.path("trial").exists());
+
+    for harmless in ["user disable lea", "upgrade", "user disable bob --yes"] {
+        assert!(on_terminal(&cluster, harmless).ends_at_once(), "{harmless}");
+    }
 }

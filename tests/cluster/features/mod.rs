@@ -27,6 +27,7 @@ mod joined;
 mod later;
 mod lost_devices;
 mod metrics;
+mod mistakes;
 mod on_call;
 mod open_cluster;
 mod outgoing_proxy;

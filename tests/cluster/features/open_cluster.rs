@@ -37,10 +37,3 @@ fn the_session_tells_of_an_exposed_cluster_until_it_is_closed() {
     let chosen = json!({ "secret": secret, "password": PASSWORD });
     assert_eq!(client_port::send(&cluster, ("POST", "/v1/password"), &chosen, &[]).json["user"], "ada");
 }
-
-#[test]
-fn a_user_of_a_sign_in_proxy_gets_no_warning() {
-    let mut cluster = Cluster::ready(SMALL);
-    restart_with(&mut cluster, 0, &[("sign_in_proxies", "127.0.0.1")]);
-    assert!(!is_exposed(&cluster));
-}

@@ -1,26 +1,14 @@
 //! The list of risks, in `lockstep status`, in the API, and in the admins' inbox.
 
 use crate::support::accounts::{Person, closed, operate};
-use crate::support::client_port::restart_with;
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL, TWO_GATEWAYS};
 use crate::support::on_call::{OnCall, TEAM};
 use crate::support::peer_port::as_operator;
+use crate::support::risks::{ids, run_job};
 use lockstep_gateway::upkeep::risks::RiskRecord;
 use lockstep_protocol::ids::Timestamp;
 use serde_json::{Value, json};
-
-fn ids(cluster: &Cluster, token: &str) -> String {
-    let list = Person(cluster, token).does("GET", "/v1/risks", &Value::Null);
-    Vec::from_iter(list["risks"].as_array().expect("a list").iter().filter_map(|risk| risk["id"].as_str())).join(" ")
-}
-
-/// Restarts the gateways behind a proxy. The job runs at each start, and then only once a minute.
-fn run_job(cluster: &mut Cluster) {
-    for gateway in 0..cluster.gateways.len() {
-        restart_with(cluster, gateway, &[("forwarding_proxies", "127.0.0.1")]);
-    }
-}
 
 #[test]
 fn a_risk_ends_with_its_cause_or_is_accepted_and_changes_no_exit_code() {

@@ -1,6 +1,6 @@
 //! The encryption, check, repair and replacement of the bucket for files: with a mock, Garage and SeaweedFS.
 
-use crate::support::accounts::operate;
+use crate::support::accounts::{operate, operators_command};
 use crate::support::bucket::{Bucket, SECRET, WRITER};
 use crate::support::files::{Posted, Uploader, found, noise, wait_until_disks_have_only};
 use crate::support::gate::{self, eventually};
@@ -15,6 +15,7 @@ use lockstep_outgoing::http::Policy;
 use lockstep_outgoing::{OutgoingError, Secret};
 use lockstep_protocol::ids::Timestamp;
 use std::fs;
+use std::process::Command;
 
 /// The team's folder at one address, as the bucket's owner sees it.
 struct Folder {
@@ -173,6 +174,39 @@ fn the_check_finds_a_changed_object_without_a_download() {
 
     let changed = format!("has lost or changed file {}", files[1].id);
     eventually("the problem", || operate(&cluster, "status").text.contains(&changed).then_some(()));
+}
+
+#[test]
+fn a_recovery_keeps_the_objects_that_it_does_not_know_until_an_erasure() {
+    let mut cluster = Cluster::ready(SMALL);
+    let (files, folder) = move_files(&mut cluster, &mock_bucket::start(), &[1_000]);
+    let (data, earlier) = (cluster.data_dir(1), cluster.path("earlier"));
+    cluster.node(1).stop();
+    assert!(Command::new("cp").arg("-a").args([&data, &earlier]).status().expect("cp runs").success());
+    cluster.node(1).start();
+    Uploader::of(&cluster).post(1_000);
+    wait_until_disks_have_only(&mut cluster, &[]);
+
+    cluster.kill_all();
+    cluster.wipe(1);
+    fs::rename(earlier, data).expect("moved");
+    let refused = operate(&cluster, "recover");
+    let id = refused.text.split("type the cluster's id, ").nth(1).and_then(|rest| rest.split(':').next());
+    fs::write(cluster.path("typed"), id.expect("an id")).expect("written");
+    let typed = fs::File::open(cluster.path("typed")).expect("a file");
+    assert!(operators_command(&cluster, "recover").stdin(typed).output().expect("it runs").status.success());
+    cluster.node(1).start();
+    cluster.gateways[0].start();
+    Uploader::of(&cluster).downloads(&files);
+
+    as_operator(&cluster, async |service| {
+        service.present_bucket().await.expect("a bucket").sweep_and_check().await.expect("swept");
+        service.read_vault::<BucketChoice>().await
+    });
+    assert_eq!(folder.objects().len(), 2);
+
+    operate(&cluster, "erase").is(0, &[]);
+    assert_eq!(folder.objects().len(), 1);
 }
 
 #[test]

@@ -35,6 +35,7 @@ pub mod process;
 pub mod push_service;
 pub mod relay;
 pub mod ring_service;
+pub mod risks;
 pub mod samples;
 pub mod site;
 pub mod slack;

@@ -45,6 +45,7 @@ fn rings(kind: Kind) -> bool {
         | Kind::App
         | Kind::Job
         | Kind::Upgrade
+        | Kind::LostWrites
         | Kind::Settings => false,
         // An unanswered alert would open the next one.
         Kind::Unanswered | Kind::OnCall => false,

@@ -1,11 +1,12 @@
-//! Shows what the removal of a person would end. It also ends a person's sessions, and an admin's block.
+//! Shows what the removal of a person would end. It also ends a person's sessions, a thief's access, and an admin's block.
 //!
 //! Not here: the removal itself (`users.rs`).
 
-use actix_web::http::Method;
+use super::invitations::{Invitation, Mailing, invite};
+use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    ChangePager, KnownSecret, Label, Leaving, PagerChange, Proof, ReadHasOnCall, ReadLeaving, ReadTokens, RevokeToken,
-    TokenKind, UnblockUser, UserName,
+    ChangePager, CreatePasswordLink, KnownSecret, Label, Leaving, PagerChange, Proof, ReadHasOnCall, ReadLeaving,
+    ReadTokens, ResetStolen, RevokeToken, TokenHash, TokenKind, UnblockUser, UserName,
 };
 use lockstep_gateway::actions::passwords::confirm_admin;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
@@ -23,6 +24,14 @@ parameters! {
 
     /// Signs a user out of all browsers, and disconnects their assistants and the devices that alerts ring. The user can sign in again.
     pub(super) struct EndSessions {
+        /// The user's handle.
+        handle: UserName,
+    }
+
+    /// Ends all ways into a stolen account, and makes a password link. The user keeps the role, the groups and the shifts.
+    ///
+    /// It ends the password, the second factor, passkeys, sessions, tokens, devices, the address and the connection to single sign-on.
+    pub(super) struct ResetStolenUser {
         /// The user's handle.
         handle: UserName,
     }
@@ -154,18 +163,20 @@ impl Endpoint for EndSessions {
 
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Unblocking {
+#[schema(as = Unblocking)]
+pub(super) struct AdminPassword {
     /// The caller's own password. Only a browser's session needs it.
-    password: Option<String>,
+    pub password: Option<String>,
 }
 
-impl JsonBody for Unblocking {
+impl JsonBody for AdminPassword {
     const EXAMPLE: &str = "{}";
 }
 
 #[derive(Serialize, ToSchema)]
-pub(super) struct UnblockedUser<'a> {
-    handle: &'a str,
+#[schema(as = UnblockedUser)]
+pub(super) struct Handle<'a> {
+    pub handle: &'a str,
 }
 
 impl Endpoint for Unblock {
@@ -173,12 +184,29 @@ impl Endpoint for Unblock {
         .errors(&[Code::UserNotFound, Code::AccountState])
         .confirmed()
         .answer_bytes(0);
-    type Body = Option<Unblocking>;
-    type Answer<'a> = UnblockedUser<'a>;
+    type Body = Option<AdminPassword>;
+    type Answer<'a> = Handle<'a>;
 
-    async fn handle(self, context: &Context<'_>, body: Option<Unblocking>) -> Answered<Self> {
+    async fn handle(self, context: &Context<'_>, body: Option<AdminPassword>) -> Answered<Self> {
         confirm_admin(context, body.and_then(|body| body.password)).await?;
         context.write(UnblockUser { user: self.handle.clone() }).await?;
-        Reply::of(&UnblockedUser { handle: self.handle.as_str() })
+        Reply::of(&Handle { handle: self.handle.as_str() })
+    }
+}
+
+impl Endpoint for ResetStolenUser {
+    const SPEC: Spec = Spec::new("reset_stolen_user", Method::POST, "/v1/users/{handle}/stolen", Rights::Admin)
+        .statuses(&[StatusCode::CREATED])
+        .errors(&[Code::UserNotFound])
+        .confirmed()
+        .answer_bytes(0);
+    type Body = Option<AdminPassword>;
+    type Answer<'a> = Invitation;
+
+    async fn handle(self, context: &Context<'_>, body: Option<AdminPassword>) -> Answered<Self> {
+        confirm_admin(context, body.and_then(|body| body.password)).await?;
+        let user = self.handle;
+        let reset = |link: TokenHash| ResetStolen(CreatePasswordLink { user: user.clone(), link: link.into() });
+        Reply::of(&invite(context, (&user, Mailing { is_wanted: false, address: None }), reset).await?)
     }
 }

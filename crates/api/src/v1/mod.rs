@@ -58,6 +58,7 @@ mod unread;
 mod uploads;
 pub mod users;
 pub mod webhooks;
+mod withheld;
 
 use lockstep_gateway::endpoint::Route;
 
@@ -202,6 +203,9 @@ fn people_routes() -> Vec<Route> {
         Route::of::<leavers::GetRemoval>(),
         Route::of::<leavers::EndSessions>(),
         Route::of::<leavers::Unblock>(),
+        Route::of::<leavers::ResetStolenUser>(),
+        Route::of::<withheld::List>(),
+        Route::of::<withheld::Return>(),
         Route::of::<company::GetDirectory>(),
         Route::of::<company::Sync>(),
         Route::of::<passwords::CheckLink>(),

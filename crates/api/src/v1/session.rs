@@ -73,7 +73,7 @@ pub(super) struct Session<'a> {
     edits: bool,
     /// `open` or `closed`.
     cluster: &'a str,
-    /// Whether the cluster is open to other machines. False behind a sign-in proxy that has named the caller.
+    /// Whether the cluster is open to other machines.
     #[serde(skip_serializing_if = "Not::not")]
     exposed: bool,
     /// The team's name, also before the sign-in.
@@ -120,9 +120,7 @@ impl<'a> Session<'a> {
             admin: account.is_some_and(|account| account.is_admin),
             edits: is_closed || has_account || context.api.rules.edits,
             cluster: if is_closed { "closed" } else { "open" },
-            exposed: !is_closed
-                && caller.proof != Proof::Gateway
-                && context.api.watched.is_exposed.load(Ordering::Relaxed),
+            exposed: !is_closed && context.api.watched.is_exposed.load(Ordering::Relaxed),
             team: None,
             sign_in: None,
             passkey_host: if is_closed { sign_in::passkeys::host(&context.api.url) } else { None },

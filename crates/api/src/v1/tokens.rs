@@ -53,11 +53,14 @@ impl<'a> From<&'a Token> for TokenJson<'a> {
 #[derive(Serialize, ToSchema)]
 pub struct TokenList<'a> {
     tokens: Vec<TokenJson<'a>>,
+    /// The id of the token or the session with which this request came.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    current: Option<Id>,
 }
 
 impl<'a> FromIterator<&'a Token> for TokenList<'a> {
     fn from_iter<T: IntoIterator<Item = &'a Token>>(tokens: T) -> Self {
-        Self { tokens: tokens.into_iter().map(TokenJson::from).collect() }
+        Self { tokens: tokens.into_iter().map(TokenJson::from).collect(), current: None }
     }
 }
 
@@ -73,9 +76,9 @@ impl Endpoint for ListTokens {
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let tokens = context.read(ReadTokens { user: context.me()? }).await?;
-        Reply::of(
-            &tokens.iter().filter(|token| !context.api.service.tokens.has_ended(token)).collect::<TokenList<'_>>(),
-        )
+        let live = tokens.iter().filter(|token| !context.api.service.tokens.has_ended(token));
+        let current = context.token_id().await?.map(|id| Id(id.0));
+        Reply::of(&TokenList { current, ..live.collect() })
     }
 }
 

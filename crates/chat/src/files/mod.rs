@@ -11,6 +11,7 @@
 pub mod bucket;
 pub mod ops;
 pub mod reads;
+pub mod recovery;
 pub mod seal;
 pub mod stored;
 pub(crate) mod uploads;

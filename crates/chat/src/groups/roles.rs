@@ -77,13 +77,17 @@ pub(crate) fn settle_admin(context: &mut Context<'_, '_, '_>, user: &UserName) -
     if is_given && !account.is_admin {
         context.store.put(key("a", &[user]), Vec::new());
         set_admin(context, user, true)?;
-    } else if !is_given && context.store.has(&key("a", &[user]))? {
+    } else if !is_given && is_admin_by_group(context.store, user)? {
         forget_admin(context.store, user);
         if account.is_admin && accounts::has_other_admin(context.store, user)? {
             set_admin(context, user, false)?;
         }
     }
     Ok(())
+}
+
+pub(crate) fn is_admin_by_group(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
+    store.has(&key("a", &[user]))
 }
 
 /// The user's role no longer depends on a group, for example after an admin has set it.

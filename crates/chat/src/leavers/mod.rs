@@ -2,7 +2,9 @@
 //!
 //! Messages, files and memberships of conversations stay. A new password link enables the account again, without its role.
 
+pub mod loose_tokens;
 pub mod reads;
+pub mod stolen;
 
 use crate::accounts::attributes;
 use crate::accounts::{self, audit, links};

@@ -8,7 +8,6 @@ use crate::table::keys;
 use crate::table::kv::{Direction, Result, Table};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::scan::stop_if;
-use crate::types::caller::TokenKind;
 use crate::types::ids::TokenId;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{Label, UserName};
@@ -64,7 +63,7 @@ impl ReadLeaving {
         let mut secrets = Vec::new();
         store.kv().scan(Table::Store, &keys::all_tokens(), Direction::Forward, &mut |key, value| {
             let token: Token = decode(key, value)?;
-            if matches!(token.kind, TokenKind::Program { .. } | TokenKind::Webhook { .. }) && token.user != self.user {
+            if token.kind.is_lasting() && token.user != self.user {
                 let maker = store.read::<UserName>(&keys::token_maker(&token.user, token.id))?;
                 let is_certain = maker.as_ref() == Some(&self.user);
                 if is_certain || (maker.is_none() && is_admin && attributes::is_bot(store, &token.user)?) {

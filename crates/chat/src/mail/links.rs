@@ -1,4 +1,4 @@
-//! The mails with a link: invitations, confirmations of an address, and links for a lost password.
+//! The mails about a link: invitations, confirmations of an address, links for a lost password, and warnings.
 //!
 //! The store never has a link's secret. Gateways derive it from the cluster's secret and the mail's `Nonce`.
 
@@ -17,6 +17,7 @@ use crate::table::overlay::{Overlay, decode, encode};
 use crate::table::scan;
 use crate::types::audit::AccountChange;
 use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::feature::Feature;
 use crate::types::ids::TokenId;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, EmailAddress, Label, UserName};
@@ -34,6 +35,17 @@ pub enum LinkKind {
     Invitation,
     Confirmation,
     Reset,
+    /// A warning that an admin has made a password link. From cluster version 13 on, as the next one.
+    Made,
+    /// A warning that such a link was used.
+    Used,
+}
+
+impl LinkKind {
+    /// A warning has no secret. It goes out also if the account has lost its address since.
+    pub fn is_warning(self) -> bool {
+        matches!(self, Self::Made | Self::Used)
+    }
 }
 
 /// Chosen by the gateway that takes the request.
@@ -51,7 +63,7 @@ pub struct LinkMail {
     pub kind: LinkKind,
     pub address: EmailAddress,
     pub nonce: Nonce,
-    /// The name of the admin who invites. `None` for the operator.
+    /// The name of the admin who invites, or who has made the link. `None` for the operator.
     pub inviter: Option<Label>,
 }
 
@@ -65,7 +77,7 @@ fn address_for(kind: LinkKind, Profile { account, attributes }: Profile) -> Opti
         LinkKind::Invitation if account.was_used() => attributes.email,
         LinkKind::Invitation => attributes.email.or(attributes.new_email),
         LinkKind::Confirmation => attributes.new_email,
-        LinkKind::Reset => attributes.email,
+        LinkKind::Reset | LinkKind::Made | LinkKind::Used => attributes.email,
     }
 }
 
@@ -106,8 +118,21 @@ pub(super) fn queue(
     Ok(())
 }
 
+/// It has no quota, or an admin could use the quota up first. It names the handle, because an admin chooses the name.
+pub(super) fn queue_warning(
+    context: &mut Context<'_, '_, '_>,
+    user: &UserName,
+    kind: LinkKind,
+    address: &EmailAddress,
+) {
+    let nonce = Nonce { random: u128::from(context.at.0).to_be_bytes(), at: context.wall };
+    let inviter = if *context.user == UserName::operator() { None } else { Label::new(context.user.as_str()).ok() };
+    let mail = LinkMail { user: user.clone(), kind, address: address.clone(), nonce, inviter };
+    context.store.put(key("l", user, kind), encode(&mail));
+}
+
 pub(super) fn forget(store: &mut Overlay<'_>, user: &UserName) {
-    for kind in [LinkKind::Invitation, LinkKind::Confirmation, LinkKind::Reset] {
+    for kind in [LinkKind::Invitation, LinkKind::Confirmation, LinkKind::Reset, LinkKind::Made, LinkKind::Used] {
         store.delete(key("l", user, kind));
     }
 }
@@ -243,6 +268,10 @@ impl Operation for FinishLinkMail {
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
+    fn content_since(&self) -> u16 {
+        Feature::AccountNotices.since_if(self.mail.kind.is_warning())
+    }
+
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"FinishLinkMail", self)
     }
@@ -284,9 +313,10 @@ impl Read for ReadLinkMails {
         let page = (PAGE_MAX as usize, Direction::Forward);
         let mut all = Vec::new();
         for mail in scan::take(store.kv(), &range, page, |key, value| decode::<LinkMail>(key, value))? {
-            let is_wanted = Profile::find(store, &mail.user)?.is_some_and(|profile| {
-                !profile.account.is_disabled && address_for(mail.kind, profile).as_ref() == Some(&mail.address)
-            });
+            let is_wanted = mail.kind.is_warning()
+                || Profile::find(store, &mail.user)?.is_some_and(|profile| {
+                    !profile.account.is_disabled && address_for(mail.kind, profile).as_ref() == Some(&mail.address)
+                });
             all.push((mail, is_wanted));
         }
         Ok(all)

@@ -11,6 +11,7 @@
 
 pub mod addresses;
 pub mod invitees;
+pub(crate) mod link_notices;
 pub mod links;
 
 #[cfg(test)]

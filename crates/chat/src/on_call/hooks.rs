@@ -7,7 +7,7 @@ use crate::request::context::Context;
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
-use crate::timers::DeviceLoss;
+use crate::timers::AccountNotice;
 use crate::types::events::Change;
 use crate::types::feature::Feature;
 use crate::types::ids::TokenId;
@@ -36,7 +36,7 @@ pub(crate) fn follow_devices(context: &mut Context<'_, '_, '_>, user: &UserName)
     let has_device = |store: &Overlay<'_>| on_call::pager(store, user).map(|pager| pager.has_counting_device());
     if context.has(Feature::RingsAgain) && has_device(&Overlay::new(context.store.kv()))? && !has_device(context.store)?
     {
-        DeviceLoss::Rings.tell(context.store, user);
+        AccountNotice::RingsLost.tell(context.store, user);
     }
     Ok(())
 }

@@ -8,11 +8,13 @@ use crate::groups::roles;
 use crate::imports::update;
 use crate::inbox::{arrivals, keywords};
 use crate::mail::addresses;
+use crate::mail::link_notices;
 use crate::ops::{
     Action, AddUser, AppChange, ChangeApp, ChangeFactor, ChangeOnCallTeam, ChangePager, ChangePasskeys, ChangeUser,
-    CreatePasswordLink, DisableUser, EraseProfile, NoteOnCall, OnCallNote, Post, PostPart, RemoveFile, RevokeToken,
-    RichPost, SetAccountAttribute, SetReach, UseJoinLink, UsePasswordLink,
+    CreatePasswordLink, DisableUser, EraseProfile, NoteOnCall, OnCallNote, Post, PostPart, RemoveFile, ResetStolen,
+    RevokeToken, RichPost, SetAccountAttribute, SetReach, SignOn, UseJoinLink, UsePasswordLink,
 };
+use crate::provisioning::withheld;
 use crate::request::context::Context;
 use crate::request::reach;
 use crate::sign_in::factor::FactorChange;
@@ -42,13 +44,29 @@ pub(super) fn welcome_user(added: &AddUser, context: &mut Context<'_, '_, '_>) -
 
 pub(super) fn block_in_directory(disabled: &DisableUser, context: &mut Context<'_, '_, '_>) -> Followed {
     provisioning::block(context.store, &disabled.user)?;
+    withheld::destroy(context.store, &disabled.user)?;
     Ok(())
 }
 
-pub(super) fn end_passkeys_and_devices(_: &UsePasswordLink, context: &mut Context<'_, '_, '_>) -> Followed {
+pub(super) fn end_passkeys_and_devices(used: &UsePasswordLink, context: &mut Context<'_, '_, '_>) -> Followed {
     sign_in::remove_passkeys(context.store, context.user)?;
     on_call::hooks::follow_devices(context, context.user)?;
+    link_notices::tell_of_use(context, &used.link)?;
     Ok(())
+}
+
+pub(super) fn follow_sign_on(sign_on: &SignOn, context: &mut Context<'_, '_, '_>) -> Followed {
+    on_call::hooks::follow_devices(context, context.user)?;
+    if let Some(voucher) = &sign_on.visitor.voucher {
+        link_notices::tell_of_use(context, voucher)?;
+    }
+    Ok(())
+}
+
+pub(super) fn follow_stolen_reset(ResetStolen(link): &ResetStolen, context: &mut Context<'_, '_, '_>) -> Followed {
+    withheld::destroy(context.store, &link.user)?;
+    on_call::hooks::follow_devices(context, &link.user)?;
+    begin_recovery(link, context)
 }
 
 pub(super) fn settle_admin(set: &SetReach, context: &mut Context<'_, '_, '_>) -> Followed {
@@ -61,6 +79,7 @@ pub(super) fn begin_recovery(link: &CreatePasswordLink, context: &mut Context<'_
         addresses::end_proposal(context, &link.user)?;
         provisioning::after_link(context, &link.user)?;
     }
+    link_notices::tell_of_link(context, &link.user)?;
     Ok(())
 }
 
@@ -121,6 +140,7 @@ pub(super) fn keep_file_from_imports(removed: &RemoveFile, context: &mut Context
 
 pub(super) fn erase_person(erased: &EraseProfile, context: &mut Context<'_, '_, '_>) -> Followed {
     let user = &erased.user;
+    withheld::destroy(context.store, user)?;
     drafts::remove_all(context.store, user)?;
     sidebar::remove(context.store, user);
     keywords::index(context, user)?;

@@ -3,6 +3,7 @@
 use crate::later;
 use crate::messages::streams;
 use crate::polls;
+use crate::provisioning::withheld;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
@@ -33,7 +34,7 @@ impl Operation for FireTimer {
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn content_since(&self) -> u16 {
-        Feature::LostDevices.since_if(matches!(self.timer.task, Task::TellLoss(..)))
+        Feature::AccountNotices.since_if(matches!(self.timer.task, Task::Tell(..) | Task::DestroyWithheld(_)))
     }
 
     fn request_identity(&self) -> Vec<u8> {
@@ -60,7 +61,8 @@ impl Operation for FireTimer {
             Task::ClosePoll(id) => polls::fire(context, *id)?,
             Task::EndGrant(user, id) => assistants::end(context, user, *id, self.timer.due_at)?,
             Task::EndSession(user, id) => passkeys::session::end(context, user, *id)?,
-            Task::Send(..) | Task::TellLoss(..) => {}
+            Task::DestroyWithheld(user) => withheld::destroy(context.store, user)?,
+            Task::Send(..) | Task::Tell(..) => {}
         }
         Ok(context.done())
     }

@@ -45,6 +45,7 @@ pub use crate::inbox::reminders::SetReminder;
 pub use crate::jobs::{SaveProgress, TakeLease};
 pub use crate::later::ops::*;
 pub use crate::leavers::DisableUser;
+pub use crate::leavers::stolen::ResetStolen;
 pub use crate::mail::addresses::ChangeEmail;
 pub use crate::mail::links::{FinishLinkMail, MailInvitation, RequestReset};
 pub use crate::messages::ops::*;
@@ -55,6 +56,7 @@ pub use crate::passkeys::session::{PasskeyAssertion, UsePasskey};
 pub use crate::polls::ops::*;
 pub use crate::previews::{AddPreview, FetchedPreview, RemovePreview};
 pub use crate::provisioning::ops::*;
+pub use crate::provisioning::withheld::BringBack;
 pub use crate::push::{AddDevice, ProposePushKey, RemoveDevice};
 pub use crate::reactions::ops::*;
 pub use crate::request::operation::Done;
@@ -316,7 +318,7 @@ operations! {
     WriteVault since 10,
     ChangeSignIn since 10,
     ChangeFactor since 10 effect end_devices_at_reset,
-    SignOn since 10 rule account_of_visitor effect follow_own_devices,
+    SignOn since 10 rule account_of_visitor effect follow_sign_on,
     PlaceFile since 10,
     ChangeApp since 10 rule free_handle_of_app effect follow_app,
     SaveAppProgress since 10,
@@ -383,6 +385,8 @@ operations! {
     AnswerAlerts since 13,
     SetPasswordKeepingDevices since 13,
     PagePerson since 13,
+    BringBack since 13,
+    ResetStolen since 13 rule own_password effect follow_stolen_reset,
     ImportDescription since 13,
 }
 

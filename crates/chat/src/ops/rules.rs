@@ -11,7 +11,7 @@ use crate::mail::addresses::EmailChange;
 use crate::ops::{
     Action, AddDevice, AddGuest, AddUser, AppChange, ChangeApp, ChangeChannel, ChangeEmail, ChangeOnCallTeam,
     ChangeUser, CreatePasswordLink, DeleteMessage, EditMessage, LimitApp, OnCallChange, RemoveChannel, RequestReset,
-    RichEdit, SetAccountAttribute, SignOn, UseJoinLink,
+    ResetStolen, RichEdit, SetAccountAttribute, SignOn, UseJoinLink,
 };
 use crate::request::operation::Operation;
 use crate::request::reach::{self, Reader};
@@ -81,6 +81,12 @@ pub(super) fn link_needs_access(link: &CreatePasswordLink, store: &Overlay<'_>, 
 /// A mailbox must not replace the password that the directory can lock.
 pub(super) fn no_reset_past_directory(reset: &RequestReset, store: &Overlay<'_>, _: &UserName) -> Checked {
     provisioning::require_unmanaged(store, &reset.account(store)?.0, |listing| listing.source == Source::Ldap)
+}
+
+/// A thief who knows the password of LDAP would simply sign in again.
+pub(super) fn own_password(ResetStolen(link): &ResetStolen, store: &Overlay<'_>, _: &UserName) -> Checked {
+    let is_of_ldap = provisioning::find(store, &link.user)?.is_some_and(|listing| listing.source == Source::Ldap);
+    require(!is_of_ldap, PeopleRefusal::PasswordOfLdap(link.user.clone()).into())
 }
 
 pub(super) fn changeable_user(changed: &ChangeUser, store: &Overlay<'_>, _: &UserName) -> Checked {

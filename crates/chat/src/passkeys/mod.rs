@@ -50,7 +50,7 @@ tagged! {
 }
 
 impl Keyring {
-    fn of(store: &Overlay<'_>, user: &UserName) -> Result<Self> {
+    pub(crate) fn of(store: &Overlay<'_>, user: &UserName) -> Result<Self> {
         let found = store.read::<Self>(&keys::passkeys(PasskeyOwner::of(user)))?;
         Ok(found.unwrap_or_else(|| Self { user: user.clone(), passkeys: Vec::new(), challenges: Vec::new() }))
     }

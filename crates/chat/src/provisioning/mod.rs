@@ -15,6 +15,7 @@
 mod address;
 pub mod ops;
 pub mod reads;
+pub mod withheld;
 
 use crate::accounts::attributes;
 use crate::accounts::{self, audit};
@@ -155,7 +156,12 @@ impl Listing {
         }
         let has_access = self.person.is_active && !self.is_blocked && !guests::has_ended(context.store, user)?;
         match (has_access, account.is_disabled) {
-            (false, false) => return leavers::end_access(context, user).map(drop),
+            (false, false) => {
+                if !self.person.is_active && !self.is_blocked {
+                    withheld::keep(context, self.source, user)?;
+                }
+                return leavers::end_access(context, user).map(drop);
+            }
             (false, true) => return Ok(()),
             (true, true) => {
                 account.is_disabled = false;

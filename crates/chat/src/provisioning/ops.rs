@@ -1,6 +1,6 @@
 //! Follow the company's directory, and end an admin's block.
 
-use super::{Listing, Person, blocked_key, find, forget, id_key, login_key};
+use super::{Listing, Person, blocked_key, find, forget, id_key, login_key, withheld};
 use crate::accounts::{self, Record, attributes, audit};
 use crate::mail::addresses;
 use crate::request::context::Context;
@@ -93,6 +93,7 @@ impl PersonChange {
                 listing.reconcile(context)
             }
             (Self::Delete(_), Some(known)) => {
+                withheld::keep(context, source, &user)?;
                 Listing { is_blocked: true, ..known }.reconcile(context)?;
                 groups::leave(context, &user, |_| true)?;
                 Ok(forget(context.store, &user)?)

@@ -12,7 +12,7 @@ use crate::table::failure::Failure;
 use crate::table::keys::{compose, name_of, under};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, decode};
-use crate::timers::DeviceLoss;
+use crate::timers::AccountNotice;
 use crate::types::feature::Feature;
 use crate::types::ids::PushDeviceId;
 use crate::types::names::UserName;
@@ -34,7 +34,7 @@ pub(super) fn replace(
     remaining: &[Device],
     given_up: Option<PushDeviceId>,
 ) -> Result<()> {
-    let mut lost = if context.has(Feature::LostDevices) { stored(context.store, user)? } else { Vec::new() };
+    let mut lost = if context.has(Feature::AccountNotices) { stored(context.store, user)? } else { Vec::new() };
     lost.retain(|old| Some(old.id) != given_up && !remaining.iter().any(|new| new == old || is_succeeded(old, new)));
 
     // After a new password, a browser returns with another session and another address. Only its name stays.
@@ -45,7 +45,7 @@ pub(super) fn replace(
     }
 
     for Device { id, subscribed } in lost {
-        DeviceLoss::Pushes(id, subscribed.name).tell(context.store, user);
+        AccountNotice::PushesLost(id, subscribed.name).tell(context.store, user);
     }
     put(context.store, user, remaining);
     Ok(())
@@ -106,8 +106,8 @@ mod tests {
     fn told(cluster: &Cluster) -> Vec<String> {
         let mut names = Vec::new();
         for timer in cluster.read("operator", ReadTimers { after: None }).expect("timers") {
-            if let Task::TellLoss(_, loss) = timer.task
-                && let DeviceLoss::Pushes(_, name) = *loss
+            if let Task::Tell(_, loss) = timer.task
+                && let AccountNotice::PushesLost(_, name) = *loss
             {
                 names.push(name.to_string());
             }

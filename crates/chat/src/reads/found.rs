@@ -26,6 +26,7 @@ use crate::directory::{ChannelFacts, FoundChannel, FoundUser, Matches, PersonFac
 use crate::drafts::DraftPage;
 use crate::emoji::CustomEmoji;
 use crate::files::reads::{FilePlace, FileState};
+use crate::files::recovery::RecoveryGap;
 use crate::files::seal::PiecePlace;
 use crate::files::usage::FileUsage;
 use crate::groups::reads::{FoundGroup, Visibility};
@@ -36,6 +37,7 @@ use crate::inbox::rules::Reason;
 use crate::jobs::{Job, JobName, Receiver, Waiting};
 use crate::later::Scheduled;
 use crate::later::reads::ScheduledPage;
+use crate::leavers::loose_tokens::LooseTokens;
 use crate::leavers::reads::Leaving;
 use crate::mail::invitees::Invitee;
 use crate::mail::links::LinkMail;
@@ -49,6 +51,7 @@ use crate::passkeys::PasskeyState;
 use crate::polls::reads::VoterPage;
 use crate::previews::PostWork;
 use crate::provisioning::Listing;
+use crate::provisioning::withheld::WithheldAccess;
 use crate::push::{Device, OwnedDevice, PushKey};
 use crate::request::read::{Annotated, Reader, Selection};
 use crate::search::ranked::{Hits, Ranked, Resume};
@@ -236,6 +239,9 @@ found! {
     OpenAlerts(Box<OpenAlerts>) as unboxed(OpenAlerts),
     HeldCard(Box<Option<AlertCard>>) as unboxed(Option<AlertCard>),
     Bytes(u64) as plain,
+    RecoveryGap(Option<RecoveryGap>) as plain,
+    Withheld(Vec<WithheldAccess>) as plain,
+    LooseTokens(LooseTokens) as plain,
     OwnedDevices(Vec<OwnedDevice>) as plain,
 }
 

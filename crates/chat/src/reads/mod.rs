@@ -29,6 +29,7 @@ pub use crate::drafts::{DraftPage, ReadDrafts};
 pub use crate::emoji::{ReadEmoji, ReadEmojiPicture};
 pub use crate::files::bucket::ReadManifests;
 pub use crate::files::reads::*;
+pub use crate::files::recovery::{ReadRecoveryGap, RecoveryGap};
 pub use crate::files::seal::{PiecePlace, ReadPiece};
 pub use crate::files::usage::{FileSum, FileUsage, ReadFileBytes, ReadFileUsage};
 pub use crate::groups::reads::*;
@@ -39,6 +40,7 @@ pub use crate::inbox::reads::*;
 pub use crate::inbox::reminders::{LaterMarks, ReadLaterMarks};
 pub use crate::jobs::{ReadJobs, ReadWaiting};
 pub use crate::later::reads::*;
+pub use crate::leavers::loose_tokens::{LooseTokens, ReadLooseTokens};
 pub use crate::leavers::reads::*;
 pub use crate::mail::addresses::{ReadAddressOwner, ReadAddresses};
 pub use crate::mail::invitees::ReadInvitee;
@@ -52,6 +54,7 @@ pub use crate::passkeys::ReadPasskeys;
 pub use crate::polls::reads::*;
 pub use crate::previews::{PostWork, ReadPostWork, ReadPreviewPicture};
 pub use crate::provisioning::reads::*;
+pub use crate::provisioning::withheld::{ReadWithheld, WithheldAccess};
 pub use crate::push::{ReadAllDevices, ReadDevices, ReadPushKey};
 pub use crate::request::read::{Annotated, Cost};
 pub use crate::retention::reads::*;
@@ -326,6 +329,9 @@ reads! {
     OpenAlerts(ReadOpenAlerts) since 13 unsimulated,
     HeldCard(ReadHeldCard) since 13 unsimulated,
     FileBytes(ReadFileBytes) since 13 unsimulated,
+    RecoveryGap(ReadRecoveryGap) since 13 unsimulated,
+    Withheld(ReadWithheld) since 13 unsimulated,
+    LooseTokens(ReadLooseTokens) since 13 unsimulated,
     AllDevices(ReadAllDevices) since 13 unsimulated,
 }
 

@@ -57,7 +57,7 @@ pub(super) fn owner(store: &Overlay<'_>, subject: &SubjectHash) -> Result<Option
     store.read(&subject_key(subject))
 }
 
-pub(super) fn is_connected(store: &Overlay<'_>, rules: &SignInRules, user: &UserName) -> Result<bool> {
+pub(crate) fn is_connected(store: &Overlay<'_>, rules: &SignInRules, user: &UserName) -> Result<bool> {
     let both = find(store, user)?.zip(rules.provider.as_ref());
     Ok(both.is_some_and(|(identity, provider)| !identity.is_suspended && identity.issuer == provider.issuer))
 }

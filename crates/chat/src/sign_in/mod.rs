@@ -75,6 +75,11 @@ pub(crate) fn disable(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
     identity::set_suspended(store, user, true)
 }
 
+/// The keys of the user's second factor and passkeys.
+pub(crate) fn credential_keys(user: &UserName) -> [Vec<u8>; 2] {
+    [key("f", user.as_str()), keys::passkeys(PasskeyOwner::of(user))]
+}
+
 /// Runs whenever an account is closed or recovered, because a thief may have added a passkey.
 pub(crate) fn remove_passkeys(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
     store.delete_if_present(keys::passkeys(PasskeyOwner::of(user))).map(drop)

@@ -42,7 +42,7 @@ pub struct SignInRules {
     pub requires_factor: bool,
 }
 
-pub(super) fn stored(store: &Overlay<'_>) -> Result<SignInRules> {
+pub(crate) fn stored(store: &Overlay<'_>) -> Result<SignInRules> {
     Ok(store.read(&key("r", ""))?.unwrap_or_default())
 }
 

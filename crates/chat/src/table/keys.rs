@@ -91,6 +91,8 @@
 //! | `G` `k`, user, id | the user who has made this token of another account |
 //! | `G` `group` | groups and their members: `groups/mod.rs` |
 //! | `G` `mention`, channel | no later message mentions a group; all direct conversations share the empty name |
+//! | `G` `recovery` | the ids of the files that a recovery may have lost |
+//! | `G` `withheld`, user | the role, the password and the tokens that SCIM has taken (`provisioning/withheld.rs`) |
 //! | `G` `listed` | the people of the company's directory: `provisioning/mod.rs` |
 //! | `G` `forward`, id | the copy that this message forwards (`messages/forwards.rs`) |
 //! | `G` `preview`, id | the picture of the message's link preview; under `G` `previews`: the team has them on |

@@ -159,6 +159,11 @@ pub trait Kv: ReadKv {
     /// Releases the pinned snapshot, if any.
     fn unpin(&mut self);
 
+    /// Keeps a durable copy of the store and its files for an operator. The store is dropped next.
+    fn salvage(&mut self) -> Result<()> {
+        Ok(())
+    }
+
     /// Whether the bytes of a file are beside the tables, whole and durable.
     fn has_copy(&self, _name: &CopyName) -> bool {
         false

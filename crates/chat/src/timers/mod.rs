@@ -35,23 +35,29 @@ pub enum Task {
     ClosePoll(Timestamp),
     /// Ends this session of the user, which a passkey began during an outage of the provider.
     EndSession(UserName, TokenId),
-    /// Tells the user of a lost device. The gateway sends the message, and then fires the timer.
-    TellLoss(UserName, Box<DeviceLoss>),
+    /// Destroys what a deactivation by SCIM has taken from the user.
+    DestroyWithheld(UserName),
+    /// Tells the user of a change to their account. The gateway sends the message, and then fires the timer.
+    Tell(UserName, Box<AccountNotice>),
 }
 
-/// Stored: add new variants at the end.
+/// News that the program's own bot brings to one person. Stored: add new variants at the end.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum DeviceLoss {
+pub enum AccountNotice {
     /// No device rings for alerts any more.
-    Rings,
+    RingsLost,
     /// This device gets no more pushes about messages.
-    Pushes(PushDeviceId, Label),
+    PushesLost(PushDeviceId, Label),
+    /// This admin, or the operator, has made this password link.
+    LinkMade(TokenId, UserName),
+    /// This link of an admin was used.
+    LinkUsed(TokenId),
 }
 
-impl DeviceLoss {
+impl AccountNotice {
     /// The timer is due at once. So a loss that two operations of one entry notice is told once.
     pub(crate) fn tell(self, store: &mut Overlay<'_>, user: &UserName) {
-        Timer { due_at: Timestamp(0), task: Task::TellLoss(user.clone(), self.into()) }.start(store);
+        Timer { due_at: Timestamp(0), task: Task::Tell(user.clone(), self.into()) }.start(store);
     }
 }
 
@@ -78,7 +84,8 @@ impl Queued for Task {
             | Self::EndGrant(..)
             | Self::ClosePoll(_)
             | Self::EndSession(..)
-            | Self::TellLoss(..) => 0,
+            | Self::DestroyWithheld(_)
+            | Self::Tell(..) => 0,
         };
         [&compose(b'S', &["timer"], Some(due_at.0))[..], &order.to_be_bytes(), &encode(self)].concat()
     }

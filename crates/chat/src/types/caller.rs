@@ -70,4 +70,9 @@ impl TokenKind {
     pub fn is_of_session(&self) -> bool {
         matches!(self, Self::Browser | Self::Assistant(_))
     }
+
+    /// Such a token outlasts a new password, and never ends by itself.
+    pub fn is_lasting(&self) -> bool {
+        matches!(self, Self::Program { .. } | Self::Webhook { .. })
+    }
 }

@@ -94,8 +94,14 @@ pub enum Feature {
     PrivateTitles,
     /// An open alert rings again: for news, at a handover, and at the end of a silence. Only a taken ring counts.
     RingsAgain,
-    /// A person is told of a device that gets no more pushes.
-    LostDevices,
+    /// The source of a join tells a node that the cluster lacks its committed entries.
+    Salvage,
+    /// The store records which files a recovery may have lost.
+    RecoveryGaps,
+    /// A deactivation by SCIM withholds the role, the password and the tokens for a week, before it destroys them.
+    WithheldAccess,
+    /// A person is told of a device that gets no more pushes, of a password link, and of its use.
+    AccountNotices,
 }
 
 impl Feature {
@@ -126,8 +132,8 @@ impl Feature {
             Self::SearchFilters => 12,
             Self::DueReminders | Self::CheckedForwards => 12,
             Self::SharedIds | Self::Walls | Self::AllOrNothing | Self::AbortMarks => 12,
-            Self::PrivateTitles | Self::RingsAgain => 13,
-            Self::LostDevices => 13,
+            Self::PrivateTitles | Self::RingsAgain | Self::Salvage | Self::RecoveryGaps => 13,
+            Self::WithheldAccess | Self::AccountNotices => 13,
         }
     }
 

@@ -69,6 +69,12 @@ pub enum PeopleRefusal {
     TooManyChannels,
     #[error("{0} is a guest, and a guest cannot be a bot; make this user a member first")]
     GuestAsBot(UserName),
+    #[error("nothing of {0} is withheld, or its week is over; make a password link, and give the role again")]
+    NothingWithheld(UserName),
+    #[error("{0} is still inactive; first activate this person in the company's directory")]
+    StillInactive(UserName),
+    #[error("{0} signs in with the password of LDAP; block {0} here, change that password in LDAP, and unblock {0}")]
+    PasswordOfLdap(UserName),
 }
 
 impl PeopleRefusal {
@@ -79,7 +85,8 @@ impl PeopleRefusal {
             Self::GuestAsAdmin(_) | Self::AccessEnded(_) | Self::NoPerson(_) | Self::NoBot(_) | Self::GuestAsBot(_) => {
                 Code::AccountState
             }
-            Self::Managed(_) => Code::ManagedByDirectory,
+            Self::NothingWithheld(_) | Self::StillInactive(_) => Code::AccountState,
+            Self::Managed(_) | Self::PasswordOfLdap(_) => Code::ManagedByDirectory,
             Self::GroupNotFound(_) => Code::GroupNotFound,
             Self::HandleTaken(_) => Code::UserExists,
             Self::TooManyGroups | Self::Duplicate | Self::TooManyHandles | Self::TooManyChannels => Code::GroupConflict,
@@ -99,6 +106,8 @@ pub enum PeopleAct {
     GroupAdded,
     GroupChanged,
     GroupRemoved,
+    /// An admin has returned what a deactivation by SCIM had taken.
+    BroughtBack,
 }
 
 impl PeopleAct {
@@ -112,6 +121,7 @@ impl PeopleAct {
             Self::GroupAdded => "group_added",
             Self::GroupChanged => "group_changed",
             Self::GroupRemoved => "group_removed",
+            Self::BroughtBack => "access_brought_back",
         }
     }
 }

@@ -133,6 +133,7 @@ pub enum SignInAct {
     PasskeyUsed,
     PasskeyUsedInOutage,
     SsoPasskeys(bool),
+    StolenReset,
 }
 
 impl SignInAct {
@@ -158,6 +159,7 @@ impl SignInAct {
             Self::PasskeyUsedInOutage => "passkey_used_in_outage",
             Self::SsoPasskeys(true) => "sso_passkeys_on",
             Self::SsoPasskeys(false) => "sso_passkeys_off",
+            Self::StolenReset => "stolen_account_reset",
         }
     }
 }

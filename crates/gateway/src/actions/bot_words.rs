@@ -1,11 +1,15 @@
-//! The texts of reminders, and of the notices that the program's own bot writes about them and about scheduled messages.
+//! The texts of reminders, and of the notices that the program's own bot writes by itself.
 
 use crate::languages::Language;
 use crate::state::ClientApi;
-use lockstep_chat::{ChannelName, Destination, Invalid, ReadLanguage, Scheduled, Text, Unsent, UserName, slack};
+use lockstep_chat::{
+    ChannelName, Destination, Invalid, ReadLanguage, ReturnScheduled, Scheduled, Text, Unsent, UserName, slack,
+};
 
 /// The code of a series whose next turn the gateway cannot compute.
 pub(super) const NO_NEXT_TURN: &str = "time_zone_unknown";
+/// The code of a message that a restore has held back.
+const RESTORED: &str = "restored";
 /// The whole text waits under Drafts.
 const QUOTED_CHARS_MAX: usize = 1_000;
 
@@ -35,6 +39,34 @@ pub(super) fn lost_reminder(language: &Language, url: &str, channel: &ChannelNam
     Text::new(&[news, place(language, url, channel)].join("\n"))
 }
 
+/// `None` stands for the operator.
+pub fn link_made(language: &Language, admin: Option<&str>) -> String {
+    let news = match admin {
+        Some(admin) => {
+            language.text("The admin {admin} has made a password link for your account.", &[("admin", admin)])
+        }
+        None => language.text("The server’s operator has made a password link for your account.", &[]),
+    };
+    let advice = language.text("It opens all your conversations. If you did not ask for it, tell another admin.", &[]);
+    format!("{news} {advice}")
+}
+
+pub fn link_used(language: &Language) -> String {
+    language.text("A password link for your account was used. If that was not you, tell an admin at once.", &[])
+}
+
+/// Returns a scheduled message to its author at a restore. It may have been sent or cancelled since the backup.
+pub fn held(
+    language: &Language,
+    url: &str,
+    user: &UserName,
+    scheduled: &Scheduled,
+) -> Result<ReturnScheduled, Invalid> {
+    let unsent = Unsent { code: RESTORED.into(), detail: "the server was restored from a backup".into() };
+    let notice = returned(language, url, scheduled, &unsent)?;
+    Ok(ReturnScheduled { ticket: scheduled.ticket(user).into(), unsent: unsent.into(), notice })
+}
+
 fn cause(language: &Language, unsent: &Unsent) -> String {
     match unsent.code.as_str() {
         "channel_not_found" => language.text("you are no longer in the conversation", &[]),
@@ -44,6 +76,7 @@ fn cause(language: &Language, unsent: &Unsent) -> String {
         "channel_archived" => language.text("the channel was archived", &[]),
         "channel_read_only" => language.text("the channel is read-only", &[]),
         NO_NEXT_TURN => language.text("its time zone is unknown", &[]),
+        RESTORED => language.text("the server was restored from a backup", &[]),
         _ => unsent.detail.clone(),
     }
 }

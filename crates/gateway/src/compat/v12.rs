@@ -6,10 +6,12 @@ use crate::error::{ApiError, ServiceError};
 use crate::service::ClientService;
 use crate::state::ClientApi;
 use crate::upkeep::risks::RiskRecord;
-use lockstep_chat::ReadAllDevices;
+use lockstep_chat::{ReadAllDevices, ReadRecoveryGap, ReadWithheld};
 
 impl EmptyBefore for ReadAllDevices {}
 impl EmptyBefore for RiskRecord {}
+impl EmptyBefore for ReadRecoveryGap {}
+impl EmptyBefore for ReadWithheld {}
 
 /// Version 12 has no record for them.
 pub async fn has_risks(service: &ClientService) -> Result<bool, ServiceError> {

@@ -4,6 +4,7 @@
 //! Such a gateway belongs to the data node with its number, as `lockstep serve` names them.
 
 use lockstep_actors::gateway::{ClusterReport, NodeReport};
+use lockstep_actors::old_data::OldData;
 use lockstep_actors::wall_clock::median;
 use lockstep_protocol::delay::NodeDelays;
 use lockstep_protocol::ids::{Address, NodeId, Timestamp, Voter};
@@ -69,6 +70,11 @@ impl Machine<'_> {
         } else {
             State::Healthy
         }
+    }
+
+    /// The earlier data beside those of its data nodes.
+    pub fn old_data(&self) -> impl DoubleEndedIterator<Item = &OldData> {
+        self.reports.iter().filter_map(|report| report.upkeep.as_ref()).flat_map(|upkeep| &upkeep.old_data)
     }
 
     /// The time that the last flushes of its slowest data node took.

@@ -6,6 +6,7 @@ use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{FinishLinkMail, LinkKind, LinkMail, PAGE_MAX, ReadLanguage, ReadLinkMails, ReadTeamName};
+use lockstep_gateway::actions::bot_words;
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::job::lease::Lease;
 use lockstep_gateway::job::until_stored;
@@ -66,7 +67,8 @@ async fn waiting(lease: &Lease<'_>) -> HashMap<LinkMail, bool> {
 /// Whether the password link was used or replaced while its mail waited.
 async fn has_dead_link(api: &ClientApi, LinkMail { kind, nonce, .. }: &LinkMail) -> bool {
     let link = secrets::hash(&api.outgoing.mail_keys.link_secret(*kind, nonce));
-    *kind != LinkKind::Confirmation && api.service.token(link).await.is_err_and(|failure| failure.is_unauthenticated())
+    matches!(kind, LinkKind::Invitation | LinkKind::Reset)
+        && api.service.token(link).await.is_err_and(|failure| failure.is_unauthenticated())
 }
 
 fn item_of(mail: &LinkMail) -> Item {
@@ -165,6 +167,17 @@ fn compose(api: &ClientApi, language: &Language, mail: &LinkMail, team: &str) ->
                 "The link works once, within a day. If you did not ask for it, ignore this mail: your password stays.",
                 &[],
             ),
+        ),
+        LinkKind::Made | LinkKind::Used => (
+            language.text("A password link for your account at {team}", names),
+            if *kind == LinkKind::Used {
+                bot_words::link_used(language)
+            } else {
+                bot_words::link_made(language, inviter.as_ref().map(|admin| admin.as_str()))
+            },
+            language.text("Open {team}", names),
+            api.url.to_string(),
+            language.text("This mail is about your account @{user} at {team}.", names),
         ),
     };
     let parts = [Part::Paragraph(text), Part::Button { label, link }, Part::Footer(footer, None)];

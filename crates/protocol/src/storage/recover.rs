@@ -17,6 +17,7 @@ use crate::storage::slots::{LogTable, checked_tail};
 use crate::storage::{Identity, LAYOUTS, PaxosState, Recovered, Storage, StorageError};
 use crate::store::{self, Hints};
 use crate::version::FIRST;
+use crate::view::View;
 use lockstep_chat::table::kv::{Kv, ReadKv, Table, TableError, WriteBatch};
 use serde::Deserialize;
 
@@ -75,6 +76,11 @@ fn refuse_without_identity<K: Kv>(kv: &K) -> Result<(), TableError> {
         && store::state(kv)? == store::State::default();
     let lost = || TableError::Damaged { place: "identity".into(), reason: "the data has no owner".into() };
     is_empty.then_some(()).ok_or_else(lost)
+}
+
+/// The last decided view on this disk.
+pub fn last_view<K: ReadKv>(kv: &K) -> Result<Option<View>, TableError> {
+    Ok(read_meta::<K, PaxosState>(kv, VOTE)?.map(|vote| vote.view))
 }
 
 /// Whether a snapshot is only partly installed. The log and the store are unusable then.

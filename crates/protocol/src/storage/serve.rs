@@ -22,7 +22,7 @@ use lockstep_chat::table::kv::{Assisted, Kv, TableError, WriteBatch};
 use lockstep_chat::{Feature, Outcome};
 use std::sync::Arc;
 
-/// The answer to a request. `Unpin`, `DropTail`, `InstallBegin` and ignored stale requests have none.
+/// The answer to a request. `Unpin`, `DropTail`, `Salvage`, `InstallBegin` and ignored stale requests have none.
 pub(super) type Served = Result<Option<StorageEvent>, TableError>;
 
 /// The vote, the log and the store of one node, on top of the engine `K`.
@@ -204,6 +204,8 @@ impl<K: Kv> Storage<K> {
             }
             StorageRequest::ReadLog { session, after, bytes_max } => self.read_log(session, after, bytes_max).map(Some),
             StorageRequest::DropTail => self.drop_tail().map(|()| None),
+            StorageRequest::Salvage if self.installing => Ok(None),
+            StorageRequest::Salvage => self.kv.salvage().map(|()| None),
             StorageRequest::InstallBegin => self.install_begin().map(|()| None),
             StorageRequest::InstallChunk { write, pairs } => self.install_chunk(write, pairs),
             StorageRequest::InstallEnd { write, index, hash } => self.install_end(write, index, hash),
@@ -295,7 +297,7 @@ impl<K: Kv> Storage<K> {
             entries.last().is_none_or(|entry| entry.index <= applied),
             "a joiner gets only committed entries (R-20)"
         );
-        Ok(StorageEvent::LogRead { session, after, hash, entries, applied })
+        Ok(StorageEvent::LogRead { session, after, hash, entries, applied, version: store::version(&self.kv)? })
     }
 
     fn drop_tail(&mut self) -> Result<(), TableError> {

@@ -5,6 +5,7 @@
 //!   knows. Any other `SyncOk` may be late, and a next view may already rely on this node's data.
 //! - After that, it writes only committed entries and a verified snapshot. It sends `Note::Synced` before `EndSync`,
 //!   because a view may list it at any time from then on.
+//! - If the cluster lacks entries that this node has committed, the storage salvages the data before it drops them.
 //! - It sends no `EndSync` while it has a backlog, such as files that it lacks.
 //! - A partly installed store is unusable, and needs a new snapshot (`needs_snapshot`). If a view lists the node in
 //!   this state, the node stops.
@@ -112,6 +113,8 @@ pub(super) struct Joiner {
     owns_position: bool,
     /// The local data is unusable: a diverged history, or a partial snapshot.
     needs_snapshot: bool,
+    /// The store has committed entries that the cluster lacks.
+    must_salvage: bool,
     has_backlog: bool,
     writes: u64,
     /// Rotates the requests for the view among the other nodes.
@@ -148,6 +151,7 @@ impl Joiner {
             last_timestamp: recovered.last_timestamp,
             owns_position: false,
             needs_snapshot: false,
+            must_salvage: false,
             has_backlog: recovered.has_backlog,
             writes: 0,
             asked: RoundRobin::default(),
@@ -220,6 +224,7 @@ impl Joiner {
             return; // Already joining from scratch.
         }
         self.needs_snapshot = true;
+        self.must_salvage = true;
         if !matches!(self.state, State::Idle) {
             self.restart_join(now, 0, "its history is not the primary's: it joins from scratch", out);
         }
@@ -349,6 +354,13 @@ impl Joiner {
             SyncRefusal::Listed => "the view lists this id, under another data directory or not yet set offline",
             SyncRefusal::NotPrimary => "it does not serve as primary",
             SyncRefusal::NoSession => "the session has ended",
+            SyncRefusal::Diverged(index) => {
+                // A late copy is about data that this node has dropped.
+                if matches!(self.state, State::Seeking { .. }) && !self.needs_snapshot && index == self.position.0 {
+                    self.on_diverged(now, out);
+                }
+                return;
+            }
         };
         let why = format!("{} says: {why}", from.voter);
         match &self.state {
@@ -392,6 +404,9 @@ impl Joiner {
             }
             SyncFrom::Snapshot { index, hash, last_timestamp } => {
                 out.log(format!("{} sends a snapshot at entry {index}", source.voter));
+                if std::mem::take(&mut self.must_salvage) {
+                    out.storage(StorageRequest::Salvage);
+                }
                 out.storage(StorageRequest::InstallBegin);
                 self.needs_snapshot = true;
                 self.position = (Index(0), Hash::default());

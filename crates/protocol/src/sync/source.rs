@@ -62,6 +62,7 @@ pub(super) struct LogRange {
     pub hash: Option<Hash>,
     pub entries: Vec<Arc<Entry>>,
     pub applied: Index,
+    pub version: u16,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -156,6 +156,7 @@ fn request(request: &StorageRequest) -> String {
         StorageRequest::ReadChunk { cursor, bytes_max, .. } => format!("read chunk {cursor:?} {bytes_max}"),
         StorageRequest::ReadLog { after, bytes_max, .. } => format!("read log {after} {bytes_max}"),
         StorageRequest::DropTail => "drop tail".to_owned(),
+        StorageRequest::Salvage => "salvage".to_owned(),
         StorageRequest::InstallBegin => "install".to_owned(),
         StorageRequest::InstallChunk { write, pairs } => format!("write {write}: {} pairs", pairs.len()),
         StorageRequest::InstallEnd { write, index, .. } => format!("write {write}: whole at {index}"),

@@ -2,11 +2,11 @@
 
 use super::dice::{Dice, Drawn, valid};
 use lockstep_chat::{
-    AccountAttribute, AccountKind, Action, Activity, AssistantPolicy, ChangeEmail, ChangeGroup, ChangeSignIn,
-    Concealed, Consent, EmailAddress, EmailChange, Factor, FactorChange, GrantTerms, Granted, GroupChange, GroupOrigin,
-    GroupRole, GuestAccess, JoinLink, LinkKind, LinkMail, NewGroup, Nonce, OperationKind as Kind, PasswordUse, Person,
-    PersonChange, Provider, QuietHours, Reach, ReachChange, ReadGroups, Scope, Source, SubjectHash, TeamChange,
-    TokenHash, TokenId, TokenKind, UserName, Visitor,
+    AccountAttribute, AccountKind, Action, Activity, AssistantPolicy, ChangeEmail, ChangeGroup, ChangePeople,
+    ChangeSignIn, ChangeUser, Concealed, Consent, EmailAddress, EmailChange, Factor, FactorChange, GrantTerms, Granted,
+    GroupChange, GroupOrigin, GroupRole, GuestAccess, JoinLink, LinkKind, LinkMail, NewGroup, Nonce,
+    OperationKind as Kind, PasswordUse, Person, PersonChange, Provider, QuietHours, Reach, ReachChange, ReadGroups,
+    Scope, Source, SubjectHash, TeamChange, TokenHash, TokenId, TokenKind, UserChange, UserName, Visitor,
 };
 
 const ISSUER: &str = "https://id.example.org";
@@ -208,6 +208,24 @@ impl Dice<'_> {
             PersonChange::Delete(user),
             PersonChange::Release(user),
         )
+    }
+
+    /// An admin whom SCIM has deactivated and activated again.
+    pub(super) fn person_of_a_wrong_run(&self) -> Drawn<UserName> {
+        let user = valid(UserName::new("u5"));
+        let person = |is_active| Person { id: "u5".into(), login: "u5".into(), is_active, ..Person::default() };
+        let run = |changes| Action::from(ChangePeople { source: Source::Scim, changes });
+        let update = |is_active| PersonChange::Update {
+            person: person(is_active),
+            user: user.clone(),
+            is_guest: false,
+            replaces: String::new(),
+        };
+
+        self.after(run(vec![PersonChange::List { person: person(true), wish: user.clone(), is_guest: false }]))?;
+        self.after(ChangeUser { user: user.clone(), change: UserChange::Admin(true).into() }.into())?;
+        self.after(run(vec![update(false), update(true)]))?;
+        Ok(self.or_odd(user, &[self.user()]))
     }
 
     pub(super) fn terms(&self) -> GrantTerms {

@@ -36,7 +36,7 @@ impl Team {
 
     pub(super) fn fire(&mut self, timer: &Timer) -> Option<()> {
         // The model has no devices.
-        need(self.timers.contains(timer) || matches!(timer.task, Task::TellLoss(..)))?;
+        need(self.timers.contains(timer) || matches!(timer.task, Task::Tell(..)))?;
         self.set_timer(timer.task.clone(), None);
 
         if let Task::EndAccess(user) = &timer.task {

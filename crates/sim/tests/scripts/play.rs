@@ -505,7 +505,7 @@ impl Play {
                 *entry = Arc::new(Entry { hash, ..Entry::clone(entry) });
                 Ok(())
             }
-            PeerMessage::HeartbeatAnswer { serving: Some((_, hash)), .. } => {
+            PeerMessage::HeartbeatAnswer { serving: Some((_, hash)), .. } | PeerMessage::BeginSync { hash, .. } => {
                 hash.0[0] ^= 1;
                 Ok(())
             }

@@ -93,6 +93,7 @@ fn sync_refusal(reason: SyncRefusal) -> &'static str {
         SyncRefusal::Listed => "listed",
         SyncRefusal::NotPrimary => "not primary",
         SyncRefusal::NoSession => "no session",
+        SyncRefusal::Diverged(_) => "diverged",
     }
 }
 
@@ -208,6 +209,7 @@ pub fn served(request: &StorageRequest) -> Option<String> {
             format!("on disk: committed {}", slots.join(", "))
         }
         StorageRequest::DropTail => "drops what its log holds above what it applied".to_owned(),
+        StorageRequest::Salvage => "salvages its store".to_owned(),
         StorageRequest::InstallBegin => "drops store and log for a snapshot".to_owned(),
         StorageRequest::InstallEnd { index, .. } => format!("on disk: the snapshot at {index}"),
         StorageRequest::InstallChunk { .. }

@@ -2070,7 +2070,7 @@
  */
 
 /**
- * @typedef {"no_quorum" | "down" | "slow" | "disk" | "files" | "bucket" | "backup" | "no_backup" | "certificate" | "mail" | "bug" | "directory" | "app" | "dns" | "job" | "upgrade" | "settings" | "unanswered" | "on_call"} ProblemKind
+ * @typedef {"no_quorum" | "down" | "slow" | "disk" | "files" | "bucket" | "backup" | "no_backup" | "certificate" | "mail" | "bug" | "directory" | "app" | "dns" | "job" | "upgrade" | "settings" | "unanswered" | "on_call" | "lost_writes"} ProblemKind
  */
 
 /**
@@ -2723,6 +2723,7 @@
 
 /**
  * @typedef {{
+ *   current?: Id | null,
  *   tokens: Array<Token>,
  * }} TokenList
  */
@@ -2887,6 +2888,23 @@
  *   has_secret: boolean,
  *   id: Id,
  * }} WebhookSigning
+ */
+
+/**
+ * @typedef {{
+ *   active: boolean,
+ *   admin: boolean,
+ *   credentials: boolean,
+ *   handle: string,
+ *   tokens: number,
+ *   until: Instant,
+ * }} WithheldAccess
+ */
+
+/**
+ * @typedef {{
+ *   people: Array<WithheldAccess>,
+ * }} WithheldList
  */
 
 /**

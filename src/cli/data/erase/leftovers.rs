@@ -5,16 +5,18 @@ use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::safe;
 use crate::settings::Settings;
+use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
+use lockstep_actors::old_data::{self, OldData, OldKind};
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::files::bucket::BucketChoice;
 use lockstep_gateway::upkeep::backups::Backups;
+use lockstep_gateway::upkeep::machines;
 use lockstep_gateway::upkeep::settings::TeamSettings;
 use lockstep_repository::{Place, Repository};
 use lockstep_setup::folder::Folder;
 use serde::Serialize;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Display};
-use std::fs;
 use std::path::Path;
 
 const BACKUPS: &str = "earlier backups keep deleted texts and files, until they expire or you delete them";
@@ -48,6 +50,16 @@ impl Leftover {
         Self::new("former_folder", place, detail)
     }
 
+    fn old_data(old: &OldData, on_machine: &str) -> Self {
+        let detail = match old.kind {
+            OldKind::Replaced => "a restore has put the earlier data aside here. Delete this folder",
+            OldKind::Salvage => {
+                "a node keeps writes here that the cluster lacks, with all its other data. Delete this file"
+            }
+        };
+        Self::new("set_aside", &old.path, &format!("{detail}{on_machine}"))
+    }
+
     /// A place that gives no answer does not count as clean.
     fn unchecked(place: impl Display, failure: CommandError) -> Self {
         Self::new("unchecked", place, &format!("it cannot be checked: {failure}"))
@@ -64,6 +76,7 @@ pub(super) async fn all(operator: &Operator, config: &Path, are_backups_new: boo
     let found = of_team(operator, are_backups_new).await;
     let mut found = found.unwrap_or_else(|why| vec![Leftover::unchecked("the team's storage", why)]);
     found.extend(on_machine(config).unwrap_or_else(|why| vec![Leftover::unchecked("this machine", why)]));
+    add_other_machines(&operator.gateway.cluster().await, &mut found);
     found
 }
 
@@ -145,24 +158,24 @@ fn on_machine(config: &Path) -> Result<Vec<Leftover>, CommandError> {
     }
 
     if let Some(Folder(dir)) = Folder::of(config) {
-        found.extend(set_aside_in(&dir).map_err(|error| CommandError::new(format!("{}: {error}", dir.display())))?);
+        found.extend(old_data::list(&settings.node.data_dir).iter().map(|old| Leftover::old_data(old, "")));
+        if dir.join(DRAFT).exists() {
+            let detail = "an interrupted restore has left the data of a backup here. Delete this folder";
+            found.push(Leftover::new("set_aside", dir.join(DRAFT).display(), detail));
+        }
     }
     Ok(found)
 }
 
-fn set_aside_in(dir: &Path) -> std::io::Result<Vec<Leftover>> {
-    let mut found = Vec::new();
-    for entry in fs::read_dir(dir)? {
-        let entry = entry?;
-        if entry.file_name().to_string_lossy().starts_with("before-") && entry.path().is_dir() {
-            let detail = "a restore has put the earlier data aside here. Delete this folder";
-            found.push(Leftover::new("set_aside", entry.path().display(), detail));
-        } else if entry.file_name() == DRAFT {
-            let detail = "an interrupted restore has left the data of a backup here. Delete this folder";
-            found.push(Leftover::new("set_aside", entry.path().display(), detail));
+/// Adds what the data nodes report, unless this machine has found it.
+fn add_other_machines(report: &ClusterReport, found: &mut Vec<Leftover>) {
+    for machine in machines::all(report, &BTreeMap::new()) {
+        for old in machine.old_data() {
+            if found.iter().all(|known| known.place != old.path) {
+                found.push(Leftover::old_data(old, &format!(" on {}", machine.title())));
+            }
         }
     }
-    Ok(found)
 }
 
 #[cfg(test)]
@@ -173,12 +186,12 @@ mod tests {
     fn the_data_that_a_restore_has_set_aside_are_found() {
         let dir = tempfile::tempdir().expect("a folder");
         let data = dir.path().join("data");
-        fs::create_dir_all(data.join("engine")).expect("folders");
-        assert!(set_aside_in(dir.path()).expect("listed").is_empty());
+        std::fs::create_dir_all(data.join("engine")).expect("folders");
+        assert!(old_data::list(&data).is_empty());
 
         let aside = Folder(dir.path().to_owned()).set_aside(&[data.as_path()]).expect("moved").expect("a folder");
 
-        let places = set_aside_in(dir.path()).expect("listed").into_iter().map(|leftover| leftover.place);
+        let places = old_data::list(&data).into_iter().map(|old| old.path);
         assert_eq!(Vec::from_iter(places), [aside.display().to_string()]);
     }
 }

@@ -5,6 +5,7 @@
 
 use super::cluster::{Cluster, Held};
 use super::progress::{self, Phase};
+use crate::cli::common::countdown::{Countdown, counted};
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::{moment, print, safe};
 use crate::cli::common::{CommandError, block_on};
@@ -35,6 +36,8 @@ pub struct Undo {
     /// Only count the messages
     #[arg(long)]
     dry_run: bool,
+    #[command(flatten)]
+    countdown: Countdown,
     #[command(flatten)]
     common: List,
 }
@@ -119,15 +122,26 @@ fn choose(mut runs: Vec<Run>, name: Option<&str>) -> Result<Run, CommandError> {
     found.ok_or_else(|| CommandError::new(format!("{problem}; `lockstep import list` shows all")))
 }
 
-pub fn undo(Undo { import, dry_run, common: List { config, json } }: &Undo) -> Result<(), CommandError> {
-    if !dry_run {
-        progress::report_interruption("undo")?;
+/// A new import brings the messages back, but not the reactions and stars that they have got here.
+async fn effect(cluster: &Cluster, run: &Run, links: &[&ImportLink]) -> Result<Option<String>, CommandError> {
+    let mut count = 0;
+    for link in links {
+        count += cluster.held(&link.channel).await?.iter().filter(|held| run.has(link, held.brought_at)).count();
     }
+    Ok((count > 0).then(|| format!("this removes up to {} of import {}", counted(count, "message"), run.name)))
+}
+
+pub fn undo(Undo { import, dry_run, countdown, common: List { config, json } }: &Undo) -> Result<(), CommandError> {
     let (name, found, removed) = block_on(async {
         let cluster = Cluster::new(Some(&config.find()?), *dry_run)?;
         let links = cluster.links().await?;
         let run = choose(runs(&cluster.archives().await?, &links), import.as_deref())?;
         let links: Vec<_> = links.iter().filter(|link| split(&link.source).0 == run.workspace).collect();
+        if !dry_run {
+            countdown.announce(effect(&cluster, &run, &links).await?.as_slice()).await;
+            progress::report_interruption("undo")?;
+        }
+
         cluster.record(Act::ImportUndo).await;
         let phase = Phase::of("undoing conversations", links.len());
         let mut found = 0;

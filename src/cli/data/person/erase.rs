@@ -17,14 +17,52 @@ use lockstep_protocol::backup::Record;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
 use lockstep_protocol::storage::StorageError;
+use lockstep_protocol::storage::kv::TableError;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-#[derive(Default)]
-struct Found {
+/// The messages that an erasure changes.
+pub struct Found {
+    user: UserName,
+    /// The person's conversation with the own bot.
+    with_bot: ChannelName,
     traces: BTreeMap<ChannelName, BTreeSet<Timestamp>>,
     /// The own bot's messages to the person, also the deleted ones.
-    from_bot: BTreeSet<Timestamp>,
+    pub from_bot: BTreeSet<Timestamp>,
+}
+
+impl Found {
+    pub fn new(user: &UserName) -> Self {
+        let with_bot = own_bot::conversation_with(user);
+        Self { user: user.clone(), with_bot, traces: BTreeMap::new(), from_bot: BTreeSet::new() }
+    }
+
+    /// Takes a pair of the store, but keeps only ids. So no private text reaches this machine's disk.
+    pub fn add(&mut self, key: &[u8], value: &[u8]) -> Result<(), TableError> {
+        for (channel, id) in traces_in(key, value, &self.user)? {
+            self.traces.entry(channel).or_default().insert(id);
+        }
+
+        let of_bot = traces_in(key, value, &UserName::own_bot())?;
+        self.from_bot.extend(of_bot.into_iter().filter(|(channel, _)| *channel == self.with_bot).map(|(_, id)| id));
+        Ok(())
+    }
+
+    /// The number of the messages that name the person.
+    pub fn count(&self) -> usize {
+        self.traces.values().map(BTreeSet::len).sum()
+    }
+
+    pub fn steps(&self) -> Vec<EraseTraces> {
+        let mut steps = Vec::new();
+        for (channel, ids) in &self.traces {
+            for ids in Vec::from_iter(ids.iter().copied()).chunks(TRACES_MAX) {
+                let traces = Traces { user: self.user.clone(), ids: ids.to_vec() }.into();
+                steps.push(EraseTraces { channel: channel.clone(), traces });
+            }
+        }
+        steps
+    }
 }
 
 /// Returns the number of the messages that named the person.
@@ -35,18 +73,15 @@ pub async fn run(operator: &Operator, config: &Path, account: &Account) -> Resul
         operator.write(DisableUser { user: user.clone() }).await?;
     }
     let found = find(&Source::freeze(config, Act::PersonErase { user: user.clone() }, false).await?, user).await?;
-    let count: usize = found.traces.values().map(BTreeSet::len).sum();
-    let phase = Phase::of("erasing messages", count + found.from_bot.len());
-    for (channel, ids) in found.traces {
-        for ids in Vec::from_iter(ids).chunks(TRACES_MAX) {
-            let traces = Traces { user: user.clone(), ids: ids.to_vec() }.into();
-            operator.write(EraseTraces { channel: channel.clone(), traces }).await?;
-            phase.advance(ids.len());
-        }
+    let phase = Phase::of("erasing messages", found.count() + found.from_bot.len());
+    for step in found.steps() {
+        let count = step.traces.ids.len();
+        operator.write(step).await?;
+        phase.advance(count);
     }
 
     let service = operator.service();
-    for id in found.from_bot {
+    for &id in &found.from_bot {
         match service.write_by(&own_bot::caller(), DeleteMessage { id }).await {
             // The message may have expired since it was found.
             Ok(_) | Err(ServiceError::Operation(OperationError::MessageNotFound { .. })) => phase.advance(1),
@@ -55,26 +90,14 @@ pub async fn run(operator: &Operator, config: &Path, account: &Account) -> Resul
     }
 
     operator.write(EraseProfile { user: user.clone() }).await?;
-    Ok(count)
+    Ok(found.count())
 }
 
-/// Reads the whole store, but keeps only ids. So no private text reaches this machine's disk.
 async fn find(source: &Source, user: &UserName) -> Result<Found, CommandError> {
-    let bot = UserName::own_bot();
-    let with_bot = own_bot::conversation_with(user);
-
-    let mut found = Found::default();
+    let mut found = Found::new(user);
     let look = async |record| {
         let Record::Pairs(pairs) = record else { return Ok(()) };
-        for (key, value) in pairs.iter() {
-            for (channel, id) in traces_in(key, value, user).map_err(StorageError::from)? {
-                found.traces.entry(channel).or_default().insert(id);
-            }
-
-            let of_bot = traces_in(key, value, &bot).map_err(StorageError::from)?;
-            found.from_bot.extend(of_bot.into_iter().filter(|(channel, _)| *channel == with_bot).map(|(_, id)| id));
-        }
-        Ok(())
+        Ok(pairs.iter().try_for_each(|(key, value)| found.add(key, value)).map_err(StorageError::from)?)
     };
     source.during(source.pairs(look)).await?;
     Ok(found)

@@ -5,7 +5,7 @@ use crate::settings::Settings;
 use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_actors::wall_clock;
 use lockstep_chat::files::stored;
-use lockstep_chat::{Action, ChannelName, Manifest, Packed, ReadVault, SealFile, UserName, WriteVault, export};
+use lockstep_chat::{Action, ChannelName, Manifest, Packed, Proof, ReadVault, SealFile, UserName, WriteVault, export};
 use lockstep_gateway::headers::fresh_key;
 use lockstep_gateway::service::files::bucket::BucketChoice;
 use lockstep_gateway::service::vault::Vaulted;
@@ -14,8 +14,8 @@ use lockstep_protocol::ids::{Hash, Incarnation, Index, TIMESTAMP_MAX, Timestamp,
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
-use lockstep_protocol::storage::{Storage, StorageError, StorageEvent, StorageRequest};
-use lockstep_protocol::store;
+use lockstep_protocol::storage::{Storage, StorageError, StorageEvent, StorageRequest, Verdict};
+use lockstep_protocol::store::{self, Hints};
 use std::path::Path;
 
 /// The manifest of the largest file has 64 KiB.
@@ -120,14 +120,34 @@ impl Installer {
         Ok(is_known)
     }
 
+    /// Appends a user's write, after the checks of a primary. The inner error says why it is refused.
+    pub(super) fn write_as(&mut self, user: &UserName, action: Action) -> Result<Result<(), String>, CommandError> {
+        let kv = self.storage.kv_mut();
+        if store::version(kv).map_err(StorageError::from)? < action.since() {
+            return Ok(Err("the backup is too old for it".to_owned()));
+        }
+
+        let operation = operation_of(user, action)?.with_proof(Proof::Operator);
+        let verdicts = store::validate(kv, std::slice::from_ref(&operation), &Hints::default());
+        match verdicts.map_err(StorageError::from)?.pop() {
+            Some(Verdict::Valid(channel, _)) => self.append_operations(vec![(operation, channel)]).map(Ok),
+            Some(Verdict::Failed(error)) => Ok(Err(error.to_string())),
+            Some(Verdict::Known(..)) | None => Ok(Ok(())),
+        }
+    }
+
     fn operate_all(&mut self, actions: impl IntoIterator<Item = Action>) -> Result<(), CommandError> {
+        let locked = |action| Ok((operation_of(&UserName::operator(), action)?, ChannelName::accounts()));
+        self.append_operations(actions.into_iter().map(locked).collect::<Result<_, CommandError>>()?)
+    }
+
+    fn append_operations(&mut self, locked: Vec<(Operation, ChannelName)>) -> Result<(), CommandError> {
         let state = store::state(self.storage.kv_mut()).map_err(StorageError::from)?;
         let first = wall_clock::now().max(Timestamp(state.last_timestamp.0.saturating_add(1)));
         let mut operations = Vec::new();
-        for (number, action) in (0..).zip(actions) {
-            let operation = Operation::new(ScopedKey::new(UserName::operator().as_str(), &fresh_key())?, action);
+        for (number, (operation, channel)) in (0..).zip(locked) {
             let at = Timestamp(first.0.saturating_add(number)).min(TIMESTAMP_MAX);
-            operations.push(LoggedOperation { operation, channel: ChannelName::accounts(), at });
+            operations.push(LoggedOperation { operation, channel, at });
         }
         self.append(Batch::Operations { operations, keys_at: state.keys_at, expire_keys_before: Timestamp(0) })
     }
@@ -135,8 +155,13 @@ impl Installer {
     /// Changes a record of the vault, if the backup has it.
     pub(super) fn change_vault<T: Vaulted>(&mut self, change: impl FnOnce(T) -> T) -> Result<(), CommandError> {
         let Some((old, written_at)) = read_vault::<T>(&mut self.storage)? else { return Ok(()) };
-        let content = Packed(serde_json::json!(change(old)).to_string().into_bytes());
-        self.operate(WriteVault { name: T::NAME, replaces: Some(written_at), content }.into()).map(drop)
+        self.write_vault(&change(old), Some(written_at))
+    }
+
+    /// Does nothing if the cluster version of the backup does not know the record.
+    pub(super) fn write_vault<T: Vaulted>(&mut self, new: &T, replaces: Option<Timestamp>) -> Result<(), CommandError> {
+        let content = Packed(serde_json::json!(new).to_string().into_bytes());
+        self.operate(WriteVault { name: T::NAME, replaces, content }.into()).map(drop)
     }
 
     /// The objects in the bucket belong to the former cluster, which may delete them. So the files move there anew.
@@ -181,6 +206,10 @@ impl Installer {
             Err(CommandError::new("the backup is inconsistent; use another backup"))
         }
     }
+}
+
+fn operation_of(user: &UserName, action: Action) -> Result<Operation, CommandError> {
+    Ok(Operation::new(ScopedKey::new(user.as_str(), &fresh_key())?, action))
 }
 
 fn files_failed(error: std::io::Error) -> CommandError {

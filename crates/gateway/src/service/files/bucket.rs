@@ -15,8 +15,10 @@ use crate::service::{ClientService, operator};
 use bytes::Bytes;
 use cipher::OBJECT_BYTES_MAX;
 use futures_util::{StreamExt, TryStreamExt, stream};
+use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    CopyName, FileId, Manifest, MoveFile, PIECE_BYTES, Piece, PiecePlace, ReadManifests, ReadPiece, Refusal, VaultName,
+    CopyName, FileId, Manifest, MoveFile, PIECE_BYTES, Piece, PiecePlace, ReadManifests, ReadPiece, ReadRecoveryGap,
+    RecoveryGap, Refusal, VaultName,
 };
 use lockstep_outgoing::OutgoingError;
 use lockstep_outgoing::bucket::{Bucket, BucketSettings};
@@ -248,10 +250,10 @@ impl FileBucket {
 
     /// Deletes the objects of removed files, and of earlier generations. In the last phase, it deletes all.
     pub async fn sweep(&self, phase: Phase) -> Result<(), BucketError> {
-        self.sweep_and_tick_off(phase, &mut BTreeMap::new()).await
+        self.sweep_and_tick_off(phase, None, &mut BTreeMap::new()).await
     }
 
-    /// Like `sweep`. Of each file that lacks objects, the first such piece becomes a suspect.
+    /// Like `sweep`, but it keeps what a recovery may have lost. Of each file that lacks objects, the first such piece becomes a suspect.
     pub async fn sweep_and_check(&self) -> Result<(), BucketError> {
         let mut listed = BTreeMap::new();
         let mut after = FileId::default();
@@ -262,7 +264,8 @@ impl FileBucket {
             listed.extend(page.iter().map(|manifest| (manifest.name(), vec![false; manifest.hashes.len()])));
         }
 
-        self.sweep_and_tick_off(Phase::Filling, &mut listed).await?;
+        let gap = self.service.read_as_operator_or_empty(ReadRecoveryGap).await?;
+        self.sweep_and_tick_off(Phase::Filling, gap, &mut listed).await?;
 
         let mut suspects = 0;
         for (copy, pieces) in listed {
@@ -278,6 +281,7 @@ impl FileBucket {
     async fn sweep_and_tick_off(
         &self,
         phase: Phase,
+        gap: Option<RecoveryGap>,
         listed: &mut BTreeMap<CopyName, Vec<bool>>,
     ) -> Result<(), BucketError> {
         let mut cursor = None;
@@ -293,6 +297,9 @@ impl FileBucket {
                 files.entry(copy).or_default().push(format!("{}/{name}", self.folder));
             }
             for (copy, names) in files {
+                if gap.is_some_and(|gap| gap.keeps(copy.id, now())) {
+                    continue;
+                }
                 if phase == Phase::Emptying || self.is_obsolete(copy).await? {
                     let deletions = stream::iter(&names).map(|name| self.bucket.delete(name));
                     deletions.buffer_unordered(PIECES_AT_ONCE).try_collect::<()>().await?;

@@ -41,6 +41,7 @@ pub enum Kind {
     Settings,
     Unanswered,
     OnCall,
+    LostWrites,
 }
 
 impl Kind {
@@ -65,6 +66,7 @@ impl Kind {
         "settings",
         "unanswered",
         "on_call",
+        "lost_writes",
     ];
 
     /// Whether the problem with this id is of this kind.
@@ -75,7 +77,7 @@ impl Kind {
     /// How long a problem must have lasted before the admins hear of it. `None` if they only see it.
     pub fn grace(self) -> Option<Duration> {
         let seconds = match self {
-            Self::Unanswered => 0,
+            Self::Unanswered | Self::LostWrites => 0,
             Self::Down | Self::Slow | Self::Disk | Self::Files | Self::Backup | Self::Certificate | Self::Bug => 20,
             Self::NoQuorum | Self::Bucket | Self::Mail => 50,
             Self::Directory | Self::App | Self::Dns | Self::Job | Self::OnCall => 600,

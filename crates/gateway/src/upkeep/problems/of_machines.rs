@@ -5,6 +5,7 @@ use super::{Kind, Problem};
 use crate::upkeep::chores::{CERTIFICATE, Chores};
 use crate::upkeep::machines::Machine;
 use lockstep_actors::gateway::{ClusterReport, NodeReport};
+use lockstep_actors::old_data::OldKind;
 use lockstep_protocol::delay::Part;
 use lockstep_protocol::disk_level::DiskLevel;
 use lockstep_protocol::ids::Timestamp;
@@ -19,7 +20,7 @@ pub(super) fn all(report: &ClusterReport, machines: &[Machine<'_>]) -> Vec<Probl
     let serves = all.is_empty();
     for machine in machines {
         let of_files = machine.reports.iter().flat_map(|node| files(node));
-        let found = down(machine, serves).into_iter().chain(slow(machine)).chain(of_files);
+        let found = down(machine, serves).into_iter().chain(slow(machine)).chain(of_files).chain(lost_writes(machine));
         all.extend(found.map(|problem| problem.at(machine)));
     }
     all.extend(bug(report, machines));
@@ -134,6 +135,17 @@ fn files(report: &NodeReport) -> Vec<Problem> {
         problem("erase", cause, "Mend that, and run `lockstep erase`")
     });
     [lost, unstored, unerased].into_iter().flatten().collect()
+}
+
+fn lost_writes(machine: &Machine<'_>) -> Option<Problem> {
+    let salvage = machine.old_data().rfind(|old| old.kind == OldKind::Salvage)?;
+    let cause = format!(
+        "{} had confirmed writes that the cluster lacks, as after a start from older disks. It keeps them for 30 days in {}",
+        machine.title(),
+        salvage.path
+    );
+    let remedy = "Read them with `lockstep restore FILE --rehearsal --dir rehearsal`, and then delete that file";
+    Some(Problem::new(Kind::LostWrites, &machine.host, cause, remedy))
 }
 
 /// One problem for the whole cluster, because the same input meets the same bug on each machine.

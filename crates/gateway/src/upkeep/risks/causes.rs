@@ -1,8 +1,7 @@
 //! Derives the risks from the present state.
 
-use super::{Risk, RiskRecord};
+use super::{Risk, RiskRecord, Survey, of_old_data, of_people};
 use crate::upkeep::Stored;
-use crate::upkeep::file_limits::FileLimits;
 use lockstep_parse::instants::DAY_US;
 use lockstep_protocol::ids::Timestamp;
 
@@ -13,20 +12,22 @@ const SET_BACKUPS: &str = "Run `lockstep set backups https://HOST/BUCKET --acces
 pub(super) struct Facts<'a> {
     pub stored: &'a Stored,
     pub record: &'a RiskRecord,
-    pub admins: usize,
-    pub file_bytes: u64,
-    pub limits: FileLimits,
+    pub survey: &'a Survey,
     pub now: Timestamp,
 }
 
-fn risk(id: &str, cause: &str, remedy: &str) -> Risk {
+pub(super) fn risk(id: &str, cause: &str, remedy: &str) -> Risk {
     Risk { id: id.to_owned(), cause: cause.to_owned(), remedy: remedy.to_owned(), accepted_by: None }
 }
 
 /// The gravest first.
 pub(super) fn all(facts: &Facts<'_>) -> Vec<Risk> {
-    let single = [access, backup_place, recovery_key, mail, ping, files].into_iter().filter_map(|find| find(facts));
-    single.chain(on_call(facts)).collect()
+    let mut all = Vec::from_iter(access(facts));
+    all.extend(of_people::all(facts));
+    all.extend([backup_place, recovery_key, mail, ping, files].into_iter().filter_map(|find| find(facts)));
+    all.extend(on_call(facts));
+    all.extend(of_old_data::all(facts));
+    all
 }
 
 fn access(facts: &Facts<'_>) -> Option<Risk> {
@@ -36,7 +37,7 @@ fn access(facts: &Facts<'_>) -> Option<Risk> {
         return Some(risk("open", cause, "Add an admin with `lockstep user add`, and run `lockstep auth on`"));
     }
 
-    match facts.admins {
+    match facts.survey.admins.len() {
         0 => Some(risk("no_admin", "The team has no admin, so nobody hears of problems", ADD_ADMIN)),
         1 => Some(risk(
             "one_admin",
@@ -87,7 +88,7 @@ fn ping(facts: &Facts<'_>) -> Option<Risk> {
 
 /// A limit of 0 switches uploads off on purpose.
 fn files(facts: &Facts<'_>) -> Option<Risk> {
-    let percent = (u128::from(facts.file_bytes) * 100).checked_div(facts.limits.max_bytes.into())?;
+    let percent = (u128::from(facts.survey.file_bytes) * 100).checked_div(facts.survey.limits.max_bytes.into())?;
     let cause = format!("The files take {percent} % of their limit, at which uploads stop");
     (percent >= FILES_PERCENT).then(|| risk("file_limit", &cause, "Raise it with `lockstep set files --max-bytes`"))
 }
@@ -104,12 +105,12 @@ fn on_call<'a>(facts: &Facts<'a>) -> impl Iterator<Item = Risk> + use<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::upkeep::file_limits::FileLimits;
     use crate::upkeep::settings::BackupPlan;
     use lockstep_repository::{Place, RecoveryKey};
 
-    fn facts<'a>(stored: &'a Stored, record: &'a RiskRecord) -> Facts<'a> {
-        let limits = FileLimits { max_bytes: 1_000, ..FileLimits::default() };
-        Facts { stored, record, admins: 2, file_bytes: 0, limits, now: Timestamp(KEY_TEST_LASTS_US) }
+    fn facts<'a>(stored: &'a Stored, record: &'a RiskRecord, survey: &'a Survey) -> Facts<'a> {
+        Facts { stored, record, survey, now: Timestamp(KEY_TEST_LASTS_US) }
     }
 
     #[test]
@@ -120,7 +121,7 @@ mod tests {
             Some(BackupPlan { place: Place::Folder("/vault".into()), key: key.clone(), hour: 3, months: 1 });
         let is_risk = |key, at| {
             let record = RiskRecord { key_test: Some((key, Timestamp(at))), ..RiskRecord::default() };
-            recovery_key(&facts(&stored, &record)).is_some()
+            recovery_key(&facts(&stored, &record, &Survey::default())).is_some()
         };
 
         assert!(!is_risk(key.clone(), 1));
@@ -133,7 +134,7 @@ mod tests {
         let (stored, record) = Default::default();
         let is_risk = |(file_bytes, max_bytes)| {
             let limits = FileLimits { max_bytes, ..FileLimits::default() };
-            files(&Facts { file_bytes, limits, ..facts(&stored, &record) }).is_some()
+            files(&facts(&stored, &record, &Survey { file_bytes, limits, ..Survey::default() })).is_some()
         };
 
         assert_eq!([(799, 1_000), (800, 1_000), (5, 0)].map(is_risk), [false, true, false]);

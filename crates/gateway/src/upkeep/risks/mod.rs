@@ -4,20 +4,23 @@
 //! the cause is gone. So a risk that returns is told again, and is not accepted. A trial has no risks.
 
 mod causes;
+mod of_old_data;
+mod of_people;
 
-use super::Stored;
 use super::bulletins::Bulletin;
 use super::file_limits::{FileLimits, OwnFileLimits};
+use super::{Stored, machines};
 use crate::error::ServiceError;
 use crate::service::ClientService;
 use crate::service::vault::Vaulted;
+use lockstep_actors::old_data::OldData;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{ReadFileBytes, UserName, VaultName};
+use lockstep_chat::{LooseTokens, ReadFileBytes, ReadLooseTokens, ReadWithheld, UserName, VaultName, WithheldAccess};
 use lockstep_parse::instants::HOUR_US;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_repository::PublicKey;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use utoipa::ToSchema;
@@ -44,6 +47,26 @@ pub struct KnownRisk {
     accepted_by: Option<UserName>,
 }
 
+/// The cluster's last restore.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Restore {
+    /// The time of its backup.
+    pub backup: Timestamp,
+    pub at: Timestamp,
+    /// The command has repeated the later ends of access.
+    pub is_checked: bool,
+}
+
+/// The ids of the risks that follow from a restore.
+const RESTORED: &str = "restored";
+const FORMER_CLUSTER: &str = "former_cluster";
+
+impl Restore {
+    pub fn new(backup: Timestamp) -> Self {
+        Self { backup, at: now(), is_checked: false }
+    }
+}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RiskRecord {
@@ -54,6 +77,9 @@ pub struct RiskRecord {
     pub own_disks: BTreeMap<String, String>,
     /// When a recovery key has last opened a backup, with its public half.
     pub key_test: Option<(PublicKey, Timestamp)>,
+    /// The `sessions.lifetime_hours` of each live gateway.
+    pub session_hours: BTreeMap<String, u64>,
+    pub restore: Option<Restore>,
 }
 
 impl Vaulted for RiskRecord {
@@ -79,6 +105,12 @@ impl RiskRecord {
         due
     }
 
+    /// An acceptance holds only for one restore.
+    pub fn set_restore(&mut self, restore: Restore) {
+        self.restore = Some(restore);
+        self.known.retain(|id, _| id != RESTORED && id != FORMER_CLUSTER);
+    }
+
     pub fn set_told(&mut self, id: &str) {
         if let Some(known) = self.known.get_mut(id) {
             known.is_told = true;
@@ -94,30 +126,58 @@ impl RiskRecord {
 }
 
 /// The facts on which the risks depend, beside [`Stored`] and the record.
+#[derive(Default)]
 pub struct Survey {
     pub admins: Vec<UserName>,
     file_bytes: u64,
     limits: FileLimits,
+    loose_tokens: LooseTokens,
+    withheld: Vec<WithheldAccess>,
+    /// Each with the title of its machine.
+    old_data: Vec<(String, OldData)>,
+    /// The time of the backup, if one of the last views came from a restore.
+    restored_from: Option<Timestamp>,
+    live_gateways: BTreeSet<String>,
 }
 
 impl Survey {
-    /// It reads all accounts, so nothing should poll it each second.
-    pub async fn read(service: &ClientService, limits: FileLimits) -> Result<Self, ServiceError> {
-        let (admins, file_bytes) = tokio::try_join!(service.admins(), service.read_as_operator(ReadFileBytes))?;
-        Ok(Self { admins, file_bytes, limits })
+    /// It reads all accounts and tokens, so nothing should poll it each second.
+    pub async fn read(service: &ClientService, stored: &Stored, own: OwnFileLimits) -> Result<Self, ServiceError> {
+        let (admins, file_bytes, loose_tokens, withheld) = tokio::try_join!(
+            service.admins(),
+            service.read_as_operator(ReadFileBytes),
+            service.read_as_operator(ReadLooseTokens),
+            service.read_as_operator(ReadWithheld),
+        )?;
+        let report = service.recent_cluster().await;
+
+        Ok(Self {
+            admins,
+            file_bytes,
+            limits: own.over(stored.settings.files),
+            loose_tokens,
+            withheld,
+            old_data: of_old_data::on_machines(&report, stored),
+            restored_from: of_old_data::restored_from(&report),
+            live_gateways: machines::live_gateways(&report),
+        })
+    }
+
+    /// Stores the facts that only this gateway has, or that the reports show only for a while.
+    pub fn add_to(&self, record: &mut RiskRecord, gateway: &str, session_hours: u64) {
+        record.session_hours.retain(|name, _| self.live_gateways.contains(name));
+        record.session_hours.insert(gateway.to_owned(), session_hours);
+
+        if let Some(backup) = self.restored_from
+            && record.restore.as_ref().is_none_or(|known| known.backup != backup)
+        {
+            record.set_restore(Restore::new(backup));
+        }
     }
 
     /// The gravest first.
     pub fn risks(&self, stored: &Stored, record: &RiskRecord) -> Vec<Risk> {
-        let Self { admins, file_bytes, limits } = self;
-        let facts = causes::Facts {
-            stored,
-            record,
-            admins: admins.len(),
-            file_bytes: *file_bytes,
-            limits: *limits,
-            now: now(),
-        };
+        let facts = causes::Facts { stored, record, survey: self, now: now() };
 
         let mut all = causes::all(&facts);
         for risk in &mut all {
@@ -134,7 +194,7 @@ pub async fn read(service: &ClientService, stored: &Stored, own: OwnFileLimits) 
         return Ok(Vec::new());
     }
 
-    Ok(Survey::read(service, own.over(stored.settings.files)).await?.risks(stored, &record))
+    Ok(Survey::read(service, stored, own).await?.risks(stored, &record))
 }
 
 /// Whether both paths exist, and would be lost with the same disk. A share can hang.

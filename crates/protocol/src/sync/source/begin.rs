@@ -7,6 +7,7 @@ use crate::machine::{Effects, Note};
 use crate::message::{PeerMessage, SyncFrom, SyncRefusal};
 use crate::storage::StorageRequest;
 use crate::sync::SNAPSHOT_REQUEST_HASH;
+use lockstep_chat::Feature;
 
 impl Source {
     fn refusal(&self, now: Now, from: &Peer) -> Option<SyncRefusal> {
@@ -90,9 +91,14 @@ impl Source {
 
     pub(super) fn on_compared(&mut self, commit: (Index, Hash), read: &LogRange, out: &mut Effects) {
         let Some(session) = &mut self.session else { return };
+        // A log that no longer reaches back to the joiner's entry has no hash, and shows nothing.
+        let can_tell = read.hash.is_some() || read.applied < commit.0;
+
         if read.hash == Some(commit.1) {
             session.after = commit.0;
             self.ask_accepted(SyncFrom::Log(commit.0), out);
+        } else if can_tell && Feature::Salvage.is_in(read.version) {
+            self.abort_session("its history has diverged", Some(SyncRefusal::Diverged(commit.0)), out);
         } else {
             session.phase = Phase::Pinning;
             out.storage(StorageRequest::Pin { session: session.id });

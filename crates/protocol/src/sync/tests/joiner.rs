@@ -333,7 +333,7 @@ fn d16_a_diverged_node_joins_from_scratch_once_it_is_left_out() {
     assert_eq!(joiner.hears(1, Input::Note(Note::Diverged)), NONE, "its log and vote still count");
     let (nonce, told) = joiner.left_out(2, five());
     assert_eq!(told, ["n3: begin 0 from scratch"]);
-    assert_eq!(joiner.ok(3, nonce, snapshot(50)), ["began snapshot 50", "install", "n3: give data None"]);
+    assert_eq!(joiner.ok(3, nonce, snapshot(50)), ["began snapshot 50", "salvage", "install", "n3: give data None"]);
     joiner.chunk(4, None, &[1], true);
     assert_eq!(joiner.durable(5, 2), ["n3: give 50"], "from here on it is like any other");
 }

@@ -1,11 +1,12 @@
-// After a new password: lists the tokens that still work, and offers to revoke them all.
+// Lists the ways into the account that still work, and offers to end them all: after a new password, or on request.
 
-import { ApiError, askOverHttp } from "../../api/client.js";
+import { ApiError, askOverHttp, get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/language.js";
 import { openDialog } from "../ui/dialog.js";
 import { Form } from "../ui/form.js";
-/** @import { Token } from "../../api/types.js" */
+import { askAsAdmin } from "./password.js";
+/** @import { Passkey, PasskeyList, Token, TokenList } from "../../api/types.js" */
 
 /** A token can create further tokens while the page revokes it. */
 const ROUNDS_MAX = 5;
@@ -16,30 +17,50 @@ export function tokenName({ kind, name }) {
   return { program: name, assistant: name, webhook, browser: t("Browser") }[kind] ?? t("Link for a new password");
 }
 
-/** @returns {Promise<Token[]>} */
-export async function ownTokens() {
+/** @returns {Promise<TokenList>} */
+async function tokenList() {
   const answer = await askOverHttp("GET", "/v1/tokens").catch(() => null);
   if (answer?.status !== 200) throw new ApiError(answer);
-  return answer.body.tokens;
+  return answer.body;
 }
 
-const lastingTokens = async () =>
-  (await ownTokens()).filter(({ kind }) => ["program", "webhook", "assistant"].includes(kind));
+export const ownTokens = async () => (await tokenList()).tokens;
 
-async function revokeAll() {
+/** All but this browser's session. A gateway of release 0.5.0 does not name that one, so all sessions stay. */
+async function otherTokens() {
+  const { tokens, current } = await tokenList();
+  return tokens.filter(({ id, kind }) => current ? id !== current : kind !== "browser");
+}
+
+async function revokeTokens() {
   for (let round = 0; round < ROUNDS_MAX; round += 1) {
-    const tokens = await lastingTokens();
+    const tokens = await otherTokens();
     if (!tokens.length) return;
     await Promise.allSettled(tokens.map(({ id }) => askOverHttp("DELETE", `/v1/tokens/${id}`)));
   }
   throw new Error(t("Some tokens are left. Try again."));
 }
 
-/** Resolves when the user has decided. */
-export async function offerToRevoke() {
-  const tokens = await lastingTokens().catch(() => []);
-  if (!tokens.length) return;
-  await openDialog({ title: t("These programs still act in your name"), testid: "lasting-tokens" }, (close) =>
+/** The tokens go last, because a passkey could open a new session. @param {Passkey[]} passkeys */
+async function revokeAll(passkeys) {
+  for (const { id } of passkeys) {
+    // This asks for the password once, and not for each passkey.
+    const answer = await askAsAdmin("POST", `/v1/me/passkeys/${id}/remove`, {}).catch(() => null);
+    if (answer?.status !== 200 && answer?.body.code !== "passkey_not_found") throw new ApiError(answer);
+  }
+  await revokeTokens();
+}
+
+const ownPasskeys = () =>
+  /** @type {Promise<PasskeyList>} */ (get("/v1/me/passkeys")).then(({ passkeys }) => passkeys, () => []);
+
+/** Resolves when the user has decided. Gives false if there is nothing to end. */
+export async function offerToRevoke({ withPasskeys = true } = {}) {
+  const [tokens, passkeys] = await Promise.all([otherTokens().catch(() => []), withPasskeys ? ownPasskeys() : []]);
+  const names = [...passkeys.map(({ name }) => t("Passkey “{name}”", { name })), ...tokens.map(tokenName)];
+  if (!names.length) return false;
+
+  await openDialog({ title: t("These can still use your account"), testid: "lasting-tokens" }, (close) =>
     h(
       Form,
       {
@@ -48,13 +69,10 @@ export async function offerToRevoke() {
         danger: true,
         cancel: close,
         cancelLabel: t("Keep them"),
-        send: () => revokeAll().then(close),
+        send: () => revokeAll(passkeys).then(close),
       },
-      h("ul", { class: "rows box" }, tokens.map((token) => h("li", null, h("bdi", null, tokenName(token))))),
-      h(
-        "p",
-        null,
-        t("A new password does not end their tokens. If somebody else had your password or your browser, revoke them all."),
-      ),
+      h("ul", { class: "rows box" }, names.map((name) => h("li", null, h("bdi", null, name)))),
+      h("p", null, t("If somebody else had your password or one of your devices, revoke them all.")),
     )).closed;
+  return true;
 }

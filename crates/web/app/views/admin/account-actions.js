@@ -112,6 +112,19 @@ async function signOut({ handle }) {
 }
 
 /** @param {FoundUser} user */
+async function resetStolen({ handle }) {
+  const title = t("Was the account of {name} stolen?", { name: nameOf(handle) });
+  const text = [
+    t("This ends its password, second factor, passkeys, sessions, tokens, webhooks, devices and e-mail address."),
+    t("The person keeps their role and messages, and gets back in with a new link."),
+  ].join(" ");
+  if (!await confirmed({ title, text, action: t("Reset"), danger: true })) return;
+
+  const answer = await askAsAdmin("POST", `${userPath(handle)}/stolen`, {}).catch(() => null);
+  if (isDone(answer)) showLink(answer?.body, true);
+}
+
+/** @param {FoundUser} user */
 async function unblock({ handle }) {
   const answer = await askAsAdmin("POST", `${userPath(handle)}/unblock`, {}).catch(() => null);
   if (isDone(answer)) {
@@ -156,6 +169,9 @@ export function openAccountMenu(anchor, user, onChange) {
       { label: t("Remove passkeys"), icon: "passkey", run: run(resetPasskeys) },
       user.picture && { label: t("Remove photo"), icon: "image", run: run(removePicture) },
       isActivePerson && { label: t("Sign out everywhere"), icon: "leave", run: run(signOut) },
+      // An admin's own page would be signed out before it shows the link.
+      isActivePerson && user.handle !== me() &&
+      { label: t("Reset stolen account"), icon: "lock", run: run(resetStolen) },
       "-",
       user.details?.blocked && isManaged && !hasEnded && { label: t("Unblock"), icon: "lock", run: run(unblock) },
       !user.disabled &&

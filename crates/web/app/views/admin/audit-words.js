@@ -51,6 +51,8 @@ export function wordsFor(
     password_mail_requested: t("Mailed a password link that somebody asked for to {user}", { user }),
     user_disabled: t("Removed {user}", { user }),
     user_enabled: t("Allowed {user} to come back", { user }),
+    access_brought_back: t("Brought back the access of {user}", { user }),
+    stolen_account_reset: t("Reset the stolen account of {user}", { user }),
     guest_set: t("Set the guest access of {user}|past tense", { user }),
     access_widened: t("Gave {user} access to all public channels", { user }),
     app_limited: t("Limited the app {user} to its channels", { user }),

@@ -23,14 +23,17 @@ const KINDS = [
   [t("Admin roles"), "admin_made,admin_ended"],
   [
     t("People"),
-    "user_added,user_disabled,user_enabled,member_admitted,email_changed,join_link_created,join_link_ended",
+    "user_added,user_disabled,user_enabled,access_brought_back,member_admitted,email_changed,join_link_created,join_link_ended",
   ],
   [t("Guests and groups"), "guest_set,access_widened,group_added,group_changed,group_removed"],
   [
     t("Sign-ins"),
     "signed_in,sign_in_paused,recovery_code_used,second_factor_paused,passkey_used,passkey_used_in_outage",
   ],
-  [t("Passwords"), "link_created,password_set,password_mail_requested,second_factor_added,second_factor_removed"],
+  [
+    t("Passwords"),
+    "link_created,stolen_account_reset,password_set,password_mail_requested,second_factor_added,second_factor_removed",
+  ],
   [t("Passkeys"), "passkey_added,passkey_removed,passkeys_reset,sso_passkeys_on,sso_passkeys_off"],
   [
     t("Tokens and apps"),

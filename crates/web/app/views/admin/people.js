@@ -13,6 +13,7 @@ import { inviteButton } from "./invite.js";
 import { isOfDirectory } from "./parts.js";
 import { GuestTable, MemberTable } from "./people-rows.js";
 import { loadTotals } from "./totals.js";
+import { Withheld } from "./withheld.js";
 /** @import { FoundUser } from "../../api/types.js" */
 
 const PAGE_ROWS = 50;
@@ -71,6 +72,7 @@ export function People() {
       h("button", filter, FILTERS[show], icon("down", "s")),
       inviteButton(reload),
     ),
+    h(Withheld, { onChange: reload }),
     guests.items.length > 0 && [
       heading(t("Guests"), guests.total, t("They see only their channels, and the people in them.")),
       h(GuestTable, { users: guests.items, onChange: reload }),

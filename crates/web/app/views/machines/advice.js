@@ -23,6 +23,7 @@ const TITLES = {
   dns: t("About the DNS"),
   upgrade: t("About the upgrade"),
   settings: t("About the settings"),
+  lost_writes: t("About lost messages"),
   on_call: t("About an on-call team"),
   unanswered: t("About unanswered alerts"),
 };

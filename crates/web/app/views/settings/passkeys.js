@@ -10,6 +10,7 @@ import { session } from "../../store/session.js";
 import { canUsePasskeys, createPasskey } from "../account/authenticator.js";
 import { setting } from "../account/parts.js";
 import { askWithPassword } from "../account/password.js";
+import { offerToRevoke } from "../account/revoke.js";
 import { rules } from "../account/single-sign-on.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
@@ -59,12 +60,13 @@ function rename({ id, name: value }, reload) {
 
 /** @param {Passkey} passkey */
 async function remove({ id, name }) {
-  const text = t("It no longer signs you in. Browsers that are signed in stay so, until you revoke them below.");
+  const text = t("It no longer signs you in.");
   if (!await confirmed({ title: t("Remove {name}?", { name }), text, action: t("Remove"), danger: true })) return;
 
   const answer = await askWithPassword("POST", `${PATH}/${id}/remove`, {}).catch(() => null);
   if (answer?.body.code !== "cancelled" && isDone(answer)) {
     toast(t("The passkey is removed. Delete it on its device, too."));
+    await offerToRevoke({ withPasskeys: false }); // Its device may still be signed in.
   }
 }
 

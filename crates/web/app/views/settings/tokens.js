@@ -64,6 +64,10 @@ export function Tokens() {
     toast(t("Your password is changed. Your other browsers are signed out."));
     offerToRevoke().then(list.reload);
   }, []);
+  const endOthers = async () => {
+    if (!await offerToRevoke()) toast(t("Only this browser can use your account."));
+    list.reload();
+  };
   const send = async (/** @type {object} */ body, /** @type {HTMLFormElement} */ form) => {
     const answer = await askWithPassword("POST", "/v1/tokens", body).catch(() => null);
     if (answer?.status !== 201) return answer;
@@ -74,6 +78,7 @@ export function Tokens() {
   return [
     list.items.length > 0 && h("ul", { class: "rows box" }, list.items.map((token) => row(token, list.reload))),
     h(More, { list }),
+    h("div", null, h("button", { type: "button", class: "button s", onClick: endOthers }, t("Revoke all others"))),
     h(
       Form,
       { testid: "token", action: t("Create a token"), quiet: true, send },

@@ -1,0 +1,81 @@
+//! Lists the access that SCIM has taken, and brings it back. `lockstep_chat::provisioning::withheld` has the rule.
+
+use super::leavers::{AdminPassword, Handle};
+use actix_web::http::Method;
+use lockstep_chat::{BringBack, ReadWithheld, UserName, WithheldAccess};
+use lockstep_gateway::actions::passwords::confirm_admin;
+use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spec, parameters};
+use lockstep_gateway::error::Code;
+use lockstep_gateway::json::Instant;
+use serde::Serialize;
+use utoipa::ToSchema;
+
+parameters! {
+    /// Lists the people whose role, password or tokens a deactivation by SCIM has taken within the last week.
+    pub(super) struct List {}
+
+    /// Gives a user back the role, the password, the passkeys and the tokens. The directory must list the user as active.
+    pub(super) struct Return {
+        /// The user's handle.
+        handle: UserName,
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+#[schema(as = WithheldAccess)]
+struct AccessJson<'a> {
+    handle: &'a str,
+    /// Then it is destroyed.
+    until: Instant,
+    /// Whether the account is active again.
+    active: bool,
+    admin: bool,
+    /// A password, or passkeys.
+    credentials: bool,
+    /// The number of tokens and webhooks.
+    tokens: u32,
+}
+
+impl<'a> From<&'a WithheldAccess> for AccessJson<'a> {
+    fn from(access: &'a WithheldAccess) -> Self {
+        Self {
+            handle: access.user.as_str(),
+            until: Instant(access.until),
+            active: access.is_active,
+            admin: access.is_admin,
+            credentials: access.has_credentials,
+            tokens: access.tokens,
+        }
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct WithheldList<'a> {
+    people: Vec<AccessJson<'a>>,
+}
+
+impl Endpoint for List {
+    const SPEC: Spec = Spec::new("withheld", Method::GET, "/v1/withheld", Rights::Admin);
+    type Body = ();
+    type Answer<'a> = WithheldList<'a>;
+
+    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+        let all = context.read_or_empty(ReadWithheld).await?;
+        Reply::of(&WithheldList { people: all.iter().map(AccessJson::from).collect() })
+    }
+}
+
+impl Endpoint for Return {
+    const SPEC: Spec = Spec::new("bring_back", Method::POST, "/v1/users/{handle}/bring-back", Rights::Admin)
+        .errors(&[Code::UserNotFound, Code::AccountState])
+        .confirmed()
+        .answer_bytes(0);
+    type Body = Option<AdminPassword>;
+    type Answer<'a> = Handle<'a>;
+
+    async fn handle(self, context: &Context<'_>, body: Option<AdminPassword>) -> Answered<Self> {
+        confirm_admin(context, body.and_then(|body| body.password)).await?;
+        context.write(BringBack { user: self.handle.clone() }).await?;
+        Reply::of(&Handle { handle: self.handle.as_str() })
+    }
+}

@@ -1,0 +1,332 @@
+//! Compares a restored store with a newer one of its history, and lists the access that has ended in between.
+//!
+//! It compares states, because the audit trail lacks passwords, addresses and memberships. It uses only operations that
+//! old backups know. It never lists deletions of messages or retention, because people restore to undo those.
+
+use crate::accounts::attributes::Profile;
+use crate::accounts::audit::AuditEntry;
+use crate::accounts::{self, Account, UserChange};
+use crate::export::{self, ExportedConversation};
+use crate::mail::addresses::EmailChange;
+use crate::ops::{
+    Action, AddUser, ChangeEmail, ChangePasskeys, ChangePeople, ChangeUser, CreatePasswordLink, DisableUser,
+    GuestAccess, PasskeyChange, PersonChange, ReachChange, RemoveMember, ResetStolen, RevokeToken, SetJoinLink,
+    SetPassword, SetPasswordKeepingDevices, SetReach, UnblockUser,
+};
+use crate::passkeys::Keyring;
+use crate::request::reach;
+use crate::table::keys;
+use crate::table::kv::{ReadKv, Result};
+use crate::table::overlay::Overlay;
+use crate::table::scan;
+use crate::types::audit::{AccountChange, Act};
+use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::names::{Password, UserName};
+use crate::types::sign_in::SignInAct;
+use crate::{on_call, provisioning};
+use std::collections::BTreeSet;
+
+/// One end of access, with the operation that repeats it.
+#[derive(Clone, Debug)]
+pub struct AccessEnd {
+    /// The person whose access it is.
+    pub user: UserName,
+    /// Words for the operator, such as "is disabled".
+    pub what: String,
+    /// The caller of the operation.
+    pub by: UserName,
+    pub action: Action,
+}
+
+impl AccessEnd {
+    /// Whether this end makes the `older` one needless, which comes from earlier data.
+    pub fn covers(&self, older: &Self) -> bool {
+        let is_password =
+            |action: &Action| matches!(action, Action::SetPassword(_) | Action::SetPasswordKeepingDevices(_));
+        self.user == older.user
+            && match (&self.action, &older.action) {
+                (Action::DisableUser(_), _)
+                | (Action::ChangeEmail(_), Action::ChangeEmail(_))
+                | (Action::SetReach(_), Action::SetReach(_)) => true,
+                (own, other) => own == other || (is_password(own) && is_password(other)),
+            }
+    }
+}
+
+/// Secrets that nobody knows. They take the place of secrets that must stop working.
+pub struct Unknown {
+    pub password: Password,
+    pub link: TokenHash,
+}
+
+pub struct Comparison<'a> {
+    restored: Overlay<'a>,
+    newer: Overlay<'a>,
+    /// The cluster version of the restored store.
+    version: u16,
+}
+
+fn end(user: &UserName, what: impl Into<String>, action: impl Into<Action>) -> AccessEnd {
+    AccessEnd { user: user.clone(), what: what.into(), by: UserName::operator(), action: action.into() }
+}
+
+fn all_profiles(store: &Overlay<'_>) -> Result<Vec<Profile>> {
+    let users = scan::all(store.kv(), &keys::accounts(None), |key, _| keys::name_of(key, 0, UserName::new))?;
+    users.iter().filter_map(|user| Profile::find(store, user).transpose()).collect()
+}
+
+/// All conversations whose members can change.
+fn channels(store: &Overlay<'_>) -> Result<Vec<ExportedConversation>> {
+    let mut all = export::list(store.kv(), false)?;
+    all.extend(export::list(store.kv(), true)?);
+    all.retain(|listed| !listed.channel.name.is_direct());
+    Ok(all)
+}
+
+fn token_name(kind: &TokenKind) -> String {
+    match kind {
+        TokenKind::Link => "a password link".to_owned(),
+        TokenKind::Browser => "a session".to_owned(),
+        TokenKind::Program { name, .. } => format!("the token \"{name}\""),
+        TokenKind::Webhook { channel } => format!("a webhook of {channel}"),
+        TokenKind::Assistant(name) => format!("the assistant \"{name}\""),
+    }
+}
+
+impl<'a> Comparison<'a> {
+    pub fn new(restored: &'a dyn ReadKv, newer: &'a dyn ReadKv, version: u16) -> Self {
+        Self { restored: Overlay::new(restored), newer: Overlay::new(newer), version }
+    }
+
+    fn last_audit_number(store: &Overlay<'_>) -> Result<u64> {
+        Ok(store.read(keys::LAST_AUDIT_NUMBER)?.unwrap_or_default())
+    }
+
+    /// Whether the newer audit trail continues the restored one. Unlike the log, it is kept for at least a year.
+    pub fn shares_audit_trail(&self) -> Result<bool> {
+        let key = keys::audit(Self::last_audit_number(&self.restored)?);
+        let time_in = |store: &Overlay<'_>| store.read::<AuditEntry>(&key).map(|found| found.map(|entry| entry.at));
+        Ok(time_in(&self.restored)? == time_in(&self.newer)?)
+    }
+
+    /// The restored accounts that `pick` finds in the audit trail after the backup.
+    fn audited(&self, pick: impl Fn(AccountChange) -> Option<UserName>) -> Result<BTreeSet<UserName>> {
+        let mut users = BTreeSet::new();
+        for number in Self::last_audit_number(&self.restored)? + 1..=Self::last_audit_number(&self.newer)? {
+            if let Some(entry) = self.newer.read::<AuditEntry>(&keys::audit(number))?
+                && let Some(user) = pick(entry.change)
+                && accounts::find(&self.restored, &user)?.is_some()
+            {
+                users.insert(user);
+            }
+        }
+        Ok(users)
+    }
+
+    /// The people who were erased after the backup.
+    pub fn erased(&self) -> Result<BTreeSet<UserName>> {
+        self.audited(|change| match change {
+            AccountChange::Reported(Act::PersonErase { user }) => Some(user),
+            _ => None,
+        })
+    }
+
+    fn stolen(&self) -> Result<BTreeSet<UserName>> {
+        self.audited(|change| match change {
+            AccountChange::SignIn { user, act: SignInAct::StolenReset } => user,
+            _ => None,
+        })
+    }
+
+    /// In the order in which to repeat them.
+    pub fn access_ends(&self, unknown: &Unknown) -> Result<Vec<AccessEnd>> {
+        let mut ends = Vec::from_iter(self.successor(unknown)?);
+        ends.extend(self.join_link()?);
+
+        let later_channels = channels(&self.newer)?;
+        let stolen = self.stolen()?;
+        for old in all_profiles(&self.restored)? {
+            let user = &old.account.user;
+            let Some(new) = Profile::find(&self.newer, user)? else { continue };
+            if new.account.is_disabled {
+                ends.extend(self.leaving(&old.account)?);
+            }
+            if old.account.is_disabled || new.account.is_disabled {
+                continue;
+            }
+
+            if old.account.is_admin && !new.account.is_admin {
+                let change = UserChange::Admin(false).into();
+                ends.push(end(user, "loses the admin's role", ChangeUser { user: user.clone(), change }));
+            }
+            ends.extend(self.guest_access(&new, &later_channels)?);
+            ends.extend(self.tokens(user)?);
+            ends.extend(self.passkeys(user)?);
+            ends.extend(self.password(user, unknown)?);
+            if old.attributes.email.is_some() && old.attributes.email != new.attributes.email {
+                let change = new.attributes.email.map_or(EmailChange::Remove, EmailChange::Assign).into();
+                ends.push(end(user, "loses the former e-mail address", ChangeEmail { user: user.clone(), change }));
+            }
+            // The backup may have the thief's second factor, identity or devices.
+            if stolen.contains(user) {
+                let link = TokenHash(*blake3::keyed_hash(&unknown.link.0, user.as_str().as_bytes()).as_bytes()).into();
+                let reset = ResetStolen(CreatePasswordLink { user: user.clone(), link });
+                ends.push(end(user, "was stolen, and needs `lockstep user reset`", reset));
+            }
+        }
+
+        ends.extend(self.memberships(&later_channels)?);
+        Ok(ends)
+    }
+
+    /// A block comes first, so that the directory withholds no token that was revoked since.
+    fn leaving(&self, old: &Account) -> Result<Vec<AccessEnd>> {
+        let user = &old.user;
+        let listed = provisioning::find(&self.restored, user)?;
+        let later = provisioning::find(&self.newer, user)?;
+        let is_blocked = later.as_ref().is_none_or(|later| later.is_blocked);
+
+        let mut ends = Vec::new();
+        let needs_block = is_blocked && listed.as_ref().is_some_and(|listed| !listed.is_blocked);
+        if !old.is_disabled || needs_block {
+            ends.push(end(user, "is disabled", DisableUser { user: user.clone() }));
+        }
+
+        let Some(listed) = listed else { return Ok(ends) };
+        let is_blocked_here = listed.is_blocked || !ends.is_empty();
+        let in_directory =
+            |what, change| end(user, what, ChangePeople { source: listed.source, changes: vec![change] });
+        match later {
+            None => ends.push(in_directory("is no longer in the directory", PersonChange::Delete(user.clone()))),
+            Some(later) if !later.person.is_active => {
+                if listed.person.is_active {
+                    let (person, replaces) = (later.person, listed.person.data.clone());
+                    let change = PersonChange::Update { person, user: user.clone(), is_guest: false, replaces };
+                    ends.push(in_directory("is inactive in the directory", change));
+                }
+                if is_blocked_here && !is_blocked {
+                    ends.push(end(user, "may return through the directory", UnblockUser { user: user.clone() }));
+                }
+            }
+            Some(_) => {}
+        }
+        Ok(ends)
+    }
+
+    /// The last admin cannot leave. So if all admins have left, one of their successors gets the role first.
+    fn successor(&self, unknown: &Unknown) -> Result<Option<AccessEnd>> {
+        let is_admin = |account: &Account| account.is_admin && !account.is_disabled;
+        let admins_in = |store: &Overlay<'_>| -> Result<Vec<UserName>> {
+            let all = all_profiles(store)?.into_iter().map(|profile| profile.account);
+            Ok(all.filter(is_admin).map(|account| account.user).collect())
+        };
+        let (former, present) = (admins_in(&self.restored)?, admins_in(&self.newer)?);
+        if former.is_empty() || former.iter().any(|admin| present.contains(admin)) {
+            return Ok(None);
+        }
+
+        for user in &present {
+            if accounts::find_active(&self.restored, user)?.is_some() && !reach::is_guest(&self.restored, user)? {
+                let change = UserChange::Admin(true).into();
+                return Ok(Some(end(user, "becomes an admin", ChangeUser { user: user.clone(), change })));
+            }
+        }
+        Ok(present.first().map(|user| {
+            let add = AddUser { user: user.clone(), is_admin: true, link: unknown.link.into() };
+            end(user, "is added as an admin, and needs `lockstep user reset`", add)
+        }))
+    }
+
+    fn join_link(&self) -> Result<Option<AccessEnd>> {
+        let former = self.restored.get(keys::JOIN_LINK)?;
+        let has_ended = former.is_some() && former != self.newer.get(keys::JOIN_LINK)?;
+        Ok(has_ended.then(|| end(&UserName::operator(), "ends the team's join link", SetJoinLink { link: None })))
+    }
+
+    fn guest_access(&self, new: &Profile, later_channels: &[ExportedConversation]) -> Result<Option<AccessEnd>> {
+        let user = &new.account.user;
+        if reach::is_guest(&self.restored, user)? || !reach::is_guest(&self.newer, user)? {
+            return Ok(None);
+        }
+
+        let mut kept = Vec::new();
+        for listed in later_channels.iter().filter(|listed| listed.members.contains(user)) {
+            if self.restored.has(&keys::channel(&listed.channel.name))? {
+                kept.push(listed.channel.name.clone());
+            }
+        }
+        let change = ReachChange::Guest(GuestAccess { ends_at: new.attributes.ends_at, channels: Some(kept) }).into();
+        Ok(Some(end(user, "becomes a guest", SetReach { user: user.clone(), change })))
+    }
+
+    fn tokens(&self, user: &UserName) -> Result<Vec<AccessEnd>> {
+        let mut ends = Vec::new();
+        for token in accounts::tokens(&self.restored, user)? {
+            if !self.newer.has(&keys::token_of(user, token.id))? {
+                let what = format!("loses {}", token_name(&token.kind));
+                ends.push(end(user, what, RevokeToken { user: user.clone(), id: token.id }));
+            }
+        }
+        Ok(ends)
+    }
+
+    fn passkeys(&self, user: &UserName) -> Result<Vec<AccessEnd>> {
+        let kept = Keyring::of(&self.newer, user)?.passkeys;
+        let mut removed = Keyring::of(&self.restored, user)?.passkeys;
+        removed.retain(|passkey| kept.iter().all(|other| other.id != passkey.id));
+
+        let ends = removed.iter().map(|passkey| {
+            let change = PasskeyChange::Remove(passkey.id).into();
+            end(user, format!("loses the passkey \"{}\"", passkey.name), ChangePasskeys { user: user.clone(), change })
+        });
+        Ok(ends.collect())
+    }
+
+    fn password(&self, user: &UserName, unknown: &Unknown) -> Result<Option<AccessEnd>> {
+        let Some(old) = accounts::find(&self.restored, user)?.and_then(|account| account.password) else {
+            return Ok(None);
+        };
+
+        let (what, password) = match accounts::find(&self.newer, user)?.and_then(|account| account.password) {
+            Some(new) if new == old => return Ok(None),
+            Some(new) => ("keeps the newer password, and is signed out", new),
+            None => ("loses the password", unknown.password.clone()),
+        };
+        let set = SetPassword { old, password };
+
+        let devices = on_call::pager(&self.restored, user)?.devices;
+        let later = on_call::pager(&self.newer, user)?.devices;
+        let are_kept = devices.iter().all(|device| later.iter().any(|other| other.id == device.id));
+        let keeping = Action::from(SetPasswordKeepingDevices { set: set.clone().into() });
+        let ended = if devices.is_empty() {
+            end(user, what, set)
+        } else if are_kept && keeping.since() <= self.version {
+            end(user, what, keeping)
+        } else {
+            end(user, format!("{what}, and must connect the devices for on call again"), set)
+        };
+        Ok(Some(AccessEnd { by: user.clone(), ..ended }))
+    }
+
+    /// A public channel is open to all but guests.
+    fn memberships(&self, later_channels: &[ExportedConversation]) -> Result<Vec<AccessEnd>> {
+        let mut ends = Vec::new();
+        for ExportedConversation { channel, members, .. } in channels(&self.restored)? {
+            let channel = channel.name;
+            let Some(later) = later_channels.iter().find(|listed| listed.channel.name == channel) else { continue };
+            for member in members {
+                if later.members.binary_search(&member).is_err()
+                    && accounts::find_active(&self.newer, &member)?.is_some()
+                    && (channel.is_private() || reach::is_guest(&self.restored, &member)?)
+                {
+                    let leave = RemoveMember { channel: channel.clone(), member: member.clone() };
+                    ends.push(AccessEnd { by: member.clone(), ..end(&member, format!("leaves {channel}"), leave) });
+                }
+            }
+        }
+        Ok(ends)
+    }
+}
+
+#[cfg(test)]
+mod tests;

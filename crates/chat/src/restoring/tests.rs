@@ -1,0 +1,88 @@
+//! The ends of access that only a directory or a thief causes. `tests/cluster` has whole restores.
+
+use super::{AccessEnd, Comparison, Unknown};
+use crate::provisioning;
+use crate::table::overlay::Overlay;
+use crate::testing::prelude::*;
+
+fn kim(is_active: bool) -> Person {
+    Person { id: "1".into(), login: "kim".into(), is_active, ..Person::default() }
+}
+
+fn by_scim(change: PersonChange) -> Action {
+    ChangePeople { source: Source::Scim, changes: vec![change] }.into()
+}
+
+fn deactivate() -> Action {
+    by_scim(PersonChange::Update { person: kim(false), user: user("kim"), is_guest: false, replaces: String::new() })
+}
+
+fn backup() -> Cluster {
+    let mut cluster = Cluster::team(13);
+    cluster.operate(by_scim(PersonChange::List { person: kim(true), wish: user("kim"), is_guest: false }));
+    for number in [21, 22] {
+        cluster.operate(CreateToken {
+            user: user("kim"),
+            token: token(number).into(),
+            kind: program(Scope::All).into(),
+        });
+    }
+    cluster
+}
+
+fn ends_after(later: Vec<Action>) -> (Cluster, Vec<AccessEnd>) {
+    let mut newer = backup();
+    for action in later {
+        newer.operate(action);
+    }
+
+    let unknown = Unknown { password: password(9), link: token(99) };
+    let ends = Comparison::new(&backup().disk, &newer.disk, 13).access_ends(&unknown).expect("compared");
+    (newer, ends)
+}
+
+fn restored_after(later: Vec<Action>) -> (Cluster, Cluster) {
+    let (newer, ends) = ends_after(later);
+    let mut restored = backup();
+    for end in ends {
+        restored.done(end.by.as_str(), Proof::Operator, end.action);
+    }
+    (restored, newer)
+}
+
+#[test]
+fn a_leaver_of_the_directory_is_listed_as_in_the_newer_data_and_nothing_is_withheld() {
+    let block = || Action::from(DisableUser { user: user("kim") });
+    let delete = by_scim(PersonChange::Delete(user("kim")));
+    for later in [vec![deactivate()], vec![block()], vec![deactivate(), block()], vec![delete]] {
+        let (restored, newer) = restored_after(later);
+
+        let listing =
+            |cluster: &Cluster| provisioning::find(&Overlay::new(&cluster.disk), &user("kim")).expect("reads");
+        assert_eq!(listing(&restored), listing(&newer));
+        assert!(profile(&restored, "kim").account.is_disabled);
+        assert_eq!(export::read(&restored.disk, &ReadWithheld).expect("reads"), Ok(Vec::new()));
+    }
+}
+
+#[test]
+fn each_stolen_account_is_reset_again_with_a_link_of_its_own() {
+    let reset = |name, link| ResetStolen(CreatePasswordLink { user: user(name), link: token(link).into() }).into();
+    let (_, ends) = ends_after(vec![reset("bob", 30), reset("kim", 31)]);
+
+    let links = Vec::from_iter(ends.iter().filter_map(|end| match &end.action {
+        Action::ResetStolen(ResetStolen(created)) => Some(*created.link),
+        _ => None,
+    }));
+    assert!(links.len() == 2 && links[0] != links[1], "{ends:?}");
+}
+
+#[test]
+fn a_revoked_token_does_not_hide_the_removal_that_older_data_know() {
+    let id = crate::accounts::tokens(&Overlay::new(&backup().disk), &user("kim")).expect("reads")[0].id;
+    let (_, revoked) = ends_after(vec![RevokeToken { user: user("kim"), id }.into()]);
+    let (_, disabled) = ends_after(vec![DisableUser { user: user("kim") }.into()]);
+
+    assert!(!revoked[0].covers(&disabled[0]));
+    assert!(disabled[0].covers(&revoked[0]) && revoked[0].covers(&revoked[0]));
+}

@@ -1,0 +1,64 @@
+//! The risks of earlier copies of the data, which no deletion and no erasure reaches.
+
+use super::FORMER_CLUSTER;
+use super::Risk;
+use super::causes::{Facts, risk};
+use super::of_people::{follows_restore, minute};
+use crate::upkeep::{Stored, machines};
+use lockstep_actors::gateway::ClusterReport;
+use lockstep_actors::old_data::{OldData, OldKind};
+use lockstep_protocol::change::Reason;
+use lockstep_protocol::ids::Timestamp;
+
+/// A salvage is a problem instead, and expires.
+pub(super) fn on_machines(report: &ClusterReport, stored: &Stored) -> Vec<(String, OldData)> {
+    let mut all = Vec::new();
+    for machine in machines::all(report, &stored.bulletins.names) {
+        let replaced = machine.old_data().filter(|old| old.kind == OldKind::Replaced);
+        all.extend(replaced.map(|old| (machine.title(), old.clone())));
+    }
+    all
+}
+
+/// The time of the backup, if one of the last views came from a restore.
+pub(super) fn restored_from(report: &ClusterReport) -> Option<Timestamp> {
+    let reasons = report.reports().flat_map(|node| &node.changes).flat_map(|change| &change.cause.reasons);
+    let restores =
+        reasons.filter_map(
+            |reason| {
+                if let Reason::Restored { backup, made } = reason { Some((*made, *backup)) } else { None }
+            },
+        );
+    restores.max().map(|(_, backup)| backup)
+}
+
+fn id(kind: &str, place: &str) -> String {
+    format!("{kind}-{:.12}", blake3::hash(place.as_bytes()).to_hex())
+}
+
+pub(super) fn all(facts: &Facts<'_>) -> Vec<Risk> {
+    let mut all = Vec::new();
+    for (machine, OldData { path, since, .. }) in &facts.survey.old_data {
+        let cause =
+            format!("A folder on {machine} keeps all private data from before the restore of {}", minute(*since));
+        let remedy = format!("When nobody needs them, run `sudo rm -r {path:?}` there");
+        all.push(risk(&id("old_data", path), &cause, &remedy));
+    }
+
+    for location in &facts.stored.bucket.former {
+        let cause = format!("The former folder {location} of the bucket may keep deleted files");
+        let remedy = format!("Delete it, and run `lockstep set bucket --forget {location}`");
+        all.push(risk(&id("former_bucket", location), &cause, &remedy));
+    }
+
+    all.extend(former_cluster(facts));
+    all
+}
+
+/// The former cluster may still run, so no job deletes its objects.
+fn former_cluster(facts: &Facts<'_>) -> Option<Risk> {
+    let has_places = facts.stored.settings.backups.is_some() || facts.stored.bucket.settings.is_some();
+    let cause = "The backups and bucket files from before the restore never expire, and keep deleted data";
+    let remedy = "`lockstep erase --delete-earlier-backups` names them. Delete them when nobody needs them, and accept this risk";
+    (has_places && follows_restore(facts, FORMER_CLUSTER)).then(|| risk(FORMER_CLUSTER, cause, remedy))
+}

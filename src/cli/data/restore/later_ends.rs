@@ -1,0 +1,195 @@
+//! Repeats in the restored data what has ended since the backup: access, and erased people.
+//!
+//! It learns of that from *newer data*: the server's present data, and the folders that earlier restores have left. Data
+//! count only if they continue the backup. The writes are in the log before the first request is served.
+//!
+//! Not here: the comparison (`lockstep_chat::restoring`).
+
+use super::installer::{Installer, read_vault};
+use super::{chown_tree, scheduled};
+use crate::backup::Summary;
+use crate::cli::cluster::recover;
+use crate::cli::common::CommandError;
+use crate::cli::common::terminal::safe;
+use crate::cli::data::person::erase::Found;
+use crate::settings::Settings;
+use lockstep_actors::engine::Engine;
+use lockstep_actors::old_data;
+use lockstep_chat::restoring::{AccessEnd, Comparison, Unknown};
+use lockstep_chat::{Act, Action, DeleteMessage, EraseProfile, Password, RecordAct, ScheduledId, TokenHash, UserName};
+use lockstep_console::output::complain;
+use lockstep_gateway::upkeep::risks::{Restore, RiskRecord};
+use lockstep_protocol::ids::{Timestamp, Voter};
+use lockstep_protocol::storage::kv::{Direction, KeyRange, ReadKv, Table, TableError};
+use lockstep_protocol::storage::{Storage, StorageError};
+use lockstep_protocol::store;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
+
+/// A hash without a digest, which no password matches.
+const NO_PASSWORD: &str = "$argon2id$v=19$m=19456,t=2,p=1";
+
+/// The differences that the newer data show.
+#[derive(Default)]
+pub(super) struct LaterEnds {
+    access: Vec<AccessEnd>,
+    erased: BTreeSet<UserName>,
+    /// The scheduled messages that were sent, changed or cancelled since.
+    pub outdated: BTreeSet<ScheduledId>,
+    /// Whether no end can be missing. Unreadable data may know more, and so did the data that an earlier restore lacked.
+    is_complete: bool,
+}
+
+pub(super) struct Repeated {
+    /// One line for each person.
+    pub lines: Vec<String>,
+    /// Otherwise the admins must check the accounts.
+    pub is_complete: bool,
+}
+
+/// The data directories that may be newer. The present one comes first.
+fn candidates(data_dir: &Path) -> Vec<PathBuf> {
+    let name = data_dir.file_name().unwrap_or_default();
+    let mut all = vec![data_dir.to_owned()];
+    for folder in old_data::replaced_folders(data_dir) {
+        all.extend([folder.join(name), folder]);
+    }
+    all.retain(|directory| directory.join("engine").exists());
+    all
+}
+
+impl LaterEnds {
+    /// `None` without readable newer data. `voter` owns the present data, and `config` its files.
+    pub fn find(
+        installer: &mut Installer,
+        backup: &Summary,
+        (settings, config): (&Settings, &Path),
+        voter: &Voter,
+    ) -> Result<Option<Self>, CommandError> {
+        let unknown = Unknown { password: Password::new(NO_PASSWORD)?, link: TokenHash(lockstep_setup::random()?) };
+        let mut found = Vec::new();
+        let mut are_readable = true;
+        for directory in candidates(&settings.node.data_dir) {
+            let compared =
+                recover::open(&directory, voter.clone(), &settings.limits()).and_then(|(mut newer, recovered)| {
+                    let is_original = recovered.vote.is_some_and(|vote| vote.view.cluster == backup.head.cluster);
+                    let is_complete = is_original || follows_checked_restore(&mut newer, backup)?;
+                    let compared = Self::compare(installer.storage.kv_mut(), &mut newer, backup, &unknown);
+                    Ok(compared.map_err(StorageError::from)?.map(|(at, ends)| (at, Self { is_complete, ..ends })))
+                });
+            // Reading writes files, and the server must be able to open its data if the restore fails.
+            let _ = chown_tree(&directory, config);
+
+            match compared {
+                Ok(ends) => found.extend(ends),
+                Err(failure) => {
+                    complain(format_args!("lockstep: {} cannot be compared: {failure}", directory.display()));
+                    are_readable = false;
+                }
+            }
+        }
+
+        found.sort_by_key(|(last_write, _)| Reverse(*last_write));
+        let merged = found.into_iter().map(|(_, ends)| ends).reduce(Self::merge);
+        Ok(merged.map(|ends| Self { is_complete: ends.is_complete && are_readable, ..ends }))
+    }
+
+    /// Also returns the time of the newer data's last write. `None` if they do not continue the backup.
+    fn compare(
+        restored: &Engine,
+        newer: &mut Storage<Engine>,
+        backup: &Summary,
+        unknown: &Unknown,
+    ) -> Result<Option<(Timestamp, Self)>, TableError> {
+        let has_other_log = newer.chain_at(backup.end.index)?.is_some_and(|hash| hash != backup.end.hash);
+        let is_behind = newer.applied().0 < backup.end.index;
+        let newer = &*newer.kv_mut();
+        let comparison = Comparison::new(restored, newer, store::version(restored)?);
+        if has_other_log || is_behind || !comparison.shares_audit_trail()? {
+            return Ok(None);
+        }
+
+        let ends = Self {
+            access: comparison.access_ends(unknown)?,
+            erased: comparison.erased()?,
+            outdated: scheduled::outdated(restored, newer)?,
+            is_complete: false,
+        };
+        Ok(Some((store::state(newer)?.last_timestamp, ends)))
+    }
+
+    /// Adds what only older data know, as after a restore with `--keep-access`.
+    fn merge(mut self, mut older: Self) -> Self {
+        older.access.retain(|end| !self.access.iter().any(|known| known.covers(end)));
+        self.access.extend(older.access);
+        self.is_complete |= older.is_complete;
+        self.erased.extend(older.erased);
+        self.outdated.extend(older.outdated);
+        self
+    }
+
+    pub fn repeat(self, installer: &mut Installer, backup: Timestamp) -> Result<Repeated, CommandError> {
+        let mut outcomes = Vec::new();
+        for AccessEnd { user, what, by, action } in self.access {
+            outcomes.push((user, what, installer.write_as(&by, action)?));
+        }
+        for user in self.erased {
+            let erased = erase(installer, &user)?;
+            outcomes.push((user, "is erased".to_owned(), erased));
+        }
+
+        let is_complete = self.is_complete && outcomes.iter().all(|(.., outcome)| outcome.is_ok());
+        let (mut record, written_at) = read_vault::<RiskRecord>(&mut installer.storage)?.unzip();
+        let record = record.get_or_insert_default();
+        record.set_restore(Restore { is_checked: is_complete, ..Restore::new(backup) });
+        installer.write_vault(record, written_at)?;
+        Ok(Repeated { lines: lines(outcomes), is_complete })
+    }
+}
+
+fn follows_checked_restore(newer: &mut Storage<Engine>, backup: &Summary) -> Result<bool, CommandError> {
+    let restore = read_vault::<RiskRecord>(newer)?.and_then(|(record, _)| record.restore);
+    Ok(restore.is_some_and(|restore| restore.is_checked && restore.at > backup.head.made_at))
+}
+
+fn erase(installer: &mut Installer, user: &UserName) -> Result<Result<(), String>, CommandError> {
+    let mut found = Found::new(user);
+    let mut look = |key: &[u8], value: &[u8]| found.add(key, value).map(|()| ControlFlow::Continue(()));
+    let kv = installer.storage.kv_mut();
+    kv.scan(Table::Store, &KeyRange::all(), Direction::Forward, &mut look).map_err(StorageError::from)?;
+
+    // A message that is deleted already needs nothing.
+    for &id in &found.from_bot {
+        let _ = installer.write_as(&UserName::own_bot(), DeleteMessage { id }.into())?;
+    }
+
+    let mut steps = vec![Action::from(RecordAct { act: Act::PersonErase { user: user.clone() }.into() })];
+    steps.extend(found.steps().into_iter().map(Action::from));
+    steps.push(EraseProfile { user: user.clone() }.into());
+    for step in steps {
+        if let Err(refusal) = installer.write_as(&UserName::operator(), step)? {
+            return Ok(Err(refusal));
+        }
+    }
+    Ok(Ok(()))
+}
+
+fn lines(outcomes: Vec<(UserName, String, Result<(), String>)>) -> Vec<String> {
+    let mut people = BTreeMap::<UserName, Vec<(String, usize)>>::new();
+    for (user, what, outcome) in outcomes {
+        let words = outcome.map_or_else(|refusal| format!("NOT REPEATED: {what} ({refusal})"), |()| what.clone());
+        let known = people.entry(user).or_default();
+        match known.iter_mut().find(|(other, _)| *other == words) {
+            Some((_, count)) => *count += 1,
+            None => known.push((words, 1)),
+        }
+    }
+
+    let counted = |(words, count): (String, usize)| if count == 1 { words } else { format!("{words} ({count} times)") };
+    let line = |(user, parts): (UserName, Vec<_>)| {
+        safe(&format!("{user} {}", Vec::from_iter(parts.into_iter().map(counted)).join(", ")))
+    };
+    people.into_iter().map(line).collect()
+}

@@ -1,0 +1,259 @@
+//! Ordinary mistakes of an operator or a directory, which must lose and leak nothing.
+
+use super::people::scim_token;
+use crate::support::accounts::{Person, add_user, closed, operate, operator};
+use crate::support::files::Uploader;
+use crate::support::gate::eventually;
+use crate::support::harness::{Cluster, Plan, SMALL};
+use crate::support::http::Request;
+use crate::support::peer_port::as_operator;
+use crate::support::risks::{ids, run_job};
+use crate::support::times::in_seconds;
+use lockstep_chat::{Caller, ChannelName, Destination, Proof, ScheduleMessage, Text, Timestamp, UserName};
+use serde_json::{Value, json};
+use std::fs;
+
+const NONE: &Value = &Value::Null;
+
+fn works(cluster: &Cluster, token: &str) -> bool {
+    Person(cluster, token).asks("GET", "/v1/channels", NONE).status == 200
+}
+
+fn use_link(cluster: &Cluster, printed: &Value, password: &str) {
+    let (_, secret) = printed["link"].as_str().and_then(|link| link.rsplit_once('/')).expect("a link");
+    let body = json!({ "secret": secret, "password": password });
+    assert_eq!(cluster.insist(&Request::with_body("POST", "/v1/password", &body)).status, 200);
+}
+
+fn set_password(cluster: &Cluster, user: &str, password: &str) {
+    use_link(cluster, &operator(cluster, &["user", "reset", user]), password);
+}
+
+fn signs_in(cluster: &Cluster, user: &str, password: &str) -> bool {
+    let body = json!({ "handle": user, "password": password });
+    cluster.insist(&Request::with_body("POST", "/v1/session", &body)).status == 200
+}
+
+/// All that the program's own bot has written to this person.
+fn told(person: &Person<'_>) -> String {
+    let inbox = person.does("GET", "/v1/inbox/summary", NONE);
+    let channels = inbox["items"].as_array().into_iter().flatten().filter_map(|item| item["channel"].as_str());
+    channels.map(|channel| person.does("GET", &format!("/v1/channels/{channel}/messages"), NONE).to_string()).collect()
+}
+
+/// Restores `monday.backup`. The present data move to the folder `aside`.
+fn restore(cluster: &mut Cluster, aside: &str, flags: &str) -> String {
+    cluster.kill_all();
+    fs::rename(cluster.data_dir(1), cluster.data_dir(1).with_file_name(aside)).expect("moved");
+    let printed = operate(cluster, &format!("restore monday.backup{flags}")).is(0, &[]).to_owned();
+
+    cluster.node(1).start();
+    run_job(cluster);
+    printed
+}
+
+#[test]
+fn a_restore_lets_no_leaver_back_in_and_still_undoes_deletions() {
+    let (mut cluster, tokens) = closed(SMALL);
+    let [kim, lea, max] = ["kim", "lea", "max"].map(|name| format!("Bearer {}", add_user(&cluster, name)));
+    set_password(&cluster, "bob", "the password of Monday");
+    let bob = Person(&cluster, &tokens["member"]);
+    let deleted = bob.posts("general", &json!({ "text": "deleted by mistake" }));
+    Person(&cluster, &lea).posts("general", &json!({ "text": "words of lea" }));
+    let private = bob.does("POST", "/v1/conversations", &json!({ "title": "hiring", "members": ["max"] }));
+    let private = format!("/v1/channels/{}", private["channel"]["name"].as_str().expect("a name"));
+    let later = json!({ "text": "cancelled later", "at": in_seconds(86_400) });
+    let scheduled = bob.does("POST", "/v1/channels/general/scheduled", &later)["id"].take();
+    operate(&cluster, "backup monday.backup").is(0, &[]);
+
+    bob.does("DELETE", &format!("/v1/messages/{deleted}"), NONE);
+    bob.does("DELETE", &format!("/v1/scheduled/{}", scheduled.as_str().expect("an id")), NONE);
+    bob.does("DELETE", &format!("{private}/members/max"), NONE);
+    let own = bob.does("GET", "/v1/tokens", NONE);
+    let reader = own["tokens"].as_array().into_iter().flatten().find(|token| token["name"] == "read").expect("a token");
+    bob.does("DELETE", &format!("/v1/tokens/{}", reader["id"].as_str().expect("an id")), NONE);
+    set_password(&cluster, "bob", "the password of Tuesday");
+    for command in ["user change kim --admin true", "user disable ada", "user erase lea --yes"] {
+        operate(&cluster, command).is(0, &[]);
+    }
+
+    let printed = restore(&mut cluster, "before-tuesday", "");
+    for line in ["ada is disabled", "lea is disabled, is erased", "kim becomes an admin", "loses the token \"read\""] {
+        assert!(printed.contains(line) && !printed.contains("NOT REPEATED"), "{line}: {printed}");
+    }
+
+    let working =
+        [&tokens["admin"], &lea, &tokens["read"], &kim, &tokens["member"]].map(|token| works(&cluster, token));
+    assert_eq!(working, [false, false, false, true, true]);
+    assert!(
+        !signs_in(&cluster, "bob", "the password of Monday") && signs_in(&cluster, "bob", "the password of Tuesday")
+    );
+    assert_eq!(Person(&cluster, &max).asks("GET", &format!("{private}/messages"), NONE).status, 404);
+
+    let bob = Person(&cluster, &tokens["member"]);
+    let history = bob.does("GET", "/v1/channels/general/messages", NONE).to_string();
+    assert!(history.contains("deleted by mistake") && !history.contains("words of lea"), "{history}");
+    eventually("the notice", || told(&bob).contains("was not sent: the server was restored").then_some(()));
+
+    let risks = eventually("the risks", || Some(ids(&cluster, &kim)).filter(|ids| ids.contains("old_data-")));
+    assert!(!risks.contains("restored"), "{risks}");
+
+    // The flag skips the ends. The next restore still finds them in the earlier folder.
+    restore(&mut cluster, "before-wednesday", " --keep-access");
+    assert!(works(&cluster, &tokens["admin"]));
+    restore(&mut cluster, "before-thursday", "");
+    assert!(!works(&cluster, &tokens["admin"]));
+}
+
+#[test]
+fn a_restore_without_newer_data_sends_no_overdue_message_and_is_a_risk() {
+    let (mut cluster, tokens) = closed(SMALL);
+    let bob = Person(&cluster, &tokens["member"]);
+    bob.posts("general", &json!({ "text": "first" }));
+    bob.does("POST", "/v1/channels/general/scheduled", &json!({ "text": "far", "at": in_seconds(86_400) }));
+
+    // No gateway runs, so nothing sends the message before the backup.
+    cluster.gateways[0].stop();
+    as_operator(&cluster, async |service| {
+        let caller = Caller { user: UserName::new("bob").expect("a name"), proof: Proof::Operator };
+        let destination = Destination::Conversation(ChannelName::new("general").expect("a name"), Vec::new()).into();
+        let text = Text::new("overdue").expect("a text");
+        service.write_by(&caller, ScheduleMessage { due_at: Timestamp(1), text, destination }).await
+    });
+    operate(&cluster, "backup monday.backup").is(0, &[]);
+
+    let printed = restore(&mut cluster, "lost", "");
+    assert!(printed.contains("WARNING") && printed.contains("as drafts: 1."), "{printed}");
+
+    let bob = Person(&cluster, &tokens["member"]);
+    eventually("the notice", || told(&bob).contains("overdue").then_some(()));
+    assert!(!bob.does("GET", "/v1/channels/general/messages", NONE).to_string().contains("overdue"));
+    eventually("the risk", || ids(&cluster, &tokens["admin"]).contains("restored").then_some(()));
+
+    // The data of that restore know no more than the backup.
+    let printed = restore(&mut cluster, "before-tuesday", "");
+    assert!(printed.contains("WARNING") && !printed.contains("Nobody has lost"), "{printed}");
+    eventually("the risk", || ids(&cluster, &tokens["admin"]).contains("restored").then_some(()));
+}
+
+#[test]
+fn a_wrong_run_of_scim_strips_the_last_admin_only_until_the_operator_brings_her_back() {
+    let (mut cluster, tokens) = closed(SMALL);
+    set_password(&cluster, "ada", "a good long password");
+    operate(&cluster, "user change ada --email ada@example.org").is(0, &[]);
+    run_job(&mut cluster);
+    let token = scim_token(&cluster);
+    let scim = Person(&cluster, &token);
+    let ada = |active| json!({ "userName": "ada@example.org", "externalId": "1", "active": active });
+    scim.does("POST", "/scim/v2/Users", &ada(true));
+
+    scim.does("PUT", "/scim/v2/Users/ada", &ada(false));
+    operate(&cluster, "user bring-back").is(0, &["ada  inactive", "the admin's role, the password"]);
+    operate(&cluster, "user bring-back ada").is(1, &["first activate"]);
+
+    scim.does("PUT", "/scim/v2/Users/ada", &ada(true));
+    assert!(!works(&cluster, &tokens["admin"]) && !signs_in(&cluster, "ada", "a good long password"));
+    eventually("the risk", || operate(&cluster, "status").text.contains("user bring-back").then_some(()));
+
+    operate(&cluster, "user bring-back bob ada").is(1, &["nothing of bob is withheld", "ada has back"]);
+    assert!(signs_in(&cluster, "ada", "a good long password"));
+    assert!(!ids(&cluster, &tokens["admin"]).contains("withheld"));
+}
+
+#[test]
+fn a_reset_says_what_stays_tells_the_owner_and_can_throw_a_thief_out() {
+    let (cluster, tokens) = closed(SMALL);
+    set_password(&cluster, "bob", "a stolen password");
+    operate(&cluster, "user reset bob").is(0, &["Tokens that work afterwards, too: 3", "--stolen"]);
+    let admin = Person(&cluster, &tokens["admin"]);
+    use_link(&cluster, &admin.does("POST", "/v1/users/bob/link", &json!({})), "the thief's password");
+
+    let bob = Person(&cluster, &tokens["member"]);
+    let words = ["operator has made a password link", "The admin <@ada> has made", "link for your account was used"];
+    eventually("three notices", || words.iter().all(|words| told(&bob).contains(words)).then_some(()));
+
+    let link = operator(&cluster, &["user", "reset", "bob", "--stolen"]);
+    assert!(!works(&cluster, &tokens["member"]) && !signs_in(&cluster, "bob", "the thief's password"));
+    use_link(&cluster, &link, "a fresh password");
+
+    let link = admin.does("POST", "/v1/users/ada/stolen", &json!({}));
+    assert!(!works(&cluster, &tokens["admin"]));
+    use_link(&cluster, &link, "an admin's own reset");
+}
+
+#[test]
+fn a_leavers_secret_is_a_risk_until_it_is_replaced() {
+    let (mut cluster, tokens) = closed(SMALL);
+    run_job(&mut cluster);
+    let ada = Person(&cluster, &tokens["admin"]);
+    ada.posts("general", &json!({ "text": "first" }));
+    ada.does("POST", "/v1/webhooks", &json!({ "channel": "general" }));
+    operate(&cluster, "user change bob --admin true").is(0, &[]);
+    operate(&cluster, "user disable ada").is(0, &[]);
+
+    let status = || operate(&cluster, "status").text;
+    let risk =
+        eventually("the risk", || Some(status()).filter(|text| text.contains("ada has left, and knows secrets")));
+    let remedy = risk.split('`').find_map(|part| part.strip_prefix("lockstep token revoke ")).expect("a command");
+
+    operate(&cluster, &format!("token revoke {remedy}")).is(0, &[]);
+    assert!(!status().contains("has left"));
+}
+
+#[test]
+fn r18_a_node_with_writes_that_a_rolled_back_cluster_lacks_keeps_them_and_says_so() {
+    let mut cluster = Cluster::ready(Plan { nodes: 3, ..SMALL });
+    let copy = |cluster: &Cluster, id| cluster.path(&format!("snapshot-{id}"));
+    for id in [1, 2, 3] {
+        cluster.wait_for_all();
+        cluster.node(id).stop();
+        assert_eq!(cluster.post("general", &format!("while-{id}-is-away")).status, 201);
+        cluster.node(id).start();
+    }
+    cluster.wait_for_all();
+    assert!(!operate(&cluster, "status").text.contains("the cluster lacks"), "an ordinary rejoin");
+
+    cluster.kill_all_nodes();
+    for id in [1, 2] {
+        let copied =
+            std::process::Command::new("cp").arg("-a").arg(cluster.data_dir(id)).arg(copy(&cluster, id)).status();
+        assert!(copied.expect("cp runs").success());
+    }
+    for id in [1, 2, 3] {
+        cluster.node(id).start();
+    }
+    cluster.wait_for_all();
+    let file = Uploader::of(&cluster).post(1_000);
+    cluster.post("general", "only-on-the-third-machine");
+    cluster.post("general", "the-post-before-is-now-known-as-committed");
+    cluster.wait_for_all();
+    let (last_view, _) = cluster.primary();
+
+    cluster.kill_all();
+    for id in [1, 2] {
+        cluster.wipe(id);
+        fs::rename(copy(&cluster, id), cluster.data_dir(id)).expect("moved");
+        cluster.node(id).start();
+    }
+    cluster.gateways[0].start();
+    // The third node takes only a later view than its own.
+    while cluster.primary().0 <= last_view {
+        cluster.node(1).stop();
+        cluster.node(1).start();
+        cluster.wait_for_members();
+    }
+    cluster.node(3).start();
+    cluster.wait_for_all();
+
+    let status = operate(&cluster, "status").text;
+    assert!(status.contains("had confirmed writes that the cluster lacks"), "{status}");
+    let salvage =
+        status.split_whitespace().find(|word| word.contains("/salvage-")).expect("a file").trim_end_matches('.');
+    operate(&cluster, "erase").is(0, &[&format!("NOT CLEANED: {salvage}")]);
+
+    fs::rename(salvage, cluster.path("monday.backup")).expect("moved");
+    restore(&mut cluster, "rolled-back", "");
+    let history = cluster.insist(&Request::new("GET", "/v1/channels/general/messages"));
+    assert!(history.json.to_string().contains("only-on-the-third-machine"), "{history:?}");
+    Uploader::of(&cluster).downloads(&[file]);
+}
