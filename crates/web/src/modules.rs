@@ -1,12 +1,13 @@
 //! Joins the page's modules, so that the first screen needs one script and not one request for each module.
 //!
 //! The joined script holds the entry and all that it imports. Each module becomes a function that returns its exports.
-//! A module that loads on demand stays a module, and takes its imports from the joined script.
+//! A module that loads on demand is joined with its other imports, too. Two such scripts can hold the same module, and
+//! only the first one runs it.
 //!
 //! This is no JavaScript parser. It reads what `deno fmt` writes, within the rules of docs/internals/page.md, and
 //! refuses other forms of `import` and `export`.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 pub const ENTRY: &str = "main.js";
@@ -17,8 +18,8 @@ const AWAITED: &str = "lib/language.js";
 /// The object of the joined script that holds each module's exports under its path.
 const TABLE: &str = "$modules";
 
-/// Gives the text of the module with a path.
-pub type Sources<'a> = &'a dyn Fn(&str) -> Option<&'a str>;
+/// The folder of the libraries, which stay modules of their own.
+pub const VENDOR: &str = "vendor/";
 
 struct Import {
     /// `{ a, b as c }` or `* as name`.
@@ -34,70 +35,112 @@ struct Module {
     body: String,
 }
 
-/// The joined script, and the paths of its modules.
-pub struct Joined {
-    pub script: String,
-    pub paths: BTreeSet<String>,
+/// The parsed modules of the page, by path.
+pub struct Modules<'a>(BTreeMap<&'a str, Module>);
+
+/// One script while it is joined.
+struct Script<'a> {
+    /// The relative address of the page's folder.
+    root: String,
+    text: String,
+    /// The modules that it has, or can take from the entry's script.
+    paths: BTreeSet<&'a str>,
+    importers: Vec<&'a str>,
 }
 
-pub fn join(sources: Sources<'_>) -> Result<Joined, String> {
-    let mut joined = Joined { script: format!("export const {TABLE} = {{}};\n"), paths: BTreeSet::new() };
-    add(ENTRY, sources, &mut Vec::new(), &mut joined)?;
-    Ok(joined)
-}
+impl<'a> Modules<'a> {
+    pub fn new(sources: impl IntoIterator<Item = (&'a str, &'a str)>) -> Result<Self, String> {
+        let parsed = sources.into_iter().map(|(path, text)| Ok((path, parse(path, text)?)));
+        parsed.collect::<Result<_, String>>().map(Self)
+    }
 
-fn add(path: &str, sources: Sources<'_>, importers: &mut Vec<String>, joined: &mut Joined) -> Result<(), String> {
-    if joined.paths.contains(path) {
-        return Ok(());
-    }
-    if importers.iter().any(|importer| importer == path) {
-        return Err(format!("{} -> {path}: modules must not import each other in a circle.", importers.join(" -> ")));
-    }
-    let text = sources(path).ok_or_else(|| format!("{} -> {path}: the module is missing.", importers.join(" -> ")))?;
-    let module = parse(path, text)?;
-    importers.push(path.to_owned());
-    for import in &module.imports {
-        add(&import.path, sources, importers, joined)?;
-    }
-    importers.pop();
-    let imports: String = module.imports.iter().map(from_table).collect();
-    let body = relocated(path, &module.body);
-    let exports = module.exports.join(", ");
-    let start = if path == AWAITED { "await (async ()" } else { "(()" };
-    let _ =
-        writeln!(joined.script, "{TABLE}[\"{path}\"] = {start} => {{\n{imports}{body}return {{ {exports} }};\n}})();");
-    joined.paths.insert(path.to_owned());
-    Ok(())
-}
+    /// The scripts that a browser can ask for, by path: the entry, and each module that an `import()` names.
+    pub fn scripts(&self) -> Result<BTreeMap<String, String>, String> {
+        let mut entry = Script::new(ENTRY, BTreeSet::new());
+        entry.text = format!("export const {TABLE} = {{}};\n");
+        self.add(ENTRY, &mut entry)?;
 
-/// A module as a browser gets it when it asks for the module's own path.
-pub fn on_demand(path: &str, text: &str, joined: &Joined) -> Result<String, String> {
-    let module = parse(path, text)?;
-    let root = format!("./{}", "../".repeat(path.matches('/').count()));
-    let mut script = format!("import {{ {TABLE} }} from \"{root}{ENTRY}\";\n");
-    let exports = module.exports.join(", ");
-    if joined.paths.contains(path) {
-        // A second copy would have a second state.
-        return Ok(format!("{script}export const {{ {exports} }} = {TABLE}[\"{path}\"];\n"));
-    }
-    // The joined script may wait for such a module, which must then not wait for the script.
-    if module.imports.is_empty() {
-        script.clear();
-    }
-    for import in &module.imports {
-        if joined.paths.contains(&import.path) {
-            script += &from_table(import);
-        } else {
-            let _ = writeln!(script, "import {} from \"{root}{}\";", import.names, import.path);
+        let mut scripts = BTreeMap::new();
+        for (importer, module) in &self.0 {
+            for path in demanded_by(importer, module).filter(|path| !path.starts_with(VENDOR)) {
+                if !scripts.contains_key(&path) {
+                    let script = self.on_demand(importer, &path, &entry.paths)?;
+                    scripts.insert(path, script);
+                }
+            }
         }
+        scripts.insert(ENTRY.to_owned(), entry.text);
+        Ok(scripts)
     }
-    Ok(format!("{script}{}export {{ {exports} }};\n", module.body))
+
+    fn on_demand(&self, importer: &str, path: &str, joined: &BTreeSet<&str>) -> Result<String, String> {
+        let module = self.0.get(path).ok_or_else(|| format!("{importer} -> {path}: the module is missing."))?;
+        let exports = module.exports.join(", ");
+        // The entry's script waits for this module, which must then not wait for that script.
+        if importer == AWAITED {
+            return Ok(format!("{}export {{ {exports} }};\n", module.body));
+        }
+
+        let mut script = Script::new(path, joined.clone());
+        script.text = format!("import {{ {TABLE} }} from \"{}{ENTRY}\";\n", script.root);
+        self.add(path, &mut script)?;
+        Ok(format!("{}export const {{ {exports} }} = {TABLE}[\"{path}\"];\n", script.text))
+    }
+
+    fn add<'s>(&'s self, path: &'s str, script: &mut Script<'s>) -> Result<(), String> {
+        if script.paths.contains(path) {
+            return Ok(());
+        }
+        if path.starts_with(VENDOR) {
+            script.add_library(path);
+            return Ok(());
+        }
+
+        let refusal = |rule: &str| format!("{} -> {path}: {rule}.", script.importers.join(" -> "));
+        if script.importers.contains(&path) {
+            return Err(refusal("modules must not import each other in a circle"));
+        }
+        let module = self.0.get(path).ok_or_else(|| refusal("the module is missing"))?;
+
+        script.importers.push(path);
+        for import in &module.imports {
+            self.add(&import.path, script)?;
+        }
+        script.importers.pop();
+
+        script.add_module(path, module);
+        Ok(())
+    }
+}
+
+impl<'a> Script<'a> {
+    fn new(path: &str, paths: BTreeSet<&'a str>) -> Self {
+        let root = format!("./{}", "../".repeat(path.matches('/').count()));
+        Self { root, text: String::new(), paths, importers: Vec::new() }
+    }
+
+    fn add_library(&mut self, path: &'a str) {
+        let name = format!("$library{}", self.paths.len());
+        let _ = writeln!(self.text, "import * as {name} from \"{}{path}\";\n{TABLE}[\"{path}\"] = {name};", self.root);
+        self.paths.insert(path);
+    }
+
+    fn add_module(&mut self, path: &'a str, module: &Module) {
+        let imports: String = module.imports.iter().map(from_table).collect();
+        let body = relocated(&format!("{}{path}", self.root), &module.body);
+        let exports = module.exports.join(", ");
+        let start = if path == AWAITED { "await (async ()" } else { "(()" };
+        let _ = writeln!(
+            self.text,
+            "{TABLE}[\"{path}\"] ??= {start} => {{\n{imports}{body}return {{ {exports} }};\n}})();"
+        );
+        self.paths.insert(path);
+    }
 }
 
 /// The paths of the modules that this one loads with `import()`.
-pub fn demanded_by(path: &str, text: &str) -> Vec<String> {
-    let code = code_lines(text).concat();
-    code.split("import(\"").skip(1).filter_map(|rest| resolve(path, rest.split_once('"')?.0)).collect()
+fn demanded_by(path: &str, module: &Module) -> impl Iterator<Item = String> {
+    module.body.split("import(\"").skip(1).filter_map(|rest| resolve(path, rest.split_once('"')?.0))
 }
 
 fn from_table(import: &Import) -> String {
@@ -105,11 +148,11 @@ fn from_table(import: &Import) -> String {
     format!("const {names} = {TABLE}[\"{}\"];\n", import.path)
 }
 
-/// Keeps relative addresses right when the module moves into the joined script.
-fn relocated(path: &str, body: &str) -> String {
-    let folder = path.rfind('/').map_or("", |slash| &path[..=slash]);
-    body.replace("import(\".", &format!("import(\"./{folder}."))
-        .replace("import.meta.url", &format!("new URL(\"{path}\", import.meta.url).href"))
+/// Keeps relative addresses right when the module moves into a script, from which it has this address.
+fn relocated(address: &str, body: &str) -> String {
+    let folder = address.rfind('/').map_or("", |slash| &address[..=slash]);
+    body.replace("import(\".", &format!("import(\"{folder}."))
+        .replace("import.meta.url", &format!("new URL(\"{address}\", import.meta.url).href"))
 }
 
 fn parse(path: &str, text: &str) -> Result<Module, String> {
@@ -192,10 +235,10 @@ fn without_casts(mut line: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{Joined, join, on_demand};
+    use super::{BTreeMap, ENTRY, Modules};
 
-    fn joined(files: &'static [(&str, &str)]) -> Result<Joined, String> {
-        join(&|path| files.iter().find(|file| file.0 == path).map(|file| file.1))
+    fn joined(files: &[(&str, &str)]) -> Result<BTreeMap<String, String>, String> {
+        Modules::new(files.iter().copied())?.scripts()
     }
 
     const STATE: &str = "/**\n * A comment.\n */\nexport const count = /** @type {number} */ (1);\n\
@@ -206,40 +249,59 @@ mod tests {
             "import {\n  count as n,\n} from \"./store/state.js\";\nimport * as all from \"./store/state.js\";",
         ),
         ("store/state.js", STATE),
+        (
+            "late/view.js",
+            "import { count } from \"../store/state.js\";\nimport { a } from \"./a.js\";\nexport class View {}",
+        ),
+        ("late/a.js", "import { b } from \"../vendor/b.js\";\nexport const a = import(\"../store/state.js\");"),
     ];
 
     #[test]
     fn a_module_stands_once_and_before_its_importer() {
         let expected = r#"export const $modules = {};
-$modules["store/state.js"] = (() => {
+$modules["store/state.js"] ??= (() => {
 const count = (1);
 async function load() {
 return import("./store/../late/view.js");
 }
 return { count, load };
 })();
-$modules["main.js"] = (() => {
+$modules["main.js"] ??= (() => {
 const { count: n, } = $modules["store/state.js"];
 const all = $modules["store/state.js"];
 return {  };
 })();
 "#;
-        assert_eq!(joined(FILES).expect("modules").script, expected);
+        assert_eq!(joined(FILES).expect("modules")[ENTRY], expected);
     }
 
     #[test]
-    fn a_late_module_shares_the_state_of_the_joined_script() {
-        let joined = joined(FILES).expect("modules");
-        let view = "import { count } from \"../store/state.js\";\nimport { a } from \"./a.js\";\nexport class View {}";
+    fn a_late_module_comes_with_its_imports_and_shares_the_state_of_the_entry() {
+        let scripts = joined(FILES).expect("modules");
         let expected = r#"import { $modules } from "./../main.js";
+import * as $library2 from "./../vendor/b.js";
+$modules["vendor/b.js"] = $library2;
+$modules["late/a.js"] ??= (() => {
+const { b } = $modules["vendor/b.js"];
+const a = import("./../late/../store/state.js");
+return { a };
+})();
+$modules["late/view.js"] ??= (() => {
 const { count } = $modules["store/state.js"];
-import { a } from "./../late/a.js";
+const { a } = $modules["late/a.js"];
 class View {}
-export { View };
+return { View };
+})();
+export const { View } = $modules["late/view.js"];
 "#;
-        assert_eq!(on_demand("late/view.js", view, &joined).as_deref(), Ok(expected));
-        let state = on_demand("store/state.js", STATE, &joined).expect("a module");
-        assert!(state.ends_with("export const { count, load } = $modules[\"store/state.js\"];\n"), "{state}");
+        assert_eq!(scripts["late/view.js"], expected);
+        assert_eq!(Vec::from_iter(scripts.keys()), ["late/view.js", ENTRY, "store/state.js"]);
+
+        let state = &scripts["store/state.js"];
+        assert!(
+            state.ends_with("main.js\";\nexport const { count, load } = $modules[\"store/state.js\"];\n"),
+            "{state}"
+        );
     }
 
     #[test]
@@ -252,7 +314,7 @@ export { View };
             (&[("main.js", "import \"./a.js\";"), ("a.js", "import \"./main.js\";")], "circle"),
         ];
         for (files, words) in refused {
-            let error = joined(files).err().expect("a refusal");
+            let error = joined(files).expect_err("a refusal");
             assert!(error.contains(words), "{error}");
         }
     }

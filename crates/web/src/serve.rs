@@ -1,11 +1,14 @@
 //! Answers requests for the page: which path is which file, how long browsers keep it, and what the page may load.
 
-use crate::site::{HTML, SCREENS, Site, WORKER};
+use crate::site::{HTML, MANIFEST, SCREENS, Site, WORKER};
 use actix_web::http::Method;
 use actix_web::http::header::{
     ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_SECURITY_POLICY, CONTENT_TYPE, REFERRER_POLICY, VARY,
 };
+use actix_web::web::Query;
 use actix_web::{HttpRequest, HttpResponse};
+use serde_json::{Map, Value};
+use std::collections::BTreeMap;
 
 /// The content security policy. Texts of users reach the document only as text. No code loads from another origin, and
 /// data only from the team's machines. The one frame shows a PDF. The two Trusted Types policies give the addresses of
@@ -70,12 +73,25 @@ pub fn response(
             .insert_header((CONTENT_SECURITY_POLICY, policy(team_url)))
             .insert_header((REFERRER_POLICY, "no-referrer"));
     }
+    if wanted.name == MANIFEST
+        && let Some(named) = named_manifest(&file.plain, request.query_string())
+    {
+        return Some(response.body(named));
+    }
     if accepts_gzip(request)
         && let Some(gzip) = file.gzip()
     {
         return Some(response.insert_header((CONTENT_ENCODING, "gzip")).body(gzip.clone()));
     }
     Some(response.body(file.plain.clone()))
+}
+
+/// The page puts the team's name into the address, so that its files need no read of the cluster.
+fn named_manifest(manifest: &[u8], query: &str) -> Option<String> {
+    let name = Query::<BTreeMap<String, String>>::from_query(query).ok()?.0.remove("name")?;
+    let mut fields: Map<String, Value> = serde_json::from_slice(manifest).ok()?;
+    fields.insert("name".to_owned(), name.into());
+    Some(Value::from(fields).to_string())
 }
 
 fn accepts_gzip(request: &HttpRequest) -> bool {
@@ -89,7 +105,14 @@ fn accepts_gzip(request: &HttpRequest) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use super::{SCREENS, covers};
+    use super::{SCREENS, covers, named_manifest};
+
+    #[test]
+    fn the_manifest_takes_any_name_as_text() {
+        let manifest = br#"{"name":"Lockstep"}"#;
+        assert_eq!(named_manifest(manifest, "name=%22A%22+%26+B").as_deref(), Some(r#"{"name":"\"A\" & B"}"#));
+        assert_eq!(named_manifest(manifest, ""), None);
+    }
 
     #[test]
     fn each_screen_of_the_switcher_survives_a_reload() {

@@ -1,16 +1,17 @@
 //! Turns the page's sources into the files that browsers get: one script, one style sheet, and the rest on demand.
 
-use crate::modules::{self, ENTRY, Joined};
+use crate::modules::{self, Modules, VENDOR};
 use bytes::Bytes;
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::io::Write as _;
 use std::sync::OnceLock;
 
 pub const HTML: &str = "index.html";
 pub const WORKER: &str = "worker.js";
+pub const MANIFEST: &str = "install/manifest.webmanifest";
 const STYLE: &str = "style.css";
 /// The folder of the translations.
 pub const LANGUAGES: &str = "languages/";
@@ -72,12 +73,22 @@ impl Site {
         let mut hasher = DefaultHasher::new();
         sources.hash(&mut hasher);
         let version = format!("{:016x}", hasher.finish());
-        let joined = modules::join(&|name| text(sources, name))?;
-        let mut files = BTreeMap::new();
-        for (name, content) in sources {
-            let plain = built(name, sources, &joined, &version)?.map_or_else(|| content.clone(), Bytes::from);
-            files.insert(name.clone(), File { kind: kind(name), plain, gzip: OnceLock::new() });
+
+        let own = sources.keys().filter(|name| is_module(name));
+        let scripts = Modules::new(own.filter_map(|name| Some((name.as_str(), text(sources, name)?))))?.scripts()?;
+        let mut contents = Sources::from_iter(scripts.into_iter().map(|(name, script)| (name, script.into())));
+        for (name, content) in sources.iter().filter(|(name, _)| !is_module(name)) {
+            let built = built(name, sources, &version)?;
+            contents.insert(name.clone(), built.map_or_else(|| content.clone(), Bytes::from));
         }
+        if let Some(source) = text(sources, WORKER) {
+            let worker = worker(source, sources, &contents, &version);
+            contents.insert(WORKER.to_owned(), worker.into());
+        }
+
+        let file =
+            |(name, plain): (String, Bytes)| (name.clone(), File { kind: kind(&name), plain, gzip: OnceLock::new() });
+        let files = contents.into_iter().map(file).collect();
         Ok(Self { version, files })
     }
 
@@ -102,44 +113,32 @@ fn text<'a>(sources: &'a Sources, name: &str) -> Option<&'a str> {
     std::str::from_utf8(sources.get(name)?).ok()
 }
 
-/// The built form of a file, or `None` if it is served unchanged. Third-party files in `vendor` stay unchanged. So do
-/// workers, which have no document.
-fn built(name: &str, sources: &Sources, joined: &Joined, version: &str) -> Result<Option<String>, String> {
-    if name.starts_with("vendor/") || name.ends_with(".worker.js") {
-        return Ok(None);
-    }
+/// Libraries stay unchanged. So do workers, which have no document.
+fn is_module(name: &str) -> bool {
+    name.ends_with(".js") && name != WORKER && !name.starts_with(VENDOR) && !name.ends_with(".worker.js")
+}
 
+/// The built form of a file that is no script, or `None` if it is served unchanged.
+fn built(name: &str, sources: &Sources, version: &str) -> Result<Option<String>, String> {
     let Some(source) = text(sources, name) else { return Ok(None) };
     Ok(match name {
         HTML => Some(source.replace("{version}", version)),
-        WORKER => Some(worker(source, sources, joined, version)),
-        ENTRY => Some(joined.script.clone()),
         STYLE => Some(joined_style(source, sources)?),
-        _ if name.ends_with(".js") => Some(modules::on_demand(name, source, joined)?),
         _ => None,
     })
 }
 
 /// The worker keeps what the page needs without a network. Of the translations, it keeps only those in use.
-fn worker(source: &str, sources: &Sources, joined: &Joined, version: &str) -> String {
-    let scripts = sources.keys().filter(|name| name.ends_with(".js") && !name.starts_with("vendor/"));
-    let demanded: BTreeSet<_> =
-        scripts.flat_map(|name| modules::demanded_by(name, text(sources, name).unwrap_or_default())).collect();
-
-    // `import()` asks for a module's own path, also if the joined script has the module.
-    let is_late_module = |name: &str| {
-        name.ends_with(".js") && name != WORKER && (demanded.contains(name) || !joined.paths.contains(name))
-    };
-    let is_late_sheet =
-        |name: &str| name.ends_with(".css") && !text(sources, STYLE).is_some_and(|it| it.contains(name));
+fn worker(source: &str, sources: &Sources, served: &Sources, version: &str) -> String {
+    let is_joined_sheet = |name: &str| name != STYLE && text(sources, STYLE).is_some_and(|root| root.contains(name));
     let is_needed = |name: &&str| {
-        [ENTRY, STYLE].contains(name)
-            || [".json", ".svg", ".woff2"].iter().any(|end| name.ends_with(end))
-            || is_late_module(name)
-            || is_late_sheet(name)
+        [".js", ".css", ".json", ".svg", ".woff2"].iter().any(|end| name.ends_with(end))
+            && *name != WORKER
+            && !name.starts_with(LANGUAGES)
+            && !(name.ends_with(".css") && is_joined_sheet(name))
     };
-    let names = sources.keys().map(String::as_str).filter(|name| !name.starts_with(LANGUAGES));
-    let files: Vec<_> = names.filter(is_needed).collect();
+
+    let files = Vec::from_iter(served.keys().map(String::as_str).filter(is_needed));
     source.replace("{version}", version).replace("{files}", &files.join(" ")).replace("{screens}", &SCREENS.join(" "))
 }
 
