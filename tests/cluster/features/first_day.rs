@@ -106,3 +106,20 @@ fn a_join_link_is_no_way_around_a_required_second_factor() {
     );
     assert_eq!(get(&cluster, &tokens["admin"], LINK)["link"]["uses"], 0);
 }
+
+#[test]
+fn a_newcomer_with_the_name_of_an_unused_account_is_stopped_only_on_request() {
+    let (cluster, tokens) = closed(SMALL_WITH_EDITS);
+    let code = new_code(&cluster, &tokens["admin"], 3);
+    operator(&cluster, &["user", "add", "jgarcia"]);
+    operator(&cluster, &["user", "change", "jgarcia", "--display-name", "José García"]);
+    let join = |handle: &str, name: Value| {
+        let mut body = joining(&code, handle, PASSWORD);
+        body["unless_unused"] = name;
+        cluster.insist(&Request::with_body("POST", "/v1/team/join", &body))
+    };
+
+    assert_eq!(join("jose", json!(" garcia, Jose")).code(), "unused_account");
+    assert_eq!(join("maria", json!("María García")).status, 200);
+    assert_eq!(join("jose", Value::Null).status, 200);
+}

@@ -4,7 +4,9 @@ use super::session::{SignedIn, begin};
 use super::sign_in::gate::{Offered, Pass};
 use actix_web::http::Method;
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{Invalid, JoinLink, Proof, ReadJoinLink, Refusal, SetJoinLink, UseJoinLink, UserName};
+use lockstep_chat::{
+    Invalid, JoinLink, PeopleRefusal, Proof, ReadJoinLink, Refusal, SetJoinLink, UseJoinLink, UserName,
+};
 use lockstep_gateway::actions::passwords::confirm_admin;
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Http, JsonBody, Reply, Rights, Spec, parameters};
@@ -177,6 +179,8 @@ pub(super) struct Newcomer {
     factor_secret: Option<String>,
     /// A code that belongs to `factor_secret`.
     one_time_code: Option<String>,
+    /// The newcomer's full name. The request is refused if a person with this name has not joined yet.
+    unless_unused: Option<String>,
 }
 
 impl JsonBody for Newcomer {
@@ -187,6 +191,7 @@ impl Endpoint for Join {
     const SPEC: Spec = Spec::new("join_team", Method::POST, "/v1/team/join", Rights::Everybody).errors(&[
         Code::DeadLink,
         Code::UserExists,
+        Code::UnusedAccount,
         Code::PasswordsOff,
         Code::WrongCode,
         Code::SecondFactorNeeded,
@@ -202,6 +207,12 @@ impl Endpoint for Join {
             return Err(Invalid::new("handle", "has a special meaning here; choose another one").into());
         }
         let password = context.api.passwords.hash(&user, &body.password).await?;
+        if let Some(name) = &body.unless_unused
+            && context.api.service.has_unused_account(name).await?
+        {
+            return Err(PeopleRefusal::UnusedAccount.into());
+        }
+
         let offered = Offered { code: body.one_time_code.as_deref(), secret: body.factor_secret.as_deref() };
         let pass = Pass::of_newcomer(context, offered).await?;
         let join = UseJoinLink { nonce, password: password.clone() };

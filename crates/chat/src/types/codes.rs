@@ -80,6 +80,7 @@ codes! {
         "The write never took effect and never will. Send it again with a new key: the old key keeps this answer for 24 \
          hours. Some clients repeat a request after 409 with the old key; turn that off.";
     UserExists: 409, "user_exists", "Choose another handle, or make a new link for this user.";
+    UnusedAccount: 409, "unused_account", "A person with this name has an account, and has not joined yet. Ask an admin for its link.";
     WebhookAccountTaken: 409, "webhook_account_taken", "A person has the account `webhook`. `lockstep status` names the remedy.";
     HandleReserved: 409, "handle_reserved", "`operator` stands for the command line. Choose another handle.";
     NameTaken: 409, "name_taken", "Another channel has or had this name. Choose another one.";

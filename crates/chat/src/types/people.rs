@@ -75,6 +75,8 @@ pub enum PeopleRefusal {
     StillInactive(UserName),
     #[error("{0} signs in with the password of LDAP; block {0} here, change that password in LDAP, and unblock {0}")]
     PasswordOfLdap(UserName),
+    #[error("an account with this name waits for its person; ask an admin for your own link")]
+    UnusedAccount,
 }
 
 impl PeopleRefusal {
@@ -87,6 +89,7 @@ impl PeopleRefusal {
             }
             Self::NothingWithheld(_) | Self::StillInactive(_) => Code::AccountState,
             Self::Managed(_) | Self::PasswordOfLdap(_) => Code::ManagedByDirectory,
+            Self::UnusedAccount => Code::UnusedAccount,
             Self::GroupNotFound(_) => Code::GroupNotFound,
             Self::HandleTaken(_) => Code::UserExists,
             Self::TooManyGroups | Self::Duplicate | Self::TooManyHandles | Self::TooManyChannels => Code::GroupConflict,

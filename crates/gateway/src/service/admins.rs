@@ -1,11 +1,18 @@
-//! Finds the admins. The store has no index of them, so this reads all accounts.
+//! Finds admins and unused accounts. The store has no index of them, so this reads all accounts.
 
 use super::ClientService;
 use crate::error::ServiceError;
-use lockstep_chat::{AccountKind, AccountPage, PAGE_MAX, Profile, ReadAccounts, UserName};
+use lockstep_chat::{AccountKind, AccountPage, Label, PAGE_MAX, Profile, ReadAccounts, UserName};
+use lockstep_text::fold;
+use std::collections::BTreeSet;
 
 fn is_admin(Profile { account, attributes }: &Profile) -> bool {
     account.is_admin && !account.is_disabled && attributes.kind != Some(AccountKind::Bot)
+}
+
+/// Case, accents and the order of the words do not count.
+fn name_words(name: &str) -> BTreeSet<String> {
+    fold(name).split(|sign: char| !sign.is_alphanumeric()).filter(|word| !word.is_empty()).map(str::to_owned).collect()
 }
 
 /// Reads all accounts, page by page.
@@ -26,5 +33,18 @@ impl ClientService {
     pub async fn admins(&self) -> Result<Vec<UserName>, ServiceError> {
         let all = all_profiles(async |read| self.read_as_operator(read).await).await?;
         Ok(all.into_iter().filter(is_admin).map(|admin| admin.account.user).collect())
+    }
+
+    /// Whether a person with this full name was added or imported, and has not joined yet.
+    pub async fn has_unused_account(&self, name: &str) -> Result<bool, ServiceError> {
+        let wanted = name_words(name);
+        let is_meant = |Profile { account, attributes }: &Profile| {
+            let name = account.display_name.as_ref().map_or(account.user.as_str(), Label::as_str);
+            let is_person = attributes.kind != Some(AccountKind::Bot);
+            is_person && !account.is_disabled && !account.was_used() && name_words(name) == wanted
+        };
+
+        let all = all_profiles(async |read| self.read_as_operator(read).await).await?;
+        Ok(!wanted.is_empty() && all.iter().any(is_meant))
     }
 }
