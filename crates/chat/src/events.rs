@@ -157,7 +157,8 @@ impl Subject {
                     _ => {}
                 }
             }
-            notes.retain(|note| !matches!(note, Note::Reactions(_) | Note::HasReactions | Note::Replies { .. }));
+            notes.retain(|note| !matches!(note, Note::Reactions(_) | Note::HasReactions));
+            notes.retain(|note| !matches!(note, Note::Replies { .. } | Note::DeletedReplies { .. }));
         }
         self
     }

@@ -39,6 +39,7 @@ enum Queue {
     Notices(UserName),
     Streams,
     Polls,
+    Counts,
 }
 
 /// The due timers that one round fires.
@@ -60,6 +61,7 @@ impl Round {
             Task::Tell(user, _) => Queue::Notices(user.clone()),
             Task::CheckStream(_) => Queue::Streams,
             Task::ClosePoll(_) => Queue::Polls,
+            Task::CountDeletedReplies(..) => Queue::Counts,
         };
 
         let queue = self.queues.entry(queue).or_default();
@@ -126,7 +128,7 @@ async fn fire(api: &ClientApi, timer: Timer, now: Timestamp) -> Result<(), Servi
             return Wall::Job.around(ending).await.unwrap_or(PANICKED);
         }
         Task::Send(user, _) | Task::Remind(user, _) => Some(user.clone()),
-        Task::ClosePoll(_) | Task::CheckStream(_) => None,
+        Task::ClosePoll(_) | Task::CheckStream(_) | Task::CountDeletedReplies(..) => None,
     };
 
     let item = Item::Timer { user, timer: timer.clone() };

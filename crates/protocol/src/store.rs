@@ -36,6 +36,7 @@ use lockstep_chat::files::recovery;
 use lockstep_chat::table::keys::{LAST_OF_VERSION_9, LAST_OF_VERSION_11};
 use lockstep_chat::table::kv::{Direction, KeyRange, Table, WriteBatch};
 use lockstep_chat::table::overlay::{decode, encode};
+use lockstep_chat::threads;
 use lockstep_chat::{
     Applier, Authorizer, Failure, Feature, Found, Outcome, Overlay, Query, ReadKv, Result, StoredOutcome,
 };
@@ -160,6 +161,9 @@ fn upgrade<K: ReadKv>(kv: &K, changes: &mut Overlay<'_>, state: &State, to: u16)
     }
     if Feature::ReadRevisions.begins_between(version, to) {
         changes.put(LAST_OF_VERSION_11.to_vec(), encode(&state.last_timestamp));
+    }
+    if Feature::DeletedReplies.begins_between(version, to) {
+        threads::deleted::begin_first_count(changes)?;
     }
     if Feature::Events.begins_between(version, to) {
         let view = views::last(kv, 1)?.first().map_or(ViewNumber(0), |change| change.view);

@@ -92,7 +92,9 @@ fn without_later_changes(found: Found, at: Timestamp) -> Found {
         }
         message.starred_by.clear();
         for about in notes.values_mut() {
-            about.retain(|note| !matches!(note, Note::Reactions(_) | Note::Replies { .. }));
+            about.retain(|note| {
+                !matches!(note, Note::Reactions(_) | Note::Replies { .. } | Note::DeletedReplies { .. })
+            });
         }
         notes.retain(|_, about| !about.is_empty());
     }

@@ -43,6 +43,8 @@ struct Posted {
     files: Vec<File>,
     /// When each reply to it was posted.
     replies: Vec<(Index, Timestamp)>,
+    /// The number of counted deletions of replies, and the time of the newest living reply, after each change.
+    deleted_replies: Vec<(Index, (u32, Option<Timestamp>))>,
     stars: BTreeMap<UserName, Vec<(Index, bool)>>,
     /// The time and text of each edit. A deletion is the last edit, and has no text.
     edits: Vec<(Index, Timestamp, Option<Text>)>,
@@ -90,14 +92,16 @@ impl Posted {
         let count = u32::try_from(replies.clone().count()).unwrap_or(u32::MAX);
         let replies = replies.last().map(|(_, last_at)| Note::Replies { count, last_at: *last_at });
         let notes = [posted_at, thread, edit, replies].into_iter().flatten();
+        let deleted = value_at(&self.deleted_replies, at);
+        let deleted = deleted.map(|&(count, last_living_at)| Note::DeletedReplies { count, last_living_at });
         if self.is_deleted(at) {
-            return notes.collect();
+            return notes.chain(deleted).collect();
         }
         let files = (!self.files.is_empty()).then(|| Note::Files(self.files.clone()));
         let reactions = self.reactions_at(at);
         let reactions = (!reactions.is_empty()).then(|| Note::Reactions(reactions.to_vec()));
         let extras = value_at(&self.extras, at).cloned().flatten();
-        notes.chain(files).chain(extras.map(Note::Extras)).chain(reactions).collect()
+        notes.chain(files).chain(extras.map(Note::Extras)).chain(reactions).chain(deleted).collect()
     }
 
     fn reactions_at(&self, at: Index) -> &[Reaction] {
@@ -548,6 +552,7 @@ impl Oracle {
             extras: vec![(index, extras)],
             files,
             replies: Vec::new(),
+            deleted_replies: Vec::new(),
             stars: BTreeMap::new(),
             edits: Vec::new(),
             reacted: Vec::new(),
@@ -558,6 +563,7 @@ impl Oracle {
         let is_new = self.messages.insert(id, posted).is_none();
         if let Some((first, _)) = thread {
             self.messages.get_mut(&first)?.replies.push((index, posted_at.unwrap_or(id)));
+            self.count_deleted_replies(index, first, 0)?;
             self.follow_after_reply(index, id)?;
         }
         self.change = Some(Change::MessagePosted { channel: message.channel.clone(), is_first });
@@ -643,7 +649,31 @@ impl Oracle {
             let edited = Change::MessageEdited { channel: channel.clone(), id };
             self.change = Some(if edit.is_some() { edited } else { Change::MessageDeleted { channel, id } });
         }
-        Some(posted.outcome(index))
+
+        let outcome = posted.outcome(index);
+        if let Some((first, _)) = posted.thread
+            && edit.is_none()
+            && !is_deleted
+            && Feature::DeletedReplies.is_in(self.version)
+        {
+            self.count_deleted_replies(index, first, 1)?;
+        }
+        Some(outcome)
+    }
+
+    /// These runs fire no timer, so the deletions from before the upgrade stay uncounted.
+    fn count_deleted_replies(&mut self, index: Index, first: Timestamp, more: u32) -> Option<()> {
+        let mut replies = self.messages.values().filter(|reply| reply.thread.is_some_and(|(id, _)| id == first));
+        let shown = replies.clone().rfind(|reply| !reply.is_deleted(index)).or_else(|| replies.next());
+        let last_at = shown.map(|reply| reply.posted_at.unwrap_or(reply.message.id));
+
+        let posted = self.messages.get_mut(&first)?;
+        let count = posted.deleted_replies.last().map_or(0, |(_, (count, _))| *count) + more;
+        if count > 0 {
+            let has_living = (count as usize) < posted.replies.len();
+            posted.deleted_replies.push((index, (count, if has_living { last_at } else { None })));
+        }
+        Some(())
     }
 
     /// Whether the message had this text and these notes in some state after `floor`.
@@ -656,6 +686,7 @@ impl Oracle {
         let edits = posted.edits.iter().map(|(index, ..)| *index);
         let reactions = posted.reactions.iter().map(|(index, _)| *index);
         let changes = edits.chain(reactions).chain(posted.replies.iter().map(|(index, _)| *index));
+        let changes = changes.chain(posted.deleted_replies.iter().map(|(index, _)| *index));
         let later = changes.filter(|index| *index > first);
         let mut states = std::iter::once(first).chain(later);
         states.any(|at| posted.text_at(at) == message.text && posted.notes_at(at) == notes)

@@ -77,7 +77,8 @@ fn line(message: &Value, channel_label: &str) -> String {
     let reactions = message["reactions"].as_array().into_iter().flatten();
     let reactions: String =
         reactions.map(|one| format!("  :{}: {}", field(one, "name"), field(one, "count"))).collect();
-    let thread = match (message["reply_count"].as_u64(), message["thread"].is_string()) {
+    let replies = message["living_reply_count"].as_u64().or(message["reply_count"].as_u64());
+    let thread = match (replies.filter(|count| *count > 0), message["thread"].is_string()) {
         (Some(1), _) => "  1 reply".to_owned(),
         (Some(count), _) => format!("  {count} replies"),
         (None, true) => format!("  (reply to {})", field(message, "thread")),

@@ -388,6 +388,7 @@ fn an_undo_removes_only_the_messages_of_its_import() {
     assert_eq!(operator(&team.cluster, &["import", "undo", "--dry-run"])["removed"], 1);
     assert_eq!([(); 2].map(|()| operator(&team.cluster, &["import", "undo"])["removed"].clone()), [1, 0]);
     assert_eq!(team.messages("bob", "general")[0]["reply_count"], 2);
+    assert_eq!(team.messages("bob", "general")[0]["living_reply_count"], 2);
     let accounts = team.accounts();
     assert_eq!(operator(&team.cluster, &["import", "undo", "1"]), json!({ "import": "1", "removed": 5, "kept": 1 }));
     assert_eq!(team.texts("bob", "general"), ["", "edited here", "reply here"]);

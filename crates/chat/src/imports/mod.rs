@@ -106,9 +106,12 @@ pub(crate) fn add<'e>(
         context.store.put(records::remaining_files(channel, id), encode(&remaining));
     }
     context.messages.add(channel, (id, message.user.as_str(), message.text.as_str()));
-    notes::put(context.store, channel, id, message_notes);
+    notes::put(context.store, channel, id, message_notes.clone());
     if let Some((first, visibility)) = thread {
         threads::join(context.store, (channel, first), (id, message.posted_at), visibility)?;
+    }
+    if notes::is_deleted(&message_notes) {
+        threads::deleted::adjust(context, channel, &message_notes, 1)?;
     }
     Ok(true)
 }

@@ -10,6 +10,7 @@ use crate::table::kv::{Direction, Result, Table};
 use crate::table::overlay::{Overlay, encode};
 use crate::table::scan::stop_if;
 use crate::table::{blocks, keys, notes};
+use crate::threads::deleted;
 use crate::types::model::{MessageKey, Page};
 use crate::types::names::ChannelName;
 use crate::types::notes::Note;
@@ -39,6 +40,7 @@ pub(crate) fn message(
     let is_deleted_here = is_changed_here && is_deleted;
     if !has_replies(&notes) {
         remove(store, key, !is_deleted_here)?;
+        deleted::adjust(context, channel, &notes, -i32::from(is_deleted))?;
     } else if !is_deleted_here {
         update::empty(store, (&block, id), &mut notes, context.at)?;
         stars::clear(store, key)?;

@@ -11,6 +11,7 @@ use crate::request::context::Context;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, keys, notes};
+use crate::threads::deleted;
 use crate::types::events::Change;
 use crate::types::model::MessageKey;
 use crate::types::names::{ChannelName, Emoji, UserName};
@@ -168,6 +169,7 @@ pub(crate) fn apply(
     let Some(block) = blocks::find_block(context.store, id)? else { return Ok(false) };
     let key = (channel, id);
     let mut notes = notes::of(context.store, channel, id)?;
+    let was_deleted = notes::is_deleted(&notes);
     if is_emptied {
         blocks::set_author(context.store, &block, id, &message.user)?;
         context.store.put(records::undone(channel, id), encode(&context.at));
@@ -203,7 +205,8 @@ pub(crate) fn apply(
             notes.push(Note::HasReactions);
         }
     }
-    notes::put(context.store, channel, id, notes);
+    notes::put(context.store, channel, id, notes.clone());
+    deleted::adjust(context, channel, &notes, i32::from(notes::is_deleted(&notes)) - i32::from(was_deleted))?;
     Ok(true)
 }
 

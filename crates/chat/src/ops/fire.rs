@@ -10,6 +10,7 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::overlay::Overlay;
+use crate::threads::deleted;
 use crate::timers::{Task, Timer};
 use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
@@ -34,7 +35,9 @@ impl Operation for FireTimer {
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
     fn content_since(&self) -> u16 {
-        Feature::AccountNotices.since_if(matches!(self.timer.task, Task::Tell(..) | Task::DestroyWithheld(_)))
+        let notices = matches!(self.timer.task, Task::Tell(..) | Task::DestroyWithheld(_));
+        let counts = matches!(self.timer.task, Task::CountDeletedReplies(..));
+        Feature::AccountNotices.since_if(notices).max(Feature::DeletedReplies.since_if(counts))
     }
 
     fn request_identity(&self) -> Vec<u8> {
@@ -62,6 +65,7 @@ impl Operation for FireTimer {
             Task::EndGrant(user, id) => assistants::end(context, user, *id, self.timer.due_at)?,
             Task::EndSession(user, id) => passkeys::session::end(context, user, *id)?,
             Task::DestroyWithheld(user) => withheld::destroy(context.store, user)?,
+            Task::CountDeletedReplies(channel, first) => deleted::count_from(context.store, (channel.clone(), *first))?,
             Task::Send(..) | Task::Tell(..) => {}
         }
         Ok(context.done())

@@ -423,6 +423,18 @@ pub(crate) fn replies(channel: &ChannelName, first: Timestamp, page: &Page) -> K
     ids(thread(channel, first), page)
 }
 
+/// The replies of all threads. With `after`, only of the threads that follow it.
+pub(crate) fn threads(after: Option<(&ChannelName, Timestamp)>) -> KeyRange {
+    let from = after.map_or_else(|| b"A".to_vec(), |(channel, first)| end_of(&thread(channel, first)));
+    KeyRange { from, to: Some(b"B".to_vec()) }
+}
+
+/// The channel and the first message in the key of a reply.
+pub(crate) fn thread_of(key: &[u8]) -> Result<(ChannelName, Timestamp)> {
+    let without_ids = |count: usize| &key[..key.len().saturating_sub(count * ID_BYTES)];
+    Ok((name_of(without_ids(2), 0, ChannelName::new)?, id_of(without_ids(1))?))
+}
+
 /// Holds the newest reply of the hidden run that begins at `oldest`.
 pub(crate) fn hidden_run_end(channel: &ChannelName, oldest: Timestamp) -> Vec<u8> {
     message_key(b'B', channel, oldest)

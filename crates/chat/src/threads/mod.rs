@@ -2,10 +2,11 @@
 //!
 //! - A reply is an ordinary message, with a note that names the first message of its thread. Threads do not nest: a
 //!   reply to a reply joins the same thread.
-//! - The first message has a note with the number of replies. Deleted replies still count.
+//! - The first message has a note with the number of replies. It includes the deleted ones, which `deleted` counts.
 //! - One index lists the replies of each thread. Another lists the *hidden* replies, which the channel does not show.
 //!   So a page can skip them without reading notes.
 
+pub mod deleted;
 pub mod reads;
 
 use crate::request::read::Reader;
@@ -58,6 +59,11 @@ pub(crate) fn join(
     let known = notes.extract_if(.., |note| matches!(note, Note::Replies { .. })).next();
     let count = if let Some(Note::Replies { count, .. }) = known { count + 1 } else { 1 };
     notes.push(Note::Replies { count, last_at: posted_at });
+    for note in &mut notes {
+        if let Note::DeletedReplies { last_living_at, .. } = note {
+            *last_living_at = Some(posted_at);
+        }
+    }
     notes::put(store, channel, first, notes);
     Ok(())
 }

@@ -1,5 +1,7 @@
 //! Tests of threads and hidden replies.
 
+use super::deleted;
+use crate::table::overlay::Overlay;
 use crate::testing::prelude::*;
 use crate::types::page::Messages;
 
@@ -119,5 +121,61 @@ fn threads_a_page_passes_thousands_of_replies_at_once() {
         let middle = Some(Timestamp(first + 5_000));
         assert_eq!(cluster.listed(without_replies(Page { ascending, before: middle, ..page(10) })), [first]);
         assert_eq!(cluster.listed(without_replies(Page { ascending, after: middle, ..page(10) })), [last]);
+    }
+}
+
+fn delete(cluster: &mut Cluster, id: u64) {
+    cluster.try_it("ada", Proof::Claimed, DeleteMessage { id: Timestamp(id) }).expect("deleted");
+}
+
+#[test]
+fn a_thread_knows_its_living_replies() {
+    let mut cluster = Cluster::of_version(13);
+    let first = cluster.begins("general");
+    let living = |cluster: &Cluster| deleted::living_replies(&cluster.notes(first));
+    assert_eq!(living(&cluster), None);
+
+    let [one, two] = [(); 2].map(|()| cluster.says(reply("general", first, false)));
+    delete(&mut cluster, two);
+    delete(&mut cluster, two);
+    assert_eq!(living(&cluster), Some((1, Some(Timestamp(one)))));
+
+    delete(&mut cluster, one);
+    assert_eq!(living(&cluster), Some((0, None)));
+
+    let three = cluster.says(reply("general", first, false));
+    assert_eq!(living(&cluster), Some((1, Some(Timestamp(three)))));
+}
+
+#[test]
+fn a_timer_counts_the_deletions_from_before_the_upgrade_in_steps() {
+    let mut cluster = Cluster::of_version(12);
+    let threads = ["general", "general", "plans"].map(|name| {
+        let first = cluster.begins(name);
+        let replies = Vec::from_iter((0..600).map(|_| cluster.says(reply(name, first, false))));
+        delete(&mut cluster, replies[599]);
+        (first, replies)
+    });
+    assert_eq!(cluster.notes(threads[0].0).len(), 1, "version 12 has no count");
+
+    cluster.upgrade(13);
+    let mut store = Overlay::new(&cluster.disk);
+    deleted::begin_first_count(&mut store).expect("begun");
+    let batch = store.into_batch();
+    cluster.disk.write(batch);
+    for (_, replies) in &threads {
+        delete(&mut cluster, replies[0]);
+    }
+
+    let mut steps = 0;
+    while let Some(timer) =
+        export::read(&cluster.disk, &ReadTimers { after: None }).expect("reads").expect("timers").pop()
+    {
+        cluster.operate(FireTimer { timer: timer.into() });
+        steps += 1;
+    }
+    assert_eq!(steps, 2);
+    for (first, replies) in threads {
+        assert_eq!(deleted::living_replies(&cluster.notes(first)), Some((598, Some(Timestamp(replies[598])))));
     }
 }

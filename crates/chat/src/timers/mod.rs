@@ -11,7 +11,7 @@ use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::table::scan;
 use crate::types::ids::{PushDeviceId, ScheduledId, TokenId};
-use crate::types::names::{Label, UserName};
+use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -39,6 +39,8 @@ pub enum Task {
     DestroyWithheld(UserName),
     /// Tells the user of a change to their account. The gateway sends the message, and then fires the timer.
     Tell(UserName, Box<AccountNotice>),
+    /// Counts the deleted replies of some earlier threads, from this one on.
+    CountDeletedReplies(ChannelName, Timestamp),
 }
 
 /// News that the program's own bot brings to one person. Stored: add new variants at the end.
@@ -85,6 +87,7 @@ impl Queued for Task {
             | Self::ClosePoll(_)
             | Self::EndSession(..)
             | Self::DestroyWithheld(_)
+            | Self::CountDeletedReplies(..)
             | Self::Tell(..) => 0,
         };
         [&compose(b'S', &["timer"], Some(due_at.0))[..], &order.to_be_bytes(), &encode(self)].concat()

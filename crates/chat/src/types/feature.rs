@@ -102,6 +102,8 @@ pub enum Feature {
     WithheldAccess,
     /// A person is told of a device that gets no more pushes, of a password link, and of its use.
     AccountNotices,
+    /// A thread counts its deleted replies.
+    DeletedReplies,
 }
 
 impl Feature {
@@ -133,7 +135,7 @@ impl Feature {
             Self::DueReminders | Self::CheckedForwards => 12,
             Self::SharedIds | Self::Walls | Self::AllOrNothing | Self::AbortMarks => 12,
             Self::PrivateTitles | Self::RingsAgain | Self::Salvage | Self::RecoveryGaps => 13,
-            Self::WithheldAccess | Self::AccountNotices => 13,
+            Self::WithheldAccess | Self::AccountNotices | Self::DeletedReplies => 13,
         }
     }
 

@@ -54,6 +54,11 @@ pub enum Note {
     Streamed(StreamEnd, Timestamp),
     Alert(Box<Alert>),
     Poll(Box<Poll>),
+    /// Beside `Replies`, from cluster version 13 on, if some of them are deleted.
+    DeletedReplies {
+        count: u32,
+        last_living_at: Option<Timestamp>,
+    },
 }
 
 /// The copy of a forwarded message. It does not follow the edits or the deletion of its source.
@@ -129,6 +134,7 @@ impl Note {
             Self::Growing(_) | Self::Streamed(..) => 12,
             Self::Alert(_) => 13,
             Self::Poll(_) => 14,
+            Self::DeletedReplies { .. } => 15,
         }
     }
 }

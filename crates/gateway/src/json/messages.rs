@@ -5,6 +5,7 @@ use super::calls::CallJson;
 use super::plain_json::{self, PlainStr};
 use super::polls::PollJson;
 use super::{Id, Instant};
+use lockstep_chat::threads::deleted::living_replies;
 use lockstep_chat::{
     ChannelName, File, FileInfo, Forward, Growing, Label, Message, Note, Preview, Reaction, StreamEnd, UserName,
 };
@@ -50,11 +51,16 @@ pub struct MessageJson<'a> {
     /// For a reply: whether the channel shows it, too.
     #[serde(skip_serializing_if = "Not::not")]
     broadcast: bool,
-    /// For the first message of a thread.
+    /// For the first message of a thread. Deleted replies count, too.
     #[serde(skip_serializing_if = "Option::is_none")]
     reply_count: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
     last_reply_at: Option<Instant>,
+    /// Beside `reply_count`: the replies that are not deleted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    living_reply_count: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    last_living_reply_at: Option<Instant>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     files: Vec<FileJson<'a>>,
     /// The JSON object that a program attached to the message.
@@ -217,6 +223,7 @@ impl<'a> From<&'a File> for FileJson<'a> {
 impl<'a> MessageJson<'a> {
     pub fn new(message: MessageRef<'a>, notes: &'a [Note]) -> Self {
         let MessageRef { id, channel, user, text, starred_by } = message;
+        let living = living_replies(notes);
         let mut json = Self {
             id: Id(id),
             channel: PlainStr(channel.as_str()),
@@ -230,6 +237,8 @@ impl<'a> MessageJson<'a> {
             thread: None,
             broadcast: false,
             reply_count: None,
+            living_reply_count: living.map(|(count, _)| count),
+            last_living_reply_at: living.and_then(|(_, at)| at).map(Instant),
             last_reply_at: None,
             files: Vec::new(),
             extras: None,
@@ -252,6 +261,7 @@ impl<'a> MessageJson<'a> {
                     json.reply_count = Some(*count);
                     json.last_reply_at = Some(Instant(*last_at));
                 }
+                Note::DeletedReplies { .. } => {}
                 Note::Files(files) => json.files = files.iter().map(FileJson::from).collect(),
                 // Release 0.2.0 stored such extras. They would crash a client that is written in Rust.
                 Note::Extras(extras) if has_reserved_key(extras.as_str()) => {}

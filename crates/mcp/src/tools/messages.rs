@@ -1,5 +1,6 @@
 //! Messages in the short form that models read.
 
+use lockstep_chat::threads::deleted::living_replies;
 use lockstep_chat::{ChannelName, MessagePage, Note, StreamEnd, thread_of};
 use lockstep_gateway::json::alerts::state_name;
 use lockstep_gateway::json::polls::PollJson;
@@ -72,7 +73,7 @@ impl<'a> More<'a> {
         for note in notes {
             match note {
                 Note::Thread { first, .. } => more.thread_id = Some(Id(*first)),
-                Note::Replies { count, .. } => more.replies = Some(*count),
+                Note::Replies { .. } => more.replies = living_replies(notes).map(|(count, _)| count),
                 Note::EditedAt(_) => more.state = Some("edited"),
                 Note::DeletedAt(_) => more.state = Some("deleted"),
                 Note::Growing(_) => more.state = Some("still_being_written"),
@@ -98,6 +99,7 @@ impl<'a> More<'a> {
                 }
                 Note::PostedAt(_) | Note::Extras(_) | Note::Preview(_) | Note::Call(_) | Note::Streamed(..) => {}
                 Note::HasReactions | Note::HasExtras | Note::HasForward | Note::NoPreview => {}
+                Note::DeletedReplies { .. } => {}
             }
         }
         more

@@ -28,7 +28,8 @@ impl Team {
 
     fn compare_timers(&self, store: &Reference) -> Checked {
         let mut stored = store.read(ReadTimers { after: None }).unwrap_or_default();
-        let losses = stored.extract_if(.., |timer| matches!(timer.task, Task::Tell(..))).count();
+        let losses =
+            stored.extract_if(.., |timer| matches!(timer.task, Task::Tell(..) | Task::CountDeletedReplies(..))).count();
         let modelled = self.all_timers();
         let is_right = stored.len() == modelled.len().min(TIMERS_MAX - losses)
             && stored.iter().all(|timer| modelled.contains(timer))

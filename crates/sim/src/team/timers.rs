@@ -35,8 +35,8 @@ impl Team {
     }
 
     pub(super) fn fire(&mut self, timer: &Timer) -> Option<()> {
-        // The model has no devices.
-        need(self.timers.contains(timer) || matches!(timer.task, Task::Tell(..)))?;
+        // The model has no devices and no threads.
+        need(self.timers.contains(timer) || matches!(timer.task, Task::Tell(..) | Task::CountDeletedReplies(..)))?;
         self.set_timer(timer.task.clone(), None);
 
         if let Task::EndAccess(user) = &timer.task {

@@ -292,7 +292,7 @@ impl<'k> Writer<'k> {
                 Note::PostedAt(_) | Note::EditedAt(_) | Note::HasExtras | Note::HasReactions => {}
                 Note::HasForward | Note::Forward(_) | Note::Preview(_) | Note::NoPreview => {} // They are attachments.
                 Note::Call(_) | Note::Alert(_) => {} // Its text says that there was one.
-                Note::Via(_) | Note::Growing(_) | Note::Streamed(..) => {}
+                Note::Via(_) | Note::Growing(_) | Note::Streamed(..) | Note::DeletedReplies { .. } => {}
             }
         }
         self.messages += 1;

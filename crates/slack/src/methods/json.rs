@@ -4,6 +4,7 @@
 use super::links::compact;
 use super::{SECOND_US, TEAM};
 use lockstep_actors::wall_clock::now;
+use lockstep_chat::threads::deleted::living_replies;
 use lockstep_chat::{
     AccountKind, Channel, ChannelAttributes, ChannelName, DescribedChannel, Details, File, Forward, Label, Note,
     Preview, Profile, Purpose, Reach, Reaction, Setter, Topic, UserName, is_deleted, slack,
@@ -39,11 +40,6 @@ impl Renderer<'_> {
             match note {
                 Note::EditedAt(at) => json["edited"] = json!({ "user": slack::user_id(user), "ts": at.to_string() }),
                 Note::Thread { first, .. } => json["thread_ts"] = json!(first.to_string()),
-                Note::Replies { count, last_at } => {
-                    json["thread_ts"] = json!(id.to_string());
-                    json["reply_count"] = json!(count);
-                    json["latest_reply"] = json!(last_at.to_string());
-                }
                 Note::Reactions(all) => json["reactions"] = all.iter().map(reaction).collect(),
                 Note::Files(files) => {
                     json["files"] = files.iter().map(|one| self.file(one, user, Some(message.channel))).collect()
@@ -53,6 +49,8 @@ impl Renderer<'_> {
                 Note::Preview(preview) => add_attachment(&mut json, unfurled(preview)),
                 Note::PostedAt(_)
                 | Note::DeletedAt(_)
+                | Note::Replies { .. }
+                | Note::DeletedReplies { .. }
                 | Note::HasReactions
                 | Note::HasExtras
                 | Note::HasForward
@@ -64,6 +62,11 @@ impl Renderer<'_> {
                 | Note::Poll(_)
                 | Note::Call(_) => {}
             }
+        }
+        if let Some((count, Some(last_at))) = living_replies(notes) {
+            json["thread_ts"] = json!(id.to_string());
+            json["reply_count"] = json!(count);
+            json["latest_reply"] = json!(last_at.to_string());
         }
         if is_deleted(notes) {
             json.get("reply_count")?;

@@ -18,6 +18,7 @@ use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, keys, notes};
+use crate::threads::deleted;
 use crate::types::agents::AgentRefusal;
 use crate::types::audit::AccountChange;
 use crate::types::events::Change;
@@ -300,7 +301,8 @@ pub(crate) fn remove_content(
     let thread = notes::thread(&notes).map(|(thread, _)| thread);
     notes.retain(|note| !note.is_content() && !matches!(note, Note::EditedAt(_)));
     notes.push(Note::DeletedAt(context.at));
-    notes::put(context.store, channel, id, notes);
+    notes::put(context.store, channel, id, notes.clone());
+    deleted::adjust(context, channel, &notes, 1)?;
     arrivals::deleted(context.store, (channel, id), thread)?;
     context.emit(Change::MessageDeleted { channel: channel.clone(), id });
     Ok(())
