@@ -311,16 +311,17 @@ impl<'a> Comparison<'a> {
     /// A public channel is open to all but guests.
     fn memberships(&self, later_channels: &[ExportedConversation]) -> Result<Vec<AccessEnd>> {
         let mut ends = Vec::new();
-        for ExportedConversation { channel, members, .. } in channels(&self.restored)? {
+        for ExportedConversation { channel, details, members, .. } in channels(&self.restored)? {
             let channel = channel.name;
             let Some(later) = later_channels.iter().find(|listed| listed.channel.name == channel) else { continue };
+            let title = details.title.map_or_else(|| channel.to_string(), |title| format!("\"{title}\""));
             for member in members {
                 if later.members.binary_search(&member).is_err()
                     && accounts::find_active(&self.newer, &member)?.is_some()
                     && (channel.is_private() || reach::is_guest(&self.restored, &member)?)
                 {
                     let leave = RemoveMember { channel: channel.clone(), member: member.clone() };
-                    ends.push(AccessEnd { by: member.clone(), ..end(&member, format!("leaves {channel}"), leave) });
+                    ends.push(AccessEnd { by: member.clone(), ..end(&member, format!("leaves {title}"), leave) });
                 }
             }
         }

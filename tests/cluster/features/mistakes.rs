@@ -68,7 +68,7 @@ fn a_restore_lets_no_leaver_back_in_and_still_undoes_deletions() {
 
     bob.does("DELETE", &format!("/v1/messages/{deleted}"), NONE);
     bob.does("DELETE", &format!("/v1/scheduled/{}", scheduled.as_str().expect("an id")), NONE);
-    bob.does("DELETE", &format!("{private}/members/max"), NONE);
+    bob.does("DELETE", &format!("{private}/members?user=max"), NONE);
     let own = bob.does("GET", "/v1/tokens", NONE);
     let reader = own["tokens"].as_array().into_iter().flatten().find(|token| token["name"] == "read").expect("a token");
     bob.does("DELETE", &format!("/v1/tokens/{}", reader["id"].as_str().expect("an id")), NONE);
@@ -78,7 +78,13 @@ fn a_restore_lets_no_leaver_back_in_and_still_undoes_deletions() {
     }
 
     let printed = restore(&mut cluster, "before-tuesday", "");
-    for line in ["ada is disabled", "lea is disabled, is erased", "kim becomes an admin", "loses the token \"read\""] {
+    for line in [
+        "ada is disabled",
+        "lea is disabled, is erased",
+        "kim becomes an admin",
+        "loses the token \"read\"",
+        "as drafts: 1.",
+    ] {
         assert!(printed.contains(line) && !printed.contains("NOT REPEATED"), "{line}: {printed}");
     }
 
@@ -93,6 +99,7 @@ fn a_restore_lets_no_leaver_back_in_and_still_undoes_deletions() {
     let bob = Person(&cluster, &tokens["member"]);
     let history = bob.does("GET", "/v1/channels/general/messages", NONE).to_string();
     assert!(history.contains("deleted by mistake") && !history.contains("words of lea"), "{history}");
+    std::thread::sleep(std::time::Duration::from_secs(4));
     eventually("the notice", || told(&bob).contains("was not sent: the server was restored").then_some(()));
 
     let risks = eventually("the risks", || Some(ids(&cluster, &kim)).filter(|ids| ids.contains("old_data-")));

@@ -228,7 +228,9 @@ impl Operation for ReturnScheduled {
             let text = self.notice.clone();
             let notice =
                 Scheduled { id: ScheduledId(at), revision: at, text, destination: Destination::Notice, ..old.clone() };
-            Scheduled { unsent: None, ..notice }.put(context.store, user)?;
+            // A restore returns a message before its time.
+            let due_at = if context.has(Feature::AccountNotices) { old.due_at.min(at) } else { old.due_at };
+            Scheduled { unsent: None, due_at, ..notice }.put(context.store, user)?;
         }
         if !old.destination.is_notice() {
             Scheduled { revision: at, unsent: Some((*self.unsent).clone()), ..old }.put(context.store, user)?;

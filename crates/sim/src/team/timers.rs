@@ -2,8 +2,8 @@
 
 use super::{Team, need};
 use lockstep_chat::{
-    ChangeScheduled, Destination, GrantTerms, ScheduleMessage, ScheduledChange, ScheduledId, SetReminder, Task, Ticket,
-    Timer, Timestamp, TokenId, UserName,
+    ChangeScheduled, Destination, Feature, GrantTerms, ScheduleMessage, ScheduledChange, ScheduledId, SetReminder,
+    Task, Ticket, Timer, Timestamp, TokenId, UserName,
 };
 
 #[derive(Clone, Debug)]
@@ -109,9 +109,10 @@ impl Team {
     pub(super) fn return_scheduled(&mut self, at: Timestamp, ticket: &Ticket) -> Option<()> {
         let old = Scheduled { revision: at, ..self.redeem(ticket)? };
         if old.gets_notice && self.is_closed {
+            let due_at = if Feature::AccountNotices.is_in(self.version) { old.due_at.min(at) } else { old.due_at };
             self.scheduled.insert(
                 ScheduledId(at),
-                Scheduled { gets_notice: false, repeats: false, is_returned: false, ..old.clone() },
+                Scheduled { due_at, gets_notice: false, repeats: false, is_returned: false, ..old.clone() },
             );
         }
         self.scheduled.insert(ticket.id, Scheduled { is_returned: true, ..old });
