@@ -7,6 +7,7 @@
 //! This is no JavaScript parser. It reads what `deno fmt` writes, within the rules of docs/internals/page.md, and
 //! refuses other forms of `import` and `export`.
 
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
@@ -63,9 +64,9 @@ impl<'a> Modules<'a> {
         let mut scripts = BTreeMap::new();
         for (importer, module) in &self.0 {
             for path in demanded_by(importer, module).filter(|path| !path.starts_with(VENDOR)) {
-                if !scripts.contains_key(&path) {
-                    let script = self.on_demand(importer, &path, &entry.paths)?;
-                    scripts.insert(path, script);
+                if let Entry::Vacant(place) = scripts.entry(path) {
+                    let script = self.on_demand(importer, place.key(), &entry.paths)?;
+                    place.insert(script);
                 }
             }
         }

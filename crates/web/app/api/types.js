@@ -1417,7 +1417,9 @@
  *   files?: Array<Attachment>,
  *   forwarded?: Forwarded | null,
  *   id: Id,
+ *   last_living_reply_at?: Instant | null,
  *   last_reply_at?: Instant | null,
+ *   living_reply_count?: number | null,
  *   poll?: Poll | null,
  *   posted_at: Instant,
  *   preview?: Preview | null,
@@ -1751,6 +1753,7 @@
  *   handle: string,
  *   one_time_code?: string | null,
  *   password: string,
+ *   unless_unused?: string | null,
  * }} Newcomer
  */
 
