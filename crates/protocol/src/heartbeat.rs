@@ -45,6 +45,8 @@ pub struct Heartbeats {
     next_beat: Millis,
     /// When the primary last answered that it leads, or else when the view came into force.
     answered_at: Millis,
+    /// The last answer showed committed entries that this replica lacks, as after a start from an older disk.
+    lacks_entries: bool,
     suspected: bool,
     /// This node was frozen itself, and reports no silence before this time. A lost connection still counts.
     grace_until: Millis,
@@ -80,6 +82,7 @@ impl Heartbeats {
             unanswered: VecDeque::new(),
             next_beat: Millis(u64::MAX),
             answered_at: Millis(0),
+            lacks_entries: false,
             suspected: false,
             grace_until: Millis(0),
             first_suspicion: None,
@@ -140,7 +143,8 @@ impl Heartbeats {
                 let (log_end, (commit_index, hash)) = (self.log_end, self.committed);
                 let view = view.number;
                 let beat = self.beats;
-                let is_answered = !self.is_unanswered(now);
+                // The primary then sets this node offline, also without a write. It must not take over.
+                let is_answered = !self.is_unanswered(now) && !self.lacks_entries;
                 let beat = PeerMessage::Heartbeat { view, beat, log_end, commit_index, hash, is_answered };
                 out.send(&primary.address, beat);
             }
@@ -185,6 +189,7 @@ impl Heartbeats {
             return;
         }
         self.answered_at = now.elapsed;
+        self.lacks_entries = is_listed && !self.is_witness() && self.log_end < index;
         self.end_outage();
         out.tell(Note::CommitSeen { index, hash });
         if !is_listed && self.is_witness() {

@@ -66,6 +66,20 @@ fn r11_a_late_copy_of_an_answer_renews_no_trust() {
 }
 
 #[test]
+fn r11_a_replica_that_lacks_committed_entries_lets_itself_be_set_offline() {
+    for (me, log_end, counts) in [(node(1), 3, false), (node(1), 4, true), (witness(1), 0, true)] {
+        let (mut heartbeats, _) = machine(&me);
+        let position = Note::LogPosition { log_end: Index(log_end), committed: Default::default() };
+        let _ = heartbeats.step(at(1), Input::Note(position));
+        let _ = heartbeats.step(at(2), answer(1, true));
+
+        let next = heartbeats.tick(at(setup(&me).timing.heartbeat_interval_ms));
+        let sent = sent_to(&next, &node(3));
+        assert!(matches!(sent[..], [PeerMessage::Heartbeat { is_answered, .. }] if is_answered == counts), "{sent:?}");
+    }
+}
+
+#[test]
 fn r11_a_dead_process_is_noticed_at_once() {
     for input in [Input::WatchEnded { address: node(3).address }, Input::Unreachable { address: node(3).address }] {
         let (mut heartbeats, _) = machine(&node(1));
