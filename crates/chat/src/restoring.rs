@@ -3,6 +3,8 @@
 //! It compares states, because the audit trail lacks passwords, addresses and memberships. It uses only operations that
 //! old backups know. It never lists deletions of messages or retention, because people restore to undo those.
 
+mod settings;
+
 use crate::accounts::attributes::Profile;
 use crate::accounts::audit::AuditEntry;
 use crate::accounts::{self, Account, UserChange};
@@ -83,6 +85,10 @@ fn channels(store: &Overlay<'_>) -> Result<Vec<ExportedConversation>> {
     Ok(all)
 }
 
+fn title(listed: &ExportedConversation) -> String {
+    listed.details.title.as_ref().map_or_else(|| listed.channel.name.to_string(), |title| format!("\"{title}\""))
+}
+
 fn token_name(kind: &TokenKind) -> String {
     match kind {
         TokenKind::Link => "a password link".to_owned(),
@@ -159,7 +165,7 @@ impl<'a> Comparison<'a> {
                 let change = UserChange::Admin(false).into();
                 ends.push(end(user, "loses the admin's role", ChangeUser { user: user.clone(), change }));
             }
-            ends.extend(self.guest_access(&new, &later_channels)?);
+            ends.extend(self.guest_access((&old, &new), &later_channels)?);
             ends.extend(self.tokens(user)?);
             ends.extend(self.passkeys(user)?);
             ends.extend(self.password(user, unknown)?);
@@ -243,10 +249,21 @@ impl<'a> Comparison<'a> {
         Ok(has_ended.then(|| end(&UserName::operator(), "ends the team's join link", SetJoinLink { link: None })))
     }
 
-    fn guest_access(&self, new: &Profile, later_channels: &[ExportedConversation]) -> Result<Option<AccessEnd>> {
+    fn guest_access(
+        &self,
+        (old, new): (&Profile, &Profile),
+        later_channels: &[ExportedConversation],
+    ) -> Result<Option<AccessEnd>> {
         let user = &new.account.user;
-        if reach::is_guest(&self.restored, user)? || !reach::is_guest(&self.newer, user)? {
+        let ends_at = new.attributes.ends_at;
+        if !reach::is_guest(&self.newer, user)? {
             return Ok(None);
+        }
+        if reach::is_guest(&self.restored, user)? {
+            let ends_earlier = ends_at.is_some_and(|at| old.attributes.ends_at.is_none_or(|former| at < former));
+            let change = ReachChange::Guest(GuestAccess { ends_at, channels: None }).into();
+            return Ok(ends_earlier
+                .then(|| end(user, "keeps the earlier end of access", SetReach { user: user.clone(), change })));
         }
 
         let mut kept = Vec::new();
@@ -255,7 +272,7 @@ impl<'a> Comparison<'a> {
                 kept.push(listed.channel.name.clone());
             }
         }
-        let change = ReachChange::Guest(GuestAccess { ends_at: new.attributes.ends_at, channels: Some(kept) }).into();
+        let change = ReachChange::Guest(GuestAccess { ends_at, channels: Some(kept) }).into();
         Ok(Some(end(user, "becomes a guest", SetReach { user: user.clone(), change })))
     }
 
@@ -311,14 +328,20 @@ impl<'a> Comparison<'a> {
     /// A public channel is open to all but guests.
     fn memberships(&self, later_channels: &[ExportedConversation]) -> Result<Vec<AccessEnd>> {
         let mut ends = Vec::new();
-        for ExportedConversation { channel, details, members, .. } in channels(&self.restored)? {
-            let channel = channel.name;
+        for old in channels(&self.restored)? {
+            let title = title(&old);
+            let channel = old.channel.name;
             let Some(later) = later_channels.iter().find(|listed| listed.channel.name == channel) else { continue };
-            let title = details.title.map_or_else(|| channel.to_string(), |title| format!("\"{title}\""));
-            for member in members {
+            for member in old.members {
+                let was_guest = reach::is_guest(&self.restored, &member)?;
+                // A new guest has left these channels already.
+                if !was_guest && reach::is_guest(&self.newer, &member)? {
+                    continue;
+                }
+
                 if later.members.binary_search(&member).is_err()
                     && accounts::find_active(&self.newer, &member)?.is_some()
-                    && (channel.is_private() || reach::is_guest(&self.restored, &member)?)
+                    && (channel.is_private() || was_guest)
                 {
                     let leave = RemoveMember { channel: channel.clone(), member: member.clone() };
                     ends.push(AccessEnd { by: member.clone(), ..end(&member, format!("leaves {title}"), leave) });

@@ -22,7 +22,7 @@ use lockstep_gateway::json::instant;
 use lockstep_protocol::change::{Cause, Reason};
 use lockstep_protocol::ids::{Address, ClusterId, Incarnation, NodeId, Peer, Timestamp, ViewNumber, Voter, WriteId};
 use lockstep_protocol::machine::Limits;
-use lockstep_protocol::storage::kv::Kv;
+use lockstep_protocol::storage::kv::{Kv, TableError};
 use lockstep_protocol::storage::{PaxosState, Recovered, Storage, StorageError, StorageEvent, StorageRequest};
 use lockstep_protocol::view::{Seat, View};
 use lockstep_setup::folder::Folder;
@@ -50,6 +50,12 @@ pub struct Arguments {
 impl From<StorageError> for CommandError {
     fn from(error: StorageError) -> Self {
         Self::new(error.to_string())
+    }
+}
+
+impl From<TableError> for CommandError {
+    fn from(error: TableError) -> Self {
+        StorageError::from(error).into()
     }
 }
 

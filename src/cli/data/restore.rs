@@ -5,6 +5,7 @@
 
 mod installer;
 mod later_ends;
+mod later_settings;
 mod origin;
 mod scheduled;
 
@@ -18,7 +19,7 @@ use crate::cli::cluster::process::DRAFT;
 use crate::cli::cluster::recover::{VIEWS_SKIPPED, fresh_incarnation, single_node_view, write_vote};
 use crate::cli::common::countdown::Countdown;
 use crate::cli::common::settings_file::{self, Wanted};
-use crate::cli::common::terminal::print;
+use crate::cli::common::terminal::{print, safe};
 use crate::cli::common::{CommandError, block_on};
 use crate::settings::{Changes, Role, Settings};
 use clap::Args;
@@ -73,7 +74,7 @@ pub struct Restore {
     /// End all browser sessions and password links, and add the restore to the audit trail
     #[arg(long)]
     sign_out: bool,
-    /// Do not repeat the removals, revocations and erasures of people that the server's newer data know
+    /// Take accounts and settings from the backup, although the server's newer data have later removals, revocations or settings
     #[arg(long)]
     keep_access: bool,
     /// Print the answer as JSON
@@ -249,7 +250,8 @@ impl Restore {
             None => "Before you start the gateways,",
         };
         let is_complete = repeated.as_ref().is_some_and(|repeated| repeated.is_complete);
-        let repeated = repeated.map(|repeated| repeated.lines);
+        let (repeated, kept_settings) = repeated.map(|repeated| (repeated.lines, repeated.settings)).unzip();
+        let kept_settings = kept_settings.unwrap_or_default();
         let warning = if is_complete { NEWER_DATA.to_owned() } else { format!("{WARNING} {first} {REMEDY}") };
 
         let mut lines = vec![format!("{} has {}.", settings.node.data_dir.display(), describe(last))];
@@ -262,6 +264,12 @@ impl Restore {
             lines.extend(self.sign_out.then(|| sessions.to_owned()));
         } else if !settings.outgoing.rehearsal {
             lines.extend([format!("WARNING: {warning}"), sessions.to_owned()]);
+        }
+        if !kept_settings.is_empty() {
+            lines.push(safe(&format!(
+                "These settings stay as they were before the restore: {}.",
+                kept_settings.join("; ")
+            )));
         }
         if held_messages > 0 {
             lines.push(format!("Scheduled messages that return to their authors as drafts: {held_messages}."));
@@ -291,6 +299,7 @@ impl Restore {
             "signed_out": is_signed_out,
             "former_folder": former_folder,
             "repeated": repeated,
+            "kept_settings": kept_settings,
             "held_messages": held_messages,
         });
         print(self.json, &answer, lines);

@@ -82,6 +82,8 @@ fn a_restore_lets_no_leaver_back_in_and_still_undoes_deletions() {
         "ada is disabled",
         "lea is disabled, is erased",
         "kim becomes an admin",
+        "max leaves \"hiring\"",
+        "as drafts: 1.",
         "loses the token \"read\"",
         "as drafts: 1.",
     ] {
@@ -110,6 +112,44 @@ fn a_restore_lets_no_leaver_back_in_and_still_undoes_deletions() {
     assert!(works(&cluster, &tokens["admin"]));
     restore(&mut cluster, "before-thursday", "");
     assert!(!works(&cluster, &tokens["admin"]));
+}
+
+#[test]
+fn a_restore_takes_no_setting_back_but_a_shorter_retention() {
+    let (mut cluster, tokens) = closed(SMALL);
+    let bob = Person(&cluster, &tokens["member"]);
+    for channel in ["legal", "chatter"] {
+        bob.posts(channel, &json!({ "text": "first" }));
+        operate(&cluster, &format!("retain {channel} 30")).is(0, &[]);
+    }
+    bob.does("POST", "/v1/conversations", &json!({ "title": "hiring", "members": ["ada"] }));
+    operate(&cluster, "user add nora --guest --channels legal --until 2099-12-20").is(0, &[]);
+    operate(&cluster, "set backups vault").is(0, &[]);
+    let old_token = scim_token(&cluster);
+    operate(&cluster, "backup monday.backup").is(0, &[]);
+
+    let new_token = scim_token(&cluster);
+    let new_key = operate(&cluster, "set backups vault --new-key").is(0, &[]).to_owned();
+    fs::write(cluster.path("key"), new_key).expect("written");
+    let later =
+        ["retain legal 0", "retain chatter 3", "auth second-factor required", "user guest bob --channels legal"];
+    for command in later.into_iter().chain(["user guest nora --until 2099-01-20"]) {
+        operate(&cluster, command).is(0, &[]);
+    }
+
+    let printed = restore(&mut cluster, "before-tuesday", "");
+    for part in ["nora keeps the earlier end", "SCIM", "recovery key", "the second factor", "retention of legal"] {
+        assert!(printed.contains(part) && !printed.contains("NOT "), "{part}: {printed}");
+    }
+
+    let status = |token: &str| Person(&cluster, token).asks("GET", "/scim/v2/Users", NONE).status;
+    assert_eq!([status(&old_token), status(&new_token)], [401, 200]);
+    let days = |name: &str| {
+        Person(&cluster, &tokens["admin"]).does("GET", &format!("/v1/channels/{name}"), NONE)["channel"]["retention_days"].take()
+    };
+    assert_eq!([days("legal"), days("chatter")], [Value::Null, json!(30)]);
+    operate(&cluster, "backup --now").is(0, &[]);
+    operate(&cluster, "backup check vault --key-file key").is(0, &[]);
 }
 
 #[test]

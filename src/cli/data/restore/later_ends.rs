@@ -6,6 +6,7 @@
 //! Not here: the comparison (`lockstep_chat::restoring`).
 
 use super::installer::{Installer, read_vault};
+use super::later_settings::LaterSettings;
 use super::{chown_tree, scheduled};
 use crate::backup::Summary;
 use crate::cli::cluster::recover;
@@ -20,7 +21,7 @@ use lockstep_chat::{Act, Action, DeleteMessage, EraseProfile, Password, RecordAc
 use lockstep_console::output::complain;
 use lockstep_gateway::upkeep::risks::{Restore, RiskRecord};
 use lockstep_protocol::ids::{Timestamp, Voter};
-use lockstep_protocol::storage::kv::{Direction, KeyRange, ReadKv, Table, TableError};
+use lockstep_protocol::storage::kv::{Direction, KeyRange, ReadKv, Table};
 use lockstep_protocol::storage::{Storage, StorageError};
 use lockstep_protocol::store;
 use std::cmp::Reverse;
@@ -36,6 +37,8 @@ const NO_PASSWORD: &str = "$argon2id$v=19$m=19456,t=2,p=1";
 pub(super) struct LaterEnds {
     access: Vec<AccessEnd>,
     erased: BTreeSet<UserName>,
+    /// Only the newest data count.
+    settings: LaterSettings,
     /// The scheduled messages that were sent, changed or cancelled since.
     pub outdated: BTreeSet<ScheduledId>,
     /// Whether no end can be missing. Unreadable data may know more, and so did the data that an earlier restore lacked.
@@ -45,6 +48,8 @@ pub(super) struct LaterEnds {
 pub(super) struct Repeated {
     /// One line for each person.
     pub lines: Vec<String>,
+    /// The names of the settings that stay as they were before the restore.
+    pub settings: Vec<String>,
     /// Otherwise the admins must check the accounts.
     pub is_complete: bool,
 }
@@ -76,8 +81,8 @@ impl LaterEnds {
                 recover::open(&directory, voter.clone(), &settings.limits()).and_then(|(mut newer, recovered)| {
                     let is_original = recovered.vote.is_some_and(|vote| vote.view.cluster == backup.head.cluster);
                     let is_complete = is_original || follows_checked_restore(&mut newer, backup)?;
-                    let compared = Self::compare(installer.storage.kv_mut(), &mut newer, backup, &unknown);
-                    Ok(compared.map_err(StorageError::from)?.map(|(at, ends)| (at, Self { is_complete, ..ends })))
+                    let compared = Self::compare(installer.storage.kv_mut(), &mut newer, backup, &unknown)?;
+                    Ok(compared.map(|(at, ends)| (at, Self { is_complete, ..ends })))
                 });
             // Reading writes files, and the server must be able to open its data if the restore fails.
             let _ = chown_tree(&directory, config);
@@ -102,22 +107,24 @@ impl LaterEnds {
         newer: &mut Storage<Engine>,
         backup: &Summary,
         unknown: &Unknown,
-    ) -> Result<Option<(Timestamp, Self)>, TableError> {
+    ) -> Result<Option<(Timestamp, Self)>, CommandError> {
         let has_other_log = newer.chain_at(backup.end.index)?.is_some_and(|hash| hash != backup.end.hash);
         let is_behind = newer.applied().0 < backup.end.index;
-        let newer = &*newer.kv_mut();
-        let comparison = Comparison::new(restored, newer, store::version(restored)?);
+        let tables = &*newer.kv_mut();
+        let comparison = Comparison::new(restored, tables, store::version(restored)?);
         if has_other_log || is_behind || !comparison.shares_audit_trail()? {
             return Ok(None);
         }
 
-        let ends = Self {
-            access: comparison.access_ends(unknown)?,
-            erased: comparison.erased()?,
-            outdated: scheduled::outdated(restored, newer)?,
-            is_complete: false,
-        };
-        Ok(Some((store::state(newer)?.last_timestamp, ends)))
+        let last_write = store::state(tables)?.last_timestamp;
+        let access = comparison.access_ends(unknown)?;
+        let erased = comparison.erased()?;
+        let outdated = scheduled::outdated(restored, tables)?;
+        let in_store = comparison.later_settings()?;
+        drop(comparison);
+
+        let settings = LaterSettings::read(newer, in_store)?;
+        Ok(Some((last_write, Self { access, erased, settings, outdated, is_complete: false })))
     }
 
     /// Adds what only older data know, as after a restore with `--keep-access`.
@@ -140,12 +147,13 @@ impl LaterEnds {
             outcomes.push((user, "is erased".to_owned(), erased));
         }
 
+        let settings = self.settings.keep(installer)?;
         let is_complete = self.is_complete && outcomes.iter().all(|(.., outcome)| outcome.is_ok());
         let (mut record, written_at) = read_vault::<RiskRecord>(&mut installer.storage)?.unzip();
         let record = record.get_or_insert_default();
         record.set_restore(Restore { is_checked: is_complete, ..Restore::new(backup) });
         installer.write_vault(record, written_at)?;
-        Ok(Repeated { lines: lines(outcomes), is_complete })
+        Ok(Repeated { lines: lines(outcomes), settings, is_complete })
     }
 }
 

@@ -1,0 +1,58 @@
+//! The settings of the store that a restore must not take back: the rules of the sign-in, and longer retention periods.
+
+use super::{Comparison, channels};
+use crate::channels::conversations::ChannelChange;
+use crate::ops::{Action, ChangeChannel, ChangeSignIn};
+use crate::sign_in::rules;
+use crate::table::kv::Result;
+
+impl Comparison<'_> {
+    /// Each operation of the operator, with the name of its setting.
+    pub fn later_settings(&self) -> Result<Vec<(String, Action)>> {
+        let mut all = self.sign_in_rules()?;
+        all.extend(self.longer_retention()?);
+        Ok(all)
+    }
+
+    /// The provider comes first, because the other rules need it.
+    fn sign_in_rules(&self) -> Result<Vec<(String, Action)>> {
+        let old = rules::stored(&self.restored)?;
+        let new = rules::stored(&self.newer)?;
+        let has_passkeys = rules::allows_sso_passkeys(&self.newer)?;
+        let had_passkeys = rules::allows_sso_passkeys(&self.restored)?;
+
+        let changes = [
+            (
+                old.provider != new.provider,
+                "single sign-on",
+                ChangeSignIn::Provider(new.provider.clone().map(Box::new)),
+            ),
+            (old.passwords != new.passwords, "the use of passwords", ChangeSignIn::Passwords(new.passwords)),
+            (
+                old.requires_factor != new.requires_factor,
+                "the second factor",
+                ChangeSignIn::RequiresFactor(new.requires_factor),
+            ),
+            (had_passkeys != has_passkeys, "passkeys beside single sign-on", ChangeSignIn::SsoPasskeys(has_passkeys)),
+        ];
+        let needed = changes.into_iter().filter(|(differs, ..)| *differs);
+        Ok(needed.map(|(_, name, change)| (name.to_owned(), change.into())).collect())
+    }
+
+    /// A shorter period may be the mistake that the restore undoes.
+    fn longer_retention(&self) -> Result<Vec<(String, Action)>> {
+        let later_channels = channels(&self.newer)?;
+        let mut all = Vec::new();
+        for old in channels(&self.restored)? {
+            if let Some(period) = old.details.retention_us
+                && let Some(new) = later_channels.iter().find(|listed| listed.channel.name == old.channel.name)
+                && new.details.retention_us.is_none_or(|later| later > period)
+            {
+                let name = format!("the retention of {}", super::title(&old));
+                let change = ChannelChange::Retention(new.details.retention_us).into();
+                all.push((name, ChangeChannel { channel: old.channel.name, change }.into()));
+            }
+        }
+        Ok(all)
+    }
+}
