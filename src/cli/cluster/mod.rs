@@ -10,6 +10,7 @@ pub mod process;
 pub mod recover;
 pub mod renew;
 pub mod retry;
+pub mod second_cluster;
 pub mod seeds;
 pub mod set;
 pub mod shutdown;

@@ -5,12 +5,13 @@
 //! types the cluster's id.
 //!
 //! Only a person can know that the other nodes are gone. A node of an older view may lack writes that later views
-//! acknowledged. If a later view still serves, recovery creates a second cluster with the same id.
+//! acknowledged. If a later view serves out of reach, recovery creates a second cluster with the same id.
 
 mod newer_backup;
 
-use crate::cli::common::CommandError;
+use super::second_cluster::refuse_beside_others;
 use crate::cli::common::settings_file::{self, Wanted};
+use crate::cli::common::{CommandError, block_on};
 use crate::settings::{Role, Settings};
 use clap::Args;
 use lockstep_actors::engine::{Engine, FaultPlan};
@@ -63,6 +64,7 @@ impl From<TableError> for CommandError {
 pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let config = settings_file::find(arguments.config.as_deref(), Wanted::DataNode)?;
     let settings = Settings::load(Some(&config), Role::Node)?;
+    block_on(refuse_beside_others(&config))?;
     become_owner(&settings.node.data_dir)?;
     let ended = recover(&settings, &config, &mut std::io::stdin().lock(), &mut std::io::stdout().lock())?;
     if ended == ExitCode::SUCCESS

@@ -17,6 +17,7 @@ use super::repository::{self, Opening};
 use crate::backup::Summary;
 use crate::cli::cluster::process::DRAFT;
 use crate::cli::cluster::recover::{VIEWS_SKIPPED, fresh_incarnation, single_node_view, write_vote};
+use crate::cli::cluster::second_cluster::refuse_beside_others;
 use crate::cli::common::countdown::Countdown;
 use crate::cli::common::settings_file::{self, Wanted};
 use crate::cli::common::terminal::{print, safe};
@@ -130,7 +131,7 @@ impl Restore {
         // A damaged backup must not break a working server. So the server's old data are moved away last.
         let replaced = if self.replace && directory.join("engine").exists() { server.as_ref() } else { None };
         match &server {
-            Some(_) if replaced.is_some() => {}
+            Some(_) if replaced.is_some() => refuse_beside_others(config).await?,
             Some(folder) => clear_server(folder, &settings, self.replace)?,
             None => refuse_used(directory, "stop its node, and move its files away")?,
         }

@@ -1,7 +1,7 @@
 //! Ordinary mistakes of an operator or a directory, which must lose and leak nothing.
 
 use super::people::scim_token;
-use crate::support::accounts::{Person, add_user, closed, operate, operator};
+use crate::support::accounts::{Person, add_user, closed, operate, operator, recover};
 use crate::support::files::Uploader;
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, Plan, SMALL};
@@ -303,4 +303,19 @@ fn r18_a_node_with_writes_that_a_rolled_back_cluster_lacks_keeps_them_and_says_s
     let history = cluster.insist(&Request::new("GET", "/v1/channels/general/messages"));
     assert!(history.json.to_string().contains("only-on-the-third-machine"), "{history:?}");
     Uploader::of(&cluster).downloads(&[file]);
+}
+
+#[test]
+fn a_recovery_is_refused_while_the_others_serve_and_is_a_risk_afterwards() {
+    let (mut cluster, tokens) = closed(Plan { nodes: 3, ..SMALL });
+    cluster.node(1).stop();
+    Person(&cluster, &tokens["member"]).posts("general", &json!({ "text": "without node 1" }));
+    let refused = operate(&cluster, "recover");
+    assert!(refused.is(1, &["the cluster still serves"]).contains("Nothing was changed"));
+
+    cluster.kill_all();
+    recover(&cluster);
+    cluster.node(1).start();
+    run_job(&mut cluster);
+    eventually("the risk", || ids(&cluster, &tokens["admin"]).contains("restored").then_some(()));
 }

@@ -1,6 +1,6 @@
 //! The encryption, check, repair and replacement of the bucket for files: with a mock, Garage and SeaweedFS.
 
-use crate::support::accounts::{operate, operators_command};
+use crate::support::accounts::{operate, recover};
 use crate::support::bucket::{Bucket, SECRET, WRITER};
 use crate::support::files::{Posted, Uploader, found, noise, wait_until_disks_have_only};
 use crate::support::gate::{self, eventually};
@@ -190,11 +190,7 @@ fn a_recovery_keeps_the_objects_that_it_does_not_know_until_an_erasure() {
     cluster.kill_all();
     cluster.wipe(1);
     fs::rename(earlier, data).expect("moved");
-    let refused = operate(&cluster, "recover");
-    let id = refused.text.split("type the cluster's id, ").nth(1).and_then(|rest| rest.split(':').next());
-    fs::write(cluster.path("typed"), id.expect("an id")).expect("written");
-    let typed = fs::File::open(cluster.path("typed")).expect("a file");
-    assert!(operators_command(&cluster, "recover").stdin(typed).output().expect("it runs").status.success());
+    recover(&cluster);
     cluster.node(1).start();
     cluster.gateways[0].start();
     Uploader::of(&cluster).downloads(&files);

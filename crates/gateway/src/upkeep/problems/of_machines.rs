@@ -144,7 +144,8 @@ fn lost_writes(machine: &Machine<'_>) -> Option<Problem> {
         machine.title(),
         salvage.path
     );
-    let remedy = "Read them with `lockstep restore FILE --rehearsal --dir rehearsal`, and then delete that file";
+    let remedy = "Read them with `lockstep restore FILE --rehearsal --dir rehearsal`. \
+                  Repeat each removal of a person or token in its `lockstep audit`, and then delete that file";
     Some(Problem::new(Kind::LostWrites, &machine.host, cause, remedy))
 }
 

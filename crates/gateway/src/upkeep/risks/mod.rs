@@ -47,14 +47,16 @@ pub struct KnownRisk {
     accepted_by: Option<UserName>,
 }
 
-/// The cluster's last restore.
+/// The cluster's last restore or recovery.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Restore {
-    /// The time of its backup.
+    /// The time of its backup, or of the recovery.
     pub backup: Timestamp,
     pub at: Timestamp,
     /// The command has repeated the later ends of access.
     pub is_checked: bool,
+    #[serde(default)]
+    pub is_recovery: bool,
 }
 
 /// The ids of the risks that follow from a restore.
@@ -63,7 +65,7 @@ const FORMER_CLUSTER: &str = "former_cluster";
 
 impl Restore {
     pub fn new(backup: Timestamp) -> Self {
-        Self { backup, at: now(), is_checked: false }
+        Self { backup, at: now(), is_checked: false, is_recovery: false }
     }
 }
 
@@ -135,8 +137,8 @@ pub struct Survey {
     withheld: Vec<WithheldAccess>,
     /// Each with the title of its machine.
     old_data: Vec<(String, OldData)>,
-    /// The time of the backup, if one of the last views came from a restore.
-    restored_from: Option<Timestamp>,
+    /// If one of the last views came from a restore or a recovery.
+    restore: Option<Restore>,
     live_gateways: BTreeSet<String>,
 }
 
@@ -158,7 +160,7 @@ impl Survey {
             loose_tokens,
             withheld,
             old_data: of_old_data::on_machines(&report, stored),
-            restored_from: of_old_data::restored_from(&report),
+            restore: of_old_data::last_restore(&report),
             live_gateways: machines::live_gateways(&report),
         })
     }
@@ -168,10 +170,10 @@ impl Survey {
         record.session_hours.retain(|name, _| self.live_gateways.contains(name));
         record.session_hours.insert(gateway.to_owned(), session_hours);
 
-        if let Some(backup) = self.restored_from
-            && record.restore.as_ref().is_none_or(|known| known.backup != backup)
+        if let Some(restore) = &self.restore
+            && record.restore.as_ref().is_none_or(|known| known.backup != restore.backup)
         {
-            record.set_restore(Restore::new(backup));
+            record.set_restore(restore.clone());
         }
     }
 

@@ -1,14 +1,13 @@
 //! The risks of earlier copies of the data, which no deletion and no erasure reaches.
 
-use super::FORMER_CLUSTER;
-use super::Risk;
 use super::causes::{Facts, risk};
 use super::of_people::{follows_restore, minute};
+use super::{FORMER_CLUSTER, Restore, Risk};
 use crate::upkeep::{Stored, machines};
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::old_data::{OldData, OldKind};
-use lockstep_protocol::change::Reason;
-use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::change::{Change, Reason};
+use std::collections::BTreeMap;
 
 /// A salvage is a problem instead, and expires.
 pub(super) fn on_machines(report: &ClusterReport, stored: &Stored) -> Vec<(String, OldData)> {
@@ -20,16 +19,18 @@ pub(super) fn on_machines(report: &ClusterReport, stored: &Stored) -> Vec<(Strin
     all
 }
 
-/// The time of the backup, if one of the last views came from a restore.
-pub(super) fn restored_from(report: &ClusterReport) -> Option<Timestamp> {
-    let reasons = report.reports().flat_map(|node| &node.changes).flat_map(|change| &change.cause.reasons);
-    let restores =
-        reasons.filter_map(
-            |reason| {
-                if let Reason::Restored { backup, made } = reason { Some((*made, *backup)) } else { None }
-            },
-        );
-    restores.max().map(|(_, backup)| backup)
+pub(super) fn last_restore(report: &ClusterReport) -> Option<Restore> {
+    let mut all = BTreeMap::new();
+    for Change { cause, .. } in report.reports().flat_map(|node| &node.changes) {
+        for reason in &cause.reasons {
+            if let Reason::Restored { backup, made } = reason {
+                all.insert(*made, Restore::new(*backup));
+            } else if let Reason::Recovered { made, .. } = reason {
+                all.insert(*made, Restore { is_recovery: true, ..Restore::new(cause.at) });
+            }
+        }
+    }
+    all.into_values().next_back()
 }
 
 fn id(kind: &str, place: &str) -> String {
@@ -60,5 +61,7 @@ fn former_cluster(facts: &Facts<'_>) -> Option<Risk> {
     let has_places = facts.stored.settings.backups.is_some() || facts.stored.bucket.settings.is_some();
     let cause = "The backups and bucket files from before the restore never expire, and keep deleted data";
     let remedy = "`lockstep erase --delete-earlier-backups` names them. Delete them when nobody needs them, and accept this risk";
-    (has_places && follows_restore(facts, FORMER_CLUSTER)).then(|| risk(FORMER_CLUSTER, cause, remedy))
+    let is_new_cluster = facts.record.restore.as_ref().is_some_and(|restore| !restore.is_recovery);
+    (has_places && is_new_cluster && follows_restore(facts, FORMER_CLUSTER))
+        .then(|| risk(FORMER_CLUSTER, cause, remedy))
 }

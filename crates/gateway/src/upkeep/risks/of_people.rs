@@ -1,8 +1,7 @@
 //! The risks that somebody keeps an access that should have ended, or lacks one that should return.
 
-use super::RESTORED;
-use super::Risk;
 use super::causes::{Facts, risk};
+use super::{RESTORED, Risk};
 use lockstep_chat::{KnownSecret, Token, TokenKind, UserName};
 use lockstep_parse::instants::{DAY_US, instant};
 use lockstep_protocol::ids::Timestamp;
@@ -44,10 +43,16 @@ fn restored(facts: &Facts<'_>) -> Option<Risk> {
         return None;
     }
 
-    let cause = format!(
-        "The accounts are as in the backup of {}, so removed people, tokens and passwords from after it work again",
-        minute(restore.backup)
-    );
+    let at = minute(restore.backup);
+    let cause = if restore.is_recovery {
+        format!(
+            "The recovery of {at} may have lost the last writes, so people and tokens that were removed shortly before may work again"
+        )
+    } else {
+        format!(
+            "The accounts are as in the backup of {at}, so removed people, tokens and passwords from after it work again"
+        )
+    };
     let remedy = "Repeat each later `lockstep user disable`, `user erase`, `user reset --stolen` and `token revoke`, \
                   and each removal from a private channel. Then accept this risk";
     Some(risk(RESTORED, &cause, remedy))
@@ -165,7 +170,7 @@ mod tests {
     fn an_unchecked_restore_is_a_risk_until_an_admin_accepts_it() {
         let stored = Stored { is_closed: true, ..Stored::default() };
         let survey = Survey::default();
-        let restore = Restore { backup: Timestamp(0), at: Timestamp(0), is_checked: false };
+        let restore = Restore { at: Timestamp(0), ..Restore::new(Timestamp(0)) };
         let mut record = RiskRecord { restore: Some(restore), ..RiskRecord::default() };
         record.follow(
             &all(&Facts { stored: &stored, record: &record, survey: &survey, now: Timestamp(0) }),
