@@ -1,6 +1,6 @@
 //! `lockstep group`: adds, lists, changes and removes groups of people.
 
-use super::lookup::account;
+use super::lookup::{account, all_profiles};
 use super::target::{Output, Target};
 use crate::cli::common::countdown::{Countdown, counted};
 use crate::cli::common::operator::Operator;
@@ -9,7 +9,8 @@ use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand};
 use lockstep_api::v1::groups::GroupJson;
 use lockstep_chat::{
-    AddGroup, GroupChange, GroupOrigin, GroupRole, Label, NewGroup, ReadGroupMembers, ReadGroups, Source, UserName,
+    AddGroup, GroupChange, GroupOrigin, GroupRole, Label, NewGroup, Reach, ReadGroupMembers, ReadGroups, Source,
+    UserName,
 };
 use lockstep_gateway::service::groups::GroupEditor;
 use lockstep_gateway::service::operator;
@@ -69,6 +70,8 @@ struct Named {
 
 #[derive(Debug, Args)]
 struct Flags {
+    #[command(flatten)]
+    countdown: Countdown,
     /// The name that people see. An empty text takes it away
     #[arg(long)]
     title: Option<String>,
@@ -133,6 +136,31 @@ async fn listed(operator: &Operator, read: ReadGroups) -> Result<Output, Command
     Ok((json!({ "groups": all }), all.iter().map(line).collect()))
 }
 
+/// A member who becomes a guest leaves channels, and the end of the role does not bring them back.
+async fn announce_guests(
+    operator: &Operator,
+    flags: &Flags,
+    mut people: Vec<UserName>,
+    present_role: Option<GroupRole>,
+) -> Result<(), CommandError> {
+    if !flags.role.as_deref().map_or(present_role == Some(GroupRole::Guest), |role| role == "guest") {
+        return Ok(());
+    }
+
+    people.extend(users(operator, &flags.add).await?);
+    let all = all_profiles(operator).await?;
+    let members =
+        all.iter().filter(|one| people.contains(&one.account.user) && one.attributes.reach != Some(Reach::Guest));
+    let names = Vec::from_iter(members.map(|one| one.account.user.as_str()));
+
+    let effect = format!(
+        "these members become guests, and leave the public channels that no group gives them: {}",
+        names.join(", ")
+    );
+    flags.countdown.announce((!names.is_empty()).then_some(effect).as_slice()).await;
+    Ok(())
+}
+
 async fn carry_out(operator: &Operator, what: &GroupCommand) -> Result<Output, CommandError> {
     let (GroupCommand::Add { named, .. }
     | GroupCommand::Change { named, .. }
@@ -152,13 +180,20 @@ async fn carry_out(operator: &Operator, what: &GroupCommand) -> Result<Output, C
     match what {
         GroupCommand::Add { flags, .. } => {
             changes = flags.changes(operator).await?;
+            announce_guests(operator, flags, Vec::new(), None).await?;
             let group = NewGroup { handle: group.clone(), title: None, origin: GroupOrigin::admin() };
             operator.write(AddGroup { group: group.into() }).await?;
         }
         GroupCommand::Change { rename, remove, flags, .. } => {
             changes.extend(rename.as_deref().map(group_handle).transpose()?.map(GroupChange::Handle));
-            changes.push(GroupChange::Leave(users(operator, remove).await?));
+            let leaving = users(operator, remove).await?;
+            changes.push(GroupChange::Leave(leaving.clone()));
             changes.extend(flags.changes(operator).await?);
+
+            let role = operator.read(ReadGroups::Named(group.clone())).await?.pop().and_then(|found| found.group.role);
+            let mut staying = editor.members().await?;
+            staying.retain(|member| !leaving.contains(member));
+            announce_guests(operator, flags, Vec::from_iter(staying), role).await?;
         }
         GroupCommand::Remove { countdown, .. } => {
             let count = editor.members().await?.len();

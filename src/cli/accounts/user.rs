@@ -19,6 +19,7 @@ use lockstep_chat::{
     AccountPage, Action, AddMemberAsOperator, ChangeFactor, ChangePasskeys, ChangeUser, EraseProfile, FactorChange,
     Label, PasskeyChange, ReachChange, ReadHasOnCall, SetReach, UnblockUser, UserChange, UserName,
 };
+use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_parse::names;
 use serde_json::{Value, json};
@@ -108,6 +109,8 @@ enum Manage {
         /// First end all ways into the account: password, second factor, passkeys, sessions, tokens, devices and address
         #[arg(long, conflicts_with = "mail")]
         stolen: bool,
+        #[command(flatten)]
+        countdown: Countdown,
     },
     /// Remove a user's second factor, and end the user's sessions and the devices that alerts ring
     ResetSecondFactor {
@@ -204,7 +207,16 @@ async fn erase_user(target: &Target, handle: &str, is_confirmed: bool) -> Result
             "this deletes all messages, files and reactions of {user} for good, also in other people's conversations. Add --yes"
         )));
     }
-    let messages = person::erase::run(&operator, &target.config()?, &account).await?;
+    let found = person::erase::run(&operator, &target.config()?, &account).await?;
+    let messages = found.count();
+    let forwards = Vec::from_iter(found.forwards.iter().map(ToString::to_string));
+    if !forwards.is_empty() {
+        complain(format_args!(
+            "lockstep: these messages forward a text of {user}, and stay unless {user} wrote them. An admin can run `lockstep delete ID`: {}",
+            forwards.join(" ")
+        ));
+    }
+
     let lines = vec![
         format!(
             "{user} is erased from {messages} messages. The handle stays with the disabled account, and in the audit trail."
@@ -212,7 +224,7 @@ async fn erase_user(target: &Target, handle: &str, is_confirmed: bool) -> Result
         "The data leave the disks within a day, or at once with `lockstep erase`. Backups keep them until they expire."
             .into(),
     ];
-    Ok((json!({ "handle": user.as_str(), "messages": messages }), lines))
+    Ok((json!({ "handle": user.as_str(), "messages": messages, "forwards": forwards }), lines))
 }
 
 fn manage(what: &Manage, target: &Target) -> Result<Output, CommandError> {
@@ -238,7 +250,9 @@ fn manage(what: &Manage, target: &Target) -> Result<Output, CommandError> {
                 add_user(operator, (user, *admin), guest.then(|| flags.access()).transpose()?, (name, address)).await
             }
             Manage::Reset { handle, stolen: true, .. } => reset_stolen(operator, active(operator, handle).await?).await,
-            Manage::Reset { handle, mail, .. } => reset(operator, account(operator, handle).await?, *mail).await,
+            Manage::Reset { handle, mail, countdown, .. } => {
+                reset(operator, account(operator, handle).await?, *mail, countdown).await
+            }
             Manage::Disable { handle, countdown } => {
                 disable_user(operator, account(operator, handle).await?.user, countdown).await
             }

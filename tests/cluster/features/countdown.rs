@@ -68,7 +68,14 @@ fn each_other_step_that_cannot_be_undone_names_its_loss_and_can_be_stopped() {
     let admin = Person(&cluster, &roles["admin"]);
     admin.posts("general", &json!({ "text": "first" }));
     admin.does("POST", "/v1/conversations", &json!({ "title": "hiring", "members": ["bob"] }));
-    for command in ["group add team --add bob", "app add deploy", "user add kim --guest", "user add lea"] {
+    for command in [
+        "group add team --add bob",
+        "app add deploy",
+        "user add kim --guest",
+        "user add lea",
+        "user add max",
+        "user disable max",
+    ] {
         operate(&cluster, command).is(0, &[]);
     }
     let printed = operate(&cluster, "set backups vault");
@@ -80,6 +87,13 @@ fn each_other_step_that_cannot_be_undone_names_its_loss_and_can_be_stopped() {
         ("user disable bob", "bob loses for good: 3 tokens"),
         ("user guest bob --channels general", "bob leaves at least 1 private channel"),
         ("group remove team", "its list of 1 member"),
+        (
+            "group change team --role guest",
+            "become guests, and leave the public channels that no group gives them: bob",
+        ),
+        ("user reset max", "max was removed"),
+        ("set backups vault --new-key", "only the present recovery key"),
+        ("set backups vault --months 0", "deletes the older backups"),
         ("app remove deploy", "the secrets of deploy"),
         ("app add other --reach team", "opens the app to 1 guest"),
         ("remove 1", "still runs"),
@@ -94,4 +108,23 @@ fn each_other_step_that_cannot_be_undone_names_its_loss_and_can_be_stopped() {
     for harmless in ["user disable lea", "upgrade", "user disable bob --yes"] {
         assert!(on_terminal(&cluster, harmless).ends_at_once(), "{harmless}");
     }
+}
+
+#[test]
+fn a_post_on_a_terminal_waits_before_it_is_public_by_mistake() {
+    let (cluster, roles) = closed(SMALL);
+    let bob = Person(&cluster, &roles["member"]);
+    bob.posts("hiring", &json!({ "text": "public" }));
+    bob.does("POST", "/v1/conversations", &json!({ "title": "Hiring", "members": [] }));
+    let post = |channel: &str| {
+        let mut command =
+            operators_command(&cluster, &format!("post {channel} secret --gateway http://{}", cluster.client_ports[0]));
+        command.env("LOCKSTEP_TOKEN", roles["member"].trim_start_matches("Bearer "));
+        Terminal::run(command)
+    };
+
+    assert!(post("hiring").interrupt().contains("your private channel"));
+    assert!(post("ada").interrupt().contains("--with ada"));
+    assert_eq!(bob.does("GET", "/v1/search?q=secret", &json!(null))["messages"], json!([]));
+    assert!(post("lunch").ends_at_once());
 }

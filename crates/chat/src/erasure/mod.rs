@@ -26,6 +26,8 @@ use crate::types::time::Timestamp;
 use crate::{accounts, alerts, files, polls, push, reactions, sign_in, stars};
 use serde::{Deserialize, Serialize};
 
+pub use crate::messages::forwards::forward_in;
+
 /// The most messages of one `EraseTraces`.
 pub const TRACES_MAX: usize = 100;
 

@@ -5,7 +5,7 @@ use crate::request::read::Reader;
 use crate::table::failure::{Failure, require};
 use crate::table::keys::compose;
 use crate::table::kv::Result;
-use crate::table::overlay::{Overlay, damaged, encode};
+use crate::table::overlay::{Overlay, damaged, decode, encode};
 use crate::table::{blocks, notes};
 use crate::types::feature::Feature;
 use crate::types::names::{Text, UserName};
@@ -30,6 +30,15 @@ impl TextHash {
 
 pub(super) fn key(id: Timestamp) -> Vec<u8> {
     compose(b'G', &["forward"], Some(id.0))
+}
+
+/// The id of the message whose copy of a text of `author` this pair of the store holds.
+pub fn forward_in(stored_key: &[u8], value: &[u8], author: &UserName) -> Result<Option<Timestamp>> {
+    let Some(id) = stored_key.last_chunk().map(|id| Timestamp(u64::from_be_bytes(*id))) else { return Ok(None) };
+    if stored_key.first() != Some(&b'G') || stored_key != key(id) {
+        return Ok(None);
+    }
+    Ok((decode::<Forward>(stored_key, value)?.user == *author).then_some(id))
 }
 
 /// Stores the copy for the caller's new message.

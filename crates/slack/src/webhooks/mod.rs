@@ -20,7 +20,7 @@ use actix_web::{HttpRequest, HttpResponse, web};
 use code_hosts::{Host, signatures};
 use lockstep_chat::{ChannelName, Opening, Proof, Token, TokenKind, UserName};
 use lockstep_gateway::actions::conversations::open_operation;
-use lockstep_gateway::actions::refused_webhooks;
+use lockstep_gateway::actions::refused_webhooks::{self, Cause};
 use lockstep_gateway::auth::secrets::{self, TOKEN_PREFIX};
 use lockstep_gateway::headers::{KEY_HEADER, single};
 use lockstep_gateway::http::{body, caller};
@@ -68,7 +68,7 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
         };
         let digest = host.digest(request.headers(), &body);
         let written = code_hosts::Delivery { api, token: &token, proof, channel: own, digest }.post(&event).await;
-        return report_archived(api, &token, own, written).await;
+        return report_lost_channel(api, &token, own, written).await;
     }
 
     let is_of_discord = ["content", "embeds"].iter().any(|name| sent.0.contains_key(*name));
@@ -100,19 +100,24 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
         // A missing signature has a refusal of its own.
         check_signature().await?;
     }
-    report_archived(api, &token, &to, written).await
+    report_lost_channel(api, &token, &to, written).await
 }
 
 /// Passes `written` on.
-async fn report_archived(
+async fn report_lost_channel(
     api: &ClientApi,
     webhook: &Token,
     channel: &ChannelName,
     written: Result<(), SlackError>,
 ) -> Result<(), SlackError> {
-    if written.as_ref().is_err_and(|refused| refused.code == "is_archived") {
-        Box::pin(refused_webhooks::tell_admins(api, webhook, channel)).await; // Boxed to keep the usual future small.
-    }
+    let is_own = matches!(&webhook.kind, TokenKind::Webhook { channel: own } if own == channel);
+    let cause = match &written {
+        Err(refused) if refused.code == "is_archived" => Cause::Archived,
+        Err(refused) if refused.code == "channel_not_found" && is_own && channel.is_private() => Cause::NoMember,
+        Ok(()) | Err(_) => return written,
+    };
+
+    Box::pin(refused_webhooks::tell_admins(api, webhook, channel, cause)).await; // Boxed to keep the usual future small.
     written
 }
 

@@ -2,6 +2,7 @@
 
 use super::{Team, unchanged};
 use crate::cli::common::CommandError;
+use crate::cli::common::countdown::Countdown;
 use crate::cli::data::backup::nightly;
 use crate::cli::data::repository::Access;
 use clap::Args;
@@ -49,6 +50,8 @@ pub struct Arguments {
     /// With --off: you have deleted the backups yourself, so `lockstep erase` need not name them any more
     #[arg(long, requires = "off", conflicts_with = "address")]
     forget: bool,
+    #[command(flatten)]
+    countdown: Countdown,
 }
 
 impl Arguments {
@@ -66,6 +69,8 @@ impl Arguments {
         let place = self.access.place(address, &policy).await?;
         let stored: TeamSettings = service.read_vault().await?;
         let is_replaced = self.replaces_folder(&stored, &place, &policy).await.map_err(unchanged)?;
+
+        self.countdown.announce(&self.effects(stored.backups.as_ref())).await;
 
         let mut folder_id = None;
         if let Place::Folder(folder) = &place {
@@ -108,6 +113,25 @@ impl Arguments {
         }
         let request = service.change_vault(Backups::begin_again).await?;
         nightly::wait_and_report(&team.operator, &plan, request, false).await
+    }
+
+    fn effects(&self, present: Option<&BackupPlan>) -> Vec<String> {
+        let Some(present) = present else { return Vec::new() };
+        let mut all = Vec::new();
+        if self.new_key || self.public_key.as_ref().is_some_and(|key| *key != present.key) {
+            all.push(
+                "only the present recovery key opens the earlier backups, so keep it until they expire".to_owned(),
+            );
+        }
+        if let Some(months) = self.months
+            && months < present.months
+        {
+            all.push(format!(
+                "this deletes the older backups for good: it keeps {months} instead of {} months",
+                present.months
+            ));
+        }
+        all
     }
 
     /// Whether the team has chosen another folder at this path before. Only the flag replaces the one in use.

@@ -1,5 +1,6 @@
 //! The flags of an import.
 
+use crate::cli::common::countdown::Countdown;
 use crate::cli::common::settings_file::SettingsFile;
 use clap::Args;
 use lockstep_console::typed_path;
@@ -32,6 +33,8 @@ pub struct Common {
     /// Print the report as JSON
     #[arg(long)]
     pub json: bool,
+    #[command(flatten)]
+    pub countdown: Countdown,
 }
 
 #[derive(Debug, Args)]

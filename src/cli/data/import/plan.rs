@@ -7,11 +7,12 @@
 
 use super::cluster::{Cluster, REQUESTS_AT_ONCE, at_once};
 use crate::cli::common::CommandError;
-use lockstep_chat::{ChannelName, ImportLink, ImportedDescription, Label, Origin, Refusal, UserName};
+use lockstep_chat::{ChannelName, ImportLink, ImportedDescription, Label, Origin, ReadChannel, Refusal, UserName};
 use lockstep_gateway::auth::secrets;
 use lockstep_import::export::{Kind, Source, split};
 use lockstep_import::names::{Names, label};
 use lockstep_import::report::Report;
+use lockstep_parse::instants::DAY_US;
 use lockstep_parse::names::direct_name;
 use lockstep_protocol::ids::Timestamp;
 use std::cmp::Ordering;
@@ -76,6 +77,8 @@ pub struct Planner<'a> {
     as_of: Timestamp,
     /// Stands in for the time of an archive that was imported before cluster version 10.
     earlier_as_of: Timestamp,
+    /// The effects that cannot be undone.
+    pub losses: Vec<String>,
 }
 
 /// A random name for a private channel.
@@ -118,6 +121,7 @@ impl<'a> Planner<'a> {
             is_closed,
             as_of,
             earlier_as_of,
+            losses: Vec::new(),
         })
     }
 
@@ -158,9 +162,23 @@ impl<'a> Planner<'a> {
         if let Some(retention_us) = former.filter_map(|link| link.retention_us).min() {
             self.carry_retention(&mut target, retention_us);
         }
+        if current.is_none_or(|link| link.channel != target.channel) && !target.channel.is_private() {
+            self.note_retention(&target.channel).await?;
+        }
         self.stop_webhooks(&mut target).await?;
         self.describe(source, &target);
         Ok(Some(target))
+    }
+
+    /// No later import brings an expired message back.
+    async fn note_retention(&mut self, channel: &ChannelName) -> Result<(), CommandError> {
+        let found = self.cluster.try_read(ReadChannel { channel: channel.clone() }).await?.ok().flatten();
+        if let Some(retention_us) = found.and_then(|described| described.details?.retention_us) {
+            let days = retention_us / DAY_US;
+            let loss = format!("#{channel} deletes the imported messages that are older than {days} days for good");
+            self.losses.push(format!("{loss}. To keep them, first run `lockstep retain {channel} 0`"));
+        }
+        Ok(())
     }
 
     async fn stop_webhooks(&mut self, target: &mut Target) -> Result<(), CommandError> {

@@ -115,7 +115,10 @@ pub async fn prepare(cluster: &Cluster, export: &mut dyn Export, arguments: &Com
     }
     drop(phase);
 
+    let losses = planner.losses;
+    state.report.notes.extend(losses.clone());
     if !arguments.dry_run && !state.report.needs_confirmation() {
+        arguments.countdown.announce(&losses).await;
         state.report.taken_channel_lines().for_each(|line| complain(format_args!("lockstep: {}", safe(&line))));
     }
     Ok(Prepared { record, targets, channels })

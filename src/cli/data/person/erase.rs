@@ -7,7 +7,7 @@ use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::data::backup::Source;
 use crate::cli::data::import::progress::Phase;
-use lockstep_chat::erasure::traces_in;
+use lockstep_chat::erasure::{forward_in, traces_in};
 use lockstep_chat::{
     Account, Act, ChannelName, DeleteMessage, DisableUser, EraseProfile, EraseTraces, TRACES_MAX, Traces, UserName,
 };
@@ -29,12 +29,20 @@ pub struct Found {
     traces: BTreeMap<ChannelName, BTreeSet<Timestamp>>,
     /// The own bot's messages to the person, also the deleted ones.
     pub from_bot: BTreeSet<Timestamp>,
+    /// The messages that carry a copy of a text of the person.
+    pub forwards: BTreeSet<Timestamp>,
 }
 
 impl Found {
     pub fn new(user: &UserName) -> Self {
         let with_bot = own_bot::conversation_with(user);
-        Self { user: user.clone(), with_bot, traces: BTreeMap::new(), from_bot: BTreeSet::new() }
+        Self {
+            user: user.clone(),
+            with_bot,
+            traces: BTreeMap::new(),
+            from_bot: BTreeSet::new(),
+            forwards: BTreeSet::new(),
+        }
     }
 
     /// Takes a pair of the store, but keeps only ids. So no private text reaches this machine's disk.
@@ -43,6 +51,7 @@ impl Found {
             self.traces.entry(channel).or_default().insert(id);
         }
 
+        self.forwards.extend(forward_in(key, value, &self.user)?);
         let of_bot = traces_in(key, value, &UserName::own_bot())?;
         self.from_bot.extend(of_bot.into_iter().filter(|(channel, _)| *channel == self.with_bot).map(|(_, id)| id));
         Ok(())
@@ -65,8 +74,7 @@ impl Found {
     }
 }
 
-/// Returns the number of the messages that named the person.
-pub async fn run(operator: &Operator, config: &Path, account: &Account) -> Result<usize, CommandError> {
+pub async fn run(operator: &Operator, config: &Path, account: &Account) -> Result<Found, CommandError> {
     let user = &account.user;
     operator.require_version(EraseTraces::SINCE).await?;
     if !account.is_disabled {
@@ -90,7 +98,7 @@ pub async fn run(operator: &Operator, config: &Path, account: &Account) -> Resul
     }
 
     operator.write(EraseProfile { user: user.clone() }).await?;
-    Ok(found.count())
+    Ok(found)
 }
 
 async fn find(source: &Source, user: &UserName) -> Result<Found, CommandError> {

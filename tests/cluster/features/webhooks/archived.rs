@@ -47,3 +47,17 @@ fn the_admins_hear_once_of_a_webhook_that_posts_to_an_archived_channel() {
     assert!(inbox.len() == 1 && inbox[0].contains("“webhook” could not post, because <#CBUILDS"), "{inbox:?}");
     assert_eq!(bob.inbox(""), [""; 0]);
 }
+
+#[test]
+fn the_admins_hear_of_a_webhook_that_was_removed_from_its_private_channel() {
+    let (cluster, tokens) = closed(SMALL);
+    let ada = Person(&cluster, &tokens["admin"]);
+    let private = ada.does("POST", "/v1/conversations", &json!({ "title": "hush", "members": ["bob"] }));
+    let private = private["channel"]["name"].as_str().expect("a name");
+    let path = webhook(&cluster, &[private, "--user", "bob"]);
+    let post = Request::text(&path, r#"{"text": "a build"}"#);
+
+    ada.does("DELETE", &format!("/v1/channels/{private}/members?user=bob"), &Value::Null);
+    assert_eq!(cluster.insist(&post).status, 404);
+    assert!(ada.inbox("").concat().contains("it is no longer in"), "{:?}", ada.inbox(""));
+}
