@@ -7,14 +7,33 @@ mod timers;
 
 use crate::support::accounts::{Person, closed, operator};
 use crate::support::axe::Audit;
-use crate::support::browser::LAPTOP;
+use crate::support::browser::{Browser, LAPTOP};
 use crate::support::element::{Element, css, script};
 use crate::support::gate::WIDE;
-use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
+use crate::support::harness::{Cluster, Plan, SMALL_WITH_EDITS};
 use crate::support::page::{LIVE, accept, picture_in_each_look};
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
+
+/// A closed cluster in which the browser is signed in as bob. Gives the tokens of the "admin" ada and the "member" bob.
+///
+/// bob accepts his invitation before he has a token. Otherwise the bot would tell him of the link, and fill his inbox.
+pub(super) fn closed_with_bob(plan: Plan, browser: &mut Browser) -> (Cluster, BTreeMap<&'static str, String>) {
+    let cluster = Cluster::ready(plan);
+    operator(&cluster, &["user", "add", "ada", "--admin"]);
+    let invitation = operator(&cluster, &["user", "add", "bob"]);
+    let token_of = |user| {
+        let created = operator(&cluster, &["token", "create", user, "tests"]);
+        format!("Bearer {}", created["token"].as_str().expect("a token"))
+    };
+    let admin = token_of("ada");
+    operator(&cluster, &["auth", "on"]);
+
+    accept(browser, &invitation, "bob");
+    let tokens = BTreeMap::from([("admin", admin), ("member", token_of("bob"))]);
+    (cluster, tokens)
+}
 
 /// A closed cluster. bob has the browser at his inbox, and is in #design, #general and #random with ada, who uses the API.
 struct Team {

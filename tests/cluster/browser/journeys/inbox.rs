@@ -1,11 +1,12 @@
 //! The inbox and the followed threads on the web page.
 
-use crate::support::accounts::{Person, closed, operator};
+use crate::browser::later::closed_with_bob;
+use crate::support::accounts::Person;
 use crate::support::browser::{Browser, ENTER, ESCAPE, LAPTOP, Look, PHONE};
 use crate::support::element::{button, css};
 use crate::support::gate::eventually;
 use crate::support::harness::TWO_GATEWAYS;
-use crate::support::page::{LIVE, accept, pictures};
+use crate::support::page::{LIVE, pictures};
 use serde_json::json;
 
 /// Waits until the sidebar and the tab's title have this count.
@@ -30,13 +31,12 @@ fn has_focus(browser: &mut Browser, text: &str) {
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn items_stay_until_they_are_seen_in_their_place_or_done() {
-    let (cluster, tokens) = closed(TWO_GATEWAYS);
+    let mut page = Browser::start(LAPTOP);
+    let (cluster, tokens) = closed_with_bob(TWO_GATEWAYS, &mut page);
     let (ada, bob) = (Person(&cluster, &tokens["admin"]), Person(&cluster, &tokens["member"]));
     let first = bob.posts("general", &json!({ "text": "Should we move the image jobs?" }));
     bob.does("POST", "/v1/channels/general/members", &json!({ "handle": "bob" }));
     let direct = ada.does("POST", "/v1/conversations", &json!({ "members": ["bob"] }));
-    let mut page = Browser::start(LAPTOP);
-    accept(&mut page, &operator(&cluster, &["user", "reset", "bob"]), "bob");
     page.until("live events", LIVE);
     open(&mut page, "/inbox");
     page.wait_for("[data-testid=inbox] .empty");
@@ -98,10 +98,9 @@ fn items_stay_until_they_are_seen_in_their_place_or_done() {
 #[test]
 #[ignore = "needs the packages chromium and chromium-driver"]
 fn an_answer_stays_in_its_card_when_the_item_ends_elsewhere() {
-    let (cluster, tokens) = closed(TWO_GATEWAYS);
-    let (ada, bob) = (Person(&cluster, &tokens["admin"]), Person(&cluster, &tokens["member"]));
     let mut page = Browser::start(LAPTOP);
-    accept(&mut page, &operator(&cluster, &["user", "reset", "bob"]), "bob");
+    let (cluster, tokens) = closed_with_bob(TWO_GATEWAYS, &mut page);
+    let (ada, bob) = (Person(&cluster, &tokens["admin"]), Person(&cluster, &tokens["member"]));
     open(&mut page, "/inbox");
     ada.posts("design", &json!({ "text": "@bob a public question" }));
     let direct = ada.does("POST", "/v1/conversations", &json!({ "members": ["bob"] }));
