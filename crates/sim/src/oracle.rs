@@ -562,9 +562,7 @@ impl Oracle {
         let notes = posted.notes_at(index);
         let is_new = self.messages.insert(id, posted).is_none();
         if let Some((first, _)) = thread {
-            self.messages.get_mut(&first)?.replies.push((index, posted_at.unwrap_or(id)));
-            self.count_deleted_replies(index, first, 0)?;
-            self.follow_after_reply(index, id)?;
+            self.add_reply(index, first, (id, posted_at.unwrap_or(id)))?;
         }
         self.change = Some(Change::MessagePosted { channel: message.channel.clone(), is_first });
         let outcome =
@@ -659,6 +657,12 @@ impl Oracle {
             self.count_deleted_replies(index, first, 1)?;
         }
         Some(outcome)
+    }
+
+    fn add_reply(&mut self, index: Index, first: Timestamp, (id, posted_at): (Timestamp, Timestamp)) -> Option<()> {
+        self.messages.get_mut(&first)?.replies.push((index, posted_at));
+        self.count_deleted_replies(index, first, 0)?;
+        self.follow_after_reply(index, id)
     }
 
     /// These runs fire no timer, so the deletions from before the upgrade stay uncounted.

@@ -187,6 +187,15 @@ impl JsonBody for Newcomer {
     const EXAMPLE: &str = r#"{"code": "...", "handle": "maria", "password": "..."}"#;
 }
 
+async fn refuse_namesake(context: &Context<'_>, full_name: Option<&str>) -> Result<(), ApiError> {
+    if let Some(name) = full_name
+        && context.api.service.has_unused_account(name).await?
+    {
+        return Err(PeopleRefusal::UnusedAccount.into());
+    }
+    Ok(())
+}
+
 impl Endpoint for Join {
     const SPEC: Spec = Spec::new("join_team", Method::POST, "/v1/team/join", Rights::Everybody).errors(&[
         Code::DeadLink,
@@ -207,11 +216,7 @@ impl Endpoint for Join {
             return Err(Invalid::new("handle", "has a special meaning here; choose another one").into());
         }
         let password = context.api.passwords.hash(&user, &body.password).await?;
-        if let Some(name) = &body.unless_unused
-            && context.api.service.has_unused_account(name).await?
-        {
-            return Err(PeopleRefusal::UnusedAccount.into());
-        }
+        refuse_namesake(context, body.unless_unused.as_deref()).await?;
 
         let offered = Offered { code: body.one_time_code.as_deref(), secret: body.factor_secret.as_deref() };
         let pass = Pass::of_newcomer(context, offered).await?;
