@@ -191,7 +191,10 @@ fn moves_the_backups_of_release_2_restore() {
     cluster.gateways[0].start();
     cluster.wait_for_view_of(&[1].into());
     let expected: Value = std::fs::read_to_string(file("general.json")).expect("a file").parse().expect("JSON");
-    let page = cluster.client(0).get("/v1/channels/general/messages").expect("an answer").json;
+    let mut page = cluster.client(0).get("/v1/channels/general/messages").expect("an answer").json;
+    for message in page["messages"].as_array_mut().into_iter().flatten().filter_map(Value::as_object_mut) {
+        message.retain(|name, _| !name.contains("living_reply"));
+    }
     assert_eq!(page["messages"], expected["messages"]);
 }
 

@@ -284,10 +284,12 @@ fn r18_a_node_with_writes_that_a_rolled_back_cluster_lacks_keeps_them_and_says_s
     }
     cluster.gateways[0].start();
     // The third node takes only a later view than its own.
-    while cluster.primary().0 <= last_view {
-        cluster.node(1).stop();
-        cluster.node(1).start();
-        cluster.wait_for_members();
+    while let (view, primary) = cluster.primary()
+        && view <= last_view
+    {
+        cluster.node(primary).kill();
+        cluster.node(primary).start();
+        eventually("a later view", || (cluster.primary().0 > view).then_some(()));
     }
     cluster.node(3).start();
     cluster.wait_for_all();
