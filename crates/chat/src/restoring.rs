@@ -115,14 +115,17 @@ impl<'a> Comparison<'a> {
         Ok(time_in(&self.restored)? == time_in(&self.newer)?)
     }
 
-    /// The restored accounts that `pick` finds in the audit trail after the backup.
+    /// The entries of the audit trail after the backup.
+    pub fn later_entries(&self) -> Result<Vec<AuditEntry>> {
+        let numbers = Self::last_audit_number(&self.restored)? + 1..=Self::last_audit_number(&self.newer)?;
+        numbers.filter_map(|number| self.newer.read(&keys::audit(number)).transpose()).collect()
+    }
+
+    /// The restored accounts that `pick` finds in those entries.
     fn audited(&self, pick: impl Fn(AccountChange) -> Option<UserName>) -> Result<BTreeSet<UserName>> {
         let mut users = BTreeSet::new();
-        for number in Self::last_audit_number(&self.restored)? + 1..=Self::last_audit_number(&self.newer)? {
-            if let Some(entry) = self.newer.read::<AuditEntry>(&keys::audit(number))?
-                && let Some(user) = pick(entry.change)
-                && accounts::find(&self.restored, &user)?.is_some()
-            {
+        for user in self.later_entries()?.into_iter().filter_map(|entry| pick(entry.change)) {
+            if accounts::find(&self.restored, &user)?.is_some() {
                 users.insert(user);
             }
         }

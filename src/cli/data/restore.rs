@@ -4,6 +4,7 @@
 //! With `--replace`, that folder lies beside the server's data, which stay as they are until then.
 
 mod installer;
+mod later_changes;
 mod later_ends;
 mod later_settings;
 mod origin;
@@ -20,18 +21,19 @@ use crate::cli::cluster::recover::{VIEWS_SKIPPED, fresh_incarnation, single_node
 use crate::cli::cluster::second_cluster::refuse_beside_others;
 use crate::cli::common::countdown::Countdown;
 use crate::cli::common::settings_file::{self, Wanted};
-use crate::cli::common::terminal::{print, safe};
+use crate::cli::common::terminal::{moment, print, safe};
 use crate::cli::common::{CommandError, block_on};
 use crate::settings::{Changes, Role, Settings};
 use clap::Args;
 use installer::NameConflict;
-use later_ends::{LaterEnds, Repeated};
+use later_ends::{Compared, LaterEnds};
 use lockstep_actors::engine::Engine;
 use lockstep_chat::{Act, ReadHasOnCall, RecordAct, SilenceAlerts, export};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
 use lockstep_gateway::upkeep::backups::Backups;
 use lockstep_gateway::upkeep::chores::Chores;
+use lockstep_parse::instants::instant;
 use lockstep_protocol::change::Reason;
 use lockstep_protocol::ids::{ClusterId, Incarnation, NodeId, ViewNumber};
 use lockstep_protocol::log::Batch;
@@ -55,7 +57,6 @@ const WARNING: &str = "The accounts are as they were at the backup. Users who we
                        revoked tokens, removed passkeys and replaced passwords work again.";
 const REMEDY: &str = "disable these users and revoke these tokens again. Remove these passkeys with \
                       `lockstep user reset-passkeys HANDLE`. Also correct the e-mail addresses that have changed.";
-const NEWER_DATA: &str = "Access that has ended since the backup stays ended, unless you restore with --keep-access:";
 const REAL_SERVER: &str =
     "this makes a real server, which sends mail, rings people and writes backups. For a trial, add --rehearsal";
 const OTHER_NODES: &str = "Then start the other data nodes, each with an empty data directory.";
@@ -96,8 +97,8 @@ struct Founded {
     cluster: ClusterId,
     is_signed_out: bool,
     former_folder: Option<String>,
-    /// `None` without newer data, or with `--keep-access`.
-    repeated: Option<Repeated>,
+    /// `None` without newer data.
+    compared: Option<Compared>,
     held_messages: usize,
     /// The settings that the new data needs. The earlier data would not start with them.
     changes: Changes,
@@ -194,16 +195,17 @@ impl Restore {
         silence_alerts(&mut installer)?;
         let mut later = LaterEnds::find(&mut installer, last, (settings, config), &former_voter)?;
         let outdated = later.as_mut().map(|later| std::mem::take(&mut later.outdated)).unwrap_or_default();
-        let repeated = match later {
-            Some(later) if !self.keep_access => Some(later.repeat(&mut installer, last.head.made_at)?),
-            Some(_) | None => None,
+        let compared = match later {
+            Some(later) if self.keep_access => Some(later.without_repeat()),
+            Some(later) => Some(later.repeat(&mut installer)?),
+            None => None,
         };
         let held_messages = scheduled::hold(&mut installer, settings.gateway_url().trim_end_matches('/'), &outdated)?;
 
         let (cluster, is_signed_out) = bootstrap(installer, settings, last, self.sign_out)?;
         // After a rehearsal, the real cluster still needs its folder.
         let former_folder = if settings.outgoing.rehearsal { None } else { former_folder };
-        Ok(Founded { cluster, is_signed_out, former_folder, repeated, held_messages, changes })
+        Ok(Founded { cluster, is_signed_out, former_folder, compared, held_messages, changes })
     }
 
     /// On a machine without settings, first makes the folder of a server.
@@ -233,7 +235,7 @@ impl Restore {
         settings: &Settings,
         config: &Path,
         last: &Summary,
-        Founded { cluster, is_signed_out, former_folder, repeated, held_messages, .. }: Founded,
+        Founded { cluster, is_signed_out, former_folder, compared, held_messages, .. }: Founded,
         differing: Option<String>,
     ) {
         let sessions = match (self.sign_out, is_signed_out) {
@@ -250,27 +252,18 @@ impl Restore {
             Some(_) => "Block the port for browsers in the firewall before you start the server. Then",
             None => "Before you start the gateways,",
         };
-        let is_complete = repeated.as_ref().is_some_and(|repeated| repeated.is_complete);
-        let (repeated, kept_settings) = repeated.map(|repeated| (repeated.lines, repeated.settings)).unzip();
-        let kept_settings = kept_settings.unwrap_or_default();
-        let warning = if is_complete { NEWER_DATA.to_owned() } else { format!("{WARNING} {first} {REMEDY}") };
+        let warning = match &compared {
+            Some(Compared { repeated: Some(_), last_write, .. }) => format!(
+                "The newer data of this machine end at {}. If other machines served after that, repeat the removals of that time.",
+                moment(&instant(*last_write))
+            ),
+            Some(_) | None => format!("{WARNING} {first} {REMEDY}"),
+        };
 
         let mut lines = vec![format!("{} has {}.", settings.node.data_dir.display(), describe(last))];
-        if let Some(repeated) = repeated.as_ref().filter(|repeated| is_complete || !repeated.is_empty()) {
-            lines.push(NEWER_DATA.to_owned());
-            lines.extend(repeated.iter().map(|line| format!("  {line}")));
-            lines.extend(repeated.is_empty().then(|| "  Nobody has lost any.".to_owned()));
-        }
-        if is_complete {
-            lines.extend(self.sign_out.then(|| sessions.to_owned()));
-        } else if !settings.outgoing.rehearsal {
+        lines.extend(compared.iter().flat_map(compared_lines));
+        if !settings.outgoing.rehearsal {
             lines.extend([format!("WARNING: {warning}"), sessions.to_owned()]);
-        }
-        if !kept_settings.is_empty() {
-            lines.push(safe(&format!(
-                "These settings stay as they were before the restore: {}.",
-                kept_settings.join("; ")
-            )));
         }
         if held_messages > 0 {
             lines.push(format!("Scheduled messages that return to their authors as drafts: {held_messages}."));
@@ -299,8 +292,9 @@ impl Restore {
             "warning": warning,
             "signed_out": is_signed_out,
             "former_folder": former_folder,
-            "repeated": repeated,
-            "kept_settings": kept_settings,
+            "repeated": compared.as_ref().map(|compared| &compared.repeated),
+            "kept_settings": compared.as_ref().map(|compared| &compared.settings),
+            "later_changes": compared.as_ref().map(|compared| &compared.changes),
             "held_messages": held_messages,
         });
         print(self.json, &answer, lines);
@@ -346,6 +340,21 @@ fn chown_tree(path: &Path, config: &Path) -> std::io::Result<()> {
         lchown(path, Some(wanted.uid()), Some(wanted.gid()))?;
     }
     Ok(())
+}
+
+fn compared_lines(Compared { repeated, settings, changes, .. }: &Compared) -> Vec<String> {
+    let list = |title: &str, items: &[String]| {
+        let title = (!items.is_empty()).then(|| title.to_owned());
+        Vec::from_iter(title.into_iter().chain(items.iter().map(|item| format!("  {}", safe(item)))))
+    };
+
+    let ends = repeated.as_deref().unwrap_or_default();
+    [
+        list("Access that has ended since the backup stays ended, unless you restore with --keep-access:", ends),
+        list("These settings stay as they were before the restore:", settings),
+        list("The audit trail has these changes since the backup. Those that no line above names are undone:", changes),
+    ]
+    .concat()
 }
 
 /// From here on, the server does not start until a restore has succeeded. Its witness belongs to the former cluster.

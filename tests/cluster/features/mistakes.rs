@@ -104,11 +104,11 @@ fn a_restore_lets_no_leaver_back_in_and_still_undoes_deletions() {
     std::thread::sleep(std::time::Duration::from_secs(4));
     eventually("the notice", || told(&bob).contains("was not sent: the server was restored").then_some(()));
 
-    let risks = eventually("the risks", || Some(ids(&cluster, &kim)).filter(|ids| ids.contains("old_data-")));
-    assert!(!risks.contains("restored"), "{risks}");
+    let has_risks = |ids: String| ids.contains("old_data-") && ids.contains("restored");
+    eventually("the risks", || has_risks(ids(&cluster, &kim)).then_some(()));
 
     // The flag skips the ends. The next restore still finds them in the earlier folder.
-    restore(&mut cluster, "before-wednesday", " --keep-access");
+    assert!(restore(&mut cluster, "before-wednesday", " --keep-access").contains("user disabled  ada, lea"));
     assert!(works(&cluster, &tokens["admin"]));
     restore(&mut cluster, "before-thursday", "");
     assert!(!works(&cluster, &tokens["admin"]));
@@ -125,6 +125,7 @@ fn a_restore_takes_no_setting_back_but_a_shorter_retention() {
     bob.does("POST", "/v1/conversations", &json!({ "title": "hiring", "members": ["ada"] }));
     operate(&cluster, "user add nora --guest --channels legal --until 2099-12-20").is(0, &[]);
     operate(&cluster, "set backups vault").is(0, &[]);
+    operate(&cluster, "app add deploy --reach team").is(0, &[]);
     let old_token = scim_token(&cluster);
     operate(&cluster, "backup monday.backup").is(0, &[]);
 
@@ -133,12 +134,15 @@ fn a_restore_takes_no_setting_back_but_a_shorter_retention() {
     fs::write(cluster.path("key"), new_key).expect("written");
     let later =
         ["retain legal 0", "retain chatter 3", "auth second-factor required", "user guest bob --channels legal"];
-    for command in later.into_iter().chain(["user guest nora --until 2099-01-20"]) {
+    for command in later.into_iter().chain(["user guest nora --until 2099-01-20", "app change deploy --reach invited"])
+    {
         operate(&cluster, command).is(0, &[]);
     }
 
     let printed = restore(&mut cluster, "before-tuesday", "");
-    for part in ["nora keeps the earlier end", "SCIM", "recovery key", "the second factor", "retention of legal"] {
+    for part in
+        ["nora keeps the earlier end", "SCIM", "recovery key", "the second factor", "retention of legal", "  deploy"]
+    {
         assert!(printed.contains(part) && !printed.contains("NOT "), "{part}: {printed}");
     }
 
@@ -175,11 +179,6 @@ fn a_restore_without_newer_data_sends_no_overdue_message_and_is_a_risk() {
     let bob = Person(&cluster, &tokens["member"]);
     eventually("the notice", || told(&bob).contains("overdue").then_some(()));
     assert!(!bob.does("GET", "/v1/channels/general/messages", NONE).to_string().contains("overdue"));
-    eventually("the risk", || ids(&cluster, &tokens["admin"]).contains("restored").then_some(()));
-
-    // The data of that restore know no more than the backup.
-    let printed = restore(&mut cluster, "before-tuesday", "");
-    assert!(printed.contains("WARNING") && !printed.contains("Nobody has lost"), "{printed}");
     eventually("the risk", || ids(&cluster, &tokens["admin"]).contains("restored").then_some(()));
 }
 

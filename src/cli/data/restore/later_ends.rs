@@ -3,9 +3,12 @@
 //! It learns of that from *newer data*: the server's present data, and the folders that earlier restores have left. Data
 //! count only if they continue the backup. The writes are in the log before the first request is served.
 //!
+//! Other machines may have known more. So the command claims no completeness, and each restore is a risk.
+//!
 //! Not here: the comparison (`lockstep_chat::restoring`).
 
-use super::installer::{Installer, read_vault};
+use super::installer::Installer;
+use super::later_changes::LaterChanges;
 use super::later_settings::LaterSettings;
 use super::{chown_tree, scheduled};
 use crate::backup::Summary;
@@ -19,7 +22,6 @@ use lockstep_actors::old_data;
 use lockstep_chat::restoring::{AccessEnd, Comparison, Unknown};
 use lockstep_chat::{Act, Action, DeleteMessage, EraseProfile, Password, RecordAct, ScheduledId, TokenHash, UserName};
 use lockstep_console::output::complain;
-use lockstep_gateway::upkeep::risks::{Restore, RiskRecord};
 use lockstep_protocol::ids::{Timestamp, Voter};
 use lockstep_protocol::storage::kv::{Direction, KeyRange, ReadKv, Table};
 use lockstep_protocol::storage::{Storage, StorageError};
@@ -41,17 +43,20 @@ pub(super) struct LaterEnds {
     settings: LaterSettings,
     /// The scheduled messages that were sent, changed or cancelled since.
     pub outdated: BTreeSet<ScheduledId>,
-    /// Whether no end can be missing. Unreadable data may know more, and so did the data that an earlier restore lacked.
-    is_complete: bool,
+    changes: LaterChanges,
+    last_write: Timestamp,
 }
 
-pub(super) struct Repeated {
-    /// One line for each person.
-    pub lines: Vec<String>,
+/// The result for the operator.
+pub(super) struct Compared {
+    /// Of the newest data.
+    pub last_write: Timestamp,
+    /// One line for each person. `None` with `--keep-access`.
+    pub repeated: Option<Vec<String>>,
     /// The names of the settings that stay as they were before the restore.
     pub settings: Vec<String>,
-    /// Otherwise the admins must check the accounts.
-    pub is_complete: bool,
+    /// One line for each type of audited change.
+    pub changes: Vec<String>,
 }
 
 /// The data directories that may be newer. The present one comes first.
@@ -75,15 +80,9 @@ impl LaterEnds {
     ) -> Result<Option<Self>, CommandError> {
         let unknown = Unknown { password: Password::new(NO_PASSWORD)?, link: TokenHash(lockstep_setup::random()?) };
         let mut found = Vec::new();
-        let mut are_readable = true;
         for directory in candidates(&settings.node.data_dir) {
-            let compared =
-                recover::open(&directory, voter.clone(), &settings.limits()).and_then(|(mut newer, recovered)| {
-                    let is_original = recovered.vote.is_some_and(|vote| vote.view.cluster == backup.head.cluster);
-                    let is_complete = is_original || follows_checked_restore(&mut newer, backup)?;
-                    let compared = Self::compare(installer.storage.kv_mut(), &mut newer, backup, &unknown)?;
-                    Ok(compared.map(|(at, ends)| (at, Self { is_complete, ..ends })))
-                });
+            let compared = recover::open(&directory, voter.clone(), &settings.limits())
+                .and_then(|(mut newer, _)| Self::compare(installer.storage.kv_mut(), &mut newer, backup, &unknown));
             // Reading writes files, and the server must be able to open its data if the restore fails.
             let _ = chown_tree(&directory, config);
 
@@ -91,23 +90,21 @@ impl LaterEnds {
                 Ok(ends) => found.extend(ends),
                 Err(failure) => {
                     complain(format_args!("lockstep: {} cannot be compared: {failure}", directory.display()));
-                    are_readable = false;
                 }
             }
         }
 
-        found.sort_by_key(|(last_write, _)| Reverse(*last_write));
-        let merged = found.into_iter().map(|(_, ends)| ends).reduce(Self::merge);
-        Ok(merged.map(|ends| Self { is_complete: ends.is_complete && are_readable, ..ends }))
+        found.sort_by_key(|ends| Reverse(ends.last_write));
+        Ok(found.into_iter().reduce(Self::merge))
     }
 
-    /// Also returns the time of the newer data's last write. `None` if they do not continue the backup.
+    /// `None` if the newer data do not continue the backup.
     fn compare(
         restored: &Engine,
         newer: &mut Storage<Engine>,
         backup: &Summary,
         unknown: &Unknown,
-    ) -> Result<Option<(Timestamp, Self)>, CommandError> {
+    ) -> Result<Option<Self>, CommandError> {
         let has_other_log = newer.chain_at(backup.end.index)?.is_some_and(|hash| hash != backup.end.hash);
         let is_behind = newer.applied().0 < backup.end.index;
         let tables = &*newer.kv_mut();
@@ -121,23 +118,29 @@ impl LaterEnds {
         let erased = comparison.erased()?;
         let outdated = scheduled::outdated(restored, tables)?;
         let in_store = comparison.later_settings()?;
+        let changes = LaterChanges::new(comparison.later_entries()?);
         drop(comparison);
 
         let settings = LaterSettings::read(newer, in_store)?;
-        Ok(Some((last_write, Self { access, erased, settings, outdated, is_complete: false })))
+        Ok(Some(Self { access, erased, settings, outdated, changes, last_write }))
     }
 
     /// Adds what only older data know, as after a restore with `--keep-access`.
     fn merge(mut self, mut older: Self) -> Self {
         older.access.retain(|end| !self.access.iter().any(|known| known.covers(end)));
         self.access.extend(older.access);
-        self.is_complete |= older.is_complete;
+        self.changes.add(older.changes);
         self.erased.extend(older.erased);
         self.outdated.extend(older.outdated);
         self
     }
 
-    pub fn repeat(self, installer: &mut Installer, backup: Timestamp) -> Result<Repeated, CommandError> {
+    pub fn without_repeat(&self) -> Compared {
+        Compared { last_write: self.last_write, repeated: None, settings: Vec::new(), changes: self.changes.lines() }
+    }
+
+    pub fn repeat(self, installer: &mut Installer) -> Result<Compared, CommandError> {
+        let compared = self.without_repeat();
         let mut outcomes = Vec::new();
         for AccessEnd { user, what, by, action } in self.access {
             outcomes.push((user, what, installer.write_as(&by, action)?));
@@ -148,18 +151,8 @@ impl LaterEnds {
         }
 
         let settings = self.settings.keep(installer)?;
-        let is_complete = self.is_complete && outcomes.iter().all(|(.., outcome)| outcome.is_ok());
-        let (mut record, written_at) = read_vault::<RiskRecord>(&mut installer.storage)?.unzip();
-        let record = record.get_or_insert_default();
-        record.set_restore(Restore { is_checked: is_complete, ..Restore::new(backup) });
-        installer.write_vault(record, written_at)?;
-        Ok(Repeated { lines: lines(outcomes), settings, is_complete })
+        Ok(Compared { repeated: Some(lines(outcomes)), settings, ..compared })
     }
-}
-
-fn follows_checked_restore(newer: &mut Storage<Engine>, backup: &Summary) -> Result<bool, CommandError> {
-    let restore = read_vault::<RiskRecord>(newer)?.and_then(|(record, _)| record.restore);
-    Ok(restore.is_some_and(|restore| restore.is_checked && restore.at > backup.head.made_at))
 }
 
 fn erase(installer: &mut Installer, user: &UserName) -> Result<Result<(), String>, CommandError> {

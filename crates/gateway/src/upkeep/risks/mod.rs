@@ -53,9 +53,6 @@ pub struct Restore {
     /// The time of its backup, or of the recovery.
     pub backup: Timestamp,
     pub at: Timestamp,
-    /// The command has repeated the later ends of access.
-    pub is_checked: bool,
-    #[serde(default)]
     pub is_recovery: bool,
 }
 
@@ -65,7 +62,7 @@ const FORMER_CLUSTER: &str = "former_cluster";
 
 impl Restore {
     pub fn new(backup: Timestamp) -> Self {
-        Self { backup, at: now(), is_checked: false, is_recovery: false }
+        Self { backup, at: now(), is_recovery: false }
     }
 }
 
@@ -108,7 +105,7 @@ impl RiskRecord {
     }
 
     /// An acceptance holds only for one restore.
-    pub fn set_restore(&mut self, restore: Restore) {
+    fn set_restore(&mut self, restore: Restore) {
         self.restore = Some(restore);
         self.known.retain(|id, _| id != RESTORED && id != FORMER_CLUSTER);
     }

@@ -39,7 +39,7 @@ pub(super) fn follows_restore(Facts { record, now, .. }: &Facts<'_>, id: &str) -
 
 fn restored(facts: &Facts<'_>) -> Option<Risk> {
     let restore = facts.record.restore.as_ref()?;
-    if restore.is_checked || !facts.stored.is_closed || !follows_restore(facts, RESTORED) {
+    if !facts.stored.is_closed || !follows_restore(facts, RESTORED) {
         return None;
     }
 
@@ -50,11 +50,11 @@ fn restored(facts: &Facts<'_>) -> Option<Risk> {
         )
     } else {
         format!(
-            "The accounts are as in the backup of {at}, so removed people, tokens and passwords from after it work again"
+            "The server was restored to the backup of {at}, so access that was ended later may work again, unless the restore has listed it"
         )
     };
     let remedy = "Repeat each later `lockstep user disable`, `user erase`, `user reset --stolen` and `token revoke`, \
-                  and each removal from a private channel. Then accept this risk";
+                  each removal from a private channel, and each limit of an app. Then accept this risk";
     Some(risk(RESTORED, &cause, remedy))
 }
 
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unchecked_restore_is_a_risk_until_an_admin_accepts_it() {
+    fn a_restore_is_a_risk_until_an_admin_accepts_it() {
         let stored = Stored { is_closed: true, ..Stored::default() };
         let survey = Survey::default();
         let restore = Restore { at: Timestamp(0), ..Restore::new(Timestamp(0)) };
