@@ -3,6 +3,7 @@
 //! The voters start first, because the cluster may need them. The client port serves the API only when the cluster
 //! is closed.
 
+use super::readiness::wait_until_replaced;
 use super::welcome::Welcome;
 use super::{TIMEOUT, certificate, chores};
 use crate::cli::cluster::members::served;
@@ -110,6 +111,7 @@ impl Parts {
             never = greet(welcome, &operator, settings) => match never {},
             never = seeds::keep_current(folder, settings, &operator, Kept::Members) => match never {},
             never = certificate::share(folder, settings, &operator) => match never {},
+            failure = wait_until_replaced(&operator, settings) => Err(failure),
             () = self.stop_removed_parts() => Ok(()),
         }
     }

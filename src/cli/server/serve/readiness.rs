@@ -7,11 +7,13 @@ use crate::cli::common::terminal::safe;
 use crate::settings::Settings;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle, NodePort};
 use lockstep_client::{Client, call};
+use lockstep_protocol::change::{Change, Reason};
 use lockstep_protocol::ids::Voter;
 use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};
 
 const POLL: Duration = Duration::from_millis(250);
+const REPLACED_POLL: Duration = Duration::from_secs(10);
 const JOIN_AGAIN: &str = "Stop it, empty its folder, and let it join with a new code";
 
 fn has_left(report: &ClusterReport, voter: &Voter) -> bool {
@@ -26,14 +28,22 @@ pub(super) fn runs_gateway(report: &ClusterReport, settings: &Settings) -> bool 
 /// Fails if all parts are removed, or if one belongs to another cluster than the primary.
 async fn require_member(operator: &Operator, settings: &Settings) -> Result<ClusterReport, CommandError> {
     let report = operator.gateway.cluster().await;
-    let has_node = settings.node.id > 0;
-    let runs_node = has_node && !has_left(&report, &settings.node_voter());
+    let runs_node = settings.node.id > 0 && !has_left(&report, &settings.node_voter());
     if !runs_node && !runs_gateway(&report, settings) {
         return Err(CommandError::new(format!("this machine was removed from its cluster. {JOIN_AGAIN}")));
     }
+    require_same_cluster(operator, settings, &report).await?;
+    Ok(report)
+}
+
+async fn require_same_cluster(
+    operator: &Operator,
+    settings: &Settings,
+    report: &ClusterReport,
+) -> Result<(), CommandError> {
     let cluster = report.primary().and_then(|primary| primary.cluster);
     let witness = settings.witness_voter().map(|_| settings.witness_address());
-    for address in witness.into_iter().chain(has_node.then(|| settings.node_address())) {
+    for address in witness.into_iter().chain((settings.node.id > 0).then(|| settings.node_address())) {
         let own = operator.port.report(&address).await.ok().and_then(|own| own.cluster);
         if own.zip(cluster).is_some_and(|(own, cluster)| own != cluster) {
             return Err(CommandError::new(format!(
@@ -41,7 +51,22 @@ async fn require_member(operator: &Operator, settings: &Settings) -> Result<Clus
             )));
         }
     }
-    Ok(report)
+    Ok(())
+}
+
+/// Ends when a machine of this cluster serves a restored one. Otherwise the former machines would be a second chat.
+pub(super) async fn wait_until_replaced(operator: &Operator, settings: &Settings) -> CommandError {
+    let is_restore =
+        |change: &Change| change.cause.reasons.iter().any(|reason| matches!(reason, Reason::Restored { .. }));
+    loop {
+        let report = operator.gateway.cluster().await;
+        if report.primary().is_some_and(|primary| primary.changes.iter().any(is_restore))
+            && let Err(failure) = require_same_cluster(operator, settings, &report).await
+        {
+            return failure;
+        }
+        tokio::time::sleep(REPLACED_POLL).await;
+    }
 }
 
 /// Ends only if this machine can never take part.

@@ -92,3 +92,21 @@ fn a_gateway_from_before_a_restore_does_not_claim_to_serve() {
         run("on 3 lockstep service install").is(1, &["before a restore", "empty its folder"]);
     });
 }
+
+#[test]
+#[ignore = "needs root, and the packages of `.ci/full programs`"]
+fn the_other_machines_make_no_second_chat_beside_a_restore() {
+    isolated(|| {
+        let founder = Server::ready(1, &format!("serve {GIVEN}"));
+        let others = [2, 3].map(|number| Server::ready(number, &format!("join {}", code(1))));
+        run("on 1 lockstep backup monday.backup").is(0, &[]);
+        founder.stop();
+        until("on 2 lockstep status", "it serves");
+        run("on 1 lockstep restore monday.backup --replace").is(1, &["still serves"]);
+
+        others.into_iter().for_each(Server::kill);
+        run("on 1 lockstep restore monday.backup --replace").is(0, &[]);
+        let _restored = Server::ready(1, "serve");
+        run("on 2 lockstep serve & on 3 lockstep serve & wait -n; kill $(jobs -p); wait").is(0, &["before a restore"]);
+    });
+}
