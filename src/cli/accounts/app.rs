@@ -11,7 +11,8 @@ use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand};
 use lockstep_chat::Reach;
 use lockstep_chat::{
-    Action, AppChange, AppSecrets, ChangeApp, LimitApp, ReachChange, ReadAccess, ReadApps, SetReach, UserName,
+    Action, AppChange, AppSecrets, ChangeApp, LimitApp, ReachChange, ReadAccess, ReadApps, ReadLeaving, SetReach,
+    UserName,
 };
 use lockstep_console::output::complain;
 use lockstep_gateway::json::accounts::ReachJson;
@@ -190,7 +191,12 @@ pub fn run(App { what, countdown, target }: &App) -> Result<ExitCode, CommandErr
                 allow(operator, &name, &settings).await
             }
             AppCommand::Renew(app) => {
-                with_secrets(operator, &app.find(operator).await?.0, AppChange::Renew, false).await
+                let (name, _) = app.find(operator).await?;
+                let count =
+                    operator.try_read(ReadLeaving { user: name.clone() }).await?.map_or(0, |leaving| leaving.scheduled);
+                let loss = format!("this deletes {} of {name}", counted(count as usize, "scheduled message"));
+                countdown.announce((count > 0).then_some(loss).as_slice()).await;
+                with_secrets(operator, &name, AppChange::Renew, false).await
             }
             AppCommand::Remove(app) => {
                 let (name, _) = app.find(operator).await?;

@@ -91,6 +91,7 @@ fn each_other_step_that_cannot_be_undone_names_its_loss_and_can_be_stopped() {
             "group change team --role guest",
             "become guests, and leave the public channels that no group gives them: bob",
         ),
+        ("set scim", "this ends the token"),
         ("user reset max", "max was removed"),
         ("set backups vault --new-key", "only the present recovery key"),
         ("set backups vault --months 0", "deletes the older backups"),
@@ -127,4 +128,35 @@ fn a_post_on_a_terminal_waits_before_it_is_public_by_mistake() {
     assert!(post("ada").interrupt().contains("--with ada"));
     assert_eq!(bob.does("GET", "/v1/search?q=secret", &json!(null))["messages"], json!([]));
     assert!(post("lunch").ends_at_once());
+}
+
+#[test]
+fn an_import_names_what_an_existing_channel_loses_and_archives_one_with_a_webhook() {
+    let (cluster, roles) = closed(SMALL);
+    let admin = Person(&cluster, &roles["admin"]);
+    admin.posts("hr", &json!({ "text": "salaries" }));
+    operate(&cluster, "retain hr 30").is(0, &[]);
+    for (export, list, time) in [("first", "channels.json", 1), ("second", "groups.json", 2)] {
+        let files = [
+            ("users.json", json!([{ "id": "U1", "name": "gus", "is_restricted": true }])),
+            ("channels.json", json!([])),
+            (list, json!([{ "id": "C1", "name": "deals", "members": ["U1"] }])),
+            (
+                "deals/2020-01-01.json",
+                json!([{ "type": "message", "user": "U1", "text": "old", "ts": format!("160{time}000000.000001") }]),
+            ),
+        ];
+        std::fs::create_dir_all(cluster.path(&format!("{export}/deals"))).expect("a folder");
+        for (name, content) in files {
+            std::fs::write(cluster.path(&format!("{export}/{name}")), content.to_string()).expect("written");
+        }
+    }
+
+    let shown = on_terminal(&cluster, "import slack first --channel deals=hr").interrupt();
+    assert!(shown.contains("older than 30 days") && shown.contains("present messages of #hr: @gus"), "{shown}");
+
+    for command in ["import slack first", "webhook create deals", "import slack second"] {
+        operate(&cluster, command).is(0, &[]);
+    }
+    assert_eq!(admin.does("GET", "/v1/channels/deals", &json!(null))["channel"]["archived"], true);
 }

@@ -218,7 +218,7 @@ impl Pool {
                 P::SyncOk { nonce: self.number(bytes)?, view, session, from }
             }
             2 => {
-                let reasons = [SyncRefusal::Busy, SyncRefusal::Listed, SyncRefusal::NotPrimary, SyncRefusal::NoSession];
+                let reasons = [SyncRefusal::Busy, SyncRefusal::Listed, SyncRefusal::NotPrimary, SyncRefusal::NoSession, SyncRefusal::Diverged(index)];
                 P::SyncRefused { session: Some(session), reason: *bytes.choose(&reasons)? }
             }
             3 => P::GiveMeAllData { session, cursor: bytes.arbitrary()? },

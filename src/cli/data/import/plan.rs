@@ -163,20 +163,29 @@ impl<'a> Planner<'a> {
             self.carry_retention(&mut target, retention_us);
         }
         if current.is_none_or(|link| link.channel != target.channel) && !target.channel.is_private() {
-            self.note_retention(&target.channel).await?;
+            self.note_losses(&target).await?;
         }
         self.stop_webhooks(&mut target).await?;
         self.describe(source, &target);
         Ok(Some(target))
     }
 
-    /// No later import brings an expired message back.
-    async fn note_retention(&mut self, channel: &ChannelName) -> Result<(), CommandError> {
-        let found = self.cluster.try_read(ReadChannel { channel: channel.clone() }).await?.ok().flatten();
-        if let Some(retention_us) = found.and_then(|described| described.details?.retention_us) {
+    /// The effects of a first import into a channel that exists.
+    async fn note_losses(&mut self, Target { channel, origin, .. }: &Target) -> Result<(), CommandError> {
+        let Ok(Some(found)) = self.cluster.try_read(ReadChannel { channel: channel.clone() }).await? else {
+            return Ok(());
+        };
+        if let Some(retention_us) = found.details.and_then(|details| details.retention_us) {
             let days = retention_us / DAY_US;
             let loss = format!("#{channel} deletes the imported messages that are older than {days} days for good");
             self.losses.push(format!("{loss}. To keep them, first run `lockstep retain {channel} 0`"));
+        }
+
+        let mut guests = origin.members.to_vec();
+        guests.retain(|member| self.report.guests.iter().any(|guest| guest == member.as_str()));
+        if !guests.is_empty() && self.cluster.has_messages(channel).await? {
+            self.losses
+                .push(format!("These guests can then read the present messages of #{channel}: {}", handles(&guests)));
         }
         Ok(())
     }

@@ -72,7 +72,7 @@ pub fn report_interruption(command: &'static str) -> Result<(), CommandError> {
         let lines: String = all.iter().filter_map(|line| line.upgrade()?()).map(|line| format!("\n  {line}")).collect();
         complain(format_args!(
             "lockstep: the {command} was interrupted, and is not complete.{lines}\n\
-             Its writes so far stay. Run the same command again: it continues where it was."
+             Any writes so far stay. Run the same command again: it continues where it was."
         ));
         std::process::exit(INTERRUPTED.into());
     })

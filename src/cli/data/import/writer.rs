@@ -6,9 +6,9 @@ use super::progress::Phase;
 use super::{personal, undo};
 use crate::cli::common::CommandError;
 use lockstep_chat::{
-    ChangeChannel, ChannelChange, ChannelName, CreateChannel, Difference, File, FileInfo, IMPORT_ITEMS_MAX, Import,
-    ImportAnswer, ImportConversation, ImportMarks, ImportPeople, ImportQuery, ImportedDetail, ImportedMessage,
-    ImportedPart, ImportedPerson, ListedFile, Origin, Outcome, Refusal, ReleaseImport, SourceChange, Text,
+    Caller, ChangeChannel, ChannelChange, ChannelName, CreateChannel, Difference, File, FileInfo, IMPORT_ITEMS_MAX,
+    Import, ImportAnswer, ImportConversation, ImportMarks, ImportPeople, ImportQuery, ImportedDetail, ImportedMessage,
+    ImportedPart, ImportedPerson, ListedFile, Origin, Outcome, Proof, Refusal, ReleaseImport, SourceChange, Text,
     UpdateImported, UserName,
 };
 use lockstep_import::report::Report;
@@ -76,7 +76,19 @@ impl<'c> Writer<'c> {
         for channel in channels {
             self.cluster.write(CreateChannel { channel: channel.clone() }).await?;
             let change = ChannelChange::Archived(true).into();
-            self.cluster.write(ChangeChannel { channel: channel.clone(), change }).await?;
+            let archive = ChangeChannel { channel: channel.clone(), change };
+            if self.cluster.try_write(archive.clone()).await?.is_err()
+                && let Some(service) = self.cluster.service()
+            {
+                // In a closed cluster, only its creator and the admins archive a channel.
+                let no_admin = || {
+                    CommandError::new(format!(
+                        "only an admin can archive #{channel}; add one with `lockstep user add --admin`"
+                    ))
+                };
+                let user = service.admins().await?.pop().ok_or_else(no_admin)?;
+                service.write_by(&Caller { user, proof: Proof::Operator }, archive).await?;
+            }
         }
         Ok(())
     }
