@@ -10,8 +10,7 @@ use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{moment, safe};
 use lockstep_api::v1::leavers::Removal;
 use lockstep_chat::{
-    Account, BringBack, CreatePasswordLink, ReadLeaving, ReadTokens, ReadWithheld, ResetStolen, UserName,
-    WithheldAccess,
+    BringBack, CreatePasswordLink, ReadLeaving, ReadTokens, ReadWithheld, ResetStolen, UserName, WithheldAccess,
 };
 use lockstep_console::output::complain;
 use lockstep_parse::instants::instant;
@@ -20,10 +19,11 @@ use serde_json::json;
 /// Says on standard error what still works, because people take a reset for the end of a thief's access.
 pub async fn reset(
     operator: &Operator,
-    account: Account,
+    handle: &str,
     is_mailed: bool,
     countdown: &Countdown,
 ) -> Result<Output, CommandError> {
+    let account = account(operator, handle).await?;
     let user = &account.user;
     let returns = format!("{user} was removed, and this link opens the account with its conversations again");
     countdown.announce(account.is_disabled.then_some(returns).as_slice()).await;

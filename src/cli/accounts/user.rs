@@ -250,9 +250,7 @@ fn manage(what: &Manage, target: &Target) -> Result<Output, CommandError> {
                 add_user(operator, (user, *admin), guest.then(|| flags.access()).transpose()?, (name, address)).await
             }
             Manage::Reset { handle, stolen: true, .. } => reset_stolen(operator, active(operator, handle).await?).await,
-            Manage::Reset { handle, mail, countdown, .. } => {
-                reset(operator, account(operator, handle).await?, *mail, countdown).await
-            }
+            Manage::Reset { handle, mail, countdown, .. } => reset(operator, handle, *mail, countdown).await,
             Manage::Disable { handle, countdown } => {
                 disable_user(operator, account(operator, handle).await?.user, countdown).await
             }

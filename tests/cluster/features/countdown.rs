@@ -75,6 +75,7 @@ fn each_other_step_that_cannot_be_undone_names_its_loss_and_can_be_stopped() {
         "user add lea",
         "user add max",
         "user disable max",
+        "set scim",
     ] {
         operate(&cluster, command).is(0, &[]);
     }

@@ -105,7 +105,7 @@ pub async fn run(Arguments { what, config, json }: Arguments) -> Result<ExitCode
         Some(SetCommand::Bucket(arguments)) => arguments.run(&team).await?,
         Some(SetCommand::Files(arguments)) => arguments.run(&team).await?,
         Some(SetCommand::Ldap(arguments)) => arguments.run(&team).await?,
-        Some(SetCommand::Scim { off, countdown }) => directory::set_scim(&team, !off, countdown).await?,
+        Some(SetCommand::Scim { off, countdown }) => directory::set_scim(&team, !off, &countdown).await?,
         Some(SetCommand::Ping { url, .. }) => team.set_ping(url).await?,
         Some(SetCommand::AllowedHosts { hosts, .. }) => {
             let sentence = match hosts.join(", ").as_str() {
