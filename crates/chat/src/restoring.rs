@@ -1,7 +1,11 @@
-//! Compares a restored store with a newer one of its history, and lists the access that has ended in between.
+//! Compares a restored store with a newer one of its history, and lists what a restore must not take back.
+//!
+//! An account gets no access back that it has lost, and keeps each protection that it has gained. The settings that decide
+//! who gets in, and where texts go, stay as they are. All else returns to the backup, because people restore to undo
+//! deletions. Of several newer stores, the newest decides about each `Subject`.
 //!
 //! It compares states, because the audit trail lacks passwords, addresses and memberships. It uses only operations that
-//! old backups know. It never lists deletions of messages or retention, because people restore to undo those.
+//! old backups know.
 
 mod protections;
 mod settings;
@@ -24,6 +28,7 @@ use crate::table::overlay::Overlay;
 use crate::table::scan;
 use crate::types::audit::{AccountChange, Act};
 use crate::types::caller::{TokenHash, TokenKind};
+use crate::types::ids::TokenId;
 use crate::types::names::{Password, UserName};
 use crate::types::sign_in::SignInAct;
 use crate::{on_call, provisioning};
@@ -39,22 +44,32 @@ pub struct AccessEnd {
     /// The caller of the operation.
     pub by: UserName,
     pub action: Action,
+    subject: Subject,
+}
+
+/// The part of a person's access that an end decides.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Subject {
+    Everything,
+    Password,
+    Address,
+    SecondFactor,
+    Reach,
+    WebhookSecret(TokenId),
+    /// The operation names it, and can only end it: a token, a passkey, a role or a membership.
+    InAction,
 }
 
 impl AccessEnd {
+    fn about(self, subject: Subject) -> Self {
+        Self { subject, ..self }
+    }
+
     /// Whether this end makes the `older` one needless, which comes from earlier data.
     pub fn covers(&self, older: &Self) -> bool {
-        let is_password =
-            |action: &Action| matches!(action, Action::SetPassword(_) | Action::SetPasswordKeepingDevices(_));
-        self.user == older.user
-            && match (&self.action, &older.action) {
-                (Action::DisableUser(_), _)
-                | (Action::ChangeEmail(_), Action::ChangeEmail(_))
-                | (Action::ChangeFactor(_), Action::ChangeFactor(_))
-                | (Action::SetReach(_), Action::SetReach(_)) => true,
-                (Action::SetWebhookSecret(own), Action::SetWebhookSecret(other)) => own.id == other.id,
-                (own, other) => own == other || (is_password(own) && is_password(other)),
-            }
+        let is_same =
+            if self.subject == Subject::InAction { self.action == older.action } else { self.subject == older.subject };
+        self.user == older.user && (is_same || self.subject == Subject::Everything)
     }
 }
 
@@ -72,7 +87,8 @@ pub struct Comparison<'a> {
 }
 
 fn end(user: &UserName, what: impl Into<String>, action: impl Into<Action>) -> AccessEnd {
-    AccessEnd { user: user.clone(), what: what.into(), by: UserName::operator(), action: action.into() }
+    let by = UserName::operator();
+    AccessEnd { user: user.clone(), what: what.into(), by, action: action.into(), subject: Subject::InAction }
 }
 
 fn all_profiles(store: &Overlay<'_>) -> Result<Vec<Profile>> {
@@ -178,7 +194,8 @@ impl<'a> Comparison<'a> {
             ends.extend(self.protections(&old, &new)?);
             if old.attributes.email.is_some() && old.attributes.email != new.attributes.email {
                 let change = new.attributes.email.map_or(EmailChange::Remove, EmailChange::Assign).into();
-                ends.push(end(user, "loses the former e-mail address", ChangeEmail { user: user.clone(), change }));
+                let change = ChangeEmail { user: user.clone(), change };
+                ends.push(end(user, "loses the former e-mail address", change).about(Subject::Address));
             }
             // The backup may have the thief's second factor, identity or devices.
             if stolen.contains(user) {
@@ -202,7 +219,7 @@ impl<'a> Comparison<'a> {
         let mut ends = Vec::new();
         let needs_block = is_blocked && listed.as_ref().is_some_and(|listed| !listed.is_blocked);
         if !old.is_disabled || needs_block {
-            ends.push(end(user, "is disabled", DisableUser { user: user.clone() }));
+            ends.push(end(user, "is disabled", DisableUser { user: user.clone() }).about(Subject::Everything));
         }
 
         let Some(listed) = listed else { return Ok(ends) };
@@ -263,14 +280,16 @@ impl<'a> Comparison<'a> {
     ) -> Result<Option<AccessEnd>> {
         let user = &new.account.user;
         let ends_at = new.attributes.ends_at;
+        let limit = |what, channels| {
+            let change = ReachChange::Guest(GuestAccess { ends_at, channels }).into();
+            end(user, what, SetReach { user: user.clone(), change }).about(Subject::Reach)
+        };
         if !reach::is_guest(&self.newer, user)? {
             return Ok(None);
         }
         if reach::is_guest(&self.restored, user)? {
             let ends_earlier = ends_at.is_some_and(|at| old.attributes.ends_at.is_none_or(|former| at < former));
-            let change = ReachChange::Guest(GuestAccess { ends_at, channels: None }).into();
-            return Ok(ends_earlier
-                .then(|| end(user, "keeps the earlier end of access", SetReach { user: user.clone(), change })));
+            return Ok(ends_earlier.then(|| limit("keeps the earlier end of access", None)));
         }
 
         let mut kept = Vec::new();
@@ -279,14 +298,15 @@ impl<'a> Comparison<'a> {
                 kept.push(listed.channel.name.clone());
             }
         }
-        let change = ReachChange::Guest(GuestAccess { ends_at, channels: Some(kept) }).into();
-        Ok(Some(end(user, "becomes a guest", SetReach { user: user.clone(), change })))
+        Ok(Some(limit("becomes a guest", Some(kept))))
     }
 
     fn tokens(&self, user: &UserName) -> Result<Vec<AccessEnd>> {
         let mut ends = Vec::new();
         for token in accounts::tokens(&self.restored, user)? {
-            if !self.newer.has(&keys::token_of(user, token.id))? {
+            if self.newer.has(&keys::token_of(user, token.id))? {
+                ends.extend(self.webhook_secret(user, token.id)?);
+            } else {
                 let what = format!("loses {}", token_name(&token.kind));
                 ends.push(end(user, what, RevokeToken { user: user.clone(), id: token.id }));
             }
@@ -329,7 +349,7 @@ impl<'a> Comparison<'a> {
         } else {
             end(user, format!("{what}, and must connect the devices for on call again"), set)
         };
-        Ok(Some(AccessEnd { by: user.clone(), ..ended }))
+        Ok(Some(AccessEnd { by: user.clone(), ..ended.about(Subject::Password) }))
     }
 
     /// A public channel is open to all but guests.

@@ -1,12 +1,12 @@
 //! The protections that were added after a backup. Without them, a password or an address alone would open a way in again.
 
-use super::{AccessEnd, Comparison, end};
-use crate::accounts;
+use super::{AccessEnd, Comparison, Subject, end};
 use crate::accounts::attributes::Profile;
 use crate::ops::{ChangeFactor, ReachChange, SetReach, SetWebhookSecret};
 use crate::sign_in::factor::{self, FactorChange};
 use crate::table::keys;
 use crate::table::kv::Result;
+use crate::types::ids::TokenId;
 use crate::types::names::UserName;
 use crate::types::people::Reach;
 
@@ -14,11 +14,10 @@ impl Comparison<'_> {
     pub(super) fn protections(&self, old: &Profile, new: &Profile) -> Result<Vec<AccessEnd>> {
         let user = &old.account.user;
         let mut ends = self.second_factor(user)?;
-        ends.extend(self.webhook_secrets(user)?);
 
         if new.attributes.reach == Some(Reach::Invited) && old.attributes.reach != Some(Reach::Invited) {
             let limit = SetReach { user: user.clone(), change: ReachChange::Invited.into() };
-            ends.push(end(user, "sees only the conversations that it is added to", limit));
+            ends.push(end(user, "sees only the conversations that it is added to", limit).about(Subject::Reach));
         }
         Ok(ends)
     }
@@ -31,8 +30,9 @@ impl Comparison<'_> {
             return Ok(Vec::new());
         }
 
-        let step =
-            |what, change: FactorChange| end(user, what, ChangeFactor { user: user.clone(), change: change.into() });
+        let step = |what, change: FactorChange| {
+            end(user, what, ChangeFactor { user: user.clone(), change: change.into() }).about(Subject::SecondFactor)
+        };
         let mut ends = Vec::new();
         if old.is_some() {
             ends.push(step("loses the former second factor", FactorChange::Remove));
@@ -41,16 +41,14 @@ impl Comparison<'_> {
         Ok(ends)
     }
 
-    fn webhook_secrets(&self, user: &UserName) -> Result<Vec<AccessEnd>> {
-        let mut ends = Vec::new();
-        for token in accounts::tokens(&self.restored, user)? {
-            let key = keys::webhook_secret(token.id);
-            let secret = self.newer.read(&key)?;
-            if secret.is_some() && secret != self.restored.read(&key)? {
-                let set = SetWebhookSecret { user: user.clone().into(), id: token.id, secret };
-                ends.push(end(user, "keeps the newer secret of a webhook", set));
-            }
+    pub(super) fn webhook_secret(&self, user: &UserName, id: TokenId) -> Result<Option<AccessEnd>> {
+        let key = keys::webhook_secret(id);
+        let secret = self.newer.read(&key)?;
+        if secret.is_none() || secret == self.restored.read(&key)? {
+            return Ok(None);
         }
-        Ok(ends)
+
+        let set = SetWebhookSecret { user: user.clone().into(), id, secret };
+        Ok(Some(end(user, "keeps the newer secret of a webhook", set).about(Subject::WebhookSecret(id))))
     }
 }

@@ -140,7 +140,7 @@ impl LaterEnds {
     pub fn repeat(self, installer: &mut Installer) -> Result<Compared, CommandError> {
         let compared = self.without_repeat();
         let mut outcomes = Vec::new();
-        for AccessEnd { user, what, by, action } in self.access {
+        for AccessEnd { user, what, by, action, .. } in self.access {
             outcomes.push((user, what, installer.write_as(&by, action)?));
         }
         for user in self.erased {
