@@ -139,7 +139,7 @@ fn a_restore_takes_no_setting_back_but_a_shorter_retention() {
     bob.does("POST", "/v1/conversations", &json!({ "title": "hiring", "members": ["ada"] }));
     operate(&cluster, "user add nora --guest --channels legal --until 2099-12-20").is(0, &[]);
     operate(&cluster, "set backups vault").is(0, &[]);
-    operate(&cluster, "app add deploy --reach team").is(0, &[]);
+    operate(&cluster, "app add deploy --reach team --guests allow").is(0, &[]);
     let old_token = scim_token(&cluster);
     operate(&cluster, "backup monday.backup").is(0, &[]);
 
@@ -148,8 +148,8 @@ fn a_restore_takes_no_setting_back_but_a_shorter_retention() {
     fs::write(cluster.path("key"), new_key).expect("written");
     let later =
         ["retain legal 0", "retain chatter 3", "auth second-factor required", "user guest bob --channels legal"];
-    for command in later.into_iter().chain(["user guest nora --until 2099-01-20", "app change deploy --reach invited"])
-    {
+    let limits = ["user guest nora --until 2099-01-20", "app change deploy --reach invited --guests deny"];
+    for command in later.into_iter().chain(limits) {
         operate(&cluster, command).is(0, &[]);
     }
 
@@ -161,6 +161,7 @@ fn a_restore_takes_no_setting_back_but_a_shorter_retention() {
         "the second factor",
         "retention of legal",
         "deploy sees only",
+        "serves no guests",
     ] {
         assert!(printed.contains(part) && !printed.contains("NOT "), "{part}: {printed}");
     }

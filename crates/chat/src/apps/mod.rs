@@ -82,7 +82,7 @@ pub(crate) fn exists(store: &Overlay<'_>, name: &UserName) -> Result<bool> {
     store.has(&key(name))
 }
 
-fn all(store: &Overlay<'_>) -> Result<Vec<AppRecord>> {
+pub(crate) fn all(store: &Overlay<'_>) -> Result<Vec<AppRecord>> {
     store.records(&under(&compose(b'S', &["app"], None), None))
 }
 

@@ -1,8 +1,8 @@
 //! The protections that were added after a backup. Without them, a password or an address alone would open a way in again.
 
 use super::{AccessEnd, Comparison, Subject, end};
-use crate::accounts::attributes::Profile;
-use crate::ops::{ChangeFactor, ReachChange, SetReach, SetWebhookSecret};
+use crate::accounts::attributes::{AccountAttribute, Profile};
+use crate::ops::{ChangeFactor, ReachChange, SetAccountAttribute, SetReach, SetWebhookSecret};
 use crate::sign_in::factor::{self, FactorChange};
 use crate::table::keys;
 use crate::table::kv::Result;
@@ -18,6 +18,10 @@ impl Comparison<'_> {
         if new.attributes.reach == Some(Reach::Invited) && old.attributes.reach != Some(Reach::Invited) {
             let limit = SetReach { user: user.clone(), change: ReachChange::Invited.into() };
             ends.push(end(user, "sees only the conversations that it is added to", limit).about(Subject::Reach));
+        }
+        if old.attributes.serves_guests() && !new.attributes.serves_guests() {
+            let attribute = AccountAttribute::RefusesGuests(Some(true)).into();
+            ends.push(end(user, "serves no guests", SetAccountAttribute { user: user.clone(), attribute }));
         }
         Ok(ends)
     }

@@ -1,15 +1,20 @@
-//! The settings of the store that a restore must not take back: the rules of the sign-in, and longer retention periods.
+//! The settings of the store that a restore must not take back: the rules of the sign-in, the ways in which
+//! texts leave the team, and longer retention periods.
 
 use super::{Comparison, channels};
+use crate::apps::{self, ops::AppChange};
 use crate::channels::conversations::ChannelChange;
-use crate::ops::{Action, ChangeChannel, ChangeSignIn};
+use crate::ops::{Action, ChangeApp, ChangeChannel, ChangeSignIn, ChangeTeam};
 use crate::sign_in::rules;
 use crate::table::kv::Result;
+use crate::team;
 
 impl Comparison<'_> {
     /// Each operation of the operator, with the name of its setting.
     pub fn later_settings(&self) -> Result<Vec<(String, Action)>> {
         let mut all = self.sign_in_rules()?;
+        all.extend(self.team_switches()?);
+        all.extend(self.app_settings()?);
         all.extend(self.longer_retention()?);
         Ok(all)
     }
@@ -37,6 +42,33 @@ impl Comparison<'_> {
         ];
         let needed = changes.into_iter().filter(|(differs, ..)| *differs);
         Ok(needed.map(|(_, name, change)| (name.to_owned(), change.into())).collect())
+    }
+
+    fn team_switches(&self) -> Result<Vec<(String, Action)>> {
+        let old = team::switches(&self.restored)?;
+        let changed = team::switches(&self.newer)?.into_iter().filter(|switch| !old.contains(switch));
+        Ok(changed.map(|(name, change)| (name.to_owned(), ChangeTeam { change: change.into() }.into())).collect())
+    }
+
+    /// An app's former address may belong to somebody else by now.
+    fn app_settings(&self) -> Result<Vec<(String, Action)>> {
+        let later_apps = apps::all(&self.newer)?;
+        let mut all = Vec::new();
+        for old in apps::all(&self.restored)? {
+            let Some(new) = later_apps.iter().find(|app| app.name == old.name) else { continue };
+            let mut keep = |what, change: AppChange| {
+                let change = ChangeApp { name: old.name.clone(), change: change.into() };
+                all.push((format!("the {what} of the app {}", old.name), change.into()));
+            };
+
+            if new.settings != old.settings {
+                keep("manifest", AppChange::Set(new.settings.clone()));
+            }
+            if new.allowed_urls != old.allowed_urls {
+                keep("allowed addresses", AppChange::Allow(new.allowed_urls.clone()));
+            }
+        }
+        Ok(all)
     }
 
     /// A shorter period may be the mistake that the restore undoes.

@@ -143,3 +143,38 @@ fn a_later_second_factor_and_a_later_secret_of_a_webhook_stay() {
     assert_eq!(export::read(&restored.disk, &ReadWebhookSecrets { ids: vec![id] }).expect("reads"), Ok(vec![secret]));
     assert!(ends(&restored).is_empty());
 }
+
+#[test]
+fn the_ways_in_which_texts_leave_the_team_stay_as_they_are() {
+    let app = |change: AppChange| ChangeApp { name: user("deploy"), change: change.into() };
+    let manifest = |url: &str| AppSettings {
+        title: Label::new("Deploy").expect("a title"),
+        commands: Vec::new(),
+        json: url.to_owned(),
+    };
+    let earlier = || {
+        let mut cluster = backup();
+        let secrets = AppSecrets { token: token(24), signing_secret: Concealed(String::new()) };
+        cluster.operate(app(AppChange::Add { settings: manifest("former"), secrets, position: String::new() }));
+        cluster.operate(app(AppChange::Allow(vec!["former".into()])));
+        cluster
+    };
+    let switches = [
+        TeamChange::HidesPushText(true),
+        TeamChange::HidesMailText(true),
+        TeamChange::LinkPreviews(true),
+        TeamChange::Calls(CallService::BuiltIn),
+        TeamChange::Assistants(AssistantPolicy::All),
+    ];
+    let mut later = Vec::from_iter(switches.map(|change| Action::from(ChangeTeam { change: change.into() })));
+    later.extend([AppChange::Set(manifest("present")), AppChange::Allow(Vec::new())].map(|change| app(change).into()));
+
+    let mut newer = earlier();
+    for action in later.clone() {
+        newer.operate(action);
+    }
+    newer.operate(ChangeTeam { change: TeamChange::Name(Label::new("A mistake").ok()).into() });
+
+    let kept = Comparison::new(&earlier().disk, &newer.disk, 13).later_settings().expect("compared");
+    assert_eq!(Vec::from_iter(kept.into_iter().map(|(_, action)| action)), later);
+}

@@ -147,6 +147,17 @@ pub(crate) fn call_service(store: &Overlay<'_>) -> Result<CallService> {
     Ok(store.read(CALL_SERVICE)?.unwrap_or_default())
 }
 
+/// The settings that decide where texts and voices may go. Each has its name, and the change that gives its present value.
+pub(crate) fn switches(store: &Overlay<'_>) -> Result<[(&'static str, TeamChange); 5]> {
+    Ok([
+        ("texts in pushes", TeamChange::HidesPushText(stored(store)?.hides_push_text)),
+        ("texts in mails", TeamChange::HidesMailText(store.has(keys::MAIL_TEXT_HIDDEN)?)),
+        ("link previews", TeamChange::LinkPreviews(has_previews(store)?)),
+        ("calls", TeamChange::Calls(call_service(store)?)),
+        ("assistants", TeamChange::Assistants(grants::policy(store)?)),
+    ])
+}
+
 /// Adds a new account to the default channels that are not archived.
 pub(crate) fn welcome(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<(), Failure> {
     stored(context.store)?.default_channels.iter().try_for_each(|channel| admit_at_end(context, channel, user))
