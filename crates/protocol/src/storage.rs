@@ -27,7 +27,7 @@ pub(crate) mod tests;
 
 pub use backlog::BacklogSummary;
 pub use lockstep_chat::table::kv;
-pub use recover::{is_half_installed, last_view};
+pub use recover::{is_half_installed, last_view, owner};
 pub use serve::Storage;
 
 use crate::ids::{Ballot, Hash, Incarnation, Index, RequestId, SessionId, Timestamp, Voter, WriteId};

@@ -24,7 +24,7 @@ use lockstep_protocol::change::{Cause, Reason};
 use lockstep_protocol::ids::{Address, ClusterId, Incarnation, NodeId, Peer, Timestamp, ViewNumber, Voter, WriteId};
 use lockstep_protocol::machine::Limits;
 use lockstep_protocol::storage::kv::{Kv, TableError};
-use lockstep_protocol::storage::{PaxosState, Recovered, Storage, StorageError, StorageEvent, StorageRequest};
+use lockstep_protocol::storage::{PaxosState, Recovered, Storage, StorageError, StorageEvent, StorageRequest, owner};
 use lockstep_protocol::view::{Seat, View};
 use lockstep_setup::folder::Folder;
 use nix::unistd::{geteuid, setgid, setuid};
@@ -126,12 +126,11 @@ pub fn open(data_dir: &Path, voter: Voter, limits: &Limits) -> Result<(Storage<E
     Ok(Storage::open(open_engine(data_dir)?, voter, fresh_incarnation()?, limits)?)
 }
 
-/// Also opens the directory of another voter than `likely`, because a restore may have changed this machine's id.
-pub fn open_as_owner(data_dir: &Path, likely: &Voter, limits: &Limits) -> Result<Storage<Engine>, CommandError> {
-    match Storage::open(open_engine(data_dir)?, likely.clone(), fresh_incarnation()?, limits) {
-        Err(StorageError::Owner { theirs, .. }) => Ok(open(data_dir, theirs, limits)?.0),
-        opened => Ok(opened?.0),
-    }
+/// Opens the directory of any voter, because a restore may have changed this machine's id.
+pub fn open_as_owner(data_dir: &Path, limits: &Limits) -> Result<Storage<Engine>, CommandError> {
+    let engine = open_engine(data_dir)?;
+    let voter = owner(&engine)?.ok_or_else(|| CommandError::new("no node has written data there"))?;
+    Ok(Storage::open(engine, voter, fresh_incarnation()?, limits)?.0)
 }
 
 /// Unlike `open`, it applies no entry.

@@ -172,7 +172,6 @@ impl Restore {
         last: &Summary,
     ) -> Result<Founded, CommandError> {
         let server = Folder::of(config);
-        let former_voter = settings.node_voter();
         let mut changes = Changes::default();
         let mut installer = fill(settings, draft, origin)?;
         if let Some(NameConflict { cause, free_id, gateway }) = installer.name_conflict(settings)? {
@@ -201,7 +200,7 @@ impl Restore {
         }
 
         silence_alerts(&mut installer)?;
-        let mut later = LaterEnds::find(&mut installer, last, (settings, config), &former_voter)?;
+        let mut later = LaterEnds::find(&mut installer, last, settings, config)?;
         let outdated = later.as_mut().map(|later| std::mem::take(&mut later.outdated)).unwrap_or_default();
         let compared = match later {
             Some(later) if self.keep_access => Some(later.without_repeat()),

@@ -83,6 +83,11 @@ pub fn last_view<K: ReadKv>(kv: &K) -> Result<Option<View>, TableError> {
     Ok(read_meta::<K, PaxosState>(kv, VOTE)?.map(|vote| vote.view))
 }
 
+/// The voter whose directory this is.
+pub fn owner<K: ReadKv>(kv: &K) -> Result<Option<Voter>, TableError> {
+    Ok(read_meta::<K, Identity>(kv, IDENTITY)?.map(|identity| identity.voter))
+}
+
 /// Whether a snapshot is only partly installed. The log and the store are unusable then.
 pub fn is_half_installed<K: ReadKv>(kv: &K) -> Result<bool, TableError> {
     Ok(kv.get(Table::Meta, INSTALLING)?.is_some())

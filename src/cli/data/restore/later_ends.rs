@@ -22,7 +22,7 @@ use lockstep_actors::old_data;
 use lockstep_chat::restoring::{AccessEnd, Comparison, Unknown};
 use lockstep_chat::{Act, Action, DeleteMessage, EraseProfile, Password, RecordAct, ScheduledId, TokenHash, UserName};
 use lockstep_console::output::complain;
-use lockstep_protocol::ids::{Timestamp, Voter};
+use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::storage::abort::with_tail;
 use lockstep_protocol::storage::kv::{Direction, KeyRange, ReadKv, Table};
 use lockstep_protocol::storage::{Storage, StorageError};
@@ -72,17 +72,17 @@ fn candidates(data_dir: &Path) -> Vec<PathBuf> {
 }
 
 impl LaterEnds {
-    /// `None` without readable newer data. `voter` owns the present data, and `config` its files.
+    /// `None` without readable newer data. The owner of `config` owns their files.
     pub fn find(
         installer: &mut Installer,
         backup: &Summary,
-        (settings, config): (&Settings, &Path),
-        voter: &Voter,
+        settings: &Settings,
+        config: &Path,
     ) -> Result<Option<Self>, CommandError> {
         let unknown = Unknown { password: Password::new(NO_PASSWORD)?, link: TokenHash(lockstep_setup::random()?) };
         let mut found = Vec::new();
         for directory in candidates(&settings.node.data_dir) {
-            let compared = recover::open_as_owner(&directory, voter, &settings.limits())
+            let compared = recover::open_as_owner(&directory, &settings.limits())
                 .and_then(|mut newer| Self::compare(installer.storage.kv_mut(), &mut newer, backup, &unknown));
             // Reading writes files, and the server must be able to open its data if the restore fails.
             let _ = chown_tree(&directory, config);
