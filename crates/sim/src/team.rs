@@ -60,7 +60,7 @@ pub(crate) const KINDS: &[Kind] = &[
 pub(crate) fn covers(action: &Action) -> bool {
     let is_by_id = |change: &PersonChange| match change {
         PersonChange::List { person, .. } => person.address.is_none(),
-        PersonChange::Delete(_) => true,
+        PersonChange::Delete(_) | PersonChange::Hold(_) => true,
         PersonChange::Update { .. } | PersonChange::Release(_) => false,
     };
     match action {

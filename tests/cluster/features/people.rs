@@ -255,3 +255,35 @@ fn scim_gives_a_leavers_account_to_no_newcomer_and_tells_the_admins() {
     scim.does("DELETE", LEAVER, &Value::Null);
     assert_eq!(scim.does("POST", "/scim/v2/Users", &user(json!("jane"), true))["id"], "jsmith2");
 }
+
+#[test]
+fn scim_blocks_a_leavers_account_that_returns_as_somebody_else_until_an_admin_confirms_it() {
+    let (cluster, tokens) = closed(SMALL);
+    let token = scim_token(&cluster);
+    let scim = Person(&cluster, &token);
+    let admin = Person(&cluster, &tokens["admin"]);
+
+    for (handle, old_id, new_id) in [("jsmith", json!("john"), json!("jane")), ("smithj", Value::Null, Value::Null)] {
+        let path = format!("/scim/v2/Users/{handle}");
+        let user = |id: &Value, name: &str| json!({ "userName": handle, "externalId": id, "displayName": name });
+        let is_closed = || {
+            let all = admin.does("GET", "/v1/users", &Value::Null);
+            let mut users = all["users"].as_array().into_iter().flatten();
+            users.find(|one| one["handle"] == handle).expect("listed")["disabled"] == true
+        };
+        scim.does("POST", "/scim/v2/Users", &user(&old_id, "John Smith"));
+        for active in [false, true] {
+            let change = json!({ "Operations": [{ "op": "replace", "path": "active", "value": active }] });
+            assert!(!scim.does("PATCH", &path, &change).to_string().contains("departure"));
+            assert_eq!(is_closed(), !active);
+        }
+
+        scim.does("PUT", &path, &user(&new_id, "Jane Smith"));
+        assert!(is_closed(), "{handle}");
+        operate(&cluster, "status").is(0, &[&format!("lockstep user unblock {handle}")]);
+
+        operate(&cluster, &format!("user unblock {handle}")).is(0, &[]);
+        scim.does("PUT", &path, &user(&new_id, "Jane Smith-Jones"));
+        assert!(!is_closed(), "{handle}");
+    }
+}

@@ -3,6 +3,7 @@
 //! Users may share an `externalId`, because Entra sends a nickname by default. The id of a listing is unique, and
 //! begins with the `externalId`.
 
+use super::departure::Departure;
 use super::schema::Kind;
 use super::{Error, Resources, Scim, parse_stored, with_times};
 use lockstep_actors::wall_clock::now;
@@ -21,12 +22,14 @@ const TRIES_MAX: usize = 5;
 
 pub(super) struct Users;
 
-fn stored(listing: &Listing) -> Value {
-    parse_stored(&listing.person.data)
+fn stored(listing: &Listing) -> (Value, Option<Departure>) {
+    let mut user = parse_stored(&listing.person.data);
+    let departure = Departure::take(&mut user);
+    (user, departure)
 }
 
 fn resource(scim: &Scim<'_>, listing: &Listing) -> Value {
-    scim.resource(Kind::User, listing.user.as_str(), stored(listing))
+    scim.resource(Kind::User, listing.user.as_str(), stored(listing).0)
 }
 
 /// The primary address, or else that of the type `work`, or else the first one. Many directories use one as the user name.
@@ -59,21 +62,29 @@ fn is_guest(user: &Value) -> bool {
     user["userType"].as_str().is_some_and(|kind| kind.eq_ignore_ascii_case("guest"))
 }
 
-/// A directory may find a leaver by the user name, and then send a newcomer in their place.
-fn takes_over(listing: &Listing, person: &Person) -> bool {
-    let has_left = !listing.person.is_active || listing.is_blocked;
-    let old = stored(listing);
-    has_left && !external_id(&old).is_empty() && external_id(&old) != person.id
+/// The directory's error reaches only its own log, so the admins get a problem.
+async fn note_takeover(scim: &Scim<'_>, user: &UserName) {
+    let note = |directory: &mut Directory| directory.note_takeover(user, now());
+    let _ = scim.service.change_vault(note).await; // The account stays closed without the note.
 }
 
-/// The directory's error reaches only its own log, so the admins get a problem, too.
-async fn refuse_takeover(scim: &Scim<'_>, user: &UserName) -> Error {
-    let note = |directory: &mut Directory| directory.note_takeover(user, now());
-    let _ = scim.service.change_vault(note).await; // The refusal holds without the note.
+/// A directory may find a leaver by the user name, and then send a newcomer in their place.
+async fn refuse_takeover(scim: &Scim<'_>, listing: &Listing, old: &Value, new: &Value) -> Result<(), Error> {
+    let has_left = !listing.person.is_active || listing.is_blocked;
+    if !has_left || external_id(old).is_empty() || external_id(old) == external_id(new) {
+        return Ok(());
+    }
 
-    Error::taken(
+    note_takeover(scim, &listing.user).await;
+    Err(Error::taken(
         "this user has left, and keeps their `externalId`; for a new person, delete this user or choose another `userName`",
-    )
+    ))
+}
+
+/// A refusal would come too late for an account that is active again, and would lock out a leaver with a new name.
+async fn hold(scim: &Scim<'_>, user: &UserName) -> Result<(), Error> {
+    note_takeover(scim, user).await;
+    retried(scim, async || Ok(Some(PersonChange::Hold(user.clone())))).await
 }
 
 async fn read(scim: &Scim<'_>, read: ReadListings) -> Result<Option<Listing>, Error> {
@@ -168,21 +179,24 @@ impl Resources for Users {
     ) -> Result<Value, Error> {
         let update = async || {
             let listing = find(scim, id).await?;
-            let old = stored(&listing);
-            let new = with_times(change(&old)?, Some(&old));
-            let person = person(&new, listing.person.is_active);
-            if takes_over(&listing, &person) {
-                return Err(refuse_takeover(scim, &listing.user).await);
+            let (old, departure) = stored(&listing);
+            let mut new = with_times(change(&old)?, Some(&old));
+            if new == old {
+                return Ok(None);
             }
+            refuse_takeover(scim, &listing, &old, &new).await?;
+
+            let mut person = person(&new, listing.person.is_active);
+            match Departure::after(departure, &listing.person, &person, now()) {
+                Some(departure) if departure.is_replaced_by(&person) => hold(scim, &listing.user).await?,
+                Some(departure) => departure.put(&mut new),
+                None => {}
+            }
+            person.data = new.to_string();
 
             // An admin may have made the guest a member since. Only a new type undoes that.
             let is_guest = is_guest(&new) && !is_guest(&old);
-            Ok((new != old).then_some(PersonChange::Update {
-                person,
-                user: listing.user,
-                is_guest,
-                replaces: listing.person.data,
-            }))
+            Ok(Some(PersonChange::Update { person, user: listing.user, is_guest, replaces: listing.person.data }))
         };
         retried(scim, update).await?;
         Self::get(scim, id).await

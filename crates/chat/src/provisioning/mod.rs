@@ -51,7 +51,7 @@ pub struct Listing {
     pub user: UserName,
     pub source: Source,
     pub person: Person,
-    /// An admin has ended the access.
+    /// An admin has ended the access, or must confirm who the person is.
     pub is_blocked: bool,
 }
 

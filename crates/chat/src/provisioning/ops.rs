@@ -33,13 +33,15 @@ pub enum PersonChange {
     Delete(UserName),
     /// Hands the account over to the admins, as it is.
     Release(UserName),
+    /// Blocks an account whose listing may now be another person's. Unlike an admin's block, it withholds the access.
+    Hold(UserName),
 }
 
 impl PersonChange {
     fn person(&self) -> Option<&Person> {
         match self {
             Self::List { person, .. } | Self::Update { person, .. } => Some(person),
-            Self::Delete(_) | Self::Release(_) => None,
+            Self::Delete(_) | Self::Release(_) | Self::Hold(_) => None,
         }
     }
 
@@ -49,7 +51,7 @@ impl PersonChange {
             Self::List { person, wish, .. } => {
                 matched(store, source, person)?.map_or_else(|| accounts::free_handle(store, wish), Ok)?
             }
-            Self::Update { user, .. } | Self::Delete(user) | Self::Release(user) => {
+            Self::Update { user, .. } | Self::Delete(user) | Self::Release(user) | Self::Hold(user) => {
                 let listing = find(store, user)?.filter(|listing| listing.source == source);
                 let listing = listing.ok_or_else(|| Refusal::UserNotFound(user.clone()))?;
                 let is_outdated = matches!(self, Self::Update { replaces, .. } if *replaces != listing.person.data);
@@ -104,7 +106,13 @@ impl PersonChange {
                 }
                 Ok(forget(context.store, &user)?)
             }
-            (Self::Delete(_) | Self::Release(_), None) => Ok(()),
+            (Self::Hold(_), Some(known)) => {
+                withheld::keep(context, source, &user)?;
+                let blocked = Listing { is_blocked: true, ..known };
+                blocked.put(context.store)?;
+                blocked.reconcile(context)
+            }
+            (Self::Delete(_) | Self::Release(_) | Self::Hold(_), None) => Ok(()),
         }
     }
 }
@@ -163,6 +171,10 @@ impl Operation for ChangePeople {
     const FULL_DISK: FullDisk<Self> = FullDisk::Never; // A full disk must not keep a leaver in the team.
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
+
+    fn content_since(&self) -> u16 {
+        Feature::WithheldAccess.since_if(self.changes.iter().any(|change| matches!(change, PersonChange::Hold(_))))
+    }
 
     fn text_bytes(&self) -> usize {
         let people = self.changes.iter().filter_map(PersonChange::person);

@@ -207,6 +207,7 @@ impl Dice<'_> {
             PersonChange::Update { person, user, is_guest, replaces: self.word() },
             PersonChange::Delete(user),
             PersonChange::Release(user),
+            PersonChange::Hold(user),
         )
     }
 

@@ -164,6 +164,7 @@ impl Team {
             let done = match change {
                 PersonChange::List { person, wish, is_guest } => self.list(person, wish, *is_guest),
                 PersonChange::Delete(user) => self.unlist(user),
+                PersonChange::Hold(user) => self.hold(user),
                 PersonChange::Update { .. } | PersonChange::Release(_) => unreachable!("`covers` leaves them out"),
             };
             need(done.is_some() || place > 0)?;
@@ -191,6 +192,11 @@ impl Team {
             group.members.remove(user);
         }
         self.end_access(user)
+    }
+
+    fn hold(&mut self, user: &UserName) -> Option<()> {
+        self.people.get_mut(user).filter(|person| person.listed_as.is_some())?.is_blocked = true;
+        self.follow_listing(user)
     }
 
     fn follow_listing(&mut self, user: &UserName) -> Option<()> {

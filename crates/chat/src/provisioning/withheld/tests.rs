@@ -76,6 +76,24 @@ fn a_block_an_erasure_a_stolen_account_and_the_week_destroy_it() {
 }
 
 #[test]
+fn a_hold_outlasts_the_directorys_changes_and_destroys_nothing() {
+    let mut cluster = after_a_wrong_run(13);
+    set_active(&mut cluster, true);
+    bring_back(&mut cluster).expect("brought back");
+
+    let hold = ChangePeople { source: Source::Scim, changes: vec![PersonChange::Hold(user("kim"))] };
+    assert_eq!(Action::from(hold.clone()).since(), 13);
+    cluster.operate(hold);
+    set_active(&mut cluster, true);
+    assert!(profile(&cluster, "kim").account.is_disabled);
+    assert_eq!(access(&cluster), [false; 3]);
+
+    cluster.operate(UnblockUser { user: user("kim") });
+    bring_back(&mut cluster).expect("brought back");
+    assert_eq!(access(&cluster), [true; 3]);
+}
+
+#[test]
 fn version_12_withholds_nothing() {
     assert_eq!(withheld(&after_a_wrong_run(12)), []);
 }

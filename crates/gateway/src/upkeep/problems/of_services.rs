@@ -136,8 +136,11 @@ fn ldap(Ldap { problem, .. }: &Ldap) -> Option<Problem> {
 }
 
 fn takeover(user: &UserName) -> Problem {
-    let cause = format!("SCIM wanted to give the account of {user}, who has left, to another person. That was refused");
-    let remedy = "Give the newcomer another user name in the directory, or see docs/run/directory.md";
+    let cause = format!("SCIM wanted to give the account of {user}, who has left, to another person. That was stopped");
+    let remedy = format!(
+        "Give the newcomer another user name in the directory, or see docs/run/directory.md. \
+         If the same person is back with a new name, run `lockstep user unblock {user}`"
+    );
     Problem::new(Kind::Directory, &format!("takeover {user}"), cause, remedy)
 }
 
