@@ -64,6 +64,19 @@ fn it_signs_in_without_a_name(ada: &mut Browser) {
     assert_eq!(faults_of(ada), json!([]));
 }
 
+fn it_ends_with_all_other_ways_in(ada: &mut Browser) {
+    add(ada, "Spare");
+    ada.wait_for(button("Remove Spare"));
+
+    ada.click(button("Revoke all others"));
+    assert!(text(ada, "lasting-tokens").contains("Spare"));
+    ada.click("[data-testid=revoke-all] [type=submit]");
+    ada.fill(field("own-password", "password"), PASSWORD);
+    ada.wait_for_no("dialog");
+    ada.wait_for_no(ROW);
+    assert_eq!(ada.run("return fetch('/v1/me/passkeys').then((one) => one.json())")["passkeys"], json!([]));
+}
+
 fn a_removed_one_is_refused(ada: &mut Browser) {
     ada.click(button("Remove Work <laptop>"));
     ada.click("[data-testid=confirm] .primary");
@@ -106,4 +119,7 @@ fn a_passkey_signs_in_until_it_is_removed() {
     for words in ["Added a passkey", "Used a passkey", "Removed a passkey"] {
         ada.wait_for(css("main").showing(words));
     }
+
+    ada.open(&format!("{origin}/settings"));
+    it_ends_with_all_other_ways_in(ada);
 }

@@ -4,6 +4,7 @@ import { ApiError, askOverHttp, get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
+import { signal } from "../../lib/signal.js";
 import { openDialog } from "../ui/dialog.js";
 import { Form } from "../ui/form.js";
 import { askAsAdmin } from "./password.js";
@@ -11,6 +12,9 @@ import { askAsAdmin } from "./password.js";
 
 /** A token can create further tokens while the page revokes it. */
 const ROUNDS_MAX = 5;
+
+/** How many passkeys this tab has removed here. Their list is in another part of the settings. */
+export const revokedPasskeys = signal(0);
 
 /** @param {Token} token */
 export function tokenName({ kind, name }) {
@@ -48,6 +52,7 @@ async function revokeAll(passkeys) {
     // This asks for the password once, and not for each passkey.
     const answer = await askAsAdmin("POST", `/v1/me/passkeys/${id}/remove`, {}).catch(() => null);
     if (answer?.status !== 200 && answer?.body.code !== "passkey_not_found") throw new ApiError(answer);
+    revokedPasskeys.value += 1;
   }
   await revokeTokens();
 }

@@ -10,7 +10,7 @@ import { session } from "../../store/session.js";
 import { canUsePasskeys, createPasskey } from "../account/authenticator.js";
 import { setting } from "../account/parts.js";
 import { askWithPassword } from "../account/password.js";
-import { offerToRevoke } from "../account/revoke.js";
+import { offerToRevoke, revokedPasskeys } from "../account/revoke.js";
 import { rules } from "../account/single-sign-on.js";
 import { confirmed, openDialog } from "../ui/dialog.js";
 import { Field, Form } from "../ui/form.js";
@@ -104,7 +104,7 @@ function adding({ works }, reload) {
 }
 
 export function Passkeys() {
-  const loaded = useLoad("", () => /** @type {Promise<PasskeyList>} */ (get(PATH)));
+  const loaded = useLoad(String(revokedPasskeys.value), () => /** @type {Promise<PasskeyList>} */ (get(PATH)));
   const { value: list, reload } = loaded;
   const provider = rules().provider ?? "";
   const text = list?.works === "in_outage"
