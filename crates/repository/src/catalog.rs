@@ -88,6 +88,11 @@ impl Catalog {
         Self { ancestors, ..Self::new(random) }
     }
 
+    /// Whether the data that holds this catalog has written this series, or descends from the data that has.
+    pub fn knows(&self, series: &str) -> bool {
+        self.series == series || self.ancestors.contains_key(series)
+    }
+
     /// The catalog within a backup was copied before that backup was finished. A restore adds it.
     pub fn add_restored(&mut self, made: Made) {
         self.last_head = made.number;

@@ -23,6 +23,7 @@ use crate::cli::common::countdown::Countdown;
 use crate::cli::common::settings_file::{self, Wanted};
 use crate::cli::common::terminal::{moment, print, safe};
 use crate::cli::common::{CommandError, block_on};
+use crate::node::Signals;
 use crate::settings::{Changes, Role, Settings};
 use clap::Args;
 use installer::NameConflict;
@@ -150,7 +151,7 @@ impl Restore {
 
         if let Some(folder) = replaced {
             if founded.compared.is_none() {
-                self.countdown.announce(&[OTHER_HISTORY.to_owned()]).await;
+                self.announce_other_history().await.map_err(discard)?;
             }
             clear_server(folder, &settings, true).map_err(discard)?;
         }
@@ -161,6 +162,16 @@ impl Restore {
         let differing = portable.map(|portable| differences(&portable, config)).transpose()?.flatten();
         self.report(&settings, config, &last, founded, differing);
         Ok(ExitCode::SUCCESS)
+    }
+
+    /// The draft exists by now. So Ctrl-C gives an error, after which the caller deletes it.
+    async fn announce_other_history(&self) -> Result<(), CommandError> {
+        let mut signals = Signals::new().map_err(CommandError::new)?;
+        let effects = [OTHER_HISTORY.to_owned()];
+        tokio::select! {
+            () = self.countdown.announce(&effects) => Ok(()),
+            _ = signals.next() => Err(CommandError::new("the restore is stopped. Nothing was changed")),
+        }
     }
 
     /// Writes the new cluster's data into `draft`. A server may get other settings for that.

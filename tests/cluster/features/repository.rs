@@ -172,7 +172,8 @@ fn the_backup_of_another_team_at_the_address_is_not_taken_unseen() {
 
     let (other, _) = closed(SMALL);
     let printed = operate(&other, &format!("set backups {}", cluster.path("vault").display()));
-    fs::write(cluster.path("other-key"), printed.is(0, &[])).expect("written");
+    fs::write(cluster.path("other-key"), printed.is(0, &["has the backups of another team"])).expect("written");
+    assert!(!operate(&cluster, "set backups vault --hour 4").is(0, &[]).contains("another team"));
     // Backups of the same second have no order.
     eventually("a newer backup of the other team", || {
         operate(&other, "backup --now").is(0, &[]);
@@ -186,7 +187,7 @@ fn the_backup_of_another_team_at_the_address_is_not_taken_unseen() {
 
     let replace = operators_command(&cluster, "restore vault --key-file other-key --dir own --replace");
     assert!(Terminal::run(replace).interrupt().contains("the backup of another team"));
-    assert!(cluster.path("own/data/engine").exists());
+    assert!(cluster.path("own/data/engine").exists() && !cluster.path("own/restoring").exists());
 }
 
 #[test]

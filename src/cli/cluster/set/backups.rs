@@ -12,7 +12,7 @@ use lockstep_gateway::upkeep::backups::Backups;
 use lockstep_gateway::upkeep::risks::is_same_disk;
 use lockstep_gateway::upkeep::settings::{BackupPlan, TeamSettings};
 use lockstep_outgoing::http::Policy;
-use lockstep_repository::{Error, Place, PublicKey, RecoveryKey, Repository};
+use lockstep_repository::{BackupName, Error, Place, PublicKey, RecoveryKey, Repository};
 use std::fs;
 use std::os::unix::fs::{MetadataExt, chown};
 use std::path::{Path, PathBuf};
@@ -71,7 +71,9 @@ impl Arguments {
         let is_replaced = self.replaces_folder(&stored, &place, &policy).await.map_err(unchanged)?;
 
         let backups: Backups = service.read_vault().await?;
-        self.countdown.announce(&self.effects(stored.backups.as_ref(), backups.last_place())).await;
+        let mut effects = self.effects(stored.backups.as_ref(), backups.last_place());
+        effects.extend(other_team_at(&place, &policy, &backups).await);
+        self.countdown.announce(&effects).await;
 
         let mut folder_id = None;
         if let Place::Folder(folder) = &place {
@@ -152,6 +154,21 @@ impl Arguments {
             checked => checked.map(|()| false),
         }
     }
+}
+
+/// `None` also for a place that cannot be listed. Its preparation names the cause.
+async fn other_team_at(place: &Place, policy: &Policy, own: &Backups) -> Option<String> {
+    let all = Repository::new(place, policy).ok()?.backups().await.ok()?;
+    let is_own = |name: &BackupName| own.catalog.knows(&name.series);
+    if all.iter().any(is_own) {
+        return None;
+    }
+
+    Some(format!(
+        "{place} has the backups of another team, up to {}. A restore takes the newest one of an address, \
+         so give each team a folder of its own",
+        all.last()?.time
+    ))
 }
 
 /// Tests the place, and warns if deletions do not free it. `deleted` names the data that would stay there.
