@@ -2,26 +2,21 @@
 
 use super::invitations::Link;
 use super::leavers::secret_lines;
-use super::lookup::{account, all_profiles};
+use super::lookup::account;
 use super::target::{Output, Target};
 use crate::cli::common::CommandError;
 use crate::cli::common::countdown::Countdown;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{moment, safe};
-use lockstep_actors::wall_clock::now;
 use lockstep_api::v1::leavers::Removal;
 use lockstep_chat::{
-    Account, BringBack, CreatePasswordLink, ReadLeaving, ReadTokens, ReadWithheld, ResetStolen, Timestamp, UserName,
+    Account, BringBack, CreatePasswordLink, ReadLeaving, ReadTokens, ReadWithheld, ResetStolen, UserName,
     WithheldAccess,
 };
 use lockstep_console::output::complain;
-use lockstep_gateway::service::audit::Filter;
-use lockstep_parse::instants::{DAY_US, instant};
+use lockstep_gateway::service::theft::THEFT_DAYS;
+use lockstep_parse::instants::instant;
 use serde_json::json;
-use std::collections::BTreeSet;
-
-/// A theft may go unnoticed for this long.
-const THEFT_DAYS: u64 = 30;
 
 /// Says on standard error what still works, because people take a reset for the end of a thief's access.
 pub async fn reset(
@@ -48,19 +43,6 @@ pub async fn reset(
     Ok(link.finish(operator, is_mailed).await)
 }
 
-/// The active accounts that this user has lately added, made admins, or made a password link for. A thief may hold them.
-async fn opened_by(operator: &Operator, user: &UserName) -> Result<Vec<Account>, CommandError> {
-    let types = ["user_added", "admin_made", "link_created"].map(str::to_owned).to_vec();
-    let since = Timestamp(now().0.saturating_sub(THEFT_DAYS * DAY_US));
-    let filter = Filter { user: Some(user.clone()), types, since: Some(since), until: None };
-    let found = filter.find(None, usize::MAX, usize::MAX, async |page| operator.read(page).await).await?;
-
-    let own_entries = found.entries.iter().filter(|entry| entry.by == *user);
-    let opened = BTreeSet::from_iter(own_entries.filter_map(|entry| entry.change.user()));
-    let all = all_profiles(operator).await?.into_iter().map(|profile| profile.account);
-    Ok(all.filter(|account| !account.is_disabled && account.user != *user && opened.contains(&account.user)).collect())
-}
-
 fn opened_line(user: &UserName, opened: &[Account]) -> String {
     let name = |account: &Account| format!("{}{}", account.user, if account.is_admin { " (admin)" } else { "" });
     format!(
@@ -73,7 +55,6 @@ fn opened_line(user: &UserName, opened: &[Account]) -> String {
 pub async fn reset_stolen(operator: &Operator, user: UserName) -> Result<Output, CommandError> {
     let leaving = operator.read(ReadLeaving { user: user.clone() }).await?;
     let ended = json!(Removal::from(&*leaving));
-    let opened = opened_by(operator, &user).await?;
     let reset = |link| ResetStolen(CreatePasswordLink { user: user.clone(), link });
     let (mut answer, link_lines) = Link::create(operator, &user, reset).await?.finish(operator, false).await;
 
@@ -83,11 +64,21 @@ pub async fn reset_stolen(operator: &Operator, user: UserName) -> Result<Output,
     ];
     lines.extend(leaving.ends_join_link.then(|| "The team's join link has ended".to_owned()));
     lines.extend(secret_lines(&user, &ended));
-    if !opened.is_empty() {
-        lines.push(opened_line(&user, &opened));
+
+    // The link is shown only once, so a failure from here on must not fail the command.
+    match operator.service().opened_by(&user).await {
+        Ok(opened) => {
+            lines.extend((!opened.is_empty()).then(|| opened_line(&user, &opened)));
+            answer["opened"] = opened.iter().map(|account| account.user.as_str()).collect();
+        }
+        Err(failure) => {
+            let failure = CommandError::from(failure);
+            lines.push(format!(
+                "Look in the audit trail for the accounts that {user} has opened. The search has failed: {failure}"
+            ));
+        }
     }
     lines.extend(link_lines);
-    answer["opened"] = opened.iter().map(|account| account.user.as_str()).collect();
     answer["secrets"] = ended["secrets"].clone();
     Ok((answer, lines))
 }

@@ -201,6 +201,33 @@ fn an_admin_who_becomes_a_guest_loses_the_ticked_secrets() {
     assert!(left().contains("design"), "{}", left());
 }
 
+#[test]
+#[ignore = "needs the packages chromium and chromium-driver"]
+fn the_reset_of_a_stolen_admin_ends_the_thiefs_secrets_and_names_the_thiefs_accounts() {
+    let (cluster, tokens) = closed(SMALL);
+    operate(&cluster, "user change bob --admin true").is(0, &[]);
+    let thief = Person(&cluster, &tokens["member"]);
+    thief.posts("general", &json!({ "text": "first" }));
+    thief.does("POST", "/v1/webhooks", &json!({ "channel": "general" }));
+    thief.does("POST", "/v1/users", &json!({ "handle": "helper", "admin": true }));
+    thief.does("POST", "/v1/users", &json!({ "handle": "kim" }));
+
+    let ada = &mut signed_in(&cluster, "ada");
+    open(ada, &cluster, "/admin/people");
+    ada.click(button("Actions for bob"));
+    ada.click(button("Reset stolen account"));
+    ada.wait_for(css(".admin-secrets").showing("1 secret that bob knows"));
+    picture_in_each_look(ada, "admin-stolen");
+    ada.click("[data-testid=stolen] [type=submit]");
+    ada.fill(OWN_PASSWORD, PASSWORD);
+
+    let opened = text(ada, "opened-accounts");
+    assert!(opened.contains("@helper · Admin") && opened.ends_with("@kim"), "{opened}");
+    picture_in_each_look(ada, "admin-stolen-link");
+    let webhooks = Person(&cluster, &tokens["admin"]).does("GET", "/v1/webhooks", &Value::Null).to_string();
+    assert!(!webhooks.contains("general"), "{webhooks}");
+}
+
 /// Returns the guest's link.
 fn invite_a_guest(ada: &mut Browser) -> String {
     ada.click(button("Invite people"));

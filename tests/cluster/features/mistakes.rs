@@ -34,13 +34,6 @@ fn signs_in(cluster: &Cluster, user: &str, password: &str) -> bool {
     cluster.insist(&Request::with_body("POST", "/v1/session", &body)).status == 200
 }
 
-/// All that the program's own bot has written to this person.
-fn told(person: &Person<'_>) -> String {
-    let inbox = person.does("GET", "/v1/inbox/summary", NONE);
-    let channels = inbox["items"].as_array().into_iter().flatten().filter_map(|item| item["channel"].as_str());
-    channels.map(|channel| person.does("GET", &format!("/v1/channels/{channel}/messages"), NONE).to_string()).collect()
-}
-
 /// Restores `monday.backup`. The present data move to the folder `aside`.
 fn restore(cluster: &mut Cluster, aside: &str, flags: &str) -> String {
     cluster.kill_all();
@@ -102,7 +95,7 @@ fn a_restore_lets_no_leaver_back_in_and_still_undoes_deletions() {
     let history = bob.does("GET", "/v1/channels/general/messages", NONE).to_string();
     assert!(history.contains("deleted by mistake") && !history.contains("words of lea"), "{history}");
     std::thread::sleep(std::time::Duration::from_secs(4));
-    eventually("the notice", || told(&bob).contains("was not sent: the server was restored").then_some(()));
+    eventually("the notice", || bob.is_told("was not sent: the server was restored").then_some(()));
 
     let has_risks = |ids: String| ids.contains("old_data-") && ids.contains("restored");
     eventually("the risks", || has_risks(ids(&cluster, &kim)).then_some(()));
@@ -197,7 +190,7 @@ fn a_restore_without_newer_data_sends_no_overdue_message_and_is_a_risk() {
     assert!(printed.contains("WARNING") && printed.contains("as drafts: 1."), "{printed}");
 
     let bob = Person(&cluster, &tokens["member"]);
-    eventually("the notice", || told(&bob).contains("overdue").then_some(()));
+    eventually("the notice", || bob.is_told("overdue").then_some(()));
     assert!(!bob.does("GET", "/v1/channels/general/messages", NONE).to_string().contains("overdue"));
     eventually("the risk", || ids(&cluster, &tokens["admin"]).contains("restored").then_some(()));
 }
@@ -239,6 +232,10 @@ fn the_reset_of_a_stolen_admin_names_the_accounts_that_the_thief_may_hold() {
     }
 
     operate(&cluster, "user reset ada --stolen").is(0, &["link for: bob, helper (admin). "]);
+
+    operate(&cluster, "user change bob --admin true").is(0, &[]);
+    let reset = Person(&cluster, &tokens["member"]).does("POST", "/v1/users/ada/stolen", &json!({}));
+    assert_eq!(reset["opened"], json!([{ "handle": "bob", "admin": true }, { "handle": "helper", "admin": true }]));
 }
 
 #[test]
@@ -251,7 +248,7 @@ fn a_reset_says_what_stays_tells_the_owner_and_can_throw_a_thief_out() {
 
     let bob = Person(&cluster, &tokens["member"]);
     let words = ["operator has made a password link", "The admin <@ada> has made", "link for your account was used"];
-    eventually("three notices", || words.iter().all(|words| told(&bob).contains(words)).then_some(()));
+    eventually("three notices", || words.iter().all(|words| bob.is_told(words)).then_some(()));
 
     let link = operator(&cluster, &["user", "reset", "bob", "--stolen"]);
     assert!(!works(&cluster, &tokens["member"]) && !signs_in(&cluster, "bob", "the thief's password"));

@@ -5,8 +5,8 @@
 use super::invitations::{Invitation, Mailing, invite};
 use actix_web::http::{Method, StatusCode};
 use lockstep_chat::{
-    ChangePager, CreatePasswordLink, KnownSecret, Label, Leaving, PagerChange, Proof, ReadHasOnCall, ReadLeaving,
-    ReadTokens, ResetStolen, RevokeToken, TokenHash, TokenKind, UnblockUser, UserName,
+    Account, ChangePager, CreatePasswordLink, KnownSecret, Label, Leaving, PagerChange, Proof, ReadHasOnCall,
+    ReadLeaving, ReadTokens, ResetStolen, RevokeToken, TokenHash, TokenKind, UnblockUser, UserName,
 };
 use lockstep_gateway::actions::passwords::confirm_admin;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
@@ -194,19 +194,43 @@ impl Endpoint for Unblock {
     }
 }
 
+#[derive(Serialize, ToSchema)]
+struct OpenedAccount {
+    handle: String,
+    admin: bool,
+}
+
+impl From<Account> for OpenedAccount {
+    fn from(account: Account) -> Self {
+        Self { handle: account.user.to_string(), admin: account.is_admin }
+    }
+}
+
+#[derive(Serialize, ToSchema)]
+pub(super) struct StolenReset {
+    #[serde(flatten)]
+    invitation: Invitation,
+    /// The active accounts that the user has added, made admins, or made a password link for in the last 30 days.
+    /// The thief may hold them. Null if the audit trail could not be read.
+    opened: Option<Vec<OpenedAccount>>,
+}
+
 impl Endpoint for ResetStolenUser {
     const SPEC: Spec = Spec::new("reset_stolen_user", Method::POST, "/v1/users/{handle}/stolen", Rights::Admin)
         .statuses(&[StatusCode::CREATED])
         .errors(&[Code::UserNotFound])
-        .confirmed()
-        .answer_bytes(0);
+        .confirmed();
     type Body = Option<AdminPassword>;
-    type Answer<'a> = Invitation;
+    type Answer<'a> = StolenReset;
 
     async fn handle(self, context: &Context<'_>, body: Option<AdminPassword>) -> Answered<Self> {
         confirm_admin(context, body.and_then(|body| body.password)).await?;
         let user = self.handle;
         let reset = |link: TokenHash| ResetStolen(CreatePasswordLink { user: user.clone(), link: link.into() });
-        Reply::of(&invite(context, (&user, Mailing { is_wanted: false, address: None }), reset).await?)
+        let invitation = invite(context, (&user, Mailing { is_wanted: false, address: None }), reset).await?;
+
+        // The link is shown only once, so a failure from here on must not fail the request.
+        let opened = context.api.service.opened_by(&user).await.ok();
+        Reply::of(&StolenReset { invitation, opened: opened.map(|all| all.into_iter().map(Into::into).collect()) })
     }
 }

@@ -19,6 +19,7 @@ mod recent;
 mod renames;
 mod seal_key;
 pub mod setbacks;
+pub mod theft;
 pub mod tokens;
 pub mod vault;
 pub mod webhook_account;

@@ -1860,6 +1860,13 @@
 
 /**
  * @typedef {{
+ *   admin: boolean,
+ *   handle: string,
+ * }} OpenedAccount
+ */
+
+/**
+ * @typedef {{
  *   channel: ConversationHead,
  * }} OpenedConversation
  */
@@ -2591,6 +2598,12 @@
  *   node?: number | null,
  *   text: string,
  * }} Stall
+ */
+
+/**
+ * @typedef {Invitation & {
+ *   opened?: Array<OpenedAccount> | null,
+ * }} StolenReset
  */
 
 /**

@@ -15,6 +15,7 @@ import { changeGuest, extendGuest, makeMember } from "./guests.js";
 import { isOfDirectory, showLink, userPath } from "./parts.js";
 import { remove } from "./removal.js";
 import { statusOf } from "./status.js";
+import { resetStolen } from "./stolen.js";
 /** @import { FoundUser } from "../../api/types.js" */
 
 /** @param {FoundUser} user */
@@ -109,19 +110,6 @@ async function signOut({ handle }) {
   if (await attempt(request("DELETE", `${userPath(handle)}/sessions`))) {
     toast(t("{name} is signed out.", { name: nameOf(handle) }));
   }
-}
-
-/** @param {FoundUser} user */
-async function resetStolen({ handle }) {
-  const title = t("Was the account of {name} stolen?", { name: nameOf(handle) });
-  const text = [
-    t("This ends its password, second factor, passkeys, sessions, tokens, webhooks, devices and e-mail address."),
-    t("The person keeps their role and messages, and gets back in with a new link."),
-  ].join(" ");
-  if (!await confirmed({ title, text, action: t("Reset"), danger: true })) return;
-
-  const answer = await askAsAdmin("POST", `${userPath(handle)}/stolen`, {}).catch(() => null);
-  if (isDone(answer)) showLink(answer?.body, true);
 }
 
 /** @param {FoundUser} user */

@@ -82,22 +82,23 @@ export async function askForText({ title, text, action, testid }, field, save) {
 export const done = (close) =>
   h("div", { class: "buttons" }, h("button", { type: "button", class: "button primary", onClick: close }, t("Done")));
 
-/** The server shows a secret only once. @param {{ title: string, label: string, secret: string | null }} shown */
-export const showSecret = ({ title, label, secret }) =>
+/** The server shows a secret only once. @param {{ title: string, label: string, secret: string | null, below?: Child }} shown */
+export const showSecret = ({ title, label, secret, below }) =>
   openDialog({ title, testid: "new-secret" }, (close) => [
     secret
       ? h(Secret, { label, secret })
       : h("p", { role: "alert" }, t("The link was created, but the server cannot show it again. Create another one.")),
     secret?.startsWith("http") && h(LocalLinkWarning, { link: secret }),
+    below,
     done(close),
   ]);
 
-/** @param {Invitation} invitation @param {boolean} [isReset] */
-export function showLink({ handle, link, mailed, mail_error }, isReset) {
+/** @param {Invitation} invitation @param {boolean} [isReset] @param {Child} [below] */
+export function showLink({ handle, link, mailed, mail_error }, isReset, below) {
   const error = mail_error ? `${t("No mail was sent: {reason}.", { reason: mail_error })} ` : "";
   const next = mailed
     ? t("A mail with this link is on its way to {name}.", { name: nameOf(handle) })
     : t("Send this link to {name}.", { name: nameOf(handle) });
   const label = `${error}${next} ${t("It works once, within a week. You cannot see it again.")}`;
-  showSecret({ title: isReset ? t("Password link") : t("Invitation link"), label, secret: link ?? null });
+  showSecret({ title: isReset ? t("Password link") : t("Invitation link"), label, secret: link ?? null, below });
 }
