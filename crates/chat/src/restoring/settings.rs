@@ -8,6 +8,7 @@ use crate::ops::{Action, ChangeApp, ChangeChannel, ChangeSignIn, ChangeTeam};
 use crate::sign_in::rules;
 use crate::table::kv::Result;
 use crate::team;
+use crate::types::names::Label;
 
 impl Comparison<'_> {
     /// Each operation of the operator, with the name of its setting.
@@ -54,20 +55,32 @@ impl Comparison<'_> {
     fn app_settings(&self) -> Result<Vec<(String, Action)>> {
         let later_apps = apps::all(&self.newer)?;
         let mut all = Vec::new();
+        // A command may have moved to another app, which can take it only after the former one has given it up.
+        let mut new_commands = Vec::new();
         for old in apps::all(&self.restored)? {
-            let Some(new) = later_apps.iter().find(|app| app.name == old.name) else { continue };
-            let mut keep = |what, change: AppChange| {
+            let keep = |what, change: AppChange| {
                 let change = ChangeApp { name: old.name.clone(), change: change.into() };
-                all.push((format!("the {what} of the app {}", old.name), change.into()));
+                (format!("the {what} of the app {}", old.name), change.into())
+            };
+            let new = later_apps.iter().find(|app| app.name == old.name).unwrap_or(&old);
+            let has_moved = |command: &Label| {
+                later_apps.iter().any(|other| other.name != old.name && other.settings.commands.contains(command))
             };
 
-            if new.settings != old.settings {
-                keep("manifest", AppChange::Set(new.settings.clone()));
+            let mut settings = new.settings.clone();
+            settings.commands.retain(|command| old.settings.commands.contains(command) && !has_moved(command));
+            if new.settings.commands.iter().any(|command| !old.settings.commands.contains(command)) {
+                new_commands.push(keep("new commands", AppChange::Set(new.settings.clone())));
+            }
+            if settings != old.settings {
+                all.push(keep("manifest", AppChange::Set(settings)));
             }
             if new.allowed_urls != old.allowed_urls {
-                keep("allowed addresses", AppChange::Allow(new.allowed_urls.clone()));
+                all.push(keep("allowed addresses", AppChange::Allow(new.allowed_urls.clone())));
             }
         }
+
+        all.extend(new_commands);
         Ok(all)
     }
 

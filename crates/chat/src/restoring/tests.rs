@@ -178,3 +178,31 @@ fn the_ways_in_which_texts_leave_the_team_stay_as_they_are() {
     let kept = Comparison::new(&earlier().disk, &newer.disk, 13).later_settings().expect("compared");
     assert_eq!(Vec::from_iter(kept.into_iter().map(|(_, action)| action)), later);
 }
+
+#[test]
+fn an_app_keeps_the_command_that_it_has_taken_from_a_removed_one() {
+    let app = |name, change: AppChange| ChangeApp { name: user(name), change: change.into() };
+    let manifest = |command| {
+        let label = Label::new(command).expect("a command");
+        AppSettings { title: label.clone(), commands: vec![label], json: command.to_owned() }
+    };
+    let earlier = || {
+        let mut cluster = backup();
+        for (name, number) in [("alpha", 24), ("beta", 25)] {
+            let secrets = AppSecrets { token: token(number), signing_secret: Concealed(String::new()) };
+            cluster.operate(app(name, AppChange::Add { settings: manifest(name), secrets, position: String::new() }));
+        }
+        cluster
+    };
+    let mut newer = earlier();
+    newer.operate(app("beta", AppChange::Remove));
+    newer.operate(app("alpha", AppChange::Set(manifest("beta"))));
+
+    let mut restored = earlier();
+    for (_, action) in Comparison::new(&earlier().disk, &newer.disk, 13).later_settings().expect("compared") {
+        restored.operate(action);
+    }
+
+    let all = crate::apps::all(&Overlay::new(&restored.disk)).expect("reads");
+    assert_eq!((&all[0].settings, all[1].settings.commands.len()), (&manifest("beta"), 0));
+}
