@@ -65,7 +65,8 @@ export async function endSecrets(secrets) {
   }
   if (!failures.length) return;
   const lines = failures.map((text) => h("p", null, text));
-  openDialog({ title: t("These secrets may still work"), testid: "kept-secrets" }, (close) => [lines, done(close)]);
+  const frame = { title: t("These secrets may still work"), testid: "kept-secrets" };
+  await openDialog(frame, (close) => [lines, done(close)]).closed;
 }
 
 /** One renewal replaces all tokens of an app, so an app needs one row. @param {KnownSecret[]} secrets */

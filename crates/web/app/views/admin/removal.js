@@ -11,7 +11,7 @@ import { Form } from "../ui/form.js";
 import { toast } from "../ui/toast.js";
 import { distinct, endSecrets, secretsField } from "./known-secrets.js";
 import { isOfDirectory, userPath } from "./parts.js";
-/** @import { FoundUser, KnownSecret, Removal } from "../../api/types.js" */
+/** @import { FoundUser, Removal } from "../../api/types.js" */
 /** @import { IconName } from "../../lib/icons.js" */
 
 /** @param {IconName} sign @param {string} title @param {string} text */
@@ -98,13 +98,12 @@ export async function remove(user) {
   const secrets = distinct(removal?.secrets ?? []);
   const title = isBlock ? t("Block {name}?", { name }) : t("Remove {name}?|person", { name });
   const action = isBlock ? t("Block person") : t("Remove person");
-  let ticked = /** @type {KnownSecret[]} */ ([]);
   await openDialog({ title, testid: "confirm" }, (close) => {
     const send = async (/** @type {Record<string, string>} */ fields) => {
       await request("DELETE", userPath(user.handle));
-      ticked = secrets.filter(({ id }) => fields[id]);
       close();
       toast(isBlock ? t("{name} is blocked.", { name }) : t("{name} is removed.", { name }));
+      await endSecrets(secrets.filter(({ id }) => fields[id]));
     };
     const block = isBlock && `${t("The access ends now, whatever the company’s directory says.")} `;
     return h(
@@ -116,5 +115,4 @@ export async function remove(user) {
       secrets.length > 0 && secretsField(secrets, name),
     );
   }).closed;
-  await endSecrets(ticked);
 }

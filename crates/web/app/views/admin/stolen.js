@@ -10,7 +10,7 @@ import { openDialog } from "../ui/dialog.js";
 import { Form } from "../ui/form.js";
 import { distinct, endSecrets, secretsField } from "./known-secrets.js";
 import { showLink, userPath } from "./parts.js";
-/** @import { FoundUser, KnownSecret, OpenedAccount, Removal, StolenReset } from "../../api/types.js" */
+/** @import { FoundUser, OpenedAccount, Removal, StolenReset } from "../../api/types.js" */
 
 /** @param {OpenedAccount} account */
 const openedRow = ({ handle, admin }) =>
@@ -54,15 +54,15 @@ export async function resetStolen({ handle }) {
     t("The person keeps their role and messages, and gets back in with a new link."),
   ].join(" ");
 
-  let reset = /** @type {StolenReset | null} */ (null);
-  let ticked = /** @type {KnownSecret[]} */ ([]);
   await openDialog({ title: t("Was the account of {name} stolen?", { name }), testid: "confirm" }, (close) => {
     const send = async (/** @type {Record<string, string>} */ fields) => {
       const answer = await askAsAdmin("POST", `${userPath(handle)}/stolen`, {});
       if (answer.status !== 201) return answer;
-      reset = answer.body;
-      ticked = secrets.filter(({ id }) => fields[id]);
       close();
+
+      // This also runs if the dialog was closed meanwhile. The secrets come first, because the thief can still use them.
+      await endSecrets(secrets.filter(({ id }) => fields[id]));
+      showLink(answer.body, true, openedAccounts(answer.body));
     };
     return h(
       Form,
@@ -71,9 +71,4 @@ export async function resetStolen({ handle }) {
       secrets.length > 0 && secretsField(secrets, name),
     );
   }).closed;
-  if (!reset) return;
-
-  // The secrets come first, because the thief can use them for as long as the link's dialog is open.
-  await endSecrets(ticked);
-  showLink(reset, true, openedAccounts(reset));
 }
