@@ -165,6 +165,8 @@ impl Restore {
     }
 
     /// The draft exists by now. So Ctrl-C gives an error, after which the caller deletes it.
+    ///
+    /// The handlers stay afterwards, so no signal cuts the short move of the data.
     async fn announce_other_history(&self) -> Result<(), CommandError> {
         let mut signals = Signals::new().map_err(CommandError::new)?;
         let effects = [OTHER_HISTORY.to_owned()];

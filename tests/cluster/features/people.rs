@@ -278,12 +278,19 @@ fn scim_blocks_a_leavers_account_that_returns_as_somebody_else_until_an_admin_co
             assert_eq!(is_closed(), !active);
         }
 
-        scim.does("PUT", &path, &user(&new_id, "Jane Smith"));
-        assert!(is_closed(), "{handle}");
+        for _ in 0..2 {
+            assert_eq!(scim.asks("PUT", &path, &user(&new_id, "Jane Smith")).status, 409);
+            assert!(is_closed(), "{handle}");
+        }
+        assert_eq!(scim.does("GET", &path, &Value::Null)["displayName"], "John Smith");
         operate(&cluster, "status").is(0, &[&format!("lockstep user unblock {handle}")]);
 
         operate(&cluster, &format!("user unblock {handle}")).is(0, &[]);
-        scim.does("PUT", &path, &user(&new_id, "Jane Smith-Jones"));
+        scim.does("PUT", &path, &user(&new_id, "Jane Smith"));
         assert!(!is_closed(), "{handle}");
     }
+
+    let new_hire = |name: &str, active: bool| json!({ "userName": "kim", "displayName": name, "active": active });
+    scim.does("POST", "/scim/v2/Users", &new_hire("To be named", false));
+    scim.does("PUT", "/scim/v2/Users/kim", &new_hire("Kim Lee", true));
 }

@@ -5,7 +5,7 @@
 use super::finish::{copy, finish_the_upgrade};
 use super::pinned::{compare, path, read, record};
 use super::team::{BACKUPS, Team};
-use crate::support::accounts::lockstep;
+use crate::support::accounts::{Person, lockstep, operate};
 use crate::support::files::Uploader;
 use crate::support::process::Release::{self, Fifth, Fourth, Second, Third, Today};
 use crate::support::samples::archive;
@@ -57,13 +57,32 @@ fn the_backups_of_release_5_restore_with_version_12_and_upgrade() {
     the_files_restore_and_upgrade(Fifth);
 }
 
-#[test]
-fn an_import_into_version_12_names_the_purposes_that_must_wait_for_the_upgrade() {
+fn team_of_version_12() -> Team {
     let mut team = Team::start(Fifth, Today);
     team.use_token(read(team.story, "token.txt").trim().to_owned());
     let [whole, changes] = BACKUPS.map(|name| path(team.story, name));
     team.restore(&[&whole, &changes]);
+    team
+}
 
+#[test]
+fn version_12_also_blocks_a_leaver_whom_scim_brings_back_as_somebody_else() {
+    let team = team_of_version_12();
+    let token = format!("Bearer {}", read(team.story, "scim-token.txt").trim());
+    let scim = Person(&team.cluster, &token);
+    let user = |name: &str, active: bool| json!({ "userName": "jsmith", "displayName": name, "active": active });
+    scim.does("POST", "/scim/v2/Users", &user("John Smith", true));
+    for active in [false, true] {
+        scim.does("PUT", "/scim/v2/Users/jsmith", &user("John Smith", active));
+    }
+
+    assert_eq!(scim.asks("PUT", "/scim/v2/Users/jsmith", &user("Jane Smith", true)).status, 409);
+    operate(&team.cluster, "token create jsmith script").is(1, &["disabled"]);
+}
+
+#[test]
+fn an_import_into_version_12_names_the_purposes_that_must_wait_for_the_upgrade() {
+    let team = team_of_version_12();
     let files = [
         ("users.json", json!([{ "id": "U9", "team_id": "T9", "name": "zora" }])),
         ("channels.json", json!([{ "id": "C9", "name": "quay", "purpose": { "value": "Ships" } }])),

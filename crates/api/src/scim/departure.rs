@@ -2,9 +2,9 @@
 //!
 //! It may activate the entry first, and rename it afterwards. So the stored user remembers who has left, until a week
 //! after the return. Another name in that time is another person. So is another id, unless the same name is back within
-//! a week of leaving: a new mapping of the ids often mends a wrong run.
+//! a week of leaving: a new mapping of the ids often mends a wrong run. The account is then *held*, until an admin unblocks it.
 
-use lockstep_chat::{Person, Timestamp};
+use lockstep_chat::{Listing, Person, Timestamp};
 use lockstep_gateway::service::admins::name_words;
 use lockstep_parse::instants::DAY_US;
 use serde::{Deserialize, Serialize};
@@ -23,6 +23,7 @@ pub(super) struct Departure {
     /// Zero for a person who was inactive from the start, or before release 0.6.0.
     left_at: Timestamp,
     returned_at: Option<Timestamp>,
+    is_held: bool,
 }
 
 /// Without the suffix that makes a shared id unique.
@@ -48,8 +49,18 @@ impl Departure {
         user["meta"][FIELD] = json!(self);
     }
 
-    /// The departure that counts after a change from `old` to `new`.
-    pub fn after(known: Option<Self>, old: &Person, new: &Person, now: Timestamp) -> Option<Self> {
+    /// The account must be blocked first, because the end of the block counts as an admin's confirmation.
+    pub fn held(self) -> Self {
+        Self { is_held: true, ..self }
+    }
+
+    /// The departure that counts after the listing changes to `new`.
+    pub fn after(known: Option<Self>, listing: &Listing, new: &Person, now: Timestamp) -> Option<Self> {
+        if known.as_ref().is_some_and(|known| known.is_held) {
+            return if listing.is_blocked { known } else { None };
+        }
+
+        let old = &listing.person;
         let known = known.filter(|known| known.returned_at.is_none_or(|at| is_within_a_week(at, now)));
         if known.is_none() && old.is_active && new.is_active {
             return None;
@@ -60,6 +71,7 @@ impl Departure {
             name: name_of(old),
             left_at: if old.is_active { now } else { Timestamp(0) },
             returned_at: None,
+            is_held: false,
         });
         departure.returned_at = new.is_active.then(|| departure.returned_at.unwrap_or(now));
         Some(departure)
@@ -81,7 +93,7 @@ impl Departure {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use lockstep_chat::Label;
+    use lockstep_chat::{Label, Source, UserName};
 
     /// The day, the id, the name, and whether the person is active.
     type Step = (u64, &'static str, &'static str, bool);
@@ -96,14 +108,16 @@ mod tests {
             is_active,
             ..Person::default()
         };
-        let mut old = person("1", "John Smith", true);
+        let user = UserName::new("jsmith").expect("a name");
+        let mut listing =
+            Listing { user, source: Source::Scim, person: person("1", "John Smith", true), is_blocked: false };
         let mut departure = None;
         for &(day, id, name, is_active) in steps {
             let new = person(id, name, is_active);
-            departure = Departure::after(departure, &old, &new, Timestamp(day * DAY_US));
-            old = new;
+            departure = Departure::after(departure, &listing, &new, Timestamp(day * DAY_US));
+            listing.person = new;
         }
-        departure.is_some_and(|departure| departure.is_replaced_by(&old))
+        departure.is_some_and(|departure| departure.is_replaced_by(&listing.person))
     }
 
     #[test]

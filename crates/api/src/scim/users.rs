@@ -20,6 +20,11 @@ use serde_json::{Value, json};
 /// A change is tried again if another one of the same user came first.
 const TRIES_MAX: usize = 5;
 
+const KEEPS_ID: &str =
+    "this user has left, and keeps their `externalId`; for a new person, delete this user or choose another `userName`";
+const IS_HELD: &str = "this user has left, and returns with another name or `externalId`; for a new person, delete this \
+                       user; for the same person, let an admin of Lockstep unblock the account";
+
 pub(super) struct Users;
 
 fn stored(listing: &Listing) -> (Value, Option<Departure>) {
@@ -62,29 +67,36 @@ fn is_guest(user: &Value) -> bool {
     user["userType"].as_str().is_some_and(|kind| kind.eq_ignore_ascii_case("guest"))
 }
 
-/// The directory's error reaches only its own log, so the admins get a problem.
-async fn note_takeover(scim: &Scim<'_>, user: &UserName) {
-    let note = |directory: &mut Directory| directory.note_takeover(user, now());
-    let _ = scim.service.change_vault(note).await; // The account stays closed without the note.
-}
-
 /// A directory may find a leaver by the user name, and then send a newcomer in their place.
-async fn refuse_takeover(scim: &Scim<'_>, listing: &Listing, old: &Value, new: &Value) -> Result<(), Error> {
+fn takes_over(listing: &Listing, old: &Value, new: &Value) -> bool {
     let has_left = !listing.person.is_active || listing.is_blocked;
-    if !has_left || external_id(old).is_empty() || external_id(old) == external_id(new) {
-        return Ok(());
-    }
-
-    note_takeover(scim, &listing.user).await;
-    Err(Error::taken(
-        "this user has left, and keeps their `externalId`; for a new person, delete this user or choose another `userName`",
-    ))
+    has_left && !external_id(old).is_empty() && external_id(old) != external_id(new)
 }
 
-/// A refusal would come too late for an account that is active again, and would lock out a leaver with a new name.
-async fn hold(scim: &Scim<'_>, user: &UserName) -> Result<(), Error> {
-    note_takeover(scim, user).await;
-    retried(scim, async || Ok(Some(PersonChange::Hold(user.clone())))).await
+/// The directory's error reaches only its own log, so the admins get a problem, too.
+async fn refuse_takeover(scim: &Scim<'_>, user: &UserName, detail: &str) -> Error {
+    let note = |directory: &mut Directory| directory.note_takeover(user, now());
+    let _ = scim.service.change_vault(note).await; // The refusal holds without the note.
+
+    Error::taken(detail)
+}
+
+/// A person may be listed before their first day, with a name that is corrected later.
+async fn is_new_hire(scim: &Scim<'_>, listing: &Listing) -> Result<bool, Error> {
+    Ok(!listing.person.is_active
+        && scim.service.account(&listing.user).await?.is_some_and(|account| !account.was_used()))
+}
+
+/// A refusal alone would come too late for an account that is active again. The listing keeps the leaver's name.
+async fn hold(scim: &Scim<'_>, listing: &Listing, departure: Departure) -> Result<(), Error> {
+    scim.service.hold_listing(&listing.user).await?;
+
+    let (mut user, _) = stored(listing);
+    departure.held().put(&mut user);
+    let person = Person { data: user.to_string(), ..listing.person.clone() };
+    let replaces = listing.person.data.clone();
+    // If another change came first, the directory's next try repeats this.
+    write(scim, PersonChange::Update { person, user: listing.user.clone(), is_guest: false, replaces }).await.map(drop)
 }
 
 async fn read(scim: &Scim<'_>, read: ReadListings) -> Result<Option<Listing>, Error> {
@@ -179,20 +191,26 @@ impl Resources for Users {
     ) -> Result<Value, Error> {
         let update = async || {
             let listing = find(scim, id).await?;
-            let (old, departure) = stored(&listing);
+            let (old, known) = stored(&listing);
             let mut new = with_times(change(&old)?, Some(&old));
             if new == old {
                 return Ok(None);
             }
-            refuse_takeover(scim, &listing, &old, &new).await?;
+            if takes_over(&listing, &old, &new) {
+                return Err(refuse_takeover(scim, &listing.user, KEEPS_ID).await);
+            }
 
             let mut person = person(&new, listing.person.is_active);
-            match Departure::after(departure, &listing.person, &person, now()) {
-                Some(departure) if departure.is_replaced_by(&person) => hold(scim, &listing.user).await?,
-                Some(departure) => departure.put(&mut new),
-                None => {}
+            if (known.is_some() || !is_new_hire(scim, &listing).await?)
+                && let Some(departure) = Departure::after(known, &listing, &person, now())
+            {
+                if departure.is_replaced_by(&person) {
+                    hold(scim, &listing, departure).await?;
+                    return Err(refuse_takeover(scim, &listing.user, IS_HELD).await);
+                }
+                departure.put(&mut new);
+                person.data = new.to_string();
             }
-            person.data = new.to_string();
 
             // An admin may have made the guest a member since. Only a new type undoes that.
             let is_guest = is_guest(&new) && !is_guest(&old);

@@ -6,7 +6,9 @@ use crate::error::{ApiError, ServiceError};
 use crate::service::ClientService;
 use crate::state::ClientApi;
 use crate::upkeep::risks::RiskRecord;
-use lockstep_chat::{ReadAllDevices, ReadRecoveryGap, ReadWithheld};
+use lockstep_chat::{
+    ChangePeople, DisableUser, PersonChange, ReadAllDevices, ReadRecoveryGap, ReadWithheld, Source, UserName,
+};
 
 impl EmptyBefore for ReadAllDevices {}
 impl EmptyBefore for RiskRecord {}
@@ -16,6 +18,17 @@ impl EmptyBefore for ReadWithheld {}
 /// Version 12 has no record for them.
 pub async fn has_risks(service: &ClientService) -> Result<bool, ServiceError> {
     Ok(if_supported(service.read_vault::<RiskRecord>().await)?.is_some())
+}
+
+impl ClientService {
+    /// Blocks a person of SCIM, and withholds their access. Version 12 withholds nothing, so an admin's block does the same.
+    pub async fn hold_listing(&self, user: &UserName) -> Result<(), ServiceError> {
+        let hold = ChangePeople { source: Source::Scim, changes: vec![PersonChange::Hold(user.clone())] };
+        if if_supported(self.write_as_operator(hold).await)?.is_none() {
+            self.write_as_operator(DisableUser { user: user.clone() }).await?;
+        }
+        Ok(())
+    }
 }
 
 impl ClientApi {

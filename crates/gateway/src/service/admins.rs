@@ -1,8 +1,9 @@
-//! Finds admins and unused accounts. The store has no index of them, so this reads all accounts.
+//! Finds admins and unused accounts. The store has no index of them, so those searches read all accounts.
 
 use super::ClientService;
 use crate::error::ServiceError;
 use lockstep_chat::{Account, AccountKind, AccountPage, Label, PAGE_MAX, Profile, ReadAccounts, UserName};
+use lockstep_parse::names::page_of_account;
 use lockstep_text::fold;
 use std::collections::BTreeSet;
 
@@ -29,6 +30,11 @@ pub async fn all_profiles<E>(read: impl AsyncFn(ReadAccounts) -> Result<AccountP
 }
 
 impl ClientService {
+    pub async fn account(&self, user: &UserName) -> Result<Option<Account>, ServiceError> {
+        let page = self.read_as_operator(page_of_account(user)).await?;
+        Ok(page.profiles.into_iter().map(|profile| profile.account).find(|account| account.user == *user))
+    }
+
     /// The active people with that role.
     pub async fn admins(&self) -> Result<Vec<UserName>, ServiceError> {
         let all = all_profiles(async |read| self.read_as_operator(read).await).await?;

@@ -6,7 +6,6 @@ use crate::error::ServiceError;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Account, Timestamp, UserName};
 use lockstep_parse::instants::DAY_US;
-use lockstep_parse::names::page_of_account;
 use std::collections::BTreeSet;
 
 /// A theft may go unnoticed for this long.
@@ -28,9 +27,7 @@ impl ClientService {
 
         let mut opened = Vec::new();
         for other in named {
-            let page = self.read_as_operator(page_of_account(other)).await?;
-            let mut accounts = page.profiles.into_iter().map(|profile| profile.account);
-            opened.extend(accounts.find(|account| account.user == *other && !account.is_disabled));
+            opened.extend(self.account(other).await?.filter(|account| !account.is_disabled));
         }
         Ok(opened)
     }

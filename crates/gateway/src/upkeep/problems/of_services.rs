@@ -138,8 +138,8 @@ fn ldap(Ldap { problem, .. }: &Ldap) -> Option<Problem> {
 fn takeover(user: &UserName) -> Problem {
     let cause = format!("SCIM wanted to give the account of {user}, who has left, to another person. That was stopped");
     let remedy = format!(
-        "Give the newcomer another user name in the directory, or see docs/run/directory.md. \
-         If the same person is back with a new name, run `lockstep user unblock {user}`"
+        "For a newcomer, delete the leaver's entry, as docs/run/directory.md shows. Only if the same person is back \
+         with a new name, run `lockstep user unblock {user}`, and see `lockstep user bring-back`"
     );
     Problem::new(Kind::Directory, &format!("takeover {user}"), cause, remedy)
 }
