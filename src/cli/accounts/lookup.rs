@@ -4,7 +4,6 @@ use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use lockstep_chat::{Account, Profile, UserName};
 use lockstep_gateway::service::admins;
-use lockstep_parse::names::page_of_account;
 
 /// The account that an operator means. `Bob` means `bob`, unless both exist.
 pub async fn account(operator: &Operator, handle: &str) -> Result<Account, CommandError> {
@@ -37,8 +36,7 @@ pub async fn all_profiles(operator: &Operator) -> Result<Vec<Profile>, CommandEr
 }
 
 async fn find_account(operator: &Operator, user: &UserName) -> Result<Option<Account>, CommandError> {
-    let page = operator.read(page_of_account(user)).await?;
-    Ok(page.profiles.into_iter().map(|profile| profile.account).find(|account| account.user == *user))
+    admins::find_account(user, async |read| operator.read(read).await).await
 }
 
 pub async fn is_known(operator: &Operator, user: &UserName) -> Result<bool, CommandError> {

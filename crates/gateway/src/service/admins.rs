@@ -29,10 +29,17 @@ pub async fn all_profiles<E>(read: impl AsyncFn(ReadAccounts) -> Result<AccountP
     }
 }
 
+pub async fn find_account<E>(
+    user: &UserName,
+    read: impl AsyncFnOnce(ReadAccounts) -> Result<AccountPage, E>,
+) -> Result<Option<Account>, E> {
+    let page = read(page_of_account(user)).await?;
+    Ok(page.profiles.into_iter().map(|profile| profile.account).find(|account| account.user == *user))
+}
+
 impl ClientService {
     pub async fn account(&self, user: &UserName) -> Result<Option<Account>, ServiceError> {
-        let page = self.read_as_operator(page_of_account(user)).await?;
-        Ok(page.profiles.into_iter().map(|profile| profile.account).find(|account| account.user == *user))
+        find_account(user, async |read| self.read_as_operator(read).await).await
     }
 
     /// The active people with that role.
