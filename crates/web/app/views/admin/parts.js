@@ -78,6 +78,10 @@ export async function askForText({ title, text, action, testid }, field, save) {
   return saving;
 }
 
+/** A row of a list `admin-endings`. @param {IconName} sign @param {string} title @param {string} text */
+export const ending = (sign, title, text) =>
+  h("li", null, icon(sign), h("div", null, h("b", null, title), h("p", { class: "meta" }, text)));
+
 /** @param {() => void} close */
 export const done = (close) =>
   h("div", { class: "buttons" }, h("button", { type: "button", class: "button primary", onClick: close }, t("Done")));

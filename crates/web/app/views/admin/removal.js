@@ -2,7 +2,6 @@
 
 import { get, request } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { icon } from "../../lib/icons.js";
 import { enumerated, plural, t } from "../../lib/language.js";
 import { allTeams, shiftAt } from "../../store/on-call.js";
 import { nameOf } from "../../store/people.js";
@@ -10,13 +9,8 @@ import { openDialog } from "../ui/dialog.js";
 import { Form } from "../ui/form.js";
 import { toast } from "../ui/toast.js";
 import { distinct, endSecrets, secretsField } from "./known-secrets.js";
-import { isOfDirectory, userPath } from "./parts.js";
+import { ending, isOfDirectory, userPath } from "./parts.js";
 /** @import { FoundUser, Removal } from "../../api/types.js" */
-/** @import { IconName } from "../../lib/icons.js" */
-
-/** @param {IconName} sign @param {string} title @param {string} text */
-const ending = (sign, title, text) =>
-  h("li", null, icon(sign), h("div", null, h("b", null, title), h("p", { class: "meta" }, text)));
 
 /** @param {string[]} names */
 const quoted = (names) => enumerated(names.map((name) => t("“{name}”", { name })));

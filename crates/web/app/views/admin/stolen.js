@@ -2,29 +2,20 @@
 
 import { get } from "../../api/client.js";
 import { h } from "../../lib/dom.js";
-import { icon } from "../../lib/icons.js";
 import { t } from "../../lib/language.js";
 import { nameOf } from "../../store/people.js";
 import { askAsAdmin } from "../account/password.js";
 import { openDialog } from "../ui/dialog.js";
 import { Form } from "../ui/form.js";
 import { distinct, endSecrets, secretsField } from "./known-secrets.js";
-import { showLink, userPath } from "./parts.js";
+import { ending, showLink, userPath } from "./parts.js";
 /** @import { FoundUser, OpenedAccount, Removal, StolenReset } from "../../api/types.js" */
 
 /** @param {OpenedAccount} account */
 const openedRow = ({ handle, admin }) =>
-  h(
-    "li",
-    null,
-    icon(admin ? "shield" : "person"),
-    h(
-      "div",
-      null,
-      h("b", null, nameOf(handle)),
-      h("p", { class: "meta" }, `@${handle}`, admin && ` · ${t("Admin|role")}`),
-    ),
-  );
+  admin
+    ? ending("shield", nameOf(handle), `@${handle} · ${t("Admin|role")}`)
+    : ending("person", nameOf(handle), `@${handle}`);
 
 /** @param {StolenReset} reset */
 function openedAccounts({ handle, opened }) {
