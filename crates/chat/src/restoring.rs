@@ -1,8 +1,8 @@
-//! Compares a restored store with a newer one of its history, and lists what a restore must not take back.
+//! Compares a restored store with a newer one of its history, and lists the changes that a restore must keep.
 //!
-//! An account gets no access back that it has lost, and keeps each protection that it has gained. The settings that decide
-//! who gets in, and where texts go, stay as they are. All else returns to the backup, because people restore to undo
-//! deletions. Of several newer stores, the newest decides about each `Subject`.
+//! An account gets no access back that it has lost, and keeps each protection that it has gained. The settings of the
+//! sign-in, of apps and of privacy keep their newer values. All other data return to the backup, because people restore
+//! to undo deletions. Of several newer stores, the newest decides about each `Subject`.
 //!
 //! It compares states, because the audit trail lacks passwords, addresses and memberships. It uses only operations that
 //! old backups know.

@@ -1,8 +1,8 @@
 //! Tells a newcomer from a leaver who returns. A directory may find the leaver by the user name, and reuse the entry.
 //!
-//! It may activate the entry first, and rename it afterwards. So the stored user remembers who has left, until a week
-//! after the return. Another name in that time is another person. So is another id, unless the same name is back within
-//! a week of leaving: a new mapping of the ids often mends a wrong run. The account is then *held*, until an admin unblocks it.
+//! The directory may activate the entry first, and rename it afterwards. So the stored user keeps the leaver's name and
+//! id until a week after the return. Another name or id in that time *holds* the account, until an admin unblocks it.
+//! A new id with the same name passes after an absence of under a week, because a new mapping often mends a wrong run.
 
 use lockstep_chat::{Listing, Person, Timestamp};
 use lockstep_gateway::service::admins::name_words;

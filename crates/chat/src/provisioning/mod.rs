@@ -51,7 +51,7 @@ pub struct Listing {
     pub user: UserName,
     pub source: Source,
     pub person: Person,
-    /// An admin has ended the access, or must confirm who the person is.
+    /// An admin has ended the access, or must confirm the person's identity.
     pub is_blocked: bool,
 }
 
