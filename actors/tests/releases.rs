@@ -2,7 +2,7 @@
 //!
 //! Release N wrote `tests/fixtures/releaseN/node-2`; `README.md` there explains it. The tests open a copy.
 
-#[path = "../../tests/fixtures/release5/make/variants.rs"]
+#[path = "../../tests/fixtures/release6/make/variants.rs"]
 mod variants;
 
 /// The types that the old releases had in one module.
@@ -24,7 +24,7 @@ use std::path::{Path, PathBuf};
 use tempfile::TempDir;
 
 /// Each release, with the last committed entry in its directory. The next entry is in doubt.
-const RELEASES: [(u8, usize); 5] = [(1, 19), (2, 124), (3, 425), (4, 726), (5, 935)];
+const RELEASES: [(u8, usize); 6] = [(1, 19), (2, 124), (3, 425), (4, 726), (5, 935), (6, 1060)];
 
 fn fixture(release: u8, name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("../tests/fixtures/release{release}/{name}"))
@@ -182,8 +182,16 @@ fn the_directory_of_release_5_has_every_kind_of_record_that_it_added() {
 }
 
 #[test]
+fn the_directory_of_release_6_has_every_kind_of_record_that_it_added() {
+    let keys = keys(6);
+    let added = [("G", "withheld"), ("I", "a"), ("Salert\0", "delivered members"), ("Son-call\0", "held over review")];
+    has_shared_kinds(&keys, &added);
+    assert!(keys.iter().any(|key| key.starts_with(b"Grecovery")), "the store knows of the recovery");
+}
+
+#[test]
 fn r34_the_directory_of_an_old_release_has_the_bytes_of_each_file_beside_its_store() {
-    for (release, count) in [(4, 13), (5, 14)] {
+    for (release, count) in [(4, 13), (5, 14), (6, 14)] {
         let folder = directory(release);
         let engine = Engine::open(folder.path(), FaultPlan::default()).expect("opens");
         let read = ReadManifests { is_in_bucket: false, after: FileId(Timestamp(0)) };
@@ -200,7 +208,7 @@ fn r34_the_directory_of_an_old_release_has_the_bytes_of_each_file_beside_its_sto
 #[test]
 fn section_11_each_enumeration_of_an_old_release_has_new_variants_only_at_its_end() {
     let today: Vec<_> = variants::listed().into_iter().map(|line| line + " ").collect();
-    for release in [2, 3, 4, 5] {
+    for release in [2, 3, 4, 5, 6] {
         let listed = lines(release, "variants.txt");
         let mut changed: Vec<_> = listed.into_iter().map(|words| words.join(" ") + " ").collect();
         assert!(changed.len() > 40, "the enumerations are found");

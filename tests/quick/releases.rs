@@ -143,7 +143,7 @@ fn the_openapi_document_keeps_all_of_the_old_releases_and_requires_no_new_input(
     let today = serde_json::to_value(document(&lockstep::gateway::routes())).expect("JSON");
     let today = Contract::of(&today);
 
-    for release in [3, 4, 5] {
+    for release in [3, 4, 5, 6] {
         let found = breaks(&Contract::of(&of_release(release)), &today);
         assert!(found.is_empty(), "these changes break a client of release {release}:\n{}", found.join("\n"));
     }

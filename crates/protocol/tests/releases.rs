@@ -16,12 +16,13 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 /// Each release, with the entries of its log.
-const RELEASES: [(u8, u64); 5] = [(1, 22), (2, 125), (3, 426), (4, 727), (5, 936)];
+const RELEASES: [(u8, u64); 6] = [(1, 22), (2, 125), (3, 426), (4, 727), (5, 936), (6, 1061)];
 
 /// One entry of an old release.
 struct Logged {
     index: Index,
-    /// The store's digest after this entry.
+    /// The store's digest after this entry. It covers the outcome of each operation, which is stored under its
+    /// idempotency key.
     digest: Hash,
     /// The record's bytes on disk.
     sealed: Vec<u8>,
@@ -91,7 +92,7 @@ fn numbers_in(release: u8, enumeration: &str) -> BTreeSet<u8> {
 
 #[test]
 fn each_operation_of_an_old_release_takes_effect_in_its_log_with_its_cluster_version() {
-    for (release, version, count) in [(2, 9, 32), (3, 10, 70), (4, 11, 107), (5, 12, 129)] {
+    for (release, version, count) in [(2, 9, 32), (3, 10, 70), (4, 11, 107), (5, 12, 129), (6, 13, 136)] {
         let mut storage = empty();
         let mut numbers = BTreeSet::new();
         let mut is_upgraded = false;
@@ -112,7 +113,7 @@ fn each_operation_of_an_old_release_takes_effect_in_its_log_with_its_cluster_ver
 
 #[test]
 fn each_read_of_an_old_release_has_an_answer_that_is_no_refusal() {
-    for release in [2, 3, 4, 5] {
+    for release in [2, 3, 4, 5, 6] {
         let mut numbers = BTreeSet::new();
         // The encoding of `Ok` begins with 0.
         for line in lines(release, "questions.txt").iter().filter(|line| line[1] == "query" && bytes(&line[3])[0] == 0)

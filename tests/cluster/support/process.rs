@@ -35,6 +35,8 @@ pub enum Release {
     Fourth,
     /// Commit c1c1f6ec.
     Fifth,
+    /// Commit 241e3560.
+    Sixth,
     /// This repository as it is.
     Today,
 }
@@ -61,6 +63,7 @@ impl Release {
             Self::Third => Some(3),
             Self::Fourth => Some(4),
             Self::Fifth => Some(5),
+            Self::Sixth => Some(6),
             Self::Today => None,
         }
     }

@@ -7,7 +7,7 @@ use super::pinned::{compare, path, read, record};
 use super::team::{BACKUPS, Team};
 use crate::support::accounts::{Person, lockstep, operate};
 use crate::support::files::Uploader;
-use crate::support::process::Release::{self, Fifth, Fourth, Second, Third, Today};
+use crate::support::process::Release::{self, Fifth, Fourth, Second, Sixth, Third, Today};
 use crate::support::samples::archive;
 use serde_json::json;
 use std::fs;
@@ -55,6 +55,11 @@ fn the_backups_of_release_4_restore_with_version_11_and_upgrade() {
 #[test]
 fn the_backups_of_release_5_restore_with_version_12_and_upgrade() {
     the_files_restore_and_upgrade(Fifth);
+}
+
+#[test]
+fn the_backups_of_release_6_restore_with_version_13_and_upgrade() {
+    the_files_restore_and_upgrade(Sixth);
 }
 
 fn team_of_version_12() -> Team {
@@ -112,6 +117,11 @@ fn the_encrypted_backup_of_release_4_restores_with_its_files_and_upgrades() {
 #[test]
 fn the_encrypted_backup_of_release_5_restores_with_its_files_and_upgrades() {
     the_repository_restores_and_upgrades(Fifth);
+}
+
+#[test]
+fn the_encrypted_backup_of_release_6_restores_with_its_files_and_upgrades() {
+    the_repository_restores_and_upgrades(Sixth);
 }
 
 /// Makes the first encrypted backup. The repository and its key are in the cluster's folder.
@@ -186,4 +196,10 @@ fn record_release_4() {
 #[ignore = "writes the answers and the backups of release 5 into the fixtures"]
 fn record_release_5() {
     record_the_answers_and_the_backups(Fifth);
+}
+
+#[test]
+#[ignore = "writes the answers and the backups of release 6 into the fixtures"]
+fn record_release_6() {
+    record_the_answers_and_the_backups(Sixth);
 }

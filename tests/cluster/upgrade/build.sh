@@ -4,7 +4,7 @@
 #
 # The binary is kept in `releases/COMMIT` below LOCKSTEP_CACHE, or else below ~/.cache/lockstep. So it outlasts a clean checkout.
 #
-# tests/cluster/upgrade/build.sh 1|2|3|4|5 [--commit]
+# tests/cluster/upgrade/build.sh 1|2|3|4|5|6 [--commit]
 #
 # With --commit, it only prints the commit of the release.
 set -euo pipefail
@@ -16,7 +16,8 @@ case "${1:-}" in
   3) commit=f59d6177129dc857fa947e31a92bc2a1bd6eac5b ;;
   4) commit=86fef62ed581ab85b4954c814371dc23896c6ae4 ;;
   5) commit=c1c1f6ec9310b5ae79cb0a2818f0998c73be4cf7 ;;
-  *) echo "usage: tests/cluster/upgrade/build.sh 1|2|3|4|5 [--commit]" >&2 && exit 2 ;;
+  6) commit=241e35603e413e41842c1da2bf28ea8fc688153c ;;
+  *) echo "usage: tests/cluster/upgrade/build.sh 1|2|3|4|5|6 [--commit]" >&2 && exit 2 ;;
 esac
 release="$1"
 if [[ "${2:-}" == --commit ]]; then

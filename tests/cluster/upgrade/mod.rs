@@ -2,7 +2,7 @@
 //! request.
 //!
 //! The tests here need old binaries, so they are ignored, and their names begin with `from_release_`. `build.sh` builds
-//! an old release out of this repository's history, once. `LOCKSTEP_RELEASE_5` and the like name binaries to take instead.
+//! an old release out of this repository's history, once. `LOCKSTEP_RELEASE_6` and the like name binaries to take instead.
 //! The tests in the modules read only fixtures, except those that record them.
 
 mod alerts;
@@ -18,7 +18,7 @@ mod team;
 
 use crate::features::reimport;
 use crate::support::harness::{DEMO, Plan};
-use crate::support::process::Release::{self, Fifth, First, Fourth, Second, Third, Today};
+use crate::support::process::Release::{self, Fifth, First, Fourth, Second, Sixth, Third, Today};
 use finish::{finish_the_upgrade, the_old_release_refuses_a_directory_whose_upgrade_is_finished};
 use rolling::{End, Rolling};
 use team::every_answer_is_given_at_each_step_of_an_upgrade;
@@ -198,4 +198,46 @@ fn from_release_5_an_encrypted_backup_restores_and_its_series_goes_on() {
 #[ignore = "needs release 5"]
 fn from_release_5_an_open_alert_fires_each_step_once() {
     alerts::an_open_alert_goes_on_escalating(Fifth);
+}
+
+#[test]
+#[ignore = "needs release 6"]
+fn from_release_6_and_back_a_closed_cluster_fails_no_request() {
+    there_and_back(Rolling::start(Sixth), Sixth);
+}
+
+#[test]
+#[ignore = "needs release 6"]
+fn from_release_6_while_one_node_is_slow() {
+    while_one_node_is_slow(Sixth);
+}
+
+#[test]
+#[ignore = "needs release 6"]
+fn from_release_6_with_kills() {
+    with_kills(Sixth);
+}
+
+#[test]
+#[ignore = "needs release 6"]
+fn from_release_6_every_answer_is_given_at_each_step() {
+    every_answer_is_given_at_each_step_of_an_upgrade(Sixth);
+}
+
+#[test]
+#[ignore = "needs release 6"]
+fn from_release_6_and_back_every_upload_reaches_every_disk() {
+    files::reach_every_disk_at_each_step(Sixth);
+}
+
+#[test]
+#[ignore = "needs release 6"]
+fn from_release_6_an_encrypted_backup_restores_and_its_series_goes_on() {
+    backups::a_repository_restores_and_its_series_goes_on(Sixth);
+}
+
+#[test]
+#[ignore = "needs release 6"]
+fn from_release_6_an_open_alert_fires_each_step_once() {
+    alerts::an_open_alert_goes_on_escalating(Sixth);
 }

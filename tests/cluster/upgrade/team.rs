@@ -8,7 +8,7 @@ use super::pinned::{Replay, compare, read};
 use super::rolling::close;
 use crate::support::callers::CALL_SETTINGS;
 use crate::support::harness::{Cluster, Plan, SMALL};
-use crate::support::process::Release::{self, Fifth, Fourth, Second, Third, Today};
+use crate::support::process::Release::{self, Fifth, Fourth, Second, Sixth, Third, Today};
 use crate::support::push_service::PushService;
 use crate::support::samples::GIF;
 use crate::support::site::Ended;
@@ -143,6 +143,11 @@ fn api_every_answer_of_release_5_is_given_still() {
     Team::found(Fifth, Today).live(Today, compare);
 }
 
+#[test]
+fn api_every_answer_of_release_6_is_given_still() {
+    Team::found(Sixth, Today).live(Today, compare);
+}
+
 /// Whether the first line of a request calls this method and path of an OpenAPI document.
 fn is_call(request: &str, method: &str, path: &str) -> bool {
     let Some(target) = request.strip_prefix(&format!("{} ", method.to_uppercase())) else { return false };
@@ -152,11 +157,11 @@ fn is_call(request: &str, method: &str, path: &str) -> bool {
 }
 
 #[test]
-fn api_every_call_of_release_5_has_a_recorded_answer() {
-    let stories = [2, 3, 4, 5].into_iter().flat_map(|release| STORY.map(|name| read(release, name)));
+fn api_every_call_of_release_6_has_a_recorded_answer() {
+    let stories = [2, 3, 4, 5, 6].into_iter().flat_map(|release| STORY.map(|name| read(release, name)));
     let first = ["api-cluster.txt", "api-errors.txt"].map(|name| read(1, name));
     let exchanges: Vec<_> = stories.chain(first).flat_map(|text| parse(&text)).collect();
-    let document: Value = read(5, "openapi.json").parse().expect("JSON");
+    let document: Value = read(6, "openapi.json").parse().expect("JSON");
     let mut missing = Vec::new();
     for (path, calls) in document["paths"].as_object().expect("the paths") {
         for method in calls.as_object().expect("the methods").keys() {
@@ -170,9 +175,10 @@ fn api_every_call_of_release_5_has_a_recorded_answer() {
 }
 
 #[test]
-fn api_every_route_that_release_5_added_outside_the_document_has_a_recorded_answer() {
-    let exchanges = Vec::from_iter(STORY.iter().flat_map(|name| parse(&read(5, name))));
-    let [earlier, names] = [4, 5].map(|release| read(release, "names.txt"));
+fn api_every_route_that_releases_5_and_6_added_outside_the_document_has_a_recorded_answer() {
+    let stories = [5, 6].into_iter().flat_map(|release| STORY.map(|name| read(release, name)));
+    let exchanges = Vec::from_iter(stories.flat_map(|text| parse(&text)));
+    let [earlier, names] = [4, 6].map(|release| read(release, "names.txt"));
     let added = names.lines().filter(|line| !earlier.contains(line));
     let mut routes = Vec::from_iter(added.filter_map(|line| line.strip_prefix("route ")?.strip_suffix(':')));
     assert!(routes.len() > 10, "the routes are found");

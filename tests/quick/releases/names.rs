@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 /// Earlier releases have not listed their names.
-const RELEASES: [u8; 2] = [4, 5];
+const RELEASES: [u8; 3] = [4, 5, 6];
 
 /// Each subject of `names.txt` with each of its words, and with the empty word.
 fn names(text: &str) -> BTreeSet<(&str, &str)> {

@@ -8,6 +8,7 @@ use lockstep_gateway::service::setbacks::Setbacks;
 use lockstep_gateway::upkeep::backups::Backups;
 use lockstep_gateway::upkeep::bulletins::Bulletins;
 use lockstep_gateway::upkeep::directory::Directory;
+use lockstep_gateway::upkeep::risks::RiskRecord;
 use lockstep_gateway::upkeep::settings::TeamSettings;
 use serde_json::Value;
 
@@ -21,13 +22,14 @@ fn record_again(name: &str, body: &str) -> Value {
         "FileKey" => again::<FileKey>(body),
         "BucketCheck" => again::<BucketCheck>(body),
         "Setbacks" => again::<Setbacks>(body),
+        "Risks" => again::<RiskRecord>(body),
         other => panic!("vault.txt has a record without a test: {other}"),
     }
 }
 
 #[test]
 fn section_11_the_vault_of_an_old_release_is_written_with_the_same_fields() {
-    for release in [4, 5] {
+    for release in [4, 5, 6] {
         keeps_its_fields(release, "vault.txt", record_again);
     }
 }

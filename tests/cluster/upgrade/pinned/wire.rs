@@ -18,7 +18,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-const RELEASES: [u8; 5] = [1, 2, 3, 4, 5];
+const RELEASES: [u8; 6] = [1, 2, 3, 4, 5, 6];
 
 fn bytes(hex: &str) -> Vec<u8> {
     let byte = |pair: &[u8]| u8::from_str_radix(std::str::from_utf8(pair).expect("ASCII"), 16).expect("hex digits");
@@ -136,7 +136,7 @@ pub fn keeps_its_fields(release: u8, name: &str, again: fn(&str, &str) -> Value)
 
 #[test]
 fn section_11_the_upkeep_of_an_old_release_is_written_with_the_same_fields() {
-    for release in [3, 4, 5] {
+    for release in [3, 4, 5, 6] {
         keeps_its_fields(release, "upkeep.txt", |kind, body| {
             if kind == "notice" { again::<Notice>(body) } else { again::<Upkeep>(body) }
         });
