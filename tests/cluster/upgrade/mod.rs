@@ -14,6 +14,7 @@ pub mod pinned;
 mod release1;
 pub mod rolling;
 mod slack;
+mod stopped;
 mod team;
 
 use crate::features::reimport;
