@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 pub const FIRST: u16 = 8;
 
 /// The highest cluster version that this program knows.
-pub const NEWEST: u16 = 13;
+pub const NEWEST: u16 = 14;
 
 /// The layout of a data directory in the first release.
 pub const LAYOUT_FIRST: u16 = 4;
