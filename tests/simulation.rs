@@ -15,13 +15,22 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// For safety: one seed, one cluster, faults that end.
-const SAFETY: Shape =
-    Shape { data: None, witnesses: None, is_lasting: false, has_accounts: false, draws_everything: false };
+const SAFETY: Shape = Shape {
+    data: None,
+    witnesses: None,
+    is_lasting: false,
+    has_accounts: false,
+    draws_everything: false,
+    rolls_back: false,
+};
 /// For liveness: faults that become permanent, and leave a core that has to serve.
 const LIVENESS: Shape = Shape { is_lasting: true, ..SAFETY };
 
 /// With accounts and a private channel, whose members come and go.
 const PEOPLE: Shape = Shape { has_accounts: true, ..SAFETY };
+
+/// A minority of the machines starts from older disks.
+const ROLLBACK: Shape = Shape { rolls_back: true, ..SAFETY };
 
 /// State that all threads of one test share.
 struct Seeds {
@@ -87,7 +96,7 @@ fn fixed_seeds_keep_every_promise() {
     let (acknowledged, views) = (seeds.acknowledged.load(Ordering::Relaxed), seeds.views.load(Ordering::Relaxed));
     assert!(acknowledged > 3_000, "the workload is too thin to show anything: {acknowledged} writes in all");
     assert!(views > 1_800, "the faults are too few to show anything: {views} views in all");
-    meets_everything(seeds, |kind| !kind.needs_liveness() && !kind.needs_accounts());
+    meets_everything(seeds, |kind| !kind.needs_liveness() && !kind.needs_accounts() && !kind.needs_rollbacks());
 }
 
 #[test]
@@ -107,6 +116,12 @@ fn rights_members_come_and_go_while_everything_fails() {
     let acknowledged = seeds.acknowledged.load(Ordering::Relaxed);
     assert!(acknowledged > 6_000, "the workload is too thin to show anything: {acknowledged} writes in all");
     meets_everything(seeds, Case::needs_accounts);
+}
+
+/// `lockstep sim --rollback` runs more seeds.
+#[test]
+fn r37_an_older_disk_never_overrules_an_intact_replica() {
+    meets_everything(run_all(0..300, ROLLBACK), Case::needs_rollbacks);
 }
 
 #[test]

@@ -43,6 +43,9 @@ pub struct SimArgs {
     /// Draw all operations in every seed, also with odd arguments.
     #[arg(long, conflicts_with_all = ["liveness", "people"])]
     pub operations: bool,
+    /// Start a minority of the machines from older copies of their disks.
+    #[arg(long, conflicts_with = "liveness")]
+    pub rollback: bool,
     /// How many seeds run at once; by default as many as there are cores.
     #[arg(long)]
     pub threads: Option<usize>,
@@ -77,6 +80,7 @@ pub fn run(args: &SimArgs) -> ExitCode {
         is_lasting: args.liveness,
         has_accounts: args.people,
         draws_everything: args.operations,
+        rolls_back: args.rollback,
     };
     match args.seed {
         Some(seed) if args.trace > 0 => run_traced(seed, shape, args.trace),

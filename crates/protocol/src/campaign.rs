@@ -6,8 +6,8 @@
 //! The candidate makes its own promise and acceptance durable before it asks others. So it never uses a ballot twice,
 //! and no entry commits in the old view once it has accepted the next one.
 //!
-//! `goals.rs` builds the proposal, and `floor.rs` keeps slow voters in it. `answers.rs` handles answers, and `stats.rs`
-//! collects facts for the view's record.
+//! `goals.rs` builds the proposal, and `floor.rs` keeps slow voters in it. `answers.rs` handles answers,
+//! `rollback.rs` collects the replicas' logs, and `stats.rs` collects facts for the view's record.
 //!
 //! Not here: when to campaign (`election.rs`), which voter to set offline (`coordinator.rs`), and the votes, including
 //! this node's own (`replica.rs`).
@@ -17,12 +17,15 @@
 mod answers;
 mod floor;
 mod goals;
+mod rollback;
 mod stats;
 #[cfg(test)]
 mod tests;
 
 use crate::ids::{Ballot, Millis, Now, Peer, ViewNumber, Voter};
+use crate::log_report::LogReport;
 use crate::machine::{Effects, Input, Machine, Note, Setup, Timing, misrouted};
+use crate::member::Members;
 use crate::message::PeerMessage;
 use crate::operator::{SHUTDOWN_MS, WAITS_FOR_SHUTDOWN};
 use crate::probation;
@@ -31,12 +34,16 @@ use crate::version::FIRST;
 use crate::view::View;
 use goals::Goals;
 use lockstep_chat::Feature;
+use rollback::RestartWait;
 use stats::{DecidedStats, Stats};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// How often an outbid primary retries. The limit is low, because the rival has won its trial with a quorum.
 const OUTBID_TRIES_MAX: u32 = 3;
+
+/// Why a node with a diverged history or an older disk does not lead.
+const UNFIT: &str = "this node's history differs from the cluster's";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Stage {
@@ -62,7 +69,7 @@ struct Run {
     yes: BTreeSet<Voter>,
     /// The voters that refused the trial, or are unreachable at this stage. After the trial, each resend clears it.
     no: BTreeSet<Voter>,
-    /// This node suspects the primary but refused its own trial: its history has diverged, so it cannot lead.
+    /// This node suspects the primary but refused its own trial: its log has diverged or is behind, so it cannot lead.
     is_unfit: bool,
     /// In a trial, the voters that answered yes or no. A voter that says no still counts as reachable. Later stages
     /// record the answers of other voters only in `yes`.
@@ -71,6 +78,10 @@ struct Run {
     alive: BTreeSet<Voter>,
     /// The accepted view of the highest ballot that was reported.
     accepted: Option<(Ballot, View)>,
+    /// The logs that replicas have reported with their promises, including this node's.
+    logs: BTreeMap<Voter, LogReport>,
+    /// The voters whose entries in doubt this node needs before it may propose.
+    fetching: BTreeSet<Voter>,
     proposal: Option<View>,
     resend_at: Millis,
     /// Until then `Stage::Promise` waits for all voters outside `Goals::offline`, even with a quorum.
@@ -100,6 +111,8 @@ pub struct Campaign {
     retry_at: Option<Millis>,
     /// Until then, every campaign fails its trial.
     keeps_view_until: Option<Millis>,
+    members: Members,
+    restart_wait: Option<RestartWait>,
 }
 
 impl Campaign {
@@ -120,6 +133,8 @@ impl Campaign {
             decided: None,
             retry_at: None,
             keeps_view_until: None,
+            members: Members::default(),
+            restart_wait: None,
         }
     }
 
@@ -155,6 +170,8 @@ impl Campaign {
             answered: BTreeSet::new(),
             alive,
             accepted: None,
+            logs: BTreeMap::new(),
+            fetching: BTreeSet::new(),
             proposal: None,
             resend_at: Millis(0),
             gather_until: Millis(0),
@@ -177,6 +194,9 @@ impl Campaign {
         run.gather_until = now.elapsed.plus(self.timing.gather_timeout_ms);
         run.deadline = now.elapsed.plus(patience_ms);
         run.resend_at = next_resend_at(now, &self.timing);
+        if stage == Stage::Promise {
+            self.begin_restart_wait(now, view);
+        }
         self.ask(view, out);
         self.advance(now, out); // The only voter of a view is done already.
     }
@@ -194,6 +214,7 @@ impl Campaign {
             };
             out.send(&peer.address, peer_message);
         }
+        self.ask_members_for_view(out);
     }
 
     /// Whether this stage still needs the voter's answer. This node's own vote must be durable first. A primary needs
@@ -227,6 +248,12 @@ impl Campaign {
             }
             Stage::Trial if own && (quorum || self.goals.as_primary) => self.ask_own_promise(now, &view, out),
             Stage::PromiseSelf if own => self.enter(now, &view, Stage::Promise, out),
+            Stage::Promise if !run.fetching.is_empty() => {
+                if timed_out {
+                    self.fail(&view, true, "another replica has not sent its entries in doubt", out)
+                }
+            }
+            Stage::Promise if quorum && self.awaits_data_nodes(now, &view, run) => {}
             Stage::Promise if (all || gathered || timed_out) && quorum => self.propose(now, &view, out),
             Stage::AcceptSelf if own => self.enter(now, &view, Stage::Accept, out),
             Stage::Accept if quorum => self.decide(now, &view, out),
@@ -258,6 +285,9 @@ impl Campaign {
         let run = run.clone();
         match run.accepted.clone().map_or_else(|| self.own_proposal(view, &run), |(_, accepted)| Ok(accepted)) {
             Ok(proposal) => {
+                if run.accepted.is_none() {
+                    out.tell(Note::Proposed { view: proposal.clone() });
+                }
                 self.run = Some(Run { proposal: Some(proposal), ..run });
                 self.enter(now, view, Stage::AcceptSelf, out)
             }
@@ -271,6 +301,9 @@ impl Campaign {
         }
         if self.goals.primary.is_some_and(|next| !run.yes.contains(&Voter::Replica(next))) {
             return Err("the intended primary did not answer");
+        }
+        if self.is_successor_behind(run) {
+            return Err("the intended primary lacks committed entries");
         }
         let mut staying = run.yes.clone();
         self.goals.keep_copies((view, &self.me), &mut staying, &run.alive, (self.copies_floor, &self.timing));
@@ -319,7 +352,7 @@ impl Campaign {
         let silent: Vec<String> =
             view.voters().filter(|p| !reached.contains(&p.voter)).map(|p| p.voter.to_string()).collect();
         let reason = if run.is_unfit {
-            "this node's history differs from the primary's".to_owned()
+            UNFIT.to_owned()
         } else if cannot_lead {
             format!("no quorum of view {}: no answer from {}", view.number, silent.join(", "))
         } else {
@@ -374,6 +407,7 @@ impl Campaign {
         }
         self.round = 0;
         self.keeps_view_until = None;
+        self.restart_wait = None;
         self.trial_ms = self.timing.gather_timeout_ms;
         self.outbid_tries = 0;
         self.retry_at = None;
@@ -424,6 +458,13 @@ impl Machine for Campaign {
                 self.goals.hand_over(now, (known.primary, to), leaves, since);
                 self.pursue(now, out)
             }
+            Input::Note(Note::Behind { view }) => {
+                if let Some(view) = self.view_if_replica(view).filter(|_| self.run.is_some()) {
+                    self.fail(&view, true, UNFIT, out)
+                }
+            }
+            Input::Note(Note::Members { members }) => self.members = members,
+            Input::Peer(from, PeerMessage::ViewIs { view }) => self.on_view_is(now, &from, &view, out),
             Input::Peer(from, message) => self.on_answer(now, from, message, out),
             Input::Unreachable { address } => self.on_unreachable(now, &address, out),
             Input::Note(Note::NotServing { view, can_lead }) => self.on_not_serving(view, can_lead, out),

@@ -1,7 +1,8 @@
 //! The Bully election, which picks the candidate for primary. "R-12.1" means step 1 of that rule.
 //!
 //! A replica that suspects the primary asks all replicas with a higher id. It campaigns if none of them is alive and
-//! able to lead. Every replica of the view holds every committed entry, so ids decide and logs need no comparison.
+//! able to lead. Every replica of the view holds every committed entry, so ids decide. A replica that has started from
+//! an older disk finds that out in its campaign, and then says that it cannot lead.
 //!
 //! Not here: failure detection (`heartbeat.rs`), and winning a quorum (`campaign.rs`). A needless election only costs
 //! messages.
@@ -120,9 +121,9 @@ impl Election {
         assert!(!self.leading, "a leading primary does not campaign against itself (R-12)");
         let Some((view, _)) = self.view_if_replica() else { return };
         let suspicion = self.suspected;
-        let patience_ms =
-            self.timing.vote_timeout_ms.saturating_mul(2) + self.timing.gather_timeout_ms.saturating_mul(3);
-        self.phase = Phase::Campaigning { until: now.elapsed.plus(patience_ms) };
+        let Timing { vote_timeout_ms, gather_timeout_ms, restart_timeout_ms, .. } = self.timing;
+        let timeout_ms = vote_timeout_ms.saturating_mul(2) + gather_timeout_ms.saturating_mul(3) + restart_timeout_ms;
+        self.phase = Phase::Campaigning { until: now.elapsed.plus(timeout_ms) };
         if self.failures == 0 || self.failures.is_power_of_two() {
             let sign = suspicion.map(|suspicion| suspicion.sign.to_string());
             let why = sign.as_deref().unwrap_or("a node with a lower id began an election");

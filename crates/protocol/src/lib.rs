@@ -25,7 +25,7 @@
 //! - Writes: [`lock`], [`replica`], [`coordinator`], [`store`].
 //! - Reads and events: [`read`], [`feed`].
 //! - Failures: [`heartbeat`], [`election`], [`campaign`]. Slow machines: [`delay`], [`probation`].
-//!   Full disks: [`disk_level`].
+//!   Full disks: [`disk_level`]. Older disks: [`log_report`].
 //! - New nodes: [`bootstrap`], [`sync`]. A new address: [`moving`].
 //! - Reports for operators: [`status`], [`outlook`], [`tally`], [`verify`], [`backup`].
 //! - The checks of the simulator, which is the crate `lockstep-sim`: [`invariant`].
@@ -50,6 +50,7 @@ pub mod ids;
 pub mod invariant;
 pub mod lock;
 pub mod log;
+pub mod log_report;
 pub mod machine;
 pub mod member;
 pub mod message;

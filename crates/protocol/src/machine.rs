@@ -11,6 +11,7 @@ use crate::disk_level::DiskLevel;
 use crate::ids::{Address, Hash, Index, Millis, NodeId, Now, Peer, RequestId, SessionId, Timestamp, ViewNumber, Voter};
 use crate::lock::{LockOwner, Mode, Resource};
 use crate::log::Entry;
+use crate::log_report::LogReport;
 use crate::member::Members;
 use crate::message::{PeerMessage, SyncFrom};
 use crate::operation::{Answer, Operation};
@@ -116,9 +117,9 @@ pub enum Effect {
 pub enum Note {
     /// Replica to all other machines but the lock table: this decided view is durable here and in force.
     ViewChanged { view: Arc<View> },
-    /// Replica to coordinator, right after `ViewChanged`: the view names this node as primary, and was learnt since
-    /// this process started (section 2). `tail` holds the entries above `committed`, in order. No timestamp in the log
-    /// is above `last_timestamp`.
+    /// Replica to coordinator, right after `ViewChanged`: the view names this node as primary, and this process may
+    /// lead it (section 2, R-37). `tail` holds the entries above `committed`, in order. No timestamp in the log or in
+    /// `tail` is above `last_timestamp`.
     Lead { view: Arc<View>, tail: Vec<Arc<Entry>>, committed: (Index, Hash), last_timestamp: Timestamp },
     /// Coordinator to others: the view entry is committed, this primary serves.
     Serving { view: ViewNumber },
@@ -161,6 +162,12 @@ pub enum Note {
     CampaignFailed { view: ViewNumber, cannot_lead: bool, reason: String },
     /// Campaign, bootstrap or a peer message, to replica: this view is decided.
     Learnt { view: View },
+    /// Campaign to replica, before the proposal: another replica has reported this log with its promise.
+    LogReported { log: LogReport },
+    /// Campaign to replica: this process has built this proposal itself, and has not taken it over from a voter.
+    Proposed { view: View },
+    /// Replica to campaign: this node lacks a committed entry, so it must not lead.
+    Behind { view: ViewNumber },
     /// Owner to lock table: take these locks, and wait if necessary. Each owner asks once.
     Acquire { owner: LockOwner, locks: Vec<(Resource, Mode)> },
     /// Owner to lock table: release all locks, held or awaited. An unknown owner is ignored.
@@ -190,8 +197,8 @@ pub enum Note {
     AnswerWhenConfirmed { request: RequestId, answer: Answer },
     /// Replica to sync, when a view leaves this node out: its history has diverged, so it needs a snapshot.
     Diverged,
-    /// Replica to coordinator, heartbeat and sync, at the start: the members on disk. The storage reports later
-    /// changes.
+    /// Replica to coordinator, heartbeat, campaign and sync, at the start: the members on disk. The storage reports
+    /// later changes.
     Members { members: Members },
     /// Replica to coordinator, heartbeat and campaign, at the start: the cluster version on disk. The storage reports
     /// later changes.
@@ -327,6 +334,8 @@ pub struct Timing {
     pub takeover_backoff_ms: u64,
     /// How long a candidate waits for further promises if it has a quorum, and for its trial after an election.
     pub gather_timeout_ms: u64,
+    /// How long a candidate waits for the other data nodes after its own restart.
+    pub restart_timeout_ms: u64,
     /// How long a sync session's other side may be silent.
     pub sync_timeout_ms: u64,
     /// The retry interval for `Hello` and `BeginSync`, and the base of a joiner's back-off.
@@ -349,6 +358,7 @@ impl Default for Timing {
             election_retry_ms: 1_000,
             takeover_backoff_ms: 30_000,
             gather_timeout_ms: 300,
+            restart_timeout_ms: 5_000,
             sync_timeout_ms: 10_000,
             seek_interval_ms: 500,
         }

@@ -10,6 +10,7 @@ use crate::ids::{
     Address, Attempt, Ballot, ClusterId, Hash, Incarnation, Index, Millis, Peer, SessionId, Timestamp, ViewNumber,
 };
 use crate::log::Entry;
+use crate::log_report::LogReport;
 use crate::view::View;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -57,6 +58,8 @@ pub enum BallotAnswer {
     Yes(Option<(Ballot, View)>),
     /// The voter has promised this higher ballot.
     Outbid(Ballot),
+    /// R-37, from cluster version 14 on: a replica's promise, which is `Yes` with a report of its log.
+    YesWithLog(Option<(Ballot, View)>, Box<LogReport>),
 }
 
 /// The data that a joiner needs.
@@ -188,6 +191,9 @@ pub enum PeerMessage {
     /// R-34, joiner to primary, from cluster version 11 on: like `GiveEntries`, but the joiner has a backlog. So the
     /// source must not lock the store for it.
     Follow { session: SessionId, after: Index },
+    /// R-37, candidate to a replica that has reported its log: like `Promise`, but the report is to contain the entries
+    /// in doubt.
+    PromiseWithEntries { view: ViewNumber, ballot: Ballot },
 }
 
 impl Envelope {
@@ -219,7 +225,7 @@ impl PeerMessage {
             Self::Trial { .. } | Self::Promise { .. } | Self::Accept { .. } => Lane::Vital,
             Self::TrialAnswer { .. } | Self::Promised { .. } | Self::Accepted { .. } => Lane::Vital,
             Self::ListMe { .. } | Self::Removed { .. } | Self::LetMeGo { .. } | Self::Stopping { .. } => Lane::Vital,
-            Self::RoomIs { .. } => Lane::Vital,
+            Self::RoomIs { .. } | Self::PromiseWithEntries { .. } => Lane::Vital,
             Self::Hello { .. } | Self::HelloAnswer { .. } | Self::Ping { .. } | Self::Pong { .. } => Lane::Vital,
             Self::BeginSync { .. } | Self::SyncOk { .. } | Self::SyncRefused { .. } | Self::EndSync { .. } => {
                 Lane::Bulk

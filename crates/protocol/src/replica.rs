@@ -4,7 +4,8 @@
 //! reach the disk through one queue. Every yes is durable before it is sent.
 //!
 //! This file tracks the view in force, and holds back `Prepare`, `Commit` and `Confirm` of a later view. `slots.rs`
-//! judges entries, `voting.rs` votes on them, and `ballots.rs` votes on next views.
+//! judges entries, `voting.rs` votes on them, and `ballots.rs` votes on next views. `rollback.rs` decides whether the
+//! log is complete enough to lead.
 //!
 //! Not here: the primary's role (`coordinator.rs`), and failure detection (`heartbeat.rs`).
 //!
@@ -12,6 +13,7 @@
 //! a vote that is durable at the voter.
 
 mod ballots;
+mod rollback;
 mod slots;
 #[cfg(test)]
 mod tests;
@@ -26,6 +28,7 @@ use crate::message::{PeerMessage, PeerMessage as P};
 use crate::status::{NodeStatus, Role};
 use crate::storage::{PaxosState, Recovered, StorageEvent, StorageRequest};
 use crate::view::View;
+use rollback::Completeness;
 use slots::LogTail;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -61,6 +64,7 @@ pub struct Replica {
     suspects: Option<Symptom>,
     diverged: bool,
     slots: LogTail,
+    completeness: Completeness,
     /// The entry whose locks this node waits for.
     waiting: Option<LockWait>,
     /// Committed entries, in order, that the store will be asked to apply, at `apply_at` or earlier.
@@ -92,6 +96,7 @@ impl Replica {
             suspects: None,
             diverged: false,
             slots: LogTail::new(recovered),
+            completeness: Completeness::new(recovered),
             waiting: None,
             unapplied: Vec::new(),
             apply_at: None,
@@ -153,6 +158,7 @@ impl Replica {
         self.promised = None;
         self.accepted = None;
         self.suspects = None;
+        let may_lead = self.completeness.enter_view(&view, self.view_number()) && !self.is_behind();
         let view = Arc::new(view);
         self.view = Some(view.clone());
         self.apply_committed(out);
@@ -163,18 +169,23 @@ impl Replica {
         }
         out.tell(Note::ViewChanged { view: view.clone() });
         self.reset_locks(&view, out);
-        if view.is_primary(&self.me) {
-            assert!(self.unapplied.is_empty(), "the store gets all committed entries before this node leads (R-16)");
-            out.tell(Note::Lead {
-                view,
-                tail: self.slots.tail.iter().map(|slot| slot.entry.clone()).collect(),
-                committed: self.slots.committed,
-                last_timestamp: self.slots.last_timestamp,
-            });
+        if view.is_primary(&self.me) && may_lead {
+            self.lead(view, out);
+        } else if view.is_primary(&self.me) {
+            // the view may have been meant for an earlier process with a newer disk.
+            out.tell(Note::NotServing { view: view.number, can_lead: true });
         }
         for input in std::mem::take(&mut self.deferred) {
             self.on_input(now, input, out);
         }
+    }
+
+    fn lead(&self, view: Arc<View>, out: &mut Effects) {
+        assert!(self.unapplied.is_empty(), "the store gets all committed entries before this node leads (R-16)");
+        let tail = self.entries_to_inherit();
+        let last_timestamp =
+            tail.iter().filter_map(|entry| entry.last_timestamp()).fold(self.slots.last_timestamp, Ord::max);
+        out.tell(Note::Lead { view, tail, committed: self.slots.committed, last_timestamp });
     }
 
     /// Holds back a message of a later view.
@@ -278,7 +289,10 @@ impl Machine for Replica {
             }
             Input::Peer(from, P::Confirm { view, round }) => self.on_confirm(&from, view, round, out),
             Input::Peer(from, P::Trial { view, campaign }) => self.on_trial(&from, view, campaign, out),
-            Input::Peer(from, P::Promise { view, ballot }) => self.on_promise(&from, view, ballot, out),
+            Input::Peer(from, P::Promise { view, ballot }) => self.on_promise(&from, view, ballot, false, out),
+            Input::Peer(from, P::PromiseWithEntries { view, ballot }) => {
+                self.on_promise(&from, view, ballot, true, out)
+            }
             Input::Peer(from, P::Accept { view, ballot, proposal }) => {
                 self.on_accept(&from, view, ballot, proposal, out)
             }
@@ -287,6 +301,10 @@ impl Machine for Replica {
             Input::Note(Note::Learnt { view }) => self.on_learnt(view, out),
             Input::Storage(StorageEvent::Durable { write, .. }) => self.on_durable(now, write, out),
             Input::Storage(StorageEvent::Applied { index, .. }) => self.slots.applied = self.slots.applied.max(index),
+            Input::Storage(StorageEvent::ViewApplied { view }) => self.slots.served_in = self.slots.served_in.max(view),
+            Input::Note(Note::Version { version }) => self.version = version,
+            Input::Note(Note::Proposed { view }) => self.completeness.proposed = Some(view),
+            Input::Note(Note::LogReported { log }) => self.on_log_reported(now, log, out),
             Input::Note(Note::Granted { owner }) => self.on_granted(owner, out),
             Input::Note(Note::Suspected { view, suspicion }) => self.suspect(view, Some(suspicion.sign)),
             Input::Note(Note::Trusted { view }) => self.suspect(view, None),

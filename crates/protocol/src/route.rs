@@ -142,7 +142,9 @@ fn refusal(known: &LocalView, envelope: &Envelope) -> Option<EnvelopeRefused> {
     }
     let view = match &envelope.message {
         P::Accept { proposal, .. } => Some(proposal),
-        P::Promised { answer: BallotAnswer::Yes(Some((_, accepted))), .. } => Some(accepted),
+        P::Promised { answer: BallotAnswer::Yes(accepted) | BallotAnswer::YesWithLog(accepted, _), .. } => {
+            accepted.as_ref().map(|(_, view)| view)
+        }
         message => decided_view(message),
     };
     match (view, known.cluster) {
@@ -186,6 +188,9 @@ pub fn peer_message(known: &LocalView, envelope: Envelope) -> Result<Vec<Deliver
     if let P::Victory { view, decision: Some(decision) } = &message {
         deliveries.push(Coordinator.gets(Input::Note(Note::Decided { view: view.number, decision: decision.clone() })));
     }
+    if let P::ViewIs { .. } = &message {
+        deliveries.push(Campaign.gets(Input::Peer(from.clone(), message.clone())));
+    }
     deliveries.push(receiver(&message).gets(Input::Peer(from, message)));
     Ok(deliveries)
 }
@@ -212,7 +217,7 @@ fn receiver(message: &P) -> MachineName {
         P::Ping { .. } | P::Pong { .. } => Heartbeat,
         // Before a takeover, the election sends `AskView`. Each `ViewIs` shows that a voter is reachable.
         P::Election { .. } | P::Alive { .. } | P::Victory { .. } | P::ViewIs { .. } => Election,
-        P::Trial { .. } | P::Promise { .. } | P::Accept { .. } | P::AskView => Replica,
+        P::Trial { .. } | P::Promise { .. } | P::PromiseWithEntries { .. } | P::Accept { .. } | P::AskView => Replica,
         P::TrialAnswer { .. } | P::Promised { .. } | P::Accepted { .. } => Campaign,
         P::BeginSync { .. } | P::GiveMeAllData { .. } | P::GiveEntries { .. } | P::EndSync { .. } => Sync,
         P::SyncOk { .. } | P::SyncRefused { .. } | P::Chunk { .. } | P::Entries { .. } => Sync,
@@ -229,7 +234,7 @@ pub fn note(note: Note) -> Vec<Delivery> {
         Note::ViewChanged { .. } => &[Coordinator, Reads, Election, Campaign, Bootstrap, Heartbeat, Sync],
         Note::NotServing { .. } => &[Reads, Election, Campaign, Heartbeat, Sync],
         // The machines that admit nodes come first, so they never admit a node that the coordinator knows as removed.
-        Note::Members { .. } => &[Sync, Heartbeat, Coordinator],
+        Note::Members { .. } => &[Sync, Heartbeat, Campaign, Coordinator],
         Note::Serving { .. } => &[Reads, Heartbeat, Election, Sync],
         Note::Suspected { .. } | Note::Trusted { .. } => &[Replica, Election, Coordinator],
         Note::CampaignFailed { .. } => &[Coordinator, Election],
@@ -237,11 +242,12 @@ pub fn note(note: Note) -> Vec<Delivery> {
         Note::Lead { .. } | Note::Silent { .. } | Note::HandOver { .. } | Note::Decided { .. } => &[Coordinator],
         Note::Applying { .. } | Note::Pace { .. } | Note::SetAside { .. } | Note::DiskLevel { .. } => &[Coordinator],
         Note::IndexLags { .. } => &[Election],
-        Note::Version { .. } => &[Campaign, Heartbeat, Coordinator],
+        Note::Version { .. } => &[Campaign, Heartbeat, Replica, Coordinator],
         Note::Waited { .. } | Note::Flushed { .. } => &[Heartbeat],
-        Note::Campaign { .. } | Note::ChangeView { .. } | Note::HandOverNow { .. } => &[Campaign],
+        Note::Campaign { .. } | Note::ChangeView { .. } | Note::HandOverNow { .. } | Note::Behind { .. } => &[Campaign],
         Note::AddReplica { .. } | Note::AddWitness { .. } | Note::PrepareShutdown { .. } => &[Campaign],
         Note::Learnt { .. } | Note::CommitSeen { .. } | Note::TestDisk => &[Replica],
+        Note::LogReported { .. } | Note::Proposed { .. } => &[Replica],
         Note::AskAccepted { .. } | Note::SyncBegan { .. } | Note::Synced { .. } => &[Replica],
         Note::AddFailed { .. } | Note::HasAccepted { .. } | Note::Diverged | Note::Clean { .. } => &[Sync],
         Note::AnswerWhenConfirmed { .. } => &[Reads],
@@ -266,6 +272,7 @@ pub fn storage(event: StorageEvent) -> Vec<Delivery> {
         StorageEvent::Durable { by: Writer::Sync, .. } | StorageEvent::Mismatch { .. } => Sync,
         StorageEvent::Backlog { .. } => Sync,
         StorageEvent::Pinned { .. } | StorageEvent::ChunkRead { .. } | StorageEvent::LogRead { .. } => Sync,
+        StorageEvent::ViewApplied { .. } => Replica,
         StorageEvent::Queried { .. } => Reads,
         StorageEvent::Validated { .. } => Coordinator,
         StorageEvent::Applied { index, .. } => {

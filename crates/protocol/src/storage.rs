@@ -30,7 +30,7 @@ pub use lockstep_chat::table::kv;
 pub use recover::{is_half_installed, last_view, owner};
 pub use serve::Storage;
 
-use crate::ids::{Ballot, Hash, Incarnation, Index, RequestId, SessionId, Timestamp, Voter, WriteId};
+use crate::ids::{Ballot, Hash, Incarnation, Index, RequestId, SessionId, Timestamp, ViewNumber, Voter, WriteId};
 use crate::log::{Entry, LogRecord};
 use crate::member::Members;
 use crate::message::Pair;
@@ -70,6 +70,8 @@ pub struct Recovered {
     pub vote: Option<PaxosState>,
     /// The last entry that this disk knows to be committed. All entries up to it are applied.
     pub committed: (Index, Hash),
+    /// The view of the last applied view entry, or 0.
+    pub served_in: ViewNumber,
     /// The last committed entries in the log, oldest first, at most 64. They identify repeated peer messages.
     pub recent: Vec<(Index, Hash)>,
     /// The records above the commit index, in order.
@@ -193,6 +195,8 @@ pub enum StorageEvent {
     },
     /// all members, after a request that may have changed them. Sent before the answer to that request.
     Members { members: Members },
+    /// the view of the last applied view entry, after a request that may have changed it.
+    ViewApplied { view: ViewNumber },
     /// the cluster version has changed.
     Version { version: u16 },
     /// the snapshot did not end at the announced entry, or entries do not follow the store.

@@ -22,7 +22,7 @@ mod views;
 
 pub use lockstep_chat::{Hints, Segment};
 pub use members::all as members;
-pub use views::{VIEWS_MAX, last as view_changes};
+pub use views::{VIEWS_MAX, last as view_changes, served_in};
 
 use crate::change::Reason;
 use crate::ids::{Hash, Index, Timestamp, ViewNumber};

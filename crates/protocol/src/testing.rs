@@ -55,6 +55,7 @@ pub fn recovered(me: &Peer, view: Option<View>) -> Recovered {
         identity: Identity { voter: me.voter.clone(), incarnation: me.incarnation },
         vote: view.map(|view| PaxosState { view, promised: None, accepted: None }),
         committed: (Index(0), Hash::default()),
+        served_in: ViewNumber(0),
         recent: Vec::new(),
         tail: Vec::new(),
         last_timestamp: Timestamp(0),

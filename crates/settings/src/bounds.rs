@@ -57,6 +57,7 @@ pub const BOUNDS: &[Bound] = &[
     bound("election.retry_ms", 10, 10 * MINUTE_MS, MS),
     bound("election.takeover_backoff_ms", 0, 24 * HOUR_MS, MS),
     bound("election.gather_timeout_ms", 10, MINUTE_MS, MS),
+    bound("election.restart_timeout_ms", 10, 10 * MINUTE_MS, MS),
     bound("sync.timeout_ms", 100, HOUR_MS, MS),
     bound("sync.chunk_bytes", 1_024, 16 * MIB, BYTES),
     bound("sync.rounds_max", 1, 10_000, "rounds"),

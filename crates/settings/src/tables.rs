@@ -117,6 +117,8 @@ pub struct ElectionSettings {
     pub takeover_backoff_ms: u64,
     /// How long a candidate with a quorum waits for the other voters. It resends after a third of this time.
     pub gather_timeout_ms: u64,
+    /// How long a candidate waits for all other data nodes after a restart, to compare its log with theirs.
+    pub restart_timeout_ms: u64,
 }
 
 /// The `[sync]` table.

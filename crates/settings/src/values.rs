@@ -23,6 +23,7 @@ impl Settings {
             election_retry_ms: self.election.retry_ms,
             takeover_backoff_ms: self.election.takeover_backoff_ms,
             gather_timeout_ms: self.election.gather_timeout_ms,
+            restart_timeout_ms: self.election.restart_timeout_ms,
             sync_timeout_ms: self.sync.timeout_ms,
             seek_interval_ms: self.cluster.seek_interval_ms,
         }

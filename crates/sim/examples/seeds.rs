@@ -1,5 +1,6 @@
 //! Runs simulator seeds on one thread, until one violates an invariant: `seeds FROM TO`. For liveness, run
-//! `seeds FROM TO lasting`. Prints `kept` and the number of seeds, or `broken` with the seed and the violation.
+//! `seeds FROM TO lasting`, and for older disks `seeds FROM TO rollback`. Prints `kept` and the number of seeds, or
+//! `broken` with the seed and the violation.
 //!
 //! `lockstep sim` does more. This example needs only the protocol crate, so it rebuilds quickly after a change
 //! (`tests/audit/run.sh`).
@@ -18,8 +19,8 @@ fn main() -> ExitCode {
         eprintln!("usage: seeds FROM TO");
         return ExitCode::from(2);
     };
-    let is_lasting = std::env::args().nth(3).is_some_and(|word| word == "lasting");
-    let shape = Shape { is_lasting, ..Shape::default() };
+    let is_asked = |kind: &str| std::env::args().nth(3).is_some_and(|word| word == kind);
+    let shape = Shape { is_lasting: is_asked("lasting"), rolls_back: is_asked("rollback"), ..Shape::default() };
     // A failed assertion ends the process, so the hook reports the seed.
     std::panic::set_hook(Box::new(|info| println!("broken: seed {}: panic: {info}", RUNNING.get())));
     for seed in from..to {

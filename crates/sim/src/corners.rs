@@ -26,6 +26,7 @@ impl World {
                 self.coverage.add(Case::JoinsBegun);
                 self.coverage.add_if(matches!(from, SyncFrom::Snapshot { .. }), Case::JoinsWithSnapshot);
             }
+            PeerMessage::PromiseWithEntries { .. } => self.coverage.add(Case::EntriesFetched),
             PeerMessage::TakeOver { .. } => self.coverage.add(Case::TakeOvers),
             PeerMessage::Prepare { entry, .. } if from == to => match &entry.batch {
                 Batch::Abort { .. } => self.coverage.add(Case::Aborts),
@@ -60,6 +61,7 @@ impl World {
         match note {
             Note::ViewChanged { view } => self.count_view(view),
             Note::Lead { tail, .. } if !tail.is_empty() => self.coverage.add(Case::Inherited),
+            Note::Behind { .. } => self.coverage.add(Case::RollbacksNoticed),
             Note::NotServing { can_lead: false, .. } => self.coverage.add(Case::StepDowns),
             _ => {} // No corner case.
         }

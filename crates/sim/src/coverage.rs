@@ -85,6 +85,10 @@ case! {
     SlowPrimaries => "primaries that handed over for being slow",
     Probations => "views with a learner",
     Survivors => "all but a quorum dead at once",
+    Rollbacks => "machines that started from an older disk",
+    RollbacksNoticed => "replicas that found that they were behind",
+    EntriesFetched => "entries in doubt that a restarted candidate asked for",
+    RollbacksUnnoticed => "runs that ended because no intact replica answered",
     CoresChosen => "healthy cores that had to serve",
     CoresChosenAnew => "cores chosen anew: an earlier campaign left them out",
     InconclusiveRuns => "runs whose core was left out again and again",
@@ -105,6 +109,11 @@ case! {
 }
 
 impl Case {
+    /// Whether only runs with older disks are sure to meet it.
+    pub fn needs_rollbacks(self) -> bool {
+        (Self::Rollbacks..Self::CoresChosen).contains(&self)
+    }
+
     /// Whether only runs for liveness meet it.
     pub fn needs_liveness(self) -> bool {
         self >= Self::CoresChosen && !self.needs_accounts()

@@ -37,11 +37,14 @@ struct Generator<'a> {
     faults: Vec<(u64, Fault)>,
 }
 
-/// The faults of a run, in order of time.
-pub(super) fn faults(rng: &mut Rng, bounds: &Bounds) -> Vec<(u64, Fault)> {
+/// The faults of a run, in order of time. With `rolls_back`, the number of data nodes, some of them get older disks.
+pub(super) fn faults(rng: &mut Rng, bounds: &Bounds, rolls_back: Option<usize>) -> Vec<(u64, Fault)> {
     let kinds_percent = pick(rng, &[0, 8, 16, 25, 25, 35, 50]);
     let mut generator = Generator { rng, bounds: *bounds, kinds_percent, faults: Vec::new() };
     generator.draw_all();
+    if let Some(data) = rolls_back {
+        generator.draw_rollbacks(data);
+    }
     let mut faults = generator.faults;
     faults.sort_by_key(|(at, _)| *at);
     faults
@@ -131,6 +134,20 @@ impl Generator<'_> {
         self.some(2, |draw| Fault::Remove { node: draw.node(), times: draw.rng.u8(1..=3) });
         self.some(2, |draw| Fault::Drain { node: draw.node(), lasts_us: draw.span_us() });
         self.some(4, |draw| Fault::Slow { node: draw.node(), how: draw.slowdown(), lasts_us: 2 * draw.span_us() });
+    }
+
+    /// Prefers the hard cases: the node with the highest id, a disk that lacks only the last entries, and a restart of
+    /// all machines. The cluster needs the first third of the run to reach the newest version.
+    fn draw_rollbacks(&mut self, data: usize) {
+        for _ in 0..self.rng.u8(2..=4) {
+            let at = self.rng.u64(self.bounds.end / 3..self.bounds.end);
+            let node = if self.rng.bool() { self.bounds.highest } else { self.rng.usize(0..data) };
+            let flushes_max = pick(self.rng, &[1, 1, 3, 10, 100]);
+            let flushes = self.rng.usize(1..=flushes_max);
+            let others = if self.rng.bool() { u32::MAX } else { self.rng.u32(..) };
+            let away_us = self.span_us();
+            self.faults.push((at, Fault::RollBack { node, flushes, others, away_us }));
+        }
     }
 
     fn slowdown(&mut self) -> Slowdown {

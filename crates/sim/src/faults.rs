@@ -93,6 +93,7 @@ impl World {
             Fault::DiskFails { node, write, away_us } => self.fail_disk(node, write, away_us),
             Fault::FlipBit { node, dice, away_us } => self.flip_bit(node, dice, away_us)?,
             Fault::Wipe { node, away_us } => self.lose_disk(node, away_us),
+            Fault::RollBack { node, flushes, others, away_us } => self.roll_back(node, flushes, others, away_us)?,
             Fault::HoldLock { node, channel, lasts_us } => self.hold_lock(node, channel, lasts_us),
             Fault::Garble => {
                 let Some(node) = self.primary() else { return Ok(()) };
@@ -313,7 +314,7 @@ impl World {
 
     /// A sixth of the runs end with the cluster version of an earlier release.
     fn last_version(&self) -> u16 {
-        if self.plan.seed % 6 == 4 { self.earlier_version() } else { NEWEST }
+        if self.plan.seed % 6 == 4 && !self.rollbacks.are_planned() { self.earlier_version() } else { NEWEST }
     }
 
     /// Another sixth pass through that version, and leave it in the last quarter of the faults.
@@ -469,6 +470,7 @@ impl World {
 
     fn wipe(&mut self, node: usize) {
         self.nodes[node].wipe(Incarnation(self.rng.u64(..)));
+        self.rollbacks.forget_disk(node);
         self.observer().say(node, Verbosity::Story, || "loses its disk".to_owned());
     }
 
@@ -478,7 +480,8 @@ impl World {
             true => self.may_lose_listed(node, view),
             false => self.newcomer_lost != Some(view.number),
         };
-        self.is_known_to_another(node, view.number) && may_be_lost
+        let are_all_intact = self.nodes.iter().all(|known| !known.is_data() || !known.forgotten.files);
+        self.is_known_to_another(node, view.number) && may_be_lost && are_all_intact
     }
 
     fn may_lose_listed(&self, node: usize, view: &View) -> bool {

@@ -6,7 +6,7 @@
 //! # Reading order
 //!
 //! - The inputs of a run: [`plan`], `fault_plan`.
-//! - The simulation: `world`, `schedule`, `node`, `mirror`, `network`, `faults`, [`slowdown`], `client`,
+//! - The simulation: `world`, `schedule`, `node`, `mirror`, `network`, `faults`, [`rollback`], [`slowdown`], `client`,
 //!   `draw`, `copies`.
 //! - Safety: [`checker`], [`oracle`], [`access`] and `uploads` (S1 to S5), `followers` and `event_checker` (S6),
 //!   `observe` (the rules behind them), `reference` (every operation), `team` (guests, groups, timers),
@@ -43,6 +43,7 @@ pub mod oracle;
 pub mod plan;
 pub mod recovery;
 mod reference;
+pub mod rollback;
 mod schedule;
 pub mod slowdown;
 pub mod stage;

@@ -7,6 +7,7 @@
 //! Not here: timing, and the meaning of effects (`world.rs`).
 
 use super::checker::Asked;
+use super::rollback::Forgotten;
 use fastrand::Rng;
 use lockstep_chat::CopyName;
 use lockstep_chat::table::kv::Kv;
@@ -377,6 +378,7 @@ pub struct Node {
     pub is_reseeded: bool,
     /// How often its process ended because it was removed.
     pub retired: u32,
+    pub forgotten: Forgotten,
 }
 
 impl Node {
@@ -403,6 +405,7 @@ impl Node {
             is_removal_requested: false,
             is_reseeded: false,
             retired: 0,
+            forgotten: Forgotten::default(),
         }
     }
 
@@ -424,7 +427,8 @@ impl Node {
     pub(super) fn wipe(&mut self, incarnation: Incarnation) {
         self.disk.wipe();
         self.me.incarnation = incarnation;
-        (self.mirror, self.accepted_after, self.is_removal_requested, self.retired) = Default::default();
+        (self.mirror, self.accepted_after, self.is_removal_requested, self.retired, self.forgotten) =
+            Default::default();
     }
 
     /// Wraps an outgoing peer message. `None` if the process is dead.

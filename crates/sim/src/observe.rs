@@ -7,6 +7,7 @@
 //! - A replica of an active view holds every entry that was decided earlier (section 2). So does a primary that begins
 //!   to serve.
 //! - The same holds for the bytes of the files in these entries.
+//! - A replica with an older disk is exempt until it has caught up, but not if it serves as primary.
 //!
 //! Not here: S1 to S5 themselves (`checker.rs`).
 
@@ -47,7 +48,7 @@ impl Observer<'_> {
             PeerMessage::Prepare { view, attempt, entry, .. } => self.checker.prepared(*view, *attempt, entry),
             PeerMessage::Vote { view, attempt, index, refusal: None } => self.voted(node, *view, *attempt, *index),
             PeerMessage::Confirmed { view, refusal: None, .. } => self.check_no_next_view_accepted(node, *view),
-            PeerMessage::Promised { view, ballot, answer: BallotAnswer::Yes(_) } => {
+            PeerMessage::Promised { view, ballot, answer: BallotAnswer::Yes(_) | BallotAnswer::YesWithLog(..) } => {
                 let known = &self.nodes[node];
                 require(known.mirror.promised(*view, *ballot), Invariant::NotDurable, || {
                     format!("{} promises {ballot} after view {view}, but this is not durable", known.me.voter)
@@ -63,6 +64,15 @@ impl Observer<'_> {
             PeerMessage::Commit { view, attempt, index, hash } => self.decided(node, *view, *attempt, *index, *hash),
             PeerMessage::Promise { view, .. } | PeerMessage::Accept { view, .. } => {
                 self.nodes[node].campaigned = self.nodes[node].campaigned.max(*view);
+                Ok(())
+            }
+            PeerMessage::EndSync { .. } => {
+                let forgotten = &mut self.nodes[node].forgotten;
+                (forgotten.entries, forgotten.files) = (false, false);
+                Ok(())
+            }
+            PeerMessage::Committed { index, .. } => {
+                self.nodes[node].forgotten.entries &= *index < self.checker.log.last();
                 Ok(())
             }
             // Nothing to compare: these neither promise nor decide.
@@ -95,7 +105,7 @@ impl Observer<'_> {
             return Ok(());
         }
         self.say(node, Verbosity::Story, || format!("decides slot {index} {hash} in view {view}"));
-        for known in self.nodes.iter().filter(|known| known.is_data()) {
+        for known in self.nodes.iter().filter(|known| known.is_data() && !known.forgotten.entries) {
             let acts_in = known.mirror.vote.as_ref().map(|vote| &vote.view).filter(|theirs| theirs.number > view);
             let concerns = acts_in.or(self.checker.views.get(view)).is_some_and(|view| view.lists_replica(&known.me));
             require(!concerns || known.mirror.holds(index, hash), Invariant::Lacks, || {
@@ -111,7 +121,7 @@ impl Observer<'_> {
     /// S1: a replica has the bytes of each file that one of these entries has sealed, unless the file is removed.
     fn has_files(&self, node: &Node, is_due: impl Fn(Index) -> bool) -> Checked {
         let lacking = self.checker.oracle.uploads.sealed().find(|(index, name)| is_due(*index) && !node.has_copy(name));
-        require(lacking.is_none(), Invariant::Lost, || {
+        require(lacking.is_none() || node.forgotten.files, Invariant::Lost, || {
             format!("the replica {} lacks the file {lacking:?}", node.me.voter)
         })
     }
@@ -152,7 +162,11 @@ impl Observer<'_> {
         })?;
         self.say(node, Verbosity::Story, || format!("acts in view {}", brief(view)));
         let is_listed = view.lists_replica(&self.nodes[node].me);
-        if is_listed { self.lacks_nothing(node, view.number, Invariant::Lacks) } else { Ok(()) }
+        if is_listed && !self.nodes[node].forgotten.entries {
+            self.lacks_nothing(node, view.number, Invariant::Lacks)
+        } else {
+            Ok(())
+        }
     }
 
     fn lacks_nothing(&self, node: usize, view: ViewNumber, rule: Invariant) -> Checked {

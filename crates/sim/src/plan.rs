@@ -34,6 +34,8 @@ pub struct Shape {
     pub has_accounts: bool,
     /// Whether the run draws all operations, whatever its seed.
     pub draws_everything: bool,
+    /// Whether a minority of the machines starts from older disks (`rollback.rs`).
+    pub rolls_back: bool,
 }
 
 /// The behaviour of network, scheduler and disks while the faults last. Rates are in parts per million.
@@ -118,6 +120,9 @@ pub enum Fault {
     Garble,
     /// The node loses its disk, if S1 allows it, and returns as a new voter.
     Wipe { node: usize, away_us: u64 },
+    /// The machine of a data node starts from the disks that it had `flushes` flushes of that node ago. The machines in
+    /// the bit mask `others` restart with it. Skipped if the older disks would be no minority.
+    RollBack { node: usize, flushes: usize, others: u32, away_us: u64 },
     /// The operator stops a node. A primary hands over first. The process ends after `grace_us`.
     Stop { node: usize, grace_us: u64, away_us: u64 },
     /// The operator asks `times` times to remove a node for good.
@@ -147,6 +152,7 @@ impl Fault {
             | Self::DiskFails { node, .. }
             | Self::HoldLock { node, .. }
             | Self::Wipe { node, .. }
+            | Self::RollBack { node, .. }
             | Self::Stop { node, .. }
             | Self::Remove { node, .. }
             | Self::Drain { node, .. } => [Some(node), None],
@@ -186,6 +192,7 @@ impl Fault {
             | Self::DiskFails { .. }
             | Self::Garble
             | Self::Wipe { .. }
+            | Self::RollBack { .. }
             | Self::Stop { .. }
             | Self::Remove { .. }
             | Self::PrepareShutdown => None,
@@ -340,7 +347,8 @@ pub struct Plan {
 impl Plan {
     pub fn new(seed: u64, shape: Shape) -> Self {
         let mut rng = Rng::with_seed(seed ^ 0x10c4_57e9_5eed_0001);
-        let data = shape.data.unwrap_or_else(|| pick(&mut rng, &[1, 2, 2, 3, 3, 3, 3, 3, 4, 5])).clamp(1, 5);
+        let sizes: &[u32] = if shape.rolls_back { &[3, 3, 3, 4, 5] } else { &[1, 2, 2, 3, 3, 3, 3, 3, 4, 5] };
+        let data = shape.data.unwrap_or_else(|| pick(&mut rng, sizes)).clamp(1, 5);
         let witnesses = shape.witnesses.unwrap_or_else(|| pick(&mut rng, &[0, 0, 1, 2, 2, 3])).min(WITNESSES_MAX);
         let timing = timing(&mut rng);
         let heartbeat_timeout_us = timing.heartbeat_timeout_ms * MS;
@@ -352,7 +360,7 @@ impl Plan {
         let channels = rng.u32(1..=4);
         let highest = if ids_go_up(seed) { data as usize - 1 } else { 0 };
         let bounds = Bounds { nodes, highest, heartbeat_timeout_us, channels, end: faults_end_us };
-        let faults = fault_plan::faults(&mut rng, &bounds);
+        let faults = fault_plan::faults(&mut rng, &bounds, shape.rolls_back.then_some(data as usize));
         let workload = Workload::of(seed, shape);
         let has_accounts = shape.has_accounts || workload != Workload::Messages;
         let limits = limits(&mut rng, faults_end_us, workload);
@@ -393,8 +401,8 @@ impl Plan {
             lasting,
             has_accounts,
             shares_machines: rng.bool(),
-            // Accounts need a newer cluster version, and so do pings and probation.
-            upgrade_at_us: faults_end_us / if has_accounts || rng.bool() { 20 } else { 2 },
+            // Accounts need a newer cluster version, and so do pings, probation and reports of logs.
+            upgrade_at_us: faults_end_us / if has_accounts || shape.rolls_back || rng.bool() { 20 } else { 2 },
         }
     }
 
@@ -457,6 +465,7 @@ fn timing(rng: &mut Rng) -> Timing {
         election_retry_ms: scale(default.election_retry_ms),
         takeover_backoff_ms: scale(default.takeover_backoff_ms / 4),
         gather_timeout_ms: scale(default.gather_timeout_ms),
+        restart_timeout_ms: default.restart_timeout_ms / by,
         sync_timeout_ms: scale(default.sync_timeout_ms / 2),
         seek_interval_ms: scale(default.seek_interval_ms),
     }

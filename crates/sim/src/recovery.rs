@@ -159,7 +159,8 @@ impl World {
         let space = (view.replicas.len() - 1).min(lives);
         let primary = self.primary().filter(|index| self.nodes[*index].serving() == Some(view.number));
         let removed = view.voters().find(|peer| self.checker.is_removed(peer));
-        match (unlisted, behind, primary) {
+        let older = self.nodes.iter().find(|node| node.forgotten.entries && !node.gone);
+        match (unlisted, behind.or(older), primary) {
             _ if removed.is_some() => Some(format!("view {} lists {removed:?}, which was removed", view.number)),
             (Some(node), _, _) => Some(format!("{} is not listed in view {}", node.me.voter, view.number)),
             (None, Some(node), _) => Some(format!("{} does not act in view {}", node.me.voter, view.number)),

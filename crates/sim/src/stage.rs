@@ -19,6 +19,7 @@ use lockstep_protocol::message::{Envelope, PeerMessage};
 use lockstep_protocol::operation::{Answer, Operation};
 use lockstep_protocol::operator::OperatorRequest;
 use lockstep_protocol::route::{self, MachineName};
+use lockstep_protocol::storage::sim_disk::SimDisk;
 use lockstep_protocol::storage::{StorageEvent, StorageRequest};
 use lockstep_protocol::version::KnownVersions;
 use lockstep_protocol::view::View;
@@ -183,6 +184,11 @@ impl Stage {
     pub fn wipe(&mut self, node: usize) {
         let known = &mut self.nodes[node];
         known.wipe(Incarnation(known.me.incarnation.0 + 1_000));
+    }
+
+    /// Gives a dead node an older copy of its disk.
+    pub fn roll_back(&mut self, node: usize, snapshot: &SimDisk) -> Checked {
+        self.nodes[node].roll_back(snapshot, &self.limits)
     }
 
     /// Ends all watches at `target`, as if its kernel had closed the connections.

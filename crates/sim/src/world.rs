@@ -17,6 +17,7 @@ use super::observe::Observer;
 use super::plan::{Conditions, CrashPoint, MS, Plan, Workload, ids_go_up};
 use super::recovery::Recovery;
 use super::reference::Reference;
+use super::rollback::Rollbacks;
 use super::slowdown::Slowdowns;
 use super::trace::{Trace, Verbosity};
 use fastrand::Rng;
@@ -76,6 +77,7 @@ pub(super) struct World {
     pub(super) held: Vec<(usize, u32, LockOwner)>,
     /// The last view in which an unlisted node lost its disk.
     pub(super) newcomer_lost: Option<ViewNumber>,
+    pub(super) rollbacks: Rollbacks,
     pub(super) finished: bool,
     watches: u32,
 }
@@ -119,6 +121,7 @@ impl World {
             liveness: Liveness::default(),
             held: Vec::new(),
             newcomer_lost: None,
+            rollbacks: Rollbacks::new(&plan),
             finished: false,
             watches: 0,
             plan,
@@ -239,6 +242,10 @@ impl World {
         self.at(self.now + us, event);
     }
 
+    pub(super) fn drop_packets_to(&mut self, node: usize) {
+        self.events.retain(|_, event| !matches!(event, Event::Packet { to, .. } if *to == node));
+    }
+
     /// Whether the node's process number `life` still runs.
     pub(super) fn lives(&self, node: usize, life: u32) -> bool {
         self.nodes[node].life == life && self.nodes[node].process.is_some()
@@ -312,7 +319,7 @@ impl World {
 
     fn turn(&mut self, node: usize) -> Checked {
         let now = self.nodes[node].now(self.now);
-        let copies_input = matches!(self.trace, Trace::To(Verbosity::Full, _));
+        let copies_input = matches!(self.trace, Trace::To(Verbosity::Full, _)) || self.rollbacks.are_planned();
         let Some(process) = self.nodes[node].process.as_mut() else { return Ok(()) };
         process.turn_pending = false;
         require(process.waiting() < WAITING_MAX, Invariant::Liveness, || "a node is in an endless loop".to_owned())?;
@@ -322,6 +329,9 @@ impl World {
         if let Some(Begun { executor, step }) = process.turn(&mut self.rng, self.now, now, copies_input) {
             if let Some((name, input)) = step {
                 self.counts.turns += 1;
+                if let Some(delivery) = &input {
+                    self.rollbacks.note_input(&delivery.input);
+                }
                 self.observer().say(node, Verbosity::Full, || format!("{name:?} hears {input:?}"));
             }
             self.carry_out(node, executor)?;
@@ -448,6 +458,9 @@ impl World {
         self.count_packet((node, target), &envelope.message);
         self.trigger_crash_point(node, target, &envelope.message);
         if target == node {
+            if let PeerMessage::Accept { view, ballot, .. } = envelope.message {
+                self.end_if_unnoticed(view, ballot);
+            }
             let opened = self.open(node, envelope);
             if let Some(process) = self.nodes[node].process.as_mut() {
                 process.give_first(executor, opened);
@@ -582,7 +595,7 @@ impl World {
         let waiting = process.disk_queue.len();
         let count = if is_slow { waiting } else { self.rng.usize(1..=waiting.max(1)).min(waiting) };
         let asked: Vec<_> = process.disk_queue.drain(..count).collect();
-        // No fault of a run takes a disk back in time, so each rejoin is an ordinary one.
+        // An older disk never wins in a run, so no node has committed entries that the cluster lacks.
         require(!asked.contains(&StorageRequest::Salvage), Invariant::Diverged, || {
             "a node salvages its data, although the cluster has all of its committed entries".to_owned()
         })?;
@@ -591,6 +604,9 @@ impl World {
         match process.storage.perform(asked.clone()) {
             Ok(events) => {
                 self.observer().served(node, &asked)?;
+                if asked.iter().any(StorageRequest::needs_flush) {
+                    self.take_snapshot(node);
+                }
                 self.hear(node, Executor::Disk, events.into_iter().chain(flushed).flat_map(route::storage).collect());
             }
             Err(error) => self.disk_failed(node, &error)?,

@@ -370,6 +370,7 @@ mod tests {
             committed: Default::default(),
             version: lockstep_protocol::version::FIRST,
             has_backlog: false,
+            served_in: ViewNumber(0),
             recent: Vec::new(),
             tail: Vec::new(),
             last_timestamp: Timestamp(1_700_000_000_000_123),

@@ -203,7 +203,7 @@ impl Lone {
             PeerMessage::Vote { view, attempt, index, refusal: None } => {
                 *index <= self.mirror.applied || self.mirror.voted(*view, *attempt, *index)
             }
-            PeerMessage::Promised { view, ballot, answer: BallotAnswer::Yes(_) } => {
+            PeerMessage::Promised { view, ballot, answer: BallotAnswer::Yes(_) | BallotAnswer::YesWithLog(..) } => {
                 self.mirror.promised(*view, *ballot)
             }
             PeerMessage::Accepted { view, ballot, answer: BallotAnswer::Yes(_) } => {

@@ -11,6 +11,7 @@ use lockstep_protocol::ids::{
     Voter, WitnessName,
 };
 use lockstep_protocol::log::{Batch, Entry};
+use lockstep_protocol::log_report::{CommitPoint, LogReport, SlotInDoubt};
 use lockstep_protocol::message::{
     BallotAnswer, Envelope, PROTOCOL_VERSION, PeerMessage as P, Refusal, SyncFrom, SyncRefusal,
 };
@@ -130,8 +131,18 @@ impl Pool {
         Ok(match bytes.int_in_range(0..=3)? {
             0 => BallotAnswer::Outbid(self.ballot(bytes)?),
             1 => BallotAnswer::Yes(Some((self.ballot(bytes)?, self.view(bytes)?))),
+            2 => BallotAnswer::YesWithLog(None, Box::new(self.log_report(bytes)?)),
             _ => BallotAnswer::Yes(None),
         })
+    }
+
+    fn log_report(&self, bytes: &mut Unstructured<'_>) -> Result<LogReport> {
+        let (index, hash) = self.place(bytes)?;
+        let committed = CommitPoint { view: number(bytes)?, index, hash };
+        let entry = self.entry(bytes)?;
+        let stamp = (number(bytes)?, Attempt(bytes.int_in_range(0..=4)?));
+        let slot = SlotInDoubt { index: entry.index, hash: entry.hash, stamp, entry: bytes.ratio(1, 2)?.then_some(entry) };
+        Ok(LogReport { committed, in_doubt: Vec::from_iter(bytes.ratio(1, 2)?.then_some(slot)), is_verified: bytes.arbitrary()? })
     }
 
     fn refusal(&self, bytes: &mut Unstructured<'_>) -> Result<Option<Refusal>> {
@@ -193,6 +204,7 @@ impl Pool {
                 let (willing, sign) = (bytes.arbitrary()?, bytes.ratio(1, 2)?.then_some(Symptom::Reset));
                 P::TrialAnswer { view, campaign: self.number(bytes)?, willing, promised: Some(ballot), sign }
             }
+            6 if bytes.ratio(1, 4)? => P::PromiseWithEntries { view, ballot },
             6 => P::Promise { view, ballot },
             7 => P::Promised { view, ballot, answer: self.answer(bytes)? },
             8 => P::Accept { view, ballot, proposal: self.view(bytes)? },

@@ -104,6 +104,8 @@ pub enum Feature {
     AccountNotices,
     /// A thread counts its deleted replies.
     DeletedReplies,
+    /// A replica reports its log with each promise, so that an older disk cannot win an election.
+    LogReports,
 }
 
 impl Feature {
@@ -136,6 +138,7 @@ impl Feature {
             Self::SharedIds | Self::Walls | Self::AllOrNothing | Self::AbortMarks => 12,
             Self::PrivateTitles | Self::RingsAgain | Self::Salvage | Self::RecoveryGaps => 13,
             Self::WithheldAccess | Self::AccountNotices | Self::DeletedReplies => 13,
+            Self::LogReports => 14,
         }
     }
 

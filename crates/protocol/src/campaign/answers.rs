@@ -6,7 +6,7 @@
 
 use super::{Campaign, Run, Stage};
 use crate::ids::{Address, Now, Peer, ViewNumber, Voter};
-use crate::machine::{Effects, Input, misrouted};
+use crate::machine::{Effects, Input, Note, misrouted};
 use crate::message::{BallotAnswer, PeerMessage};
 
 const PHASE_1: [Stage; 2] = [Stage::PromiseSelf, Stage::Promise];
@@ -39,12 +39,27 @@ impl Campaign {
         if let (Some(closed), BallotAnswer::Yes(_), PHASE_2) = (&mut self.decided, &answer, stages) {
             closed.accepted_late(&from, view, ballot);
         }
+        if let BallotAnswer::YesWithLog(_, log) = &answer
+            && !is_own
+            && self.run_for(&from, view).is_some()
+        {
+            out.tell(Note::LogReported { log: log.as_ref().clone() }); // A late report still shows that this node is behind.
+        }
         let is_asked = |run: &&mut Run| run.ballot == ballot && stages.contains(&run.stage);
-        let Some(run) = self.run_for(&from, view).filter(is_asked) else { return };
+        if self.run_for(&from, view).filter(is_asked).is_none() {
+            return;
+        }
         let accepted = match answer {
             BallotAnswer::Outbid(higher) => return self.outbid(now, higher, out),
             BallotAnswer::Yes(accepted) => accepted,
+            BallotAnswer::YesWithLog(accepted, log) => {
+                if !self.on_log(&from, *log, out) {
+                    return;
+                }
+                accepted
+            }
         };
+        let Some(run) = &mut self.run else { return };
         run.yes.insert(from.voter);
         if accepted.as_ref().map(|(ballot, _)| *ballot) > run.accepted.as_ref().map(|(ballot, _)| *ballot) {
             run.accepted = accepted;

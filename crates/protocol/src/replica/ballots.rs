@@ -7,6 +7,7 @@ use crate::ids::{Ballot, Peer, ViewNumber};
 use crate::machine::Effects;
 use crate::message::{BallotAnswer, PeerMessage};
 use crate::view::View;
+use lockstep_chat::Feature;
 use std::sync::Arc;
 
 impl Replica {
@@ -21,8 +22,8 @@ impl Replica {
     /// changes nothing. A voter that does not suspect the primary says no to anyone but the primary.
     pub(super) fn on_trial(&self, from: &Peer, view: ViewNumber, campaign: u64, out: &mut Effects) {
         if let Some(known) = self.view_if_voter(from, view) {
-            // A node that knows that its history has diverged must not lead.
-            let unfit = *from == self.me && self.diverged;
+            // A node must not lead if it knows that its history has diverged, or that it is behind.
+            let unfit = *from == self.me && (self.diverged || self.is_behind());
             let willing = !unfit && (self.suspects.is_some() || known.is_primary(from));
             let answer =
                 PeerMessage::TrialAnswer { view, campaign, willing, promised: self.promised, sign: self.suspects };
@@ -31,7 +32,14 @@ impl Replica {
     }
 
     /// R-13, phase 1. The promise is durable before it is sent.
-    pub(super) fn on_promise(&mut self, from: &Peer, view: ViewNumber, ballot: Ballot, out: &mut Effects) {
+    pub(super) fn on_promise(
+        &mut self,
+        from: &Peer,
+        view: ViewNumber,
+        ballot: Ballot,
+        with_entries: bool,
+        out: &mut Effects,
+    ) {
         let Some(known) = self.view_if_voter(from, view) else { return };
         if from.voter.node() != Some(ballot.node) {
             return;
@@ -42,7 +50,16 @@ impl Replica {
             return self.reply_when_durable(&known, from, answer(BallotAnswer::Outbid(higher)), out);
         }
         self.promised = Some(ballot);
-        self.reply_when_durable(&known, from, answer(BallotAnswer::Yes(self.accepted.clone())), out)
+
+        // The voter's version decides, because the candidate's disk may be older than the upgrade.
+        let reports_log =
+            known.lists_replica(&self.me) && (*from == self.me || Feature::LogReports.is_in(self.version));
+        let yes = if reports_log {
+            BallotAnswer::YesWithLog(self.accepted.clone(), Box::new(self.log_report(with_entries)))
+        } else {
+            BallotAnswer::Yes(self.accepted.clone())
+        };
+        self.reply_when_durable(&known, from, answer(yes), out)
     }
 
     /// R-14, phase 2: after a yes, this node refuses entries and confirmations in this view. It still answers ballots.
@@ -51,6 +68,10 @@ impl Replica {
         let Some(known) = self.view_if_voter(from, view).filter(|known| fits && next.cluster == known.cluster) else {
             return;
         };
+        if *from == self.me && self.is_behind() {
+            return; // The campaign proposed before `Note::Behind` reached it.
+        }
+
         let answer = |answer| PeerMessage::Accepted { view, ballot, answer };
         if let Some(higher) = self.promised.filter(|promised| *promised > ballot) {
             return self.reply_when_durable(&known, from, answer(BallotAnswer::Outbid(higher)), out);

@@ -3,7 +3,8 @@
 //! Not here: locks, the disk and peer messages (`voting.rs`).
 
 use crate::ids::{Attempt, Hash, Index, Timestamp, ViewNumber};
-use crate::log::Entry;
+use crate::log::{Batch, Entry};
+use crate::log_report::CommitPoint;
 use crate::message::Refusal;
 use crate::storage::Recovered;
 use std::collections::VecDeque;
@@ -21,6 +22,8 @@ pub(super) struct Slot {
     pub stamp: (ViewNumber, Attempt),
     /// Entry and stamp are flushed.
     pub durable: bool,
+    /// An earlier process cast the last vote.
+    pub is_recovered: bool,
     /// The number of the `LockOwner::Slot` that holds or awaits the entry's locks, if any. On the primary, the
     /// coordinator owns these locks instead.
     pub lock: Option<u64>,
@@ -45,6 +48,8 @@ pub(super) enum Judgement {
 pub(super) struct LogTail {
     /// The last committed entry.
     pub committed: (Index, Hash),
+    /// The view of the last committed view entry.
+    pub served_in: ViewNumber,
     /// The last entry that the store has applied.
     pub applied: Index,
     /// At least the highest timestamp in the log. Dropping entries does not lower it.
@@ -60,10 +65,12 @@ impl LogTail {
             entry: record.entry.clone(),
             stamp: (record.view, record.attempt),
             durable: true,
+            is_recovered: true,
             lock: None,
         };
         Self {
             committed: recovered.committed,
+            served_in: recovered.served_in,
             applied: recovered.committed.0,
             last_timestamp: recovered.last_timestamp,
             recent: recovered.recent.iter().copied().collect(),
@@ -73,6 +80,15 @@ impl LogTail {
 
     pub fn end(&self) -> (Index, Hash) {
         self.tail.back().map_or(self.committed, |slot| (slot.entry.index, slot.entry.hash))
+    }
+
+    pub fn commit_point(&self) -> CommitPoint {
+        CommitPoint { view: self.served_in, index: self.committed.0, hash: self.committed.1 }
+    }
+
+    /// Whether this log lacks an entry that another replica has committed.
+    pub fn lacks(&self, committed: &CommitPoint) -> bool {
+        self.commit_point().is_before(committed) && self.hash_at(committed.index) != Some(committed.hash)
     }
 
     /// The slot in doubt at this index.
@@ -136,6 +152,9 @@ impl LogTail {
                 self.recent.pop_front();
             }
             self.committed = (slot.entry.index, slot.entry.hash);
+            if let Batch::View(view) = &slot.entry.batch {
+                self.served_in = view.number;
+            }
         }
         slots
     }

@@ -10,6 +10,7 @@ use super::{AfterWrite, Replica};
 use crate::ids::{Attempt, Hash, Index, Millis, Now, Peer, Timestamp, ViewNumber};
 use crate::lock::LockOwner;
 use crate::log::{Entry, LogRecord};
+use crate::log_report::CommitPoint;
 use crate::machine::{Effects, Note};
 use crate::message::{PeerMessage, Refusal, SyncFrom};
 use crate::storage::StorageRequest;
@@ -92,6 +93,7 @@ impl Replica {
             assert!(slot.stamp.0 != prepare.view || slot.stamp.1 < prepare.attempt, "a slot's attempt grows (R-5)");
             slot.stamp = (prepare.view, prepare.attempt);
             slot.durable = false;
+            slot.is_recovered = false;
         }
         self.write(prepare, out)
     }
@@ -117,7 +119,8 @@ impl Replica {
     fn put(&mut self, prepare: Prepare, lock: Option<u64>, out: &mut Effects) {
         assert!(self.waiting.is_none(), "an older request cannot overwrite this entry later (R-5)");
         let stamp = (prepare.view, prepare.attempt);
-        let dropped = self.slots.put(Slot { entry: prepare.entry.clone(), stamp, durable: false, lock });
+        let dropped =
+            self.slots.put(Slot { entry: prepare.entry.clone(), stamp, durable: false, is_recovered: false, lock });
         assert!(dropped.iter().all(|slot| slot.lock.is_none()), "a replaced entry has released its locks (R-5)");
         self.write(&prepare, out);
         self.log_position(out);
@@ -237,12 +240,14 @@ impl Replica {
             }
             Some(_) | None => {}
         }
+        self.note_commit_elsewhere(CommitPoint { view: self.slots.served_in, index, hash }, out);
     }
 
     /// Commits the entries up to and including this index, in order.
     fn commit_through(&mut self, now: Now, index: Index, out: &mut Effects) {
         let committed = self.slots.commit_to(index);
         let Some(last) = committed.last().map(|slot| slot.entry.index) else { return };
+        self.verify_log(&committed);
         self.unapplied.extend(committed.iter().map(|slot| slot.entry.clone()));
         self.apply_at.get_or_insert(now.elapsed);
         let leads = self.view.as_ref().is_some_and(|view| view.is_primary(&self.me));

@@ -164,10 +164,20 @@ impl<K: Kv> Storage<K> {
         storage.backlog.read(&storage.kv)?;
         let has_backlog = storage.backlog.exists();
         storage.backlog.is_reported = has_backlog;
-        Ok((
-            storage,
-            Recovered { identity, vote, committed, recent, tail, last_timestamp, members, version, has_backlog },
-        ))
+        let served_in = store::served_in(&storage.kv)?.unwrap_or_default();
+        let recovered = Recovered {
+            identity,
+            vote,
+            committed,
+            served_in,
+            recent,
+            tail,
+            last_timestamp,
+            members,
+            version,
+            has_backlog,
+        };
+        Ok((storage, recovered))
     }
 
     /// Applies and flushes the committed part of the tail. Returns the records in doubt.

@@ -89,6 +89,7 @@ impl<K: Kv> Storage<K> {
             }
             if std::mem::take(&mut self.must_report_metadata) {
                 events.push(StorageEvent::Members { members: store::members(&self.kv)? });
+                events.extend(store::served_in(&self.kv)?.map(|view| StorageEvent::ViewApplied { view }));
                 let version = store::version(&self.kv)?;
                 if std::mem::replace(&mut self.reported_version, version) != version {
                     events.push(StorageEvent::Version { version });

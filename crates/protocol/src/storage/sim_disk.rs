@@ -3,8 +3,6 @@
 //! The disk keeps the current tables, and an undo record for each unflushed batch. A crash undoes a random number of
 //! the last batches. Batches are atomic and ordered, as in an engine with one journal. Such an engine drops everything
 //! from a torn batch or a hole on, so these faults are covered too.
-//!
-//! Not here: a disk that is copied or rolled back (section 1).
 
 use lockstep_chat::CopyName;
 use lockstep_chat::table::kv::{Direction, KeyRange, Kv, ReadKv, TABLES, Table, TableError, Visit, WriteBatch};

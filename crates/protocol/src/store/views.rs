@@ -6,6 +6,7 @@
 
 use super::keys;
 use crate::change::{Change, ViewStats};
+use crate::ids::ViewNumber;
 use crate::view::View;
 use lockstep_chat::table::kv::{Direction, KeyRange};
 use lockstep_chat::table::overlay::{decode, encode};
@@ -53,10 +54,15 @@ pub fn last(kv: &dyn ReadKv, limit: usize) -> Result<Vec<Change>> {
     Ok(found)
 }
 
+/// The view of the last view entry.
+pub fn served_in(kv: &dyn ReadKv) -> Result<Option<ViewNumber>> {
+    Ok(last(kv, 1)?.pop().map(|change| change.view))
+}
+
 #[cfg(test)]
 pub(super) mod tests {
     use super::*;
-    use crate::ids::{Hash, Index, ViewNumber};
+    use crate::ids::{Hash, Index};
     use crate::log::{Batch, Entry};
     use crate::storage::sim_disk::SimDisk;
     use crate::store::{Hints, apply, state};

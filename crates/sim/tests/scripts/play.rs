@@ -12,6 +12,7 @@
 //! - `empty NODE...`: seeds that have not started
 //! - `newcomer NODE`: an empty node that has not started; must come before `cluster` or `empty`
 //! - `start NODE...`, `crash NODE` (resets its connections), `power off NODE` (silent), `wipe NODE`, `stop NODE`
+//! - `snapshot NODE...` copies disks, and `roll back NODE...` gives these copies to the dead nodes
 //! - `reset FROM TO`: `FROM` sees a reset of its connection to `TO`
 //! - `run 500ms`, `step` (messages only)
 //! - `lose WHICH`, `hold WHICH`, `release WHICH` (a rule, or `all`), `cut FROM TO` (both directions), `heal`
@@ -37,6 +38,7 @@ use lockstep_protocol::machine::{Limits, Timing};
 use lockstep_protocol::message::PeerMessage;
 use lockstep_protocol::operation::{Answer, Operation, ScopedKey};
 use lockstep_protocol::operator::OperatorRequest;
+use lockstep_protocol::storage::sim_disk::SimDisk;
 use lockstep_protocol::version;
 use lockstep_sim::stage::{Observation, Packet, Stage};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -86,6 +88,7 @@ pub struct Play {
     silent: BTreeSet<usize>,
     labels: BTreeMap<RequestId, String>,
     ids: BTreeMap<String, Timestamp>,
+    snapshots: BTreeMap<usize, SimDisk>,
 }
 
 /// More deliveries or timers than any story needs.
@@ -145,6 +148,7 @@ impl Play {
             silent: BTreeSet::new(),
             labels: BTreeMap::new(),
             ids: BTreeMap::new(),
+            snapshots: BTreeMap::new(),
         }
     }
 
@@ -184,6 +188,8 @@ impl Play {
                 self.stage.wipe(node);
                 Ok(())
             }
+            ["snapshot", names @ ..] => names.iter().try_for_each(|name| self.snapshot(name)),
+            ["roll", "back", names @ ..] => names.iter().try_for_each(|name| self.roll_back(name)),
             ["stop", name] => {
                 let node = self.place(name)?;
                 self.acts(|stage| stage.stop(node))
@@ -205,6 +211,18 @@ impl Play {
             [verb @ ("hold" | "release" | "break"), "disk", name] => self.disk(verb, name),
             _ => self.post(words),
         }
+    }
+
+    fn snapshot(&mut self, name: &str) -> Told {
+        let node = self.place(name)?;
+        self.snapshots.insert(node, self.stage.nodes()[node].snapshot());
+        Ok(())
+    }
+
+    fn roll_back(&mut self, name: &str) -> Told {
+        let node = self.place(name)?;
+        let snapshot = self.snapshots.get(&node).ok_or(format!("{name} has no snapshot"))?;
+        self.stage.roll_back(node, snapshot).map_err(broken)
     }
 
     fn disk(&mut self, verb: &str, name: &str) -> Told {

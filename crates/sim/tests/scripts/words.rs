@@ -83,6 +83,11 @@ fn ballot_answer(answer: &BallotAnswer) -> String {
     match answer {
         BallotAnswer::Yes(None) => "yes".to_owned(),
         BallotAnswer::Yes(Some((ballot, proposal))) => format!("yes, accepted b{ballot} {}", view(proposal)),
+        BallotAnswer::YesWithLog(accepted, log) => {
+            let yes = ballot_answer(&BallotAnswer::Yes(accepted.clone()));
+            let end = log.in_doubt.last().map_or(log.committed.index, |slot| slot.index);
+            format!("{yes}, log ends {end}, committed {}", log.committed.index)
+        }
         BallotAnswer::Outbid(ballot) => format!("outbid by b{ballot}"),
     }
 }
@@ -140,6 +145,7 @@ fn next_view(message: &P) -> Option<String> {
             format!("TrialAnswer view {view}, {}", if *willing { "willing" } else { "unwilling" })
         }
         P::Promise { view, ballot } => format!("Promise? after view {view}, b{ballot}"),
+        P::PromiseWithEntries { view, ballot } => format!("PromiseWithEntries after view {view}, b{ballot}"),
         P::Promised { view, ballot, answer } => {
             format!("Promised after view {view}, b{ballot} {}", ballot_answer(answer))
         }
