@@ -18,6 +18,7 @@ use lockstep_peer::key::PeerKey;
 use lockstep_peer::outbox::PeerClient;
 use lockstep_peer::quorum::log_missing_voters;
 use lockstep_peer::server::{self as peer, PeerApi};
+use lockstep_setup::known_nodes::KnownNodes;
 use std::net::{SocketAddr, TcpListener};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -44,6 +45,7 @@ pub struct NodePlan {
     /// The peer port.
     pub listen: SocketAddr,
     pub key: PeerKey,
+    pub known_nodes: KnownNodes,
 }
 
 /// A node whose port is served.
@@ -127,7 +129,7 @@ impl Signals {
 
 /// Opens the storage and serves the peer port.
 pub async fn start(plan: NodePlan) -> Result<Running, String> {
-    let NodePlan { config, listen, key } = plan;
+    let NodePlan { config, listen, key, known_nodes } = plan;
     let data_dir = config.data_dir.clone();
     // Test the port early, for a clear error. Keep it closed while the disk is read, so that peers are refused instead
     // of queued.
@@ -157,8 +159,21 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     let started = opened.start(&arbiters, outbox).map_err(|error| error.to_string())?;
     let _ = node.set(started.clone()); // This is the only call of `set`.
     arbiters.work.spawn_fn(move || drop(api.keeper()));
+    bulk.spawn(remember_nodes(started.clone(), known_nodes));
     let source = NodeSource { node: started.clone(), data_dir, envelopes, peers, upkeep };
     Ok(Running { node: started, source, server, stop, removed, arbiters: vec![vital, bulk] })
+}
+
+/// Keeps the list of known data nodes current. The node runs on after a failure, because it knows its view by itself.
+async fn remember_nodes(node: Node, known_nodes: KnownNodes) {
+    let mut last = None;
+    loop {
+        let membership = node.membership_other_than(last.as_ref()).await;
+        let (view, members) = last.insert(membership);
+        if let Err(error) = known_nodes.update(view, members) {
+            log::warn!("cannot save the addresses of the data nodes: {error}");
+        }
+    }
 }
 
 pub fn listen_on(address: SocketAddr) -> Result<TcpListener, String> {
@@ -233,7 +248,8 @@ mod tests {
             data_dir: dir.to_owned(),
             faults: FaultPlan::default(),
         };
-        let plan = NodePlan { config, listen, key: SECRET.into() };
+        let plan =
+            NodePlan { config, listen, key: SECRET.into(), known_nodes: KnownNodes::at(Path::new("node.toml"), dir) };
         let running = start(plan).await.expect("starts");
         for _ in 0..500 {
             if running.node.leading(ViewNumber(0)).serving.is_some() {

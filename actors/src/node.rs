@@ -15,6 +15,7 @@ use crate::lock_manager::LockManager;
 use crate::metrics::StorageMetrics;
 use crate::runtime::executor::{End, Executor, OnEnd, Outbox};
 use crate::runtime::mailboxes::Mailboxes;
+use crate::runtime::observe::Membership;
 use crate::runtime::shell::{Observe, Unstarted};
 use crate::storage::{self, Budgets, EraseFailure, Eraser, Freeze, IndexSize, StorageHandle};
 use crate::sync::SyncActor;
@@ -129,6 +130,8 @@ pub fn open(config: NodeConfig, salvager: Salvager, on_end: OnEnd) -> Result<Ope
             for event in &events {
                 if let StorageEvent::Version { version } = event {
                     executor.observer.hear(&Note::Version { version: *version });
+                } else if let StorageEvent::Members { members } = event {
+                    executor.observer.hear(&Note::Members { members: members.clone() });
                 }
             }
             executor.mailboxes.deliver(events.into_iter().flat_map(route::storage).collect());
@@ -411,6 +414,11 @@ impl Node {
     /// Answers a probe. Includes the view if it is later than `known`.
     pub fn leading(&self, known: ViewNumber) -> Leading {
         self.executor.observer.leading(known)
+    }
+
+    /// Completes when the node has a view, and its view or its members differ from `last`.
+    pub async fn membership_other_than(&self, last: Option<&Membership>) -> Membership {
+        self.executor.observer.membership_other_than(last).await
     }
 
     /// The state of the machines, or `None` after a timeout.

@@ -64,12 +64,14 @@ copy() {
 # The short ones run without optimisation, which would take minutes for each patch.
 checks() {
     local plain='--config profile.dev.package.lockstep-protocol.opt-level=0 --config profile.dev.package.lockstep-sim.opt-level=0'
-    local simulator='run -p lockstep-sim --example seeds' lasting=''
+    local simulator='run -p lockstep-sim --example seeds' kind=''
     if grep -q '^Simulator: .*liveness' "$1"; then
-        lasting=lasting
+        kind=lasting
+    elif grep -q '^Simulator: .*older disks' "$1"; then
+        kind=rollback
     fi
     if [ "$mode" = simulator ]; then
-        echo "simulator:$simulator --profile bench:0 $seeds $lasting"
+        echo "simulator:$simulator --profile bench:0 $seeds $kind"
         return
     fi
     if touches "$1" crates/chat; then
@@ -81,8 +83,8 @@ checks() {
     if touches "$1" 'crates/protocol|crates/chat'; then
         echo "unit test:test -p lockstep-protocol --lib $plain:"
         sed -n "s/^Scenario: /scenario:test -p lockstep-sim --lib $plain:/p" "$1"
-        echo "simulator:$simulator $plain:0 200 $lasting"
-        echo "simulator:$simulator:200 $seeds $lasting"
+        echo "simulator:$simulator $plain:0 200 $kind"
+        echo "simulator:$simulator:200 $seeds $kind"
         echo "simulator's test:test -p lockstep-sim --lib --test scripts:"
         echo "model:test -p lockstep-sim --test model:--include-ignored --skip large_"
     fi

@@ -87,6 +87,7 @@ CHECKS = {
     "safety": _simulation("[safety](simulation.md#safety)", "", 30_000),
     "operations": _simulation("[every operation](simulation.md#every-operation)", "--operations ", 10_000),
     "people": _simulation("[private channels](simulation.md#private-channels)", "--people ", 10_000),
+    "rollback": _simulation("[older disks](simulation.md#older-disks)", "--rollback ", 20_000),
     "liveness": _simulation("[liveness](simulation.md#liveness)", "--liveness ", 1_500),
     "power": Check(
         "[power cuts and failing disks](real-clusters.md#crash-points)",

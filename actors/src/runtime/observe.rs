@@ -7,6 +7,7 @@ use crate::gateway::Leading;
 use lockstep_protocol::disk_level::DiskLevel;
 use lockstep_protocol::ids::{Peer, ViewNumber};
 use lockstep_protocol::machine::Note;
+use lockstep_protocol::member::Members;
 use lockstep_protocol::version::FIRST;
 use lockstep_protocol::view::View;
 use std::collections::BTreeMap;
@@ -20,9 +21,13 @@ pub struct Observer {
     version: AtomicU16,
 }
 
+/// A node's last view, and the members in its store. A witness has no members.
+pub type Membership = (Arc<View>, Members);
+
 #[derive(Debug, Default)]
 struct State {
     view: Option<Arc<View>>,
+    members: Members,
     serving: Option<ViewNumber>,
     disk_level: DiskLevel,
     changes: BTreeMap<&'static str, u64>,
@@ -55,6 +60,18 @@ impl Observer {
         let _ = self.state.subscribe().wait_for(is_deposed).await; // Cannot fail: `self` holds the sender.
     }
 
+    /// Completes when the node has a view, and its membership differs from `last`.
+    pub async fn membership_other_than(&self, last: Option<&Membership>) -> Membership {
+        let mut state = self.state.subscribe();
+        loop {
+            let current = state.borrow_and_update().membership();
+            if let Some(current) = current.filter(|current| Some(current) != last) {
+                return current;
+            }
+            let _ = state.changed().await; // Cannot fail: `self` holds the sender.
+        }
+    }
+
     /// The number of view changes in this process, by the kind of their cause. Views that the node missed do not count.
     pub fn view_changes(&self) -> BTreeMap<&'static str, u64> {
         self.state.borrow().changes.clone()
@@ -74,6 +91,7 @@ impl Observer {
             Note::Serving { view } => self.state.send_modify(|state| state.serving = Some(*view)),
             Note::NotServing { .. } => self.state.send_modify(|state| state.serving = None),
             Note::DiskLevel { disk_level } => self.state.send_modify(|state| state.disk_level = *disk_level),
+            Note::Members { members } => self.state.send_modify(|state| state.members = members.clone()),
             Note::Version { version } => self.version.store(*version, Ordering::Relaxed),
             _ => {} // No other note changes the published state.
         }
@@ -81,6 +99,10 @@ impl Observer {
 }
 
 impl State {
+    fn membership(&self) -> Option<Membership> {
+        Some((self.view.clone()?, self.members.clone()))
+    }
+
     fn on_view(&mut self, view: &Arc<View>) {
         if self.view.as_ref().is_none_or(|last| view.number > last.number) {
             self.view = Some(view.clone());

@@ -2,6 +2,7 @@
 
 use crate::SetupError;
 use crate::authority::Signer;
+use crate::known_nodes::KnownNodes;
 use lockstep_actors::storage::guard::RESERVE;
 use lockstep_gateway::upkeep::contacts::Contacts;
 use lockstep_net::tls::Certified;
@@ -26,7 +27,7 @@ const ORDERED: &str = "ordered.pem";
 const CONTACTS: &str = "contacts.json";
 
 const HEAD: &str = "# The settings of this server. Every other key has its default. Restart the server after a change.
-# `lockstep serve` saves its flags here, and keeps cluster.seeds current.";
+# `lockstep serve` saves its flags here.";
 
 /// An absolute path.
 #[derive(Clone, Debug)]
@@ -76,10 +77,17 @@ impl Folder {
         serde_json::from_str(&read(&self.0.join(CONTACTS)).ok()?).ok()
     }
 
+    /// Whether the server knows of no other data node. The seeds count only until it has met its cluster.
+    pub fn is_single(&self, settings: &Settings) -> bool {
+        let known = KnownNodes::of_settings(&self.settings(), settings);
+        let nodes = if known.is_empty() { settings.seeds() } else { Vec::from_iter(known) };
+        nodes.iter().all(|node| *node == settings.node_address())
+    }
+
     /// Fails if the data are gone, and no other data node can have a copy.
     pub fn require_data(&self, settings: &Settings) -> Result<(), SetupError> {
         let data = &settings.node.data_dir;
-        if self.is_founded() && crate::plan::is_single(settings) && !data.join("engine").exists() {
+        if self.is_founded() && self.is_single(settings) && !data.join("engine").exists() {
             let data = data.display();
             let mark = self.path(FOUNDED);
             return Err(SetupError(format!(
@@ -111,7 +119,8 @@ impl Folder {
     }
 
     /// After a restore or a recovery, the other machines have another history, which this one must not follow.
-    pub fn forget_other_seeds(&self, settings: &Settings) -> Result<(), SetupError> {
+    pub fn forget_other_nodes(&self, settings: &Settings) -> Result<(), SetupError> {
+        KnownNodes::at(&self.settings(), &settings.node.data_dir).write(&[settings.node_address()].into())?;
         let mut changes = Changes::default();
         changes.set("cluster.seeds", vec![settings.node_address().to_string()]);
         self.change_settings(&changes)

@@ -1,6 +1,7 @@
 //! The folder of a whole server, as `lockstep serve` and `lockstep join` make it, and the way to add a machine.
 //!
-//! Reading order: [`folder`], [`authority`], [`flags`], [`plan`] (from flags to files), [`join`], and [`nightly`].
+//! Reading order: [`folder`], [`authority`], [`flags`], [`plan`] (from flags to files), [`join`], [`known_nodes`], and
+//! [`nightly`].
 //!
 //! Not here: the running process, and the calls to systemd (`src/cli/server/serve`).
 
@@ -10,6 +11,7 @@ mod copies;
 pub mod flags;
 pub mod folder;
 pub mod join;
+pub mod known_nodes;
 mod network;
 pub mod nightly;
 pub mod plan;

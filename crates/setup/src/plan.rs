@@ -55,7 +55,7 @@ impl Plan {
         let mut plan = if folder.has_server() { Self::existing(folder)? } else { Self::first(folder)? };
         let old = plan.settings()?;
         plan.folder.require_data(&old)?;
-        let host = flags.machine.address.clone().map_or_else(|| usual_host(flags, &old), Ok)?;
+        let host = flags.machine.address.clone().map_or_else(|| usual_host(flags, &plan.folder, &old), Ok)?;
         if let Some(url) = &flags.url {
             plan.publish(url, flags, &old, network::listen_ip(&host))?;
         }
@@ -244,15 +244,10 @@ impl Plan {
     }
 }
 
-/// Whether the server knows of no other data node.
-pub fn is_single(settings: &Settings) -> bool {
-    settings.cluster.seeds.iter().all(|seed| *seed == settings.node.address)
-}
-
 /// A server without a host name opens no port to other machines. Only a single server follows a changed address.
-fn usual_host(flags: &Serve, old: &Settings) -> Result<String, SetupError> {
+fn usual_host(flags: &Serve, folder: &Folder, old: &Settings) -> Result<String, SetupError> {
     let ip = old.node.listen.ip();
-    let is_single = is_single(old);
+    let is_single = folder.is_single(old);
     if is_single && ip == LOOPBACK && flags.url.is_some() && old.gateway.url.is_empty() {
         return Ok(network::main_address().unwrap_or(LOOPBACK).to_string());
     }

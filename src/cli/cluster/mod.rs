@@ -11,7 +11,6 @@ pub mod recover;
 pub mod renew;
 pub mod retry;
 pub mod second_cluster;
-pub mod seeds;
 pub mod set;
 pub mod shutdown;
 pub mod status;

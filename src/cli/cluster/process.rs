@@ -1,6 +1,5 @@
 //! `lockstep node` and `lockstep gateway`: settings, the logger, the pid file, and then the process itself.
 
-use super::seeds;
 use crate::cli::common::interruption::on_interruption;
 use crate::cli::common::peer_key::peer_key_at;
 use crate::cli::common::{CommandError, block_on};
@@ -18,6 +17,7 @@ use lockstep_actors::storage::guard::WITNESS_RESERVE_BYTES;
 use lockstep_console::{FAIL_FLUSH_VARIABLE, typed_path};
 use lockstep_outgoing::preview::decoder;
 use lockstep_protocol::ids::{Address, Voter};
+use lockstep_setup::known_nodes::{KnownNodes, nodes_to_ask};
 use std::fmt::Display;
 use std::fs::{File, TryLockError};
 use std::io::{Read, Seek, Write};
@@ -46,8 +46,8 @@ pub struct Arguments {
 pub fn node(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let (settings, _pid_file) = begin(arguments, Role::Node)?;
     refuse_unfinished_restore(&settings.node.data_dir)?;
-    let node = crate::node::run(node_plan(&settings)?, settings.metrics_listen());
-    let stopped = block_on(seeds::beside(&arguments.config, &settings, node)).map_err(CommandError::new)?;
+    let node = crate::node::run(node_plan(&settings, &arguments.config)?, settings.metrics_listen());
+    let stopped = block_on(node).map_err(CommandError::new)?;
     Ok(exit_code(stopped))
 }
 
@@ -57,8 +57,7 @@ pub fn gateway(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let plan = gateway_plan(&settings, &arguments.config)?;
     let outgoing = settings.outgoing()?;
     let gateway = gateway::run(plan, |handle| gateway::mount(gateway::client_api(handle, &settings, outgoing)));
-    let stopped = block_on(seeds::beside(&arguments.config, &settings, gateway));
-    Ok(exit_code(stopped.map_err(CommandError::new)?))
+    Ok(exit_code(block_on(gateway).map_err(CommandError::new)?))
 }
 
 /// Runs the media process of a gateway, until that gateway ends.
@@ -102,21 +101,26 @@ pub fn exit_code(stopped: Stopped) -> ExitCode {
     }
 }
 
-pub fn node_plan(settings: &Settings) -> Result<NodePlan, CommandError> {
-    let config = voter_config(settings, settings.node_voter(), settings.node_address(), &settings.node.data_dir);
-    Ok(NodePlan { config, listen: settings.node.listen, key: peer_key_at(settings, Some(settings.node_address()))? })
+pub fn node_plan(settings: &Settings, file: &Path) -> Result<NodePlan, CommandError> {
+    Ok(NodePlan {
+        config: voter_config(settings, file, settings.node_voter(), settings.node_address(), &settings.node.data_dir),
+        listen: settings.node.listen,
+        key: peer_key_at(settings, Some(settings.node_address()))?,
+        known_nodes: KnownNodes::at(file, &settings.node.data_dir),
+    })
 }
 
 pub fn gateway_plan(settings: &Settings, file: &Path) -> Result<GatewayPlan, CommandError> {
     let witness_address = settings.witness_voter().map(|_| settings.witness_address());
     let key = peer_key_at(settings, witness_address.clone())?;
     let witness = settings.witness_voter().map(|voter| NodePlan {
-        config: voter_config(settings, voter, settings.witness_address(), &settings.witness.data_dir),
+        config: voter_config(settings, file, voter, settings.witness_address(), &settings.witness.data_dir),
         listen: settings.witness.listen,
         key: key.clone(),
+        known_nodes: KnownNodes::at(file, &settings.witness.data_dir),
     });
     let config = GatewayConfig {
-        data_nodes: settings.data_nodes(),
+        data_nodes: nodes_to_ask(file, settings),
         cluster: None,
         request_timeout: Duration::from_millis(settings.gateway.request_timeout_ms),
         refresh: Duration::from_millis(settings.gateway.refresh_ms),
@@ -147,8 +151,9 @@ pub fn gateway_plan(settings: &Settings, file: &Path) -> Result<GatewayPlan, Com
 }
 
 /// The seeds of a witness are the data nodes that its gateway knows.
-fn voter_config(settings: &Settings, voter: Voter, address: Address, data_dir: &Path) -> NodeConfig {
-    let seeds = if voter.node().is_some() { settings.seeds() } else { settings.data_nodes() };
+fn voter_config(settings: &Settings, file: &Path, voter: Voter, address: Address, data_dir: &Path) -> NodeConfig {
+    let mut seeds = if voter.node().is_some() { settings.seeds() } else { settings.data_nodes() };
+    seeds.extend(KnownNodes::of_settings(file, settings));
     let reserve_bytes = settings.disk.reserve_bytes.min(voter.node().map_or(WITNESS_RESERVE_BYTES, |_| u64::MAX));
     let search_memory_bytes = match settings.search.memory_bytes {
         0 => memory::shares().search_bytes,

@@ -65,12 +65,12 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let config = settings_file::find(arguments.config.as_deref(), Wanted::DataNode)?;
     let settings = Settings::load(Some(&config), Role::Node)?;
     become_owner(&settings.node.data_dir)?;
-    block_on(refuse_beside_others(&config, &settings.node.data_dir))?;
+    block_on(refuse_beside_others(&config))?;
     let ended = recover(&settings, &config, &mut std::io::stdin().lock(), &mut std::io::stdout().lock())?;
     if ended == ExitCode::SUCCESS
         && let Some(server) = Folder::of(&config)
     {
-        server.forget_other_seeds(&settings)?;
+        server.forget_other_nodes(&settings)?;
     }
     Ok(ended)
 }

@@ -17,9 +17,9 @@ use lockstep_gateway::upkeep::settings::TeamSettings;
 use lockstep_outgoing::http::Policy;
 use lockstep_peer::requests::RequestClient;
 use lockstep_peer::upkeep::Notice;
-use lockstep_protocol::ids::Address;
 use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::outlook::FaultTolerance;
+use lockstep_setup::known_nodes::nodes_to_ask;
 use std::cell::Cell;
 use std::path::Path;
 use std::sync::Arc;
@@ -52,16 +52,8 @@ pub struct Operator {
 impl Operator {
     /// Takes the data nodes, the credentials and the limits of files from the settings of any process.
     pub fn new(config: &Path, patience: Duration) -> Result<Self, CommandError> {
-        Self::with_nodes(config, patience, Vec::new())
-    }
-
-    /// Also asks the data nodes at `others`, which the settings may lack.
-    pub fn with_nodes(config: &Path, patience: Duration, mut others: Vec<Address>) -> Result<Self, CommandError> {
         let (settings, _) = Settings::load_any(config)?;
-        let mut data_nodes = settings.data_nodes();
-        others.retain(|address| !data_nodes.contains(address));
-        data_nodes.extend(others);
-
+        let data_nodes = nodes_to_ask(config, &settings);
         let key = peer_key(&settings)?;
         let config = GatewayConfig {
             data_nodes,

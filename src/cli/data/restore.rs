@@ -134,11 +134,7 @@ impl Restore {
         // A damaged backup must not break a working server. So the server's old data are moved away last.
         let replaced = if self.replace && directory.join("engine").exists() { server.as_ref() } else { None };
         match &server {
-            Some(_) if replaced.is_some() => {
-                let asked = refuse_beside_others(config, directory).await;
-                let _ = chown_tree(directory, config); // The server must be able to open its data after a refusal.
-                asked?;
-            }
+            Some(_) if replaced.is_some() => refuse_beside_others(config).await?,
             Some(folder) => clear_server(folder, &settings, self.replace)?,
             None => refuse_used(directory, "stop its node, and move its files away")?,
         }
@@ -388,7 +384,7 @@ fn clear_server(folder: &Folder, settings: &Settings, replace: bool) -> Result<(
     if let Some(aside) = folder.set_aside(&old)? {
         complain(format_args!("lockstep: the earlier data are now in {}", aside.display()));
     }
-    Ok(folder.forget_other_seeds(settings)?)
+    Ok(folder.forget_other_nodes(settings)?)
 }
 
 fn refuse_used(directory: &Path, remedy: &str) -> Result<(), CommandError> {

@@ -12,6 +12,7 @@ mod followers;
 mod full_disks;
 mod joins;
 mod leaving;
+mod older_disks;
 mod partitions;
 mod timers;
 mod verify;

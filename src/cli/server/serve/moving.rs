@@ -8,7 +8,8 @@ use crate::cli::common::{CommandError, block_on};
 use crate::settings::Settings;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
 use lockstep_protocol::ids::NodeId;
-use lockstep_setup::plan::{Plan, is_single};
+use lockstep_setup::folder::Folder;
+use lockstep_setup::plan::Plan;
 use std::time::Duration;
 
 /// Enough for the others to notice a stopped machine.
@@ -23,16 +24,18 @@ pub(super) fn leave_old_address(plan: &Plan) -> Result<(), CommandError> {
     if old.node_address() == plan.settings()?.node_address() {
         return Ok(());
     }
-    block_on(async { leave(&Operator::new(&plan.folder.settings(), TIMEOUT)?, &old).await }).map_err(|cause| {
-        CommandError::new(format!("the address stays {}, and nothing was changed: {cause}", old.node_address()))
-    })
+    block_on(async { leave(&Operator::new(&plan.folder.settings(), TIMEOUT)?, &plan.folder, &old).await }).map_err(
+        |cause| {
+            CommandError::new(format!("the address stays {}, and nothing was changed: {cause}", old.node_address()))
+        },
+    )
 }
 
-async fn leave(operator: &Operator, old: &Settings) -> Result<(), CommandError> {
+async fn leave(operator: &Operator, folder: &Folder, old: &Settings) -> Result<(), CommandError> {
     let report = operator.gateway.cluster().await;
     let me = old.node_voter();
     let id = NodeId(old.node.id);
-    if is_single(old) && report.view.as_ref().is_none_or(|view| view.replicas.len() == 1) {
+    if folder.is_single(old) && report.view.as_ref().is_none_or(|view| view.replicas.len() == 1) {
         return refuse_other_gateways(&report, old);
     }
     let drains = served(&report).is_some_and(|view| report.live_voters(&view).0.contains(&me));

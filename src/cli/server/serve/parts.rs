@@ -7,7 +7,6 @@ use super::readiness::wait_until_replaced;
 use super::welcome::Welcome;
 use super::{TIMEOUT, certificate, chores};
 use crate::cli::cluster::members::served;
-use crate::cli::cluster::seeds::{self, Kept};
 use crate::cli::cluster::{process, shutdown};
 use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
@@ -68,7 +67,7 @@ async fn start(plan: Option<NodePlan>) -> Result<Option<Running>, CommandError> 
 
 /// Removes a server from its own seeds once it has had data. Only a seed can bootstrap a new cluster.
 fn node_plan(folder: &Folder, settings: &Settings) -> Result<NodePlan, CommandError> {
-    let mut plan = process::node_plan(settings)?;
+    let mut plan = process::node_plan(settings, &folder.settings())?;
     plan.config.seeds.retain(|seed| *seed != settings.node_address() || !folder.is_founded());
     Ok(plan)
 }
@@ -109,7 +108,6 @@ impl Parts {
         let replaced = tokio::select! {
             never = chores::back_up_nightly(folder, settings, &operator) => match never {},
             never = greet(welcome, &operator, settings) => match never {},
-            never = seeds::keep_current(folder, settings, &operator, Kept::Members) => match never {},
             never = certificate::share(folder, settings, &operator) => match never {},
             failure = wait_until_replaced(&operator, settings) => failure,
             () = self.stop_removed_parts() => return Ok(()),

@@ -165,7 +165,7 @@ fn a_wrong_code_changes_nothing_and_any_machine_replaces_a_removed_one() {
             run(&format!("on 3 lockstep join {code} --dir new")).is(1, &[reason]);
             run("ls new").is(2, &[]);
         }
-        until("grep ^seeds /var/lib/1/lockstep.toml", "10.0.0.2:7101");
+        until("cat /var/lib/1/known-nodes", "10.0.0.2:7101");
 
         until("on 2 lockstep status", "witnesses gateway-");
         run("on 2 lockstep remove node-1").is(0, &[]);

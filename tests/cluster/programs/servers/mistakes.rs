@@ -68,7 +68,7 @@ fn the_manual_removes_the_one_of_two_machines_that_has_the_witness() {
         servers.push(Server::ready(2, &format!("join {}", code(1))));
         let status = until("on 1 lockstep status", "witnesses gateway-");
         let (leaves, stays) = if status.contains("witnesses gateway-1") { (1, 2) } else { (2, 1) };
-        until("grep ^seeds /var/lib/1/lockstep.toml", "10.0.0.2:7101");
+        until("cat /var/lib/1/known-nodes", "10.0.0.2:7101");
         let (_, recipe) = include_str!("../../../../docs/run/join.md").split_once("\n## Remove").expect("the section");
         for line in recipe.lines().filter_map(|line| line.strip_prefix("    sudo ")) {
             if line.starts_with("systemctl") {
