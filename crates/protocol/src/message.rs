@@ -10,7 +10,7 @@ use crate::ids::{
     Address, Attempt, Ballot, ClusterId, Hash, Incarnation, Index, Millis, Peer, SessionId, Timestamp, ViewNumber,
 };
 use crate::log::Entry;
-use crate::log_report::LogReport;
+use crate::log_report::{CommitPoint, LogReport};
 use crate::view::View;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -194,6 +194,9 @@ pub enum PeerMessage {
     /// R-37, candidate to a replica that has reported its log: like `Promise`, but the report is to contain the entries
     /// in doubt.
     PromiseWithEntries { view: ViewNumber, ballot: Ballot },
+    /// R-37, from cluster version 14 on: a data node sends this before its answer to `AskView`. So a candidate also
+    /// learns of the entries of nodes that its view does not list. `view` is the sender's.
+    CommittedIs { view: ViewNumber, committed: CommitPoint },
 }
 
 impl Envelope {
@@ -225,7 +228,7 @@ impl PeerMessage {
             Self::Trial { .. } | Self::Promise { .. } | Self::Accept { .. } => Lane::Vital,
             Self::TrialAnswer { .. } | Self::Promised { .. } | Self::Accepted { .. } => Lane::Vital,
             Self::ListMe { .. } | Self::Removed { .. } | Self::LetMeGo { .. } | Self::Stopping { .. } => Lane::Vital,
-            Self::RoomIs { .. } | Self::PromiseWithEntries { .. } => Lane::Vital,
+            Self::RoomIs { .. } | Self::PromiseWithEntries { .. } | Self::CommittedIs { .. } => Lane::Vital,
             Self::Hello { .. } | Self::HelloAnswer { .. } | Self::Ping { .. } | Self::Pong { .. } => Lane::Vital,
             Self::BeginSync { .. } | Self::SyncOk { .. } | Self::SyncRefused { .. } | Self::EndSync { .. } => {
                 Lane::Bulk

@@ -28,7 +28,7 @@ use crate::message::{PeerMessage, PeerMessage as P};
 use crate::status::{NodeStatus, Role};
 use crate::storage::{PaxosState, Recovered, StorageEvent, StorageRequest};
 use crate::view::View;
-use rollback::Completeness;
+use rollback::{Completeness, WAITS_WHILE_BEHIND};
 use slots::LogTail;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -296,7 +296,11 @@ impl Machine for Replica {
             Input::Peer(from, P::Accept { view, ballot, proposal }) => {
                 self.on_accept(&from, view, ballot, proposal, out)
             }
-            Input::Peer(from, P::AskView) => self.send_view(&from, out),
+            Input::Peer(from, P::AskView) => {
+                self.send_commit_point(&from, out);
+                self.send_view(&from, out)
+            }
+            Input::Peer(_, P::CommittedIs { view, committed }) => self.on_committed_is(view, committed, out),
             Input::ViewMismatch { from, view } => self.on_view_mismatch(&from, view, out),
             Input::Note(Note::Learnt { view }) => self.on_learnt(view, out),
             Input::Storage(StorageEvent::Durable { write, .. }) => self.on_durable(now, write, out),
@@ -365,5 +369,8 @@ impl Machine for Replica {
             Some(view) if view.lists(&self.me) => Role::Replica,
             Some(_) => Role::Syncing,
         };
+        if status.role == Role::Replica && self.is_behind() {
+            WAITS_WHILE_BEHIND.clone_into(&mut status.waiting_for);
+        }
     }
 }

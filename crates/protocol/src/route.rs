@@ -218,6 +218,7 @@ fn receiver(message: &P) -> MachineName {
         // Before a takeover, the election sends `AskView`. Each `ViewIs` shows that a voter is reachable.
         P::Election { .. } | P::Alive { .. } | P::Victory { .. } | P::ViewIs { .. } => Election,
         P::Trial { .. } | P::Promise { .. } | P::PromiseWithEntries { .. } | P::Accept { .. } | P::AskView => Replica,
+        P::CommittedIs { .. } => Replica,
         P::TrialAnswer { .. } | P::Promised { .. } | P::Accepted { .. } => Campaign,
         P::BeginSync { .. } | P::GiveMeAllData { .. } | P::GiveEntries { .. } | P::EndSync { .. } => Sync,
         P::SyncOk { .. } | P::SyncRefused { .. } | P::Chunk { .. } | P::Entries { .. } => Sync,

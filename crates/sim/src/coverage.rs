@@ -89,6 +89,7 @@ case! {
     RollbacksNoticed => "replicas that found that they were behind",
     EntriesFetched => "entries in doubt that a restarted candidate asked for",
     RollbacksUnnoticed => "runs that ended because no intact replica answered",
+    NoIntactReplica => "runs that ended because the last view had only older disks",
     CoresChosen => "healthy cores that had to serve",
     CoresChosenAnew => "cores chosen anew: an earlier campaign left them out",
     InconclusiveRuns => "runs whose core was left out again and again",

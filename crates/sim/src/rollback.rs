@@ -168,4 +168,13 @@ impl World {
             self.finished = true;
         }
     }
+
+    /// Ends the run if the last view lists only older disks. Such a cluster rightly waits for its operator.
+    pub(super) fn end_without_intact_replica(&mut self) {
+        let Some(last) = self.checker.views.last() else { return };
+        if self.nodes.iter().filter(|known| last.lists_replica(&known.me)).all(|known| known.forgotten.entries) {
+            self.coverage.add(Case::NoIntactReplica);
+            self.finished = true;
+        }
+    }
 }

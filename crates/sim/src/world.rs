@@ -405,6 +405,9 @@ impl World {
             Effect::Send { to, message } => self.send((node, executor), &to, message)?,
             Effect::Tell(note) => {
                 self.count_note(&note);
+                if let Note::Behind { .. } = note {
+                    self.end_without_intact_replica();
+                }
                 self.observer().note(node, &note)?;
                 match self.nodes[node].process.as_mut() {
                     Some(process) if note.is_state() => process.keep_states(route::note(note)),

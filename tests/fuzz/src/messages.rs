@@ -209,6 +209,7 @@ impl Pool {
             7 => P::Promised { view, ballot, answer: self.answer(bytes)? },
             8 => P::Accept { view, ballot, proposal: self.view(bytes)? },
             9 => P::Accepted { view, ballot, answer: self.answer(bytes)? },
+            10 if bytes.ratio(1, 4)? => P::CommittedIs { view, committed: self.log_report(bytes)?.committed },
             10 => P::AskView,
             11 => P::ViewIs { view: self.view(bytes)? },
             _ => {

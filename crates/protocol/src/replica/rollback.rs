@@ -10,13 +10,19 @@
 
 use super::Replica;
 use super::slots::Slot;
-use crate::ids::{Attempt, Hash, Index, Now, ViewNumber};
+use crate::change::Reason;
+use crate::ids::{Attempt, Hash, Index, Now, Peer, ViewNumber};
 use crate::log::Entry;
 use crate::log_report::{CommitPoint, LogReport, SlotInDoubt};
 use crate::machine::{Effects, Note};
+use crate::message::PeerMessage;
 use crate::storage::Recovered;
 use crate::view::View;
+use lockstep_chat::Feature;
 use std::sync::Arc;
+
+pub(super) const WAITS_WHILE_BEHIND: &str = "a primary with newer data, because this node has started from an older \
+    disk. If the view has no other replica, run `lockstep recover` on the node with the highest last entry";
 
 /// What this process knows about the completeness of its log. None of it is durable, because a disk may be old.
 #[derive(Clone, Debug)]
@@ -87,6 +93,23 @@ impl Replica {
             {
                 self.completeness.reported.push((stamp, entry));
             }
+        }
+    }
+
+    /// Only a replica can become a candidate, so no other node needs to know.
+    pub(super) fn send_commit_point(&self, to: &Peer, out: &mut Effects) {
+        if self.view.as_ref().is_some_and(|view| view.lists_replica(to)) && Feature::LogReports.is_in(self.version) {
+            let (view, committed) = (self.view_number(), self.slots.commit_point());
+            out.send(&to.address, PeerMessage::CommittedIs { view, committed });
+        }
+    }
+
+    /// A later view may have left this node out, and then it lacks entries as a matter of course. After a recovery or a
+    /// restore, the operator has chosen this node's data.
+    pub(super) fn on_committed_is(&mut self, theirs: ViewNumber, committed: CommitPoint, out: &mut Effects) {
+        let is_chosen = |reason: &Reason| matches!(reason, Reason::Recovered { .. } | Reason::Restored { .. });
+        if self.view.as_ref().is_some_and(|view| theirs <= view.number && !view.cause.reasons.iter().any(is_chosen)) {
+            self.note_commit_elsewhere(committed, out);
         }
     }
 

@@ -155,6 +155,7 @@ fn next_view(message: &P) -> Option<String> {
         P::Accepted { view, ballot, answer } => {
             format!("Accepted after view {view}, b{ballot} {}", ballot_answer(answer))
         }
+        P::CommittedIs { committed, .. } => format!("CommittedIs {}", committed.index),
         P::AskView => "AskView".to_owned(),
         P::ViewIs { view: known } => format!("ViewIs {}", view(known)),
         _ => return None,
