@@ -3,10 +3,11 @@
 #
 #   docker build --file docker/Dockerfile --tag lockstep .
 #
-# The first stage compiles the binary. Without a registry or a network, build the binary outside and put it into the
-# context. The stage then only copies it:
+# The first stage compiles the binary. Without a registry or a network, build the binary outside, and put it into the
+# context with a list of certificate authorities. The stage then only copies them:
 #
-#   docker build --file docker/Dockerfile --tag lockstep --build-arg BUILDER=debian:bookworm-slim --build-arg READY=lockstep DIR
+#   docker build --file docker/Dockerfile --tag lockstep --build-arg BUILDER=debian:bookworm-slim --build-arg READY=lockstep \
+#     --build-arg AUTHORITIES=ca-certificates.crt DIR
 
 # The builder's Debian must not be newer than the base's: the binary takes the C library from there.
 ARG BASE=debian:bookworm-slim
@@ -16,16 +17,24 @@ ARG BUILDER=rust:1.95-bookworm
 FROM ${BUILDER} AS build
 # The path of a prebuilt binary in the context, if any.
 ARG READY=
+# The path of a file with certificate authorities in the context, if any.
+ARG AUTHORITIES=
 WORKDIR /build
 COPY . .
 RUN if [ -n "$READY" ]; then cp "$READY" /lockstep; else \
-      cargo build --profile dist --locked --bin lockstep && strip --strip-debug -o /lockstep target/dist/lockstep; \
+      cargo build --release --locked --bin lockstep && cp target/release/lockstep /lockstep; \
     fi && chmod 755 /lockstep
-# Pushes and mails need the public authorities, which the base image lacks.
-RUN cp /etc/ssl/certs/ca-certificates.crt /authorities.pem || touch /authorities.pem
+RUN cp "${AUTHORITIES:-/dev/null}" /authorities.pem
 # The licence notices come from the sources, or from an unpacked archive. A bare binary has none.
 RUN mkdir /doc && if [ -z "$READY" ]; then python3 tools/packaging/notices.py > /doc/copyright; \
     elif [ -d share/doc/lockstep ]; then cp share/doc/lockstep/copyright /doc; fi
+
+# Outgoing TLS needs the public certificate authorities. The base image lacks them, and the builder's list is as old as its Rust.
+FROM ${BASE} AS authorities
+# The binary is copied so that the engine's cache keeps no list for a new one.
+COPY --from=build /lockstep /authorities.pem /
+RUN test -s /authorities.pem || { apt-get update && apt-get install --yes --no-install-recommends ca-certificates && \
+      cp /etc/ssl/certs/ca-certificates.crt /authorities.pem; }
 
 # An empty volume inherits its owner and permissions from this directory.
 FROM ${BASE} AS directories
@@ -35,7 +44,7 @@ FROM ${BASE}
 COPY --from=directories --chown=10001:10001 /image/ /
 COPY --from=directories --chown=10001:10001 /server/ /var/lib/
 COPY --from=build /lockstep /usr/local/bin/lockstep
-COPY --from=build /authorities.pem /etc/ssl/certs/ca-certificates.crt
+COPY --from=authorities /authorities.pem /etc/ssl/certs/ca-certificates.crt
 COPY --from=build /doc /usr/share/doc/lockstep
 USER 10001:10001
 WORKDIR /data

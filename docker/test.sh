@@ -3,21 +3,22 @@
 # compose as a plugin or as docker-compose. Without a registry it needs debootstrap, too. It removes what it creates, except the
 # base image and the engine's build cache.
 #
-# docker/test.sh [dist|dev] [NAME...]
+# docker/test.sh [release|dist|dev] [NAME...]
 #
 # Without a name, all tests run, and so does test-server.sh.
 # A name is the beginning of a path below `containers::`, such as `restarts` or `crashes::any_two`.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-profile="${1:-dist}"
+profile="${1:-release}"
 shift || true
 base=debian:bookworm-slim
-# Even without its symbols, a debug build has 3.1 times the size of `dist`: 144 and 46 MiB. Its limit has about that factor.
+# Each limit is about 1.3 times the size of the program without its symbols: 102, 46 and 144 MiB.
 case "$profile" in
-  dist | release) flags=(--profile dist) folder=target/dist strip=--strip-debug image_mebibytes_max=60 ;;
+  release) flags=(--release) folder=target/release strip=--strip-all image_mebibytes_max=130 ;;
+  dist) flags=(--profile dist) folder=target/dist strip=--strip-debug image_mebibytes_max=60 ;;
   dev) flags=() folder=target/debug strip=--strip-all image_mebibytes_max=185 ;;
-  *) echo "usage: docker/test.sh [dist|dev] [NAME...]" >&2 && exit 2 ;;
+  *) echo "usage: docker/test.sh [release|dist|dev] [NAME...]" >&2 && exit 2 ;;
 esac
 
 # Before the build, which takes minutes.
@@ -43,8 +44,10 @@ trap 'rm -rf "$context"; docker rmi --force "$LOCKSTEP_IMAGE" >/dev/null 2>&1 ||
 # The same packages as a run of all tests, so that nothing is built a second time after one.
 cargo test --workspace "${flags[@]}" --test cluster --no-run
 strip "$strip" -o "$context/lockstep" "$folder/lockstep"
+# The stand-in for the base image cannot install packages.
+cp /etc/ssl/certs/ca-certificates.crt "$context"
 docker build --quiet --file docker/Dockerfile --tag "$LOCKSTEP_IMAGE" --build-arg BASE="$base" --build-arg BUILDER="$base" \
-  --build-arg READY=lockstep "$context"
+  --build-arg READY=lockstep --build-arg AUTHORITIES=ca-certificates.crt "$context"
 
 bytes() {
   docker image inspect --format '{{.Size}}' "$1"

@@ -44,8 +44,9 @@ pod_images() {
   docker/base-image.sh "$base"
   mkdir "$scratch/context"
   strip -o "$scratch/context/lockstep" "${program:-target/dist/lockstep}"
+  cp /etc/ssl/certs/ca-certificates.crt "$scratch/context"
   docker build --quiet --file docker/Dockerfile --tag local/lockstep:test --build-arg BUILDER="$base" \
-    --build-arg READY=lockstep "$scratch/context"
+    --build-arg READY=lockstep --build-arg AUTHORITIES=ca-certificates.crt "$scratch/context"
   printf 'FROM %s\nENTRYPOINT ["sleep", "infinity"]\n' "$base" | docker build --quiet --tag local/pause:test -
   docker save --output "$state/images.tar" local/lockstep:test local/pause:test
   docker rmi local/lockstep:test local/pause:test >/dev/null
