@@ -8,16 +8,16 @@
 mod flushing;
 pub mod salvage;
 
+use crate::drafts;
 use flushing::FlushingFile;
 use lockstep_chat::Feature;
 use lockstep_protocol::backup::{End, Head, Record};
 use lockstep_protocol::ids::{Hash, Index};
-use lockstep_setup::nightly::UNFINISHED_PREFIX;
 use postcard::experimental::serialized_size;
 use std::fs::File;
 use std::io::{self, BufReader, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
-use tempfile::{NamedTempFile, TempPath};
+use tempfile::NamedTempFile;
 use zstd::zstd_safe::{CParameter, ParamSwitch};
 
 /// The title line, without the format version.
@@ -121,7 +121,8 @@ impl<W: Write> Encoder<W> {
 /// Writes a backup that only its owner can read. Dropping the writer removes the unfinished file.
 pub struct Writer {
     path: PathBuf,
-    unfinished: TempPath,
+    /// Holds the lock of the draft until it has its name.
+    unfinished: NamedTempFile,
     encoder: Encoder<FlushingFile>,
 }
 
@@ -130,8 +131,8 @@ impl Writer {
     pub fn create(path: &Path, head: &Head, version: u16, level: Option<i32>) -> Result<Self, BackupError> {
         let failed = |error| BackupError::File(path.to_owned(), error);
         refuse_existing(path).map_err(failed)?;
-        let file = NamedTempFile::with_prefix_in(UNFINISHED_PREFIX, folder_of(path)).map_err(failed)?;
-        let (file, unfinished) = file.into_parts();
+        let unfinished = drafts::file_beside(path).map_err(failed)?;
+        let file = unfinished.as_file().try_clone().map_err(failed)?;
         let threads = std::thread::available_parallelism().map_or(1, usize::from).min(THREADS_MAX) as u32;
         let encoder = Encoder::new(FlushingFile::new(file), head, version, level, threads).map_err(failed)?;
         Ok(Self { path: path.to_owned(), unfinished, encoder })

@@ -8,6 +8,7 @@
 
 pub mod backup;
 pub mod cli;
+pub mod drafts;
 pub mod gateway;
 mod huge_pages;
 pub mod jobs;

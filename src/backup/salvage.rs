@@ -14,8 +14,6 @@ use lockstep_protocol::storage::kv::TableError;
 use lockstep_protocol::storage::last_view;
 use lockstep_protocol::storage::scan::{self, Content};
 use lockstep_protocol::store;
-use lockstep_setup::nightly::UNFINISHED_PREFIX;
-use std::fs;
 use std::path::Path;
 
 const PART_BYTES: usize = 1 << 20;
@@ -30,22 +28,12 @@ enum SalvageError {
 
 /// After an error the node stops, with its data as they are.
 pub fn write(tables: &Frozen, files: &FileFolder, data_dir: &Path) -> Result<(), String> {
-    remove_unfinished(data_dir);
     write_backup(tables, files, data_dir).map_err(|error| {
         format!(
             "this node has writes that the cluster lacks, and cannot keep a copy of them: {error}. \
              Free some space, or move its data directory to another disk and start it empty"
         )
     })
-}
-
-/// A crash leaves the unfinished file behind.
-fn remove_unfinished(data_dir: &Path) {
-    for entry in fs::read_dir(data_dir).into_iter().flatten().flatten() {
-        if entry.file_name().to_string_lossy().starts_with(UNFINISHED_PREFIX) {
-            let _ = fs::remove_file(entry.path()); // The next step reports a broken disk.
-        }
-    }
 }
 
 fn write_backup(tables: &Frozen, files: &FileFolder, data_dir: &Path) -> Result<(), SalvageError> {

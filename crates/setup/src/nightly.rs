@@ -11,17 +11,10 @@ use lockstep_protocol::ids::ClusterId;
 use lockstep_settings::BackupSettings;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 use std::{fs, io};
 
 /// This file in the server's folder names the folder of the last backup, and its mount point.
 const BACKUP_DISK: &str = "backup-disk";
-
-/// The start of the name of a backup file that is still being written.
-pub const UNFINISHED_PREFIX: &str = "lockstep-unfinished-";
-
-/// An unfinished file without a write for this time is left over from a stopped process.
-const ABANDONED_AFTER: Duration = Duration::from_secs(3_600);
 
 /// The file of the last night.
 pub fn current(settings: &BackupSettings, cluster: ClusterId, now: Timestamp) -> PathBuf {
@@ -80,12 +73,8 @@ pub fn prune(settings: &BackupSettings, cluster: ClusterId, newest: &Path) -> io
     let is_earlier = |night: &Date| *night < today || today.tomorrow().is_ok_and(|tomorrow| *night > tomorrow);
     let mut earlier = Vec::new();
     for entry in fs::read_dir(&settings.dir)?.flatten() {
-        let idle = || entry.metadata().ok()?.modified().ok()?.elapsed().ok();
-        let is_unfinished = entry.file_name().to_string_lossy().starts_with(UNFINISHED_PREFIX);
         if let Some(night) = night_of(&entry.path(), cluster).filter(is_earlier) {
             earlier.push((night < today, entry.path()));
-        } else if is_unfinished && idle() > Some(ABANDONED_AFTER) {
-            fs::remove_file(entry.path())?;
         }
     }
     earlier.sort();

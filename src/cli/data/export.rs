@@ -4,8 +4,6 @@
 //!
 //! Not here: the form of the files (`lockstep_slack::archive::writer`).
 
-mod work_folder;
-
 use super::backup::{LAST_RESORT, Put, Source, StoreCopied};
 use super::restore::Installer;
 use crate::backup::folder_of;
@@ -16,6 +14,7 @@ use crate::cli::common::progress::Phase;
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::{print, safe};
 use crate::cli::common::{CommandError, block_on};
+use crate::drafts::WorkFolder;
 use clap::{Args, Subcommand};
 use lockstep_chat::erasure::excerpt::{Excerpt, NO_OWN_TRACES, UNRELATED};
 use lockstep_chat::export::{ExportedConversation, list, read};
@@ -36,7 +35,6 @@ use std::process::ExitCode;
 use std::time::Duration;
 use tempfile::NamedTempFile;
 use tokio_util::sync::CancellationToken;
-use work_folder::WorkFolder;
 
 #[derive(Debug, Args)]
 pub struct Export {

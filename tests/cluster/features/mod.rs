@@ -16,6 +16,7 @@ mod countdown;
 mod demo;
 mod diagnosis;
 mod directory;
+mod drafts;
 mod emoji;
 mod files;
 mod first_day;
