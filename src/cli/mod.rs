@@ -211,6 +211,7 @@ pub fn main() -> ExitCode {
 
     let typed: Vec<_> = std::env::args_os().collect();
     let command = parse(&typed).unwrap_or_else(|error| help::end(&typed, &error));
+    crate::settings::ignore_variables_of(&keys_of_flags(&command));
     crate::small_machine::return_memory_soon(settings_of_server(&command));
     if !matches!(command, Command::Node(_) | Command::Gateway(_) | Command::Serve(_) | Command::Join(_)) {
         crate::panics::abort_on_panic();
@@ -225,6 +226,17 @@ pub fn main() -> ExitCode {
             complain(format_args!("lockstep: the output cannot be written: {error}"));
             ExitCode::FAILURE
         }
+    }
+}
+
+/// The settings that the command's flags decide.
+fn keys_of_flags(command: &Command) -> Vec<&'static str> {
+    match command {
+        Command::Serve(arguments) => arguments.flags.keys(),
+        Command::Service(arguments) => arguments.keys(),
+        Command::Join(flags) => flags.keys(),
+        Command::Restore(arguments) => arguments.keys(),
+        _ => Vec::new(),
     }
 }
 

@@ -1,9 +1,9 @@
 //! Settings that a command writes into a file. The file keeps its other keys, and its comments.
 
 use super::forms::Form;
-use super::layers::{self, Layers};
+use super::layers::Layers;
 use super::toml_file::RawValue;
-use super::{Settings, SettingsError, schema, text};
+use super::{Settings, SettingsError, environment, schema, text};
 use config::ValueKind;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -18,8 +18,21 @@ pub struct Changes(pub BTreeMap<String, Value>);
 impl Changes {
     /// All values that the file or the environment sets.
     pub fn of(file: &Path) -> Result<Self, SettingsError> {
-        let layers = Layers::read(Some(file), std::env::vars_os().filter_map(layers::variable))?;
+        let layers = Layers::read(Some(file), environment::variables())?;
         Ok(Self(layers.changed().map(|(key, value)| (key.clone(), json(value))).collect()))
+    }
+
+    /// A warning for each value of the file that a variable replaces with another one. It shows no value, which may be
+    /// a secret.
+    pub fn overridden_in(file: &Path) -> Result<Vec<String>, SettingsError> {
+        let in_force = Self::of(file)?;
+        let own = Layers::read(Some(file), environment::variables().filter(|(name, _)| name == "HOME"))?;
+        let overridden = own.changed().filter(|(key, value)| in_force.0.get(*key) != Some(&json(value)));
+        let warning = |key: &str| {
+            let (variable, file) = (schema::variable(key), file.display());
+            format!("variable {variable} overrides `{key}` of {file}. Unset it to use the value of the file")
+        };
+        Ok(overridden.map(|(key, _)| warning(key)).collect())
     }
 
     pub fn is_path(key: &str) -> bool {
@@ -34,7 +47,7 @@ impl Changes {
     pub fn preview(&self, file: Option<&Path>) -> Result<Settings, SettingsError> {
         let plain = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
         let own = self.0.iter().map(|(key, value)| (schema::variable(key), plain(value)));
-        Layers::read(file, own.chain(std::env::vars_os().filter_map(layers::variable)))?.into_settings()
+        Layers::read(file, own.chain(environment::variables()))?.into_settings()
     }
 
     /// The new text of a file. A missing file begins with `head`.

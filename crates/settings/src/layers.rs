@@ -9,7 +9,6 @@ use super::toml_file::{self, RawValue};
 use super::{DEFAULT_TOML, Settings, SettingsError, paths, text};
 use config::{Config, ConfigError, ValueKind};
 use std::collections::BTreeMap;
-use std::ffi::OsString;
 use std::path::Path;
 
 /// A value, how it was written, and where: in a file, a variable, or the defaults.
@@ -28,13 +27,6 @@ pub(super) struct Layers {
     /// The name of the settings file in errors, or "the settings" without a file.
     file: String,
     pub(super) warnings: Vec<String>,
-}
-
-/// Converts a variable to text if it concerns the settings. Invalid Unicode stays visible as `\u{fffd}`.
-pub(super) fn variable((name, value): (OsString, OsString)) -> Option<(String, String)> {
-    let name = name.into_string().ok()?;
-    let concerns = name == "HOME" || name.to_uppercase().starts_with("LOCKSTEP_");
-    concerns.then(|| (name, value.to_string_lossy().into_owned()))
 }
 
 impl Layers {

@@ -1,7 +1,8 @@
 //! Loads and validates the settings that `config/default.toml` describes.
 //!
 //! There are three layers: the built-in defaults, the file, and `LOCKSTEP__SECTION__KEY` variables. Each overrides the
-//! one before. Lockstep refuses to start if a key is unknown, or if a value has the wrong type or is out of range. The
+//! one before, but a flag of the command beats a variable ([`ignore_variables_of`]).
+//! Lockstep refuses to start if a key is unknown, or if a value has the wrong type or is out of range. The
 //! error names the place, the key and the next step.
 //!
 //! A new setting needs:
@@ -14,6 +15,7 @@
 
 mod bounds;
 mod changes;
+mod environment;
 mod error;
 mod forms;
 mod layers;
@@ -29,6 +31,7 @@ mod values;
 
 pub use bounds::{BOUNDS, Bound};
 pub use changes::Changes;
+pub use environment::ignore_variables_of;
 pub use error::SettingsError;
 pub use forms::is_address;
 pub use lockstep_outgoing::http::{Proxy, ProxySettings};
@@ -71,7 +74,7 @@ impl Settings {
     }
 
     pub fn load_silently(file: Option<&Path>, role: Role) -> Result<Self, SettingsError> {
-        Self::from_layers(file, role, std::env::vars_os().filter_map(layers::variable))
+        Self::from_layers(file, role, environment::variables())
     }
 
     /// Loads the settings of a gateway, or else those of a data node. If both fail, the error is the data node's,

@@ -1,4 +1,6 @@
 //! The flags of `serve` and `join`. `lockstep service` takes the same ones.
+//!
+//! A flag that is saved as a setting needs its key in `keys`, so that it beats the variable of that setting.
 
 use crate::folder::Folder;
 use crate::network::is_own;
@@ -90,7 +92,53 @@ pub struct Machine {
     pub outgoing: Box<ProxyFlags>,
 }
 
+/// The keys whose flag is given.
+pub(crate) fn given(flags: &[(bool, &[&'static str])]) -> Vec<&'static str> {
+    flags.iter().filter(|(is_given, _)| *is_given).flat_map(|(_, keys)| keys.iter().copied()).collect()
+}
+
+impl Serve {
+    /// The settings that the given flags decide. For a setting that a flag only gives a default, such as the port of a
+    /// host, a variable still counts.
+    pub fn keys(&self) -> Vec<&'static str> {
+        let has_proxy = !self.proxy.is_empty();
+        let own = given(&[
+            (self.url.is_some(), &["gateway.url"]),
+            (has_proxy, &["gateway.forwarding_proxies"]),
+            (has_proxy || self.certificate.is_some(), &["acme.enabled", "gateway.tls_certificate", "gateway.tls_key"]),
+            (self.acme_directory.is_some(), &["acme.directory"]),
+            (self.acme_email.is_some(), &["acme.email"]),
+            (self.trust.is_some(), &["outgoing.tls_authority"]),
+            (self.http_port.is_some(), &["acme.http_port"]),
+        ]);
+        [own, self.machine.keys()].concat()
+    }
+}
+
+impl Join {
+    /// The settings that the given flags decide.
+    pub fn keys(&self) -> Vec<&'static str> {
+        let own = given(&[
+            (self.only == Some(Part::Node), &["gateway.name"]),
+            (self.only == Some(Part::Gateway), &["node.id"]),
+        ]);
+        [own, self.machine.keys()].concat()
+    }
+}
+
 impl Machine {
+    /// The settings that the given flags decide.
+    pub fn keys(&self) -> Vec<&'static str> {
+        let own = given(&[
+            (self.backups.is_some(), &["backup.dir"]),
+            (self.subdomain.is_some(), &["gateway.subdomain"]),
+            (self.listen.is_some(), &["gateway.listen"]),
+            (self.address.is_some() || self.peer_port.is_some(), &["node.address", "witness.address"]),
+            (self.peer_port.is_some(), &["node.listen", "witness.listen"]),
+        ]);
+        [own, self.outgoing.keys()].concat()
+    }
+
     pub fn folder(&self) -> Folder {
         self.dir.clone().map_or_else(Folder::usual, Folder)
     }

@@ -3,6 +3,7 @@
 //! A service has other variables than the shell that installs it. So `environment` stores their present values.
 
 use crate::SetupError;
+use crate::flags::given;
 use clap::builder::TypedValueParser;
 use clap::error::ErrorKind;
 use clap::{Arg, Args, Command};
@@ -61,6 +62,14 @@ impl ProxyFlags {
         settings.exceptions.extend(self.no_proxy_for.iter().filter(|entry| !entry.is_empty()).cloned());
         settings.resolves = self.proxy_resolves;
         Some(settings)
+    }
+
+    pub(crate) fn keys(&self) -> Vec<&'static str> {
+        given(&[
+            (self.outgoing_proxy.is_some(), &["outgoing.proxy"]),
+            (!self.no_proxy_for.is_empty(), &["outgoing.proxy_exceptions"]),
+            (self.proxy_resolves, &["outgoing.proxy_resolves"]),
+        ])
     }
 
     /// For a command that runs without a settings file.

@@ -111,6 +111,13 @@ pub fn run(arguments: &Restore) -> Result<ExitCode, CommandError> {
 }
 
 impl Restore {
+    /// The settings that the flags decide.
+    pub fn keys(&self) -> Vec<&'static str> {
+        let mut keys = self.machine.keys();
+        keys.extend(self.rehearsal.then_some("outgoing.rehearsal"));
+        keys
+    }
+
     async fn restore(&self) -> Result<ExitCode, CommandError> {
         let opened = match &self.files[..] {
             [address] if repository::is_address(address) => {

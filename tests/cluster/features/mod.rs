@@ -20,6 +20,7 @@ mod drafts;
 mod emoji;
 mod files;
 mod first_day;
+mod flags;
 mod import_export;
 mod inbox;
 mod init;

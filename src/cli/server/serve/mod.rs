@@ -17,7 +17,7 @@ use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::print;
 use crate::cli::common::{CommandError, block_on};
-use crate::settings::{Role, Settings};
+use crate::settings::{Changes, Role, Settings};
 use clap::Args;
 use lockstep_console::output::complain;
 use lockstep_setup::flags;
@@ -117,6 +117,11 @@ fn process_name(settings: &Settings) -> String {
 
 fn run_in(folder: &Folder, welcome: &Welcome) -> Result<ExitCode, CommandError> {
     let (mut settings, role) = load(folder)?;
+    // The file holds the flags of earlier starts. If it is valid only with the variables, its values cannot be compared.
+    for warning in Changes::overridden_in(&folder.settings()).unwrap_or_default() {
+        complain(format_args!("lockstep: warning: {warning}"));
+    }
+
     process::prepare(&mut settings, role);
     block_on(parts::run(folder, &settings, welcome)).map(process::exit_code)
 }

@@ -53,7 +53,18 @@ struct Install {
     #[arg(long, requires = "folders", conflicts_with_all = server_flags())]
     open: bool,
     #[command(flatten)]
-    countdown: Countdown,
+    _yes: IgnoredYes,
+}
+
+impl Arguments {
+    /// The settings that the flags decide.
+    pub fn keys(&self) -> Vec<&'static str> {
+        match &self.what {
+            ServiceCommand::Install(wanted) => wanted.server.keys(),
+            ServiceCommand::Join(flags) => flags.keys(),
+            ServiceCommand::Restart(_) => Vec::new(),
+        }
+    }
 }
 
 fn server_flags() -> Vec<clap::Id> {
