@@ -37,10 +37,9 @@ pub struct Target {
 }
 
 impl Target {
-    /// Whether a flag or `LOCKSTEP_GATEWAY` shows that the user means a gateway.
+    /// Whether a flag shows that the user means a gateway.
     pub fn names_gateway(&self) -> bool {
-        let variable = std::env::var_os("LOCKSTEP_GATEWAY");
-        self.gateway.is_some() || self.user.is_some() || variable.is_some_and(|gateways| !gateways.is_empty())
+        self.gateway.is_some() || self.user.is_some()
     }
 
     /// Changes a message, and prints the result.

@@ -35,7 +35,8 @@ const STORAGE_TIMEOUT: Duration = Duration::from_secs(5);
 #[derive(Debug, Args)]
 pub struct Connection {
     /// Ask the data nodes directly, with the settings of any node or gateway. Needs no token and no quorum. Without
-    /// FILE, finds the settings as `lockstep verify` does [default: LOCKSTEP_CONFIG, unless a gateway is named]
+    /// FILE, finds the settings as `lockstep verify` does [default: LOCKSTEP_CONFIG, else the demo that runs in this
+    /// folder, unless another gateway is named]
     #[arg(long, value_name = "FILE", value_parser = typed_path(), conflicts_with_all = ["gateway", "user"])]
     config: Option<Option<PathBuf>>,
     #[command(flatten)]
@@ -58,11 +59,13 @@ async fn risks_of(operator: &Operator, stored: &Stored) -> Value {
 impl Inspector {
     pub fn new(Connection { config, target }: &Connection) -> Result<Self, CommandError> {
         let patience = Duration::from_secs(target.patience.unwrap_or(TIMEOUT_S));
-        let has_settings = || settings_file::is_variable_set() || settings_file::finds_only_a_server();
-        if config.is_none() && (target.names_gateway() || !has_settings()) {
-            return Ok(Self::Gateways(target.reader()?));
-        }
-        let config = settings_file::find(config.as_ref().and_then(Option::as_deref), Wanted::Cluster)?;
+        let gateways = std::env::var("LOCKSTEP_GATEWAY").ok().filter(|gateways| !gateways.is_empty());
+        let config = match config {
+            Some(file) => Some(settings_file::find(file.as_deref(), Wanted::Cluster)?),
+            None if target.names_gateway() => None,
+            None => settings_file::for_inspection(gateways.as_deref())?,
+        };
+        let Some(config) = config else { return Ok(Self::Gateways(target.reader()?)) };
         Ok(Self::PeerPorts(Operator::new(&config, patience)?.into()))
     }
 

@@ -140,6 +140,11 @@ fn not_serving(failure: &CommandError) -> ExitCode {
     ExitCode::from(Health::NotServing.code())
 }
 
+/// As `GET /v1/cluster`, after the end of an election that is under way.
+pub(super) async fn settled(inspector: &Inspector) -> Result<Value, CommandError> {
+    after_view_change(VIEW_CHANGE_WAIT, async || inspector.cluster().await).await
+}
+
 /// Asks again while a quorum answers but no primary serves. Gateways hold the requests during such a view change, so it is no
 /// outage unless it lasts.
 async fn after_view_change(
@@ -158,7 +163,7 @@ async fn after_view_change(
 
 /// One screen, and its exit code.
 async fn once(inspector: &Inspector, arguments: &Arguments, clear: &str) -> Result<ExitCode, CommandError> {
-    let mut answer = match after_view_change(VIEW_CHANGE_WAIT, async || inspector.cluster().await).await {
+    let mut answer = match settled(inspector).await {
         Ok(answer) => answer,
         Err(failure) => {
             output::write(clear);

@@ -2,6 +2,7 @@
 //! node, or a missing quorum.
 
 use super::inspector::{Connection, Inspector};
+use super::status;
 use crate::cli::common::CommandError;
 use crate::cli::common::terminal::{field, print};
 use clap::Args;
@@ -21,9 +22,9 @@ pub struct Arguments {
 pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { limit, connection } = arguments;
     let inspector = Inspector::new(&connection)?;
-    let answer = inspector.changes(limit).await?;
     // The loss of a quorum is not among the changes, because no view can be decided without one.
-    let cluster = if connection.target.json { Value::Null } else { inspector.cluster().await.unwrap_or_default() };
+    let cluster = if connection.target.json { Value::Null } else { status::settled(&inspector).await? };
+    let answer = inspector.changes(limit).await?;
     print(connection.target.json, &answer, lines(&answer, &cluster));
     for node in cluster["delays"].as_array().into_iter().flatten().filter(|node| !node["slow"].is_null()) {
         say(format_args!("Now: node {} is slow: {}", field(node, "node"), field(&node["slow"], "text")));

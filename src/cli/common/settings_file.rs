@@ -4,10 +4,13 @@
 //! standard error, before it acts: `sudo` drops the variable, and a forgotten variable may name another cluster.
 
 use super::CommandError;
+use crate::settings::{Role, Settings};
 use clap::Args;
 use lockstep_console::output::complain;
 use lockstep_console::{expand_path, typed_path};
+use lockstep_lab::local::layout::{self, Layout};
 use lockstep_setup::folder::{Folder, INSTALLED};
+use nix::unistd::geteuid;
 use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -16,14 +19,14 @@ use std::sync::Once;
 pub use lockstep_setup::folder::SETTINGS_FILE;
 
 const VARIABLE: &str = "LOCKSTEP_CONFIG";
-/// The default folder of `lockstep demo`.
-const DEMO: &str = "lockstep-data";
+/// The default folders of `lockstep demo`.
+pub const DEMOS: [&str; 2] = [layout::DIR, layout::SAMPLE_DIR];
 
 // The flag of a command that works with the settings of any process. A doc comment would become the command's help.
 #[derive(Debug, Args)]
 pub struct SettingsFile {
     /// The settings of any node or gateway, for the seeds and the secret [default: LOCKSTEP_CONFIG, else a process in
-    /// /var/lib/lockstep, or the demo in ./lockstep-data]
+    /// /var/lib/lockstep, or a demo in this folder]
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     config: Option<PathBuf>,
 }
@@ -61,24 +64,65 @@ fn variable() -> Option<PathBuf> {
 }
 
 pub fn find(flag: Option<&Path>, wanted: Wanted) -> Result<PathBuf, CommandError> {
-    /// Some commands connect twice.
-    static SAID: Once = Once::new();
     let (file, origin) = match (flag, variable()) {
         (Some(file), _) => return Ok(file.to_owned()),
         (None, Some(file)) => (named_by_variable(file)?, format!(", from {VARIABLE}")),
         (None, None) => (in_usual_places(wanted)?, String::new()),
     };
-    SAID.call_once(|| complain(format_args!("lockstep: using the settings {}{origin}", file.display())));
+    tell_choice(&file, &origin);
     Ok(file)
 }
 
-fn in_usual_places(wanted: Wanted) -> Result<PathBuf, CommandError> {
-    SearchPaths { server: Folder::usual(), installed: INSTALLED.as_ref(), demo: DEMO.as_ref() }.find(wanted)
+fn tell_choice(file: &Path, origin: &str) {
+    /// Some commands connect twice.
+    static SAID: Once = Once::new();
+    SAID.call_once(|| complain(format_args!("lockstep: using the settings {}{origin}", file.display())));
 }
 
-/// Whether this user has a folder of `lockstep serve`, and no other cluster in the usual places.
-pub fn finds_only_a_server() -> bool {
-    in_usual_places(Wanted::Cluster).is_ok_and(|file| file == Folder::usual().settings())
+fn in_usual_places(wanted: Wanted) -> Result<PathBuf, CommandError> {
+    SearchPaths { server: Folder::usual(), installed: INSTALLED.as_ref(), demos: &DEMOS.map(PathBuf::from) }
+        .find(wanted)
+}
+
+/// The settings for `status` and `why` without a flag, or `None` if they should ask a gateway. They take the variable,
+/// else the demo that runs in this folder, else this user's server if there is no other cluster in the usual places.
+///
+/// `gateways` is the value of `LOCKSTEP_GATEWAY`. It goes first, unless it names the demo of these settings.
+pub fn for_inspection(gateways: Option<&str>) -> Result<Option<PathBuf>, CommandError> {
+    let fits = |file: &PathBuf| gateways.is_none_or(|gateways| is_of_demo_at(file, gateways));
+    if let Some(file) = variable() {
+        return fits(&file).then(|| find(None, Wanted::Cluster)).transpose();
+    }
+
+    let running = Vec::from_iter(DEMOS.map(PathBuf::from).into_iter().filter(|folder| runs(folder)));
+    let server = in_usual_places(Wanted::Cluster).ok().filter(|file| *file == Folder::usual().settings());
+    let found = Vec::from_iter(demo_settings(&running).into_iter().chain(server).filter(fits));
+    let [file] = &found[..] else { return Ok(None) };
+    tell_choice(file, "");
+    Ok(Some(file.clone()))
+}
+
+/// A demo keeps the settings of all its processes in one folder.
+fn is_of_demo_at(file: &Path, gateways: &str) -> bool {
+    let first = file.canonicalize().ok().map(|file| file.with_file_name("gateway-1.toml"));
+    let settings = first.and_then(|first| Settings::load_silently(Some(&first), Role::Gateway).ok());
+    settings.is_some_and(|settings| gateways.split(',').any(|url| url == format!("http://{}", settings.gateway.listen)))
+}
+
+fn runs(demo: &Path) -> bool {
+    !Layout::new(demo, 0, 0, 0).survivors().is_empty()
+}
+
+/// The settings of the demos that run, or else of all of them.
+///
+/// A folder must belong to this user. Settings from a stranger could send any readable file to the stranger's server, as
+/// the secret.
+fn demo_settings(folders: &[PathBuf]) -> Vec<PathBuf> {
+    let is_own = |folder: &&PathBuf| folder.symlink_metadata().is_ok_and(|about| about.uid() == geteuid().as_raw());
+    let own = folders.iter().filter(is_own).filter(|folder| folder.join(SETTINGS_FILE).exists());
+    let (running, stopped): (Vec<_>, Vec<_>) = own.partition(|folder| runs(folder));
+    let chosen = if running.is_empty() { stopped } else { running };
+    chosen.into_iter().map(|folder| folder.join(SETTINGS_FILE)).collect()
 }
 
 fn named_by_variable(file: PathBuf) -> Result<PathBuf, CommandError> {
@@ -96,14 +140,14 @@ struct SearchPaths<'a> {
     server: Folder,
     /// It has a folder for each process of `lockstep init`.
     installed: &'a Path,
-    demo: &'a Path,
+    demos: &'a [PathBuf],
 }
 
 impl SearchPaths<'_> {
     fn find(&self, wanted: Wanted) -> Result<PathBuf, CommandError> {
         let (mut found, is_denied) = self.installed();
         match wanted {
-            Wanted::Cluster => found = found.into_iter().take(1).chain(self.demo()).collect(),
+            Wanted::Cluster => found = found.into_iter().take(1).chain(demo_settings(self.demos)).collect(),
             Wanted::Process => {}
             Wanted::DataNode => found.retain(|file| is_of_data_node(file)),
             Wanted::Gateway => found.retain(|file| !is_of_data_node(file)),
@@ -127,7 +171,8 @@ impl SearchPaths<'_> {
     }
 
     fn tried(&self, wanted: Wanted) -> String {
-        let (installed, demo) = (self.installed.display(), self.demo.display());
+        let installed = self.installed.display();
+        let demo = Vec::from_iter(self.demos.iter().map(|folder| folder.display().to_string())).join(" or ");
         match wanted {
             Wanted::Cluster => format!("there is no {installed}/*/{SETTINGS_FILE}, and no demo of yours in {demo}"),
             Wanted::Process => format!("there is no {installed}/*/{SETTINGS_FILE}"),
@@ -145,14 +190,6 @@ impl SearchPaths<'_> {
         let mut files: Vec<_> = files.filter(|file| file.metadata().map_err(&mut note).is_ok()).collect();
         files.sort_by_key(|file| (!is_of_data_node(file), file.clone()));
         (files, is_denied)
-    }
-
-    /// The folder must belong to this user. Settings from a stranger could send any readable file to the stranger's
-    /// server, as the secret.
-    fn demo(&self) -> Option<PathBuf> {
-        let owner = self.demo.symlink_metadata().ok()?.uid();
-        let me = std::fs::metadata("/proc/self").ok()?.uid();
-        Some(self.demo.join(SETTINGS_FILE)).filter(|file| owner == me && file.exists())
     }
 }
 
@@ -177,7 +214,7 @@ mod tests {
         let found = SearchPaths {
             server: Folder(root.path().join("server")),
             installed: &root.path().join("lib"),
-            demo: &root.path().join("demo"),
+            demos: &[root.path().join("demo")],
         }
         .find(wanted);
         found.map(|file| relative(file.display().to_string())).map_err(|failure| relative(failure.to_string()))

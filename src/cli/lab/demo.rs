@@ -15,8 +15,9 @@ mod history;
 mod sample;
 
 use crate::cli::accounts::auth::close_with_first_admin;
+use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::operator::Operator;
-use crate::cli::common::settings_file::SETTINGS_FILE;
+use crate::cli::common::settings_file::{DEMOS, SETTINGS_FILE};
 use crate::cli::common::{CommandError, block_on};
 use clap::Args;
 use lockstep_actors::gateway::GatewayHandle;
@@ -42,9 +43,9 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// The directory for all files of the demo
-    #[arg(long, default_value = layout::DIR, value_parser = typed_path())]
-    dir: PathBuf,
+    /// The directory for all files of the demo [default: lockstep-data, or lockstep-sample with --sample]
+    #[arg(long, value_parser = typed_path())]
+    dir: Option<PathBuf>,
     /// How many data nodes
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..=i64::from(NODES_MAX)))]
     data_nodes: u32,
@@ -68,7 +69,8 @@ pub struct Arguments {
 /// Runs the demo until it is told to stop.
 pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { dir, data_nodes, gateways, port_offset, .. } = arguments;
-    let layout = Layout::new(dir, *data_nodes, *gateways, *port_offset);
+    let usual = Path::new(if arguments.sample { layout::SAMPLE_DIR } else { layout::DIR });
+    let layout = Layout::new(dir.as_deref().unwrap_or(usual), *data_nodes, *gateways, *port_offset);
     make_dir(&layout.dir)?;
     let _lock = lock(&layout)?;
     refuse_survivors(&layout)?;
@@ -238,14 +240,14 @@ fn welcome(layout: &Layout, joined: usize, is_closed: bool, links: &[(&str, Stri
         say(format_args!("    {}    {}", gateway.url(), gateway.name));
     }
     let urls: Vec<_> = layout.gateways().map(Member::url).collect();
-    say(format_args!(
-        "\nOther commands, such as `lockstep why`, find it with:  export LOCKSTEP_GATEWAY={}",
-        urls.join(",")
-    ));
-    say(format_args!(
-        "Commands for operators, such as `lockstep verify`:    export LOCKSTEP_CONFIG={}",
-        layout.members[0].config.display()
-    ));
+    say(format_args!("\nCommands such as `lockstep post` find it with:  export LOCKSTEP_GATEWAY={}", urls.join(",")));
+    let config = layout.members[0].config.display();
+    if DEMOS.iter().any(|usual| layout.dir == Path::new(usual)) {
+        // An exported variable would outlive this demo, and hide the next one.
+        say(format_args!("In this folder, `lockstep status` and `lockstep why` find it. Its settings are {config}."));
+    } else {
+        say(format_args!("Commands for operators, such as `lockstep why`:  export LOCKSTEP_CONFIG={config}"));
+    }
     if is_closed {
         invite(layout, links);
     } else {

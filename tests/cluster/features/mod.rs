@@ -41,6 +41,7 @@ mod polls;
 mod previews;
 mod push;
 mod reach;
+mod readme;
 pub mod reimport;
 mod repository;
 pub mod rights;

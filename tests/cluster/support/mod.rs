@@ -33,6 +33,7 @@ pub mod peer_port;
 pub mod phone;
 pub mod process;
 pub mod push_service;
+pub mod readme;
 pub mod relay;
 pub mod ring_service;
 pub mod risks;

@@ -5,10 +5,8 @@ use std::io;
 use std::path::Path;
 
 impl Layout {
-    /// Writes the settings of the members that do not use the files in `config/`.
     pub fn write_configs(&self) -> io::Result<()> {
-        let mut own = self.members.iter().filter(|member| member.config.starts_with(&self.dir));
-        own.try_for_each(|member| self.write_config(member))
+        self.members.iter().try_for_each(|member| self.write_config(member))
     }
 
     /// Refuses to overwrite a file that no demo wrote.

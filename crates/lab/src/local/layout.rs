@@ -1,14 +1,13 @@
 //! The paths, ports and settings of a demo.
 //!
-//! The demo's cluster (three data nodes and two gateways in `./lockstep-data`) reads the files in `config/`, so edits
-//! there take effect. Any other cluster gets similar files in its own directory.
+//! Each cluster gets its settings in its own directory. The files in `config/` show those of the default demo.
 
 use std::path::{Path, PathBuf};
 
 /// The default of `--dir`.
 pub const DIR: &str = "lockstep-data";
-/// The number of data nodes that the files in `config/` list as seeds.
-const NODES_IN_CONFIG: u32 = 3;
+/// The default of `--dir` with `--sample`. The sample has accounts, so the demo without accounts cannot share its data.
+pub const SAMPLE_DIR: &str = "lockstep-sample";
 /// The most data nodes: their ports must not reach those of the witnesses.
 pub const NODES_MAX: u32 = 49;
 pub const GATEWAYS_MAX: u32 = 49;
@@ -105,9 +104,7 @@ impl Layout {
     pub fn new(dir: &Path, nodes: u32, gateways: u32, port_offset: u32) -> Self {
         let member = |kind: Kind, word: &str, number: u32| {
             let name = format!("{word}-{number}");
-            let ours = Path::new("config").join(format!("{name}.toml"));
-            let as_in_readme = dir == Path::new(DIR) && nodes == NODES_IN_CONFIG && port_offset == 0 && ours.exists();
-            let config = if as_in_readme { ours } else { dir.join("config").join(format!("{name}.toml")) };
+            let config = dir.join("config").join(format!("{name}.toml"));
             Member { name, kind, number, config, port_offset, relayed: false }
         };
         let data_nodes = (1..=nodes).map(|n| member(Kind::Node, "node", n));
