@@ -12,7 +12,7 @@ image:
 nodes:
   # A higher number adds data nodes. To remove the last one, such as number 4:
   #   1. Lower the number by one, and wait until the pod is gone.
-  #   2. kubectl exec lockstep-node-1 -- lockstep remove node-4
+  #   2. kubectl exec -it lockstep-node-1 -- lockstep remove node-4
   #   3. kubectl delete pvc data-lockstep-node-4
   replicas: 3
   spread: required # required: each pod needs a host of its own. preferred: pods may share a host.

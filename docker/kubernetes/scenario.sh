@@ -96,7 +96,7 @@ for removal in node-4:nodes.replicas=3 gateway-3:gateways.replicas=2; do
   process="${removal%:*}"
   change "${removal#*:}"
   kubectl wait --for delete "pod/lockstep-$process" --timeout 2m
-  lockstep remove "$process"
+  lockstep remove "$process" --yes
   kubectl delete pvc "data-lockstep-$process"
 done
 eventually is_healthy 3 2

@@ -6,7 +6,7 @@
 //!
 //! - 0: success.
 //! - 1: failure. For `status`: degraded. For `verify`: not equal. For `import`: complete, with losses.
-//! - 2: a wrong command line. For `status`: not serving. For `import`: stopped. For `drill`: could not run.
+//! - 2: a wrong command line, or a missing `--yes`. For `status`: not serving. For `import`: stopped. For `drill`: could not run.
 //! - 70 and 71: `node` or `gateway` has halted, or was removed (`node.rs`).
 
 #![cfg_attr(not(test), warn(clippy::print_stdout, clippy::print_stderr))]

@@ -21,9 +21,27 @@ This page lists every command with its arguments. `lockstep help COMMAND` prints
 | --- | --- |
 | 0 | Success. |
 | 1 | Failure. For `status`: degraded. For `verify`: not equal. For `import`: complete, with losses. |
-| 2 | A wrong command line, or no settings were found (1 for `auth`, `user`, `token`, `audit`, `retain` and `webhook`). For `status`: not serving. For `import`: stopped. For `drill`: could not run. |
+| 2 | A wrong command line, a missing `--yes`, or no settings were found (1 for `auth`, `user`, `token`, `audit`, `retain` and `webhook`). For `status`: not serving. For `import`: stopped. For `drill`: could not run. |
 | 70 | `node` or `gateway` has halted. Its log says why. |
 | 71 | `serve`, `node` or `gateway` was removed from the cluster for good. |
+
+## Confirmation
+
+A command that destroys data, or otherwise cannot be undone, first prints its effect. On a terminal it then asks, and the default
+answer is no. Without a terminal, as in a script or in `ssh HOST COMMAND`, it changes nothing and exits with code 2, unless you add `--yes`.
+
+| command | asks |
+| --- | --- |
+| `user erase`, `app remove`, `delete`, `remove`, `upgrade`, `recover`, `abort-write` with statements, `erase --delete-earlier-backups` | unless there is nothing to do |
+| `retain`, `import undo`, `app renew` | if it deletes messages |
+| `import` | if an existing channel would delete imported messages, or show its messages to guests |
+| `group remove`, `emoji remove`, `demo --fresh` | if it deletes a list of members, a picture, or an earlier demo |
+| `set scim` | if it ends a token |
+| `set backups` | if it keeps fewer months, or the address has the backups of another team |
+| `restore --replace` | if the server's data do not continue the backup |
+
+A command that can be undone just acts. So do the commands that only end access, such as `auth on`, `user disable`,
+`user reset --stolen` and `token revoke`.
 
 ## Settings of a command
 
@@ -32,14 +50,15 @@ so they need the right to read the secret file. They take the first of these:
 
 1. The file that `--config` names.
 2. The file that the environment variable `LOCKSTEP_CONFIG` names. `sudo` drops this variable.
-3. A server or a process in `/var/lib/lockstep`, your server in `~/.local/share/lockstep`, or your demo in `./lockstep-data`.
-   If there are several, the command refuses to choose.
+3. A server or a process in `/var/lib/lockstep`, your server in `~/.local/share/lockstep`, or your demo in `./lockstep-data` or `./lockstep-sample`.
+   Of two demos, the one that runs counts. Otherwise the command refuses to choose between several.
 
 Without `--config`, a command prints which file it took on the standard error. `health`, `restore` and `recover` act on
 one process, so they take a default only if exactly one installed process fits. `node` and `gateway` always need `--config`.
 
 `status` and `why` ask a gateway, unless you add `--config`, with or without a file. `LOCKSTEP_CONFIG` has the same effect,
-and so has a server of `lockstep serve`, unless `--gateway`, `--user` or `LOCKSTEP_GATEWAY` is given.
+and so have a demo that runs in this folder and a server of `lockstep serve`. `--gateway` and `--user` override that, and so does
+`LOCKSTEP_GATEWAY`, unless it names the gateways of that demo.
 ";
 
 const METRICS: &str = "\

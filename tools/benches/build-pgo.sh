@@ -52,7 +52,7 @@ trap 'fail interrupted' INT TERM HUP
 
 start_demo() {
   : >"$folder/demo.log"
-  "$lockstep" demo --dir "$folder/demo" --fresh --port-offset "$offset" >>"$folder/demo.log" 2>&1 </dev/null &
+  "$lockstep" demo --dir "$folder/demo" --fresh --yes --port-offset "$offset" >>"$folder/demo.log" 2>&1 </dev/null &
   demo=$!
   until grep --quiet '^Lockstep serves' "$folder/demo.log"; do
     kill -0 "$demo" 2>/dev/null || fail "the demo ended: $(tail -n 5 "$folder/demo.log")"

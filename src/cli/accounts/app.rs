@@ -3,10 +3,10 @@
 use super::lookup::all_profiles;
 use super::lookup::parse_handle;
 use super::target::{Output, Target};
-use crate::cli::common::countdown::{Countdown, counted};
+use crate::cli::common::confirmation::{Confirmation, announce};
 use crate::cli::common::operator::Operator;
 use crate::cli::common::requests::refusal;
-use crate::cli::common::terminal::{field, moment, print};
+use crate::cli::common::terminal::{counted, field, moment, print};
 use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand};
 use lockstep_chat::Reach;
@@ -35,7 +35,7 @@ pub struct App {
     #[command(subcommand)]
     what: AppCommand,
     #[command(flatten)]
-    countdown: Countdown,
+    confirmation: Confirmation,
     #[command(flatten)]
     target: Target,
 }
@@ -160,12 +160,12 @@ impl Named {
     }
 }
 
-pub fn run(App { what, countdown, target }: &App) -> Result<ExitCode, CommandError> {
+pub fn run(App { what, confirmation, target }: &App) -> Result<ExitCode, CommandError> {
     let (answer, lines) = block_on(async {
         let operator = &target.operator()?;
         match what {
             AppCommand::Add { name, flags } => {
-                add(operator, name.as_deref(), (flags, countdown), target.settings()?.channels.invite_apps).await
+                add(operator, name.as_deref(), flags, target.settings()?.channels.invite_apps).await
             }
             AppCommand::List => {
                 let apps = operator.read(ReadApps::All).await?;
@@ -195,12 +195,14 @@ pub fn run(App { what, countdown, target }: &App) -> Result<ExitCode, CommandErr
                 let count =
                     operator.try_read(ReadLeaving { user: name.clone() }).await?.map_or(0, |leaving| leaving.scheduled);
                 let loss = format!("this deletes {} of {name}", counted(count as usize, "scheduled message"));
-                countdown.announce((count > 0).then_some(loss).as_slice()).await;
+                confirmation.require((count > 0).then_some(loss).as_slice()).await?;
                 with_secrets(operator, &name, AppChange::Renew, false).await
             }
             AppCommand::Remove(app) => {
                 let (name, _) = app.find(operator).await?;
-                countdown.announce(&[format!("this deletes the settings and the secrets of {name} for good")]).await;
+                confirmation
+                    .require(&[format!("this deletes the settings and the secrets of {name} for good")])
+                    .await?;
                 change(operator, &name, AppChange::Remove, "is removed").await
             }
         }
@@ -230,12 +232,7 @@ async fn admitted_guests(operator: &Operator) -> Result<Option<String>, CommandE
     Ok((guests > 0).then(|| format!("this opens the app to {}", counted(guests, "guest"))))
 }
 
-async fn add(
-    operator: &Operator,
-    name: Option<&str>,
-    (flags, countdown): (&Flags, &Countdown),
-    invites: bool,
-) -> Result<Output, CommandError> {
+async fn add(operator: &Operator, name: Option<&str>, flags: &Flags, invites: bool) -> Result<Output, CommandError> {
     let draft = flags.draft(Settings::default())?;
     let mut warnings = Vec::new();
     let is_limited = is_limited(flags.reach(), invites, &mut warnings)?;
@@ -245,7 +242,7 @@ async fn add(
     warnings.iter().for_each(|warning| complain(format_args!("lockstep: {warning}")));
     let name = draft.name(name)?;
     if !is_limited && flags.guests.is_none() {
-        countdown.announce(admitted_guests(operator).await?.as_slice()).await;
+        announce(admitted_guests(operator).await?.as_slice());
     }
 
     let settings = draft.settings.clone().stored(&name)?;

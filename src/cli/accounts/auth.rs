@@ -4,7 +4,7 @@ use super::invitations::Link;
 use super::lookup::is_known;
 use super::sign_in;
 use super::target::Target;
-use crate::cli::common::countdown::Countdown;
+use crate::cli::common::confirmation::IgnoredYes;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::print;
 use crate::cli::common::{CommandError, block_on};
@@ -18,7 +18,7 @@ pub struct Auth {
     #[command(subcommand)]
     what: AuthCommand,
     #[command(flatten)]
-    countdown: Countdown,
+    _yes: IgnoredYes,
     #[command(flatten)]
     target: Target,
 }
@@ -33,9 +33,9 @@ enum AuthCommand {
 
 /// Closes the cluster, so that callers must authenticate, or changes how they do.
 pub fn auth(arguments: &Auth) -> Result<ExitCode, CommandError> {
-    let Auth { what, countdown, target } = arguments;
+    let Auth { what, target, .. } = arguments;
     if let AuthCommand::Rules(command) = what {
-        let (answer, lines) = block_on(sign_in::run(command, countdown, target))?;
+        let (answer, lines) = block_on(sign_in::run(command, target))?;
         print(target.json, &answer, lines);
         return Ok(ExitCode::SUCCESS);
     }

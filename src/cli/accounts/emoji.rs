@@ -3,6 +3,7 @@
 mod files;
 
 use super::target::Target;
+use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{print, safe};
 use crate::cli::common::{CommandError, block_on};
@@ -48,6 +49,8 @@ enum Command {
     Remove {
         /// The emoji's name
         name: String,
+        #[command(flatten)]
+        confirmation: Confirmation,
     },
 }
 
@@ -100,6 +103,13 @@ async fn add(operator: &Operator, path: &Path) -> Result<Report, CommandError> {
     Ok(report)
 }
 
+/// An alias has no picture, and can be added again.
+async fn lost_picture(operator: &Operator, name: &Emoji) -> Result<Option<String>, CommandError> {
+    let all = operator.read(ReadEmoji).await?;
+    let has_picture = all.iter().any(|one| one.name == *name && one.alias_of.is_none());
+    Ok(has_picture.then(|| format!("this deletes the picture of :{name}: for good, and removes its aliases")))
+}
+
 /// The exit code is 1 if a file was refused.
 fn show(Report { added, present, refused }: &Report, is_json: bool) -> ExitCode {
     let summary = format!("{} added, {} there already, {} refused.", added.len(), present.len(), refused.len());
@@ -126,8 +136,10 @@ pub fn run(Arguments { what, target }: &Arguments) -> Result<ExitCode, CommandEr
             Command::Alias { name, of } => {
                 (addition(names::custom_emoji(name)?, alias_of(names::custom_emoji(of)?))?, "added")
             }
-            Command::Remove { name } => {
-                (ChangeEmoji { name: names::custom_emoji(name)?, change: EmojiChange::Remove.into() }, "removed")
+            Command::Remove { name, confirmation } => {
+                let name = names::custom_emoji(name)?;
+                confirmation.require(lost_picture(&operator, &name).await?.as_slice()).await?;
+                (ChangeEmoji { name, change: EmojiChange::Remove.into() }, "removed")
             }
         };
         let name = change.name.clone();

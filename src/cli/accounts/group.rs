@@ -2,9 +2,9 @@
 
 use super::lookup::{account, all_profiles};
 use super::target::{Output, Target};
-use crate::cli::common::countdown::{Countdown, counted};
+use crate::cli::common::confirmation::{Confirmation, IgnoredYes, announce};
 use crate::cli::common::operator::Operator;
-use crate::cli::common::terminal::{field, join_non_empty, print};
+use crate::cli::common::terminal::{counted, field, join_non_empty, print};
 use crate::cli::common::{CommandError, block_on};
 use clap::{Args, Subcommand};
 use lockstep_api::v1::groups::GroupJson;
@@ -58,7 +58,7 @@ enum GroupCommand {
         #[command(flatten)]
         named: Named,
         #[command(flatten)]
-        countdown: Countdown,
+        confirmation: Confirmation,
     },
 }
 
@@ -71,7 +71,7 @@ struct Named {
 #[derive(Debug, Args)]
 struct Flags {
     #[command(flatten)]
-    countdown: Countdown,
+    _yes: IgnoredYes,
     /// The name that people see. An empty text takes it away
     #[arg(long)]
     title: Option<String>,
@@ -157,7 +157,7 @@ async fn announce_guests(
         "these members become guests, and leave the public channels that no group gives them: {}",
         names.join(", ")
     );
-    flags.countdown.announce((!names.is_empty()).then_some(effect).as_slice()).await;
+    announce((!names.is_empty()).then_some(effect).as_slice());
     Ok(())
 }
 
@@ -195,10 +195,10 @@ async fn carry_out(operator: &Operator, what: &GroupCommand) -> Result<Output, C
             staying.retain(|member| !leaving.contains(member));
             announce_guests(operator, flags, Vec::from_iter(staying), role).await?;
         }
-        GroupCommand::Remove { countdown, .. } => {
+        GroupCommand::Remove { confirmation, .. } => {
             let count = editor.members().await?.len();
             let loss = format!("this removes @{group} with its list of {} for good", counted(count, "member"));
-            countdown.announce((count > 0).then_some(loss).as_slice()).await;
+            confirmation.require((count > 0).then_some(loss).as_slice()).await?;
             editor.change(GroupChange::Remove).await?;
             return Ok((json!({ "handle": group, "removed": true }), vec![format!("@{group} is removed")]));
         }

@@ -4,8 +4,9 @@ use super::leavers::secret_lines;
 use super::private_channels;
 use super::target::Output;
 use crate::cli::common::CommandError;
-use crate::cli::common::countdown::{Countdown, counted};
+use crate::cli::common::confirmation::announce;
 use crate::cli::common::operator::Operator;
+use crate::cli::common::terminal::counted;
 use clap::Args;
 use jiff::tz::TimeZone;
 use lockstep_actors::wall_clock::now;
@@ -66,16 +67,14 @@ async fn lost_channels(
     }
 
     let all = private_channels::all(operator).await?.unwrap_or_default();
-    let count = all.iter().filter(|listed| listed.members.contains(user)).count();
-    Ok((count > 0).then(|| format!("{user} leaves at least {}", counted(count, "private channel"))))
+    let left = all.iter().filter(|listed| listed.members.contains(user));
+    let names = Vec::from_iter(left.map(|listed| listed.channel.name.as_str()));
+    let count = counted(names.len(), "private channel");
+    Ok((!names.is_empty())
+        .then(|| format!("{user} leaves at least {count}, which `lockstep user admit` undoes: {}", names.join(", "))))
 }
 
-pub async fn make_guest(
-    operator: &Operator,
-    user: UserName,
-    flags: &GuestFlags,
-    countdown: &Countdown,
-) -> Result<Output, CommandError> {
+pub async fn make_guest(operator: &Operator, user: UserName, flags: &GuestFlags) -> Result<Output, CommandError> {
     let mut access = flags.access()?;
     let window = Window { skip: 0, limit: 1 };
     let find =
@@ -95,7 +94,7 @@ pub async fn make_guest(
         if leaving.ends_join_link {
             effects.push("this ends the team's join link".to_owned());
         }
-        countdown.announce(&effects).await;
+        announce(&effects);
     }
 
     let end = access.ends_at.map_or_else(|| "without an end".to_owned(), |at| format!("until {}", instant(at)));

@@ -3,9 +3,9 @@
 use super::private_channels;
 use super::target::Output;
 use crate::cli::common::CommandError;
-use crate::cli::common::countdown::{Countdown, counted};
+use crate::cli::common::confirmation::announce;
 use crate::cli::common::operator::Operator;
-use crate::cli::common::terminal::field;
+use crate::cli::common::terminal::{counted, field};
 use lockstep_api::v1::leavers::Removal;
 use lockstep_chat::{DisableUser, Leaving, ReadLeaving, UserName};
 use serde_json::{Value, json};
@@ -36,11 +36,11 @@ fn lasting_loss(user: &UserName, leaving: &Leaving) -> Option<String> {
     (!parts.is_empty()).then(|| format!("{user} loses for good: {}", parts.join(", ")))
 }
 
-pub async fn disable_user(operator: &Operator, user: UserName, countdown: &Countdown) -> Result<Output, CommandError> {
+pub async fn disable_user(operator: &Operator, user: UserName) -> Result<Output, CommandError> {
     let channels = private_channels::all(operator).await?.unwrap_or_default();
     let leaving = operator.try_read(ReadLeaving { user: user.clone() }).await?;
     let ended = json!(leaving.as_deref().map(Removal::from));
-    countdown.announce(leaving.as_deref().and_then(|leaving| lasting_loss(&user, leaving)).as_slice()).await;
+    announce(leaving.as_deref().and_then(|leaving| lasting_loss(&user, leaving)).as_slice());
 
     operator.write(DisableUser { user: user.clone() }).await?;
     let left = private_channels::left_behind(&channels, &user);

@@ -5,7 +5,7 @@ use super::leavers::secret_lines;
 use super::lookup::account;
 use super::target::{Output, Target};
 use crate::cli::common::CommandError;
-use crate::cli::common::countdown::Countdown;
+use crate::cli::common::confirmation::announce;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{moment, safe};
 use lockstep_api::v1::leavers::Removal;
@@ -19,16 +19,11 @@ use lockstep_parse::instants::instant;
 use serde_json::json;
 
 /// Says on standard error what still works, because people take a reset for the end of a thief's access.
-pub async fn reset(
-    operator: &Operator,
-    handle: &str,
-    is_mailed: bool,
-    countdown: &Countdown,
-) -> Result<Output, CommandError> {
+pub async fn reset(operator: &Operator, handle: &str, is_mailed: bool) -> Result<Output, CommandError> {
     let account = account(operator, handle).await?;
     let user = &account.user;
     let returns = format!("{user} was removed, and this link opens the account with its conversations again");
-    countdown.announce(account.is_disabled.then_some(returns).as_slice()).await;
+    announce(account.is_disabled.then_some(returns).as_slice());
 
     let tokens = operator.read(ReadTokens { user: user.clone() }).await?;
     let link = Link::create(operator, user, |link| CreatePasswordLink { user: user.clone(), link }).await?;

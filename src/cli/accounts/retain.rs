@@ -2,9 +2,9 @@
 
 use super::private_channels;
 use super::target::Target;
-use crate::cli::common::countdown::{Countdown, counted};
+use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::operator::Operator;
-use crate::cli::common::terminal::print;
+use crate::cli::common::terminal::{counted, print};
 use crate::cli::common::{CommandError, block_on};
 use clap::Args;
 use lockstep_actors::wall_clock::now;
@@ -24,7 +24,7 @@ pub struct Retain {
     #[arg(value_parser = clap::value_parser!(u64).range(..=36_500))]
     days: u64,
     #[command(flatten)]
-    countdown: Countdown,
+    confirmation: Confirmation,
     #[command(flatten)]
     target: Target,
 }
@@ -106,11 +106,11 @@ async fn effect(operator: &Operator, channel: &ChannelName, days: u64) -> Result
 
 /// Sets how long a channel keeps its messages.
 pub fn retain(arguments: &Retain) -> Result<ExitCode, CommandError> {
-    let Retain { channel, days, countdown, target } = arguments;
+    let Retain { channel, days, confirmation, target } = arguments;
     let channel = block_on(async {
         let operator = target.operator()?;
         let channel = private_channels::named(&operator, channel).await?;
-        countdown.announce(effect(&operator, &channel, *days).await?.as_slice()).await;
+        confirmation.require(effect(&operator, &channel, *days).await?.as_slice()).await?;
         Ok::<_, CommandError>(channel)
     })?;
 

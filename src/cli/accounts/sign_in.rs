@@ -1,10 +1,11 @@
 //! The commands of `lockstep auth` for single sign-on and the second factor. They need no gateway and no provider.
 
 mod effects;
+mod public_issuers;
 
 use super::target::{Output, Target};
 use crate::cli::common::CommandError;
-use crate::cli::common::countdown::Countdown;
+use crate::cli::common::confirmation::announce;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::safe;
 use clap::{Args, Subcommand};
@@ -75,7 +76,7 @@ pub struct Sso {
     /// Allow the members of this group. It can be repeated
     #[arg(long)]
     group: Vec<String>,
-    /// Allow every user of the provider. Never use it with a public provider
+    /// Allow every user of the provider. It is refused for a public provider, such as Google
     #[arg(long, conflicts_with_all = ["domain", "group"])]
     anyone: bool,
     /// The claim that lists a person's groups
@@ -115,6 +116,14 @@ fn secret(flag: &str, path: &Path) -> Result<String, CommandError> {
 async fn provider(sso: &Sso, target: &Target) -> Result<Provider, CommandError> {
     let issuer = sso.issuer.trim().trim_end_matches("/.well-known/openid-configuration");
     let url = issuer_url(issuer).map_err(|fault| CommandError::new(fault.to_string()))?;
+    if sso.anyone && public_issuers::contains(&url) {
+        return Err(CommandError::usage(format!(
+            "anybody can create an account at {}, so --anyone would let strangers in. Use --domain or --group instead, \
+             or leave --anyone out to allow only invited people",
+            safe(issuer)
+        )));
+    }
+
     let provider = Provider {
         name: Label::new(sso.name.as_deref().or(url.host_str()).unwrap_or_default())?,
         issuer: issuer.to_owned(),
@@ -188,7 +197,7 @@ async fn set_options(operator: &Operator, options: SignOnOptions) -> Result<(), 
     Ok(service.release_provider().await?)
 }
 
-pub async fn run(command: &Command, countdown: &Countdown, target: &Target) -> Result<Output, CommandError> {
+pub async fn run(command: &Command, target: &Target) -> Result<Output, CommandError> {
     let operator = &target.operator()?;
     if !operator.is_closed().await? {
         return Err(CommandError::new("the cluster is open, so nobody must sign in; close it with `lockstep auth on`"));
@@ -216,7 +225,7 @@ pub async fn run(command: &Command, countdown: &Countdown, target: &Target) -> R
 
     // The options come second, so that a failure cannot loosen the rules for the former provider.
     if let Some(change) = change {
-        countdown.announce(&effects::of(operator, &before, &change).await?).await;
+        announce(&effects::of(operator, &before, &change).await?);
         operator.write(change).await?;
     }
     if let Some(options) = command.options() {

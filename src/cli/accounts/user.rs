@@ -8,9 +8,9 @@ use super::lookup::{account, active, all_profiles};
 use super::private_channels;
 use super::resets::{bring_back, reset, reset_stolen};
 use super::target::{Output, Target};
-use crate::cli::common::countdown::Countdown;
+use crate::cli::common::confirmation::{Confirmation, IgnoredYes};
 use crate::cli::common::operator::Operator;
-use crate::cli::common::terminal::{field, join_non_empty, moment, print};
+use crate::cli::common::terminal::{counted, field, join_non_empty, moment, print};
 use crate::cli::common::{CommandError, block_on};
 use crate::cli::data::person;
 use clap::{Args, Subcommand};
@@ -57,9 +57,8 @@ enum UserCommand {
     Erase {
         /// The handle
         handle: String,
-        /// Really do it. Nothing but a backup can take it back
-        #[arg(long)]
-        yes: bool,
+        #[command(flatten)]
+        confirmation: Confirmation,
     },
 }
 
@@ -97,7 +96,7 @@ enum Manage {
         /// The handle
         handle: String,
         #[command(flatten)]
-        countdown: Countdown,
+        _yes: IgnoredYes,
     },
     /// Print a link for a new password. A disabled user is active again
     Reset {
@@ -110,7 +109,7 @@ enum Manage {
         #[arg(long, conflicts_with = "mail")]
         stolen: bool,
         #[command(flatten)]
-        countdown: Countdown,
+        _yes: IgnoredYes,
     },
     /// Remove a user's second factor, and end the user's sessions and the devices that alerts ring
     ResetSecondFactor {
@@ -157,7 +156,7 @@ enum Access {
         #[command(flatten)]
         flags: GuestFlags,
         #[command(flatten)]
-        countdown: Countdown,
+        _yes: IgnoredYes,
     },
     /// Make a guest a member
     Member {
@@ -175,7 +174,7 @@ pub fn user(arguments: &User) -> Result<ExitCode, CommandError> {
     let User { what, target } = arguments;
     let (answer, lines) = match what {
         UserCommand::Export { handle, file } => export_user(target, handle, file)?,
-        UserCommand::Erase { handle, yes } => block_on(erase_user(target, handle, *yes))?,
+        UserCommand::Erase { handle, confirmation } => block_on(erase_user(target, handle, confirmation))?,
         UserCommand::BringBack { handles } => block_on(bring_back(target, handles))?,
         UserCommand::Manage(what) => manage(what, target)?,
         UserCommand::Access(what) => block_on(set_access(target, what))?,
@@ -193,7 +192,7 @@ fn export_user(target: &Target, handle: &str, file: &Path) -> Result<Output, Com
     Ok((json!({ "handle": user.as_str(), "messages": messages, "files": files }), vec![line]))
 }
 
-async fn erase_user(target: &Target, handle: &str, is_confirmed: bool) -> Result<Output, CommandError> {
+async fn erase_user(target: &Target, handle: &str, confirmation: &Confirmation) -> Result<Output, CommandError> {
     let operator = target.operator()?;
     let account = account(&operator, handle).await?;
     let user = &account.user;
@@ -202,12 +201,19 @@ async fn erase_user(target: &Target, handle: &str, is_confirmed: bool) -> Result
             "{user} is no person. Its messages are the admins' record of problems and changes"
         )));
     }
-    if !is_confirmed {
-        return Err(CommandError::usage(format!(
-            "this deletes all messages, files and reactions of {user} for good, also in other people's conversations. Add --yes"
-        )));
+
+    // The count reads the whole store, and the erasure reports the number again.
+    let config = target.config()?;
+    if !confirmation.is_given() {
+        let messages = counted(person::erase::count(&config, user).await?, "message");
+        let loss = format!(
+            "this erases {user} from {messages}. It deletes all their messages, files and reactions for good, also in \
+             other people's conversations"
+        );
+        confirmation.require(&[loss]).await?;
     }
-    let found = person::erase::run(&operator, &target.config()?, &account).await?;
+
+    let found = person::erase::run(&operator, &config, &account).await?;
     let messages = found.count();
     let forwards = Vec::from_iter(found.forwards.iter().map(ToString::to_string));
     if !forwards.is_empty() {
@@ -250,10 +256,8 @@ fn manage(what: &Manage, target: &Target) -> Result<Output, CommandError> {
                 add_user(operator, (user, *admin), guest.then(|| flags.access()).transpose()?, (name, address)).await
             }
             Manage::Reset { handle, stolen: true, .. } => reset_stolen(operator, active(operator, handle).await?).await,
-            Manage::Reset { handle, mail, countdown, .. } => reset(operator, handle, *mail, countdown).await,
-            Manage::Disable { handle, countdown } => {
-                disable_user(operator, account(operator, handle).await?.user, countdown).await
-            }
+            Manage::Reset { handle, mail, .. } => reset(operator, handle, *mail).await,
+            Manage::Disable { handle, .. } => disable_user(operator, account(operator, handle).await?.user).await,
             Manage::ResetPasskeys { handle } => reset_passkeys(operator, active(operator, handle).await?).await,
             Manage::ResetSecondFactor { handle } => reset_factor(operator, active(operator, handle).await?).await,
             Manage::Change { handle, admin, email, .. } => {
@@ -326,8 +330,8 @@ async fn set_access(target: &Target, what: &Access) -> Result<Output, CommandErr
     let (Access::Guest { handle, .. } | Access::Member { handle } | Access::Unblock { handle }) = what;
     let user = account(&operator, handle).await?.user;
     let (action, result): (Action, _) = match what {
-        Access::Guest { flags, countdown, .. } => {
-            return super::guests::make_guest(&operator, user, flags, countdown).await;
+        Access::Guest { flags, .. } => {
+            return super::guests::make_guest(&operator, user, flags).await;
         }
         Access::Member { .. } => {
             let set = SetReach { user: user.clone(), change: ReachChange::Team.into() };

@@ -3,6 +3,7 @@
 use super::api::Target;
 use super::post;
 use crate::cli::common::CommandError;
+use crate::cli::common::confirmation::Confirmation;
 use clap::Args;
 use lockstep_client::call;
 use std::process::ExitCode;
@@ -28,6 +29,8 @@ pub struct Delete {
     #[arg(long)]
     key: Option<String>,
     #[command(flatten)]
+    confirmation: Confirmation,
+    #[command(flatten)]
     target: Target,
 }
 
@@ -37,6 +40,7 @@ pub async fn edit(arguments: Edit) -> Result<ExitCode, CommandError> {
 }
 
 pub async fn delete(arguments: Delete) -> Result<ExitCode, CommandError> {
-    let Delete { id, key, target } = arguments;
+    let Delete { id, key, confirmation, target } = arguments;
+    confirmation.require(&[format!("this deletes the text and the files of message {id} for good")]).await?;
     target.change(call::delete(&id), key).await
 }

@@ -3,8 +3,9 @@
 //! The operator carries the statements between the stopped nodes. `crates/protocol/src/storage/abort.rs` has the rules.
 
 use super::recover::{become_owner, open_engine};
-use crate::cli::common::CommandError;
+use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::settings_file::{self, Wanted};
+use crate::cli::common::{CommandError, block_on};
 use crate::settings::{Role, Settings};
 use clap::Args;
 use data_encoding::BASE32_NOPAD;
@@ -24,6 +25,8 @@ pub struct Arguments {
     /// The settings of the stopped data node [default: LOCKSTEP_CONFIG, else the only data node in /var/lib/lockstep]
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     config: Option<PathBuf>,
+    #[command(flatten)]
+    confirmation: Confirmation,
 }
 
 impl From<AbortError> for CommandError {
@@ -46,6 +49,8 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
         explain(&culprits);
         say(BASE32_NOPAD.encode(&seal(&own)));
     } else {
+        let effect = format!("node {} then drops the write that halts the cluster, for good", settings.node.id);
+        block_on(arguments.confirmation.require(&[effect]))?;
         let index = abort::mark(&mut engine, &own, &given)?;
         say(format_args!("Done: this node aborts the write that halts it in entry {index}."));
         say("When every data node has said so, start them all, and run `lockstep verify`.");

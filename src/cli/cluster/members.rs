@@ -7,7 +7,7 @@
 //!
 //! Not here: when and how a node may leave (`lockstep_protocol`).
 
-use crate::cli::common::countdown::Countdown;
+use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::operator::{NODE_TIMEOUT, Operator, POLL_INTERVAL};
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::safe;
@@ -21,7 +21,7 @@ use lockstep_gateway::upkeep::chores::Chores;
 use lockstep_gateway::upkeep::machines::{self, Machine, State};
 use lockstep_gateway::upkeep::settings::TeamSettings;
 use lockstep_peer::upkeep::Notice;
-use lockstep_protocol::ids::{Address, NodeId, ViewNumber, Voter, WitnessName};
+use lockstep_protocol::ids::{Address, NodeId, Peer, ViewNumber, Voter, WitnessName};
 use lockstep_protocol::operation::Answer;
 use lockstep_protocol::operator::{OperatorAnswer, OperatorRefusal, OperatorRequest};
 use lockstep_protocol::version::NEWEST;
@@ -50,7 +50,7 @@ pub struct Remove {
     #[arg(long, value_name = "MACHINE", conflicts_with = "node")]
     machine: Option<String>,
     #[command(flatten)]
-    countdown: Countdown,
+    confirmation: Confirmation,
     #[command(flatten)]
     target: Target,
 }
@@ -70,7 +70,7 @@ pub struct Drain {
 #[derive(Debug, Args)]
 pub struct Upgrade {
     #[command(flatten)]
-    countdown: Countdown,
+    confirmation: Confirmation,
     #[command(flatten)]
     target: Target,
 }
@@ -83,7 +83,7 @@ pub fn remove(arguments: &Remove) -> Result<ExitCode, CommandError> {
             Some(machine) => operator.voters_on(machine).await?,
             None => Vec::from_iter(arguments.node.clone()),
         };
-        arguments.countdown.announce(&operator.live_nodes_among(&voters).await).await;
+        arguments.confirmation.require(&removal_effects(&operator.report_with_primary().await?, &voters)).await?;
 
         for voter in &voters {
             say(operator.remove(voter.clone()).await?);
@@ -110,9 +110,20 @@ pub fn drain(arguments: &Drain) -> Result<ExitCode, CommandError> {
 
 /// Finishes an upgrade: raises the cluster version.
 pub fn upgrade(arguments: &Upgrade) -> Result<ExitCode, CommandError> {
-    let said = block_on(async { Operator::of(&arguments.target)?.upgrade(&arguments.countdown).await })?;
+    let said = block_on(async { Operator::of(&arguments.target)?.upgrade(&arguments.confirmation).await })?;
     say(said);
     Ok(ExitCode::SUCCESS)
+}
+
+/// People mostly remove a lost machine, so one that answers may be a mistyped name.
+fn removal_effects(report: &ClusterReport, voters: &[Voter]) -> Vec<String> {
+    let members = report.members().into_iter().flat_map(|members| members.iter());
+    let leaving = members.filter(|member| !member.removed && voters.contains(&member.peer.voter));
+    let effect = |Peer { voter, address, .. }: &Peer| {
+        let state = if report.reports().any(|one| one.me.voter == *voter) { "still runs" } else { "does not answer" };
+        format!("{voter} at {address} {state}. After its removal, it can never return with its data")
+    };
+    leaving.map(|member| effect(&member.peer)).collect()
 }
 
 /// A number is a data node's id, with or without `node-`. Other text names a gateway, with or without `gateway:`.
@@ -131,13 +142,10 @@ impl Operator {
         Self::new(&target.config.find()?, Duration::from_secs(target.patience))
     }
 
-    /// People mostly remove a lost machine, so one that answers may be a mistyped name.
-    async fn live_nodes_among(&self, voters: &[Voter]) -> Vec<String> {
-        let report = self.gateway.cluster().await;
-        let live =
-            report.reports().map(|node| &node.me).filter(|me| me.voter.node().is_some() && voters.contains(&me.voter));
-        live.map(|me| format!("{} at {} still runs, and can never return with its data", me.voter, me.address))
-            .collect()
+    /// A report from the middle of a failover could hide an effect that needs a confirmation.
+    async fn report_with_primary(&self) -> Result<ClusterReport, CommandError> {
+        let report = self.report_when(|report| report.primary().is_some()).await;
+        if report.primary().is_some() { Ok(report) } else { Err(CommandError::unavailable(&report)) }
     }
 
     /// The data nodes come first, so that a refusal leaves the machine whole.
@@ -248,9 +256,9 @@ impl Operator {
         Ok(format!("{voter} is removed for good, and out of view {}: {}{rest}", view.number, copies(&view)))
     }
 
-    async fn upgrade(&self, countdown: &Countdown) -> Result<String, CommandError> {
+    async fn upgrade(&self, confirmation: &Confirmation) -> Result<String, CommandError> {
         // A primary of the first release does not know this request.
-        let report = self.gateway.cluster().await;
+        let report = self.report_with_primary().await?;
         if let Some(old) = report.primary().filter(|primary| primary.speaks < NEWEST) {
             let voter = &old.me.voter;
             return Err(CommandError::new(format!(
@@ -259,7 +267,7 @@ impl Operator {
         }
         if let Some(primary) = report.primary().filter(|primary| primary.cluster_version < NEWEST) {
             let from = primary.cluster_version;
-            countdown.announce(&[format!("after this, no machine can go back to cluster version {from}")]).await;
+            confirmation.require(&[format!("after this, no machine can go back to cluster version {from}")]).await?;
         }
 
         require_success(self.call(ClientRequest::Operator(OperatorRequest::Upgrade)).await?)?;

@@ -2,7 +2,7 @@
 //! view are lost. It turns one stopped data node into a cluster: view `n+1000`, with that node alone.
 //!
 //! The command first prints the node's state and the writes that may be missing. It changes nothing until the operator
-//! types the cluster's id.
+//! confirms.
 //!
 //! Only a person can know that the other nodes are gone. A node of an older view may lack writes that later views
 //! acknowledged. If a later view serves out of reach, recovery creates a second cluster with the same id.
@@ -10,6 +10,7 @@
 mod newer_backup;
 
 use super::second_cluster::refuse_beside_others;
+use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::settings_file::{self, Wanted};
 use crate::cli::common::{CommandError, block_on};
 use crate::settings::{Role, Settings};
@@ -18,6 +19,7 @@ use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_actors::storage::INDEX_FOLDER;
 use lockstep_actors::storage::guard::RESERVE;
 use lockstep_actors::wall_clock::now;
+use lockstep_console::output::say;
 use lockstep_console::typed_path;
 use lockstep_gateway::json::instant;
 use lockstep_protocol::change::{Cause, Reason};
@@ -28,7 +30,6 @@ use lockstep_protocol::storage::{PaxosState, Recovered, Storage, StorageError, S
 use lockstep_protocol::view::{Seat, View};
 use lockstep_setup::folder::Folder;
 use nix::unistd::{geteuid, setgid, setuid};
-use std::io::{BufRead, Write};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -46,6 +47,8 @@ pub struct Arguments {
     /// The settings of the stopped data node [default: LOCKSTEP_CONFIG, else the only data node in /var/lib/lockstep]
     #[arg(long, value_name = "FILE", value_parser = typed_path())]
     config: Option<PathBuf>,
+    #[command(flatten)]
+    confirmation: Confirmation,
 }
 
 impl From<StorageError> for CommandError {
@@ -66,13 +69,20 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let settings = Settings::load(Some(&config), Role::Node)?;
     become_owner(&settings.node.data_dir)?;
     block_on(refuse_beside_others(&config))?;
-    let ended = recover(&settings, &config, &mut std::io::stdin().lock(), &mut std::io::stdout().lock())?;
-    if ended == ExitCode::SUCCESS
-        && let Some(server) = Folder::of(&config)
-    {
+    let number = recover(&settings, &config, |explanation, effect| {
+        say(format_args!("{explanation}\n"));
+        block_on(arguments.confirmation.require(&[effect]))
+    })?;
+
+    let server = Folder::of(&config);
+    if let Some(server) = &server {
         server.forget_other_nodes(&settings)?;
     }
-    Ok(ended)
+    let next = if server.is_some() { NEXT_FOR_MACHINES } else { NEXT_FOR_PROCESSES };
+    say(format_args!(
+        "Done: view {number}. {next}\nKeep their old directories until `lockstep status` names no lost file."
+    ));
+    Ok(ExitCode::SUCCESS)
 }
 
 /// Makes root act as the directory's owner. Even reading the data writes files, and the node could not open root's.
@@ -85,40 +95,22 @@ pub(super) fn become_owner(data_dir: &Path) -> Result<(), CommandError> {
     })
 }
 
-/// Like `run`, with the input and output as arguments.
+/// Writes the new view if `confirm` accepts its explanation and its effect. Returns the view's number.
 fn recover(
     settings: &Settings,
     config: &Path,
-    input: &mut impl BufRead,
-    output: &mut impl Write,
-) -> Result<ExitCode, CommandError> {
+    confirm: impl FnOnce(String, String) -> Result<(), CommandError>,
+) -> Result<ViewNumber, CommandError> {
     let (mut storage, recovered) = open(&settings.node.data_dir, settings.node_voter(), &settings.limits())?;
     let plan = Plan::new(&recovered, NodeId(settings.node.id), settings.node_address())?;
-    let said = |e: std::io::Error| CommandError::new(format!("cannot use the terminal: {e}"));
-    for line in &plan.lines {
-        writeln!(output, "{line}").map_err(said)?;
-    }
     let backups = newer_backup::describe(&mut storage, settings, config, recovered.last_timestamp);
-    writeln!(output, "\n{backups}").map_err(said)?;
 
-    let cluster = plan.vote.view.cluster.to_string();
-    write!(output, "\nTo go on, type the cluster's id, {cluster}: ").and_then(|()| output.flush()).map_err(said)?;
-    let mut typed = String::new();
-    input.read_line(&mut typed).map_err(said)?;
-    if typed.trim() != cluster {
-        writeln!(output, "That is not the cluster's id. Nothing was changed.").map_err(said)?;
-        return Ok(ExitCode::FAILURE);
-    }
-    let number = plan.vote.view.number;
+    let View { cluster, number, primary, .. } = plan.vote.view;
+    let effect =
+        format!("cluster {cluster} goes on with the data of node {primary}, and loses all writes that it lacks");
+    confirm(format!("{}\n\n{backups}", plan.lines.join("\n")), effect)?;
     write_vote(&mut storage, plan.vote)?;
-
-    let next = if Folder::of(config).is_some() { NEXT_FOR_MACHINES } else { NEXT_FOR_PROCESSES };
-    writeln!(
-        output,
-        "Done: view {number}. {next}\nKeep their old directories until `lockstep status` names no lost file."
-    )
-    .map_err(said)?;
-    Ok(ExitCode::SUCCESS)
+    Ok(number)
 }
 
 /// Opens the storage of a stopped data node.
@@ -321,14 +313,17 @@ mod tests {
         }
     }
 
-    fn converse(settings: &Settings, typed: &str) -> (Result<ExitCode, CommandError>, String) {
-        let mut output = Vec::new();
-        let done = recover(settings, Path::new("node.toml"), &mut typed.as_bytes(), &mut output);
-        (done, String::from_utf8(output).expect("text"))
+    fn converse(settings: &Settings, answer: Result<(), CommandError>) -> (Result<ViewNumber, CommandError>, String) {
+        let mut said = String::new();
+        let done = recover(settings, Path::new("node.toml"), |explanation, _| {
+            said = explanation;
+            answer
+        });
+        (done, said)
     }
 
     #[test]
-    fn section_9_the_typed_id_makes_it_a_view_of_its_own() {
+    fn section_9_a_confirmation_makes_it_a_view_of_its_own() {
         let dir = tempfile::tempdir().expect("a directory");
         let settings = settings(dir.path());
         let (mut storage, _) = open(&settings);
@@ -337,17 +332,14 @@ mod tests {
         write_vote(&mut storage, before.clone()).expect("written");
         drop(storage);
 
-        let (done, said) = converse(&settings, "yes\n");
-        assert_eq!(done, Ok(ExitCode::FAILURE));
-        assert!(
-            said.ends_with("Nothing was changed.\n") && said.contains("Nothing that was acknowledged in view 7"),
-            "{said}"
-        );
+        let (done, said) = converse(&settings, Err(CommandError::new("no")));
+        assert_eq!(done, Err(CommandError::new("no")));
+        assert!(said.contains("Nothing that was acknowledged in view 7"), "{said}");
         assert!(said.contains("It accepted view 8 (primary 3)"), "{said}");
         assert_eq!(open(&settings).1.vote, Some(before));
 
-        let (done, said) = converse(&settings, &format!("{CLUSTER}\n"));
-        assert_eq!(done, Ok(ExitCode::SUCCESS), "{said}");
+        let (done, said) = converse(&settings, Ok(()));
+        assert_eq!(done, Ok(ViewNumber(1_007)), "{said}");
         let after = open(&settings).1.vote.expect("a vote");
         assert_eq!((after.promised, &after.accepted), (None, &None));
         assert!(after.view.is_well_formed());
@@ -385,7 +377,7 @@ mod tests {
     fn section_9_there_must_be_something_to_recover() {
         let dir = tempfile::tempdir().expect("a directory");
         let settings = settings(dir.path());
-        let said = |settings: &Settings| converse(settings, "").0.expect_err("nothing is there").to_string();
+        let said = |settings: &Settings| converse(settings, Ok(())).0.expect_err("nothing is there").to_string();
         assert!(said(&settings).contains("cannot be read"));
         assert!(!settings.node.data_dir.exists(), "it was created");
         drop(open(&settings));

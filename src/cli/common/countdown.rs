@@ -35,8 +35,3 @@ impl Countdown {
         complain("");
     }
 }
-
-/// For the words of an effect, such as "3 messages".
-pub fn counted(count: usize, thing: &str) -> String {
-    format!("{count} {thing}{}", if count == 1 { "" } else { "s" })
-}

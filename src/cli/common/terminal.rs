@@ -55,6 +55,11 @@ pub fn bytes(count: u64) -> String {
     format!("{amount:.digits$} {}", UNITS[unit])
 }
 
+/// A number with its noun, such as "1 message" or "3 messages".
+pub fn counted(count: usize, thing: &str) -> String {
+    format!("{count} {thing}{}", if count == 1 { "" } else { "s" })
+}
+
 /// A message's time, author, id, stars, reactions, thread and edit mark, followed by its indented text and files.
 pub fn message(message: &Value) -> String {
     line(message, "")

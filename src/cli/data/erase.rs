@@ -6,7 +6,7 @@ mod backups;
 pub mod leftovers;
 
 use crate::cli::common::CommandError;
-use crate::cli::common::countdown::Countdown;
+use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::operator::{NODE_TIMEOUT, Operator, POLL_INTERVAL};
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::{print, safe};
@@ -41,7 +41,7 @@ pub struct Arguments {
     #[arg(long)]
     json: bool,
     #[command(flatten)]
-    countdown: Countdown,
+    confirmation: Confirmation,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -92,10 +92,7 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
     let config = arguments.config.find()?;
     let operator = Operator::new(&config, patience.min(Duration::from_secs(60)))?;
     if arguments.delete_earlier_backups {
-        arguments
-            .countdown
-            .announce(&["this deletes all earlier nightly backups of this cluster for good".to_owned()])
-            .await;
+        arguments.confirmation.require(backups::effect(&operator).await?.as_slice()).await?;
     }
 
     let request = operator.write(RecordAct { act: Act::Erase.into() }).await?;

@@ -19,7 +19,7 @@ use crate::backup::Summary;
 use crate::cli::cluster::process::DRAFT;
 use crate::cli::cluster::recover::{VIEWS_SKIPPED, fresh_incarnation, single_node_view, write_vote};
 use crate::cli::cluster::second_cluster::refuse_beside_others;
-use crate::cli::common::countdown::Countdown;
+use crate::cli::common::confirmation::{Confirmation, announce};
 use crate::cli::common::settings_file::{self, Wanted};
 use crate::cli::common::terminal::{moment, print, safe};
 use crate::cli::common::{CommandError, block_on};
@@ -88,7 +88,7 @@ pub struct Restore {
     #[arg(long)]
     rehearsal: bool,
     #[command(flatten)]
-    countdown: Countdown,
+    confirmation: Confirmation,
     #[command(flatten)]
     opening: Opening,
     #[command(flatten, next_help_heading = "For a new server")]
@@ -128,7 +128,7 @@ impl Restore {
         let portable = opened.as_ref().map(|opened| opened.settings()).transpose()?;
         let portable = portable.map(|portable| portable.restored(self.rehearsal));
         if portable.is_some() && !self.rehearsal && !self.replace {
-            self.countdown.announce(&[REAL_SERVER.to_owned()]).await;
+            announce(&[REAL_SERVER.to_owned()]);
         }
 
         let config = &self.settings_file(portable.as_ref())?;
@@ -154,7 +154,7 @@ impl Restore {
 
         if let Some(folder) = replaced {
             if founded.compared.is_none() {
-                self.announce_other_history().await.map_err(discard)?;
+                self.confirm_other_history().await.map_err(discard)?;
             }
             clear_server(folder, &settings, true).map_err(discard)?;
         }
@@ -170,11 +170,11 @@ impl Restore {
     /// The draft exists by now. So Ctrl-C gives an error, after which the caller deletes it.
     ///
     /// The handlers stay afterwards, so no signal cuts the short move of the data.
-    async fn announce_other_history(&self) -> Result<(), CommandError> {
+    async fn confirm_other_history(&self) -> Result<(), CommandError> {
         let mut signals = Signals::new().map_err(CommandError::new)?;
         let effects = [OTHER_HISTORY.to_owned()];
         tokio::select! {
-            () = self.countdown.announce(&effects) => Ok(()),
+            answer = self.confirmation.require(&effects) => answer,
             _ = signals.next() => Err(CommandError::new("the restore is stopped. Nothing was changed")),
         }
     }

@@ -64,6 +64,8 @@ pub struct Arguments {
     /// Begin with an invented team: people, threads, a poll and an alert. Prints two links to sign in
     #[arg(long)]
     sample: bool,
+    #[command(flatten)]
+    confirmation: Confirmation,
 }
 
 /// Runs the demo until it is told to stop.
@@ -75,6 +77,8 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let _lock = lock(&layout)?;
     refuse_survivors(&layout)?;
     if arguments.fresh {
+        let loss = format!("this deletes all messages and accounts of the demo in {} for good", layout.dir.display());
+        block_on(arguments.confirmation.require(earlier::has_data(&layout).then_some(loss).as_slice()))?;
         layout.clear().map_err(|e| CommandError::new(format!("{} cannot be cleared: {e}", layout.dir.display())))?;
     }
     if arguments.sample {

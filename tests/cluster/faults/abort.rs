@@ -56,14 +56,15 @@ fn mark_all_after_some_mistakes(cluster: &Cluster) {
     assert!(!said[0].is(0, &["halts the node", "Post, by the user"]).contains(POISON));
     let [one, two, three] = said.each_ref().map(statement);
 
-    run(cluster, 1, &["abort-write", one, two]).is(1, &["node 3 may have applied"]);
-    run(cluster, 1, &["abort-write", one, two, &three[8..]]).is(2, &["statement 3 is damaged"]);
+    run(cluster, 1, &["abort-write", "--yes", one, two]).is(1, &["node 3 may have applied"]);
+    run(cluster, 1, &["abort-write", "--yes", one, two, &three[8..]]).is(2, &["statement 3 is damaged"]);
     let mended = Ended::of(command(cluster, 3, &["abort-write"]).env_remove(PANICS));
-    run(cluster, 1, &["abort-write", one, two, statement(&mended)]).is(1, &["node 3 has applied"]);
+    run(cluster, 1, &["abort-write", "--yes", one, two, statement(&mended)]).is(1, &["node 3 has applied"]);
+    run(cluster, 1, &["abort-write", one, two, three]).is(2, &["for good", "Add --yes"]);
     assert_eq!(statement(&run(cluster, 1, &["abort-write"])), one, "a refusal changes nothing");
 
     for node in NODES {
-        run(cluster, node, &["abort-write", one, two, three]).is(0, &["Done", "lockstep verify"]);
+        run(cluster, node, &["abort-write", "--yes", one, two, three]).is(0, &["Done", "lockstep verify"]);
     }
 }
 

@@ -62,13 +62,13 @@ fn a_live_replica_is_removed_and_an_empty_directory_brings_it_back_as_another() 
     let (mut cluster, load) = busy_cluster();
     let (_, primary) = cluster.primary();
     let gone = *others(primary).first().expect("a replica");
-    let said = done(&operator(&cluster, &["remove", &gone.to_string()]));
+    let said = done(&operator(&cluster, &["remove", "--yes", &gone.to_string()]));
     assert!(said.starts_with(&format!("node {gone} is removed for good, and out of view ")), "{said}");
     cluster.wait_for_view_of(&others(gone));
     ends_for_good(&mut cluster, gone);
     load.wait_for_more(SOME);
     eventually("healthy without it", || (health(&cluster) == Some(0)).then_some(()));
-    done(&operator(&cluster, &["remove", &gone.to_string()]));
+    done(&operator(&cluster, &["remove", "--yes", &gone.to_string()]));
     cluster.wipe(gone);
     cluster.node(gone).start();
     cluster.wait_for_members();
@@ -79,7 +79,7 @@ fn a_live_replica_is_removed_and_an_empty_directory_brings_it_back_as_another() 
 fn the_primary_is_removed() {
     let (mut cluster, load) = busy_cluster();
     let (view, primary) = cluster.primary();
-    done(&operator(&cluster, &["remove", &primary.to_string()]));
+    done(&operator(&cluster, &["remove", "--yes", &primary.to_string()]));
     let (later, other) = cluster.primary_among(&others(primary));
     assert!(later > view && other != primary);
     ends_for_good(&mut cluster, primary);
@@ -94,15 +94,15 @@ fn a_dead_node_is_removed_and_nobody_misses_it() {
     cluster.node(gone).kill();
     cluster.wait_for_view_of(&others(gone));
     assert_eq!(health(&cluster), Some(1), "it is missed");
-    done(&operator(&cluster, &["remove", &gone.to_string()]));
+    done(&operator(&cluster, &["remove", "--yes", &gone.to_string()]));
     eventually("healthy without it", || (health(&cluster) == Some(0)).then_some(()));
-    let unknown = refused(&operator(&cluster, &["remove", "9"]));
+    let unknown = refused(&operator(&cluster, &["remove", "--yes", "9"]));
     assert!(unknown.contains("node 9 was never a member of this cluster"), "{unknown}");
     let second = *others(gone).first().expect("another");
-    done(&operator(&cluster, &["remove", &second.to_string()]));
+    done(&operator(&cluster, &["remove", "--yes", &second.to_string()]));
     assert_eq!(cluster.node(second).wait(WIDE).code(), Some(EXIT_REMOVED));
     let last = *others(gone).last().expect("the last");
-    let refusal = refused(&operator(&cluster, &["remove", &last.to_string()]));
+    let refusal = refused(&operator(&cluster, &["remove", "--yes", &last.to_string()]));
     assert!(refusal.contains(&format!("node {last} holds the last copy")), "{refusal}");
     let refusal = refused(&operator(&cluster, &["drain", &last.to_string()]));
     assert!(refusal.contains(&format!("node {last} holds the last copy")), "{refusal}");
@@ -126,7 +126,7 @@ fn nobody_is_missing_at_the_old_address_of_a_node_that_moved() {
 #[ignore = "half a minute or more"]
 fn a_gateway_is_removed() {
     let (mut cluster, load) = busy_cluster();
-    let said = done(&operator(&cluster, &["remove", &gateway_name(1)]));
+    let said = done(&operator(&cluster, &["remove", "--yes", &gateway_name(1)]));
     assert!(said.starts_with("witness gateway-2 is removed for good"), "{said}");
     assert_eq!(cluster.gateways[1].wait(WIDE).code(), Some(EXIT_REMOVED));
     assert!(cluster.gateways[1].lines().contains("witness gateway-2 was removed from cluster"));

@@ -189,7 +189,7 @@ fn recover_leaves_no_file_that_the_nodes_user_cannot_open() {
     site.kill(&["node-1"]);
     // This fails unless root runs the test. The owner is then the test's own user.
     let _ = std::process::Command::new("chown").args(["-R", "65534:65534"]).arg(site.path("")).output();
-    site.run(&["recover", "--config", "cluster/node-1/lockstep.toml"]).is(1, &["Nothing was changed"]);
+    site.run(&["recover", "--config", "cluster/node-1/lockstep.toml"]).is(2, &["Nothing was changed"]);
     let data = site.path("cluster/node-1/data");
     let owner = data.metadata().expect("a directory").uid().to_string();
     let foreign = std::process::Command::new("find").arg(data).args(["!", "-uid", &owner]).output().expect("find");

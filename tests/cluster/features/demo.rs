@@ -154,7 +154,8 @@ fn the_demo_serves_survives_stops_and_remembers() {
     demo.start(&[]);
     assert_eq!(demo.texts(1), ["one", "two"], "a restart forgets nothing");
     demo.stop();
-    demo.start(&["--fresh"]);
+    Ended::of(demo.command(BINARY, &[]).arg("--fresh").stderr(Stdio::piped())).is(2, &["for good", "Add --yes"]);
+    demo.start(&["--fresh", "--yes"]);
     assert_eq!(demo.texts(1), [""; 0], "--fresh begins with nothing");
     // Under nohup the demo inherits an ignored SIGHUP, and then survives it on purpose.
     demo.stop_with(if is_hangup_ignored() { Signal::SIGTERM } else { Signal::SIGHUP });
@@ -246,6 +247,8 @@ fn the_sample_team_opens_only_by_its_links_and_survives_the_printed_kill() {
     assert_eq!([accept(), accept()].map(|status| status == 200), [true, false]);
 
     Ended::of(Command::new("sh").args(["-c", line("kill -9")])).is(0, &[]);
+    let exports = printed.lines().filter_map(|line| line.split_once("export ")?.1.split_once('='));
+    Ended::of(Command::new(BINARY).arg("why").envs(exports)).is(0, &["node 2"]);
     let bearer = format!("Bearer {}", operate("token create maya test").is(0, &[]).trim());
     for (path, part) in [
         ("/v1/channels/checkout/messages", r#""reply_count":4"#),
@@ -261,7 +264,7 @@ fn the_sample_team_opens_only_by_its_links_and_survives_the_printed_kill() {
 
     demo.start(&["--sample"]);
     demo.stop();
-    demo.start(&["--fresh"]);
+    demo.start(&["--fresh", "--yes"]);
     demo.stop();
     Ended::of(demo.command(BINARY, &[]).arg("--sample").stderr(Stdio::piped())).is(1, &["needs an empty one"]);
 }

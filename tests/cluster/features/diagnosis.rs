@@ -71,7 +71,7 @@ fn a_missing_gateway_degrades_the_cluster_until_it_is_removed() {
     site.kill(&["node-1", "node-2"]);
     site.start(&["node-1", "node-2"]);
     site.wait_for(STATUS, 1, &["gateway-1 ", "not heard"]);
-    site.operate(&["remove", "gateway-1"]).is(0, &["removed for good"]);
+    site.operate(&["remove", "gateway-1", "--yes"]).is(0, &["removed for good"]);
     site.wait_for(STATUS, 0, &["healthy"]);
 }
 
@@ -82,7 +82,7 @@ fn status_does_not_show_a_removed_gateway_as_running() {
     site.wait_for(STATUS, 0, &["witnesses gateway-1"]);
     site.kill(&["gateway-1"]);
     site.wait_for(STATUS, 1, &["witnesses -", "silent for"]);
-    site.operate(&["remove", "gateway-1"]).is(0, &["removed for good"]);
+    site.operate(&["remove", "gateway-1", "--yes"]).is(0, &["removed for good"]);
     let status = site.wait_for(STATUS, 0, &["healthy"]);
     assert!(!status.lines().any(|line| line.starts_with("gateway-1 ")), "{status}");
 }

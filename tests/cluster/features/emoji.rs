@@ -50,7 +50,8 @@ fn a_folder_or_a_zip_is_added_at_once_and_each_refused_file_is_named() {
     assert!(listed["c++"].as_str().is_some_and(|address| address.ends_with(&path)));
     assert_eq!(bob.asks("GET", &path, &Value::Null).header("content-type"), Some("image/gif"));
     assert_eq!(bob.asks("DELETE", "/v1/emoji/polly", &Value::Null).code(), "admin_needed");
-    operate(&cluster, "emoji remove party_parrot").is(0, &["removed"]);
+    operate(&cluster, "emoji remove party_parrot").is(2, &["the picture of :party_parrot:", "Add --yes"]);
+    operate(&cluster, "emoji remove party_parrot --yes").is(0, &["removed"]);
     let left = operate(&cluster, "emoji list").is(0, &[]).to_owned();
     assert_eq!(Vec::from_iter(left.lines().filter(|line| line.starts_with(':'))), [":c++:"]);
 }

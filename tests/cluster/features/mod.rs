@@ -12,7 +12,7 @@ mod calls;
 mod changes;
 mod client_port;
 mod commands;
-mod countdown;
+mod confirmation;
 mod demo;
 mod diagnosis;
 mod directory;

@@ -180,7 +180,7 @@ fn a_directory_that_returns_takes_its_groups_back_with_their_roles() {
     };
     list("kim");
     operate(&cluster, "group change partners --role guest").is(0, &[]);
-    operate(&cluster, "set scim --off").is(0, &[]);
+    operate(&cluster, "set scim --off --yes").is(0, &[]);
     list("lea");
     let admin = Person(&cluster, &tokens["admin"]);
     assert_eq!(admin.does("GET", "/v1/directory/users?names=lea", &Value::Null)["users"][0]["reach"], "guest");
@@ -190,7 +190,7 @@ fn a_directory_that_returns_takes_its_groups_back_with_their_roles() {
 
 /// Turns SCIM on, and returns the value of its `Authorization`.
 pub fn scim_token(cluster: &Cluster) -> String {
-    let ended = operate(cluster, "set scim");
+    let ended = operate(cluster, "set scim --yes");
     let token = ended.is(0, &["/scim/v2"]).split_whitespace().find(|word| word.starts_with("scim_"));
     format!("Bearer {}", token.expect("a token"))
 }
@@ -224,7 +224,7 @@ fn scim_adopts_a_person_by_the_address_and_ends_their_access() {
     assert_eq!(scim.does("PATCH", "/scim/v2/Users/bob", &disable)["active"], false);
     assert!(stream.any(|event| event["type"] == "signed_out"));
     assert_eq!(Person(&cluster, &tokens["member"]).asks("GET", "/v1/channels", &Value::Null).status, 401);
-    operate(&cluster, "set scim --off").is(0, &[]);
+    operate(&cluster, "set scim --off --yes").is(0, &[]);
     assert_eq!(scim.asks("GET", "/scim/v2/Users", &Value::Null).status, 401);
     operate(&cluster, "user reset bob").is(0, &[]);
 }

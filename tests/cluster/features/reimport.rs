@@ -386,11 +386,14 @@ fn an_undo_removes_only_the_messages_of_its_import() {
     assert_eq!((&list["imports"][0]["messages"], &list["imports"][1]["messages"]), (&json!(6), &json!(1)), "{list}");
 
     assert_eq!(operator(&team.cluster, &["import", "undo", "--dry-run"])["removed"], 1);
-    assert_eq!([(); 2].map(|()| operator(&team.cluster, &["import", "undo"])["removed"].clone()), [1, 0]);
+    assert_eq!([(); 2].map(|()| operator(&team.cluster, &["import", "undo", "--yes"])["removed"].clone()), [1, 0]);
     assert_eq!(team.messages("bob", "general")[0]["reply_count"], 2);
     assert_eq!(team.messages("bob", "general")[0]["living_reply_count"], 2);
     let accounts = team.accounts();
-    assert_eq!(operator(&team.cluster, &["import", "undo", "1"]), json!({ "import": "1", "removed": 5, "kept": 1 }));
+    assert_eq!(
+        operator(&team.cluster, &["import", "undo", "1", "--yes"]),
+        json!({ "import": "1", "removed": 5, "kept": 1 })
+    );
     assert_eq!(team.texts("bob", "general"), ["", "edited here", "reply here"]);
     assert_eq!((team.get("ann", "/v1/stars")["messages"].take(), team.accounts()), (json!([]), accounts));
     assert_eq!(team.get("bob", "/v1/channels")["channels"].as_array().map(Vec::len), Some(1), "random is gone");
@@ -402,7 +405,7 @@ fn an_undo_removes_only_the_messages_of_its_import() {
         (team.messages("bob", "general")[0]["reply_count"].take(), team.texts("bob", "random")),
         (json!(2), vec!["other".to_owned()])
     );
-    assert_eq!(operator(&team.cluster, &["import", "undo"])["removed"], 4);
+    assert_eq!(operator(&team.cluster, &["import", "undo", "--yes"])["removed"], 4);
     assert_eq!(team.texts("bob", "general"), ["", "edited here", "reply here"]);
 }
 
@@ -436,13 +439,13 @@ pub fn an_import_of_release_2_is_confirmed_once_and_then_corrected() {
         process.stop();
         process.start_as(Release::Today);
     }
-    crate::support::gate::eventually("the upgrade", || team.run(&["upgrade"]).status.success().then_some(()));
+    crate::support::gate::eventually("the upgrade", || team.run(&["upgrade", "--yes"]).status.success().then_some(()));
 
     assert_eq!(team.import(&second, &[], 2)["earlier_handles"], json!(["ann", "ben", "cleo"]));
     team.import(&second, &["--match-handles"], 0);
     team.import(&first, &[], 0);
     assert_readers_of_the_second_export(&mut team);
-    assert_eq!(operator(&team.cluster, &["import", "undo", "earlier-slack"])["removed"], 1);
+    assert_eq!(operator(&team.cluster, &["import", "undo", "earlier-slack", "--yes"])["removed"], 1);
     assert_eq!(team.get("bob", "/v1/channels")["channels"].as_array().map(Vec::len), Some(1), "only notes is left");
 
     let out = team.cluster.path("out.zip");

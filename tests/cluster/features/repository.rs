@@ -96,13 +96,13 @@ fn erase_names_the_backups_and_fails_for_them_only_with_strict() {
 #[test]
 fn erase_deletes_the_earlier_backups_and_names_another_series() {
     let cluster = Cluster::ready(SMALL);
-    operate(&cluster, "erase --delete-earlier-backups").is(1, &["NOT DELETED", "no place for backups"]);
+    operate(&cluster, "erase --delete-earlier-backups --yes").is(1, &["NOT DELETED", "no place for backups"]);
     set_backups(&cluster);
     let earlier = objects(&cluster);
     let foreign = cluster.path("vault/backups/2001-01-01T00-00-00Z_abc_1.age");
     fs::write(&foreign, "").expect("written");
 
-    let erased = operate(&cluster, "erase --delete-earlier-backups");
+    let erased = operate(&cluster, "erase --delete-earlier-backups --yes");
     assert_eq!(erased.is(0, &["backups are deleted", "objects/abc"]).matches("NOT CLEANED").count(), 1);
     assert!(foreign.exists() && earlier.iter().all(|path| !path.exists()));
     operate(&cluster, CHECK).is(0, &["the backup is whole", "--at 2001-01-01T00-00-00Z_abc_1"]);
@@ -123,7 +123,7 @@ fn only_the_chosen_folder_at_a_path_gets_backups() {
 
     rename("vault", "hidden");
     rename("share", "vault");
-    for command in ["backup --now", "erase --delete-earlier-backups", "set backups vault"] {
+    for command in ["backup --now", "erase --delete-earlier-backups --yes", "set backups vault"] {
         operate(&cluster, command).is(1, &["--new-folder"]);
     }
     operate(&cluster, "set backups vault --new-folder").is(0, &["in the former folder stay"]);
@@ -137,13 +137,13 @@ fn recover_names_a_newer_backup_which_then_replaces_the_data() {
     let cluster = Cluster::ready(SMALL);
     set_backups(&cluster);
     operate(&cluster, RESTORE).is(0, &[]);
-    operate(&cluster, RECOVER).is(1, &["No backup in"]);
+    operate(&cluster, RECOVER).is(2, &["No backup in"]);
 
     Uploader::of(&cluster).post(MIB / 2);
     operate(&cluster, "backup --now").is(0, &[]);
     let warned = operate(&cluster, RECOVER);
     let mut lines =
-        warned.is(1, &["A NEWER BACKUP EXISTS", "sudo lockstep restore", "stale/lockstep.toml\" --at"]).lines();
+        warned.is(2, &["A NEWER BACKUP EXISTS", "sudo lockstep restore", "stale/lockstep.toml\" --at"]).lines();
     let (_, flags) = lines.find_map(|line| line.split_once(" --at ")).expect("a command");
     let replace = format!("{RESTORE} --at {flags}");
 
@@ -158,10 +158,11 @@ fn recover_names_a_newer_backup_which_then_replaces_the_data() {
     operate(&cluster, &replace).is(0, &["the earlier data are now in"]);
     let mut folders = fs::read_dir(cluster.path("stale")).expect("a folder").flatten();
     assert!(folders.all(|folder| !folder.path().join("data/RESERVE").exists()));
-    operate(&cluster, RECOVER).is(1, &["No backup in"]);
+    operate(&cluster, RECOVER).is(2, &["No backup in"]);
 
     fs::remove_file(cluster.path("vault/lockstep-backups.txt")).expect("removed");
-    operate(&cluster, RECOVER).is(1, &["NOT COMPARED", "mount its disk", "type the cluster's id"]);
+    operate(&cluster, RECOVER).is(2, &["NOT COMPARED", "mount its disk", "Add --yes"]);
+    operate(&cluster, &format!("{RECOVER} --yes")).is(0, &["Done: view"]);
 }
 
 #[test]
@@ -171,7 +172,7 @@ fn the_backup_of_another_team_at_the_address_is_not_taken_unseen() {
     operate(&cluster, "restore vault --key-file key --dir own").is(0, &[]);
 
     let (other, _) = closed(SMALL);
-    let printed = operate(&other, &format!("set backups {}", cluster.path("vault").display()));
+    let printed = operate(&other, &format!("set backups {} --yes", cluster.path("vault").display()));
     fs::write(cluster.path("other-key"), printed.is(0, &["has the backups of another team"])).expect("written");
     assert!(!operate(&cluster, "set backups vault --hour 4").is(0, &[]).contains("another team"));
     // Backups of the same second have no order.
@@ -186,6 +187,7 @@ fn the_backup_of_another_team_at_the_address_is_not_taken_unseen() {
     operate(&cluster, &format!("{CHECK} --at {}", name.trim())).is(0, &["the backup is whole"]);
 
     let replace = operators_command(&cluster, "restore vault --key-file other-key --dir own --replace");
+    operate(&cluster, "restore vault --key-file other-key --dir own --replace").is(2, &["Add --yes"]);
     assert!(Terminal::run(replace).interrupt().contains("the backup of another team"));
     assert!(cluster.path("own/data/engine").exists() && !cluster.path("own/restoring").exists());
 }

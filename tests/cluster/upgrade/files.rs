@@ -58,7 +58,7 @@ fn restore_and_upgrade(backup: &str, authorization: Option<String>, files: &[Pos
     cluster.gateways[0].start();
     Uploader::of(&cluster).downloads(files);
     for former in ["node-2", "node-3", "gateway-2"] {
-        let (is_done, said) = command(&cluster, None, &["remove", former]);
+        let (is_done, said) = command(&cluster, None, &["remove", former, "--yes"]);
         assert!(is_done, "{said}");
     }
     finish_the_upgrade(&cluster);

@@ -45,12 +45,17 @@ fn pairs(directory: &Path) -> Vec<(Table, Vec<u8>, Vec<u8>)> {
 }
 
 fn run(release: Release, command: &str, config: &PathBuf) -> Output {
-    Command::new(release.binary()).arg(command).arg("--config").arg(config).output().expect("the binary starts")
+    Command::new(release.binary())
+        .args(command.split(' '))
+        .arg("--config")
+        .arg(config)
+        .output()
+        .expect("the binary starts")
 }
 
 /// Runs `lockstep upgrade`, and waits until the cluster reports the newest version.
 pub fn finish_the_upgrade(cluster: &Cluster) {
-    let ended = run(Release::Today, "upgrade", &cluster.path("node-1.toml"));
+    let ended = run(Release::Today, "upgrade --yes", &cluster.path("node-1.toml"));
     assert!(ended.status.success(), "the upgrade is not finished: {}", String::from_utf8_lossy(&ended.stderr));
     eventually("the newest cluster version", || (cluster.status()?["version"] == NEWEST).then_some(()));
 }

@@ -166,7 +166,7 @@ async fn join_and_leave(cluster: &mut Cluster, lasts: Duration) -> Result<(), La
     let joined = cluster.watch.wait_until(WIDE, |seen| seen.serves && seen.replicas.contains(&number)).await;
     joined.ok_or_else(|| LabError::new(format!("{name} has not joined after {} s", WIDE.as_secs())))?;
     tokio::time::sleep(lasts).await;
-    cluster.run_command(&["remove", &number.to_string()]).await?;
+    cluster.run_command(&["remove", &number.to_string(), "--yes"]).await?;
     let names = [name];
     if !cluster.wait_until_ended(&names).await {
         return Err(LabError::new(format!("{} was removed and has not ended", names[0])));

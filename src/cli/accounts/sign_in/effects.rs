@@ -1,16 +1,8 @@
-//! The people whom a change of the sign-in locks out, or lets in.
+//! The people whom a change of the sign-in locks out.
 
 use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use lockstep_chat::{ChangeSignIn, PasswordUse, Provider, ReadSignIn, SignInRules};
-
-/// These sign in everybody who makes an account there.
-const PUBLIC_ISSUERS: [&str; 4] = [
-    "https://accounts.google.com",
-    "https://appleid.apple.com",
-    "https://gitlab.com",
-    "https://login.microsoftonline.com/consumers",
-];
 
 pub async fn of(operator: &Operator, old: &SignInRules, change: &ChangeSignIn) -> Result<Vec<String>, CommandError> {
     Ok(match change {
@@ -27,14 +19,6 @@ pub async fn of(operator: &Operator, old: &SignInRules, change: &ChangeSignIn) -
 
 fn of_provider(old: Option<&Provider>, new: Option<&Provider>) -> Vec<String> {
     let mut all = Vec::new();
-    if let Some(new) = new
-        && new.allows_anyone
-        && PUBLIC_ISSUERS.iter().any(|public| new.issuer.starts_with(public))
-        && !old.is_some_and(|old| old.allows_anyone && old.issuer == new.issuer)
-    {
-        all.push(format!("--anyone lets in each stranger with an account at {}. Use --domain instead", new.issuer));
-    }
-
     let Some(old) = old else { return all };
     let Some(new) = new.filter(|new| (&new.issuer, &new.client_id) == (&old.issuer, &old.client_id)) else {
         all.push(format!("people who sign in only through the client {} lose that way in", old.client_id));
@@ -70,8 +54,9 @@ async fn locked_out_admins(operator: &Operator) -> Result<Option<String>, Comman
     }
 
     let names = names.join(", ");
-    Ok((!names.is_empty())
-        .then(|| format!("these admins have never signed in at the provider, and lose their passwords: {names}")))
+    Ok((!names.is_empty()).then(|| {
+        format!("these admins have never signed in at the provider, and can no longer use their passwords: {names}")
+    }))
 }
 
 #[cfg(test)]
@@ -103,11 +88,5 @@ mod tests {
         assert_eq!(effects(provider(&old.issuer, &["a.example"])), ["this drops --domain b.example"]);
         assert!(effects(Provider { client_id: "other".to_owned(), ..old.clone() })[0].contains("the client chat lose"));
         assert_eq!(of_provider(Some(&old), None).len(), 1);
-    }
-
-    #[test]
-    fn anyone_is_an_effect_only_at_a_public_provider() {
-        let count = |issuer| of_provider(None, Some(&provider(issuer, &[]))).len();
-        assert_eq!(["https://accounts.google.com", "https://id.example.org"].map(count), [1, 0]);
     }
 }

@@ -63,7 +63,7 @@ fn compare(
     };
     Ok(format!(
         "A NEWER BACKUP EXISTS, of {}. If you go on, the confirmed writes that only the backup has are MISSING.\n\
-         Press Enter to stop. Then recover a node that is further, or restore the backup with the recovery key:\n\n  \
+         Answer no to stop. Then recover a node that is further, or restore the backup with the recovery key:\n\n  \
          sudo lockstep restore {address:?}{access} --config {file:?} --at {newer}{end}",
         newer.time
     ))

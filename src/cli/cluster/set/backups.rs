@@ -2,7 +2,7 @@
 
 use super::{Team, unchanged};
 use crate::cli::common::CommandError;
-use crate::cli::common::countdown::Countdown;
+use crate::cli::common::confirmation::{Confirmation, announce};
 use crate::cli::data::backup::nightly;
 use crate::cli::data::repository::Access;
 use clap::Args;
@@ -51,7 +51,7 @@ pub struct Arguments {
     #[arg(long, requires = "off", conflicts_with = "address")]
     forget: bool,
     #[command(flatten)]
-    countdown: Countdown,
+    confirmation: Confirmation,
 }
 
 impl Arguments {
@@ -71,9 +71,10 @@ impl Arguments {
         let is_replaced = self.replaces_folder(&stored, &place, &policy).await.map_err(unchanged)?;
 
         let backups: Backups = service.read_vault().await?;
-        let mut effects = self.effects(stored.backups.as_ref(), backups.last_place());
+        announce(self.key_to_keep(stored.backups.as_ref(), backups.last_place()).as_slice());
+        let mut effects = Vec::from_iter(stored.backups.as_ref().and_then(|plan| self.lost_months(plan)));
         effects.extend(other_team_at(&place, &policy, &backups).await);
-        self.countdown.announce(&effects).await;
+        self.confirmation.require(&effects).await?;
 
         let mut folder_id = None;
         if let Place::Folder(folder) = &place {
@@ -118,27 +119,22 @@ impl Arguments {
         nightly::wait_and_report(&team.operator, &plan, request, false).await
     }
 
-    fn effects(&self, present: Option<&BackupPlan>, last_place: Option<&str>) -> Vec<String> {
+    fn key_to_keep(&self, present: Option<&BackupPlan>, last_place: Option<&str>) -> Option<String> {
         let Some(present) = present else {
             let keep = |place| format!("only the former recovery key opens the earlier backups at {place}, so keep it");
-            return Vec::from_iter(last_place.map(keep));
+            return last_place.map(keep);
         };
 
-        let mut all = Vec::new();
-        if self.new_key || self.public_key.as_ref().is_some_and(|key| *key != present.key) {
-            all.push(
-                "only the present recovery key opens the earlier backups, so keep it until they expire".to_owned(),
-            );
-        }
-        if let Some(months) = self.months
-            && months < present.months
-        {
-            all.push(format!(
-                "this deletes the older backups for good: it keeps {months} instead of {} months",
-                present.months
-            ));
-        }
-        all
+        let is_new = self.new_key || self.public_key.as_ref().is_some_and(|key| *key != present.key);
+        is_new.then(|| "only the present recovery key opens the earlier backups, so keep it until they expire".into())
+    }
+
+    fn lost_months(&self, present: &BackupPlan) -> Option<String> {
+        let months = self.months.filter(|months| *months < present.months)?;
+        Some(format!(
+            "this deletes the older backups at {} for good: it keeps {months} instead of {} months",
+            present.place, present.months
+        ))
     }
 
     /// Whether the team has chosen another folder at this path before. Only the flag replaces the one in use.

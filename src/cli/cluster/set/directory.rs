@@ -1,7 +1,7 @@
 //! `lockstep set ldap` and `lockstep set scim`: the company's directory.
 
 use super::{Team, unchanged};
-use crate::cli::common::countdown::Countdown;
+use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::terminal::{field, join_non_empty};
 use crate::cli::common::{CommandError, secret};
 use clap::Args;
@@ -150,10 +150,10 @@ async fn change(
     Ok(team.operator.service().change_vault(change).await?)
 }
 
-pub(super) async fn set_scim(team: &Team, is_on: bool, countdown: &Countdown) -> Result<(), CommandError> {
+pub(super) async fn set_scim(team: &Team, is_on: bool, confirmation: &Confirmation) -> Result<(), CommandError> {
     let present: Directory = team.operator.service().read_vault().await?;
     let loss = "this ends the token with which the company's directory removes leavers".to_owned();
-    countdown.announce(present.scim.map(|_| loss).as_slice()).await;
+    confirmation.require(present.scim.map(|_| loss).as_slice()).await?;
 
     if !is_on {
         change(team, "scim", "No directory manages people through SCIM any more".into(), |all| all.scim = None).await?;

@@ -7,7 +7,7 @@ mod files;
 mod mail;
 
 use crate::cli::common::CommandError;
-use crate::cli::common::countdown::Countdown;
+use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::{bytes, field, moment, print, safe};
@@ -59,7 +59,7 @@ enum SetCommand {
         #[arg(long)]
         off: bool,
         #[command(flatten)]
-        countdown: Countdown,
+        confirmation: Confirmation,
     },
     /// Call this address each minute, so that an outside service notices when all machines are down
     Ping {
@@ -105,7 +105,7 @@ pub async fn run(Arguments { what, config, json }: Arguments) -> Result<ExitCode
         Some(SetCommand::Bucket(arguments)) => arguments.run(&team).await?,
         Some(SetCommand::Files(arguments)) => arguments.run(&team).await?,
         Some(SetCommand::Ldap(arguments)) => arguments.run(&team).await?,
-        Some(SetCommand::Scim { off, countdown }) => directory::set_scim(&team, !off, &countdown).await?,
+        Some(SetCommand::Scim { off, confirmation }) => directory::set_scim(&team, !off, &confirmation).await?,
         Some(SetCommand::Ping { url, .. }) => team.set_ping(url).await?,
         Some(SetCommand::AllowedHosts { hosts, .. }) => {
             let sentence = match hosts.join(", ").as_str() {

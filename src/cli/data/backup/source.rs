@@ -69,15 +69,19 @@ pub struct Source {
 }
 
 impl Source {
-    /// Reports `act` to the audit trail first.
-    pub async fn freeze(config: &Path, act: Act, is_last_resort: bool) -> Result<Self, CommandError> {
+    /// Reports `act` to the audit trail first. Only a command that shows and changes no content may go without one.
+    pub async fn freeze(
+        config: &Path,
+        act: impl Into<Option<Act>>,
+        is_last_resort: bool,
+    ) -> Result<Self, CommandError> {
         Self::freeze_within(config, Duration::from_secs(TIMEOUT_S), act, is_last_resort).await
     }
 
     pub async fn freeze_within(
         config: &Path,
         patience: Duration,
-        act: Act,
+        act: impl Into<Option<Act>>,
         is_last_resort: bool,
     ) -> Result<Self, CommandError> {
         let operator = Operator::new(config, patience)?;
@@ -91,7 +95,9 @@ impl Source {
             operator.report_when(has_source).await
         };
         let mut cluster = report().await;
-        if source_of(&cluster).is_some() {
+        if source_of(&cluster).is_some()
+            && let Some(act) = act.into()
+        {
             operator.record(act).await;
             cluster = report().await;
         }

@@ -5,9 +5,19 @@
 
 use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
+use crate::cli::common::terminal::counted;
 use crate::cli::data::backup::nightly;
 use lockstep_console::output::complain;
 use lockstep_gateway::upkeep::backups::Backups;
+use lockstep_gateway::upkeep::settings::TeamSettings;
+
+/// `None` without a place for backups, which `delete_earlier` reports.
+pub(super) async fn effect(operator: &Operator) -> Result<Option<String>, CommandError> {
+    let service = operator.service();
+    let Some(plan) = service.read_vault::<TeamSettings>().await?.backups else { return Ok(None) };
+    let count = counted(service.read_vault::<Backups>().await?.made(&plan).len(), "backup");
+    Ok(Some(format!("this deletes all earlier nightly backups of this cluster for good: {count} at {}", plan.place)))
+}
 
 pub(super) async fn delete_earlier(operator: &Operator) -> Result<(), CommandError> {
     let (plan, request) = nightly::request(operator, true).await?;

@@ -1,6 +1,6 @@
 //! The flags of an import.
 
-use crate::cli::common::countdown::Countdown;
+use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::settings_file::SettingsFile;
 use clap::Args;
 use lockstep_console::typed_path;
@@ -34,7 +34,7 @@ pub struct Common {
     #[arg(long)]
     pub json: bool,
     #[command(flatten)]
-    pub countdown: Countdown,
+    pub confirmation: Confirmation,
 }
 
 #[derive(Debug, Args)]

@@ -118,7 +118,7 @@ pub async fn prepare(cluster: &Cluster, export: &mut dyn Export, arguments: &Com
     let losses = planner.losses;
     state.report.notes.extend(losses.clone());
     if !arguments.dry_run && !state.report.needs_confirmation() {
-        arguments.countdown.announce(&losses).await;
+        arguments.confirmation.require(&losses).await?;
         state.report.taken_channel_lines().for_each(|line| complain(format_args!("lockstep: {}", safe(&line))));
     }
     Ok(Prepared { record, targets, channels })

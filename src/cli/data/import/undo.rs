@@ -4,10 +4,10 @@
 //! The imports from before cluster version 10 have no records, so they count as one for each workspace.
 
 use super::cluster::{Cluster, Held};
-use crate::cli::common::countdown::{Countdown, counted};
+use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::progress::{self, Phase};
 use crate::cli::common::settings_file::SettingsFile;
-use crate::cli::common::terminal::{moment, print, safe};
+use crate::cli::common::terminal::{counted, moment, print, safe};
 use crate::cli::common::{CommandError, block_on};
 use clap::Args;
 use lockstep_chat::{
@@ -37,7 +37,7 @@ pub struct Undo {
     #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
-    countdown: Countdown,
+    confirmation: Confirmation,
     #[command(flatten)]
     common: List,
 }
@@ -131,14 +131,14 @@ async fn effect(cluster: &Cluster, run: &Run, links: &[&ImportLink]) -> Result<O
     Ok((count > 0).then(|| format!("this removes up to {} of import {}", counted(count, "message"), run.name)))
 }
 
-pub fn undo(Undo { import, dry_run, countdown, common: List { config, json } }: &Undo) -> Result<(), CommandError> {
+pub fn undo(Undo { import, dry_run, confirmation, common: List { config, json } }: &Undo) -> Result<(), CommandError> {
     let (name, found, removed) = block_on(async {
         let cluster = Cluster::new(Some(&config.find()?), *dry_run)?;
         let links = cluster.links().await?;
         let run = choose(runs(&cluster.archives().await?, &links), import.as_deref())?;
         let links: Vec<_> = links.iter().filter(|link| split(&link.source).0 == run.workspace).collect();
         if !dry_run {
-            countdown.announce(effect(&cluster, &run, &links).await?.as_slice()).await;
+            confirmation.require(effect(&cluster, &run, &links).await?.as_slice()).await?;
             progress::report_interruption("undo")?;
         }
 

@@ -75,6 +75,11 @@ impl Found {
     }
 }
 
+/// The number of the messages that an erasure would change. This leaves no entry in the audit log.
+pub async fn count(config: &Path, user: &UserName) -> Result<usize, CommandError> {
+    Ok(find(&Source::freeze(config, None, false).await?, user).await?.count())
+}
+
 pub async fn run(operator: &Operator, config: &Path, account: &Account) -> Result<Found, CommandError> {
     let user = &account.user;
     operator.require_version(EraseTraces::SINCE).await?;

@@ -21,6 +21,10 @@ struct Locations {
     limits: Option<Limits>,
 }
 
+pub fn has_data(layout: &Layout) -> bool {
+    layout.members.iter().any(|member| layout.data_dir(&member.name).exists())
+}
+
 /// Refuses a demo that would wait for a quorum in vain.
 pub fn refuse_without_quorum(layout: &Layout, port_offset: u32) -> Result<(), CommandError> {
     let locations = locations(layout)?;

@@ -50,7 +50,7 @@ pub fn is_in(layout: &Layout) -> bool {
 }
 
 pub fn refuse_other_data(layout: &Layout) -> Result<(), CommandError> {
-    if layout.members.iter().any(|member| layout.data_dir(&member.name).exists()) && !is_in(layout) {
+    if super::earlier::has_data(layout) && !is_in(layout) {
         return Err(CommandError::new(format!(
             "{} has an earlier demo, and the sample team needs an empty one. Name another --dir, or add --fresh to \
              delete it",

@@ -12,7 +12,7 @@ pub mod service;
 mod welcome;
 
 use crate::cli::cluster::process;
-use crate::cli::common::countdown::Countdown;
+use crate::cli::common::confirmation::{IgnoredYes, announce};
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::print;
@@ -43,7 +43,7 @@ pub struct Arguments {
     #[arg(long)]
     existing: bool,
     #[command(flatten)]
-    countdown: Countdown,
+    _yes: IgnoredYes,
 }
 
 #[derive(Debug, Args)]
@@ -64,7 +64,7 @@ impl From<lockstep_setup::SetupError> for CommandError {
     }
 }
 
-pub fn run(Arguments { flags, no_link, existing, countdown }: &Arguments) -> Result<ExitCode, CommandError> {
+pub fn run(Arguments { flags, no_link, existing, .. }: &Arguments) -> Result<ExitCode, CommandError> {
     let folder = flags.machine.folder();
     if *existing && !folder.has_server() {
         let next =
@@ -73,7 +73,7 @@ pub fn run(Arguments { flags, no_link, existing, countdown }: &Arguments) -> Res
     }
     folder.require_own()?;
     let plan = Plan::of(flags)?;
-    block_on(countdown.announce(&plan.losses));
+    announce(&plan.losses);
 
     let _lock = plan.folder.lock()?;
     let is_new = !folder.has_server();

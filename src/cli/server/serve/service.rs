@@ -2,7 +2,7 @@
 
 use super::TIMEOUT;
 use super::welcome::Welcome;
-use crate::cli::common::countdown::Countdown;
+use crate::cli::common::confirmation::{IgnoredYes, announce};
 use crate::cli::common::operator::Operator;
 use crate::cli::common::{CommandError, block_on};
 use crate::cli::server::install::{
@@ -81,7 +81,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
             refuse_lost_folder(&flags.machine)?;
             let plan = Plan::of(flags)?;
             certificate::check(&plan.settings()?)?;
-            block_on(wanted.countdown.announce(&plan.losses));
+            announce(&plan.losses);
             install(&plan, &program, flags.admin.clone())
         }
         ServiceCommand::Join(flags) => {

@@ -24,7 +24,7 @@ impl Team {
     }
 
     pub(super) fn undo(&self, import: &str) -> Value {
-        operator(&self.cluster, &["import", "undo", import])
+        operator(&self.cluster, &["import", "undo", import, "--yes"])
     }
 }
 

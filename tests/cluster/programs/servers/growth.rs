@@ -168,7 +168,7 @@ fn a_wrong_code_changes_nothing_and_any_machine_replaces_a_removed_one() {
         until("cat /var/lib/1/known-nodes", "10.0.0.2:7101");
 
         until("on 2 lockstep status", "witnesses gateway-");
-        run("on 2 lockstep remove node-1").is(0, &[]);
+        run("on 2 lockstep remove --yes node-1").is(0, &[]);
         first.stop();
         second.stop();
         run("rm -r /var/lib/1/* key.pem").is(0, &[]);
@@ -179,14 +179,15 @@ fn a_wrong_code_changes_nothing_and_any_machine_replaces_a_removed_one() {
             "curl -s --cacert certificate.pem --resolve chat.example.com:443:10.0.0.1 https://chat.example.com/readyz",
             "ready",
         );
-        run("on 1 lockstep remove node-3").is(0, &["nodes 2, 4"]);
+        run("on 1 lockstep remove --yes node-3").is(0, &["nodes 2, 4"]);
         assert_eq!(third.exit_code(), Some(71));
 
-        run("on 1 lockstep remove gateway-1 && on 1 lockstep backup late.backup && rm -r /var/lib/3/*").is(0, &[]);
+        run("on 1 lockstep remove --yes gateway-1 && on 1 lockstep backup late.backup && rm -r /var/lib/3/*")
+            .is(0, &[]);
         second.kill();
         fourth.kill();
         Server::ready(3, "serve").stop();
-        run("on 3 lockstep restore late.backup --replace").is(0, &["this server is node 5"]);
+        run("on 3 lockstep restore late.backup --replace --yes").is(0, &["this server is node 5"]);
         let _restored = Server::ready(3, "serve");
         run("on 3 lockstep status").is(0, &["primary 5"]);
     });

@@ -1,20 +1,13 @@
 //! An operator's mistakes end with a reason, and leave the team's server running.
 
-use super::network::{GIVEN, ORDERING, Server, code, isolated, run, shell, until};
-use crate::support::terminal::Terminal;
+use super::network::{GIVEN, ORDERING, Server, code, isolated, run, until};
 
 #[test]
 #[ignore = "needs root, and the packages of `.ci/full programs`"]
-fn a_host_without_the_earlier_proxy_counts_down_and_can_be_stopped() {
+fn a_host_without_the_earlier_proxy_says_that_the_proxy_loses_the_server() {
     isolated(|| {
-        run("on 1 lockstep service install chat.example.com --proxy 127.0.0.1").is(0, &[]);
-        run("cat /run/lockstep.service.pid /var/lib/1/lockstep.toml >before").is(0, &[]);
-
-        for command in ["lockstep service install", "setpriv --reuid lockstep lockstep serve --dir /var/lib/lockstep"] {
-            let shown = Terminal::run(shell(&format!("exec on 1 {command} {ORDERING}"))).interrupt();
-            assert!(shown.contains("the proxy at 127.0.0.1 loses it"), "{command}: {shown}");
-        }
-        run("cat /run/lockstep.service.pid /var/lib/1/lockstep.toml | cmp before").is(0, &[]);
+        Server::ready(1, "serve chat.example.com --proxy 127.0.0.1").stop();
+        Server::start(1, &format!("serve {ORDERING} --yes")).says("the proxy at 127.0.0.1 loses it");
     });
 }
 
@@ -74,7 +67,7 @@ fn the_manual_removes_the_one_of_two_machines_that_has_the_witness() {
             if line.starts_with("systemctl") {
                 servers.remove(leaves - 1).stop();
             } else {
-                run(&format!("on {stays} {}", line.replace("0.2", &format!("0.{leaves}")))).is(0, &[]);
+                run(&format!("on {stays} {}", line.replace("0.2", &format!("0.{leaves} --yes")))).is(0, &[]);
             }
         }
         run(&format!("on {stays} lockstep user add bob")).is(0, &[]);

@@ -1,17 +1,31 @@
-//! A command shows its harmful effects before its first write, and waits only on a terminal.
+//! A command that cannot be undone shows its effects, and needs a yes. Any other command just acts.
 
-use crate::support::accounts::{Person, closed, operate, operator, operators_command};
+use crate::support::accounts::{Person, closed, operator};
 use crate::support::harness::{Cluster, SMALL};
+use crate::support::process::Release;
+use crate::support::site::Ended;
 use crate::support::terminal::Terminal;
 use lockstep_actors::wall_clock::now_s;
 use serde_json::json;
+use std::process::Command;
+
+fn operators_command(cluster: &Cluster, arguments: &str) -> Command {
+    let mut command = Command::new(Release::Today.binary());
+    command.current_dir(cluster.path("")).env("LOCKSTEP_CONFIG", "node-1.toml").args(arguments.split(' '));
+    command
+}
+
+/// Runs the command as a script does, without a terminal.
+fn operate(cluster: &Cluster, arguments: &str) -> Ended {
+    Ended::of(&mut operators_command(cluster, arguments))
+}
 
 fn on_terminal(cluster: &Cluster, arguments: &str) -> Terminal {
     Terminal::run(operators_command(cluster, arguments))
 }
 
 #[test]
-fn retain_counts_the_messages_that_it_deletes() {
+fn retain_counts_the_messages_that_it_deletes_and_goes_on_only_after_a_yes() {
     let (cluster, roles) = closed(SMALL);
     let old =
         json!([1, 2].map(
@@ -28,7 +42,7 @@ fn retain_counts_the_messages_that_it_deletes() {
     }
     operate(&cluster, "import slack export").is(0, &[]);
 
-    assert!(on_terminal(&cluster, "import undo").interrupt().contains("removes up to 2 messages"));
+    operate(&cluster, "import undo").is(2, &["removes up to 2 messages", "Add --yes"]);
 
     let admin = Person(&cluster, &roles["admin"]);
     admin.posts("history", &json!({ "text": "young" }));
@@ -36,11 +50,19 @@ fn retain_counts_the_messages_that_it_deletes() {
 
     let shown = on_terminal(&cluster, "retain history 3").interrupt();
     assert!(shown.contains("this deletes 2 messages with 0 files in history for good"), "{shown}");
+    operate(&cluster, "retain history 3").is(2, &["this deletes 2 messages", "Add --yes"]);
+    std::fs::write(cluster.path("piped"), "yes\n").expect("written");
+    let piped = std::fs::File::open(cluster.path("piped")).expect("a file");
+    Ended::of(operators_command(&cluster, "retain history 3").stdin(piped)).is(2, &["Add --yes"]);
+    for answer in ["", "n", "yes?", "\u{4}"] {
+        assert!(!on_terminal(&cluster, "retain history 3").answer(answer), "{answer:?}");
+    }
     assert_eq!(changes(), 0);
 
     assert!(on_terminal(&cluster, "retain history 36500").ends_at_once(), "it deletes nothing");
-    assert!(on_terminal(&cluster, "retain history 3 --yes").ends_at_once());
-    assert_eq!(changes(), 2);
+    assert!(on_terminal(&cluster, "retain history 3").answer("Y"));
+    assert!(on_terminal(&cluster, "retain history 2 --yes").ends_at_once());
+    assert_eq!(changes(), 3);
 
     admin.does("POST", "/v1/conversations", &json!({ "title": "hiring", "members": ["bob"] }));
     operate(&cluster, "retain hiring 3").is(0, &["keeps its messages for 3 days"]);
@@ -54,74 +76,103 @@ fn a_repeated_set_up_of_single_sign_on_names_what_it_drops_and_a_new_secret_drop
     operate(&cluster, "auth sso-secret secret.txt").is(1, &["single sign-on is off"]);
     assert!(on_terminal(&cluster, &format!("{set_up} --domain example.org")).ends_at_once());
 
-    assert!(on_terminal(&cluster, set_up).interrupt().contains("this drops --domain example.org"));
-    assert!(on_terminal(&cluster, "auth passwords off").interrupt().contains("lose their passwords: ada"));
     assert!(on_terminal(&cluster, "auth sso-secret secret.txt").ends_at_once());
     operate(&cluster, "auth show").is(0, &["@example.org", "passwords:        on"]);
 
-    let script = operate(&cluster, set_up);
-    assert!(!script.is(0, &["this drops --domain"]).contains("Ctrl-C"));
+    operate(&cluster, set_up).is(0, &["this drops --domain example.org"]);
+    operate(&cluster, "auth passwords off --yes").is(0, &["can no longer use their passwords: ada"]);
 }
 
 #[test]
-fn each_other_step_that_cannot_be_undone_names_its_loss_and_can_be_stopped() {
+fn anyone_is_refused_at_a_public_issuer() {
+    let (cluster, _) = closed(SMALL);
+    std::fs::write(cluster.path("secret.txt"), "hush").expect("written");
+    let set_up = |issuer: &str, flags: &str| {
+        operate(
+            &cluster,
+            &format!("auth sso {issuer} --client-id chat --client-secret-file secret.txt --unchecked {flags}"),
+        )
+    };
+
+    for issuer in
+        ["https://accounts.google.com", "https://GitLab.com:443/", "https://login.microsoftonline.com/common/v2.0"]
+    {
+        set_up(issuer, "--anyone --yes").is(2, &["--anyone would let strangers in", "--domain"]);
+    }
+    operate(&cluster, "auth show").is(0, &["single sign-on:   off"]);
+
+    set_up("https://accounts.google.com", "--domain example.org").is(0, &["@example.org"]);
+    for issuer in ["https://gitlab.company.example", "https://login.microsoftonline.com/1234/v2.0"] {
+        set_up(issuer, "--anyone").is(0, &["anyone"]);
+    }
+}
+
+#[test]
+fn each_other_step_that_cannot_be_undone_names_its_loss_and_changes_nothing_without_a_yes() {
     let (cluster, roles) = closed(SMALL);
     let admin = Person(&cluster, &roles["admin"]);
-    admin.posts("general", &json!({ "text": "first" }));
-    admin.does("POST", "/v1/conversations", &json!({ "title": "hiring", "members": ["bob"] }));
-    for command in [
-        "group add team --add bob",
-        "app add deploy",
-        "user add kim --guest",
-        "user add lea",
-        "user add max",
-        "user disable max",
-        "set scim",
-    ] {
+    admin.does("PUT", "/v1/channels/general", &json!(null));
+    let id = Person(&cluster, &roles["member"]).posts("general", &json!({ "text": "first" }));
+    for command in ["group add team --add bob", "app add deploy", "set scim", "set backups vault"] {
         operate(&cluster, command).is(0, &[]);
     }
-    let printed = operate(&cluster, "set backups vault");
-    std::fs::write(cluster.path("key"), printed.is(0, &["AGE-SECRET-KEY-1"])).expect("written");
     let trail = || admin.does("GET", "/v1/audit", &json!(null));
     let before = trail();
 
     for (command, effect) in [
-        ("user disable bob", "bob loses for good: 3 tokens"),
-        ("user guest bob --channels general", "bob leaves at least 1 private channel"),
-        ("user guest ada", "ada loses the admin's role"),
-        ("erase --delete-earlier-backups", "all earlier nightly backups"),
+        ("user erase bob", "erases bob from 1 message."),
+        ("erase --delete-earlier-backups", "nightly backups of this cluster for good: 1 backup at"),
         ("group remove team", "its list of 1 member"),
-        (
-            "group change team --role guest",
-            "become guests, and leave the public channels that no group gives them: bob",
-        ),
         ("set scim", "this ends the token"),
-        ("user reset max", "max was removed"),
-        ("set backups vault --new-key", "only the present recovery key"),
         ("set backups vault --months 0", "deletes the older backups"),
         ("app remove deploy", "the secrets of deploy"),
-        ("app add other --reach team", "opens the app to 1 guest"),
         ("remove 1", "still runs"),
-        ("restore vault --key-file key --dir trial", "add --rehearsal"),
+        (&format!("delete {id} --gateway http://{}", cluster.client_ports[0]), &id),
     ] {
-        let shown = on_terminal(&cluster, command).interrupt();
-        assert!(shown.contains(effect), "{command}: {shown}");
+        operate(&cluster, command).is(2, &[effect, "Add --yes"]);
+        assert!(!on_terminal(&cluster, command).answer(""), "{command}");
     }
     assert_eq!(trail(), before);
-    assert!(!cluster.path("trial").exists());
+}
 
-    operate(&cluster, "set backups --off").is(0, &[]);
-    assert!(on_terminal(&cluster, "set backups vault").interrupt().contains("only the former recovery key"));
+#[test]
+fn a_step_that_can_be_undone_or_only_ends_access_just_acts_and_still_takes_the_flag() {
+    let (cluster, roles) = closed(SMALL);
+    let admin = Person(&cluster, &roles["admin"]);
+    admin.does("PUT", "/v1/channels/general", &json!(null));
+    admin.does("POST", "/v1/conversations", &json!({ "title": "hiring", "members": ["bob"] }));
+    for command in ["user add kim --guest", "user add lea", "user add max --admin", "group add team --add lea --yes"] {
+        operate(&cluster, command).is(0, &[]);
+    }
+    operate(&cluster, "set backups vault").is(0, &[]);
 
-    for harmless in ["user disable lea", "upgrade", "user disable bob --yes"] {
-        assert!(on_terminal(&cluster, harmless).ends_at_once(), "{harmless}");
+    for (command, effect) in [
+        ("user guest bob --channels general", "bob leaves at least 1 private channel"),
+        ("user disable bob", "bob loses for good: 3 tokens"),
+        ("user reset bob", "bob was removed"),
+        ("user guest max", "max loses the admin's role"),
+        (
+            "group change team --role guest",
+            "become guests, and leave the public channels that no group gives them: lea",
+        ),
+        ("app add other --reach team", "opens the app to"),
+        ("set backups vault --new-key", "only the present recovery key"),
+        ("auth second-factor required", "this signs out all people"),
+    ] {
+        let mut terminal = on_terminal(&cluster, command);
+        assert!(terminal.shows(effect), "{command}: {}", terminal.shown);
+        assert!(terminal.ends_at_once(), "{command}");
+    }
+
+    for command in ["user disable kim", "user reset lea --stolen", "user guest bob", "auth on", "app list", "upgrade"] {
+        operate(&cluster, &format!("{command} --yes")).is(0, &[]);
     }
 }
 
 #[test]
-fn new_secrets_of_an_app_wait_only_if_it_has_scheduled_messages() {
+fn new_secrets_of_an_app_need_a_yes_only_if_it_has_scheduled_messages() {
     let (cluster, roles) = closed(SMALL);
-    Person(&cluster, &roles["admin"]).posts("general", &json!({ "text": "first" }));
+    Person(&cluster, &roles["admin"]).does("PUT", "/v1/channels/general", &json!(null));
     operate(&cluster, "app add deploy --reach team").is(0, &[]);
     assert!(on_terminal(&cluster, "app renew deploy").ends_at_once());
 
@@ -138,28 +189,10 @@ fn new_secrets_of_an_app_wait_only_if_it_has_scheduled_messages() {
 }
 
 #[test]
-fn a_post_on_a_terminal_waits_before_it_is_public_by_mistake() {
-    let (cluster, roles) = closed(SMALL);
-    let bob = Person(&cluster, &roles["member"]);
-    bob.posts("hiring", &json!({ "text": "public" }));
-    bob.does("POST", "/v1/conversations", &json!({ "title": "Hiring", "members": [] }));
-    let post = |channel: &str| {
-        let mut command =
-            operators_command(&cluster, &format!("post {channel} secret --gateway http://{}", cluster.client_ports[0]));
-        command.env("LOCKSTEP_TOKEN", roles["member"].trim_start_matches("Bearer "));
-        Terminal::run(command)
-    };
-
-    assert!(post("hiring").interrupt().contains("your private channel"));
-    assert!(post("ada").interrupt().contains("--with ada"));
-    assert_eq!(bob.does("GET", "/v1/search?q=secret", &json!(null))["messages"], json!([]));
-    assert!(post("lunch").ends_at_once());
-}
-
-#[test]
 fn an_import_names_what_an_existing_channel_loses_and_archives_one_with_a_webhook() {
     let (cluster, roles) = closed(SMALL);
     let admin = Person(&cluster, &roles["admin"]);
+    admin.does("PUT", "/v1/channels/hr", &json!(null));
     admin.posts("hr", &json!({ "text": "salaries" }));
     operate(&cluster, "retain hr 30").is(0, &[]);
     for (export, list, time) in [("first", "channels.json", 1), ("second", "groups.json", 2)] {

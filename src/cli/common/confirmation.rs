@@ -1,0 +1,72 @@
+//! Asks before a command destroys data, or does something else that cannot be undone.
+//!
+//! Such a command first prints its effects. On a terminal it then asks, and the default answer is no. Without a terminal
+//! it refuses, unless `--yes` is given. A command that can be undone only [`announce`]s its effects.
+
+use super::CommandError;
+use super::terminal::safe;
+use clap::Args;
+use lockstep_console::output::complain;
+use std::io::{BufRead, IsTerminal, Read, Write, stderr, stdin};
+use tokio::sync::oneshot;
+
+const ANSWER_BYTES_MAX: u64 = 4_096;
+
+// A doc comment would become the command's help.
+#[derive(Debug, Args)]
+pub struct Confirmation {
+    /// Do not ask before a change that cannot be undone. Without a terminal, such a change needs this flag
+    #[arg(long, global = true)]
+    yes: bool,
+}
+
+// For a command that never asks, but whose scripts pass `--yes` because the manual of 0.6.0 shows it.
+#[derive(Debug, Args)]
+pub struct IgnoredYes {
+    #[arg(long = "yes", global = true, hide = true)]
+    _yes: bool,
+}
+
+impl Confirmation {
+    pub fn is_given(&self) -> bool {
+        self.yes
+    }
+
+    /// Fails unless the user agrees to the effects, or there are none. The caller must not have changed anything yet.
+    pub async fn require(&self, effects: &[String]) -> Result<(), CommandError> {
+        announce(effects);
+        if effects.is_empty() || self.yes {
+            return Ok(());
+        }
+
+        if !stdin().is_terminal() || !stderr().is_terminal() {
+            return Err(CommandError::usage(
+                "this command needs a confirmation, but it has no terminal to ask on. Nothing was changed. \
+                 Add --yes to go on",
+            ));
+        }
+        if ask().await { Ok(()) } else { Err(CommandError::new("the answer was not yes. Nothing was changed")) }
+    }
+}
+
+/// Each effect is a sentence without its full stop.
+pub fn announce(effects: &[String]) {
+    for effect in effects {
+        complain(format_args!("lockstep: {}.", safe(effect)));
+    }
+}
+
+/// Reads on a thread of its own, so that the command's connections and signal handlers keep working meanwhile.
+async fn ask() -> bool {
+    if write!(stderr(), "Do you want to continue? [y/N] ").is_err() {
+        return false;
+    }
+
+    let (sender, answer) = oneshot::channel();
+    std::thread::spawn(move || {
+        let mut line = String::new();
+        let read = stdin().lock().take(ANSWER_BYTES_MAX).read_line(&mut line);
+        sender.send(read.map(|_| line.trim().to_lowercase()))
+    });
+    matches!(answer.await, Ok(Ok(word)) if word == "y" || word == "yes")
+}
