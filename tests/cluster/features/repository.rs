@@ -145,7 +145,7 @@ fn recover_names_a_newer_backup_which_then_replaces_the_data() {
     let mut lines =
         warned.is(2, &["A NEWER BACKUP EXISTS", "sudo lockstep restore", "stale/lockstep.toml\" --at"]).lines();
     let (_, flags) = lines.find_map(|line| line.split_once(" --at ")).expect("a command");
-    let replace = format!("{RESTORE} --at {flags}");
+    let replace = format!("{RESTORE} --yes --at {flags}");
 
     let part = objects(&cluster).remove(0);
     let bytes = fs::read(&part).expect("a part");
