@@ -37,7 +37,7 @@ fn an_emptied_first_node_founds_no_second_cluster_although_it_is_its_only_seed()
     site.wait_for(STATUS, 0, &["replicas 1, 2"]);
     site.operate(&["user", "list"]).is(0, &["ada"]);
 
-    site.operate(&["remove", "node-2"]).is(0, &[]);
+    site.operate(&["remove", "node-2", "--yes"]).is(0, &[]);
     wait_for_known_nodes(&site, "node-1", &[1]);
 }
 
