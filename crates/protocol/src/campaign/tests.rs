@@ -2,7 +2,8 @@
 
 use super::*;
 use crate::change::{Leave, LeaveCause, Reason, Suspicion, Symptom};
-use crate::ids::NodeId;
+use crate::ids::{Attempt, Hash, Index, NodeId};
+use crate::log_report::{CommitPoint, SlotInDoubt};
 use crate::message::BallotAnswer;
 use crate::testing::{all_sent, at, node, notes, observed, setup, suspicion, view, witness};
 
@@ -621,4 +622,57 @@ fn section_12_a_candidate_says_what_it_waits_for() {
     assert_eq!(waits(&campaign), "");
     let _ = stand(&mut campaign);
     assert_eq!(waits(&campaign), "a quorum for the next view");
+}
+
+fn promised_with(campaign: &mut Campaign, from: u32, is_verified: bool, in_doubt: Vec<SlotInDoubt>) -> Effects {
+    let ballot = campaign.run.as_ref().expect("a campaign").ballot;
+    let log = LogReport { committed: CommitPoint::default(), in_doubt, is_verified };
+    let answer = BallotAnswer::YesWithLog(None, Box::new(log));
+    campaign.step(at(1), Input::Peer(node(from), PeerMessage::Promised { view: V1, ballot, answer }))
+}
+
+/// Node 3 has the promises of a quorum without another replica, and node 2 refuses connections.
+fn gathering(is_verified: bool) -> Campaign {
+    let mut campaign = machine();
+    let _ = stand(&mut campaign);
+    for from in [node(3), witness(1), witness(2)] {
+        let _ = trial_answer(&mut campaign, &from, true);
+    }
+    let _ = promised_with(&mut campaign, 3, is_verified, Vec::new());
+    for from in [witness(1), witness(2)] {
+        let _ = promised(&mut campaign, &from, None);
+    }
+    let _ = campaign.step(at(1), Input::Unreachable { address: node(2).address });
+    campaign
+}
+
+fn proposes(effects: &Effects) -> bool {
+    all_sent(effects).iter().any(|(_, message)| matches!(message, PeerMessage::Accept { .. }))
+}
+
+fn slot_in_doubt() -> Vec<SlotInDoubt> {
+    vec![SlotInDoubt { index: Index(1), hash: Hash([1; 32]), stamp: (V1, Attempt(1)), entry: None }]
+}
+
+#[test]
+fn r37_an_ordinary_failover_neither_waits_nor_fetches() {
+    assert!(proposes(&promised_with(&mut gathering(true), 1, true, slot_in_doubt())));
+}
+
+#[test]
+fn r37_after_a_restart_a_candidate_waits_five_seconds_for_a_replica_that_refuses_connections() {
+    let mut campaign = gathering(false);
+    assert!(!proposes(&promised_with(&mut campaign, 1, false, Vec::new())));
+    assert!(!proposes(&campaign.tick(at(4_900))));
+    assert!(proposes(&campaign.tick(at(5_001))));
+}
+
+#[test]
+fn r37_after_a_restart_a_candidate_never_proposes_without_an_entry_that_a_replica_has_named() {
+    let mut campaign = gathering(false);
+    let asked = all_sent(&promised_with(&mut campaign, 1, false, slot_in_doubt()));
+    assert!(matches!(&asked[..], [(to, PeerMessage::PromiseWithEntries { .. })] if to == "1"), "{asked:?}");
+
+    let told = notes(&campaign.tick(at(5_001)));
+    assert!(matches!(told[..], [Note::CampaignFailed { cannot_lead: true, .. }]), "{told:?}");
 }

@@ -1,8 +1,10 @@
 //! and section 2, at one voter.
 
 use super::*;
+use crate::change::Reason;
 use crate::ids::{Attempt, ClusterId, Hash, Index, NodeId, Timestamp};
 use crate::lock::LockOwner;
+use crate::log_report::{CommitPoint, LogReport};
 use crate::machine::Effect;
 use crate::message::{BallotAnswer, Refusal, SyncFrom};
 use crate::storage::Writer;
@@ -344,6 +346,7 @@ fn r13_d14_a_voter_that_trusts_the_primary_refuses_trials_of_other_nodes() {
 fn section_2_a_decided_view_is_durable_before_it_is_acted_on() {
     let mut replica = replica();
     let next = view(2, 1, &[1, 2], 1);
+    let _ = replica.step(at(1), Input::Note(Note::Proposed { view: next.clone() }));
     let effects = replica.step(at(1), Input::Note(Note::Learnt { view: next.clone() }));
     assert!(notes(&effects).is_empty());
     let [StorageRequest::WritePaxosState { write, vote: record }] = &requests(&effects)[..] else {
@@ -600,7 +603,44 @@ fn r11_an_entry_in_doubt_may_differ_from_the_committed_one() {
     let mut replica = replica();
     let _ = run(&mut replica, prepare(1, 1, &entry(1, Hash::default(), "e")));
     let seen = Input::Note(Note::CommitSeen { index: Index(1), hash: entry(1, Hash::default(), "f").hash });
-    assert!(replica.step(at(2), seen).as_slice().is_empty(), "its own was never committed: no history is wrong");
+    assert_eq!(notes(&replica.step(at(2), seen)), [Note::Behind { view: ViewNumber(1) }]);
+    assert!(!replica.diverged, "its own was never committed: no history is wrong");
+}
+
+fn is_behind_after(own: View, theirs: u64) -> bool {
+    let mut replica = Replica::new(&setup(&node(1)), &recovered(&node(1), Some(own)));
+    let committed = CommitPoint { view: ViewNumber(1), index: Index(9), hash: Hash([9; 32]) };
+    let _ = replica.step(at(1), Input::Peer(node(2), PeerMessage::CommittedIs { view: ViewNumber(theirs), committed }));
+    replica.is_behind()
+}
+
+#[test]
+fn r37_the_entries_of_a_later_view_do_not_show_an_older_disk() {
+    assert!(is_behind_after(view(2, 1, &[1], 0), 2));
+    assert!(!is_behind_after(view(2, 1, &[1], 0), 3));
+}
+
+#[test]
+fn r37_a_recovered_node_leads_although_another_one_has_more_entries() {
+    let mut recovered = view(1_002, 1, &[1], 0);
+    Arc::make_mut(&mut recovered.cause).reasons.push(Reason::Recovered { from: ViewNumber(2), made: recovered.number });
+    assert!(!is_behind_after(recovered, 2));
+}
+
+#[test]
+fn r37_a_longer_log_from_an_earlier_view_is_behind() {
+    let on_disk = Recovered {
+        committed: (Index(50), Hash([5; 32])),
+        served_in: ViewNumber(2),
+        ..recovered(&node(1), Some(view(7, 3, &[1, 2, 3], 0)))
+    };
+    let mut replica = Replica::new(&setup(&node(1)), &on_disk);
+    let committed = CommitPoint { view: ViewNumber(7), index: Index(20), hash: Hash([2; 32]) };
+    let log = LogReport { committed, in_doubt: Vec::new(), is_verified: false };
+    assert_eq!(
+        notes(&replica.step(at(1), Input::Note(Note::LogReported { log }))),
+        [Note::Behind { view: ViewNumber(7) }]
+    );
 }
 
 #[test]
