@@ -237,6 +237,7 @@ draws! { d;
         holders: Box::default(),
         is_operator: d.bool(),
     },
+    GrowFile { id: FileId(d.id_of(Kind::BeginFile)?), bytes: d.u32(d.file_info().bytes.saturating_add(1) % 1_000) },
     PrepareOwnBot = chat::PrepareOwnBot,
     EraseTraces {
         channel: d.busy_channel(),

@@ -9,6 +9,7 @@
 //! - Until a message has it, only its uploader sees a file. `uploads.rs` limits such files.
 
 pub mod bucket;
+pub mod grow;
 pub mod ops;
 pub mod reads;
 pub mod recovery;

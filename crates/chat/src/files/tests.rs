@@ -235,6 +235,23 @@ fn seal(id: Timestamp, content: &[u8], is_operator: bool) -> SealFile {
 }
 
 #[test]
+fn only_its_uploader_lets_an_incomplete_file_grow_and_only_within_the_limit() {
+    let mut cluster = Cluster::team(GrowFile::SINCE);
+    let id = cluster.done("bob", Proof::Gateway, begin(100));
+    let grow = |bytes| GrowFile { id: FileId(id), bytes };
+    assert_eq!(cluster.by("eve", grow(600)), refused(Refusal::FileNotFound(FileId(id))));
+    assert_eq!(cluster.by("bob", grow(99)), refused(Refusal::PartMisplaced(FileId(id), 0)));
+    assert_eq!(cluster.by("bob", grow(1_001)), refused(Refusal::FilesFull));
+
+    for _ in 0..2 {
+        cluster.done("bob", Proof::Gateway, grow(600));
+        cluster.done("bob", Proof::Gateway, seal(id, &[7; 600], false));
+    }
+    assert_eq!(cluster.by("bob", grow(700)), refused(Refusal::FileTaken(FileId(id))));
+    assert_eq!(cluster.by("eve", begin(401)), refused(Refusal::FilesFull), "the true size counts");
+}
+
+#[test]
 fn r34_a_file_is_sealed_once_by_its_uploader_and_the_manifest_goes_with_it() {
     let mut cluster = Cluster::team(11);
     let id = cluster.done("bob", Proof::Gateway, begin(600));

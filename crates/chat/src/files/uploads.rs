@@ -55,7 +55,7 @@ pub(super) fn has_space(store: &Overlay<'_>, user: &UserName, bytes: u32, bytes_
     files::has_space(store, bytes, if posted_bytes(store, user)? > reserve { bytes_max - reserve } else { bytes_max })
 }
 
-/// Makes the new file `id` an incomplete upload of this user. `bytes_max` limits the total size of all files.
+/// Makes the file `id` the newest incomplete upload of this user. `bytes_max` limits the total size of all files.
 pub(crate) fn begin(
     store: &mut Overlay<'_>,
     id: FileId,
@@ -64,6 +64,7 @@ pub(crate) fn begin(
     bytes_max: u64,
 ) -> Result<()> {
     let mut own = own(store, user)?;
+    own.retain(|(known, _)| *known != id);
     own.push((id, info.bytes));
     let mut bytes: u64 = own.iter().map(|(_, bytes)| u64::from(*bytes)).sum();
     let largest = own.iter().map(|(_, bytes)| *bytes).fold(SMALL_FILE_BYTES_MAX, u32::max);

@@ -34,6 +34,7 @@ pub use crate::drafts::SaveDraft;
 pub use crate::emoji::{ChangeEmoji, EmojiChange};
 pub use crate::erasure::{EraseProfile, EraseTraces, TRACES_MAX, Traces};
 pub use crate::files::bucket::MoveFile;
+pub use crate::files::grow::GrowFile;
 pub use crate::files::ops::*;
 pub use crate::files::seal::SealFile;
 pub use crate::groups::ops::*;
@@ -388,6 +389,7 @@ operations! {
     BringBack since 13,
     ResetStolen since 13 rule own_password effect follow_stolen_reset,
     ImportDescription since 13,
+    GrowFile since 14,
 }
 
 impl Action {
