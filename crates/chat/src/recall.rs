@@ -12,6 +12,7 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, damaged, encode};
 use crate::table::user_list::UserBitmap;
 use crate::table::{blocks, keys};
+use crate::threads::expired;
 use crate::types::model::Message;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
@@ -112,7 +113,9 @@ pub fn recall(store: &Overlay<'_>, user: &UserName, stored: &StoredOutcome) -> R
     if let StoredOutcome::Posted { channel, id, .. }
     | StoredOutcome::PostedFirst { channel, id, .. }
     | StoredOutcome::MessageChanged { channel, id, .. } = stored
-        && (!conversations::may_see(store, channel, user)? || blocks::find_block(store, *id)?.is_none())
+        && (!conversations::may_see(store, channel, user)?
+            || blocks::find_block(store, *id)?.is_none()
+            || expired::is_placeholder(store, (channel, *id))?)
     {
         return Ok(Outcome::Done(*id));
     }

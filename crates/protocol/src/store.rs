@@ -162,8 +162,8 @@ fn upgrade<K: ReadKv>(kv: &K, changes: &mut Overlay<'_>, state: &State, to: u16)
     if Feature::ReadRevisions.begins_between(version, to) {
         changes.put(LAST_OF_VERSION_11.to_vec(), encode(&state.last_timestamp));
     }
-    if Feature::DeletedReplies.begins_between(version, to) {
-        threads::deleted::begin_first_count(changes)?;
+    if Feature::DeletedReplies.begins_between(version, to) || Feature::ExpiredThreads.begins_between(version, to) {
+        threads::deleted::begin_count(changes)?;
     }
     if Feature::Events.begins_between(version, to) {
         let view = views::last(kv, 1)?.first().map_or(ViewNumber(0), |change| change.view);

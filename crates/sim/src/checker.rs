@@ -298,7 +298,7 @@ impl Checker {
                 *outcome == Outcome::Done(*id) || outcome.message().is_some_and(|shown| shown.id == *id)
             }
             Some(message) if *outcome == Outcome::Done(message.id) => {
-                access.was_hidden_since(&message.channel, user, floor) || self.oracle.is_removed(message.id)
+                access.was_hidden_since(&message.channel, user, floor) || self.oracle.has_expired(message.id)
             }
             // Another operation of the same entry may have changed the message once more.
             Some(message) if outcome == did && index >= floor => access.was_seen_since(&message.channel, user, floor),

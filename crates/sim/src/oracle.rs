@@ -43,6 +43,8 @@ struct Posted {
     files: Vec<File>,
     /// When each reply to it was posted.
     replies: Vec<(Index, Timestamp)>,
+    /// The entry at which each reply expired, from cluster version 14 on.
+    expired_replies: Vec<Index>,
     /// The number of counted deletions of replies, and the time of the newest living reply, after each change.
     deleted_replies: Vec<(Index, (u32, Option<Timestamp>))>,
     stars: BTreeMap<UserName, Vec<(Index, bool)>>,
@@ -51,7 +53,9 @@ struct Posted {
     /// All users who ever reacted, in order. `reactions` holds the state after each change.
     reacted: Vec<UserName>,
     reactions: Vec<(Index, Vec<Reaction>)>,
-    /// The entry at which the message expired.
+    /// Whether it has expired before its replies, and has left a placeholder.
+    is_placeholder: bool,
+    /// The entry at which the message expired, or at which its placeholder went.
     removed: Option<Index>,
 }
 
@@ -81,6 +85,12 @@ impl Posted {
         self.last_edit(at).is_some_and(|(.., text)| text.is_none())
     }
 
+    fn reply_count(&self, at: Index) -> u32 {
+        let posted = self.replies.iter().filter(|(index, _)| *index <= at).count();
+        let expired = self.expired_replies.iter().filter(|index| **index <= at).count();
+        u32::try_from(posted - expired).unwrap_or(u32::MAX)
+    }
+
     fn notes_at(&self, at: Index) -> Vec<Note> {
         let edit = self.last_edit(at).map(|(_, edited_at, text)| match text {
             Some(_) => Note::EditedAt(*edited_at),
@@ -89,10 +99,10 @@ impl Posted {
         let posted_at = self.posted_at.map(Note::PostedAt);
         let thread = self.thread.map(|(first, is_shown)| Note::Thread { first, is_shown });
         let replies = self.replies.iter().take_while(|(index, _)| *index <= at);
-        let count = u32::try_from(replies.clone().count()).unwrap_or(u32::MAX);
+        let count = self.reply_count(at);
         let replies = replies.last().map(|(_, last_at)| Note::Replies { count, last_at: *last_at });
         let notes = [posted_at, thread, edit, replies].into_iter().flatten();
-        let deleted = value_at(&self.deleted_replies, at);
+        let deleted = value_at(&self.deleted_replies, at).filter(|(count, _)| *count > 0);
         let deleted = deleted.map(|&(count, last_living_at)| Note::DeletedReplies { count, last_living_at });
         if self.is_deleted(at) {
             return notes.chain(deleted).collect();
@@ -242,8 +252,8 @@ impl Oracle {
                 let may = (member == user || created_by == Some(user)) && self.access.sees(channel, user, index);
                 done_if(may && self.set_member((index, logged.at), channel, member, false))
             }
-            Action::Expire(Expire { channel }) => Some(self.expire(index, logged.at, channel, None)),
-            Action::ExpireAt(ExpireAt { channel, now }) => Some(self.expire(index, logged.at, channel, Some(*now))),
+            Action::Expire(Expire { channel }) => self.expire(index, logged.at, channel, None),
+            Action::ExpireAt(ExpireAt { channel, now }) => self.expire(index, logged.at, channel, Some(*now)),
             Action::BeginFile(begun) => done_if(
                 self.may_write(&begun.channel, user, index)
                     && self.uploads.begin((index, FileId(logged.at)), user, begun),
@@ -343,7 +353,13 @@ impl Oracle {
     }
 
     /// The messages of one entry expire together, when the newest of them is too old. Only `ExpireAt` has a `now`.
-    fn expire(&mut self, index: Index, at: Timestamp, channel: &ChannelName, now: Option<Timestamp>) -> Outcome {
+    fn expire(
+        &mut self,
+        index: Index,
+        at: Timestamp,
+        channel: &ChannelName,
+        now: Option<Timestamp>,
+    ) -> Option<Outcome> {
         let since = |Posted { posted_at, message, .. }: &Posted| {
             now.filter(|now| message.id > *now).and(*posted_at).unwrap_or(message.id).min(message.id)
         };
@@ -353,16 +369,49 @@ impl Oracle {
             let newest = Timestamp(now.0.saturating_sub(retention_us));
             let there =
                 self.messages.values().filter(|posted| posted.message.channel == *channel && posted.index < index);
-            let young = there.filter(|posted| posted.is_there(index) && since(posted) > newest);
+            let there = there.filter(|posted| posted.is_there(index) && !posted.is_placeholder);
+            let young = there.clone().filter(|posted| since(posted) > newest);
             let first_kept = young.map(|posted| posted.index).min().unwrap_or(index);
-            for posted in self.messages.values_mut().filter(|posted| posted.message.channel == *channel) {
-                if posted.index < first_kept && posted.is_there(index) {
-                    posted.removed = Some(index);
-                    self.uploads.remove(index, &posted.files);
-                }
+            let old = Vec::from_iter(there.filter(|posted| posted.index < first_kept).map(|posted| posted.message.id));
+            // Replies go first, so that a first message finds out whether any of them stays.
+            for id in old.into_iter().rev() {
+                self.expire_message((index, at), id)?;
             }
         }
-        Outcome::Done(at)
+        Some(Outcome::Done(at))
+    }
+
+    fn expire_message(&mut self, (index, at): (Index, Timestamp), id: Timestamp) -> Option<()> {
+        let keeps_threads = Feature::ExpiredThreads.is_in(self.version);
+        let is_reply = |other: &Posted| other.is_there(index) && other.thread.is_some_and(|(first, _)| first == id);
+        let has_replies = self.messages.values().any(is_reply);
+        let posted = self.messages.get_mut(&id)?;
+        let is_deleted = posted.is_deleted(index);
+        self.uploads.remove(index, &posted.files);
+
+        if keeps_threads && has_replies {
+            posted.is_placeholder = true;
+            posted.edits.extend((!is_deleted).then_some((index, at, None)));
+            posted.stars.values_mut().for_each(|changes| changes.push((index, false)));
+            self.inboxes.forget_marks(index, id);
+            return Some(());
+        }
+
+        posted.removed = Some(index);
+        match posted.thread {
+            Some((first, _)) if keeps_threads => self.expire_reply(index, first, is_deleted),
+            _ => Some(()),
+        }
+    }
+
+    /// A placeholder goes with its last reply.
+    fn expire_reply(&mut self, index: Index, first: Timestamp, is_deleted: bool) -> Option<()> {
+        let posted = self.messages.get_mut(&first)?;
+        posted.expired_replies.push(index);
+        if posted.is_placeholder && posted.reply_count(index) == 0 {
+            posted.removed = Some(index);
+        }
+        self.count_deleted_replies(index, first, -i32::from(is_deleted))
     }
 
     /// The history of the user's read position in a conversation.
@@ -552,11 +601,13 @@ impl Oracle {
             extras: vec![(index, extras)],
             files,
             replies: Vec::new(),
+            expired_replies: Vec::new(),
             deleted_replies: Vec::new(),
             stars: BTreeMap::new(),
             edits: Vec::new(),
             reacted: Vec::new(),
             reactions: Vec::new(),
+            is_placeholder: false,
             removed: None,
         };
         let notes = posted.notes_at(index);
@@ -666,15 +717,17 @@ impl Oracle {
     }
 
     /// These runs fire no timer, so the deletions from before the upgrade stay uncounted.
-    fn count_deleted_replies(&mut self, index: Index, first: Timestamp, more: u32) -> Option<()> {
-        let mut replies = self.messages.values().filter(|reply| reply.thread.is_some_and(|(id, _)| id == first));
+    fn count_deleted_replies(&mut self, index: Index, first: Timestamp, more: i32) -> Option<()> {
+        let replies = self.messages.values().filter(|reply| reply.thread.is_some_and(|(id, _)| id == first));
+        let mut replies = replies.filter(|reply| reply.is_there(index));
         let shown = replies.clone().rfind(|reply| !reply.is_deleted(index)).or_else(|| replies.next());
         let last_at = shown.map(|reply| reply.posted_at.unwrap_or(reply.message.id));
 
         let posted = self.messages.get_mut(&first)?;
-        let count = posted.deleted_replies.last().map_or(0, |(_, (count, _))| *count) + more;
-        if count > 0 {
-            let has_living = (count as usize) < posted.replies.len();
+        let known = posted.deleted_replies.last().map_or(0, |(_, (count, _))| *count);
+        let count = known.saturating_add_signed(more);
+        if known.max(count) > 0 {
+            let has_living = count < posted.reply_count(index);
             posted.deleted_replies.push((index, (count, if has_living { last_at } else { None })));
         }
         Some(())
@@ -691,7 +744,7 @@ impl Oracle {
         let reactions = posted.reactions.iter().map(|(index, _)| *index);
         let changes = edits.chain(reactions).chain(posted.replies.iter().map(|(index, _)| *index));
         let changes = changes.chain(posted.deleted_replies.iter().map(|(index, _)| *index));
-        let later = changes.filter(|index| *index > first);
+        let later = changes.chain(posted.expired_replies.iter().copied()).filter(|index| *index > first);
         let mut states = std::iter::once(first).chain(later);
         states.any(|at| posted.text_at(at) == message.text && posted.notes_at(at) == notes)
     }
@@ -734,7 +787,12 @@ impl Oracle {
         self.messages.get(&id).is_some_and(|posted| posted.index <= at && posted.removed.is_none())
     }
 
-    /// Whether the message has expired.
+    /// Whether the message has expired, with or without a placeholder.
+    pub fn has_expired(&self, id: Timestamp) -> bool {
+        self.messages.get(&id).is_some_and(|posted| posted.is_placeholder || posted.removed.is_some())
+    }
+
+    /// Whether the message has expired, and has no placeholder.
     pub fn is_removed(&self, id: Timestamp) -> bool {
         self.messages.get(&id).is_some_and(|posted| posted.removed.is_some())
     }

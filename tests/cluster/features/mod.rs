@@ -44,6 +44,7 @@ mod reach;
 mod readme;
 pub mod reimport;
 mod repository;
+mod retention;
 pub mod rights;
 mod risks;
 mod routine;

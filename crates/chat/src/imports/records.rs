@@ -5,6 +5,7 @@
 use crate::table::keys::{compose, under};
 use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::Overlay;
+use crate::threads::expired;
 use crate::types::model::MessageKey;
 use crate::types::names::{ChannelName, EmailAddress, Label, UserName};
 use crate::types::notes::Note;
@@ -116,8 +117,9 @@ pub(crate) fn undone(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(b'I', &["u", channel.as_str()], Some(id.0))
 }
 
+/// Whether an import may fill the message again. It may not once the message has expired.
 pub(crate) fn is_emptied(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<bool> {
-    Ok(store.read(&undone(channel, id))? == Some(EMPTIED))
+    Ok(store.read(&undone(channel, id))? == Some(EMPTIED) && !expired::is_placeholder(store, (channel, id))?)
 }
 
 /// The time of a message's deletion, or else of its last edit.

@@ -69,6 +69,7 @@ fn remove(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>, may_return: bo
 
 /// Corrects the first message of a thread after the removal of a reply.
 fn uncount_reply(store: &mut Overlay<'_>, (channel, first): MessageKey<'_>) -> Result<()> {
+    messages::remove_unused_placeholder(store, (channel, first))?;
     let mut notes = notes::of(store, channel, first)?;
     let replies = notes.extract_if(.., |note| matches!(note, Note::Replies { .. })).next();
     // Without that note, the first message has expired.

@@ -18,6 +18,7 @@ use crate::table::kv::{Direction, ReadKv, Result, Table};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::scan::stop_if;
 use crate::table::{keys, notes};
+use crate::threads::expired;
 use crate::types::model::{Message, MessageKey, PAGE_BYTES_MAX};
 use crate::types::names::{ChannelName, Extras, UserName};
 use crate::types::notes::{Note, Notes};
@@ -140,11 +141,21 @@ pub(crate) fn remove_records(store: &mut Overlay<'_>, (channel, id): MessageKey<
         store.delete(card);
         store.delete(keys::host_card_of(id));
     }
+    store.delete_if_present(keys::placeholder(channel, id))?;
     arrivals::removed(store, (channel, id), thread)?;
     reactions::clear(store, (channel, id))?;
     stars::clear(store, (channel, id))?;
     for key in [keys::notes(channel, id), keys::text(channel, id), keys::extras(channel, id)] {
         store.delete(key);
+    }
+    Ok(())
+}
+
+/// Runs after replies were removed. The placeholder of an expired first message goes with its last reply.
+pub(crate) fn remove_unused_placeholder(store: &mut Overlay<'_>, thread: MessageKey<'_>) -> Result<()> {
+    if expired::is_placeholder(store, thread)? && threads::newest_reply(store, thread)?.is_none() {
+        blocks::remove_one(store, thread.1)?;
+        remove_records(store, thread)?;
     }
     Ok(())
 }

@@ -65,7 +65,7 @@ impl Operation for FireTimer {
             Task::EndGrant(user, id) => assistants::end(context, user, *id, self.timer.due_at)?,
             Task::EndSession(user, id) => passkeys::session::end(context, user, *id)?,
             Task::DestroyWithheld(user) => withheld::destroy(context.store, user)?,
-            Task::CountDeletedReplies(channel, first) => deleted::count_from(context.store, (channel.clone(), *first))?,
+            Task::CountDeletedReplies(channel, first) => deleted::count_from(context, (channel.clone(), *first))?,
             Task::Send(..) | Task::Tell(..) => {}
         }
         Ok(context.done())

@@ -3,8 +3,8 @@
 //! An import packs messages of many days into one block, and can put old ones behind young ones. So they are found by
 //! their import records, which are sorted by the time of posting. These records stay, so a cursor skips the used ones.
 
+use super::removal::Removal;
 use crate::imports::records;
-use crate::messages;
 use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::table::{blocks, keys};
@@ -28,15 +28,22 @@ pub(super) fn due(
     found.iter().map(|(key, id)| Ok((Timestamp(keys::number_of(key)?), decode(key, id)?))).collect()
 }
 
-pub(super) fn remove(store: &mut Overlay<'_>, channel: &ChannelName, cutoff: Timestamp, limit: usize) -> Result<()> {
+pub(super) fn remove(
+    store: &mut Overlay<'_>,
+    removal: &mut Removal<'_>,
+    cutoff: Timestamp,
+    limit: usize,
+) -> Result<()> {
+    let channel = removal.channel;
     for (posted_at, id) in due(store, channel, cutoff, limit)? {
         // Every imported message has notes until it is removed.
         if store.has(&keys::notes(channel, id))? {
-            if blocks::find_block(store, id)?.is_none() {
+            let Some(block) = blocks::find_block(store, id)? else {
                 break; // This entry imports it, and writes its block last.
-            }
+            };
+            let author = blocks::read_at(store, &block, id)?.user;
             blocks::remove_one(store, id)?;
-            messages::remove_records(store, (channel, id))?;
+            removal.remove_records(store, id, author)?;
         }
         store.put(records::expired_before(channel), encode(&Timestamp(posted_at.0.saturating_add(1))));
     }

@@ -1,22 +1,28 @@
 //! Retention: some channels keep their messages only for a limited time.
 //!
-//! An expired message is removed with its related records, except its import record. Its id is never reused. Replies
-//! can outlive the first message of their thread. The cutoff comes from the log, so all replicas remove the same
-//! messages. An open alert stays, with the other messages of its block.
+//! An expired message is removed with its related records, except its import record. Its id is never reused. If it
+//! begins a thread that still has replies, it leaves a placeholder (`threads/expired.rs`). The cutoff comes from the
+//! log, so all replicas remove the same messages. An open alert stays, with the other messages of its block.
 
 mod imported;
 pub mod ops;
 pub mod reads;
+mod removal;
 
 use crate::channels::conversations::{self, Details};
 use crate::files::uploads;
+use crate::request::context::Context;
 use crate::table::kv::{ReadKv, Result};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::{blocks, keys, notes, scan};
+use crate::threads;
+use crate::types::feature::Feature;
 use crate::types::model::MessageKey;
 use crate::types::names::ChannelName;
 use crate::types::time::Timestamp;
-use crate::{alerts, imports, messages};
+use crate::{alerts, imports};
+use removal::Removal;
+use std::collections::BTreeSet;
 
 /// Roughly how many messages one operation removes. Limited because nothing else is applied meanwhile.
 const REMOVED_MAX: usize = 1_000;
@@ -42,21 +48,40 @@ impl Age {
 
 /// Removes the expired messages of a channel in whole blocks, oldest first. Stops at a block with an unexpired message.
 /// Once no whole block is left, it removes single imported messages.
-pub(crate) fn remove_old(store: &mut Overlay<'_>, channel: &ChannelName, now: Timestamp, age: Age) -> Result<()> {
+pub(crate) fn remove_old(
+    context: &mut Context<'_, '_, '_>,
+    channel: &ChannelName,
+    now: Timestamp,
+    age: Age,
+) -> Result<()> {
+    let store = &mut *context.store;
     let Some(retention_us) = conversations::details(store, channel)?.retention_us else { return Ok(()) };
     let cutoff = Timestamp(now.0.saturating_sub(retention_us));
     let kv = store.kv();
-    let open = alerts::open_in(store, channel)?;
-    let old = blocks::old_blocks(kv, channel, cutoff, &open, |id| age.begins(kv, (channel, id), now), REMOVED_MAX)?;
+    let kept = kept_in(store, channel)?;
+    let old = blocks::old_blocks(kv, channel, cutoff, &kept, |id| age.begins(kv, (channel, id), now), REMOVED_MAX)?;
+
+    let mut removal = Removal::of(channel);
     for block in &old {
-        for id in blocks::remove_block(store, block)? {
-            messages::remove_records(store, (channel, id))?;
+        for (id, author) in blocks::remove_block(store, block)? {
+            removal.remove_records(store, id, author)?;
         }
     }
     if old.is_empty() && age == Age::SincePosted {
-        imported::remove(store, channel, cutoff, REMOVED_MAX)?;
+        imported::remove(store, &mut removal, cutoff, REMOVED_MAX)?;
+    }
+
+    if context.has(Feature::ExpiredThreads) {
+        removal.repair_threads(context.store, context.at)?;
     }
     Ok(())
+}
+
+/// The messages that stay regardless of their age: open alerts, and the placeholders of threads.
+fn kept_in(store: &Overlay<'_>, channel: &ChannelName) -> Result<BTreeSet<Timestamp>> {
+    let mut kept = alerts::open_in(store, channel)?;
+    kept.extend(threads::expired::placeholders(store, channel)?);
+    Ok(kept)
 }
 
 /// The channels that have work for `remove_old`, and the channel of at most one abandoned upload.
@@ -68,8 +93,8 @@ pub(crate) fn expired(kv: &dyn ReadKv, now: Timestamp, age: Age) -> Result<Vec<C
     for (channel, retention_us) in scan::all(kv, &keys::all_details(), read)? {
         let Some(retention_us) = retention_us else { continue };
         let cutoff = Timestamp(now.0.saturating_sub(retention_us));
-        let open = alerts::open_in(&Overlay::new(kv), &channel)?;
-        if !blocks::old_blocks(kv, &channel, cutoff, &open, |id| age.begins(kv, (&channel, id), now), 1)?.is_empty()
+        let kept = kept_in(&Overlay::new(kv), &channel)?;
+        if !blocks::old_blocks(kv, &channel, cutoff, &kept, |id| age.begins(kv, (&channel, id), now), 1)?.is_empty()
             || age == Age::SincePosted && !imported::due(&Overlay::new(kv), &channel, cutoff, 1)?.is_empty()
         {
             names.push(channel);
@@ -80,3 +105,5 @@ pub(crate) fn expired(kv: &dyn ReadKv, now: Timestamp, age: Age) -> Result<Vec<C
 
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod thread_tests;

@@ -84,6 +84,6 @@ impl Operation for Expire {
 
 fn expire(context: &mut Context<'_, '_, '_>, channel: &ChannelName, now: Timestamp, age: Age) -> Result<Done, Failure> {
     uploads::remove_abandoned(context.store, now)?;
-    retention::remove_old(context.store, channel, now, age)?;
+    retention::remove_old(context, channel, now, age)?;
     Ok(context.done())
 }

@@ -209,16 +209,20 @@ pub(crate) fn old_blocks(
     Ok(found)
 }
 
-/// Returns the ids of the removed messages. The list is empty if an earlier operation has removed the block.
-pub(crate) fn remove_block(store: &mut Overlay<'_>, block_ref: &BlockRef) -> Result<Vec<Timestamp>> {
+/// Returns the ids and authors of the removed messages. The list is empty if an earlier operation has removed the block.
+pub(crate) fn remove_block(store: &mut Overlay<'_>, block_ref: &BlockRef) -> Result<Vec<(Timestamp, UserName)>> {
     let key = block_ref.key();
     let Some(block) = store.get(&key)? else { return Ok(Vec::new()) };
-    let ids = records(&key, &block).map(|record| Ok(record?.0.0)).collect::<Result<Vec<_>>>()?;
+    let removed = records(&key, &block).map(|record| {
+        let ((id, author, _), _) = record?;
+        Ok((id, UserName::new(author).map_err(|invalid| damaged(&key, invalid))?))
+    });
+    let removed = removed.collect::<Result<Vec<_>>>()?;
     store.delete(key);
     let indexes = keys::entry_indexes_from(block_ref.oldest);
     let entry = scan::first(store.kv(), &indexes, Direction::Forward, |key, _| Ok(key.to_vec()))?;
     let entry = entry.ok_or_else(|| missing_message(&block_ref.key()))?;
-    let Some(value) = store.get(&entry)? else { return Ok(ids) };
+    let Some(value) = store.get(&entry)? else { return Ok(removed) };
     let newest = keys::newest_of_entry(&entry)?;
     let (segment, mut index): (Timestamp, EntryIndex<'_>) = decode(&entry, &value)?;
     let age = newest.0.saturating_sub(block_ref.oldest.0);
@@ -227,7 +231,7 @@ pub(crate) fn remove_block(store: &mut Overlay<'_>, block_ref: &BlockRef) -> Res
     }
     index.retain(|(_, blocks)| !blocks.is_empty());
     store.set(entry, (!index.is_empty()).then(|| encode(&(segment, index))));
-    Ok(ids)
+    Ok(removed)
 }
 
 /// Takes one message out of its block and its entry's index. The block gets the key of its new oldest message.
@@ -251,6 +255,68 @@ pub(crate) fn remove_one(store: &mut Overlay<'_>, id: Timestamp) -> Result<()> {
     }
     index.retain(|(_, blocks)| !blocks.is_empty());
     store.set(entry, (!index.is_empty()).then(|| encode(&(segment, index))));
+    Ok(())
+}
+
+/// Puts a message without a text back under the id of a removed one, in a block of its own.
+pub(crate) fn insert_empty(
+    store: &mut Overlay<'_>,
+    channel: &ChannelName,
+    id: Timestamp,
+    author: &UserName,
+) -> Result<()> {
+    let (newest, segment) = index_for(store.kv(), channel, id)?;
+    let entry = keys::entry_index(newest);
+    let value = store.get(&entry)?;
+    let (_, mut index): (Timestamp, EntryIndex<'_>) =
+        value.as_ref().map_or(Ok((segment, Vec::new())), |value| decode(&entry, value))?;
+    let known = index.extract_if(.., |(name, _)| *name == channel.as_str()).next();
+
+    // Blocks never overlap, so a block with both older and younger messages is split.
+    let age = newest.0.saturating_sub(id.0);
+    let mut blocks = vec![vec![age]];
+    for ages in known.into_iter().flat_map(|(_, blocks)| blocks) {
+        let (older, younger): (Vec<u64>, Vec<u64>) = ages.into_iter().partition(|other| *other > age);
+        if let (Some(oldest), false) = (older.first(), younger.is_empty()) {
+            let oldest = Timestamp(newest.0.saturating_sub(*oldest));
+            split(store, &BlockRef { channel: channel.clone(), segment, oldest }, id)?;
+        }
+        blocks.extend([older, younger].into_iter().filter(|ages| !ages.is_empty()));
+    }
+
+    blocks.sort_unstable_by(|one, other| other.cmp(one));
+    index.push((channel.as_str(), blocks));
+    store.put(entry, encode(&(segment, index)));
+    store.put(keys::block(segment, channel, id), page::pack(std::iter::once((id, author.as_str(), ""))));
+    Ok(())
+}
+
+/// The newest id and the segment of the entry's index that must list this id. If the next index holds only younger
+/// messages, the id gets an index of its own.
+fn index_for(kv: &dyn ReadKv, channel: &ChannelName, id: Timestamp) -> Result<(Timestamp, Timestamp)> {
+    let spanning = scan::first(kv, &keys::entry_indexes_from(id), Direction::Forward, |key, value| {
+        let newest = keys::newest_of_entry(key)?;
+        let (segment, index): (Timestamp, EntryIndex<'_>) = decode(key, value)?;
+        let mut ages = index.iter().flat_map(|(_, blocks)| blocks).flatten();
+        Ok(ages.any(|age| newest.0.saturating_sub(*age) <= id.0).then_some((newest, segment)))
+    })?;
+    if let Some(spanning) = spanning.flatten() {
+        return Ok(spanning);
+    }
+
+    let segment = first_segment(kv, &keys::segments(channel, id), Direction::Forward)?;
+    Ok((id, segment.ok_or_else(|| missing_message(&keys::segment(channel, id)))?))
+}
+
+/// Moves the messages after `id` into a new block. The caller changes the entry's index.
+fn split(store: &mut Overlay<'_>, block_ref: &BlockRef, id: Timestamp) -> Result<()> {
+    let (key, block) = block_ref.read(store)?;
+    let all = records(&key, &block).map(|found| Ok(found?.0)).collect::<Result<Vec<_>>>()?;
+    for part in all.chunk_by(|(one, ..), (other, ..)| (*one > id) == (*other > id)) {
+        if let Some((oldest, ..)) = part.last() {
+            store.put(keys::block(block_ref.segment, &block_ref.channel, *oldest), page::pack(part.iter().copied()));
+        }
+    }
     Ok(())
 }
 

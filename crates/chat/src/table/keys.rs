@@ -91,6 +91,7 @@
 //! | `G` `k`, user, id | the user who has made this token of another account |
 //! | `G` `group` | groups and their members: `groups/mod.rs` |
 //! | `G` `mention`, channel | no later message mentions a group; all direct conversations share the empty name |
+//! | `G` `placeholder`, channel, id | nothing: the message has expired, but its thread has replies (`threads/expired.rs`) |
 //! | `G` `recovery` | the ids of the files that a recovery may have lost |
 //! | `G` `withheld`, user | the role, the password and the tokens that SCIM has taken (`provisioning/withheld.rs`) |
 //! | `G` `listed` | the people of the company's directory: `provisioning/mod.rs` |
@@ -433,6 +434,14 @@ pub(crate) fn threads(after: Option<(&ChannelName, Timestamp)>) -> KeyRange {
 pub(crate) fn thread_of(key: &[u8]) -> Result<(ChannelName, Timestamp)> {
     let without_ids = |count: usize| &key[..key.len().saturating_sub(count * ID_BYTES)];
     Ok((name_of(without_ids(2), 0, ChannelName::new)?, id_of(without_ids(1))?))
+}
+
+pub(crate) fn placeholder(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
+    compose(b'G', &["placeholder", channel.as_str()], Some(newest_first(id)))
+}
+
+pub(crate) fn placeholders(channel: &ChannelName) -> KeyRange {
+    under(&compose(b'G', &["placeholder", channel.as_str()], None), None)
 }
 
 /// Holds the newest reply of the hidden run that begins at `oldest`.

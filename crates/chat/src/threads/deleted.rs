@@ -1,26 +1,26 @@
 //! Counts the deleted replies of a thread, so that readers can show only the living ones.
 //!
 //! The first message has `Note::DeletedReplies` exactly while a reply is deleted. So other threads cost nothing. Each
-//! change of a reply adjusts that note. After the upgrade, a timer counts the earlier threads in steps.
+//! change of a reply adjusts that note. After the upgrades to cluster versions 13 and 14, a timer counts the earlier
+//! threads in steps. The second count also gives a placeholder to each thread that has lost its first message.
 
+use super::{ALL, expired, newest_reply};
 use crate::request::context::Context;
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::Overlay;
 use crate::table::{keys, notes, scan};
 use crate::timers::{Task, Timer};
 use crate::types::feature::Feature;
-use crate::types::model::{MessageKey, Page};
-use crate::types::names::ChannelName;
+use crate::types::model::MessageKey;
+use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::Note;
 use crate::types::time::Timestamp;
 
-/// A step of the first count begins no thread after this many replies, because other writes wait meanwhile.
+/// A step of the count begins no thread after this many replies, because other writes wait meanwhile.
 const STEP_REPLIES: usize = 1000;
 
 /// A deletion looks no further for a living reply. Behind so many deleted ones, its time is only an upper bound.
 const LOOKED_AT_MAX: usize = 100;
-
-const ALL: Page = Page { limit: 0, before: None, after: None, ascending: false };
 
 /// The number of living replies, and the time of the newest. `None` for a message that has never had a reply.
 pub fn living_replies(notes: &[Note]) -> Option<(u32, Option<Timestamp>)> {
@@ -49,6 +49,30 @@ pub(crate) fn adjust(context: &mut Context<'_, '_, '_>, channel: &ChannelName, r
         && let Some((first, _)) = notes::thread(reply)
     {
         set_count(context.store, (channel, first), |count| count.saturating_add_signed(by))?;
+    }
+    Ok(())
+}
+
+/// Runs after retention has removed `removed` replies of a thread, of which `deleted` were deleted ones.
+pub(crate) fn uncount(store: &mut Overlay<'_>, thread: MessageKey<'_>, removed: u32, deleted: u32) -> Result<()> {
+    set_total(store, thread, |count| count.saturating_sub(removed))?;
+    set_count(store, thread, |count| count.saturating_sub(deleted))
+}
+
+/// Changes the number of all replies, unless the first message is gone.
+fn set_total(store: &mut Overlay<'_>, (channel, first): MessageKey<'_>, change: impl FnOnce(u32) -> u32) -> Result<()> {
+    let known = notes::of(store, channel, first)?;
+    let mut notes = known.clone();
+    let total = notes.extract_if(.., |note| matches!(note, Note::Replies { .. })).next();
+    let Some(Note::Replies { count, .. }) = total else { return Ok(()) };
+
+    if let Some(newest) = newest_reply(store, (channel, first))? {
+        let last_at = notes::posted_at(newest, &notes::of(store, channel, newest)?);
+        notes.push(Note::Replies { count: change(count), last_at });
+        notes.sort_by_key(Note::rank);
+    }
+    if notes != known {
+        notes::put(store, channel, first, notes);
     }
     Ok(())
 }
@@ -98,28 +122,53 @@ fn count_later(store: &mut Overlay<'_>, thread: Option<(ChannelName, Timestamp)>
 }
 
 /// Runs at the upgrade.
-pub fn begin_first_count(store: &mut Overlay<'_>) -> Result<()> {
+pub fn begin_count(store: &mut Overlay<'_>) -> Result<()> {
     let first = next_thread(store, None)?;
     count_later(store, first);
     Ok(())
 }
 
-/// One step of the first count, from this thread on.
-pub(crate) fn count_from(store: &mut Overlay<'_>, thread: (ChannelName, Timestamp)) -> Result<()> {
+/// One step of the count, from this thread on.
+pub(crate) fn count_from(context: &mut Context<'_, '_, '_>, thread: (ChannelName, Timestamp)) -> Result<()> {
     let mut next = Some(thread);
     let mut read = 0;
     while read < STEP_REPLIES
         && let Some((channel, first)) = next.clone()
     {
-        let mut count = 0;
-        for key in store.pairs(&keys::replies(&channel, first, &ALL))?.keys() {
-            count += u32::from(notes::is_deleted(&notes::of(store, &channel, keys::id_of(key)?)?));
+        let (mut total, mut count, mut begun_at) = (0, 0, first);
+        for key in context.store.pairs(&keys::replies(&channel, first, &ALL))?.keys() {
+            let id = keys::id_of(key)?;
+            let notes = notes::of(context.store, &channel, id)?;
+            count += u32::from(notes::is_deleted(&notes));
+            begun_at = begun_at.min(notes::posted_at(id, &notes));
+            total += 1;
             read += 1;
         }
-        set_count(store, (&channel, first), |_| count)?;
-        next = next_thread(store, Some((&channel, first)))?;
+
+        if context.has(Feature::ExpiredThreads) && total > 0 {
+            restore_first(context, (&channel, first), begun_at)?;
+            set_total(context.store, (&channel, first), |_| total)?;
+        }
+        set_count(context.store, (&channel, first), |_| count)?;
+        next = next_thread(context.store, Some((&channel, first)))?;
     }
 
-    count_later(store, next);
+    count_later(context.store, next);
     Ok(())
+}
+
+/// Leaves a placeholder for a first message that expired before cluster version 14. Nobody knows its author any more.
+/// `begun_at` is the latest time at which it can have been posted, which for an imported thread is before its id.
+fn restore_first(
+    context: &mut Context<'_, '_, '_>,
+    (channel, first): MessageKey<'_>,
+    begun_at: Timestamp,
+) -> Result<()> {
+    if living_replies(&notes::of(context.store, channel, first)?).is_some() {
+        return Ok(());
+    }
+
+    let mut notes = vec![Note::Replies { count: 0, last_at: begun_at }];
+    notes.extend((begun_at < first).then_some(Note::PostedAt(begun_at)));
+    expired::leave_placeholder(context.store, (channel, first), (&UserName::anonymous(), notes), context.at)
 }

@@ -3,10 +3,12 @@
 //! - A reply is an ordinary message, with a note that names the first message of its thread. Threads do not nest: a
 //!   reply to a reply joins the same thread.
 //! - The first message has a note with the number of replies. It includes the deleted ones, which `deleted` counts.
+//! - A first message that expires before its replies leaves a placeholder (`expired`).
 //! - One index lists the replies of each thread. Another lists the *hidden* replies, which the channel does not show.
 //!   So a page can skip them without reading notes.
 
 pub mod deleted;
+pub(crate) mod expired;
 pub mod reads;
 
 use crate::request::read::Reader;
@@ -25,6 +27,8 @@ use crate::types::time::Timestamp;
 /// A page seeks past a run of at least this many hidden replies. One seek costs about as much as scanning them.
 const LONG_RUN: u32 = 100;
 
+const ALL: Page = Page { limit: 0, before: None, after: None, ascending: false };
+
 /// The first message of the thread that a reply to this message joins.
 pub(crate) fn first(
     store: &Overlay<'_>,
@@ -33,7 +37,7 @@ pub(crate) fn first(
 ) -> Result<Timestamp, Failure> {
     require(Reader::user(user).require_message(store, to)?.channel == *channel, Refusal::ThreadElsewhere(to))?;
     let Some((first, _)) = notes::thread(&notes::of(store, channel, to)?) else { return Ok(to) };
-    // The first message may have expired while its replies still exist.
+    // Before cluster version 14, an expired first message left no placeholder.
     require(blocks::find_block(store, first)?.is_some(), Refusal::MessageNotFound(first))?;
     Ok(first)
 }
@@ -66,6 +70,10 @@ pub(crate) fn join(
     }
     notes::put(store, channel, first, notes);
     Ok(())
+}
+
+pub(crate) fn newest_reply(store: &Overlay<'_>, (channel, first): MessageKey<'_>) -> Result<Option<Timestamp>> {
+    store.first_pairs(&keys::replies(channel, first, &ALL), 1)?.keys().next().map(|key| keys::id_of(key)).transpose()
 }
 
 /// Hides the channel's newest message `id`, which follows `previous`.

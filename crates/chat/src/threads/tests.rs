@@ -160,7 +160,7 @@ fn a_timer_counts_the_deletions_from_before_the_upgrade_in_steps() {
 
     cluster.upgrade(13);
     let mut store = Overlay::new(&cluster.disk);
-    deleted::begin_first_count(&mut store).expect("begun");
+    deleted::begin_count(&mut store).expect("begun");
     let batch = store.into_batch();
     cluster.disk.write(batch);
     for (_, replies) in &threads {

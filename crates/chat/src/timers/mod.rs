@@ -39,7 +39,7 @@ pub enum Task {
     DestroyWithheld(UserName),
     /// Tells the user of a change to their account. The gateway sends the message, and then fires the timer.
     Tell(UserName, Box<AccountNotice>),
-    /// Counts the deleted replies of some earlier threads, from this one on.
+    /// Counts the replies of some earlier threads, from this one on (`threads/deleted.rs`).
     CountDeletedReplies(ChannelName, Timestamp),
 }
 

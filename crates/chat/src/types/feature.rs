@@ -106,6 +106,8 @@ pub enum Feature {
     DeletedReplies,
     /// A replica reports its log with each promise, so that an older disk cannot win an election.
     LogReports,
+    /// An expired first message leaves a placeholder while its thread has replies, and expired replies are not counted.
+    ExpiredThreads,
 }
 
 impl Feature {
@@ -138,7 +140,7 @@ impl Feature {
             Self::SharedIds | Self::Walls | Self::AllOrNothing | Self::AbortMarks => 12,
             Self::PrivateTitles | Self::RingsAgain | Self::Salvage | Self::RecoveryGaps => 13,
             Self::WithheldAccess | Self::AccountNotices | Self::DeletedReplies => 13,
-            Self::LogReports => 14,
+            Self::LogReports | Self::ExpiredThreads => 14,
         }
     }
 

@@ -80,6 +80,12 @@ impl Inboxes {
         }
     }
 
+    /// Nobody is done with the placeholder of an expired message.
+    pub(super) fn forget_marks(&mut self, index: Index, id: Timestamp) {
+        let marks = self.done.0.iter_mut().filter(|((_, marked), _)| *marked == id);
+        marks.for_each(|(_, history)| history.push((index, false)));
+    }
+
     pub(super) fn is_done(&self, user: &UserName, id: Timestamp, at: Index) -> bool {
         self.done.at(user, &id, at)
     }

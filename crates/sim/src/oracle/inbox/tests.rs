@@ -8,8 +8,9 @@ use fastrand::Rng;
 use lockstep_chat::request::right::Right;
 use lockstep_chat::table::kv::{Direction, KeyRange, Table, Visit};
 use lockstep_chat::{
-    Action, AddMember, Applier, Authorizer, ChannelName, Feature, Hints, Outcome, Overlay, Proof, Query, ReadInbox,
-    ReadJoined, ReadKv, ReadSummary, Result, Segment, UserName, export,
+    Action, AddMember, Applier, Authorizer, ChangeChannel, ChannelChange, ChannelName, DeleteMessage, ExpireAt,
+    Feature, Hints, Outcome, Overlay, Page, Post, PostPart, Proof, Query, ReadHistory, ReadInbox, ReadJoined, ReadKv,
+    ReadSummary, ReadWithoutHiddenReplies, Result, RichPost, Segment, Star, Text, UserName, export,
 };
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
@@ -160,6 +161,63 @@ fn run(seed: u64, upgraded: u16) -> History {
         }
     }
     history
+}
+
+impl History {
+    /// A post, a reply, a deletion, a star or a round of retention, if it is valid before its entry.
+    fn draw_in_thread(&self, rng: &mut Rng, channel: &ChannelName, users: &[UserName]) -> Option<(UserName, Action)> {
+        let id = rng.choice(&self.ids[self.ids.len().saturating_sub(12)..]).copied().unwrap_or_default();
+        let text = Text::new("text").ok()?;
+        let post = |with| RichPost { post: Post { channel: channel.clone(), text, create_channel: true }.into(), with };
+        let action: Action = match rng.u8(0..10) {
+            0 | 1 => post(Vec::new()).into(),
+            2..6 => post(vec![PostPart::Reply { to: id, is_shown: rng.bool() }]).into(),
+            6 => DeleteMessage { id }.into(),
+            7 => Star { id }.into(),
+            _ => ExpireAt { channel: channel.clone(), now: self.last }.into(),
+        };
+
+        let user = rng.choice(users)?.clone();
+        action.validate(&Overlay::new(&self.disk), &user, NEWEST).ok().map(|_| (user, action))
+    }
+}
+
+#[test]
+fn s2_the_store_and_the_model_agree_on_threads_that_expire() {
+    let channel = ChannelName::new("c0").expect("a name");
+    let users = ["u0", "u1"].map(|name| UserName::new(name).expect("a name"));
+    let page = Page { limit: 100, before: None, after: None, ascending: false };
+    let queries: [Query; 2] = [
+        ReadHistory { channel: channel.clone(), page }.into(),
+        ReadWithoutHiddenReplies { channel: channel.clone(), page }.into(),
+    ];
+
+    let mut removed_placeholders = 0;
+    for seed in 0..20 {
+        let (mut rng, mut history) = (Rng::with_seed(seed), History::default());
+        history.oracle.is_upgraded = true;
+        history.oracle.set_version(NEWEST);
+        history.oracle.inboxes.since = Some(Index(0));
+        for index in (1..200).map(Index) {
+            let mut entry =
+                Vec::from_iter((0..rng.u8(1..6)).filter_map(|_| history.draw_in_thread(&mut rng, &channel, &users)));
+            if index.0.is_multiple_of(20) {
+                let change = ChannelChange::Retention(Some(rng.u64(1..400_000))).into();
+                entry.push((UserName::operator(), ChangeChannel { channel: channel.clone(), change }.into()));
+            }
+            history.apply(index, NEWEST, entry);
+
+            for query in &queries {
+                let found = export::query(&history.disk, query).expect("reads");
+                assert_eq!(found.ok(), history.oracle.query_all(query, index).ok(), "seed {seed}, {index}: {query:?}");
+            }
+            users.iter().for_each(|user| history.compare(user, index, seed));
+        }
+
+        let all = history.oracle.messages.values();
+        removed_placeholders += all.filter(|posted| posted.is_placeholder && posted.removed.is_some()).count();
+    }
+    assert!(removed_placeholders >= 100, "{removed_placeholders} placeholders came and went");
 }
 
 #[test]
