@@ -5,6 +5,7 @@ mod commands;
 mod copies;
 mod erasing;
 mod limits;
+mod wrappers;
 
 use crate::support::files::{self, Uploader, noise};
 use crate::support::gate::eventually;

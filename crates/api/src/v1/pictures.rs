@@ -12,6 +12,7 @@ use lockstep_gateway::endpoint::parameters::Value;
 use lockstep_gateway::endpoint::reply::{Answer, RawAnswer};
 use lockstep_gateway::endpoint::{Answered, Body, Context, Endpoint, Reply, Rights, Spec, parameters, values};
 use lockstep_gateway::error::{ApiError, Code};
+use lockstep_gateway::http::file_body::FileBody;
 use lockstep_gateway::json::accounts::picture_path;
 use lockstep_parse::file_type::{BYTES, IMAGES, kind_of};
 use lockstep_parse::media_type::MediaType;
@@ -64,13 +65,12 @@ pub(super) struct SmallPicture(pub Picture);
 
 impl Body for SmallPicture {
     const NEEDS_HTTP: bool = true;
-    const BYTES_MAX: Option<usize> = Some(PICTURE_BYTES_MAX);
+    /// `read` applies the limit, to the picture without its wrappers.
+    const BYTES_MAX: Option<usize> = Some(usize::MAX);
 
     async fn read(context: &Context<'_>, source: Source<'_>) -> Result<Self, ApiError> {
-        if !matches!(source, Source::Http(..)) {
-            return Err(http_only());
-        }
-        small_picture(source.bytes(context).await?.into()).map(Self)
+        let Source::Http(request, payload) = source else { return Err(http_only()) };
+        small_picture(FileBody::read_whole(context.api, (request, payload), PICTURE_BYTES_MAX).await?).map(Self)
     }
 
     fn describe(_: &mut Schemas) -> Option<RequestBody> {

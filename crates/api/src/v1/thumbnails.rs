@@ -9,9 +9,8 @@ use lockstep_gateway::endpoint::bodies::{Source, http_only};
 use lockstep_gateway::endpoint::document::Schemas;
 use lockstep_gateway::endpoint::{Answered, Body, Context, Endpoint, Http, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
-use lockstep_gateway::http::body;
+use lockstep_gateway::http::file_body::FileBody;
 use lockstep_gateway::json::Id;
-use lockstep_gateway::limits::request::ClientLimits;
 use lockstep_parse::file_type::kind_of;
 use lockstep_parse::media_type::MediaType;
 use lockstep_protocol::packed::Packed;
@@ -26,12 +25,12 @@ pub(super) struct SmallImage(Packed);
 
 impl Body for SmallImage {
     const NEEDS_HTTP: bool = true;
-    const BYTES_MAX: Option<usize> = Some(THUMBNAIL_BYTES_MAX as usize);
+    /// `read` applies the limit, to the image without its wrappers.
+    const BYTES_MAX: Option<usize> = Some(usize::MAX);
 
     async fn read(context: &Context<'_>, source: Source<'_>) -> Result<Self, ApiError> {
-        let Source::Http(_, payload) = source else { return Err(http_only()) };
-        let limits = ClientLimits { body_bytes_max: THUMBNAIL_BYTES_MAX as usize, ..context.api.limits };
-        Ok(Self(Packed(body::read(payload, &limits).await?.to_vec())))
+        let Source::Http(request, payload) = source else { return Err(http_only()) };
+        Ok(Self(Packed(FileBody::read_whole(context.api, (request, payload), THUMBNAIL_BYTES_MAX as usize).await?)))
     }
 
     fn describe(_: &mut Schemas) -> Option<RequestBody> {

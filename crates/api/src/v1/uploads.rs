@@ -2,14 +2,16 @@
 //!
 //! A client retries an upload at any gateway, by sending the whole file again with the same idempotency key. The
 //! gateway compares the bytes that are stored already. Before cluster version 11, it writes the parts into the log.
+//!
+//! A form or gzip does not tell the size of its file. Such an upload begins with the size of its first part, and grows.
 
 use super::downloads::bytes_content;
 use crate::compat::v9;
 use actix_web::http::{Method, StatusCode};
 use bytes::Bytes;
 use lockstep_chat::{
-    AddPart, BeginFile, By, Caller, ChannelName, CreateChannel, File, FileId, FileInfo, FileName, Invalid, MimeType,
-    PART_BYTES_MAX, Proof, ReadFile, Refusal, TypedRead, UserName,
+    AddPart, BeginFile, By, Caller, ChannelName, CreateChannel, File, FileId, FileInfo, FileName, GrowFile, Invalid,
+    MimeType, Proof, ReadFile, Refusal, TypedRead, TypedWrite, UserName,
 };
 use lockstep_gateway::endpoint::bodies::{Source, http_only};
 use lockstep_gateway::endpoint::document::Schemas;
@@ -17,9 +19,9 @@ use lockstep_gateway::endpoint::{Answered, Body, Context, Endpoint, Reply, Right
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::headers;
 use lockstep_gateway::headers::{KEY_HEADER, fresh_key};
-use lockstep_gateway::http::body::{Parts, media_type};
+use lockstep_gateway::http::file_body::{FileBody, SizeLimit};
+use lockstep_gateway::http::form_file::OtherFields;
 use lockstep_gateway::json::messages::FileJson;
-use lockstep_gateway::limits::request::announced_bytes;
 use lockstep_gateway::service::files::StoredFile;
 use lockstep_parse::file_type::{BYTES, kind_of, or_by_name};
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
@@ -30,7 +32,7 @@ use utoipa::ToSchema;
 use utoipa::openapi::Required;
 use utoipa::openapi::request_body::{RequestBody, RequestBodyBuilder};
 
-/// The most attempts to store a part while its outcome is unknown.
+/// The most attempts of one step while its outcome is unknown.
 const TRIES_MAX: u32 = 5;
 /// How often an upload begins again under one idempotency key.
 const RESTARTS_MAX: u32 = 20;
@@ -38,7 +40,7 @@ const RESTARTS_MAX: u32 = 20;
 /// A file whose first part has arrived.
 pub(super) struct IncomingFile {
     first: Bytes,
-    rest: Parts,
+    rest: Box<FileBody>,
     bytes: u32,
     kind: MimeType,
     pixels: Option<(u32, u32)>,
@@ -51,16 +53,14 @@ impl Body for IncomingFile {
 
     async fn read(context: &Context<'_>, source: Source<'_>) -> Result<Self, ApiError> {
         let Source::Http(request, payload) = source else { return Err(http_only()) };
-        let bytes = u32::try_from(announced_bytes(request)).unwrap_or(u32::MAX);
-        check_size(context, bytes)?;
-        let mut rest = Parts::new(payload, PART_BYTES_MAX as usize, &context.api.limits);
-        let missing =
-            || Invalid::new("body", "is missing: send the file as the body, with its length in Content-Length");
-        let first = rest.next().await?.ok_or_else(missing)?;
-        if bytes == 0 {
-            return Err(missing().into());
-        }
-        let (kind, pixels) = kind_of(&first, media_type(request))?;
+        let bytes_max = context.api.file_limits.get().max_file_bytes;
+        let limit = SizeLimit { bytes_max: bytes_max as usize, error: ApiError::FileTooLarge { bytes_max } };
+        let mut rest = Box::new(FileBody::open(context.api, (request, payload), limit, OtherFields::Refused).await?);
+        let empty = || Invalid::new("body", "is empty; send a file of at least 1 byte");
+        let first = rest.next().await?.ok_or_else(empty)?;
+
+        let bytes = u32::try_from(rest.size().unwrap_or(first.len())).unwrap_or(u32::MAX);
+        let (kind, pixels) = kind_of(&first, rest.media_type())?;
         Ok(Self { first, rest, bytes, kind, pixels })
     }
 
@@ -74,7 +74,8 @@ pub(super) fn bytes_body() -> RequestBody {
 }
 
 parameters! {
-    /// Uploads a file for a later message. `Content-Type` gives the file's type. `GET /v1/limits` gives the largest size.
+    /// Uploads a file for a later message. The body is the file, or a form with the file as its only field, and may have
+    /// `Content-Encoding: gzip`. `Content-Type` gives the file's type. `GET /v1/limits` gives the largest size.
     pub(super) struct Upload {
         /// The channel's name.
         channel: ChannelName,
@@ -112,7 +113,7 @@ impl Endpoint for Upload {
 
 /// The source of a file's further parts.
 pub(super) enum Rest {
-    Body(Parts),
+    Body(Box<FileBody>),
     /// Another file, and its bytes that are not read yet.
     Stored(Box<StoredFile>, Range<u32>),
 }
@@ -136,7 +137,7 @@ pub(super) fn check_size(context: &Context<'_>, bytes: u32) -> Result<(), ApiErr
     if bytes > bytes_max { Err(ApiError::FileTooLarge { bytes_max }) } else { Ok(()) }
 }
 
-/// Stores a new file of the caller, under the request's idempotency key.
+/// Stores a new file of the caller, under the request's idempotency key. The file may turn out longer than `info` says.
 pub(super) async fn store(
     context: &Context<'_>,
     channel: ChannelName,
@@ -149,8 +150,9 @@ pub(super) async fn store(
     let key = headers::scoped_key(context.me()?, context.key)?.key;
 
     let (id, known) = uploader.begin_or_resume(&begun, key.as_str()).await?;
-    uploader.add(id, known, first, rest).await.map_err(|error| with_upload_key(error, key))?;
-    Ok(File { id, info })
+    let added = uploader.add((id, info.bytes), known, first, rest).await;
+    let bytes = added.map_err(|error| with_upload_key(error, key))?;
+    Ok(File { id, info: FileInfo { bytes, ..info } })
 }
 
 struct Uploader<'a> {
@@ -214,18 +216,31 @@ impl Uploader<'_> {
         self.context.api.service.file(proof.map(|proof| Caller { user: self.me.clone(), proof }), id)
     }
 
-    async fn add(&self, id: FileId, known: u32, first: Bytes, mut parts: Rest) -> Result<(), ApiError> {
+    /// Sends the bytes of a file that began with the size `begun`, and returns its true size.
+    async fn add(
+        &self,
+        (id, begun): (FileId, u32),
+        known: u32,
+        first: Bytes,
+        mut parts: Rest,
+    ) -> Result<u32, ApiError> {
         let Some(mut upload) = self.file(id).upload().await? else {
-            return self.add_parts(id, known, first, parts).await;
+            return self.add_parts(id, known, first, parts).await.map(|()| begun);
         };
         let mut next = Some(first);
+        let mut bytes = 0;
         while let Some(part) = next {
             upload.add(&part).await?;
+            bytes += u32::try_from(part.len()).unwrap_or(u32::MAX);
             next = parts.next().await?;
+        }
+
+        if bytes > begun && known == 0 {
+            self.write_step(GrowFile { id, bytes }).await?;
         }
         let (user, proof) = self.caller();
         upload.seal(&Caller { user, proof }).await?.into_iter().for_each(|receipt| self.context.keep(receipt));
-        Ok(())
+        Ok(bytes)
     }
 
     /// Stores the parts after the first `known` bytes. Parts that are stored already are compared instead.
@@ -240,7 +255,7 @@ impl Uploader<'_> {
             } else {
                 let offset = begin.max(known);
                 let part = Packed(part[(offset - begin) as usize..].to_vec());
-                self.add_part(AddPart { id, offset, part: part.into() }).await?;
+                self.write_step(AddPart { id, offset, part: part.into() }).await?;
             }
             next = parts.next().await?;
         }
@@ -254,15 +269,16 @@ impl Uploader<'_> {
         if is_same { Ok(()) } else { Err(ApiError::Operation { error: OperationError::KeyReused, key: None }) }
     }
 
-    async fn add_part(&self, part: AddPart) -> Result<(), ApiError> {
+    /// The client cannot repeat one step of an upload, so the gateway does.
+    async fn write_step(&self, step: impl TypedWrite + Clone) -> Result<(), ApiError> {
         let key = fresh_key();
         for _ in 1..TRIES_MAX {
-            match self.context.write_as(self.caller(), Some(&key), part.clone()).await {
+            match self.context.write_as(self.caller(), Some(&key), step.clone()).await {
                 Err(ApiError::Operation { error: OperationError::OutcomeUnknown, .. }) => {}
                 written => return written.map(drop),
             }
         }
-        self.context.write_as(self.caller(), Some(&key), part).await.map(drop)
+        self.context.write_as(self.caller(), Some(&key), step).await.map(drop)
     }
 }
 

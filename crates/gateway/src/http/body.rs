@@ -1,6 +1,6 @@
 //! Reads a request's body, within the limits of size and time.
 //!
-//! Not here: parsing the body (`posted.rs`).
+//! Not here: parsing the body (`posted.rs`), and the wrappers of a file (`file_body.rs`).
 
 use crate::error::ApiError;
 use crate::http::gzip::{is_packed, unpacked};

@@ -1,7 +1,8 @@
 //! Decompresses the gzip of a body.
 
 use crate::error::ApiError;
-use bytes::Bytes;
+use actix_web::http::header::{CONTENT_ENCODING, HeaderMap};
+use bytes::{Buf, Bytes};
 use flate2::read::MultiGzDecoder;
 use std::io::{self, Read};
 
@@ -15,42 +16,103 @@ pub fn is_packed(body: &[u8]) -> bool {
     body.starts_with(GZIP)
 }
 
-/// Gives its bytes in steps, and refuses one read between two steps.
-struct Steps<'a> {
-    rest: &'a [u8],
-    is_between: bool,
-}
-
-impl Read for Steps<'_> {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        if std::mem::take(&mut self.is_between) {
-            return Err(io::ErrorKind::WouldBlock.into());
-        }
-        self.is_between = self.rest.len() > STEP_BYTES;
-        (&mut self.rest).take(STEP_BYTES as u64).read(buffer)
+/// Whether `Content-Encoding` declares gzip. Any other encoding is refused.
+pub fn is_declared(headers: &HeaderMap) -> Result<bool, ApiError> {
+    let all = headers.get_all(CONTENT_ENCODING).flat_map(|value| value.as_bytes().split(|byte| *byte == b','));
+    let all = all.map(|name| name.trim_ascii().to_ascii_lowercase());
+    match &Vec::from_iter(all.filter(|name| !name.is_empty() && name != b"identity"))[..] {
+        [] => Ok(false),
+        [name] if name == b"gzip" || name == b"x-gzip" => Ok(true),
+        _ => Err(ApiError::UnsupportedMediaType(
+            "the only Content-Encoding that is read is gzip; send the body with gzip, or as it is",
+        )),
     }
 }
 
-/// Decompresses a gzip body, up to `bytes_max`. `hold` must allow the bytes that each step adds. Other tasks run between
-/// the steps, because 1 MiB of empty blocks takes seconds.
+/// Gives its bytes in steps. It refuses one read between two steps, and all reads while it waits for more bytes.
+#[derive(Default)]
+struct Steps {
+    rest: Bytes,
+    is_between: bool,
+    is_last: bool,
+}
+
+impl Steps {
+    fn needs_input(&self) -> bool {
+        self.rest.is_empty() && !self.is_last
+    }
+}
+
+impl Read for Steps {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        if std::mem::take(&mut self.is_between) || self.needs_input() {
+            return Err(io::ErrorKind::WouldBlock.into());
+        }
+        self.is_between = self.rest.len() > STEP_BYTES;
+        (&mut self.rest).take(STEP_BYTES).reader().read(buffer)
+    }
+}
+
+pub(super) enum Step {
+    More,
+    NeedsInput,
+    End,
+}
+
+/// Decompresses a body while it arrives. Other tasks should run between the steps, because 1 MiB of empty blocks takes
+/// seconds.
+pub(super) struct Unpacker(MultiGzDecoder<Steps>);
+
+impl Default for Unpacker {
+    fn default() -> Self {
+        Self(MultiGzDecoder::new(Steps::default()))
+    }
+}
+
+impl Unpacker {
+    /// Takes the next bytes after `Step::NeedsInput`, or `None` at the end of the body.
+    pub(super) fn add(&mut self, bytes: Option<Bytes>) {
+        match bytes {
+            Some(bytes) => self.0.get_mut().rest = bytes,
+            None => self.0.get_mut().is_last = true,
+        }
+    }
+
+    /// Appends at most `bytes_max` bytes.
+    pub(super) fn step(&mut self, unpacked: &mut Vec<u8>, bytes_max: usize) -> Result<Step, ApiError> {
+        match (&mut self.0).take(bytes_max as u64).read_to_end(unpacked) {
+            Ok(bytes) if bytes < bytes_max => Ok(Step::End),
+            Ok(_) => Ok(Step::More),
+            Err(error) if error.kind() != io::ErrorKind::WouldBlock => {
+                Err(ApiError::Malformed(format!("the body is damaged gzip: {error}")))
+            }
+            Err(_) if self.0.get_ref().needs_input() => Ok(Step::NeedsInput),
+            Err(_) => Ok(Step::More),
+        }
+    }
+}
+
+/// Decompresses a whole body, up to `bytes_max`. `hold` must allow the bytes that each step adds.
 pub async fn unpacked(
     body: &[u8],
     bytes_max: usize,
     hold: impl Fn(usize) -> Result<(), ApiError>,
 ) -> Result<Bytes, ApiError> {
-    let mut decoder = MultiGzDecoder::new(Steps { rest: body, is_between: false }).take(bytes_max as u64 + 1);
+    let mut unpacker = Unpacker::default();
+    unpacker.add(Some(Bytes::copy_from_slice(body)));
+    unpacker.add(None);
+
     let mut unpacked = Vec::new();
     loop {
         let before = unpacked.len();
-        let read = decoder.read_to_end(&mut unpacked);
+        let step = unpacker.step(&mut unpacked, bytes_max - before + 1);
         if unpacked.len() > bytes_max {
             return Err(ApiError::BodyTooLarge { bytes_max });
         }
         hold(unpacked.len() - before)?;
-        match read {
-            Ok(_) => return Ok(unpacked.into()),
-            Err(error) if error.kind() == io::ErrorKind::WouldBlock => tokio::task::yield_now().await,
-            Err(error) => return Err(ApiError::Malformed(format!("the body is damaged gzip: {error}"))),
+        match step? {
+            Step::End => return Ok(unpacked.into()),
+            Step::More | Step::NeedsInput => tokio::task::yield_now().await,
         }
     }
 }

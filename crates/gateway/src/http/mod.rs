@@ -4,6 +4,8 @@ pub mod body;
 pub mod byte_range;
 pub mod caller;
 pub mod cookies;
+pub mod file_body;
+pub mod form_file;
 pub mod gzip;
 pub mod hosts;
 pub mod metered;

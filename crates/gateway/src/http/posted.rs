@@ -149,7 +149,7 @@ async fn parts(body: Bytes, kind: MediaType<'_>) -> Result<Posted, ApiError> {
     fields.posted()
 }
 
-fn not_parts(error: &multer::Error) -> ApiError {
+pub(super) fn not_parts(error: &multer::Error) -> ApiError {
     ApiError::Malformed(format!("the body is not valid multipart/form-data: {error}"))
 }
 
