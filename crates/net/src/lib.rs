@@ -4,6 +4,7 @@
 
 pub mod acceptor;
 mod connections;
+pub mod descriptors;
 pub mod forms;
 pub mod tls;
 

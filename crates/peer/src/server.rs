@@ -55,8 +55,8 @@ use futures_util::stream::unfold;
 use lockstep_actors::Node;
 use lockstep_actors::gateway::{RequestBatch, SignalCursor, Upkeep};
 use lockstep_actors::old_data;
-use lockstep_net::Connections;
 use lockstep_net::acceptor::{self, Port, PortLimits, Server};
+use lockstep_net::{Connections, descriptors};
 use lockstep_protocol::feed::ParsePositionError;
 use lockstep_protocol::ids::{Index, ViewNumber};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION};
@@ -85,14 +85,16 @@ pub const FROM_HEADER: &str = "lockstep-from";
 pub const BODY_BYTES_MAX: usize = 192 << 20;
 
 /// A client that has sent the secret is exempt from `silence_max`, because its watches and streams stay open for days.
-const LIMITS: PortLimits = PortLimits {
-    header_timeout: Duration::from_secs(10),
-    // Longer than the keep-alive of the clients, so that they close first and never reuse a closed connection.
-    idle_timeout: Duration::from_secs(120),
-    silence_max: Duration::from_secs(20),
-    connections_max: 25_600,
-    connections_per_address_max: usize::MAX,
-};
+fn limits() -> PortLimits {
+    PortLimits {
+        header_timeout: Duration::from_secs(10),
+        // Longer than the keep-alive of the clients, so that they close first and never reuse a closed connection.
+        idle_timeout: Duration::from_secs(120),
+        silence_max: Duration::from_secs(20),
+        connections_max: descriptors::peers_max(),
+        connections_per_address_max: usize::MAX,
+    }
+}
 
 /// How long a request's body may take. Longer than any client waits for the answer to a POST.
 const BODY_TIMEOUT: Duration = Duration::from_secs(120);
@@ -554,7 +556,7 @@ pub fn serve(
     api: PeerApi,
     on_thread: impl FnOnce() + Send + 'static,
 ) -> std::io::Result<Server> {
-    serve_within(LIMITS, listener, api, on_thread)
+    serve_within(limits(), listener, api, on_thread)
 }
 
 fn serve_within(
@@ -667,7 +669,7 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let address = listener.local_addr().expect("bound");
         let (api, _stop) = api();
-        let limits = PortLimits { silence_max: Duration::from_millis(300), ..LIMITS };
+        let limits = PortLimits { silence_max: Duration::from_millis(300), ..limits() };
         let server = serve_within(limits, listener, api, || {}).expect("serves");
         let mut peer = TcpStream::connect(address).await.expect("connects");
         assert!(ask(&mut peer, SECRET).await.starts_with("HTTP/1.1 503"), "the node does not run yet");

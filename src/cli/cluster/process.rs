@@ -25,9 +25,6 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
-/// The file descriptors that a gateway and its witness need in addition to the client connections.
-const OTHER_FILES: u64 = 500;
-
 /// The longest pid file: digits and the line's end.
 const PID_FILE_BYTES_MAX: u64 = 32;
 
@@ -190,14 +187,19 @@ pub fn prepare(settings: &mut Settings, role: Role) {
         crate::huge_pages::allow_while_large();
     }
 
-    let files = raise_open_files_max();
-    let clients = settings.gateway.connections_max as u64;
-    if role == Role::Gateway
-        && let Some(files) = files.filter(|files| *files < clients + OTHER_FILES)
-    {
-        // Otherwise clients could take the files that the witness and the requests to data nodes need.
-        let possible = files.saturating_sub(OTHER_FILES).max(files / 2).min(clients);
-        settings.gateway.connections_max = possible as usize;
+    if let Some(files) = raise_open_files_max() {
+        divide_descriptors(settings, role, usize::try_from(files).unwrap_or(usize::MAX));
+    }
+}
+
+/// Fits the limits of the ports to the number of files that this process may open.
+fn divide_descriptors(settings: &mut Settings, role: Role, files: usize) {
+    let has_peer_port = settings.node.id > 0 || settings.witness_voter().is_some();
+    let wanted = if role == Role::Gateway { settings.gateway.connections_max } else { 0 };
+
+    let possible = lockstep_net::descriptors::divide(files, wanted, has_peer_port).clients;
+    if possible < wanted {
+        settings.gateway.connections_max = possible;
         log::info!(
             "this process may open {files} files, so it takes {possible} connections; for more, raise `ulimit -n`"
         );

@@ -10,6 +10,7 @@ mod drill;
 mod files;
 mod followers;
 mod full_disks;
+mod idle_peers;
 mod joins;
 mod leaving;
 mod older_disks;

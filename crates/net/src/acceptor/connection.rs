@@ -28,16 +28,22 @@ const STREAM_SILENCE_MIN: Duration = Duration::from_secs(15);
 #[derive(Default)]
 pub(super) struct Open {
     pub(super) count: Cell<usize>,
+    /// How many of them belong to authenticated peers.
+    trusted: Cell<usize>,
     addresses: RefCell<HashMap<Option<IpAddr>, usize>>,
     all: RefCell<HashMap<u64, Weak<Connection>>>,
     last_number: Cell<u64>,
     /// The number of `Serving` guards. A guard ends with its handler, so streams and downloads do not count.
     pub(super) requests_in_progress: Cell<usize>,
-    /// Notified when a connection closes or a request ends.
+    /// Notified when a connection closes or is trusted, and when a request ends.
     pub(super) released: Notify,
 }
 
 impl Open {
+    pub(super) fn untrusted(&self) -> usize {
+        self.count.get() - self.trusted.get()
+    }
+
     pub(super) fn of(&self, address: Option<IpAddr>) -> usize {
         self.addresses.borrow().get(&address).copied().unwrap_or_default()
     }
@@ -164,6 +170,7 @@ impl Connection {
 impl Drop for Connection {
     fn drop(&mut self) {
         self.open.count.set(self.open.count.get() - 1);
+        self.open.trusted.set(self.open.trusted.get() - usize::from(self.is_trusted.get()));
         self.open.all.borrow_mut().remove(&self.number);
         let mut addresses = self.open.addresses.borrow_mut();
         match addresses.get_mut(&self.address) {
@@ -240,9 +247,15 @@ pub async fn until_gone() {
     }
 }
 
-/// Exempts this task's connection from `silence_max`. Only the peer port does this, for an authenticated caller.
+/// Exempts this task's connection from `silence_max` and `connections_max`. Only the peer port does this, for an
+/// authenticated caller.
 pub fn trust() {
-    let _ = CONNECTION.try_with(|connection| connection.is_trusted.set(true)); // There is none in tests.
+    if let Some(connection) = Connection::of_this_task()
+        && !connection.is_trusted.replace(true)
+    {
+        connection.open.trusted.set(connection.open.trusted.get() + 1);
+        connection.open.released.notify_one();
+    }
 }
 
 /// Runs `work` as the task of a connection, and counts the activity that keeps the connection open. For tests.

@@ -59,7 +59,7 @@ const ACCEPT_PAUSE: Duration = Duration::from_millis(500);
 const ACCEPTS_PER_TURN_MIN: usize = 16;
 const ACCEPTS_PER_TURN_MAX: usize = 64;
 /// A full port closes 1 % of its connections. With a lower limit than this, it would close those that it has just accepted.
-const SHEDS_FROM: usize = 10;
+pub(crate) const SHEDS_FROM: usize = 10;
 
 const FULL_LOG_INTERVAL: Duration = Duration::from_secs(60);
 
@@ -72,6 +72,7 @@ pub struct PortLimits {
     /// exempts an authenticated peer.
     pub silence_max: Duration,
     /// How many connections may be open at once. A full port closes a hundredth of them, and more clients wait.
+    /// Authenticated peers do not count, so that they never keep each other out.
     pub connections_max: usize,
     /// A connection beyond this limit is closed at once.
     pub connections_per_address_max: usize,
@@ -245,7 +246,7 @@ impl<S: Service<(GatedStream<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
         let mut logged_at = None::<Instant>;
         let mut accepted = 0;
         loop {
-            if self.open.count.get() >= connections_max {
+            if self.open.untrusted() >= connections_max {
                 // Otherwise one client could keep all others out.
                 if let Some(address) = self.open.shed(shed_count)
                     && logged_at.is_none_or(|at| at.elapsed() > FULL_LOG_INTERVAL)
