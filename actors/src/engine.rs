@@ -11,6 +11,7 @@
 //! - A directory of an unknown engine version is refused before anything in it is changed (`version.rs`).
 //! - A directory is locked while it is open. A half-created directory is created again.
 //! - The bytes of files lie beside the engine (`crate::files`). `erasing.rs` makes it forget deleted data.
+//! - On a full disk, the engine takes its space from the reserve (`reserve.rs`).
 //! - The cache, the memtables and the journal that a start replays all have size limits.
 //!
 //! There is no repair: if its directory is refused, a node joins again with an empty one.
@@ -23,8 +24,10 @@ pub(crate) mod erasing;
 mod errors;
 mod fault;
 mod journal;
+mod journal_space;
 mod manifests;
 mod mark;
+pub(crate) mod reserve;
 mod rows;
 mod tables;
 pub(crate) mod threads;
@@ -35,11 +38,13 @@ use directory_lock::DirectoryLock;
 use errors::{at, damaged_file};
 use fault::engine_error;
 use fjall::{CompressionType, Database, Guard, Keyspace, PersistMode, Readable, Snapshot};
+use journal_space::JournalSpace;
 use lockstep_chat::table::stamps::{SLOTS, Stamps};
 use lockstep_chat::{CopyName, changes};
 use lockstep_protocol::storage::kv::{Direction, KeyRange, Kv, ReadKv, Table, TableError, Visit, WriteBatch};
 use lockstep_protocol::walls::{self, halting};
 use mark::Mark;
+use reserve::Reserve;
 use rows::Rows;
 use std::fmt;
 use std::fs::{self, File};
@@ -88,6 +93,7 @@ pub type Salvager = fn(&Frozen, &FileFolder, &Path) -> Result<(), String>;
 pub struct Engine {
     // Fields are dropped in order, and the directory lock must be released last.
     watch: Option<Background<()>>,
+    _room_for_tables: Background<()>,
     pinned: Option<Frozen>,
     tables: Tables,
     database: Database,
@@ -110,6 +116,8 @@ pub struct Engine {
     /// The newest segment of messages that was written since the start.
     segment: Option<u64>,
     mark: Mark,
+    pub(crate) reserve: Arc<Reserve>,
+    journal_space: Option<JournalSpace>,
     directory: PathBuf,
     _lock: DirectoryLock,
 }
@@ -188,9 +196,11 @@ impl Engine {
     pub fn open(directory: &Path, faults: FaultPlan) -> Result<Self, TableError> {
         create_private(directory).map_err(at(directory))?;
         let lock = DirectoryLock::take(directory)?;
-        crate::storage::guard::make_space_for_start(directory);
+        let reserve = Arc::new(Reserve::of(directory));
+        let reserved_bytes = reserve.held_bytes();
         let place = directory.join("engine");
         if !place.try_exists().map_err(at(&place))? {
+            reserve.make_room();
             create(directory, &place)?;
         }
         version::check(&place)?;
@@ -199,9 +209,12 @@ impl Engine {
             log::warn!("{}: other users may be able to read the data: {error}", place.display());
         }
         manifests::check(&place)?;
-        let torn = journal::renew(&place)?;
+        let torn = journal::renew(&place, &reserve)?;
+        // The worker may write tables at once.
+        reserve.make_room();
         let database = open_database(&place)?;
         let tables = Tables::open(&database)?;
+        let room_for_tables = keep_room_for_tables(&reserve, &database, &tables)?;
         let mark = Mark::open(directory)?;
         let flushes = flushes(&tables.meta)?;
         mark.check(flushes)?;
@@ -209,8 +222,16 @@ impl Engine {
             log::info!("{}: the end of the journal was torn, and was never flushed", directory.display());
         }
         journal::remove_torn(&place)?;
+        let files = FileFolder::open(directory).map_err(at(directory))?.into();
+        if !is_worker_busy(&database, &tables) {
+            // Otherwise another program would take what the start has left.
+            reserve.end_need();
+            let _ = reserve.resize(reserved_bytes);
+        }
+
         Ok(Self {
             watch: None,
+            _room_for_tables: room_for_tables,
             pinned: None,
             tables,
             database,
@@ -223,10 +244,12 @@ impl Engine {
             is_dirty: false,
             retired: None,
             is_cutting: false,
-            files: FileFolder::open(directory).map_err(at(directory))?.into(),
+            files,
             salvager: None,
             segment: None,
             mark,
+            reserve,
+            journal_space: JournalSpace::of_newest(&place),
             directory: directory.to_owned(),
             _lock: lock,
         })
@@ -260,17 +283,23 @@ impl Engine {
     }
 
     /// Writes out full memtables and drops obsolete data. This work can wait until a flush has been reported. Does
-    /// nothing while there are unflushed writes.
+    /// nothing while there are unflushed writes. On a full disk, it waits until a memtable overflows, because another
+    /// program may take the space for the tables.
     ///
     /// # Errors
     /// When the engine fails. The caller must not retry.
     pub fn tidy(&mut self) -> Result<(), TableError> {
-        if self.is_dirty {
+        let drops_log =
+            !self.is_cutting && self.retired.as_ref().is_some_and(|(_, bytes)| *bytes >= LOG_DROPPED_BYTES_MIN);
+        if self.is_dirty || !(drops_log || self.tables.has_full()) {
             return Ok(());
         }
-        if let Some((before, _)) =
-            self.retired.take_if(|(_, bytes)| *bytes >= LOG_DROPPED_BYTES_MIN && !self.is_cutting)
-        {
+        if self.reserve.is_disk_full() && !self.tables.has_overflowing() {
+            return Ok(());
+        }
+
+        self.reserve.make_room();
+        if let Some((before, _)) = self.retired.take_if(|_| drops_log) {
             self.tables.drop_log_before(&before)?;
         }
         // `journal_count` blocks while the worker deletes a journal. The count grows only after a write-out.
@@ -287,11 +316,18 @@ impl Engine {
         let newest = batch.writes.iter().filter_map(|(table, key, _)| tables::segment_of(*table, key)).max();
         let is_new = self.segment.is_some() && newest > self.segment;
         self.segment = self.segment.max(newest);
-        if is_new && self.tables.has_many_messages() {
+        if is_new && self.tables.has_many_messages() && !self.reserve.is_disk_full() {
             self.flush()?;
             self.tables.write_out_messages()?;
         }
         Ok(())
+    }
+
+    /// Runs before a write of this many bytes to the journal.
+    fn allocate_journal(&mut self, bytes: u64) {
+        if let Some(space) = &mut self.journal_space {
+            space.before_write(&self.reserve, bytes);
+        }
     }
 
     /// Takes a cheap snapshot that another thread can read.
@@ -328,6 +364,27 @@ impl Engine {
         }
         Ok(())
     }
+}
+
+fn is_worker_busy(database: &Database, tables: &Tables) -> bool {
+    database.active_compactions() > 0 || tables.all().any(|keyspace| keyspace.sealed_memtable_count() > 0)
+}
+
+/// Starts the thread that releases the reserve piece by piece while the worker writes tables to a full disk.
+fn keep_room_for_tables(
+    reserve: &Arc<Reserve>,
+    database: &Database,
+    tables: &Tables,
+) -> Result<Background<()>, TableError> {
+    let (reserve, database, tables) = (reserve.clone(), database.clone(), tables.clone());
+    Background::start("storage-room", move |stop| {
+        let pause = || reserve::pause_for(reserve::free_bytes(&reserve.directory));
+        while stop.recv_timeout(pause()) == Err(RecvTimeoutError::Timeout) {
+            if is_worker_busy(&database, &tables) {
+                reserve.make_room();
+            }
+        }
+    })
 }
 
 fn new_stamps() -> Result<Stamps, TableError> {
@@ -447,6 +504,7 @@ impl Kv for Engine {
 
     fn write(&mut self, batch: WriteBatch) -> Result<(), TableError> {
         self.split_at_new_segment(&batch)?;
+        self.allocate_journal(journal_space::bytes_of(&batch));
         self.is_dirty = true;
         for (table, key, value) in &batch.writes {
             if *table == Table::Store && value.is_some() && self.tables.create_for(&self.database, key)? {
@@ -468,6 +526,8 @@ impl Kv for Engine {
     }
 
     fn clear(&mut self, table: Table) -> Result<(), TableError> {
+        self.allocate_journal(0);
+        self.reserve.make_room(); // For the new lists of tables.
         self.is_dirty = true;
         let _compaction = self.tables.exclude_compaction();
         let _writing = crate::lock(&self.writing);
@@ -495,6 +555,7 @@ impl Kv for Engine {
             std::thread::sleep(Duration::from_millis(ms));
         }
         let flushes = self.flushes + 1;
+        self.allocate_journal(journal_space::record_bytes([FLUSHES.len() + size_of_val(&flushes)]));
         self.tables.meta.insert(FLUSHES, flushes.to_be_bytes()).map_err(engine_error)?;
         self.database.persist(PersistMode::SyncData).map_err(engine_error)?;
         // The kernel reports a write error to only one flush. This checks whether the engine's worker got such an

@@ -4,7 +4,7 @@
 
 use super::fault::engine_error;
 use super::tables::Tables;
-use super::{Engine, Freezer, at, journal};
+use super::{Engine, Freezer, at, journal, journal_space};
 use fjall::{AbstractTree, Keyspace};
 use lockstep_protocol::ids::Index;
 use lockstep_protocol::storage::kv::{Kv, Table, TableError, WriteBatch};
@@ -51,6 +51,7 @@ impl Engine {
 
     /// Brings the journal nearer to its end.
     pub fn pad_journal(&mut self) -> Result<(), TableError> {
+        self.allocate_journal(2 * journal_space::record_bytes([PADDING.len()]) + PADDING_BYTES as u64);
         self.tables.meta.insert(PADDING, vec![0; PADDING_BYTES]).map_err(engine_error)?;
         self.tables.meta.remove(PADDING).map_err(engine_error)?;
         self.flush()?;
@@ -66,6 +67,7 @@ impl Engine {
         }
         self.tables.mark_idle()?;
         self.flush()?;
+        self.reserve.make_room();
         self.tables.all().try_for_each(|keyspace| keyspace.rotate_memtable().map(drop).map_err(engine_error))?;
         Ok(true)
     }

@@ -18,6 +18,7 @@
 //! clear: 4, keyspace (8)
 //! ```
 
+use super::reserve::Reserve;
 use super::{at, damaged_file, sync_directory};
 use lockstep_protocol::storage::kv::TableError;
 use rustix::io::Errno;
@@ -47,7 +48,7 @@ struct Intact {
 
 /// Checks all journals, and replaces the newest one with a flushed copy of its intact part. Returns whether that journal
 /// was torn. The original then stays until `remove_torn`.
-pub(super) fn renew(place: &Path) -> Result<bool, TableError> {
+pub(super) fn renew(place: &Path, reserve: &Reserve) -> Result<bool, TableError> {
     let mut journals = journals(place)?;
     let Some(newest) = journals.pop() else { return Ok(false) };
     let mut last = None;
@@ -60,7 +61,7 @@ pub(super) fn renew(place: &Path) -> Result<bool, TableError> {
     }
     let intact = intact_part(&newest, last).map_err(at(&newest))?;
     let draft = newest.with_extension("copy");
-    if let Err(error) = copy(&newest, &draft, intact.end) {
+    if let Err(error) = copy(&newest, &draft, intact.end, reserve) {
         let _ = fs::remove_file(&draft); // On a full disk, it has taken the last room.
         return Err(at(&newest)(error));
     }
@@ -86,8 +87,11 @@ pub(super) fn journals(place: &Path) -> Result<Vec<PathBuf>, TableError> {
     numbered(place, "jnl")
 }
 
+pub(super) fn number(journal: &Path) -> Option<u64> {
+    journal.file_stem()?.to_str()?.parse().ok()
+}
+
 fn numbered(place: &Path, kind: &str) -> Result<Vec<PathBuf>, TableError> {
-    let number = |path: &PathBuf| path.file_stem()?.to_str()?.parse::<u64>().ok();
     let mut found = Vec::new();
     for entry in fs::read_dir(place).map_err(at(place))? {
         let path = entry.map_err(at(place))?.path();
@@ -142,9 +146,10 @@ fn has_rest(journal: &Path, end: u64) -> io::Result<bool> {
 }
 
 /// Copies and flushes the beginning of a file.
-fn copy(from: &Path, to: &Path, bytes: u64) -> io::Result<()> {
+fn copy(from: &Path, to: &Path, bytes: u64, reserve: &Reserve) -> io::Result<()> {
     let mut source = File::open(from)?.take(bytes);
     let mut copy = File::create(to)?;
+    reserve.allocate(&copy, 0..bytes);
     let mut buffer = Vec::new();
     loop {
         buffer.clear();

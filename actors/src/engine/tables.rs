@@ -144,13 +144,26 @@ impl Tables {
         TABLES.into_iter().flat_map(|table| self.all_of(table))
     }
 
+    /// All keyspaces, with their memtable sizes.
+    fn buffers(&self) -> impl Iterator<Item = (&Keyspace, u64)> {
+        let others = [(&self.meta, META_BUFFER_BYTES), (&self.log, LOG_BUFFER_BYTES), (&self.rest, REST_BUFFER_BYTES)];
+        others.into_iter().chain(self.kinds().map(|(_, keyspace, bytes)| (keyspace, bytes)))
+    }
+
+    pub fn has_full(&self) -> bool {
+        self.buffers().any(|(keyspace, bytes)| keyspace.tree.active_memtable().size() > bytes)
+    }
+
+    /// Whether a memtable can wait no longer.
+    pub fn has_overflowing(&self) -> bool {
+        self.buffers().any(|(keyspace, bytes)| keyspace.tree.active_memtable().size() > bytes + OVERFLOW_BYTES)
+    }
+
     /// Starts to write out the full memtables. Their data must be durable in the journal, and no write may run
     /// meanwhile. Otherwise a table could hold part of a batch that the journal may lose. Returns whether any was full.
     pub fn write_out_full(&self) -> Result<bool, TableError> {
         let mut was_full = false;
-        let kinds = self.kinds().map(|(_, keyspace, bytes)| (keyspace, bytes));
-        let others = [(&self.meta, META_BUFFER_BYTES), (&self.log, LOG_BUFFER_BYTES), (&self.rest, REST_BUFFER_BYTES)];
-        for (keyspace, buffer_bytes) in others.into_iter().chain(kinds) {
+        for (keyspace, buffer_bytes) in self.buffers() {
             // After the write-out, the engine's only worker would wait for the end of the compaction.
             let is_compacted = || crate::lock(&self.compacted).as_deref() == Some(keyspace.path());
             let bytes = keyspace.tree.active_memtable().size();

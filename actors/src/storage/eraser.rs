@@ -3,10 +3,9 @@
 //! A pass ends only when the files that held the old data are gone. `docs/internals/files.md` lists its steps.
 
 use super::StorageHandle;
-use super::guard;
 use crate::engine::erasing::JOURNAL_BYTES;
 use crate::engine::threads::Background;
-use crate::engine::{Engine, Freezer};
+use crate::engine::{Engine, Freezer, reserve};
 use crate::files::sweep::sweep;
 use crate::old_data;
 use crate::wall_clock::now;
@@ -175,6 +174,10 @@ impl Pass<'_> {
         // One step's failure must not keep the data of the others.
         let files = self.wait_for(READERS, || Ok(sweep(self.storage.files(), &self.engine.freeze())?.is_complete));
         let index = self.storage.erase_in_index().ok_or(PassError::Stopped)?;
+        // Cutting the log writes tables, whose space another program might take.
+        if self.on_engine(|engine| Ok(engine.reserve.is_disk_full()))? {
+            return Err(PassError::NoSpace);
+        }
         self.cut_log(start.applied)?;
         if self.space_bytes() < JOURNAL_BYTES {
             return Err(PassError::NoSpace);
@@ -200,7 +203,7 @@ impl Pass<'_> {
     }
 
     fn space_bytes(&self) -> u64 {
-        guard::free_bytes(self.directory).saturating_sub(MARGIN_BYTES)
+        reserve::free_bytes(self.directory).saturating_sub(MARGIN_BYTES)
     }
 
     /// Afterwards, no snapshot of the engine is older than the cut.

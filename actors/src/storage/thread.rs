@@ -261,7 +261,8 @@ impl StorageHandle {
         on_change: impl Fn(DiskLevel) + Send + 'static,
     ) {
         self.inspect(Box::new(move |thread| {
-            thread.guard = Some(guard::start(directory, reserve_bytes, on_change)?);
+            thread.guard =
+                Some(guard::start(directory, thread.storage.kv_mut().reserve.clone(), reserve_bytes, on_change)?);
             Ok(())
         }));
     }

@@ -1,8 +1,9 @@
 //! Disks that fill up: uploads stop first, then texts, and never a read, a deletion or a start.
 
 use crate::support::accounts::{Person, closed};
+use crate::support::files::noise;
 use crate::support::gate::eventually;
-use crate::support::harness::{Cluster, DEMO, Plan};
+use crate::support::harness::{Cluster, DEMO, Plan, SMALL_WITH_EDITS};
 use crate::support::http::{Reply, Request};
 use crate::support::process::BINARY;
 use crate::support::samples::GIF;
@@ -10,8 +11,11 @@ use crate::support::site::Ended;
 use crate::support::small_disk::SmallDisk;
 use serde_json::{Value, json};
 use std::fs::File;
+use std::io::Write;
 use std::path::Path;
 use std::process::Command;
+use std::sync::mpsc::{TryRecvError, channel};
+use std::time::Duration;
 
 const DISK_BYTES: u64 = 400 << 20;
 const RESERVE_BYTES: u64 = 96 << 20;
@@ -146,4 +150,77 @@ fn one_full_secondary_stops_the_uploads_but_not_the_chat() {
 
     std::fs::remove_file(disk.ballast()).expect("it is there");
     eventually("uploads return", || post_file(&bob, "general").ok());
+}
+
+/// Runs `work` while another program takes every free byte of the disk, again and again.
+fn beside_a_greedy_program(disk: &SmallDisk<'_>, work: impl FnOnce()) {
+    let mut ballast = File::options().create(true).append(true).open(disk.ballast()).expect("a file");
+    let (running, ended) = channel::<()>();
+    std::thread::scope(|scope| {
+        scope.spawn(move || {
+            let bytes = vec![1; 1 << 20];
+            while ended.try_recv() == Err(TryRecvError::Empty) {
+                if ballast.write_all(&bytes).is_err() {
+                    std::thread::sleep(Duration::from_millis(1)); // Leaves the processor to the node.
+                }
+            }
+        });
+
+        let _running = running;
+        eventually("the disk is full", || (disk.free_bytes() == 0).then_some(()));
+        work();
+    });
+}
+
+#[test]
+fn a_disk_that_another_program_fills_leaves_reads_deletions_and_starts_working() {
+    let folder = tempfile::TempDir::with_prefix("lockstep-disk-").expect("a folder");
+    let Some(disk) = SmallDisk::mount(folder.path(), DISK_BYTES) else { return };
+    let (mut cluster, tokens) = closed(SMALL_WITH_EDITS);
+    cluster.authorization = Some(tokens["admin"].clone());
+    move_to(&mut cluster, 1, &disk);
+    let long = json!({ "text": "x".repeat(10_000) });
+    let mut ids = Vec::from_iter((0..100).map(|_| Person(&cluster, &tokens["member"]).posts("general", &long)));
+    let mut delete = |cluster: &Cluster| {
+        let bob = Person(cluster, &tokens["member"]);
+        for id in ids.drain(..50) {
+            bob.does("GET", &format!("/v1/messages/{id}"), &Value::Null);
+            bob.does("DELETE", &format!("/v1/messages/{id}"), &Value::Null);
+        }
+    };
+
+    beside_a_greedy_program(&disk, || {
+        wait_for_space(&cluster, "no_texts");
+        delete(&cluster);
+        assert!(cluster.node(1).is_running());
+    });
+
+    cluster.node(1).kill();
+    disk.fill();
+    cluster.node(1).start();
+    cluster.wait_for_members();
+    beside_a_greedy_program(&disk, || delete(&cluster));
+
+    std::fs::remove_file(disk.ballast()).expect("it is there");
+    wait_for_reserve(&disk);
+    eventually("posting returns", || (post(&Person(&cluster, &tokens["member"])).status == 201).then_some(()));
+}
+
+/// The messages overflow a memtable, so the node must write a table, too.
+#[test]
+fn a_secondary_whose_disk_is_full_goes_on_storing_messages_in_its_reserve() {
+    let folder = tempfile::TempDir::with_prefix("lockstep-disk-").expect("a folder");
+    let Some(disk) = SmallDisk::mount(folder.path(), DISK_BYTES) else { return };
+    let mut cluster = Cluster::ready(Plan { nodes: 2, ..PLAN });
+    move_to(&mut cluster, 1, &disk);
+    disk.fill();
+
+    let text = noise(39_000);
+    for _ in 0..600 {
+        assert_eq!(cluster.post("general", &text).status, 201);
+    }
+    let tables = disk.0.join("data/engine/keyspaces");
+    eventually("a table is written", || (lockstep_peer::disk::used_bytes(&tables) > 20 << 20).then_some(()));
+    cluster.wait_for_members();
+    assert!(cluster.node(1).is_running());
 }
