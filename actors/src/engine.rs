@@ -93,7 +93,7 @@ pub type Salvager = fn(&Frozen, &FileFolder, &Path) -> Result<(), String>;
 pub struct Engine {
     // Fields are dropped in order, and the directory lock must be released last.
     watch: Option<Background<()>>,
-    _room_for_tables: Background<()>,
+    _space_for_tables: Background<()>,
     pinned: Option<Frozen>,
     tables: Tables,
     database: Database,
@@ -200,7 +200,7 @@ impl Engine {
         let reserved_bytes = reserve.held_bytes();
         let place = directory.join("engine");
         if !place.try_exists().map_err(at(&place))? {
-            reserve.make_room();
+            reserve.make_space();
             create(directory, &place)?;
         }
         version::check(&place)?;
@@ -211,10 +211,10 @@ impl Engine {
         manifests::check(&place)?;
         let torn = journal::renew(&place, &reserve)?;
         // The worker may write tables at once.
-        reserve.make_room();
+        reserve.make_space();
         let database = open_database(&place)?;
         let tables = Tables::open(&database)?;
-        let room_for_tables = keep_room_for_tables(&reserve, &database, &tables)?;
+        let space_for_tables = keep_space_for_tables(&reserve, &database, &tables)?;
         let mark = Mark::open(directory)?;
         let flushes = flushes(&tables.meta)?;
         mark.check(flushes)?;
@@ -231,7 +231,7 @@ impl Engine {
 
         Ok(Self {
             watch: None,
-            _room_for_tables: room_for_tables,
+            _space_for_tables: space_for_tables,
             pinned: None,
             tables,
             database,
@@ -298,7 +298,7 @@ impl Engine {
             return Ok(());
         }
 
-        self.reserve.make_room();
+        self.reserve.make_space();
         if let Some((before, _)) = self.retired.take_if(|_| drops_log) {
             self.tables.drop_log_before(&before)?;
         }
@@ -371,17 +371,17 @@ fn is_worker_busy(database: &Database, tables: &Tables) -> bool {
 }
 
 /// Starts the thread that releases the reserve piece by piece while the worker writes tables to a full disk.
-fn keep_room_for_tables(
+fn keep_space_for_tables(
     reserve: &Arc<Reserve>,
     database: &Database,
     tables: &Tables,
 ) -> Result<Background<()>, TableError> {
     let (reserve, database, tables) = (reserve.clone(), database.clone(), tables.clone());
-    Background::start("storage-room", move |stop| {
+    Background::start("storage-space", move |stop| {
         let pause = || reserve::pause_for(reserve::free_bytes(&reserve.directory));
         while stop.recv_timeout(pause()) == Err(RecvTimeoutError::Timeout) {
             if is_worker_busy(&database, &tables) {
-                reserve.make_room();
+                reserve.make_space();
             }
         }
     })
@@ -507,7 +507,8 @@ impl Kv for Engine {
         self.allocate_journal(journal_space::bytes_of(&batch));
         self.is_dirty = true;
         for (table, key, value) in &batch.writes {
-            if *table == Table::Store && value.is_some() && self.tables.create_for(&self.database, key)? {
+            let make_space = || self.reserve.make_space();
+            if *table == Table::Store && value.is_some() && self.tables.create_for(&self.database, key, make_space)? {
                 sync_folders(&self.directory.join("engine"))?;
             }
         }
@@ -527,7 +528,7 @@ impl Kv for Engine {
 
     fn clear(&mut self, table: Table) -> Result<(), TableError> {
         self.allocate_journal(0);
-        self.reserve.make_room(); // For the new lists of tables.
+        self.reserve.make_space(); // For the new lists of tables.
         self.is_dirty = true;
         let _compaction = self.tables.exclude_compaction();
         let _writing = crate::lock(&self.writing);

@@ -5,7 +5,7 @@
 //!
 //! - The journal gets its space before it is written (`allocate`). An allocation can be repeated, so this works however
 //!   fast another program writes.
-//! - The engine's worker creates its tables by itself, so they need free space (`make_room`). On a full disk they wait
+//! - The engine's worker creates its tables by itself, so they need free space (`make_space`). On a full disk they wait
 //!   for as long as the memory allows (`Engine::tidy`).
 //!
 //! Not here: the size of the reserve, and the level of the disk (`storage/guard.rs`).
@@ -28,7 +28,7 @@ pub const RESERVE: &str = "RESERVE";
 pub(super) const PIECE_BYTES: u64 = 256 << 10;
 /// The free space that the worker gets while it writes tables. It lasts from one look at the disk to the next.
 const WORK_BYTES_MAX: u64 = 32 << 20;
-/// For this long after the engine has needed space, the reserve leaves the worker its room.
+/// For this long after the engine has needed space, the reserve leaves the worker its space.
 const NEEDED_FOR: Duration = Duration::from_secs(2);
 
 /// The fastest that a disk is expected to fill up. The next look comes before the free space can be gone.
@@ -98,7 +98,7 @@ impl Reserve {
     }
 
     /// Releases as much as the worker lacks for writing tables.
-    pub(super) fn make_room(&self) {
+    pub(super) fn make_space(&self) {
         if self.held_bytes() > 0 {
             let mut needed_at = lock(&self.needed_at);
             *needed_at = Some(Instant::now());
@@ -166,10 +166,10 @@ impl Reserve {
         let needed_at = lock(&self.needed_at);
         let is_needed = needed_at.is_some_and(|at| at.elapsed() < NEEDED_FOR);
         let left_bytes = if is_needed { self.work_bytes() } else { 4 * PIECE_BYTES };
-        let room_bytes = free_bytes(&self.directory).saturating_sub(left_bytes) / PIECE_BYTES * PIECE_BYTES;
+        let usable_bytes = free_bytes(&self.directory).saturating_sub(left_bytes) / PIECE_BYTES * PIECE_BYTES;
 
         let held_bytes = reserve_bytes(&self.directory);
-        let bytes = bytes.min(held_bytes.saturating_add(room_bytes));
+        let bytes = bytes.min(held_bytes.saturating_add(usable_bytes));
         self.held_bytes.store(held_bytes, Ordering::Relaxed);
         if bytes == held_bytes {
             return Ok(());

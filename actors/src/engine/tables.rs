@@ -125,10 +125,12 @@ impl Tables {
         })
     }
 
-    /// Creates the keyspace for a key of the store, if it is missing. Returns whether it was missing.
-    pub fn create_for(&self, database: &Database, key: &[u8]) -> Result<bool, TableError> {
+    /// Creates the keyspace for a key of the store, if it is missing, and calls `before` first. Returns whether it was
+    /// missing.
+    pub fn create_for(&self, database: &Database, key: &[u8], before: impl FnOnce()) -> Result<bool, TableError> {
         for ((kind, name, _), keyspace) in KINDS.iter().zip(&*self.kinds) {
             if key.first() == Some(kind) && keyspace.get().is_none() {
+                before();
                 return Ok(keyspace.set(open(database, name, KeyspaceCreateOptions::default())?).is_ok());
             }
         }

@@ -217,7 +217,7 @@ fn a_secondary_whose_disk_is_full_goes_on_storing_messages_in_its_reserve() {
 
     let text = noise(39_000);
     for _ in 0..600 {
-        assert_eq!(cluster.post("general", &text).status, 201);
+        assert_eq!(cluster.insist(&Request::post("/v1/channels/general/messages", &text)).status, 201);
     }
     let tables = disk.0.join("data/engine/keyspaces");
     eventually("a table is written", || (lockstep_peer::disk::used_bytes(&tables) > 20 << 20).then_some(()));
