@@ -569,9 +569,8 @@ impl Oracle {
                 PostPart::Everyone => calls_everyone.push((index, true)),
                 PostPart::ForActive | PostPart::Scheduled(_) | PostPart::LastSeen(_) | PostPart::Answers(_) => {}
                 // No simulated client sends these.
-                PostPart::Next(_) | PostPart::SourceText(_) => return None,
-                PostPart::Forward(_) | PostPart::Call(_) | PostPart::Poll(_) => return None,
-                PostPart::Stream(_) | PostPart::Via(_) | PostPart::Once(_) => return None,
+                PostPart::Next(_) | PostPart::SourceText(_) | PostPart::Forward(_) | PostPart::Call(_) => return None,
+                PostPart::Poll(_) | PostPart::Stream(_) | PostPart::Via(_) | PostPart::Once(_) => return None,
                 PostPart::Extras(added) => extras = Some(added.clone()),
                 PostPart::Files(ids) => match self.uploads.take(index, (channel, &logged.operation.owner.user), ids) {
                     Some(taken) => files = taken,
@@ -616,9 +615,8 @@ impl Oracle {
             self.add_reply(index, first, (id, posted_at.unwrap_or(id)))?;
         }
         self.change = Some(Change::MessagePosted { channel: message.channel.clone(), is_first });
-        let outcome =
-            if is_first && self.is_upgraded { Outcome::FirstMessage(message) } else { Outcome::Message(message) };
-        is_new.then(|| with_notes(outcome, &notes))
+        let outcome = if is_first && self.is_upgraded { Outcome::FirstMessage } else { Outcome::Message };
+        is_new.then(|| with_notes(outcome(message), &notes))
     }
 
     fn create(&mut self, index: Index, name: &ChannelName, logged: &LoggedOperation) -> bool {

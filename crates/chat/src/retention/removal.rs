@@ -10,7 +10,7 @@ use crate::types::notes::Note;
 use crate::types::time::Timestamp;
 use std::collections::BTreeMap;
 
-/// What one operation has removed from a thread.
+/// The messages that one operation has removed from a thread.
 #[derive(Default)]
 struct ThreadLoss {
     /// The author and the notes of the first message, if it was removed.

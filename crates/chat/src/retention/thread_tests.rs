@@ -3,6 +3,7 @@
 use crate::table::overlay::Overlay;
 use crate::testing::prelude::*;
 use crate::threads::deleted;
+use crate::types::feature::Feature;
 
 const VERSION: u16 = Feature::ExpiredThreads.since();
 
@@ -110,7 +111,8 @@ fn a_thread_stays_open_behind_an_empty_placeholder_until_its_last_reply_expires(
     cluster.expires_on(40);
     assert_eq!(cluster.outline(), outline([("", 1)]));
     assert_eq!(cluster.thread_texts(first), Ok(vec![String::new(), "young".to_owned()]));
-    assert!(!cluster.stores("secret") && cluster.message(first).starred_by.is_empty());
+    assert!(!cluster.stores("secret"));
+    assert_eq!([b's', b'u', b'R'].map(|letter| cluster.count(letter)), [0; 3], "stars and reactions are gone");
     assert_eq!(cluster.repeated(&star), Outcome::Done(Timestamp(first)));
 
     cluster.posts_on(41, reply(first, "later"));
@@ -149,8 +151,9 @@ fn a_placeholder_goes_when_an_undo_takes_its_last_reply() {
     cluster.keep_for(30);
     cluster.expires_on(100);
 
-    let posted_at = vec![Timestamp(92 * DAY_US)];
-    cluster.operate(UndoImport { channel: channel("general"), posted_at, is_copied: false });
+    let posted_at = [Timestamp(92 * DAY_US)].into();
+    let undo = UndoImport { channel: channel("general"), posted_at, is_copied: false };
+    assert_eq!(cluster.try_it("operator", Proof::Operator, undo), Ok(Outcome::Imported(1)));
     cluster.assert_no_message_is_left();
 }
 

@@ -18,7 +18,7 @@ use std::task::Poll;
 /// The limit for all of a form but its file. It also limits the buffer of the parser.
 pub(super) const OVERHEAD_BYTES_MAX: usize = 4 * CHUNK_BYTES;
 
-/// What happens to the fields beside the file.
+/// The treatment of the fields beside the file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OtherFields {
     /// A second file must not be lost unnoticed.
