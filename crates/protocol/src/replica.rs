@@ -305,7 +305,7 @@ impl Machine for Replica {
             Input::Note(Note::Learnt { view }) => self.on_learnt(view, out),
             Input::Storage(StorageEvent::Durable { write, .. }) => self.on_durable(now, write, out),
             Input::Storage(StorageEvent::Applied { index, .. }) => self.slots.applied = self.slots.applied.max(index),
-            Input::Storage(StorageEvent::ViewApplied { view }) => self.slots.served_in = self.slots.served_in.max(view),
+            Input::Storage(StorageEvent::ViewApplied { view }) => self.slots.applied_view = view,
             Input::Note(Note::Version { version }) => self.version = version,
             Input::Note(Note::Proposed { view }) => self.completeness.proposed = Some(view),
             Input::Note(Note::LogReported { log }) => self.on_log_reported(now, log, out),

@@ -85,7 +85,8 @@ impl Observer<'_> {
         // A committed entry is never replaced, so the new attempt need not be durable.
         let is_decided = self.checker.entries.get(&(view, attempt)).is_some_and(|entry| {
             let decided = self.checker.log.get(index).is_some_and(|slot| slot.hash == entry.hash);
-            decided && known.mirror.holds(index, entry.hash)
+            // A node with an older disk may learn of the commit while it still writes the entry.
+            decided && (known.mirror.holds(index, entry.hash) || known.forgotten.files)
         });
         require(is_decided || known.mirror.voted(view, attempt, index), Invariant::NotDurable, || {
             format!("the vote of {} for slot {index} (view {view}, attempt {attempt}) is not durable", known.me.voter)

@@ -124,6 +124,9 @@ impl World {
             snapshots.retain(|(at, _)| *at <= taken_at);
             let Some((_, snapshot)) = snapshots.last() else { continue };
             self.nodes[process].roll_back(snapshot, &self.plan.limits)?;
+            // The node may use a ballot a second time.
+            let id = self.nodes[process].me.voter.node();
+            self.rollbacks.promised.retain(|(_, ballot), _| Some(ballot.node) != id);
             // Restoring a snapshot takes longer than a message is under way.
             self.drop_packets_to(process);
             self.observer().say(process, Verbosity::Story, || "gets an older disk".to_owned());

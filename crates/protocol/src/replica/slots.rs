@@ -52,6 +52,8 @@ pub(super) struct LogTail {
     pub served_in: ViewNumber,
     /// The last entry that the store has applied.
     pub applied: Index,
+    /// The view of the last view entry in the store. During a join, the store is ahead of `committed`.
+    pub applied_view: ViewNumber,
     /// At least the highest timestamp in the log. Dropping entries does not lower it.
     pub last_timestamp: Timestamp,
     recent: VecDeque<(Index, Hash)>,
@@ -72,6 +74,7 @@ impl LogTail {
             committed: recovered.committed,
             served_in: recovered.served_in,
             applied: recovered.committed.0,
+            applied_view: recovered.served_in,
             last_timestamp: recovered.last_timestamp,
             recent: recovered.recent.iter().copied().collect(),
             tail: recovered.tail.iter().map(slot).collect(),
@@ -166,6 +169,7 @@ impl LogTail {
         self.recent.clear();
         self.committed = committed;
         self.applied = committed.0;
+        self.served_in = if committed.0 == Index(0) { ViewNumber(0) } else { self.applied_view };
         // The joiner knows only the timestamps that it received, not those applied before the sync.
         self.last_timestamp = self.last_timestamp.max(last_timestamp);
     }

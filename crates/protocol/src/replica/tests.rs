@@ -628,6 +628,17 @@ fn r37_a_recovered_node_leads_although_another_one_has_more_entries() {
 }
 
 #[test]
+fn r37_a_joiner_reports_no_view_before_it_reports_the_entries_of_that_view() {
+    let mut joiner = Replica::new(&setup(&node(1)), &recovered(&node(1), Some(view(9, 3, &[3], 0))));
+    let _ = joiner.step(at(1), Input::Storage(StorageEvent::ViewApplied { view: ViewNumber(9) }));
+    assert_eq!(joiner.slots.commit_point(), CommitPoint::default());
+
+    let (index, hash) = (Index(31), Hash([3; 32]));
+    let _ = joiner.step(at(2), Input::Note(Note::Synced { index, hash, last_timestamp: Timestamp(0) }));
+    assert_eq!(joiner.slots.commit_point(), CommitPoint { view: ViewNumber(9), index, hash });
+}
+
+#[test]
 fn r37_a_longer_log_from_an_earlier_view_is_behind() {
     let on_disk = Recovered {
         committed: (Index(50), Hash([5; 32])),
