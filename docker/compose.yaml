@@ -4,7 +4,7 @@
 #
 # Clients: ports 8080 and 8081 of this machine's loopback interface. LOCKSTEP_PUBLISH (an address), LOCKSTEP_PORT_1 and
 # LOCKSTEP_PORT_2 change that, LOCKSTEP_IMAGE the image's name. Calls: ports 8443 and 8444 (LOCKSTEP_CALL_PORT_1 and _2), at the
-# address LOCKSTEP_CALL_HOST.
+# address LOCKSTEP_CALL_HOST. At any other address than a loopback one, the gateways serve only after `lockstep auth on`.
 #
 # With Prometheus, its alerts (watch/alerts.yaml), and a dashboard in Grafana:
 #
@@ -29,6 +29,18 @@ x-process: &process
   stop_grace_period: 90s
   depends_on:
     secret: {condition: service_completed_successfully}
+
+# A gateway sees every client at the address of the container network. So it serves clients without accounts only if its port
+# is published on the loopback interface.
+x-gateway-entrypoint: &gateway-entrypoint
+  - /bin/sh
+  - -euc
+  - |
+    case "$$PUBLISHED_AT" in
+      127.* | ::1 | "[::1]") export LOCKSTEP__GATEWAY__ALLOW_REMOTE_WITHOUT_ACCOUNTS=true ;;
+    esac
+    exec lockstep "$$@"
+  - lockstep
 
 x-health: &health
   interval: 10s
@@ -84,24 +96,30 @@ services:
 
   gateway-1:
     <<: *process
+    entrypoint: *gateway-entrypoint
     command: [gateway, --config, /config/gateway-1.toml]
     volumes: ["./config:/config:ro", "secret:/secret:ro", "gateway-1:/data"]
     ports:
       - "${LOCKSTEP_PUBLISH:-127.0.0.1}:${LOCKSTEP_PORT_1:-8080}:8080"
       - "${LOCKSTEP_PUBLISH:-127.0.0.1}:${LOCKSTEP_CALL_PORT_1:-8443}:8443/udp"
       - "${LOCKSTEP_PUBLISH:-127.0.0.1}:${LOCKSTEP_CALL_PORT_1:-8443}:8443/tcp"
-    environment: {LOCKSTEP__CALLS__ADDRESSES: "${LOCKSTEP_CALL_HOST:-127.0.0.1}:${LOCKSTEP_CALL_PORT_1:-8443}"}
+    environment:
+      LOCKSTEP__CALLS__ADDRESSES: "${LOCKSTEP_CALL_HOST:-127.0.0.1}:${LOCKSTEP_CALL_PORT_1:-8443}"
+      PUBLISHED_AT: "${LOCKSTEP_PUBLISH:-127.0.0.1}"
     healthcheck: {<<: *health, test: [CMD, lockstep, health, --config, /config/gateway-1.toml]}
 
   gateway-2:
     <<: *process
+    entrypoint: *gateway-entrypoint
     command: [gateway, --config, /config/gateway-2.toml]
     volumes: ["./config:/config:ro", "secret:/secret:ro", "gateway-2:/data"]
     ports:
       - "${LOCKSTEP_PUBLISH:-127.0.0.1}:${LOCKSTEP_PORT_2:-8081}:8080"
       - "${LOCKSTEP_PUBLISH:-127.0.0.1}:${LOCKSTEP_CALL_PORT_2:-8444}:8443/udp"
       - "${LOCKSTEP_PUBLISH:-127.0.0.1}:${LOCKSTEP_CALL_PORT_2:-8444}:8443/tcp"
-    environment: {LOCKSTEP__CALLS__ADDRESSES: "${LOCKSTEP_CALL_HOST:-127.0.0.1}:${LOCKSTEP_CALL_PORT_2:-8444}"}
+    environment:
+      LOCKSTEP__CALLS__ADDRESSES: "${LOCKSTEP_CALL_HOST:-127.0.0.1}:${LOCKSTEP_CALL_PORT_2:-8444}"
+      PUBLISHED_AT: "${LOCKSTEP_PUBLISH:-127.0.0.1}"
     healthcheck: {<<: *health, test: [CMD, lockstep, health, --config, /config/gateway-2.toml]}
 
   # The line with long-term support: fixes until July 2027. Take the newest v3.13.

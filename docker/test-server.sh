@@ -69,6 +69,7 @@ first_admin() {
   # The link's page sends this request.
   browser /v1/password --data "{\"secret\": \"${link##*/}\", \"password\": \"seven quiet harbours\"}" >/dev/null
   browser /v1/session | grep --only-matching '"admin":true'
+  browser /v1/channels/general --request PUT >/dev/null
   browser /v1/channels/general/messages --data '{"text": "first words"}' >/dev/null
 
   eval "$(own '## One server' 'docker exec')" | grep "$url/invite#bob/"

@@ -22,6 +22,7 @@ use lockstep_gateway::server::listener as client_server;
 use lockstep_gateway::server::listener::ClientServer;
 use lockstep_gateway::server::waiting;
 use lockstep_gateway::service::ClientService;
+use lockstep_gateway::service::exposure::{Exposure, turn_accounts_on};
 use lockstep_gateway::service::tokens::SessionLimits;
 use lockstep_gateway::state::{ChannelPolicy, ClientApi, Options};
 use lockstep_gateway::upkeep::chores;
@@ -159,13 +160,15 @@ pub(crate) fn start(
     let reported_certificates = certificates.clone();
     let handle: Arc<dyn GatewayHandle> = Arc::new(gateway.clone());
     let holder = Label::new(&name).map_err(|invalid| invalid.to_string())?;
-    let is_exposed = plan.is_exposed();
 
     let site = site(handle);
-    site.api.watched.is_exposed.store(is_exposed || !site.api.proxies.is_empty(), Ordering::Relaxed);
+    let is_exposed = plan.is_exposed() || !site.api.proxies.is_empty();
+    let exposure = site.api.exposure;
+    site.api.watched.is_exposed.store(is_exposed, Ordering::Relaxed);
     let people = site.api.watched.people.clone();
     let on_thread = move || {
         let port = RequestClient::new(&key, &name, Some(&url)).with_people(people);
+        let port = port.needing_accounts(is_exposed && exposure == Exposure::Loopback);
         let port = Box::new(port.with_certificates(reported_certificates).with_machine_url(machine_url));
         gateway.start_here(|| GatewayActor::new(config, port, seed, counts));
     };
@@ -191,7 +194,7 @@ pub(crate) fn start(
     actix_rt::spawn(media::host::run(api.clone().into_inner(), holder.clone(), plan.calls.clone()));
     actix_rt::spawn(api.signals.clone().run(api.gateway.clone()));
     jobs::start(jobs::Host { api, name: holder, plan, tls });
-    actix_rt::spawn(warn_if_open(service, is_exposed));
+    actix_rt::spawn(check_accounts(service, exposure, is_exposed));
     log::info!("the client port is {listen}");
     Ok(server)
 }
@@ -267,9 +270,20 @@ pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings, outgoing:
             edits: settings.channels.edit,
             invites_apps: settings.channels.invite_apps,
         },
+        exposure: exposure(settings),
         outgoing,
     };
     ClientApi::new(handle, options)
+}
+
+fn exposure(settings: &Settings) -> Exposure {
+    if settings.gateway.require_accounts {
+        Exposure::Nobody
+    } else if settings.gateway.allow_remote_without_accounts {
+        Exposure::Everybody
+    } else {
+        Exposure::Loopback
+    }
 }
 
 pub fn file_limits(settings: &Settings) -> OwnFileLimits {
@@ -310,12 +324,16 @@ pub fn with_metrics(mut site: Site, metrics: Arc<GatewayMetrics>, others: Source
     (site, sources)
 }
 
-/// Learns whether the cluster is closed.
-async fn warn_if_open(service: ClientService, is_exposed: bool) {
+/// Learns whether the cluster has accounts. If it has none, turns them on, or warns if other machines may reach it.
+async fn check_accounts(service: ClientService, exposure: Exposure, is_exposed: bool) {
+    const RETRY: Duration = Duration::from_secs(1);
+    while exposure == Exposure::Nobody && turn_accounts_on(&service).await.is_err() {
+        tokio::time::sleep(RETRY).await;
+    }
     service.learn_access().await;
     if is_exposed && !service.is_closed() {
         log::warn!(
-            "the cluster is open: everybody who reaches this gateway can read, and post under any name. \
+            "the cluster is open: everybody whom this gateway serves can read, and post under any name. \
              Add an admin with `lockstep user add`, and close the cluster with `lockstep auth on`"
         );
     }

@@ -14,12 +14,14 @@ use lockstep_actors::runtime::executor::{End, OnEnd};
 use lockstep_actors::{Arbiters, Node, NodeConfig, open};
 use lockstep_net::acceptor::Server;
 use lockstep_peer::certificates::Certificates;
+use lockstep_peer::exposure;
 use lockstep_peer::key::PeerKey;
 use lockstep_peer::outbox::PeerClient;
 use lockstep_peer::quorum::log_missing_voters;
 use lockstep_peer::server::{self as peer, PeerApi};
 use lockstep_setup::known_nodes::KnownNodes;
 use std::net::{SocketAddr, TcpListener};
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use tokio::signal::unix::{SignalKind, signal};
@@ -135,17 +137,20 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     // of queued.
     drop(listen_on(listen)?);
     let dir = data_dir.display().to_string();
+    let seeds = config.seeds.clone();
     let own_name = config.voter.process_name();
     key.log_faults(&config.address);
     let (remove, removed) = watch::channel(false);
     let opened =
         open(config, salvage::write, on_end(remove)).map_err(|error| format!("{dir}: {error}{}", error.remedy()))?;
+    exposure::check(&key, listen, opened.version(), &seeds).await?;
     let listener = listen_on(listen)?;
     let node: Arc<OnceLock<Node>> = Arc::default();
     let (stop, stopping) = watch::channel(false);
     let (on_thread, mut threads) = mpsc::unbounded_channel();
     let api = PeerApi::new(&key, node.clone(), stopping, &data_dir);
     let (peers, upkeep) = (api.connections.clone(), api.upkeep.clone());
+    upkeep.needs_tls.store(exposure::is_unprotected(&key, listen), Ordering::Relaxed);
     let server = peer::serve(listener, api.clone(), move || {
         let _ = on_thread.send(Arbiter::current()); // Fails only if `start` has already ended.
     });

@@ -165,6 +165,11 @@ fn random() -> Result<u64, StorageError> {
 }
 
 impl Opened {
+    /// The cluster version on this disk. `None` if the node belongs to no cluster yet.
+    pub fn version(&self) -> Option<u16> {
+        self.recovered.vote.as_ref().map(|_| self.recovered.version)
+    }
+
     /// Starts the actors. Fails if the operating system provides no random numbers.
     pub fn start(self, arbiters: &Arbiters, outbox: Arc<dyn Outbox>) -> Result<Node, StorageError> {
         let Self { config, storage, recovered, executor_slot, on_end } = self;

@@ -24,13 +24,14 @@ CONFIRMED = Path("confirmed.json")
 TLS = ssl.create_default_context(cafile="chat.pem")
 
 
-def call(url: str, body: bytes | None = None) -> dict[str, Any]:
-    request = Request(url, body, {"Authorization": f"Bearer {os.environ['TOKEN']}"})
+def call(url: str, body: bytes | None = None, method: str | None = None) -> dict[str, Any]:
+    request = Request(url, body, {"Authorization": f"Bearer {os.environ['TOKEN']}"}, method=method)
     with urlopen(request, timeout=60, context=TLS) as answer:
         return json.load(answer)
 
 
 def post() -> None:
+    call(URL.removesuffix("/messages"), method="PUT")
     stop = threading.Event()
     signal.signal(signal.SIGTERM, lambda *_: stop.set())
     failures: list[str] = []

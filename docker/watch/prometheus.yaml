@@ -13,4 +13,4 @@ scrape_configs:
       - targets: ["node-1:7201", "node-2:7202", "node-3:7203"]
   - job_name: lockstep-gateways
     static_configs:
-      - targets: ["gateway-1:8080", "gateway-2:8080"]
+      - targets: ["gateway-1:7201", "gateway-2:7201"]

@@ -35,7 +35,7 @@ async fn post_answers_201_with_the_message_and_its_receipt() {
     server.will_answer(written());
     let headers =
         [("Content-Type", "application/json; charset=UTF-8"), ("Lockstep-User", "ada"), ("Idempotency-Key", "k-1")];
-    let body = r#"{"text": "Hello, <b>world</b> \ud83d\udc4b", "newer": [1, {"field": null}]}"#;
+    let body = r#"{"text": "Hello, <b>world</b> \ud83d\udc4b"}"#;
     let reply = server.send("POST", "/v1/channels/general/messages", &headers, body.as_bytes()).await;
     assert_eq!(reply.status, 201, "{reply:?}");
     let expected = json!({"message": {
@@ -140,8 +140,8 @@ async fn a_message_is_edited_and_deleted_by_its_author() {
     let reply = server.will_answer(answer()).send("DELETE", path, &[], b"").await;
     assert_eq!(reply.status, 200);
     assert!(matches!(operation(server.calls().last().expect("one")).action, Action::DeleteMessage(_)));
-    let reply = server.will_answer(written()).post(br#"{"text": "x", "edited_at": null}"#).await;
-    assert_eq!(reply.header("lockstep-ignored"), "edited_at", "a post has no such field");
+    let reply = server.post(br#"{"text": "x", "edited_at": null}"#).await;
+    assert_eq!(reply.body["field"], "edited_at", "a post has no such field");
 }
 
 #[actix_rt::test]
@@ -160,7 +160,7 @@ async fn a_reply_names_the_message_that_it_answers() {
     ] {
         server.will_answer(written());
         let answered = send(kind, &body).await;
-        assert_eq!((answered.status, answered.header("lockstep-ignored")), (201, ""), "{body}");
+        assert_eq!(answered.status, 201, "{body}");
         let calls = server.calls();
         let Action::RichPost(post) = &operation(calls.last().expect("one")).action else { panic!("{calls:?}") };
         assert_eq!(post.with, expected, "{body}");
@@ -256,7 +256,7 @@ async fn pages_carry_what_was_asked_for_and_a_cursor_that_names_the_last_message
     let page =
         |has_more| Found::Messages { messages: page(&[stored(Timestamp(ID.0 + 1), "b"), stored(ID, "a")]), has_more };
     server.will_answer(Answer::Read(page(true), READ_RECEIPT));
-    let reply = server.get("/v1/channels/general/messages?limit=2&after=1600000000.000000&unknown=1").await;
+    let reply = server.get("/v1/channels/general/messages?limit=2&after=1600000000.000000").await;
     assert_eq!((reply.status, &reply.body["has_more"]), (200, &json!(true)), "{reply:?}");
     let cursor = reply.body["next"].as_str().expect("a cursor").to_owned();
 

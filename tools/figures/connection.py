@@ -23,6 +23,9 @@ class Connection:
         rest = f"Content-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n{body}"
         return self._ask(f"POST {path}", rest)[0]
 
+    def put(self, path: str) -> None:
+        self._ask(f"PUT {path}", "Content-Length: 0\r\n\r\n")
+
     def _ask(self, line: str, rest: str) -> tuple[float, bytes]:
         request = f"{line} HTTP/1.1\r\n{self.headers}{rest}".encode()
         received = b""

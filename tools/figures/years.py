@@ -84,6 +84,8 @@ class Team:
         posts_s: list[float] = []
         heaps_mib: list[float] = []
         cpu_before = self.cpu_seconds()
+        with self.connect() as connection:
+            connection.put("/v1/channels/today")
         begun = time.monotonic()
 
         def post(connection: Connection) -> None:

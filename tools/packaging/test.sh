@@ -79,6 +79,7 @@ first_admin() {
   browser /invite --output /dev/null --write-out '%{certs}' | grep -m 1 'Issuer.*Pebble'
   browser /v1/password --json "{\"secret\": \"${link##*/}\", \"password\": \"seven quiet harbours\"}" >/dev/null
   browser /v1/session | grep '"admin":true'
+  browser /v1/channels/general --request PUT >/dev/null
   browser /v1/channels/general/messages --json '{"text": "first words"}' >/dev/null
   inside 'cd /usr/share; test -s man/man1/lockstep-serve.1.gz; grep -q "^ring " doc/lockstep/copyright; test -d doc/lockstep/docker/watch'
   inside 'bash -c ". /usr/share/bash-completion/completions/lockstep; complete -p lockstep"'
@@ -194,6 +195,7 @@ two_teams() {
   local first="$host" host=club.example.test
   eventually browser /readyz
   browser /v1/password --json "{\"secret\": \"${link##*/}\", \"password\": \"nine windy meadows\"}" >/dev/null
+  browser /v1/channels/general --request PUT >/dev/null
   browser /v1/channels/general/messages --json '{"text": "club words"}' >/dev/null
   if has_the_message; then false; fi
 

@@ -106,6 +106,9 @@ pub struct Upkeep {
     pub process: Option<ProcessFacts>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub old_data: Vec<OldData>,
+    /// The peer port listens beyond the loopback interface without TLS, and no setting says that this is meant.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_tls: bool,
 }
 
 /// A node's measurements of itself.
@@ -143,6 +146,9 @@ pub struct GatewayContact {
     /// As in [`ProcessFacts`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_panicked: bool,
+    /// Other machines may reach the gateway, and it serves them only with accounts.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_accounts: bool,
 }
 
 /// A gateway that no data node hears any more.

@@ -18,6 +18,7 @@ use crate::limits::table;
 use crate::outgoing::Outgoing;
 use crate::service::ClientService;
 use crate::service::batcher::Batcher;
+use crate::service::exposure::Exposure;
 use crate::service::tokens::SessionLimits;
 use crate::signals::Signals;
 use crate::signals::calls::Media;
@@ -44,6 +45,7 @@ pub struct ClientApi {
     pub clients: Connections,
     pub gateway: Arc<dyn GatewayHandle>,
     pub rules: ChannelPolicy,
+    pub exposure: Exposure,
     pub file_limits: GatewayFileLimits,
     pub origins: Origins,
     pub events: Events,
@@ -103,6 +105,7 @@ pub struct Options {
     pub machine_url: Option<String>,
     pub file_limits: OwnFileLimits,
     pub rules: ChannelPolicy,
+    pub exposure: Exposure,
     pub outgoing: OutgoingOptions,
 }
 
@@ -148,6 +151,7 @@ impl ClientApi {
             gateway,
             file_limits: GatewayFileLimits::new(options.file_limits),
             rules: options.rules,
+            exposure: options.exposure,
             origins: options.origins,
         }
     }
@@ -183,7 +187,7 @@ impl ClientApi {
 /// The settings `[channels]` of a gateway.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct ChannelPolicy {
-    /// Whether a post or an upload creates an unknown public channel. Slack's API and webhooks ignore this.
+    /// Whether a post or an upload creates an unknown public channel, without accounts. Slack's API and webhooks ignore this.
     pub creates: bool,
     /// Whether authors may edit and delete messages even if their names are not verified.
     pub edits: bool,

@@ -24,6 +24,8 @@ const PLAIN_FOR: Duration = Duration::from_secs(10);
 pub struct PeerKey {
     pub secret: Arc<str>,
     tls: Option<Arc<PeerTls>>,
+    /// The setting `cluster.allow_remote_without_tls`.
+    pub allows_remote_without_tls: bool,
 }
 
 struct PeerTls {
@@ -47,7 +49,7 @@ impl PeerKey {
             let warnings = Refusals::default();
             Ok::<_, String>(Arc::new(PeerTls { server, client, is_required, files, plain, warnings }))
         };
-        Ok(Self { secret: secret.into(), tls: files.map(tls).transpose()? })
+        Ok(Self { secret: secret.into(), tls: files.map(tls).transpose()?, allows_remote_without_tls: false })
     }
 
     /// For the peer port. None: it speaks plain HTTP.
@@ -113,7 +115,7 @@ impl PeerTls {
 /// Without a certificate.
 impl From<&str> for PeerKey {
     fn from(secret: &str) -> Self {
-        Self { secret: secret.into(), tls: None }
+        Self { secret: secret.into(), tls: None, allows_remote_without_tls: false }
     }
 }
 

@@ -8,6 +8,7 @@
 pub mod certificates;
 mod copies;
 pub mod disk;
+pub mod exposure;
 pub mod files;
 mod frames;
 pub mod http;

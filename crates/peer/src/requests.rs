@@ -15,7 +15,10 @@ use crate::files::client::FileClient;
 use crate::files::repair::FileCheck;
 use crate::http::{self as peer_http, Refusals, RequestFailed};
 use crate::key::PeerKey;
-use crate::upkeep::{MACHINE_URL_HEADER, Notice, PANICKED_HEADER, PEOPLE_HEADER, REFRESH_HEADER, TLS_OPTIONAL_HEADER};
+use crate::upkeep::{
+    MACHINE_URL_HEADER, NEEDS_ACCOUNTS_HEADER, Notice, PANICKED_HEADER, PEOPLE_HEADER, REFRESH_HEADER,
+    TLS_OPTIONAL_HEADER,
+};
 use actix_rt::time::{sleep, timeout};
 use bytes::Bytes;
 use data_encoding::HEXLOWER;
@@ -172,6 +175,7 @@ pub struct RequestClient {
     refresh: Option<Duration>,
     machine_url: Option<String>,
     is_tls_optional: bool,
+    needs_accounts: bool,
     people: Option<Arc<AtomicU32>>,
     shared: Rc<Shared>,
     queues: RefCell<HashMap<(Address, Lane), Rc<RequestQueue>>>,
@@ -200,6 +204,7 @@ impl RequestClient {
             machine_url: None,
             people: None,
             is_tls_optional,
+            needs_accounts: false,
             shared: Rc::new(shared),
             queues: RefCell::default(),
             files: FileClient::new(client()),
@@ -222,6 +227,12 @@ impl RequestClient {
     #[must_use]
     pub fn with_people(self, people: Arc<AtomicU32>) -> Self {
         Self { people: Some(people), ..self }
+    }
+
+    /// Tells the data nodes whether other machines may reach this gateway, which serves them only with accounts.
+    #[must_use]
+    pub fn needing_accounts(self, needs_accounts: bool) -> Self {
+        Self { needs_accounts, ..self }
     }
 
     fn queue(&self, to: &Address, lane: Lane) -> Rc<RequestQueue> {
@@ -374,6 +385,9 @@ impl NodePort for RequestClient {
         }
         if lockstep_actors::panics::is_recent() {
             question = question.insert_header((PANICKED_HEADER, "1"));
+        }
+        if self.needs_accounts {
+            question = question.insert_header((NEEDS_ACCOUNTS_HEADER, "1"));
         }
         if self.is_tls_optional {
             question = question.insert_header((TLS_OPTIONAL_HEADER, "1"));

@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -29,6 +29,8 @@ pub const MACHINE_URL_HEADER: &str = "lockstep-machine-url";
 pub const PEOPLE_HEADER: &str = "lockstep-people";
 /// In a gateway's probes: present if a wall has caught a panic lately.
 pub const PANICKED_HEADER: &str = "lockstep-panicked";
+/// In a gateway's probes: present if other machines may reach it, and it serves them only with accounts.
+pub const NEEDS_ACCOUNTS_HEADER: &str = "lockstep-needs-accounts";
 
 /// The interval of a gateway that does not announce its own.
 const REFRESH_MS: u32 = 1_000;
@@ -56,6 +58,7 @@ struct Probe {
     is_tls_optional: bool,
     people: Option<u32>,
     has_panicked: bool,
+    needs_accounts: bool,
 }
 
 /// The record of one node.
@@ -65,6 +68,8 @@ pub struct UpkeepRecord {
     backup_at_us: AtomicU64,
     probes: Mutex<BTreeMap<String, Probe>>,
     started_at: Instant,
+    /// As in [`Upkeep`].
+    pub needs_tls: AtomicBool,
 }
 
 impl UpkeepRecord {
@@ -77,6 +82,7 @@ impl UpkeepRecord {
             backup_at_us: AtomicU64::new(backup_at_us.unwrap_or(0)),
             probes: Mutex::default(),
             started_at: Instant::now(),
+            needs_tls: AtomicBool::default(),
         }
     }
 
@@ -102,6 +108,7 @@ impl UpkeepRecord {
             is_tls_optional: headers.contains_key(TLS_OPTIONAL_HEADER),
             people: parse_header(headers, PEOPLE_HEADER),
             has_panicked: headers.contains_key(PANICKED_HEADER),
+            needs_accounts: headers.contains_key(NEEDS_ACCOUNTS_HEADER),
         };
         let mut probes = self.recent_probes();
         if probes.len() < NAMES_MAX || probes.contains_key(name) {
@@ -124,9 +131,11 @@ impl UpkeepRecord {
             is_tls_optional: probe.is_tls_optional,
             people: probe.people,
             has_panicked: probe.has_panicked,
+            needs_accounts: probe.needs_accounts,
         };
         let gateways = self.recent_probes().iter().map(contact).collect();
-        Upkeep { backup_at: self.backup_at(), is_tls_optional, gateways, ..Upkeep::default() }
+        let needs_tls = self.needs_tls.load(Ordering::Relaxed);
+        Upkeep { backup_at: self.backup_at(), is_tls_optional, needs_tls, gateways, ..Upkeep::default() }
     }
 
     pub fn process(&self, storage: &StorageMetrics) -> ProcessFacts {

@@ -34,6 +34,8 @@ pub struct ClusterSettings {
     pub tls_authority: PathBuf,
     /// Whether peers without TLS are refused.
     pub tls_required: bool,
+    /// Whether a peer port without a certificate may listen on an address that other machines reach.
+    pub allow_remote_without_tls: bool,
     /// The pause before a silent seed or primary is asked again. The back-off of a joiner is a multiple of it.
     pub seek_interval_ms: u64,
 }
@@ -178,7 +180,7 @@ pub struct SearchSettings {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ChannelSettings {
-    /// Whether a post or upload at this gateway creates an unknown public channel. Slack's API and webhooks ignore it.
+    /// Whether a post or upload at this gateway creates an unknown public channel, in a cluster without accounts.
     pub create_on_post: bool,
     /// Whether this gateway allows edits and deletions by callers without a token, in an open cluster.
     pub edit: bool,
@@ -242,6 +244,10 @@ pub struct GatewaySettings {
     pub trusted_proxies: Vec<String>,
     /// The addresses of proxies whose `X-Forwarded-For` is believed.
     pub forwarding_proxies: Vec<String>,
+    /// Whether the gateway turns accounts on before it serves its first client.
+    pub require_accounts: bool,
+    /// Whether the gateway serves clients on other machines while the cluster has no accounts.
+    pub allow_remote_without_accounts: bool,
 }
 
 /// The `[sessions]` table: when a gateway no longer accepts the session of a browser.

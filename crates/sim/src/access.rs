@@ -193,6 +193,7 @@ impl Access {
                 from.is_some_and(|from| *proof == Proof::Claimed || !self.has_account(user, from))
             }
             Refusal::ChannelArchived(channel) => self.was_archived_since(channel, floor),
+            Refusal::NotCreated(_) => self.closed.is_some(),
             Refusal::ClusterOpen => !self.is_closed(floor),
             Refusal::UserNotFound(name) => was_missing(name),
             Refusal::UserExists(name) => self.accounts.contains_key(name),

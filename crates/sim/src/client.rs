@@ -20,10 +20,10 @@ use super::world::{Event, World};
 use fastrand::Rng;
 use lockstep_chat::request::right::Right;
 use lockstep_chat::{
-    Action, AddMember, Caller, ChannelName, CreateChannel, Feature, PAGE_MAX, Page, Post, Proof, Query, ReadChannel,
-    ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadInbox, ReadJoined, ReadMembers, ReadMessage, ReadReplies,
-    ReadSearch, ReadStars, ReadStarsOf, ReadSummary, ReadWithoutHiddenReplies, Reason, RemoveChannel, ScheduleMessage,
-    SealFile, Term, Text, UserName,
+    Action, AddMember, Caller, ChannelName, CreateChannel, Feature, Outcome, PAGE_MAX, Page, Post, Proof, Query,
+    ReadChannel, ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadInbox, ReadJoined, ReadMembers, ReadMessage,
+    ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadSummary, ReadWithoutHiddenReplies, Reason, RemoveChannel,
+    ScheduleMessage, SealFile, Term, Text, UserName,
 };
 use lockstep_protocol::feed::Position;
 use lockstep_protocol::ids::{RequestId, Timestamp, ViewNumber, Voter};
@@ -121,9 +121,12 @@ impl Clients {
         // The other workloads archive and rename their channels.
         let channel =
             if plan.workload == Workload::Messages { self.channel(0)? } else { ChannelName::new("pulse").ok()? };
-        let action = Post { channel, text: Text::new("are you there?").ok()?, create_channel: true };
-        // The probe tests the cluster, not the permissions.
-        let proof = if plan.has_accounts { Proof::Operator } else { Proof::Claimed };
+        // The probe tests the cluster, not the permissions. With accounts, a post would need an existing channel.
+        let (proof, action): (_, Action) = if plan.has_accounts {
+            (Proof::Operator, CreateChannel { channel }.into())
+        } else {
+            (Proof::Claimed, Post { channel, text: Text::new("are you there?").ok()?, create_channel: true }.into())
+        };
         let operation = Operation::new(ScopedKey::new("pulse", &format!("p{call}")).ok()?, action).with_proof(proof);
         let kind = RequestKind::Write { operation, is_reuse: false };
         let gateway = host.map(|host| Gateway { host, has_heard: true, hinted: ViewNumber(0) });
@@ -147,7 +150,13 @@ impl Clients {
         // mostly such writes.
         let wants_later = version >= ScheduleMessage::SINCE && plan.calls[0].dice % 4 == 1 && rng.u8(0..4) > 0;
         let proof = if has_accounts { Proof::Gateway } else { Proof::Claimed };
-        let (user, proof, action) = if wants_later {
+        // With accounts, no post creates the channels of the workload.
+        let missing = self.channels.iter().find(|channel| has_accounts && oracle.channel_or_removed(channel).is_none());
+        let (user, proof, action) = if let Some(channel) = missing
+            && rng.u8(0..4) == 0
+        {
+            (UserName::operator(), Proof::Operator, CreateChannel { channel: channel.clone() }.into())
+        } else if wants_later {
             let user = self.users.first()?;
             (user.clone(), proof, oracle.draw_later(&mut rng, user, self.channels.first()?.clone())?)
         } else if Feature::Agents.is_in(version) && plan.calls[0].dice % 4 == 2 && rng.u8(0..3) > 0 {
@@ -500,7 +509,7 @@ impl World {
         let Some(open) = self.clients.calls[call].as_mut() else { return };
         open.is_done = true;
         if let (Some(Gateway { host, .. }), began) = (open.gateway, open.probe) {
-            let is_done = matches!(answer, Answer::Written(outcome, _) if outcome.message().is_some());
+            let is_done = matches!(answer, Answer::Written(outcome, _) if *outcome != Outcome::Aborted);
             self.on_probe_answer(host, began, is_done);
             return;
         }

@@ -19,7 +19,6 @@ data:
     cluster.tls_authority = "/etc/lockstep/peer-tls/ca.crt"
     cluster.tls_required = true
     gateway.url = {{ trimSuffix "/" .Values.url | toJson }}
-    metrics.at_client_port = false
     {{- /* `toToml` would write the numbers of a values file as floats. */}}
     {{- range $table, $keys := .Values.settings }}
     {{- range $key, $value := $keys }}

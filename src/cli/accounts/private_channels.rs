@@ -4,7 +4,8 @@ use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::safe;
 use lockstep_chat::{
-    ChannelName, Conversation, Details, Label, ReadChannel, ReadChannelKey, ReadPrivateChannels, UserName,
+    ChannelName, Conversation, Details, Label, Namesakes, ReadChannel, ReadChannelKey, ReadNamesakes,
+    ReadPrivateChannels, UserName,
 };
 use lockstep_console::output::complain;
 use lockstep_parse::names;
@@ -70,7 +71,36 @@ pub async fn find(operator: &Operator, typed: &str) -> Result<Option<ChannelName
         }
         None => None,
     };
-    choose(typed, named, all(operator).await?.unwrap_or_default().iter().map(Candidate::from))
+    let all = all(operator).await?.unwrap_or_default();
+    if let Some(read) = namesakes_of(typed) {
+        let namesakes = operator.try_read(read).await?.unwrap_or_default();
+        refuse_ambiguous(typed, &namesakes, all.iter().map(Candidate::from))?;
+    }
+    choose(typed, named, all.iter().map(Candidate::from))
+}
+
+/// The read for [`refuse_ambiguous`]. `None` if the typed text has only one meaning.
+pub fn namesakes_of(typed: &str) -> Option<ReadNamesakes> {
+    if typed.trim().starts_with('#') { None } else { name_in(typed).map(|name| ReadNamesakes { name }) }
+}
+
+/// Refuses the name of a public channel that also fits an older private one among those that are `known`.
+pub fn refuse_ambiguous<'a>(
+    typed: &str,
+    namesakes: &Namesakes,
+    known: impl Iterator<Item = Candidate<'a>>,
+) -> Result<(), CommandError> {
+    let lines = Vec::from_iter(known.filter(|one| namesakes.visible.contains(one.name)).map(|one| one.line()));
+    if lines.is_empty() {
+        return Ok(());
+    }
+
+    let name = safe(typed.trim());
+    Err(CommandError::new(format!(
+        "{name} fits a public and a private channel. Write '#{name}' with the quotes for the public one, or give the \
+         generated name of the private one:\n{}",
+        lines.join("\n")
+    )))
 }
 
 /// The typed text as the name of a channel, if it has that form.
@@ -104,7 +134,7 @@ pub fn choose<'a>(
         (None, _) => Err(CommandError::new(format!(
             "several private channels have this title; give the generated name of one:\n{lines}"
         ))),
-        // Any member can choose a title, so a title must not stop a script that names a public channel.
+        // Any member can choose a title, so a younger title must not stop a script that names a public channel.
         (Some(public), _) => {
             complain(format_args!(
                 "lockstep: this means the public channel {public}. Write '#{public}' with the quotes to say so. For a \
@@ -117,10 +147,15 @@ pub fn choose<'a>(
 
 /// Like `find`, for a channel that must exist.
 pub async fn named(operator: &Operator, typed: &str) -> Result<ChannelName, CommandError> {
-    let lists = "`lockstep channels` lists the public ones, and `lockstep user channels` the private ones";
-    find(operator, typed)
-        .await?
-        .ok_or_else(|| CommandError::new(format!("there is no channel {}; {lists}", safe(typed))))
+    find(operator, typed).await?.ok_or_else(|| missing(typed))
+}
+
+pub fn missing(typed: &str) -> CommandError {
+    CommandError::new(format!(
+        "there is no channel {}; `lockstep channels` lists the public ones and creates one with --create, and \
+         `lockstep user channels` lists the private ones",
+        safe(typed)
+    ))
 }
 
 /// The channels that need attention because this user is disabled, each with the reason.

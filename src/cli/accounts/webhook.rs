@@ -33,7 +33,7 @@ pub struct Webhook {
 enum WebhookCommand {
     /// Create a webhook, and print its address once. Anyone with the address can post
     Create {
-        /// The channel to which it posts; a missing one is created. A message may name another public one
+        /// The channel to which it posts. With accounts, it must exist. A message may name another public one
         channel: String,
         /// The user whose name the messages have
         #[arg(long, value_name = "HANDLE", default_value_t = UserName::webhook().to_string())]
@@ -95,7 +95,7 @@ fn create(target: &Target, channel: &str, user: &str) -> Result<ExitCode, Comman
         let default = UserName::webhook();
         let is_missing = user.trim_start_matches('@') == default.as_str() && !is_known(&operator, &default).await?;
         let user = if is_missing { default } else { active(&operator, user).await? };
-        let channel = find_or_create(&operator, channel).await?;
+        let channel = find_channel(&operator, channel).await?;
         let not_in = || {
             CommandError::new(format!(
                 "{user} is not in the private channel {channel}; name a member with --user, or add {user} with `lockstep user admit`"
@@ -124,8 +124,8 @@ fn create(target: &Target, channel: &str, user: &str) -> Result<ExitCode, Comman
     Ok(ExitCode::SUCCESS)
 }
 
-/// A name that is neither a channel nor a title becomes a new public channel.
-async fn find_or_create(operator: &Operator, typed: &str) -> Result<ChannelName, CommandError> {
+/// Without accounts, a name that is neither a channel nor a title becomes a new public channel.
+async fn find_channel(operator: &Operator, typed: &str) -> Result<ChannelName, CommandError> {
     if let Some(known) = private_channels::find(operator, typed).await? {
         if known.is_private() && !typed.contains(known.as_str()) && !is_made_by_admin(operator, &known).await? {
             return Err(CommandError::new(format!(
@@ -135,6 +135,10 @@ async fn find_or_create(operator: &Operator, typed: &str) -> Result<ChannelName,
         }
         return Ok(known);
     }
+    if operator.is_closed().await? {
+        return Err(private_channels::missing(typed));
+    }
+
     let channel = ChannelName::new(&typed.trim().trim_start_matches('#').to_ascii_lowercase())?;
     operator.write(CreateChannel { channel: channel.clone() }).await?;
     complain(format_args!("lockstep: there was no channel {channel}; it is created as a public one"));

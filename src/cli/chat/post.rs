@@ -1,7 +1,6 @@
 //! `lockstep post`: posts a message.
 
 use super::api::Target;
-use crate::cli::common::countdown::Countdown;
 use crate::cli::common::{CommandError, terminal};
 use crate::cli::{Command, CommandLine};
 use clap::error::{ContextKind, ContextValue, ErrorKind};
@@ -11,13 +10,13 @@ use lockstep_client::{Client, Error, PostOptions, call, fresh_key};
 use lockstep_console::output::complain;
 use serde_json::Value;
 use std::ffi::{OsStr, OsString};
-use std::io::{IsTerminal, Read};
+use std::io::Read;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 #[derive(Debug, Args)]
 pub struct Arguments {
-    /// The channel
+    /// The channel. '#name' always means the public one
     channel: String,
     /// The text; `-` reads it from the standard input
     #[arg(allow_hyphen_values = true)]
@@ -34,8 +33,6 @@ pub struct Arguments {
     /// The idempotency key of an earlier attempt, to retry it safely
     #[arg(long, allow_hyphen_values = true)]
     key: Option<String>,
-    #[command(flatten)]
-    countdown: Countdown,
     #[command(flatten)]
     target: Target,
 }
@@ -77,12 +74,8 @@ pub fn refusal(typed: &[OsString], mut error: clap::Error) -> clap::Error {
 }
 
 pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
-    let Arguments { channel, text, thread, broadcast, files, key, countdown, target } = arguments;
+    let Arguments { channel, text, thread, broadcast, files, key, target } = arguments;
     let (text, client) = (text_of(text)?, target.writer()?);
-    // A script names its channel on purpose, and gets no further requests.
-    if std::io::stderr().is_terminal() {
-        countdown.announce(public_by_mistake(&client, &channel).await.as_slice()).await;
-    }
 
     // A retry must find the same files, so their keys are derived from the message's key.
     let key = key.or_else(|| (!files.is_empty()).then(fresh_key));
@@ -112,30 +105,6 @@ pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
         complain(format_args!("lockstep: there was no channel {name}; this message created it"));
     }
     Ok(ExitCode::SUCCESS)
-}
-
-/// Whether the name of this public channel also names a private channel or a person. The post itself reports failures.
-async fn public_by_mistake(client: &Client, name: &str) -> Option<String> {
-    let find = |list: &Value, field: &str| {
-        let is_named = |one: &&Value| one[field].as_str().is_some_and(|own| own.eq_ignore_ascii_case(name));
-        list.as_array()?.iter().find(is_named).cloned()
-    };
-
-    match client.ask(&call::channel(name).as_json()).await {
-        Ok(_) => {
-            let own = client.ask(&call::conversations()).await.ok()?;
-            let private = find(&own["conversations"], "title").filter(|found| found["private"] == true)?;
-            let key = terminal::field(&private, "name");
-            Some(format!("this goes to the public #{name}. For your private channel with that title, post to {key}"))
-        }
-        Err(Error::Unavailable { .. }) => None,
-        Err(_) => {
-            find(&client.ask(&call::users(None)).await.ok()?["users"], "handle")?;
-            Some(format!(
-                "this creates the public channel #{name}. To write to that person, begin with `lockstep conversations --with {name}`"
-            ))
-        }
-    }
 }
 
 /// The size limit of a file. Only large files, and pipes of unknown size, are worth a request.

@@ -21,7 +21,7 @@ use std::process::ExitCode;
 const NODE_PORT: u16 = 7101;
 const CLIENT_PORT: u16 = 8080;
 const HTTPS_PORT: u16 = 443;
-/// How far a gateway's witness is from its client port, and a data node's metrics from its peer port.
+/// How far a gateway's witness is from its client port, and the metrics of a process from its peer port.
 const SECOND_PORT_OFFSET: u16 = 100;
 /// The authority's certificate for browsers and programs.
 const CLIENTS_FILE: &str = "authority-for-clients.pem";
@@ -74,9 +74,9 @@ impl HostPort {
     }
 
     /// Metrics need no secret, so only this machine may read them until the operator decides otherwise.
-    fn metrics_listen(&self) -> SocketAddr {
+    fn metrics_listen(&self, port: u16) -> SocketAddr {
         let own = self.host.parse().ok().filter(IpAddr::is_loopback);
-        SocketAddr::new(own.unwrap_or(Ipv4Addr::LOCALHOST.into()), self.second_port(NODE_PORT))
+        SocketAddr::new(own.unwrap_or(Ipv4Addr::LOCALHOST.into()), port)
     }
 }
 
@@ -160,6 +160,10 @@ fn refuse_duplicates(nodes: &[HostPort], gateways: &[HostPort]) -> Result<(), Co
 
 fn members(dir: &Path, nodes: &[HostPort], gateways: &[HostPort]) -> Vec<Member> {
     let taken = all_endpoints(nodes, gateways);
+    let metrics = |endpoint: &HostPort, port: u16| {
+        let is_taken = taken.contains(&HostPort { port, ..endpoint.clone() });
+        if is_taken { String::new() } else { format!("\n[metrics]\nlisten = \"{}\"\n", endpoint.metrics_listen(port)) }
+    };
     let node = |(id, endpoint): (u32, &HostPort)| {
         let name = format!("node-{id}");
         let mut own = format!(
@@ -168,19 +172,16 @@ fn members(dir: &Path, nodes: &[HostPort], gateways: &[HostPort]) -> Vec<Member>
             endpoint.listen(endpoint.port),
             endpoint.address(endpoint.port)
         );
-        let metrics = endpoint.metrics_listen();
-        if !taken.contains(&HostPort { port: metrics.port(), ..endpoint.clone() }) {
-            own += &format!("\n[metrics]\nlisten = \"{metrics}\"\n");
-        }
+        own += &metrics(endpoint, endpoint.second_port(NODE_PORT));
         Member { name, command: "node", endpoint: endpoint.clone(), own }
     };
     let gateway = |(number, endpoint): (u32, &HostPort)| {
         let name = format!("gateway-{number}");
         let witness = endpoint.second_port(CLIENT_PORT);
         let folder = dir.join(&name);
-        let own = format!(
-            "[gateway]\nname = {name:?}\nlisten = {:?}\nurl = {:?}\ntls_certificate = {:?}\ntls_key = {:?}\n\n\
-             [witness]\ndata_dir = {:?}\nlisten = {:?}\naddress = {:?}\n",
+        let mut own = format!(
+            "[gateway]\nname = {name:?}\nlisten = {:?}\nurl = {:?}\ntls_certificate = {:?}\ntls_key = {:?}\n\
+             require_accounts = true\n\n[witness]\ndata_dir = {:?}\nlisten = {:?}\naddress = {:?}\n",
             endpoint.listen(endpoint.port),
             endpoint.url(),
             folder.join("certificate.pem"),
@@ -189,6 +190,7 @@ fn members(dir: &Path, nodes: &[HostPort], gateways: &[HostPort]) -> Vec<Member>
             endpoint.listen(witness),
             endpoint.address(witness)
         );
+        own += &metrics(endpoint, witness.saturating_add(SECOND_PORT_OFFSET));
         Member { name, command: "gateway", endpoint: endpoint.clone(), own }
     };
     (1..).zip(nodes).map(node).chain((1..).zip(gateways).map(gateway)).collect()
@@ -239,7 +241,6 @@ fn write_public(dir: &Path, authority: &Authority) -> Result<(), CommandError> {
     written().map_err(|error| failed(&file, &error))
 }
 
-/// The gateways start only after `auth on`, so that the cluster is never open to clients.
 fn next_steps(dir: &Path, members: &[Member]) {
     let dir = dir.display();
     let start = |kind: &str| {
@@ -253,11 +254,9 @@ fn next_steps(dir: &Path, members: &[Member]) {
     );
     say("\n1. Start the data nodes:\n");
     start("node");
-    say("\n2. Close the cluster. Until then, it believes any name that a client gives:\n");
-    say(format_args!("  lockstep auth on --config {dir}/node-1/{SETTINGS_FILE}"));
-    say("\n3. Start the gateways:\n");
+    say("\n2. Start the gateways. They serve only clients who have signed in:\n");
     start("gateway");
-    say("\n4. Add the first admin:\n");
+    say("\n3. Add the first admin:\n");
     say(format_args!("  lockstep user add admin --admin --config {dir}/node-1/{SETTINGS_FILE}"));
     say(format_args!("\nBrowsers and programs trust the gateways with {dir}/{CLIENTS_FILE}."));
     say(format_args!("Keep {dir}/authority in a safe place: it makes certificates for later processes."));

@@ -1,6 +1,7 @@
 //! Commands that start, watch and change a cluster.
 
 pub mod abort;
+pub mod exposure;
 pub mod health;
 pub mod init;
 pub mod inspector;

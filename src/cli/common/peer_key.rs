@@ -16,5 +16,8 @@ pub fn peer_key_at(settings: &Settings, address: Option<Address>) -> Result<Peer
     let host = address.and_then(|address| Some(address.as_str().rsplit_once(':')?.0.to_owned()));
     let secret = settings.secret()?;
     let files = settings.cluster_tls().map(|files| TlsFiles { host, ..files });
-    PeerKey::new(secret.as_str(), files.as_ref(), settings.cluster.tls_required).map_err(CommandError::new)
+    let key = PeerKey::new(secret.as_str(), files.as_ref(), settings.cluster.tls_required);
+    let mut key = key.map_err(CommandError::new)?;
+    key.allows_remote_without_tls = settings.cluster.allow_remote_without_tls;
+    Ok(key)
 }

@@ -87,8 +87,8 @@ fn check(folder: &Path, may_be_open: bool) -> Result<Service, CommandError> {
             "{name} listens at {listen}, which is another machine. Install it there"
         )));
     }
-    if role == Role::Gateway && !may_be_open && !block_on(async { Operator::new(&config, TIMEOUT)?.is_closed().await })?
-    {
+    let needs_accounts = role == Role::Gateway && !may_be_open && !settings.gateway.require_accounts;
+    if needs_accounts && !block_on(async { Operator::new(&config, TIMEOUT)?.is_closed().await })? {
         return Err(CommandError::new(format!(
             "the cluster is open, so every client of {name} could use any name. First run `lockstep auth on --config \
              {}`, or add --open",

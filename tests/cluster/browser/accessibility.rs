@@ -6,7 +6,7 @@ mod forced_colors;
 mod zoom;
 
 use super::screens::{DIALOGS, SCREENS, Screen, add_leads};
-use crate::support::accounts::{Person, operator};
+use crate::support::accounts::{Person, create_channel, operator};
 use crate::support::axe::{Audit, LOOKS};
 use crate::support::browser::{Browser, ESCAPE};
 use crate::support::element::POINT_AT_MESSAGES;
@@ -72,6 +72,7 @@ fn axe_finds_nothing_on_any_screen() {
     let link = operator(&cluster, &["user", "add", "ada", "--admin"]);
     let first = json!({ "text": "Hallo, @ada" });
     assert_eq!(cluster.insist(&Request::with_body("POST", "/v1/channels/general/messages", &first)).status, 201);
+    create_channel(&cluster, "general");
     operator(&cluster, &["webhook", "create", "general"]);
     operator(&cluster, &["auth", "on"]);
     operator(&cluster, &["user", "add", "nora", "--guest", "--channels", "general"]);
@@ -104,6 +105,7 @@ fn axe_finds_nothing_on_any_screen() {
     for _ in 0..2 {
         audit.check(&[&thread], "[data-testid=thread] [data-testid=message]");
     }
+    create_channel(&cluster, "news");
     let hook = operator(&cluster, &["webhook", "create", "news"]);
     let path = format!("/hooks/{}", hook["url"].as_str().and_then(|url| url.rsplit('/').next()).expect("a secret"));
     assert_eq!(cluster.insist(&Request::post(&path, "Look, @ada")).status, 200);

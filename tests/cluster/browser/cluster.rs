@@ -127,6 +127,7 @@ fn a_single_server_is_well_and_only_suggests_a_backup() {
 
     let post =
         r#"{ method: "POST", headers: { "Content-Type": "application/json" }, body: '{"text": "Who has chairs?"}' }"#;
+    ada.run(r#"return fetch("/v1/channels/general", { method: "PUT" }).then((answer) => answer.status)"#);
     ada.run(&format!(r#"return fetch("/v1/channels/general/messages", {post}).then((answer) => answer.status)"#));
     let mut bob = newcomer(&site, "bob", &[]);
     bob.open(&format!("https://{}:8080/c/general", site.host(1)));

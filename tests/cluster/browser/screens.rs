@@ -1,6 +1,6 @@
 //! The list of all screens of a signed-in admin, for the tests that walk them, and a team with data for each.
 
-use crate::support::accounts::{Person, closed, operator};
+use crate::support::accounts::{Person, closed, create_channel, operator};
 use crate::support::browser::{Browser, LAPTOP};
 use crate::support::element::POINT_AT_MESSAGES;
 use crate::support::harness::{Cluster, SMALL_WITH_EDITS};
@@ -102,6 +102,7 @@ pub fn with_cluster_in(start: impl FnOnce() -> Browser, test: impl FnOnce(&mut B
     let ada = Person(&cluster, &tokens["admin"]);
     talk(&ada, &Person(&cluster, &tokens["member"]));
     add_leads(&ada);
+    create_channel(&cluster, "general");
     operator(&cluster, &["webhook", "create", "general"]);
 
     let mut browser = start();

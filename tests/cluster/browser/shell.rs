@@ -49,7 +49,7 @@ impl Team {
 
     /// A POST of bob.
     fn ask(&self, path: &str, body: &Value) -> Value {
-        let reply = self.cluster.insist(&Request::with_body("POST", path, body).with("Authorization", &self.bob));
+        let reply = self.cluster.arrange(&Request::with_body("POST", path, body).with("Authorization", &self.bob));
         assert!(reply.status < 300, "{reply:?}");
         reply.json
     }

@@ -141,7 +141,8 @@ impl Cluster {
         create_network(&island);
         self.disconnect(ids);
         self.connect(&island, ids);
-        let text = "[gateway]\nname = \"observer\"\nlisten = \"0.0.0.0:8080\"\nrequest_timeout_ms = 2000\n";
+        let text = "[gateway]\nname = \"observer\"\nlisten = \"0.0.0.0:8080\"\nrequest_timeout_ms = 2000\n\
+                    allow_remote_without_accounts = true\n";
         let seeds = "[cluster]\nseeds = [\"node-1:7101\", \"node-2:7102\", \"node-3:7103\"]\n";
         let config = self.compose_folder().join("config");
         std::fs::write(config.join("observer.toml"), format!("{text}{seeds}secret_file = \"/secret/secret\"\n"))

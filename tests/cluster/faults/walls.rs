@@ -35,6 +35,7 @@ impl Team {
         NEXT_VARIABLES.set(vec![("LOCKSTEP_TEST_PANICS".into(), planted.path().display().to_string())]);
 
         let (cluster, tokens) = closed(plan);
+        Person(&cluster, &tokens["admin"]).does("PUT", "/v1/channels/general", &Value::Null);
         let chatter = (plan.nodes > 1).then(|| Chatter::start(&cluster, &tokens["admin"]));
         Self { chatter, cluster, ada: tokens["admin"].clone(), bob: tokens["member"].clone(), planted }
     }

@@ -1,6 +1,6 @@
 //! Accounts on real processes: sign-in and revoked tokens. `rights.rs` tests the permissions of every route.
 
-use crate::support::accounts::{Person, closed, operator};
+use crate::support::accounts::{Person, closed, create_channel, operator};
 use crate::support::harness::{Cluster, SMALL, TWO_GATEWAYS};
 use crate::support::http::Request;
 use serde_json::{Value, json};
@@ -11,6 +11,7 @@ use std::time::Duration;
 #[test]
 fn rights_a_revoked_token_is_refused_at_every_gateway_and_its_stream_ends() {
     let (cluster, tokens) = closed(TWO_GATEWAYS);
+    create_channel(&cluster, "general");
     let (admin, member) = (&tokens["admin"], &tokens["member"]);
     let post = |text: &str| {
         let body = json!({ "text": text });

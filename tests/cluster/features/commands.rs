@@ -1,6 +1,6 @@
 //! The operator's commands for accounts, channels and webhooks, and their entries in the audit trail.
 
-use crate::support::accounts::{closed, command, get, operator, send};
+use crate::support::accounts::{closed, command, create_channel, get, operator, send};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, Plan, SMALL};
 use crate::support::http::Request;
@@ -22,6 +22,7 @@ fn an_operator_finds_people_and_channels_by_the_names_that_people_use() {
     says(&["webhook", "create", "contracts", "--user", "bob"], false, &format!("name it as {name}"));
     says(&["webhook", "create", name], false, "name a member with --user");
     assert!(!command(&cluster, None, &["user", "list"]).1.contains("webhook"), "a refused command writes nothing");
+    create_channel(&cluster, "alerts");
     says(&["webhook", "create", "#alerts"], true, "/services/");
     says(&["retain", "#alerts", "30"], true, "alerts keeps its messages for 30 days");
     says(&["user", "disable", "bob"], true, &format!("Contracts ({name}) has lost its last member"));
@@ -58,6 +59,7 @@ fn a_post_or_a_file_for_the_title_of_a_private_channel_creates_no_public_channel
 #[test]
 fn the_secret_of_a_webhook_is_no_token_elsewhere() {
     let (cluster, _) = closed(SMALL);
+    create_channel(&cluster, "alerts");
     let made = operator(&cluster, &["webhook", "create", "alerts"]);
     let secret = made["url"].as_str().and_then(|url| url.rsplit('/').next()).expect("an address");
     let (token, message) = (format!("Bearer lst_{secret}"), json!({ "channel": "alerts", "text": "hi" }));

@@ -1,6 +1,6 @@
 //! The inbox on real processes: over HTTP, from a webhook, and in the terminal.
 
-use crate::support::accounts::{Person, closed, operator};
+use crate::support::accounts::{Person, closed, create_channel, operator};
 use crate::support::harness::TWO_GATEWAYS;
 use crate::support::http::Request;
 use crate::support::process::BINARY;
@@ -18,6 +18,7 @@ fn s7_items_of_every_source_stay_until_they_are_seen_or_done() {
     ada.does("PATCH", &format!("/v1/messages/{edited}"), &json!({ "text": "@bob" }));
     let direct = ada.does("POST", "/v1/conversations", &json!({ "members": ["bob"] }));
     ada.posts(direct["channel"]["name"].as_str().expect("a name"), &json!({ "text": "psst" }));
+    create_channel(&cluster, "general");
     let hook = operator(&cluster, &["webhook", "create", "general"]);
     let path = format!("/hooks/{}", hook["url"].as_str().and_then(|url| url.rsplit('/').next()).expect("a secret"));
     assert_eq!(cluster.insist(&Request::post(&path, "<!channel> fire")).status, 200);

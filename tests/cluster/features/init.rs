@@ -57,7 +57,9 @@ fn a_new_cluster_has_tls_and_is_closed_by_the_commands_that_init_prints() {
     let url = format!("https://{gateways}");
     let post = ["post", "general", "hush", "--gateway", &url];
     assert!(!lockstep(&post, "", &authority).status.success(), "the cluster is closed");
-    eventually("a post", || lockstep(&post, token.trim(), &authority).status.success().then_some(()));
+    let create = ["channels", "--create", "general", "--gateway", &url];
+    eventually("a channel", || lockstep(&create, token.trim(), &authority).status.success().then_some(()));
+    said(&lockstep(&post, token.trim(), &authority));
     let history = said(&lockstep(&["history", "general", "--gateway", &url], token.trim(), &authority));
     assert!(history.contains("admin") && history.contains("hush"), "{history}");
     eventually("a healthy node", || {

@@ -212,10 +212,11 @@ fn every_metric_is_told(primary: &Page, gateway: &Page) {
 }
 
 #[test]
-fn a_gateway_can_hide_its_metrics_from_clients() {
-    let mut cluster = Cluster::ready(crate::support::harness::SMALL_WITH_EDITS);
-    cluster.plan.settings = "[metrics]\nat_client_port = false\n";
-    cluster.add_gateway(false);
+fn clients_get_the_metrics_only_with_a_setting() {
+    let mut cluster = Cluster::ready(crate::support::harness::TWO_GATEWAYS);
+    cluster.gateways[1].kill();
+    cluster.gateways[1].set_variable("LOCKSTEP__METRICS__AT_CLIENT_PORT", "true");
+    cluster.gateways[1].start();
     let status = |gateway| eventually("an answer", || cluster.client(gateway).get("/metrics").ok()).status;
-    assert_eq!([0, 1].map(status), [200, 404]);
+    assert_eq!([0, 1].map(status), [404, 200]);
 }

@@ -77,6 +77,7 @@ fn a_forward_is_a_copy_that_notifies_nobody_and_names_no_private_conversation() 
     let private = ada.does("POST", "/v1/conversations", &json!({ "title": "hiring" }))["channel"]["name"].clone();
     let source = ada.posts(private.as_str().expect("a key"), &json!({ "text": "ask @bob" }));
     let body = json!({ "text": "fyi", "forward": source, "forward_text": "ask @bob" });
+    ada.does("PUT", "/v1/channels/general", &Value::Null);
     assert_eq!(bob.asks("POST", "/v1/channels/general/messages", &body).code(), "message_not_found");
     let stale = json!({ "text": "fyi", "forward": source, "forward_text": "ask" });
     assert_eq!(ada.asks("POST", "/v1/channels/general/messages", &stale).code(), "source_changed");
@@ -123,7 +124,7 @@ fn only_a_pdf_is_served_for_the_viewer_and_never_as_a_page() {
     bob.posts("general", &json!({ "text": "first" }));
     let [pdf, other] = ["a.PDF", "a.html"].map(|name| {
         let path = format!("/v1/channels/general/files?name={name}");
-        let file = cluster.insist(&Request::text(&path, "<script>").with("Authorization", bob.1)).json["file"].clone();
+        let file = cluster.arrange(&Request::text(&path, "<script>").with("Authorization", bob.1)).json["file"].clone();
         bob.asks("GET", &format!("/v1/files/{}/pdf", file["id"].as_str().expect("an id")), NONE)
     });
     let headers = ["content-type", "x-content-type-options"].map(|name| pdf.header(name));

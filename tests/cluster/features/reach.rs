@@ -68,7 +68,7 @@ fn text(value: &Value) -> String {
 fn fill(owner: &Person<'_>, site: &WebSite, channel: &str, mark: &str) -> (String, String) {
     let path = format!("/v1/channels/{channel}/files?name={mark}.txt");
     let upload = Request::text(&path, mark).with("Authorization", owner.1);
-    let file = text(&owner.0.insist(&upload).json["file"]["id"]);
+    let file = text(&owner.0.arrange(&upload).json["file"]["id"]);
     let words =
         format!("word {mark} @gus @bob @channel @{PEOPLE}-group {}", site.link(&format!("/page?/picture.gif?{mark}")));
     let id = owner.posts(channel, &json!({ "text": words, "files": [file], "poll": { "options": [mark, "no"] } }));

@@ -2,6 +2,7 @@
 //!
 //! `cargo test --release --test cluster measure::on_call:: -- --ignored --nocapture --test-threads=1`
 
+use crate::support::accounts::create_channel;
 use crate::support::client_port::{admin, get, send};
 use crate::support::gate::eventually;
 use crate::support::harness::{DEMO, Plan};
@@ -143,6 +144,7 @@ fn bar_two_people_acknowledge_at_once() {
 
 /// Posts for the time of a storm with its last steps.
 fn p99_of_posts(team: &OnCall) -> Duration {
+    create_channel(&team.cluster, "general");
     let request = Request::post("/v1/channels/general/messages", "a post").with("Authorization", team.ada().1);
     let mut client = team.cluster.client(0);
     let mut times = Vec::new();

@@ -49,7 +49,7 @@ fn mention(cluster: &Cluster, admin: &str, (person, channel): (usize, u32), numb
     let posted = (0..).find_map(|attempt| {
         let key = format!("{number}-{attempt}");
         let reply =
-            cluster.insist(&Request::post(&path, &text).with("Authorization", admin).with("Idempotency-Key", &key));
+            cluster.arrange(&Request::post(&path, &text).with("Authorization", admin).with("Idempotency-Key", &key));
         (reply.code() != "aborted").then_some(reply.json)
     });
     let id = posted.and_then(|posted| Some(posted["message"]["id"].as_str()?.to_owned())).expect("an id");

@@ -1,6 +1,6 @@
 //! The manual's example agent, and agent frameworks from PyPI with a mock model.
 
-use crate::support::accounts::{Person, add_user, closed, operator};
+use crate::support::accounts::{Person, add_user, closed, create_channel, operator};
 use crate::support::gate::{self, eventually};
 use crate::support::harness::{Cluster, DEMO, Plan, SMALL};
 use crate::support::http::Request;
@@ -69,6 +69,7 @@ fn s8_three_copies_of_the_example_answer_each_mention_once_while_all_is_killed()
     const MENTIONS: usize = 1_000;
     let (mut cluster, tokens) = closed(DEMO);
     cluster.authorization = Some(tokens["admin"].clone());
+    create_channel(&cluster, "general");
     let token = add_user(&cluster, "agent");
     let mut agents = [(); 3].map(|()| example(&cluster, &token));
     let mut threads = Vec::<String>::new();

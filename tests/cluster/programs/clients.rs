@@ -4,7 +4,7 @@
 //! They need the Python packages of `tests/clients/requirements.txt`, and Debian's `prometheus-alertmanager`. The variable
 //! `LOCKSTEP_TEST_PYTHON` names the interpreter that has the packages.
 
-use crate::support::accounts::{closed, operator};
+use crate::support::accounts::{closed, create_channel, operator};
 use crate::support::alertmanager::Alertmanager;
 use crate::support::bots::Team;
 use crate::support::gate::eventually;
@@ -31,6 +31,7 @@ fn url(cluster: &Cluster, gateway: usize) -> String {
 fn with_webhook(settings: &'static str) -> (Cluster, Value) {
     let cluster = Cluster::ready(Plan { nodes: 1, witnesses: 0, settings, ..DEMO });
     assert_eq!(cluster.post("alerts", "first").status, 201);
+    create_channel(&cluster, "alerts");
     let webhook = operator(&cluster, &["webhook", "create", "alerts"]);
     (cluster, webhook)
 }
@@ -82,6 +83,7 @@ fn clients_apprise_posts_through_a_webhook_of_mattermosts_form() {
 #[ignore = "needs Python's schemathesis"]
 fn clients_schemathesis_finds_no_failure_and_no_answer_outside_the_document() {
     let (cluster, tokens) = closed(DEMO);
+    create_channel(&cluster, "general");
     python(&[&script("openapi_fuzz.py"), &url(&cluster, 0), &tokens["admin"]]);
 }
 
@@ -89,6 +91,7 @@ fn clients_schemathesis_finds_no_failure_and_no_answer_outside_the_document() {
 #[ignore = "needs Python's openapi-python-client"]
 fn clients_a_generated_client_posts_reads_reacts_and_searches() {
     let (cluster, tokens) = closed(TWO_GATEWAYS);
+    create_channel(&cluster, "general");
     python(&[&script("openapi_client.py"), &url(&cluster, 0), &tokens["member"]]);
 }
 

@@ -1,7 +1,7 @@
 //! A real Gitea posts to two webhooks: in its own format as a signed form, and in Slack's.
 
 use super::nginx::NOBODY;
-use crate::support::accounts::operator;
+use crate::support::accounts::{create_channel, operator};
 use crate::support::gate::{WIDE, eventually, free_address};
 use crate::support::harness::{Cluster, SMALL};
 use crate::support::http::{Client, Request};
@@ -110,6 +110,7 @@ fn gitea_posts_in_its_own_format_and_in_slacks() {
     gitea.post("ada", "user/repos", &json!({ "name": "shop", "auto_init": true }));
 
     for kind in ["gitea", "slack"] {
+        create_channel(&cluster, kind);
         let hook = operator(&cluster, &["webhook", "create", kind]);
         let path = url::Url::parse(hook["url"].as_str().expect("an address")).expect("an address").path().to_owned();
         let url = format!("http://{}{path}", cluster.client(0).address());

@@ -50,8 +50,6 @@ fn steps(command: &str) -> String {
 fn the_manual_installs_upgrades_and_backs_up_a_cluster_as_it_is_printed() {
     let _turn = gate::enter_with(5);
     let mut all = commands("## Start a cluster");
-    let close = all.iter().position(|command| command.contains("auth on")).expect("the page closes the cluster");
-    all.insert(close, "! sudo lockstep install /var/lib/lockstep/gateway-1".to_owned());
     all.extend(commands("## Metrics").into_iter().filter(|command| command.starts_with("curl")));
     all.extend(
         ["## Completions and manual pages", "## Sign a certificate", "## Upgrade", "## Go back"]

@@ -1,6 +1,6 @@
 //! The recipe of `docs/run/proxy.md`, with a real nginx that is not root. Only its ports and paths are replaced.
 
-use crate::support::accounts::operator;
+use crate::support::accounts::{create_channel, operator};
 use crate::support::client_port::{PASSWORD, admin, restart_with};
 use crate::support::gate::{self, eventually};
 use crate::support::harness::{Cluster, Plan, SMALL};
@@ -130,6 +130,7 @@ impl Drop for Nginx {
 /// A closed cluster with the admin ada behind nginx. nginx is also a sign-in proxy, which is the riskiest case.
 fn behind_nginx() -> (Cluster, Nginx) {
     let mut cluster = Cluster::ready(Plan { gateways: 2, ..SMALL });
+    create_channel(&cluster, "general");
     admin(&cluster, "ada");
     operator(&cluster, &["auth", "on"]);
     let nginx = Nginx::start(&cluster.client_ports, |recipe| recipe);

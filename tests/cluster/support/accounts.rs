@@ -5,7 +5,9 @@ use super::http::{Reply, Request};
 use super::peer_port::as_operator;
 use super::process::BINARY;
 use super::site::Ended;
-use lockstep_chat::{AddUser, CloseCluster, CreateToken, Label, Scope, TokenKind, UserName};
+use lockstep_chat::{
+    AddUser, ChannelName, CloseCluster, CreateChannel, CreateToken, Label, Scope, TokenKind, UserName,
+};
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::service::ClientService;
@@ -58,17 +60,28 @@ async fn create_token(service: &ClientService, user: &str, name: &str, scope: Sc
     Ok(secret)
 }
 
+/// The operator creates a public channel, unless it exists.
+pub fn create_channel(cluster: &Cluster, name: &str) {
+    let channel = ChannelName::new(name).expect("a name");
+    as_operator(cluster, async |service| service.write_as_operator(CreateChannel { channel }).await);
+}
+
 /// A signed-in user.
 pub struct Person<'a>(pub &'a Cluster, pub &'a str);
 
 impl Person<'_> {
     pub fn asks(&self, method: &str, path: &str, body: &Value) -> Reply {
-        let request = if body.is_null() { Request::new(method, path) } else { Request::with_body(method, path, body) };
-        self.0.insist(&request.with("Authorization", self.1))
+        self.0.insist(&self.request(method, path, body))
     }
 
+    fn request<'a>(&'a self, method: &'a str, path: &'a str, body: &Value) -> Request<'a> {
+        let request = if body.is_null() { Request::new(method, path) } else { Request::with_body(method, path, body) };
+        request.with("Authorization", self.1)
+    }
+
+    /// A request that must succeed. Before a post, the person creates its channel if it is missing.
     pub fn does(&self, method: &str, path: &str, body: &Value) -> Value {
-        let reply = self.asks(method, path, body);
+        let reply = self.0.arrange(&self.request(method, path, body));
         assert!(reply.status < 300, "{method} {path}: {}", reply.json);
         reply.json
     }
@@ -156,7 +169,7 @@ pub fn get(cluster: &Cluster, bearer: &str, path: &str) -> Value {
 }
 
 pub fn send(cluster: &Cluster, bearer: &str, (method, path): (&'static str, &str), body: Value) -> Reply {
-    cluster.insist(&Request::with_body(method, path, &body).with("Authorization", bearer))
+    cluster.arrange(&Request::with_body(method, path, &body).with("Authorization", bearer))
 }
 
 /// Returns the user's token.

@@ -41,7 +41,7 @@ impl Team {
     }
 
     pub fn own_api(&self, bearer: &str, (method, path): (&str, &str), body: &Value) -> Value {
-        let reply = self.cluster.insist(&Request::with_body(method, path, body).with("Authorization", bearer));
+        let reply = self.cluster.arrange(&Request::with_body(method, path, body).with("Authorization", bearer));
         assert!(reply.status < 300, "{reply:?}");
         reply.json
     }

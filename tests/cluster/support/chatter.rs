@@ -17,6 +17,7 @@ pub struct Chatter {
 
 impl Chatter {
     pub fn start(cluster: &Cluster, bearer: &str) -> Self {
+        super::accounts::create_channel(cluster, "chatter");
         let ports = cluster.client_ports.clone();
         let bearer = bearer.to_owned();
         let (running, ended) = mpsc::channel();

@@ -53,7 +53,11 @@ impl Uploader {
 
     /// Returns the id of the created thing.
     fn create(&self, request: Request<'_>, thing: &str) -> String {
-        let reply = self.send(request);
+        let mut reply = self.send(request.clone());
+        if reply.lacks_channel() {
+            self.send(Request::new("PUT", "/v1/channels/files"));
+            reply = self.send(request);
+        }
         reply.json[thing]["id"].as_str().unwrap_or_else(|| panic!("no {thing}: {}", reply.json)).to_owned()
     }
 

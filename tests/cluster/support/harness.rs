@@ -79,6 +79,8 @@ pub struct Cluster {
     /// The header `Authorization` for the status and the final check. A closed cluster needs it.
     pub authorization: Option<String>,
     places: BTreeMap<u32, Place>,
+    /// One for each gateway.
+    metrics_ports: Vec<SocketAddr>,
     pub(super) seeds: Vec<SocketAddr>,
     // In the order of dropping: processes first, then their folder, then the next test's turn.
     folder: TempDir,
@@ -102,6 +104,7 @@ impl Cluster {
             links: Links::default(),
             authorization: None,
             places: BTreeMap::new(),
+            metrics_ports: Vec::new(),
             seeds: Vec::new(),
             folder,
             _turn: turn,
@@ -187,6 +190,9 @@ impl Cluster {
             write!(text, "[witness]\ndata_dir = {data:?}\nlisten = \"{listen}\"\naddress = \"{address}\"\n")
                 .expect("text");
         }
+        let metrics = gate::free_address();
+        write!(text, "[metrics]\nlisten = \"{metrics}\"\n").expect("a String takes all");
+        self.metrics_ports.push(metrics);
         let config = self.write_config(&name, &text);
         let mut process = Process::new(&name, self.folder.path(), &["gateway", "--config", &config]);
         process.start();
@@ -249,7 +255,7 @@ impl Cluster {
 
     /// `None` if the gateway does not answer.
     pub fn gateway_metrics(&self, gateway: usize) -> Option<String> {
-        self.client(gateway).get("/metrics").ok().filter(|reply| reply.status == 200)?.text()
+        Client::new(self.metrics_ports[gateway]).get("/metrics").ok().filter(|reply| reply.status == 200)?.text()
     }
 
     /// The view's number and primary, once one of `among` serves.
@@ -311,7 +317,18 @@ impl Cluster {
     pub fn post(&self, channel: &str, text: &str) -> Reply {
         let path = format!("/v1/channels/{channel}/messages");
         let request = Request::post(&path, text).with("Idempotency-Key", text);
-        self.insist(&request)
+        self.arrange(&request)
+    }
+
+    /// Like `insist`, for a request that sets a test up. If it posts to a missing channel, its caller creates that first.
+    pub fn arrange(&self, request: &Request<'_>) -> Reply {
+        let reply = self.insist(request);
+        match request.channel_path() {
+            Some(path) if reply.lacks_channel() && self.insist(&request.creating(path)).status < 300 => {
+                self.insist(request)
+            }
+            Some(_) | None => reply,
+        }
     }
 
     /// Tries the gateways in turn until one answers with a status below 500.

@@ -27,12 +27,18 @@ impl Reply {
     }
 
     /// The stable code of an error. Empty for other answers.
+    /// Whether a post or an upload was refused because its public channel must be created first.
+    pub(super) fn lacks_channel(&self) -> bool {
+        self.json["detail"].as_str().is_some_and(|detail| detail.contains("a post creates none"))
+    }
+
     pub fn code(&self) -> &str {
         self.json["code"].as_str().unwrap_or_default()
     }
 }
 
 /// One request. The user is the same for all of a test's writers: keys are unique.
+#[derive(Clone)]
 pub struct Request<'a> {
     method: &'a str,
     path: &'a str,
@@ -71,6 +77,18 @@ impl<'a> Request<'a> {
     pub fn with(mut self, name: &'a str, value: &'a str) -> Self {
         self.headers.push((name, value));
         self
+    }
+
+    /// The request by which the same caller creates the channel at this path.
+    pub(super) fn creating<'b>(&'b self, channel_path: &'b str) -> Request<'b> {
+        let headers = self.headers.iter().filter(|(name, _)| *name != "Idempotency-Key").copied().collect();
+        Request { method: "PUT", path: channel_path, headers, body: String::new() }
+    }
+
+    /// The path of the channel, if this request posts or uploads to one.
+    pub(super) fn channel_path(&self) -> Option<&'a str> {
+        let (channel, rest) = self.path.rsplit_once('/')?;
+        (self.method == "POST" && (rest == "messages" || rest.starts_with("files?"))).then_some(channel)
     }
 
     fn encode(&self, host: SocketAddr) -> String {

@@ -63,9 +63,16 @@ impl Site {
         }
     }
 
+    /// The cluster has no accounts until a test turns them on.
     pub fn init(&self, dir: &str, nodes: &[u8], gateways: &[u8]) {
         let hosts = |machines: &[u8]| machines.iter().map(|machine| self.host(*machine)).collect::<Vec<_>>().join(",");
         self.run(&["init", dir, "--nodes", &hosts(nodes), "--gateways", &hosts(gateways)]).is(0, &[]);
+
+        for number in 1..=gateways.len() {
+            let path = self.path(&format!("{dir}/gateway-{number}/lockstep.toml"));
+            let settings = std::fs::read_to_string(&path).expect("its settings");
+            std::fs::write(path, settings.replace("require_accounts = true\n", "")).expect("written");
+        }
     }
 
     pub fn host(&self, machine: u8) -> String {

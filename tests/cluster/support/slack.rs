@@ -1,6 +1,6 @@
 //! A client of Slack's API, as Node's packages speak it.
 
-use super::accounts::operator;
+use super::accounts::{create_channel, operator};
 use super::gate::WIDE;
 use super::harness::Cluster;
 use super::http::{Reply, Request};
@@ -31,8 +31,11 @@ pub fn history(cluster: &Cluster, bearer: &str, channel: &str) -> Vec<Value> {
     page["messages"].as_array().expect("messages").clone()
 }
 
-/// Creates a webhook, and returns its path.
+/// Creates a webhook, and returns its path. The first argument is a generated name, or a public channel to create.
 pub fn webhook(cluster: &Cluster, arguments: &[&str]) -> String {
+    if !arguments[0].starts_with('G') {
+        create_channel(cluster, arguments[0].trim_start_matches('#'));
+    }
     let made = operator(cluster, &[&["webhook", "create"], arguments].concat());
     url::Url::parse(made["url"].as_str().expect("an address")).expect("an address").path().to_owned()
 }

@@ -50,7 +50,7 @@ impl Team {
 
     /// A request of bob.
     pub fn ask(&self, method: &str, path: &str, body: &Value) -> Value {
-        let reply = self.cluster.insist(&Request::with_body(method, path, body).with("Authorization", &self.bob));
+        let reply = self.cluster.arrange(&Request::with_body(method, path, body).with("Authorization", &self.bob));
         assert!(reply.status < 300, "{reply:?}");
         reply.json
     }

@@ -8,6 +8,7 @@
 mod alerts;
 mod backups;
 pub mod clients;
+mod exposure;
 mod files;
 pub mod finish;
 pub mod pinned;

@@ -190,13 +190,13 @@ async fn a_socket_carries_events_and_numbered_requests() {
     assert_eq!(socket.hear().await["user"], "ada");
 
     server.will_answer(written());
-    let post = json!({"n": 7, "method": "POST", "path": "/v1/channels/general/messages", "key": "k-1", "body": {"text": "hi", "user": "bob"}});
+    let post = json!({"n": 7, "method": "POST", "path": "/v1/channels/general/messages", "key": "k-1", "body": {"text": "hi"}});
     socket.say(&post).await;
     let answer = socket.hear().await;
     let head =
         json!([answer["type"], answer["n"], answer["status"], answer["view"], answer["index"], answer["copies"]]);
     assert_eq!(head, json!(["answer", 7, 201, 7, 42, 3]));
-    assert_eq!((&answer["body"]["message"]["user"], &answer["ignored"]), (&json!("ada"), &json!(["user"])));
+    assert_eq!(answer["body"]["message"]["user"], "ada");
     let calls = server.calls();
     let owner = &operation(&calls[0]).owner;
     assert_eq!((owner.user.as_str(), owner.key.as_str()), ("ada", "k-1"));

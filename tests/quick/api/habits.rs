@@ -15,15 +15,15 @@ use tokio::net::TcpStream;
 const MESSAGES: &str = "/v1/channels/general/messages";
 const FORM: &str = "application/x-www-form-urlencoded";
 
-/// Posts this body. Returns the posted text and the header `Lockstep-Ignored`.
-async fn posted(kind: &str, body: &[u8]) -> (String, String) {
+/// Posts this body. Returns the posted text.
+async fn posted(kind: &str, body: &[u8]) -> String {
     let server = Server::start();
     let headers = [("Content-Type", kind)];
     let reply = server.will_answer(written()).send("POST", MESSAGES, &headers[..kind.len().min(1)], body).await;
     assert_eq!(reply.status, 201, "{kind}: {reply:?}");
     let calls = server.calls();
     let Action::Post(Post { text, .. }) = &operation(&calls[0]).action else { panic!("{calls:?}") };
-    (text.as_str().to_owned(), reply.header("lockstep-ignored").to_owned())
+    text.as_str().to_owned()
 }
 
 async fn refused(kind: &str, body: &[u8]) -> Reply {
@@ -46,7 +46,7 @@ async fn json_is_posted_whatever_its_type_says() {
         "text/plain",
         "image/png",
     ] {
-        assert_eq!(posted(kind, br#" {"text": "hi"}"#).await.0, "hi", "{kind}");
+        assert_eq!(posted(kind, br#" {"text": "hi"}"#).await, "hi", "{kind}");
     }
 }
 
@@ -59,13 +59,13 @@ async fn a_form_is_posted_as_curl_sends_it() {
         ("text=C++ is 100%25 fun", "C++ is 100%25 fun"),
         ("text=a=b", "a=b"),
         ("text=R&D: see http://x/?a=1&b=2 now", "R&D: see http://x/?a=1&b=2 now"),
-        ("user=bob&text=salt & pepper", "salt & pepper"),
+        ("broadcast=false&text=salt & pepper", "salt & pepper"),
         ("text=AT&T is down", "AT&T is down"),
     ] {
-        assert_eq!(posted(FORM, body.as_bytes()).await.0, text, "{body}");
+        assert_eq!(posted(FORM, body.as_bytes()).await, text, "{body}");
     }
-    assert_eq!(posted("", b"text=hi").await.0, "hi", "without a type");
-    assert_eq!(posted("text/plain; charset=utf-8", b"deploy ok\n").await.0, "deploy ok\n");
+    assert_eq!(posted("", b"text=hi").await, "hi", "without a type");
+    assert_eq!(posted("text/plain; charset=utf-8", b"deploy ok\n").await, "deploy ok\n");
 }
 
 #[actix_rt::test]
@@ -73,8 +73,8 @@ async fn a_form_in_parts_is_posted_as_curl_sends_it() {
     let part =
         |name: &str, text: &str| format!("--xyz\r\nContent-Disposition: form-data; name=\"{name}\"\r\n\r\n{text}\r\n");
     let kind = "multipart/form-data; boundary=xyz";
-    let body = part("user", "bob") + &part("text", "a & b\r\n+ c") + "--xyz--\r\n";
-    assert_eq!(posted(kind, body.as_bytes()).await, ("a & b\r\n+ c".to_owned(), "user".to_owned()));
+    let body = part("broadcast", "false") + &part("text", "a & b\r\n+ c") + "--xyz--\r\n";
+    assert_eq!(posted(kind, body.as_bytes()).await, "a & b\r\n+ c");
     let twice = part("text", "a") + &part("text", "b") + "--xyz--\r\n";
     refused(kind, twice.as_bytes()).await.is_problem(400, "invalid_argument").names_field("text");
     refused(kind, b"--xyz\r\n").await.is_problem(400, "malformed");
@@ -106,7 +106,7 @@ async fn a_body_is_read_in_the_encoding_that_it_has() {
     encoder.write_all(json.as_bytes()).expect("a Vec takes all");
     let gzip = encoder.finish().expect("a Vec takes all");
     for body in [["\u{feff}", json].concat().into_bytes(), utf_16, gzip] {
-        assert_eq!(posted("application/json", &body).await.0, "Gr\u{fc}\u{df}e", "{body:?}");
+        assert_eq!(posted("application/json", &body).await, "Gr\u{fc}\u{df}e", "{body:?}");
     }
 }
 
@@ -263,27 +263,19 @@ async fn a_channel_is_found_by_the_name_that_people_write() {
 }
 
 #[actix_rt::test]
-async fn ignored_parameters_and_fields_are_named() {
+async fn unknown_parameters_and_fields_are_refused_by_name() {
     let server = Server::start();
-    let found = Found::Messages { messages: page(&[]), has_more: false };
-    server.will_answer(Answer::Read(found, READ_RECEIPT));
-    let reply = server.get(&format!("{MESSAGES}?user=ada&limit=5&Limit=3")).await;
-    assert_eq!((reply.status, reply.header("lockstep-ignored")), (200, "Limit, user"));
-    assert_eq!(posted("application/json", br#"{"text": "hi", "user": "bob", "a\r\nb": 1}"#).await.1, "a%0D%0Ab, user");
-    assert_eq!(posted(FORM, b"text=hi&channel=general").await.1, "channel");
-    assert_eq!(posted("application/json", br#"{"text": "hi"}"#).await.1, "");
-    let star =
-        server.will_answer(written()).send("PUT", "/v1/messages/1700000000.000123/star", &[], br#"{"user": "bob"}"#);
-    assert_eq!(star.await.header("lockstep-ignored"), "body");
-}
-
-/// If the parameter were ignored, the endpoint would do something that its caller did not want.
-#[actix_rt::test]
-async fn a_call_that_is_newer_than_the_first_release_refuses_what_it_does_not_know() {
-    let server = Server::start();
-    let reply = server.send("DELETE", "/v1/channels/general?dry_run=true", &[], b"").await;
-    assert_eq!((reply.status, reply.body["field"].as_str()), (400, Some("dry_run")), "{reply:?}");
+    let star = "/v1/messages/1700000000.000123/star";
+    for (reply, name) in [
+        (server.get(&format!("{MESSAGES}?limit=5&Limit=3")).await, "Limit"),
+        (refused("application/json", br#"{"text": "hi", "a\r\nb": 1}"#).await, "a\r\nb"),
+        (refused(FORM, b"text=hi&channel=general").await, "channel"),
+        (server.send("PUT", star, &[], br#"{"user": "bob"}"#).await, "user"),
+    ] {
+        assert_eq!((reply.status, reply.body["field"].as_str()), (400, Some(name)), "{reply:?}");
+    }
     assert_eq!(server.calls(), []);
+    assert_eq!(server.send("GET", "/healthz?from=balancer", &[], b"ping").await.status, 200);
 }
 
 #[actix_rt::test]

@@ -30,6 +30,7 @@ fn first_machine(kind: TokenKind) -> Server {
         silent_ms: 0,
         is_overdue: false,
         is_tls_optional: false,
+        needs_accounts: false,
         people: None,
         has_panicked: false,
     };

@@ -19,7 +19,7 @@ fn history() -> Answer {
 
 #[actix_rt::test]
 async fn rights_a_closed_cluster_believes_a_name_that_a_trusted_proxy_gives() {
-    let (path, named) = ("/v1/channels/general/messages", [("Lockstep-User", "ada")]);
+    let (path, named) = ("/v1/channels/%23general/messages", [("Lockstep-User", "ada")]);
     for (trusted, is_believed) in [("127.0.0.1", true), ("10.0.0.0/8", false)] {
         let server = closed(trusted).await;
         server.will_answer(history()).send("GET", path, &named, b"").await;
@@ -40,7 +40,7 @@ async fn rights_a_refused_write_tells_the_gateway_that_the_cluster_was_closed() 
     *server.fake.is_closed.lock().expect("access") = true;
     for answer in [Answer::Failed(Refusal::Unauthenticated.into()), written()] {
         let named = [("Lockstep-User", "ada")];
-        server.will_answer(answer).send("POST", "/v1/channels/general/messages", &named, b"text=hi").await;
+        server.will_answer(answer).send("POST", "/v1/channels/%23general/messages", &named, b"text=hi").await;
     }
     let calls = server.calls();
     assert!(matches!(calls.last(), Some(ClientRequest::ProvenWrite(Proof::Gateway, _))), "{calls:?}");
@@ -59,7 +59,8 @@ async fn rights_a_page_of_another_website_cannot_write_through_a_trusted_proxy()
 async fn the_rate_limit_counts_the_address_that_a_forwarding_proxy_names() {
     for (proxies, is_shared) in [("127.0.0.1", false), ("10.0.0.0/8", true)] {
         let limit = ("LOCKSTEP__GATEWAY__REQUESTS_PER_SECOND_MAX", "1");
-        let server = Server::with(&[("LOCKSTEP__GATEWAY__FORWARDING_PROXIES", proxies), limit]);
+        let remote = ("LOCKSTEP__GATEWAY__ALLOW_REMOTE_WITHOUT_ACCOUNTS", "true");
+        let server = Server::with(&[("LOCKSTEP__GATEWAY__FORWARDING_PROXIES", proxies), limit, remote]);
         let mut is_limited = false;
         for client in 0..50 {
             let named = format!("192.0.2.{client}");

@@ -41,10 +41,11 @@ fn init_gives_data_nodes_a_local_metrics_port_unless_another_process_has_it() {
 }
 
 #[test]
-fn init_leads_to_a_closed_cluster_before_a_gateway_starts() {
+fn init_leads_to_a_cluster_with_accounts() {
     let (folder, steps) = init("10.0.0.1", "10.0.0.1");
     let commands = steps.lines().filter_map(|line| line.strip_prefix("  lockstep ")?.split(' ').next());
-    assert_eq!(commands.collect::<Vec<_>>(), ["node", "auth", "gateway", "user"]);
+    assert_eq!(commands.collect::<Vec<_>>(), ["node", "gateway", "user"]);
+    has_lines(&folder, "gateway-1/lockstep.toml", &["require_accounts = true"]);
     let mode = |file: &str| folder.path().join(file).metadata().expect("it exists").permissions().mode() & 0o777;
     assert_eq!(["authority-for-clients.pem", "authority", "node-1"].map(mode), [0o644, 0o700, 0o700]);
 }

@@ -122,8 +122,10 @@ class Lockstep(System):
         config.write_text(
             f'[node]\nid = {machine}\ndata_dir = "{self.folder}/node-{machine}"\nlisten = "{host}:7101"\n'
             f'[gateway]\nname = "gateway-{machine}"\nlisten = "{host}:{self.port}"\n'
+            "allow_remote_without_accounts = true\n"
             f'[witness]\ndata_dir = "{self.folder}/witness-{machine}"\nlisten = "{host}:7102"\n'
             f'[cluster]\nseeds = {seeds}\nsecret_file = "{self.folder}/secret"\n'
+            "allow_remote_without_tls = true\n"
         )
         roles = ["node", "gateway"] if machine in self.nodes else ["gateway"]
         return [[self.program, role, "--config", str(config)] for role in roles]

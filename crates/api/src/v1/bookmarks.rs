@@ -72,6 +72,7 @@ parameters! {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct NewBookmark {
     /// 1 to 80 characters.
     title: String,

@@ -33,7 +33,6 @@ impl Endpoint for Create {
         .statuses(&[StatusCode::CREATED, StatusCode::OK])
         .errors(&[Code::ChannelNotFound])
         .answer_bytes(0)
-        .lenient()
         .for_any_site();
     type Body = ();
     type Answer<'a> = OneChannel<'a>;
@@ -77,8 +76,7 @@ parameters! {
 impl Endpoint for GetChannel {
     const SPEC: Spec = Spec::new("channel", Method::GET, "/v1/channels/{channel}", Rights::Read)
         .errors(&[Code::ChannelNotFound])
-        .answer_bytes(0)
-        .lenient();
+        .answer_bytes(0);
     type Body = ();
     type Answer<'a> = OneChannel<'a>;
 
@@ -107,7 +105,7 @@ pub(super) struct ChannelList<'a> {
 }
 
 impl Endpoint for ListChannels {
-    const SPEC: Spec = Spec::new("channels", Method::GET, "/v1/channels", Rights::Read).lenient();
+    const SPEC: Spec = Spec::new("channels", Method::GET, "/v1/channels", Rights::Read);
     type Body = ();
     type Answer<'a> = ChannelList<'a>;
 

@@ -165,6 +165,7 @@ parameters! {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct NewConversation {
     /// The handles of the members. The caller is always one.
     #[serde(default)]

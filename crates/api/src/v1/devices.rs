@@ -93,16 +93,21 @@ impl Endpoint for List {
 
 /// The JSON of a browser's `PushSubscription`, with a name.
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct NewDevice {
     /// It must be public, and have `https`.
     endpoint: String,
     keys: DeviceKeys,
     /// Such as `Firefox on Linux`.
     name: Option<String>,
+    /// Browsers put this into a subscription. It is not used, because the push service reports the expiry.
+    #[serde(rename = "expirationTime")]
+    _expiration_time: Option<f64>,
 }
 
 /// Both are in Base64.
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 struct DeviceKeys {
     p256dh: String,
     auth: String,

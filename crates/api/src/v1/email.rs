@@ -64,6 +64,7 @@ async fn change(context: &Context<'_>, change: EmailChange) -> Result<(), ApiErr
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct NewEmail {
     email: String,
     /// The caller's own password. It is needed if the account has one, because the address can replace it.
@@ -98,6 +99,7 @@ impl Endpoint for Request {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct EmailCode {
     /// The part of the mail's link after `#`.
     code: String,
@@ -135,6 +137,7 @@ impl Endpoint for Remove {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct LostPassword {
     email: String,
 }

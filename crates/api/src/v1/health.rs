@@ -1,6 +1,7 @@
 //! The endpoints for load balancers and monitoring. They need no token.
 
 use actix_web::http::Method;
+use lockstep_gateway::endpoint::bodies::Unread;
 use lockstep_gateway::endpoint::document::Schemas;
 use lockstep_gateway::endpoint::reply::{Answer, RawAnswer};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spec, parameters};
@@ -24,13 +25,13 @@ parameters! {
 impl Endpoint for Healthz {
     const SPEC: Spec = Spec::new("healthz", Method::GET, "/healthz", Rights::Everybody)
         .answer_bytes(0)
-        .lenient()
+        .probe()
         .for_any_host()
         .without_limits();
-    type Body = ();
+    type Body = Unread;
     type Answer<'a> = Health;
 
-    async fn handle(self, _: &Context<'_>, (): ()) -> Answered<Self> {
+    async fn handle(self, _: &Context<'_>, _: Unread) -> Answered<Self> {
         Reply::of(&Health { status: "ok" })
     }
 }
@@ -46,13 +47,13 @@ parameters! {
 impl Endpoint for Readyz {
     const SPEC: Spec = Spec::new("readyz", Method::GET, "/readyz", Rights::Everybody)
         .answer_bytes(0)
-        .lenient()
+        .probe()
         .for_any_host()
         .without_limits();
-    type Body = ();
+    type Body = Unread;
     type Answer<'a> = Health;
 
-    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+    async fn handle(self, context: &Context<'_>, _: Unread) -> Answered<Self> {
         let service = &context.api.service;
         if self.strict == Some(true) && !service.is_fit().await {
             return Err(ApiError::Unfit);
@@ -79,11 +80,11 @@ impl Answer for MetricsText {
 }
 
 impl Endpoint for Metrics {
-    const SPEC: Spec = Spec::new("metrics", Method::GET, "/metrics", Rights::Everybody).lenient().without_limits();
-    type Body = ();
+    const SPEC: Spec = Spec::new("metrics", Method::GET, "/metrics", Rights::Everybody).probe().without_limits();
+    type Body = Unread;
     type Answer<'a> = MetricsText;
 
-    async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
+    async fn handle(self, context: &Context<'_>, _: Unread) -> Answered<Self> {
         Ok(Reply::raw(context.site.metrics.as_ref().ok_or(ApiError::NotFound)?().await))
     }
 }

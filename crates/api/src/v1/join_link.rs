@@ -82,6 +82,7 @@ impl Endpoint for Get {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct NewJoinLink {
     /// For how many days the link works.
     #[schema(minimum = 1, maximum = 365)]
@@ -141,6 +142,7 @@ async fn link_of(context: &Context<'_>, code: &str) -> Result<JoinLink, ApiError
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct JoinLinkCode {
     /// The part of the link behind `#`.
     code: String,
@@ -167,6 +169,7 @@ impl Endpoint for Check {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct Newcomer {
     /// The part of the link behind `#`.
     code: String,

@@ -97,6 +97,7 @@ parameters! {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct OfferedTicket {
     ticket: String,
 }

@@ -15,6 +15,7 @@ use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spe
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::messages::MessageJson;
 use lockstep_gateway::json::{Id, plain_json};
+use lockstep_gateway::service::namesakes::TypedChannel;
 use lockstep_protocol::ids::Timestamp;
 use serde::Serialize;
 use std::ops::Not;
@@ -33,8 +34,7 @@ parameters! {
 
 impl Endpoint for History {
     const SPEC: Spec = Spec::new("history", Method::GET, "/v1/channels/{channel}/messages", Rights::Read)
-        .errors(&[Code::ChannelNotFound])
-        .lenient();
+        .errors(&[Code::ChannelNotFound]);
     type Body = ();
     type Answer<'a> = PageJson<'a>;
 
@@ -69,8 +69,7 @@ pub(super) struct OneMessage<'a> {
 impl Endpoint for GetMessage {
     const SPEC: Spec = Spec::new("message", Method::GET, "/v1/messages/{id}", Rights::Read)
         .errors(&[Code::MessageNotFound])
-        .answer_bytes(MESSAGE_BYTES)
-        .lenient();
+        .answer_bytes(MESSAGE_BYTES);
     type Body = ();
     type Answer<'a> = OneMessage<'a>;
 
@@ -102,11 +101,11 @@ impl<'a> From<&'a WrittenMessage> for WrittenJson<'a> {
 }
 
 parameters! {
-    /// Posts a message. An unknown channel is created, unless `channels.create_on_post` is false, or its name is the
-    /// title of one of your private channels. The body may also be a form, or plain text.
+    /// Posts a message. The body may also be a form, or plain text. Only a cluster without accounts creates an unknown
+    /// channel, unless `channels.create_on_post` is false.
     pub(super) struct PostMessage {
-        /// The channel's name.
-        channel: ChannelName,
+        /// The channel's name. Without `#`, it is refused if it also fits an older private channel of the caller.
+        channel: TypedChannel,
     }
 }
 
@@ -130,13 +129,13 @@ impl Endpoint for PostMessage {
             Code::ClusterOpen,
         ])
         .answer_bytes(0)
-        .lenient()
         .for_any_site();
     type Body = NewMessage;
     type Answer<'a> = WrittenJson<'a>;
 
     async fn handle(self, context: &Context<'_>, NewMessage { text, parts }: NewMessage) -> Answered<Self> {
-        let post = Post { channel: self.channel, text, create_channel: context.api.rules.creates };
+        let channel = context.unambiguous(self.channel.with_parts(&parts)).await?;
+        let post = Post { channel, text, create_channel: context.api.rules.creates };
         // The first release does not know `RichPost`.
         let written = match parts.is_empty() {
             true => context.write(post).await?,

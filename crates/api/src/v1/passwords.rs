@@ -27,6 +27,7 @@ parameters! {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct NewPassword {
     /// 10 to 200 characters.
     password: String,
@@ -171,6 +172,7 @@ parameters! {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct LinkSecret {
     secret: String,
 }

@@ -19,6 +19,7 @@ pub(super) fn routes() -> Vec<Route> {
 }
 
 #[derive(Deserialize, Serialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct OwnVote {
     /// The places of the chosen options, counted from 0. Empty for no vote.
     options: Vec<usize>,

@@ -181,6 +181,7 @@ parameters! {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct Credentials {
     /// With a password, also the account's e-mail address, or its login of LDAP.
     handle: String,

@@ -21,9 +21,8 @@ parameters! {
 }
 
 impl Endpoint for ChannelStars {
-    const SPEC: Spec = Spec::new("stars", Method::GET, "/v1/channels/{channel}/stars", Rights::Read)
-        .errors(&[Code::ChannelNotFound])
-        .lenient();
+    const SPEC: Spec =
+        Spec::new("stars", Method::GET, "/v1/channels/{channel}/stars", Rights::Read).errors(&[Code::ChannelNotFound]);
     type Body = ();
     type Answer<'a> = PageJson<'a>;
 
@@ -66,7 +65,6 @@ impl Endpoint for AddStar {
     const SPEC: Spec = Spec::new("star", Method::PUT, "/v1/messages/{id}/star", Rights::All)
         .errors(&[Code::MessageNotFound, Code::TooManyStars])
         .answer_bytes(MESSAGE_BYTES)
-        .lenient()
         .for_any_site();
     type Body = ();
     type Answer<'a> = WrittenJson<'a>;
@@ -88,7 +86,6 @@ impl Endpoint for RemoveStar {
     const SPEC: Spec = Spec::new("unstar", Method::DELETE, "/v1/messages/{id}/star", Rights::All)
         .errors(&[Code::MessageNotFound])
         .answer_bytes(MESSAGE_BYTES)
-        .lenient()
         .for_any_site();
     type Body = ();
     type Answer<'a> = WrittenJson<'a>;

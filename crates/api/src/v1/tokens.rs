@@ -88,6 +88,7 @@ parameters! {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct NewToken {
     /// Tells the caller's tokens apart.
     #[schema(min_length = 1, max_length = 80)]

@@ -54,6 +54,7 @@ parameters! {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct NewPositions {
     /// Each channel at most once.
     #[schema(min_items = 1, max_items = 1000)]
@@ -61,6 +62,7 @@ pub(super) struct NewPositions {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 struct NewPosition {
     channel: String,
     /// The last message that the caller has read. It may be older than the stored one.

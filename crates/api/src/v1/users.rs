@@ -94,6 +94,7 @@ parameters! {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct NewUser {
     /// 1 to 40 of a-z, 0-9, dot, _ and -.
     handle: String,
@@ -141,6 +142,7 @@ parameters! {
 }
 
 #[derive(Default, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct Confirmation {
     /// Whether the link is also mailed to the account's address.
     #[serde(default)]

@@ -122,6 +122,7 @@ impl Endpoint for ListWebhooks {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct NewWebhook {
     /// An existing channel. A message may name another public one.
     channel: String,
@@ -182,6 +183,7 @@ impl Endpoint for Create {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct NewWebhookSecret {
     /// One line of 1 to 256 bytes. No answer shows it again.
     secret: String,

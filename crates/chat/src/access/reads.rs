@@ -57,6 +57,25 @@ impl Read for ReadAccess {
     }
 }
 
+/// Whether the cluster has no accounts. For gateways. Clusters that still serve remote clients without accounts are too
+/// old to know this read.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReadLacksAccounts;
+
+impl Read for ReadLacksAccounts {
+    type Output = bool;
+
+    const COST: Cost = Cost::Record;
+
+    fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
+        None
+    }
+
+    fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<bool, Failure> {
+        Ok(!accounts::is_closed(store)?)
+    }
+}
+
 /// Checks that the caller may write, for a signal, which never reaches the log. Answers with the key of `channel`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct CheckWriter {

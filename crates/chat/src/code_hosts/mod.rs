@@ -172,6 +172,11 @@ impl Operation for PostFromHost {
         self.check(store, user).map(|_| self.message.post.channel.clone())
     }
 
+    fn validate_in(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Validated {
+        self.check(store, user)?;
+        self.message.post.validate_in(store, user, version)
+    }
+
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let Known { mut digests, card } = self.check(context.store, context.user)?;
         let done = Done { at: card.map_or(context.at, |stored| stored.id) };

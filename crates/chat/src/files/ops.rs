@@ -64,7 +64,7 @@ impl Operation for BeginFile {
         let validated = self.validate(store, user);
         // After this refusal, a gateway creates the channel.
         if let Err(Failure::Refused(Refusal::ChannelNotFound(name))) = &validated {
-            titles::require_no_title(store, name, user, version)?;
+            titles::require_creatable(store, name, user, version)?;
         }
         validated
     }

@@ -22,6 +22,7 @@ use crate::channels::closing::Closings;
 use crate::channels::conversations::{Conversation, Details};
 use crate::channels::reads::{ChannelPage, DescribedChannel, ListedConversation, MemberPage};
 use crate::channels::renames::ChannelKey;
+use crate::channels::titles::Namesakes;
 use crate::directory::{ChannelFacts, FoundChannel, FoundUser, Matches, PersonFacts, References};
 use crate::drafts::DraftPage;
 use crate::emoji::CustomEmoji;
@@ -243,6 +244,7 @@ found! {
     Withheld(Vec<WithheldAccess>) as plain,
     LooseTokens(LooseTokens) as plain,
     OwnedDevices(Vec<OwnedDevice>) as plain,
+    Namesakes(Namesakes) as plain,
 }
 
 impl Found {

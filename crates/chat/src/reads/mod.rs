@@ -23,6 +23,7 @@ pub use crate::channels::bindings::{ReadBinding, TypedName};
 pub use crate::channels::closing::{Closings, ReadClosings};
 pub use crate::channels::reads::*;
 pub use crate::channels::renames::{ChannelKey, ReadChannelKey};
+pub use crate::channels::titles::{Namesakes, ReadNamesakes};
 pub use crate::code_hosts::secrets::ReadWebhookSecrets;
 pub use crate::directory::*;
 pub use crate::drafts::{DraftPage, ReadDrafts};
@@ -333,6 +334,8 @@ reads! {
     Withheld(ReadWithheld) since 13 unsimulated,
     LooseTokens(ReadLooseTokens) since 13 unsimulated,
     AllDevices(ReadAllDevices) since 13 unsimulated,
+    Namesakes(ReadNamesakes) since 14 unsimulated,
+    LacksAccounts(ReadLacksAccounts) since 14 unsimulated,
 }
 
 impl Query {
@@ -360,7 +363,7 @@ impl Query {
     fn is_for_assistants(&self) -> bool {
         matches!(self, Self::WithoutHiddenReplies(_) | Self::Replies(_) | Self::Message(_) | Self::FindMessages(_))
             || matches!(self, Self::Inbox(_) | Self::Joined(_) | Self::JoinedPage(_))
-            || matches!(self, Self::FindChannels(_) | Self::FindUsers(_))
+            || matches!(self, Self::FindChannels(_) | Self::FindUsers(_) | Self::Namesakes(_))
             || matches!(self, Self::File(_) | Self::FilePart(_) | Self::Piece(_) | Self::AssistantPolicy(_))
             || matches!(self, Self::HasOnCall(_) | Self::OnCallTeams(_) | Self::Alerts(_) | Self::Alert(_))
     }

@@ -126,8 +126,8 @@ impl Cluster {
         cluster.signed_in("ada", true, 1);
         cluster.signed_in("bob", false, 2);
         cluster.signed_in("eve", false, 3);
-        cluster.operate(CloseCluster {});
         cluster.by("ada", rich_post("general", "hello", Vec::new())).expect("posted");
+        cluster.operate(CloseCluster {});
         cluster
     }
 

@@ -39,6 +39,7 @@ codes! {
     EditsOff: 403, "edits_off", "This gateway of an open cluster allows no edits or deletions without a token.";
     ForeignOrigin: 403, "foreign_origin", "A page of another website may not do this.";
     ForeignHost: 403, "foreign_host", "An open cluster does not answer browsers under this host name.";
+    AccountsNeeded: 403, "accounts_needed", "A gateway without accounts serves only clients on its own machine.";
     PasswordNeeded: 403, "password_needed", "Send the user's `password` with this call.";
     PasswordsOff: 403, "passwords_off", "The team allows this user no password. Use single sign-on.";
     SignInNeeded: 403, "sign_in_needed", "A user without a password must have signed in within 10 minutes.";

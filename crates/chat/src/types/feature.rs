@@ -108,6 +108,10 @@ pub enum Feature {
     LogReports,
     /// An expired first message leaves a placeholder while its thread has replies, and expired replies are not counted.
     ExpiredThreads,
+    /// With accounts, a post or an upload creates no channel.
+    ExplicitChannels,
+    /// A peer port without TLS listens only on a loopback address, unless a setting allows more.
+    GuardedPeerPorts,
 }
 
 impl Feature {
@@ -141,6 +145,7 @@ impl Feature {
             Self::PrivateTitles | Self::RingsAgain | Self::Salvage | Self::RecoveryGaps => 13,
             Self::WithheldAccess | Self::AccountNotices | Self::DeletedReplies => 13,
             Self::LogReports | Self::ExpiredThreads => 14,
+            Self::ExplicitChannels | Self::GuardedPeerPorts => 14,
         }
     }
 

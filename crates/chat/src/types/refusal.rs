@@ -172,6 +172,12 @@ pub enum Refusal {
          post to {private}, or create the public channel first"
     )]
     PrivateTitle { name: ChannelName, private: ChannelName },
+    /// Also returned if the caller may not see the channel.
+    #[error(
+        "there is no channel {0}, and with accounts a post creates none; check the name, or create the channel with \
+         `lockstep channels --create {0}`"
+    )]
+    NotCreated(ChannelName),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -230,7 +236,8 @@ impl From<OnCallRefusal> for Refusal {
 impl Refusal {
     pub fn code(&self) -> Code {
         match self {
-            Self::ChannelNotFound(_) | Self::OtherName { .. } | Self::PrivateTitle { .. } => Code::ChannelNotFound,
+            Self::ChannelNotFound(_) | Self::NotCreated(_) => Code::ChannelNotFound,
+            Self::OtherName { .. } | Self::PrivateTitle { .. } => Code::ChannelNotFound,
             Self::MessageNotFound(_) => Code::MessageNotFound,
             Self::TooManyStars(_) => Code::TooManyStars,
             Self::ChannelNotEmpty(_) => Code::ChannelNotEmpty,

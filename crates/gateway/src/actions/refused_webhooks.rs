@@ -15,6 +15,8 @@ pub enum Cause {
     Archived,
     /// The webhook's account was removed from its private channel.
     NoMember,
+    /// The public channel was removed while it was empty.
+    Removed,
 }
 
 /// Each admin gets one message a day for a webhook, from all gateways together. After a failure, the next hour tries again.
@@ -46,6 +48,10 @@ async fn tell(
         Cause::Archived => language.text(
             "The webhook “{name}” could not post, because {channel} is archived. Unarchive the channel, or revoke the webhook:",
             &values,
+        ),
+        Cause::Removed => language.text(
+            "The webhook “{name}” could not post, because {channel} no longer exists. Create the channel again, or revoke the webhook:",
+            &[("name", name.as_str()), ("channel", &literal(&format!("#{channel}")))],
         ),
         Cause::NoMember => language.text(
             "The webhook “{name}” could not post, because it is no longer in {channel}. Have it added again, or revoke the webhook:",

@@ -23,8 +23,7 @@ use std::sync::Arc;
 pub(crate) const FETCH_SITE: HeaderName = HeaderName::from_static("sec-fetch-site");
 
 /// The headers of answers that a page may read.
-const EXPOSED: &str =
-    "Lockstep-View, Lockstep-Index, Lockstep-Copies, Lockstep-Ignored, Retry-After, Allow, WWW-Authenticate";
+const EXPOSED: &str = "Lockstep-View, Lockstep-Index, Lockstep-Copies, Retry-After, Allow, WWW-Authenticate";
 
 const OF_MCP: &str = "MCP-Protocol-Version, Mcp-Method, Mcp-Name";
 

@@ -6,6 +6,7 @@
 pub mod v10;
 pub mod v11;
 pub mod v12;
+mod v13;
 mod v8;
 pub(crate) mod v9;
 

@@ -1,9 +1,11 @@
 //! The types of an endpoint's body. The type also decides whether a web socket can reach the endpoint.
 
-use super::Context;
 use super::document::Schemas;
+use super::{Context, unknown};
 use crate::error::ApiError;
 use crate::http::body;
+use crate::limits::request::announced_bytes;
+use actix_web::http::header::TRANSFER_ENCODING;
 use actix_web::{HttpRequest, web};
 use bytes::Bytes;
 use lockstep_parse::media_type::MediaType;
@@ -23,6 +25,15 @@ pub enum Source<'a> {
 }
 
 impl Source<'_> {
+    fn is_known_empty(&self) -> bool {
+        match self {
+            Self::Http(request, _) => {
+                announced_bytes(request) == 0 && !request.headers().contains_key(TRANSFER_ENCODING)
+            }
+            Self::Socket(json) => json.is_empty(),
+        }
+    }
+
     pub async fn bytes(self, context: &Context<'_>) -> Result<Bytes, ApiError> {
         match self {
             Self::Http(request, payload) => body::read_plain(context.api, request, payload).await,
@@ -54,8 +65,12 @@ pub trait Body: Sized {
 impl Body for () {
     const IS_READ: bool = false;
 
-    async fn read(_: &Context<'_>, _: Source<'_>) -> Result<Self, ApiError> {
-        Ok(())
+    async fn read(context: &Context<'_>, source: Source<'_>) -> Result<Self, ApiError> {
+        if source.is_known_empty() {
+            return Ok(());
+        }
+        let bytes = Box::pin(source.bytes(context)).await?; // Boxed to keep the usual future small.
+        Ok(unknown::check_no_body(&bytes)?)
     }
 
     fn describe(_: &mut Schemas) -> Option<RequestBody> {
@@ -63,7 +78,22 @@ impl Body for () {
     }
 }
 
-/// A body that is one JSON object.
+/// The body of a probe, which is ignored.
+pub struct Unread;
+
+impl Body for Unread {
+    const IS_READ: bool = false;
+
+    async fn read(_: &Context<'_>, _: Source<'_>) -> Result<Self, ApiError> {
+        Ok(Self)
+    }
+
+    fn describe(_: &mut Schemas) -> Option<RequestBody> {
+        None
+    }
+}
+
+/// A body that is one JSON object. Its type, and each struct within it, needs `#[serde(deny_unknown_fields)]`.
 pub trait JsonBody: DeserializeOwned + ToSchema {
     /// A valid body. Errors and OpenAPI show it, and the tests of rights send it.
     const EXAMPLE: &'static str;

@@ -6,14 +6,14 @@ use super::{Answered, Endpoint, Reply, Site};
 use crate::error::ApiError;
 use crate::headers;
 use crate::service::Caller;
+use crate::service::namesakes::TypedChannel;
 use crate::state::ClientApi;
 use actix_web::web;
 use lockstep_chat::{
     By, ChannelName, CheckWriter, Proof, ReadAccess, ReadAudit, TokenId, TypedRead, TypedWrite, UserName,
 };
 use lockstep_protocol::operation::Receipt;
-use std::cell::{Cell, RefCell};
-use std::collections::BTreeSet;
+use std::cell::Cell;
 use std::net::IpAddr;
 
 pub struct Context<'a> {
@@ -26,8 +26,6 @@ pub struct Context<'a> {
     pub key: Option<&'a str>,
     /// The client's address.
     pub address: Option<IpAddr>,
-    /// The parameters and fields that had no effect.
-    pub ignored: RefCell<BTreeSet<String>>,
     receipt: Cell<Option<Receipt>>,
 }
 
@@ -38,16 +36,7 @@ impl<'a> Context<'a> {
         key: Option<&'a str>,
         address: Option<IpAddr>,
     ) -> Self {
-        Self {
-            site,
-            api: &site.api,
-            caller,
-            caller_error: None,
-            key,
-            address,
-            ignored: RefCell::default(),
-            receipt: Cell::default(),
-        }
+        Self { site, api: &site.api, caller, caller_error: None, key, address, receipt: Cell::default() }
     }
 
     /// The caller, unless the request names one wrongly.
@@ -99,6 +88,14 @@ impl<'a> Context<'a> {
     /// Fails unless the caller may write, into this conversation if there is one. Returns its key.
     pub async fn check_writer(&self, channel: Option<ChannelName>) -> Result<ChannelName, ApiError> {
         self.read_own(CheckWriter { channel: channel.unwrap_or_else(ChannelName::accounts) }).await
+    }
+
+    /// The channel for a post of the caller. Fails if the caller may mean a private channel instead.
+    pub async fn unambiguous(&self, typed: TypedChannel) -> Result<ChannelName, ApiError> {
+        match self.caller.if_authenticated()? {
+            Some(caller) => self.api.service.unambiguous(caller, typed).await,
+            None => Ok(typed.name),
+        }
     }
 
     /// Sends the read as it is given, and attaches no caller.

@@ -178,6 +178,7 @@ const COMMON: &[Code] = &[
     Code::Restricted,
     Code::ForeignOrigin,
     Code::ForeignHost,
+    Code::AccountsNeeded,
     Code::NotFound,
     Code::BodyTooLarge,
     Code::TooManyRequests,

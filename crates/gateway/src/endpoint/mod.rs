@@ -9,7 +9,6 @@
 pub mod bodies;
 pub mod context;
 pub mod document;
-pub mod ignored;
 pub mod metrics;
 pub mod parameters;
 pub mod path;
@@ -17,6 +16,7 @@ pub mod reply;
 pub mod route;
 pub mod site;
 pub mod spec;
+pub mod unknown;
 pub mod values;
 
 pub use bodies::{Body, Http, JsonBody};

@@ -84,7 +84,7 @@ pub struct Described {
     pub schema: Schema,
 }
 
-/// The texts of a request's parameters. `ignored.rs` handles unknown ones.
+/// The texts of a request's parameters. `unknown.rs` refuses unknown ones.
 #[derive(Clone, Copy)]
 pub struct Sent<'a> {
     pub variables: Variables<'a>,

@@ -43,7 +43,7 @@ pub struct Spec {
     pub answer_bytes: u32,
     /// Whether a request counts for its client's limits of rate, time and memory.
     pub has_limits: bool,
-    pub is_lenient: bool,
+    pub is_probe: bool,
     pub is_for_any_site: bool,
     pub is_for_any_host: bool,
     pub is_arrival: bool,
@@ -63,7 +63,7 @@ impl Spec {
             is_confirmed: false,
             answer_bytes: PAGE_BYTES,
             has_limits: true,
-            is_lenient: false,
+            is_probe: false,
             is_for_any_site: false,
             is_for_any_host: false,
             is_arrival: false,
@@ -97,10 +97,10 @@ impl Spec {
         self
     }
 
-    /// Ignores unknown parameters and unexpected bodies, and reports them in `Lockstep-Ignored`. Only the endpoints of the
-    /// first release do so. All others refuse them.
-    pub const fn lenient(mut self) -> Self {
-        self.is_lenient = true;
+    /// For load balancers and monitoring, which add parameters of their own, and run on other machines. Such an endpoint
+    /// ignores unknown parameters, and also answers those machines in a cluster without accounts.
+    pub const fn probe(mut self) -> Self {
+        self.is_probe = true;
         self
     }
 

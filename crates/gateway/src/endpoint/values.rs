@@ -3,6 +3,7 @@
 use super::parameters::Value;
 use crate::error::ApiError;
 use crate::json::inbox::{REASONS, reason_name};
+use crate::service::namesakes::TypedChannel;
 use crate::signals::ClientId;
 use jiff::tz::TimeZone;
 use lockstep_chat::{AlertList, ChannelName, Emoji, FileName, Invalid, PAGE_MAX, Reason, UserName};
@@ -23,6 +24,16 @@ impl Value for ChannelName {
 
     fn schema() -> ObjectBuilder {
         text("general").pattern(Some("^#?[A-Za-z0-9][A-Za-z0-9_-]{0,79}$"))
+    }
+}
+
+impl Value for TypedChannel {
+    fn parse(name: &str, text: &str) -> Result<Self, ApiError> {
+        Ok(Self::new(text, <ChannelName as Value>::parse(name, text)?))
+    }
+
+    fn schema() -> ObjectBuilder {
+        <ChannelName as Value>::schema()
     }
 }
 

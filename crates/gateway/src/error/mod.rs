@@ -83,6 +83,8 @@ pub enum ApiError {
     ForeignOrigin,
     /// A browser reached an open cluster under a host name that the settings do not know.
     ForeignHost,
+    /// A client on another machine reached a cluster without accounts.
+    AccountsNeeded,
     /// The gateway has reached its limit of event streams.
     TooManyStreams {
         streams_max: usize,
@@ -172,6 +174,7 @@ impl ApiError {
             Self::UnsupportedMediaType(_) => (Code::UnsupportedMediaType, "The body's media type is not supported"),
             Self::ForeignOrigin => (Code::ForeignOrigin, "A page of another website may not do this"),
             Self::ForeignHost => (Code::ForeignHost, "This gateway has another name"),
+            Self::AccountsNeeded => (Code::AccountsNeeded, "This server has no accounts"),
             Self::NotAdmitted(_) => (Code::SsoRefused, "The sign-in is refused"),
             Self::DirectoryFailed(_) => (Code::DirectoryFailed, "The company's directory has failed"),
             Self::ProviderFailed(_) => (Code::ProviderFailed, "Single sign-on failed"),
@@ -225,6 +228,9 @@ impl ApiError {
             }
             Self::ForeignHost => "an open cluster answers browsers only at an IP address, at localhost, and at the host of the \
                                   setting gateway.url; use one of them, or set gateway.url to this address"
+                .to_owned(),
+            Self::AccountsNeeded => "without accounts, a gateway serves only its own machine; turn them on with `lockstep auth on`, \
+                                     or set `gateway.allow_remote_without_accounts = true` to let anybody read and post"
                 .to_owned(),
             Self::ProviderFailed(fault) => format!("single sign-on failed at {fault}. Try again, or tell your admin"),
             Self::PasswordNeeded => "send your own password in the field `password`".to_owned(),

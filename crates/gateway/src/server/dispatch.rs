@@ -3,18 +3,16 @@
 //! Not here: the port (`listener.rs`), and requests on a web socket (`v1/socket.rs`).
 
 use crate::endpoint::bodies::Source;
-use crate::endpoint::ignored::{self, IGNORED};
 use crate::endpoint::parameters::Sent;
 use crate::endpoint::reply::Output;
 use crate::endpoint::route::{Erased, ForeignRequest, Handler};
 use crate::endpoint::site::Match;
-use crate::endpoint::{Context, Rights, Route, Site, Spec};
+use crate::endpoint::{Context, Rights, Route, Site, Spec, unknown};
 use crate::error::ApiError;
 use crate::headers::{KEY_HEADER, single};
 use crate::http::{caller, hosts, metered};
 use crate::limits::memory::Budget;
-use crate::limits::request::announced_bytes;
-use crate::server::admission;
+use crate::server::{admission, exposure};
 use crate::service::Caller;
 use crate::state::ClientApi;
 use actix_web::body::{BodySize, MessageBody};
@@ -118,6 +116,7 @@ async fn admit(api: &ClientApi, request: &HttpRequest, route: Option<&Route>) ->
     {
         count(api, request, route).await?;
     }
+    exposure::check(api, request, route).await?;
     match route {
         Some(Route { spec, .. }) if !spec.is_for_any_host => hosts::check(api, request, spec.opens_socket()).await,
         // The page's files are the same for everybody.
@@ -217,24 +216,15 @@ async fn run(
     payload: web::Payload,
 ) -> Result<HttpResponse, ApiError> {
     let query = request.query_string();
-    let unused = ignored::unused_parameters(spec, call, query, announced_bytes(request) > 0)?;
+    unknown::check_query(spec, call, query)?;
     let (caller, caller_error) = identify(&site.api, request, spec).await?;
     admission::wait_for_turn(&site.api, request, spec, &caller).await?;
 
     let key = if spec.takes_key() { single(request.headers(), KEY_HEADER)? } else { None };
     let mut context = Context::new(site, &caller, key, site.api.proxies.client(request));
     context.caller_error = caller_error;
-    context.ignored = unused.into();
     let output = (call.run)(&context, Sent { variables, query }, Source::Http(request, payload)).await;
-    let response = output.map_or_else(|error| error.error_response(), |output| response(output, context.receipt()));
-    Ok(with_ignored(response, &context))
-}
-
-fn with_ignored(mut response: HttpResponse, context: &Context<'_>) -> HttpResponse {
-    if let Some(names) = ignored::header(&context.ignored.borrow()) {
-        response.headers_mut().insert(IGNORED, names);
-    }
-    response
+    Ok(response(output?, context.receipt()))
 }
 
 /// The caller of a request. A read that does not depend on its caller goes on anonymously after an error.

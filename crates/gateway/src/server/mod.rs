@@ -2,5 +2,6 @@
 
 mod admission;
 pub mod dispatch;
+mod exposure;
 pub mod listener;
 pub mod waiting;

@@ -9,8 +9,10 @@ pub mod admins;
 pub mod audit;
 pub(crate) mod batcher;
 mod caller;
+pub mod exposure;
 pub mod files;
 pub mod groups;
+pub mod namesakes;
 pub mod operator;
 pub mod own_bot;
 pub mod pages;
@@ -65,6 +67,7 @@ pub struct ClientService {
     pub(crate) turns: Arc<Turns>,
     pub batcher: batcher::Batcher,
     recent: recent::RecentReport,
+    unique_names: namesakes::UniqueNames,
     activity: activity::Unrecorded,
     cluster_id: Arc<OnceCell<ClusterId>>,
     shortage: Arc<Mutex<Option<Shortage>>>,
@@ -97,6 +100,7 @@ impl ClientService {
             turns: Arc::default(),
             batcher: Default::default(),
             recent: Default::default(),
+            unique_names: Default::default(),
             setbacks: Default::default(),
             activity: Default::default(),
             cluster_id: Arc::default(),

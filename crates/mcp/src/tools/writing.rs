@@ -13,6 +13,7 @@ use lockstep_gateway::actions::messages::missed_replies;
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::headers;
 use lockstep_gateway::json::Id;
+use lockstep_gateway::service::namesakes::TypedChannel;
 use lockstep_parse::instants::due_at;
 use lockstep_parse::names;
 use lockstep_protocol::ids::Timestamp;
@@ -50,6 +51,11 @@ impl Session<'_> {
             }
             (written, _) => written,
         }
+    }
+
+    /// The conversation for a message with these parts. Fails if the person may mean a private channel instead.
+    async fn unambiguous(&self, to: &str, parts: &[PostPart]) -> Result<ChannelName, ApiError> {
+        self.context.unambiguous(TypedChannel::new(to, self.conversation(to)?).with_parts(parts)).await
     }
 
     /// The parts that each message has: its thread, and the mark of the assistant.
@@ -130,7 +136,7 @@ impl Tool for SendMessage {
     async fn run(self, session: &Session<'_>) -> Result<Outcome, Refused> {
         let url = &session.context.api.url;
         let post = self.post(session)?;
-        let channel = post.post.channel.clone();
+        let channel = session.unambiguous(&self.channel, &post.with).await?;
         let last_seen = post.last_seen().unwrap_or_default();
         let written = session.write_to(&self.channel, self.key.as_deref(), post).await;
         let notes: Vec<Note> =
@@ -176,13 +182,13 @@ impl Tool for ScheduleMessage {
         if due_at.0.saturating_add(PAST_US_MAX) < now().0 {
             return Err(Invalid::new("at", format!("has passed; it is {} now", time(now()))).into());
         }
-        let channel = session.conversation(&self.channel)?;
+        let mut parts = session.parts(self.thread_id.as_deref())?;
+        let channel = session.unambiguous(&self.channel, &parts).await?;
         let text = arguments::message_text(&self.text)?;
         let with = |parts| {
             let destination = Destination::Conversation(channel.clone(), parts).into();
             lockstep_chat::ScheduleMessage { due_at, text: text.clone(), destination }
         };
-        let mut parts = session.parts(self.thread_id.as_deref())?;
         parts.extend(session.once(self.key.as_deref(), with(parts.clone())));
         let written = session.write_to(&self.channel, self.key.as_deref(), with(parts)).await;
         let (id, is_repeat) = first_result(written.map(|done| done.at))?;

@@ -313,6 +313,7 @@ impl Endpoint for Change {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct AppRenewal {
     /// The caller's own password. Only a browser's session needs it.
     password: Option<String>,

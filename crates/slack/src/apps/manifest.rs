@@ -1,6 +1,6 @@
 //! Reads Slack's app manifest, in JSON or YAML.
 
-use super::settings::{BYTES_MAX, Command, Settings, Shortcut};
+use super::settings::{BYTES_MAX, Command, Settings, Shortcut, ShortcutKind};
 use lockstep_chat::{Invalid, UserName};
 use serde::Deserialize;
 use serde::de::{DeserializeOwned, IgnoredAny};
@@ -27,13 +27,48 @@ struct Display {
 #[serde(default)]
 struct Features {
     bot_user: Option<BotUser>,
-    slash_commands: Vec<Command>,
-    shortcuts: Vec<Shortcut>,
+    slash_commands: Vec<SlashCommand>,
+    shortcuts: Vec<SlackShortcut>,
     app_home: Home,
     assistant_view: Option<IgnoredAny>,
     agent_view: Option<IgnoredAny>,
     workflow_steps: Option<IgnoredAny>,
     unfurl_domains: Option<IgnoredAny>,
+}
+
+/// Unlike [`Command`], it ignores unknown fields, because Slack may add some.
+#[derive(Deserialize)]
+struct SlashCommand {
+    command: String,
+    #[serde(default)]
+    description: String,
+    #[serde(default)]
+    usage_hint: String,
+    url: Option<String>,
+    #[serde(default)]
+    should_escape: bool,
+}
+
+impl From<SlashCommand> for Command {
+    fn from(SlashCommand { command, description, usage_hint, url, should_escape }: SlashCommand) -> Self {
+        Self { command, description, usage_hint, url, should_escape }
+    }
+}
+
+/// Unlike [`Shortcut`], it ignores unknown fields.
+#[derive(Deserialize)]
+struct SlackShortcut {
+    r#type: ShortcutKind,
+    callback_id: String,
+    name: String,
+    #[serde(default)]
+    description: String,
+}
+
+impl From<SlackShortcut> for Shortcut {
+    fn from(SlackShortcut { r#type, callback_id, name, description }: SlackShortcut) -> Self {
+        Self { r#type, callback_id, name, description }
+    }
 }
 
 #[derive(Deserialize)]
@@ -157,8 +192,8 @@ impl Draft {
             events_url: connection.event_subscriptions.request_url,
             options_url: connection.interactivity.message_menu_options_url,
             events: Some(connection.event_subscriptions.bot_events),
-            commands: features.slash_commands,
-            shortcuts: features.shortcuts,
+            commands: features.slash_commands.into_iter().map(Command::from).collect(),
+            shortcuts: features.shortcuts.into_iter().map(Shortcut::from).collect(),
             assistant: features.assistant_view.is_some() || features.agent_view.is_some(),
         };
         let first = if connection.socket_mode_enabled { None } else { settings.urls().next().cloned() };

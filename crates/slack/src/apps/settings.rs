@@ -38,6 +38,7 @@ pub struct Settings {
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 #[schema(as = AppCommand)]
 pub struct Command {
     /// Such as `/deploy`.
@@ -62,6 +63,7 @@ pub enum ShortcutKind {
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 #[schema(as = AppShortcut)]
 pub struct Shortcut {
     pub r#type: ShortcutKind,

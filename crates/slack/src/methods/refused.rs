@@ -100,7 +100,7 @@ impl From<ApiError> for SlackError {
             ApiError::BodyTooLarge { .. } | ApiError::HeaderTooLarge { .. } => "msg_too_long",
             ApiError::BodyTimeout => "request_timeout",
             ApiError::UnsupportedMediaType(_) => "invalid_post_type",
-            ApiError::ForeignOrigin => "access_denied",
+            ApiError::ForeignOrigin | ApiError::AccountsNeeded => "access_denied",
             ApiError::TooManyRequests { .. } | ApiError::TooOften { .. } | ApiError::TooMuchMemory { .. } => {
                 "ratelimited"
             }

@@ -18,14 +18,16 @@ use actix_web::http::StatusCode;
 use actix_web::http::header::RETRY_AFTER;
 use actix_web::{HttpRequest, HttpResponse, web};
 use code_hosts::{Host, signatures};
-use lockstep_chat::{ChannelName, Opening, Proof, Token, TokenKind, UserName};
+use lockstep_chat::{ChannelName, Opening, Proof, Token, TokenKind, UserName, slack};
 use lockstep_gateway::actions::conversations::open_operation;
 use lockstep_gateway::actions::refused_webhooks::{self, Cause};
 use lockstep_gateway::auth::secrets::{self, TOKEN_PREFIX};
+use lockstep_gateway::error::ApiError;
 use lockstep_gateway::headers::{KEY_HEADER, single};
 use lockstep_gateway::http::{body, caller};
 use lockstep_gateway::limits::key::ClientKey;
 use lockstep_gateway::service::Caller;
+use lockstep_gateway::service::namesakes::TypedChannel;
 use lockstep_gateway::state::ClientApi;
 use lockstep_parse::markdown::Sender;
 use lockstep_parse::slack::content::Content;
@@ -87,11 +89,11 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
             (direct(api, (&token.user, Proof::Token(hash)), user).await?, Proof::Gateway)
         }
         Some(_) => return Ok(content.map(drop)?),
-        None => (to.map_or_else(|| Ok(own.clone()), channel)?, proof),
+        None => (destination(api, (&token.user, proof), own, to).await?, proof),
     };
     let restores = to == *own && !own.is_private();
     let post = posted((to.clone(), sent.text("thread_ts")), sent.is_true("reply_broadcast"), content?)?;
-    // The creator of a channel may remove it while it is empty. That must not end its webhook.
+    // Without accounts, a post restores the channel if it was removed while it was empty.
     let post = if restores { post.creating_channel() } else { post };
     // Idempotency keys belong to a user, and webhooks can share one user. The token's id keeps their keys apart.
     let key = single(request.headers(), KEY_HEADER)?.map(|key| key_of(own, &format!("{} {key}", token.id)));
@@ -101,6 +103,34 @@ async fn post(api: &ClientApi, secret: &str, request: &HttpRequest, payload: web
         check_signature().await?;
     }
     report_lost_channel(api, &token, &to, written).await
+}
+
+/// The webhook's own channel, or the other one that the message names.
+async fn destination(
+    api: &ClientApi,
+    (user, proof): (&UserName, Proof),
+    own: &ChannelName,
+    typed: Option<&str>,
+) -> Result<ChannelName, SlackError> {
+    let Some(typed) = typed else { return Ok(own.clone()) };
+    let name = channel(typed)?;
+    if name == *own || slack::channel_of(typed.trim()).is_some() {
+        return Ok(name);
+    }
+
+    let caller = lockstep_chat::Caller { user: user.clone(), proof };
+    match api.service.unambiguous(caller, TypedChannel::new(typed, name.clone())).await {
+        // Many webhooks share one account, so this one must not learn the names of that account's private channels.
+        Err(ApiError::InvalidArgument(_)) => Err(SlackError::because(
+            "channel_not_found",
+            format!(
+                "{name} also fits a private channel, which needs its own webhook; write #{name} for the public one"
+            ),
+        )),
+        // The post meets the same refusal, and explains it.
+        Err(error) if error.refusal().is_some() => Ok(name),
+        found => Ok(found?),
+    }
 }
 
 /// Passes `written` on.
@@ -114,6 +144,7 @@ async fn report_lost_channel(
     let cause = match &written {
         Err(refused) if refused.code == "is_archived" => Cause::Archived,
         Err(refused) if refused.code == "channel_not_found" && is_own && channel.is_private() => Cause::NoMember,
+        Err(refused) if refused.code == "channel_not_found" && is_own => Cause::Removed,
         Ok(()) | Err(_) => return written,
     };
 

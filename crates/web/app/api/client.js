@@ -90,6 +90,9 @@ export function newKey() {
 /** @param {string} key */
 export const channelApi = (key) => `/v1/channels/${encodeURIComponent(key)}`;
 
+/** For posts. Without `#`, a public channel's key may also fit the title of a private one. @param {string} key */
+export const exactChannelApi = (key) => channelApi(`#${key}`);
+
 /**
  * A path with a query. Values that are undefined, null or empty are left out.
  * @param {string} path

@@ -1534,6 +1534,7 @@
 /**
  * @typedef {{
  *   endpoint: string,
+ *   expirationTime?: number | null,
  *   keys: DeviceKeys,
  *   name?: string | null,
  * }} NewDevice

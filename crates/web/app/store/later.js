@@ -1,7 +1,7 @@
 // The user's saved messages, their reminders, and scheduled messages. Saving waits in the queue.
 // The other writes throw an `ApiError`.
 
-import { channelApi, request } from "../api/client.js";
+import { exactChannelApi, request } from "../api/client.js";
 import { browserZone } from "../lib/days.js";
 import { t } from "../lib/language.js";
 import { signal, Table } from "../lib/signal.js";
@@ -105,10 +105,14 @@ export const scheduledIn = ({ channel, thread }) =>
 
 /** `files` are ids. @param {Place & { text: string, broadcast?: boolean, files?: string[] }} message @param {Date} at */
 export const schedule = ({ channel, ...message }, at) =>
-  create(`${channelApi(channel)}/scheduled`, { ...message, at }).then(() => void loadScheduled());
+  create(`${exactChannelApi(channel)}/scheduled`, { ...message, at }).then(() => void loadScheduled());
 
 /** A reminder without a message. @param {{ text: string, at: Date, channel?: string, repeat?: Rule }} reminder */
-export const remindOf = ({ repeat, ...reminder }) =>
-  create("/v1/reminders", { ...reminder, repeat: repeat && { ...repeat, time_zone: browserZone() } }).then(
+export const remindOf = ({ repeat, channel, ...reminder }) =>
+  create("/v1/reminders", {
+    ...reminder,
+    channel: channel && `#${channel}`,
+    repeat: repeat && { ...repeat, time_zone: browserZone() },
+  }).then(
     () => void loadScheduled(),
   );

@@ -6,7 +6,7 @@
 import {
   ask,
   askOverHttp,
-  channelApi,
+  exactChannelApi,
   explain,
   isPassing,
   newKey,
@@ -271,7 +271,7 @@ async function deliver(id) {
       files: files?.length ? files : undefined,
       ...fields,
     };
-    const answer = await ask("POST", `${channelApi(channel)}/messages`, { key, body }).catch(() => null);
+    const answer = await ask("POST", `${exactChannelApi(channel)}/messages`, { key, body }).catch(() => null);
     if (answer && answer.status < 300 && answer.body.message) return stored(id, answer.body.message, answer.copies);
     if (answer?.body.code === "file_not_found" && entry.attached?.some(isExpired)) return uploadAgain(entry);
     if (answer?.body.code === "aborted") {

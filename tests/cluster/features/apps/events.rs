@@ -25,7 +25,7 @@ fn say(person: &Person<'_>, channel: &str, text: &str) -> String {
     eventually("a post that no failover aborts", || {
         let key = fastrand::u64(..).to_string();
         let reply =
-            person.0.insist(&Request::post(&path, text).with("Authorization", person.1).with("Idempotency-Key", &key));
+            person.0.arrange(&Request::post(&path, text).with("Authorization", person.1).with("Idempotency-Key", &key));
         reply.json["message"]["id"].as_str().map(str::to_owned)
     })
 }

@@ -1,6 +1,6 @@
 //! Requests of browsers: other websites, host names, and cookies under HTTPS.
 
-use crate::support::accounts::operator;
+use crate::support::accounts::{create_channel, operator};
 use crate::support::client_port::{PASSWORD, admin, cookie, get, restart_with, send};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL};
@@ -23,6 +23,7 @@ fn ask_at(cluster: &Cluster, host: &str, call: &str, (name, value): (&str, &str)
 #[test]
 fn a_listed_website_does_not_act_as_the_browsers_user() {
     let mut cluster = Cluster::ready(SMALL);
+    create_channel(&cluster, "general");
     let session = admin(&cluster, "ada");
     let made = operator(&cluster, &["token", "create", "ada", "wiki"]);
     let bearer = format!("Bearer {}", made["token"].as_str().expect("a token"));

@@ -1,6 +1,6 @@
 //! One client with many connections holds little of a gateway's memory, and harms no other client.
 
-use crate::support::accounts::operator;
+use crate::support::accounts::{create_channel, operator};
 use crate::support::client_port::{PASSWORD, admin, get, send};
 use crate::support::gate::{WIDE, eventually};
 use crate::support::harness::{Cluster, SMALL};
@@ -18,6 +18,7 @@ const MESSAGES: &str = "/v1/channels/general/messages";
 /// A closed cluster, and the cookies of ada and eve.
 fn closed() -> (Cluster, String, String) {
     let cluster = Cluster::ready(SMALL);
+    create_channel(&cluster, "general");
     let (ada, eve) = (admin(&cluster, "ada"), admin(&cluster, "eve"));
     assert_eq!(cluster.post("general", "welcome").status, 201);
     operator(&cluster, &["auth", "on"]);

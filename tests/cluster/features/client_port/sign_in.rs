@@ -54,6 +54,7 @@ fn an_obvious_password_is_refused() {
 fn wrong_passwords_pause_the_guesser_and_are_logged_with_the_address() {
     let mut cluster = Cluster::ready(SMALL);
     admin(&cluster, "ada");
+    operator(&cluster, &["auth", "on"]);
     sign_in(&cluster, "ada", "wrong", &[("X-Forwarded-For", "192.0.2.1")]);
     assert!(
         cluster.gateways[0].lines().contains("WARN  wrong password from 127.0.0.1 for ada\n"),

@@ -1,6 +1,6 @@
 //! Web sockets and streams: their memory, their callers, and their ends.
 
-use crate::support::accounts::{closed, operator};
+use crate::support::accounts::{closed, create_channel, operator};
 use crate::support::client_port::{get, restart_with, send};
 use crate::support::gate::{WIDE, eventually};
 use crate::support::harness::{Cluster, SMALL};
@@ -139,6 +139,7 @@ fn a_socket_without_events_needs_a_token_and_a_slot() {
 #[test]
 fn a_revoked_token_cannot_queue_a_read_position() {
     let (cluster, tokens) = closed(SMALL);
+    create_channel(&cluster, "general");
     let member = [("Authorization", tokens["member"].as_str())];
     let posted = send(&cluster, ("POST", "/v1/channels/general/messages"), &json!({ "text": "hi" }), &member);
     let path = format!("/v1/channels/general/read?id={}", posted.json["message"]["id"].as_str().expect("an id"));
@@ -182,7 +183,7 @@ fn repeated_posts_that_a_client_does_not_read_stay_within_the_space_for_answers(
     let mut wire = Wire::open(cluster.client_ports[0], QUIET, &[]);
     (0..REPEATS).for_each(|n| wire.say(&json!({ "n": n, "method": "POST", "path": path, "key": "k", "body": body })));
     let answered = || {
-        let metrics = get(&cluster, "/metrics", &[]).text().expect("text");
+        let metrics = cluster.gateway_metrics(0).expect("metrics");
         let count = metrics
             .lines()
             .find_map(|line| line.strip_prefix(r#"lockstep_request_seconds_count{call="post",class="2xx"} "#));
@@ -225,6 +226,7 @@ fn calls_about_accounts_work_on_a_socket_and_have_receipts() {
 #[test]
 fn a_socket_that_begins_in_the_future_does_not_outlive_its_token() {
     let (cluster, tokens) = closed(SMALL);
+    create_channel(&cluster, "general");
     let admin = [("Authorization", tokens["admin"].as_str())];
     let post = || send(&cluster, ("POST", "/v1/channels/general/messages"), &json!({ "text": "secret" }), &admin);
     let posted = post();

@@ -1,12 +1,13 @@
 //! Files that `lockstep post --file` uploads.
 
-use crate::support::accounts::{closed, command, send};
+use crate::support::accounts::{closed, command, create_channel, send};
 use crate::support::harness::{Cluster, SMALL};
 use crate::support::http::Request;
 use serde_json::{Value, json};
 
 /// Posts a file with the command, and returns the file as the API describes it.
 fn posted_file(cluster: &Cluster, token: &str, name: &str, content: &[u8]) -> Value {
+    create_channel(cluster, "photos");
     let path = cluster.path("files").join(name);
     std::fs::create_dir_all(cluster.path("files")).and_then(|()| std::fs::write(&path, content)).expect("a file");
     let (is_done, said) =
@@ -23,8 +24,9 @@ fn jpeg(orientation: u8) -> Vec<u8> {
 }
 
 #[test]
-fn a_token_that_may_only_post_uploads_with_a_key_and_into_a_new_channel() {
+fn a_token_that_may_only_post_uploads_with_a_key() {
     let (cluster, tokens) = closed(SMALL);
+    create_channel(&cluster, "new");
     let upload = |token: &str| {
         let request = Request::text("/v1/channels/new/files?name=a.txt", "content").with("Idempotency-Key", "k");
         cluster.client(0).send(&request.with("Authorization", token)).expect("an answer")

@@ -24,6 +24,7 @@ fn a_copy_has_the_readers_of_its_own_message_and_outlasts_its_source() {
     assert_eq!(send(Request::new("PUT", &format!("/v1/files/{source}/thumbnail")).spelt(GIF.to_owned())).status, 200);
     let message = ada.posts(&private, &json!({ "text": "the plan", "files": [source] }));
 
+    ada.does("PUT", "/v1/channels/general", &Value::Null);
     let path = format!("/v1/files/{source}/copies");
     let target = json!({ "channel": "general" });
     assert_eq!(bob.asks("POST", &path, &target).code(), "file_not_found");

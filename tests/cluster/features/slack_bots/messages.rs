@@ -1,7 +1,7 @@
 //! Texts, threads, blocks, pins, search, webhooks and the export.
 
 use super::has;
-use crate::support::accounts::{Person, operator};
+use crate::support::accounts::{Person, create_channel, operator};
 use crate::support::bots::{ADA, BOB, BOT, Team};
 use crate::support::http::Request;
 use crate::support::slack::{Socket, history, webhook};
@@ -168,6 +168,7 @@ fn a_webhook_takes_ansibles_path_and_writes_to_a_user_unless_it_is_a_persons() {
     let post = |path: &str, to: &str| {
         team.cluster.insist(&Request::with_body("POST", path, &json!({ "text": "Alert", "channel": to }))).status
     };
+    create_channel(&team.cluster, "general");
     let made = operator(&team.cluster, &["webhook", "create", "general"]);
     let secret = made["url"].as_str().and_then(|url| url.rsplit('/').next()).expect("a secret");
     let path = format!("/services/hooks/incoming-webhook?token={secret}");

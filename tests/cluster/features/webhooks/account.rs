@@ -1,6 +1,6 @@
 //! No person gets the account `webhook`, which joins private channels.
 
-use crate::support::accounts::{Person, closed, command, operator};
+use crate::support::accounts::{Person, closed, command, create_channel, operator};
 use crate::support::client_port::{self, PASSWORD, restart_with};
 use crate::support::harness::{Cluster, SMALL};
 use crate::support::samples::archive;
@@ -33,6 +33,7 @@ fn no_way_in_gives_a_person_the_handle_webhook() {
     let users = operator(&cluster, &["user", "list"]);
     assert!(users["users"].as_array().expect("users").iter().all(|user| user["handle"] != "webhook"), "{users}");
 
+    create_channel(&cluster, "alerts");
     operator(&cluster, &["webhook", "create", "alerts"]);
     assert_eq!(use_link(&cluster, &operator(&cluster, &["user", "reset", "bob"])), 200);
     assert_eq!(use_link(&cluster, &operator(&cluster, &["user", "reset", "webhook"])), 422);
@@ -61,6 +62,7 @@ fn an_account_that_a_person_has_gets_no_webhook_and_status_names_the_remedy() {
     assert_eq!(ada.asks("POST", "/v1/webhooks", &json!({ "channel": hush })).code(), "webhook_account_taken");
     let members = ada.does("GET", &format!("/v1/channels/{}/members", hush.as_str().expect("a name")), &Value::Null);
     assert!(!members.to_string().contains("webhook"), "{members}");
+    create_channel(&cluster, "alerts");
     let (is_done, said) = command(&cluster, None, &["webhook", "create", "alerts"]);
     assert!(!is_done && said.contains("a person has the account"), "{said}");
     assert!(warns());

@@ -1,6 +1,8 @@
 //! A call between Chromium and Firefox behind a NAT, at three machines that `serve` and `join` have set up.
 
-use super::network::{NINETY_DAYS_S, ORDERING, Server, authority, code, curl, isolated_with, link, run, until};
+use super::network::{
+    NINETY_DAYS_S, ORDERING, Server, authority, code, create_general, curl, isolated_with, link, run, until,
+};
 use crate::support::browser::Browser;
 use crate::support::call_page::{chromium, firefox, hears, plug_in, sees_camera, sees_screen};
 use crate::support::element::{button, field};
@@ -65,6 +67,7 @@ fn chromium_and_firefox_talk_on_when_machines_fail_and_udp_is_blocked() {
         until("on 3 lockstep status", WHOLE);
         until("curl -sSi --cacert root.pem https://3.chat.example.com/readyz?strict=true", "HTTP/1.1 200");
         let token = run("on 1 lockstep token create admin test 2>/dev/null");
+        create_general(&curl(1, "/v1/channels/general"), &token);
         let post =
             format!("/v1/channels/general/messages -H 'Authorization: Bearer {}' -d text=hi", token.is(0, &[]).trim());
         run(&curl(1, &post)).is(0, &["HTTP/1.1 201"]);

@@ -1,6 +1,8 @@
 //! Orders, failures and renewals of the certificate.
 
-use super::network::{NINETY_DAYS_S, ORDERING, Server, authority, code, curl, isolated, point_dns, run, until};
+use super::network::{
+    NINETY_DAYS_S, ORDERING, Server, authority, code, create_general, curl, isolated, point_dns, run, until,
+};
 use crate::support::gate::eventually;
 use crate::support::process::Helper;
 use std::process::Command;
@@ -139,6 +141,7 @@ fn the_old_name_outlasts_a_typo_and_then_sends_only_browsers_to_the_new_one() {
         assert!(until(&page, "location: https://new.example.com/c/general?a=1").contains("HTTP/1.1 307"));
         run(&page.replace("chat.", "new.")).is(0, &["HTTP/1.1 200"]);
         let token = run("on 1 lockstep token create admin test 2>/dev/null");
+        create_general(&curl(1, "/v1/channels/general"), &token);
         let post = curl(1, "/v1/channels/general/messages -d text=hello");
         run(&format!("{post} -H 'Authorization: Bearer {}'", token.is(0, &[]).trim())).is(0, &["HTTP/1.1 201"]);
         renamed.stop();

@@ -1,7 +1,7 @@
 //! Calls from a network that allows only TCP to port 443: through the client port, and through coturn.
 
 use super::calls::sign_in;
-use super::network::{GIVEN, Server, isolated_with, run, shell, until};
+use super::network::{GIVEN, Server, create_general, isolated_with, run, shell, until};
 use crate::support::browser::Browser;
 use crate::support::call_page::{chromium, hears, plug_in, sees_camera};
 use crate::support::element::button;
@@ -38,9 +38,11 @@ fn office() -> (Server, [Browser; 2]) {
     let of_admin = server.says("/invite#admin/");
     server.says("Lockstep serves");
 
-    let post = r#"curl -sSi --cacert certificate.pem https://chat.example.com/v1/channels/general/messages \
-        -H "Authorization: Bearer $(on 1 lockstep token create admin test 2>/dev/null)" -d text=hi"#;
-    run(post).is(0, &["HTTP/1.1 201"]);
+    let token = run("on 1 lockstep token create admin test 2>/dev/null");
+    let general = "curl -sSi --cacert certificate.pem https://chat.example.com/v1/channels/general";
+    create_general(general, &token);
+    run(&format!("{general}/messages -H 'Authorization: Bearer {}' -d text=hi", token.is(0, &[]).trim()))
+        .is(0, &["HTTP/1.1 201"]);
     let of_bob = run("on 1 lockstep user add bob");
 
     let browser = || chromium(&["--host-resolver-rules=", "--ignore-certificate-errors"]);

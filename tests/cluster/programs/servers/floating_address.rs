@@ -1,11 +1,13 @@
 //! The recipe of `docs/run/floating-address.md`, with a real keepalived on each machine.
 
-use super::network::{GIVEN, Server, code, isolated, run, until};
+use super::network::{GIVEN, Server, code, create_general, isolated, run, until};
 use std::time::Instant;
 
 const PAGE: &str = include_str!("../../../../docs/run/floating-address.md");
 const POST: &str = "curl -sSi --max-time 2 --cacert certificate.pem --resolve chat.example.com:443:10.0.0.50 \
                     https://chat.example.com/v1/channels/general/messages -d text=hello";
+const CREATE: &str = "curl -sSi --cacert certificate.pem --resolve chat.example.com:443:10.0.0.1 \
+                      https://chat.example.com/v1/channels/general";
 
 /// Waits until exactly one of these machines has the address.
 fn holder(among: &[u8]) -> u8 {
@@ -23,6 +25,7 @@ fn the_address_leaves_a_stopped_server_and_a_silent_machine() {
         let mut servers = vec![Server::ready(1, &format!("serve {GIVEN}"))];
         servers.extend([2, 3].map(|machine| Server::ready(machine, &format!("join {}", code(1)))));
         let token = run("on 1 lockstep token create admin test 2>/dev/null");
+        create_general(CREATE, &token);
         let post = format!("{POST} -H 'Authorization: Bearer {}'", token.is(0, &[]).trim());
         let recipe = PAGE.split("```").find_map(|block| block.strip_prefix("text")).expect("a block");
         std::fs::write("keepalived.conf", recipe).expect("written");

@@ -1,7 +1,8 @@
 //! Firefox goes on at the name of another machine, when its own falls silent or is cut off from the cluster.
 
 use super::network::{
-    GIVEN, NINETY_DAYS_S, ORDERING, Server, authority, code, curl, isolated, isolated_with, link, run, until,
+    GIVEN, NINETY_DAYS_S, ORDERING, Server, authority, code, create_general, curl, isolated, isolated_with, link, run,
+    until,
 };
 use crate::support::browser::{Browser, program};
 use crate::support::element::field;
@@ -47,6 +48,7 @@ impl Team {
         until("on 3 lockstep status", WHOLE);
         until("curl -sSi --cacert root.pem https://3.chat.example.com/readyz?strict=true", "HTTP/1.1 200");
         let token = run("on 1 lockstep token create admin test 2>/dev/null");
+        create_general(&curl(1, "/v1/channels/general"), &token);
         let post = format!("/v1/channels/general/messages -H 'Authorization: Bearer {}'", token.is(0, &[]).trim());
         let mut team = Self { ada: firefox(), post, texts: Vec::new(), _servers: [first, second, third] };
         team.ada.open(link(&invitation));

@@ -75,6 +75,11 @@ pub fn curl(machine: u8, path: &str) -> String {
     )
 }
 
+/// Creates the channel `general`. `curl` is the command for its URL, and `token` the output of `token create`.
+pub fn create_general(curl: &str, token: &Ended) {
+    until(&format!("{curl} -X PUT -H 'Authorization: Bearer {}'", token.is(0, &[]).trim()), "HTTP/1.1 20");
+}
+
 /// A process. It ends with the namespace at the latest.
 pub struct Server {
     pub process: Child,

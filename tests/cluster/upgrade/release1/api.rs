@@ -8,7 +8,7 @@ use crate::support::harness::{Cluster, DEMO};
 use crate::support::http::Client;
 use crate::support::process::{Process, Release};
 use crate::upgrade::pinned::exchange::Session;
-use crate::upgrade::pinned::{Replay, compare, read, record};
+use crate::upgrade::pinned::{Replay, compare, read, record, start_next_as};
 use std::net::SocketAddr;
 use tempfile::TempDir;
 
@@ -50,7 +50,7 @@ const FIXTURES: [&str; 4] = ["api-cluster.txt", "api-errors.txt", "api-late.txt"
 /// Calls `replay` for each fixture, with the kind of gateway that the fixture needs.
 fn with_each(release: Release, replay: Replay) {
     let go = |name, address| replay(1, name, &mut Session::new(address));
-    release.is_next();
+    start_next_as(release);
     let cluster = Cluster::ready(DEMO);
     cluster.wait_for_witnesses(DEMO.witnesses);
     let [of_cluster, errors, late, alone] = FIXTURES;

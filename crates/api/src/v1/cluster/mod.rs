@@ -21,7 +21,7 @@ parameters! {
 }
 
 impl Endpoint for GetCluster {
-    const SPEC: Spec = Spec::new("cluster", Method::GET, "/v1/cluster", Rights::Read).lenient();
+    const SPEC: Spec = Spec::new("cluster", Method::GET, "/v1/cluster", Rights::Read);
     type Body = ();
     type Answer<'a> = ClusterJson<'a>;
 
@@ -47,7 +47,7 @@ parameters! {
 }
 
 impl Endpoint for ListChanges {
-    const SPEC: Spec = Spec::new("cluster_changes", Method::GET, "/v1/cluster/changes", Rights::Read).lenient();
+    const SPEC: Spec = Spec::new("cluster_changes", Method::GET, "/v1/cluster/changes", Rights::Read);
     type Body = ();
     type Answer<'a> = ChangesJson;
 

@@ -46,6 +46,7 @@ parameters! {
 }
 
 #[derive(Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct Choice {
     level: LevelJson,
 }

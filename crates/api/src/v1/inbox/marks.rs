@@ -93,6 +93,7 @@ impl Endpoint for RemoveSaved {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct MessageIds {
     #[schema(min_items = 1, max_items = 100)]
     ids: Vec<String>,

@@ -14,6 +14,7 @@ use lockstep_gateway::endpoint::values::{Cursor, Limit};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Route, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::json::{Id, Instant};
+use lockstep_gateway::service::namesakes::TypedChannel;
 use lockstep_parse::instants::due_at;
 use lockstep_parse::names;
 use lockstep_parse::post_options::PostOptions;
@@ -59,8 +60,8 @@ parameters! {
 
     /// Schedules a message. It is posted once, with the rights that the caller has at that time.
     struct Schedule {
-        /// The channel's name.
-        channel: ChannelName,
+        /// The channel's name. Without `#`, it is refused if it also fits an older private channel of the caller.
+        channel: TypedChannel,
     }
 
     /// Sets a reminder with a text, which may repeat. Without a `channel`, the server's own bot writes it to the caller.
@@ -216,7 +217,8 @@ impl Endpoint for Schedule {
 
     async fn handle(self, context: &Context<'_>, new: NewScheduled) -> Answered<Self> {
         let parts = PostOptions::of_post(new.thread, new.broadcast, new.files).parts(wall_clock::now())?;
-        Reply::of(&schedule(context, &new.text, &new.at, Destination::Conversation(self.channel, parts)).await?)
+        let channel = context.unambiguous(self.channel.with_parts(&parts)).await?;
+        Reply::of(&schedule(context, &new.text, &new.at, Destination::Conversation(channel, parts)).await?)
     }
 }
 
@@ -235,13 +237,16 @@ struct NewReminder {
 }
 
 impl NewReminder {
-    fn destination(&self) -> Result<Destination, ApiError> {
+    async fn destination(&self, context: &Context<'_>) -> Result<Destination, ApiError> {
         if self.channel.is_none() && self.repeat.is_none() {
             return Ok(Destination::Reminder);
         }
 
         let first = due_at(&self.at, wall_clock::now())?;
-        let channel = self.channel.as_deref().map(names::channel).transpose()?;
+        let channel = match &self.channel {
+            Some(typed) => Some(context.unambiguous(TypedChannel::new(typed, names::channel(typed)?)).await?),
+            None => None,
+        };
         let repeat = self.repeat.as_ref().map(|rule| rule.starting(first)).transpose()?;
         Ok(Destination::Planned(Box::new(ReminderPlan { channel, repeat })))
     }
@@ -266,7 +271,7 @@ impl Endpoint for Remind {
     type Answer<'a> = ScheduledIdJson;
 
     async fn handle(self, context: &Context<'_>, new: NewReminder) -> Answered<Self> {
-        Reply::of(&schedule(context, &new.text, &new.at, new.destination()?).await?)
+        Reply::of(&schedule(context, &new.text, &new.at, new.destination(context).await?).await?)
     }
 }
 

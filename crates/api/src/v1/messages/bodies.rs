@@ -7,13 +7,13 @@ use lockstep_actors::wall_clock;
 use lockstep_chat::{ExtrasEdit, KnownEdit, PostPart, Text};
 use lockstep_gateway::endpoint::bodies::{Source, json_body};
 use lockstep_gateway::endpoint::document::Schemas;
-use lockstep_gateway::endpoint::ignored::shortened;
-use lockstep_gateway::endpoint::{Body, Context};
+use lockstep_gateway::endpoint::{Body, Context, unknown};
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::http::posted::{self, Posted};
 use lockstep_parse::markdown;
 use lockstep_parse::polls::NewPollJson;
 use lockstep_parse::post_options::{OF_EDIT, OF_POST};
+use serde::Deserialize;
 use utoipa::ToSchema;
 use utoipa::openapi::Required;
 use utoipa::openapi::request_body::RequestBody;
@@ -25,7 +25,8 @@ pub struct NewMessage {
     pub parts: Vec<PostPart>,
 }
 
-#[derive(ToSchema)]
+#[derive(ToSchema, Deserialize)]
+#[serde(deny_unknown_fields)]
 #[schema(as = NewMessage)]
 #[expect(dead_code, reason = "only the schema is used")]
 struct NewMessageJson {
@@ -78,7 +79,8 @@ pub struct MessageEdit {
     pub extras: ExtrasEdit,
 }
 
-#[derive(ToSchema)]
+#[derive(ToSchema, Deserialize)]
+#[serde(deny_unknown_fields)]
 #[schema(as = MessageEdit)]
 #[expect(dead_code, reason = "only the schema is used")]
 struct MessageEditJson {
@@ -102,7 +104,7 @@ impl Body for MessageEdit {
     }
 }
 
-/// Reads the text and these `fields`, after the cross-site check.
+/// Reads the text and these `fields`, after the cross-site check. Refuses any other field.
 async fn read(context: &Context<'_>, source: Source<'_>, fields: &[&str]) -> Result<Posted, ApiError> {
     let kind = source.media_type();
     let request = if let Source::Http(request, _) = &source { Some(*request) } else { None };
@@ -113,8 +115,10 @@ async fn read(context: &Context<'_>, source: Source<'_>, fields: &[&str]) -> Res
     let posted = posted::parse(source.bytes(context).await?, kind).await;
     let mut posted = posted.map_err(|error| headers.and_then(encoding_error).unwrap_or(error))?;
     posted.keep(fields);
-    context.ignored.borrow_mut().append(&mut shortened(std::mem::take(&mut posted.ignored)));
-    Ok(posted)
+    match posted.ignored.first() {
+        Some(name) => Err(unknown::refusal(name).into()),
+        None => Ok(posted),
+    }
 }
 
 /// The error for a `Content-Encoding` other than gzip or identity. It is used only if the body cannot be parsed.

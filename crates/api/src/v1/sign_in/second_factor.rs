@@ -45,6 +45,7 @@ parameters! {
 
 /// Names the entry in the app. Send one of the fields.
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct FactorOwner {
     handle: Option<String>,
     /// The secret of a password link.
@@ -90,6 +91,7 @@ impl Endpoint for Propose {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct NewFactor {
     /// From `POST /v1/second-factor/secret`.
     factor_secret: String,
@@ -125,6 +127,7 @@ impl Endpoint for Add {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct BothFactors {
     /// The caller's own password. Without it, the answer is `password_needed`.
     pub(super) password: Option<String>,
@@ -175,6 +178,7 @@ impl Endpoint for Renew {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct FactorReset {
     /// The caller's own password. Only a browser's session needs it.
     pub(super) password: Option<String>,

@@ -120,6 +120,7 @@ parameters! {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct SignOnWish {
     /// The path that the page opens afterwards. Any other text counts as `/`.
     next: Option<String>,
@@ -193,6 +194,7 @@ impl Endpoint for Begin {
 
 /// The parameters that the provider has added to the redirect address.
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct ProviderAnswer {
     code: String,
     state: String,

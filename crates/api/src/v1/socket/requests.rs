@@ -9,7 +9,7 @@ use lockstep_gateway::endpoint::parameters::Sent;
 use lockstep_gateway::endpoint::reply::Output;
 use lockstep_gateway::endpoint::site::Match;
 use lockstep_gateway::endpoint::spec::MESSAGE_BYTES;
-use lockstep_gateway::endpoint::{Context, Rights, Site, ignored};
+use lockstep_gateway::endpoint::{Context, Rights, Site, unknown};
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::limits::key::ClientKey;
 use lockstep_gateway::limits::memory::{Budget, Claim};
@@ -18,10 +18,8 @@ use lockstep_gateway::service::Caller;
 use lockstep_protocol::operation::Receipt;
 use lockstep_protocol::walls::{self, Wall};
 use serde::Deserialize;
-use serde_json::json;
 use serde_json::value::RawValue;
 use std::borrow::Cow;
-use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::net::IpAddr;
 use std::pin::pin;
@@ -34,6 +32,7 @@ const FREE_BYTES: usize = 4_096;
 
 /// A request as the client sends it.
 #[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
 struct SocketRequest<'a> {
     n: u64,
     #[serde(borrow, default)]
@@ -44,6 +43,12 @@ struct SocketRequest<'a> {
     key: Option<Cow<'a, str>>,
     #[serde(borrow, default)]
     body: Option<&'a RawValue>,
+}
+
+/// The number of a malformed request, so that its client does not wait for the response in vain.
+#[derive(Deserialize)]
+struct Numbered {
+    n: u64,
 }
 
 /// The state that the requests of one socket share.
@@ -70,7 +75,6 @@ pub struct Ready {
 struct Traces {
     /// The place in the table of routes.
     route: Option<usize>,
-    ignored: BTreeSet<String>,
     space: Option<OwnedSemaphorePermit>,
 }
 
@@ -95,12 +99,12 @@ impl Client {
                 let answered = Wall::Request.try_around(pin!(self.execute(&asked, begun, &mut traces))).await;
                 let status = answered.as_ref().map_or_else(ApiError::status, |success| success.status);
                 self.site.endpoints.answered(traces.route, status, begun);
-                message(Some(asked.n), &answered, &traces.ignored)
+                message(Some(asked.n), &answered)
             }
             Err(error) => {
                 let example = r#"{"n": 1, "method": "GET", "path": "/v1/channels"}"#;
                 let error = ApiError::Malformed(format!("a request is JSON such as {example}: {error}"));
-                message(None, &Err(error), &traces.ignored)
+                message(serde_json::from_str(text).ok().map(|Numbered { n }| n), &Err(error))
             }
         };
         claim.set(answer.len());
@@ -114,7 +118,7 @@ impl Client {
 
     /// The answer to a message that has no number.
     pub fn refusal(&self, error: ApiError) -> Ready {
-        let answer = message(None, &Err(error), &BTreeSet::new());
+        let answer = message(None, &Err(error));
         Ready { claim: self.budget.claim(answer.len()), answer, request_bytes: 0, space: None }
     }
 
@@ -134,7 +138,8 @@ impl Client {
         let Match { index, route, variables } = self.find(asked.method.as_deref().unwrap_or("GET"), path)?;
         traces.route = Some(index);
         let call = route.endpoint().filter(|call| !call.needs_http).ok_or_else(http_only)?;
-        traces.ignored = ignored::unused_parameters(&route.spec, call, query, asked.body.is_some())?;
+        unknown::check_query(&route.spec, call, query)?;
+        api.exposure.admit(&api.service, self.address).await?;
         if route.spec.answer_bytes > 0 {
             traces.space = self.space.clone().acquire_many_owned(route.spec.answer_bytes).await.ok();
         }
@@ -148,7 +153,6 @@ impl Client {
         loop {
             let context = Context::new(&self.site, &self.caller, asked.key.as_deref(), self.address);
             let output = (call.run)(&context, Sent { variables, query }, Source::Socket(body)).await;
-            traces.ignored.append(&mut context.ignored.take());
             let Output::Json { status, json, .. } = output? else { return Err(http_only()) };
             if route.spec.is_read() {
                 self.budget.claim(0).try_set(json.len())?;
@@ -180,7 +184,7 @@ impl Client {
 }
 
 /// An answer with the same body as over HTTP. The status and the headers become fields.
-fn message(n: Option<u64>, answered: &Result<Success, ApiError>, ignored: &BTreeSet<String>) -> ByteString {
+fn message(n: Option<u64>, answered: &Result<Success, ApiError>) -> ByteString {
     let mut text = String::with_capacity(answered.as_ref().map_or(512, |reply| reply.json.len() + 128));
     text.push_str(r#"{"type":"answer""#);
     let mut field = |name: &str, value: u64| {
@@ -210,9 +214,6 @@ fn message(n: Option<u64>, answered: &Result<Success, ApiError>, ignored: &BTree
             Cow::Owned(error.json())
         }
     };
-    if !ignored.is_empty() {
-        let _ = write!(text, r#","ignored":{}"#, json!(ignored));
-    }
     text.push_str(r#","body":"#);
     text.push_str(&body);
     text.push('}');

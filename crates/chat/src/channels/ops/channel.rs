@@ -279,7 +279,7 @@ impl Operation for ChangeChannel {
 }
 
 /// Removes a channel that has never had a message, for example after a typo in its name.
-/// A post or `CreateChannel` restores a public channel.
+/// `CreateChannel` restores a public channel, and so does a post that may create one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct RemoveChannel {
     pub channel: ChannelName,

@@ -31,8 +31,8 @@ pub struct PostedMessage {
 pub struct Post {
     pub channel: ChannelName,
     pub text: Text,
-    /// Whether to create a missing channel. It comes from the gateway's setting `channels.create_on_post`, so
-    /// `request_identity` omits it.
+    /// Whether to create a missing channel, if `titles::require_creatable` allows that. It comes from the gateway's
+    /// setting `channels.create_on_post`, so `request_identity` omits it.
     pub create_channel: bool,
 }
 
@@ -82,8 +82,8 @@ impl Operation for Post {
 
     fn validate_in(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Validated {
         let channel = self.validate(store, user)?;
-        if self.create_channel {
-            titles::require_no_title(store, &channel, user, version)?;
+        if self.create_channel && channels::find(store, &channel)?.is_none() {
+            titles::require_creatable(store, &channel, user, version)?;
         }
         Ok(channel)
     }

@@ -8,7 +8,7 @@ import { sleep } from "../../lib/time.js";
 
 /** @typedef {{ ms: number, copies?: number, isDone: boolean }} Write */
 
-const CHANNEL = "/v1/channels/cluster-test";
+const CHANNEL = "/v1/channels/%23cluster-test";
 const WRITES_MAX = 60;
 const EVERY_MS = 1_000;
 const RETRY_MS = 250;

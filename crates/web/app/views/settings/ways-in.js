@@ -19,7 +19,10 @@ import { isDone } from "../ui/toast.js";
 
 function setUp() {
   const more = [username(me()), passwordField(t("Your password"), "current-password")];
-  return setUpFactor({ handle: me() }, (body) => askOverHttp("PUT", "/v1/me/second-factor", { body }), { more });
+  // The field `handle` is only for password managers.
+  const send = (/** @type {object} */ fields) =>
+    askOverHttp("PUT", "/v1/me/second-factor", { body: { ...fields, handle: undefined } });
+  return setUpFactor({ handle: me() }, send, { more });
 }
 
 async function renew() {

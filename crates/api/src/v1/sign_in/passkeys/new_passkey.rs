@@ -68,6 +68,7 @@ impl Endpoint for Begin {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(in crate::v1::sign_in) struct NewPasskey {
     /// From `POST /v1/me/passkeys/challenge`.
     state: String,

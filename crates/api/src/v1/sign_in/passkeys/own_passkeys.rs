@@ -89,6 +89,7 @@ impl Endpoint for List {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(in crate::v1::sign_in) struct PasskeyPatch {
     name: String,
 }

@@ -37,6 +37,7 @@ impl Endpoint for Begin {
 
 /// The answer of `navigator.credentials.get`, in base64url.
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(in crate::v1::sign_in) struct PasskeyProof {
     /// From `POST /v1/session/passkey/challenge`.
     state: String,

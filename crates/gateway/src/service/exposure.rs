@@ -1,0 +1,56 @@
+//! Keeps a cluster without accounts on its own machine. Such a cluster believes any name, so whoever reaches it can read
+//! everything, and post as anybody.
+//!
+//! Not here: the host names at which it answers browsers (`http/hosts.rs`).
+
+use super::ClientService;
+use crate::error::{ApiError, ServiceError};
+use lockstep_chat::{CloseCluster, ReadAccess, ReadLacksAccounts};
+use std::net::IpAddr;
+
+/// The clients that a gateway serves while its cluster has no accounts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Exposure {
+    /// The gateway turns accounts on first.
+    Nobody,
+    Loopback,
+    Everybody,
+}
+
+impl Exposure {
+    fn allows(self, client: Option<IpAddr>) -> bool {
+        match self {
+            Self::Nobody => false,
+            Self::Loopback => client.is_none_or(|client| client.is_loopback()),
+            Self::Everybody => true,
+        }
+    }
+
+    /// Fails if the cluster has no accounts, and must not serve this client. Waits through a failover.
+    pub async fn admit(self, service: &ClientService, client: Option<IpAddr>) -> Result<(), ApiError> {
+        if service.is_closed() || self.allows(client) {
+            return Ok(());
+        }
+        Box::pin(self.ask_primary(service)).await // Boxed to keep the usual future small.
+    }
+
+    async fn ask_primary(self, service: &ClientService) -> Result<(), ApiError> {
+        if self == Self::Nobody {
+            return Ok(turn_accounts_on(service).await?);
+        }
+        if service.read_or_empty(ReadLacksAccounts).await? {
+            return Err(ApiError::AccountsNeeded);
+        }
+
+        service.refresh_is_closed().await; // Spares later requests these reads.
+        Ok(())
+    }
+}
+
+pub async fn turn_accounts_on(service: &ClientService) -> Result<(), ServiceError> {
+    if !service.read(ReadAccess).await?.is_closed {
+        service.write_as_operator(CloseCluster {}).await?;
+        service.refresh_is_closed().await;
+    }
+    Ok(())
+}
