@@ -1,4 +1,4 @@
-# Publishes the release of a tag such as v0.6.0, once .ci/full has passed: packages, archives and images for x86-64 and arm64,
+# Publishes the release of a tag such as v0.7.0, once .ci/full has passed: packages, archives and images for x86-64 and arm64,
 # the chart, the install script, checksums and attestations. docs/run/packages.md has the optional variables and secrets.
 name: Release
 
