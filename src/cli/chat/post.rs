@@ -1,6 +1,7 @@
 //! `lockstep post`: posts a message.
 
 use super::api::Target;
+use crate::cli::common::confirmation::IgnoredYes;
 use crate::cli::common::{CommandError, terminal};
 use crate::cli::{Command, CommandLine};
 use clap::error::{ContextKind, ContextValue, ErrorKind};
@@ -33,6 +34,8 @@ pub struct Arguments {
     /// The idempotency key of an earlier attempt, to retry it safely
     #[arg(long, allow_hyphen_values = true)]
     key: Option<String>,
+    #[command(flatten)]
+    _yes: IgnoredYes,
     #[command(flatten)]
     target: Target,
 }
@@ -74,7 +77,7 @@ pub fn refusal(typed: &[OsString], mut error: clap::Error) -> clap::Error {
 }
 
 pub async fn run(arguments: Arguments) -> Result<ExitCode, CommandError> {
-    let Arguments { channel, text, thread, broadcast, files, key, target } = arguments;
+    let Arguments { channel, text, thread, broadcast, files, key, target, .. } = arguments;
     let (text, client) = (text_of(text)?, target.writer()?);
 
     // A retry must find the same files, so their keys are derived from the message's key.

@@ -267,7 +267,9 @@ impl Operator {
         }
         if let Some(primary) = report.primary().filter(|primary| primary.cluster_version < NEWEST) {
             let from = primary.cluster_version;
-            confirmation.require(&[format!("after this, no machine can go back to cluster version {from}")]).await?;
+            let mut effects = super::exposure::effects(self, &report).await?;
+            effects.push(format!("after this, no machine can go back to cluster version {from}"));
+            confirmation.require(&effects).await?;
         }
 
         require_success(self.call(ClientRequest::Operator(OperatorRequest::Upgrade)).await?)?;

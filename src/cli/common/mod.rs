@@ -1,7 +1,6 @@
 //! The parts that several groups of commands share. This folder imports no command.
 
 pub mod confirmation;
-pub mod countdown;
 mod error;
 pub mod interruption;
 pub mod operator;

@@ -152,14 +152,9 @@ pub fn operators_command(cluster: &Cluster, arguments: &str) -> Command {
     command
 }
 
-/// Runs `lockstep recover` for node 1, and types the cluster's id.
+/// Runs `lockstep recover` for node 1.
 pub fn recover(cluster: &Cluster) {
-    let refused = operate(cluster, "recover");
-    let id = refused.text.split("type the cluster's id, ").nth(1).and_then(|rest| rest.split(':').next());
-    std::fs::write(cluster.path("typed"), id.expect("an id")).expect("written");
-
-    let typed = std::fs::File::open(cluster.path("typed")).expect("a file");
-    assert!(operators_command(cluster, "recover").stdin(typed).output().expect("it runs").status.success());
+    operate(cluster, "recover --yes").is(0, &[]);
 }
 
 pub fn get(cluster: &Cluster, bearer: &str, path: &str) -> Value {

@@ -2,13 +2,13 @@
 //! serde. Their schemas show the JSON.
 
 use actix_web::HttpRequest;
-use actix_web::http::header::{CONTENT_ENCODING, HeaderMap};
 use lockstep_actors::wall_clock;
 use lockstep_chat::{ExtrasEdit, KnownEdit, PostPart, Text};
 use lockstep_gateway::endpoint::bodies::{Source, json_body};
 use lockstep_gateway::endpoint::document::Schemas;
 use lockstep_gateway::endpoint::{Body, Context, unknown};
 use lockstep_gateway::error::ApiError;
+use lockstep_gateway::http::gzip;
 use lockstep_gateway::http::posted::{self, Posted};
 use lockstep_parse::markdown;
 use lockstep_parse::polls::NewPollJson;
@@ -113,17 +113,11 @@ async fn read(context: &Context<'_>, source: Source<'_>, fields: &[&str]) -> Res
         context.api.origins.check(headers, kind)?;
     }
     let posted = posted::parse(source.bytes(context).await?, kind).await;
-    let mut posted = posted.map_err(|error| headers.and_then(encoding_error).unwrap_or(error))?;
+    // An unknown `Content-Encoding` is refused only if the body cannot be parsed.
+    let mut posted = posted.map_err(|error| headers.and_then(|all| gzip::is_declared(all).err()).unwrap_or(error))?;
     posted.keep(fields);
     match posted.ignored.first() {
         Some(name) => Err(unknown::refusal(name).into()),
         None => Ok(posted),
     }
-}
-
-/// The error for a `Content-Encoding` other than gzip or identity. It is used only if the body cannot be parsed.
-fn encoding_error(headers: &HeaderMap) -> Option<ApiError> {
-    let encoding = headers.get(CONTENT_ENCODING)?.to_str().ok()?;
-    let is_read = ["gzip", "x-gzip", "identity"].iter().any(|known| encoding.eq_ignore_ascii_case(known));
-    (!is_read).then_some(ApiError::UnsupportedMediaType("the only Content-Encoding that is read is gzip"))
 }
