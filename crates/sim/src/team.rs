@@ -12,7 +12,7 @@ mod timers;
 
 use lockstep_chat::request::right::Right;
 use lockstep_chat::{
-    Action, AssistantPolicy, ChannelName, GroupChange, OperationKind as Kind, PersonChange, PostPart, Proof,
+    Action, AssistantPolicy, ChannelName, Feature, GroupChange, OperationKind as Kind, PersonChange, PostPart, Proof,
     ScheduledId, Scope, Source, TeamChange, Timer, Timestamp, TokenHash, TokenId, TokenKind, UserChange, UserName,
 };
 use lockstep_protocol::operation::Operation;
@@ -106,7 +106,10 @@ impl Team {
         let is_open = !self.is_closed && matches!(action.right(), Right::Write | Right::Post(_));
         let is_known = *proof == Proof::Operator || self.has_access(user, now) || is_open;
         let may_remove = !matches!(action, Action::RemoveChannel(removed) if !self.manages(user, &removed.channel));
-        is_known && may_remove && self.clone().change(user, now, action).is_some()
+        // Only validation refuses this, so `change` does not know the rule.
+        let needs_channel = self.is_closed && Feature::ExplicitChannels.is_in(self.version);
+        let may_post = !matches!(action, Action::Post(post) if needs_channel && !self.exists(&post.channel));
+        is_known && may_remove && may_post && self.clone().change(user, now, action).is_some()
     }
 
     /// Applies a decided operation. Returns whether it takes effect.

@@ -234,6 +234,10 @@ fn chosen(
         };
         let known =
             all.iter().map(|one| Candidate { name: &one.channel.name, details: &one.details, members: &one.members });
+        if let Some(namesakes) = private_channels::namesakes_of(typed) {
+            let namesakes = read(kv, &namesakes).map_err(StorageError::from)?.unwrap_or_default();
+            private_channels::refuse_ambiguous(typed, &namesakes, known.clone())?;
+        }
         let found = private_channels::name_in(typed).map(|name| read(kv, &ReadChannelKey { name }));
         let key = found.transpose().map_err(StorageError::from)?.and_then(Result::ok).map(|found| found.key);
         let named = key.filter(|name| all.iter().any(|one| one.channel.name == *name));

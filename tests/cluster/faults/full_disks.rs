@@ -51,7 +51,7 @@ fn leave_little(disk: &SmallDisk<'_>) {
 fn post_file(person: &Person<'_>, channel: &str) -> Result<String, Reply> {
     let content = String::from_iter(std::iter::repeat_with(fastrand::alphanumeric).take(FILE_BYTES));
     let path = format!("/v1/channels/{channel}/files?name=takeover-plan.txt");
-    let uploaded = person.0.insist(&Request::text(&path, &content).with("Authorization", person.1));
+    let uploaded = person.0.arrange(&Request::text(&path, &content).with("Authorization", person.1));
     if uploaded.status != 201 {
         return Err(uploaded);
     }

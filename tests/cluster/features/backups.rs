@@ -115,6 +115,7 @@ fn a_bare_name_means_the_public_channel_and_a_title_of_several_is_refused() {
         let ended = Ended::of(site.command(arguments).args(["--gateway", &gateway]).env("LOCKSTEP_TOKEN", &token));
         ended.is(0, &[]).to_owned()
     };
+    as_ada(&["channels", "--create", "plans"]);
     as_ada(&["post", "plans", "public"]);
     for title in ["Plans", "board", "board", "Our trip"] {
         as_ada(&["conversations", "--create", title]);
@@ -137,7 +138,10 @@ fn a_bare_name_means_the_public_channel_and_a_title_of_several_is_refused() {
     export("b", "#plans").is(0, &["1 messages of 1 channels"]);
     export("c", "our trip").is(0, &["0 messages of 1 channels", "this means the private one", "Our trip"]);
     site.operate(&["export", "jsonl", "d", "--channel", "plans"]).is(0, &["1 messages of 1 channels"]);
-    site.operate(&["webhook", "create", "#board"]).is(0, &["created as a public one"]);
+    site.operate(&["webhook", "create", "#board"]).is(1, &["there is no channel #board"]);
+
+    as_ada(&["channels", "--create", "board"]);
+    export("f", "board").is(1, &["fits a public and a private channel", "'#board'"]);
 }
 
 /// The signal can arrive at any step, so the test tries many moments.

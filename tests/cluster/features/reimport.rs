@@ -93,6 +93,7 @@ impl Team {
 
     fn post(&mut self, user: &str, channel: &str, body: &Value) -> Value {
         let path = format!("/v1/channels/{channel}/messages");
+        self.send(user, Request::new("PUT", &format!("/v1/channels/{channel}"))); // Refused for a private name.
         let reply = self.send(user, Request::with_body("POST", &path, body));
         assert_eq!(reply.status, 201, "{reply:?}");
         reply.json["message"]["id"].clone()

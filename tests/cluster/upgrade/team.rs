@@ -4,7 +4,7 @@
 //! the second. The third file only reads. `pinned.rs` compares the answers, and `backups.rs` restores the backups.
 
 use super::pinned::exchange::{Session, parse};
-use super::pinned::{Replay, compare, read};
+use super::pinned::{Replay, compare, read, start_next_as};
 use super::rolling::close;
 use crate::support::callers::CALL_SETTINGS;
 use crate::support::harness::{Cluster, Plan, SMALL};
@@ -34,7 +34,7 @@ pub struct Team {
 impl Team {
     /// An open cluster of the program `release`, for the story of `old`.
     pub fn start(old: Release, release: Release) -> Self {
-        release.is_next();
+        start_next_as(release);
         let push_service = PushService::start();
         // A release refuses the settings of later features.
         let pushes = if old >= Third { push_service.settings() } else { "" };

@@ -35,6 +35,7 @@ parameters! {
 }
 
 #[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
 pub(super) struct NewFileCopy {
     /// The conversation of the later message.
     channel: String,

@@ -1,8 +1,7 @@
 //! Finds the text of a post in a body: JSON, a form, or plain text, as people's scripts send them.
 //!
-//! A body that begins with `{` is JSON, regardless of its type. Unknown JSON fields are ignored, so that newer clients
-//! can talk to older gateways. The answer lists these fields. A duplicate top-level key is refused, because parsers
-//! disagree on which value counts.
+//! A body that begins with `{` is JSON, regardless of its type. Unknown fields are listed, so that the endpoint can
+//! refuse them by name. A duplicate top-level key is refused, because parsers disagree on which value counts.
 //!
 //! Not here: the encoding of the body (`plain_bytes.rs`), and cross-site requests (`origins.rs`).
 
@@ -33,12 +32,12 @@ const TEXT: &str = "text";
 pub struct Posted {
     pub text: Text,
     pub options: PostOptions,
-    /// The names of fields that were ignored.
+    /// The names of the unknown fields.
     pub ignored: BTreeSet<String>,
 }
 
 impl Posted {
-    /// Keeps these optional fields. The others count as ignored.
+    /// Keeps these optional fields. The others count as unknown.
     pub fn keep(&mut self, fields: &[&str]) {
         let others = self.options.0.extract_if(.., |field, _| !fields.contains(field));
         self.ignored.extend(others.map(|(field, _)| field.to_owned()));

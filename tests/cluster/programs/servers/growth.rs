@@ -1,7 +1,8 @@
 //! From one machine to three, and the loss of one of them.
 
 use super::network::{
-    GIVEN, NINETY_DAYS_S, ORDERING, Server, authority, code, curl, isolated, isolated_with, link, run, until,
+    GIVEN, NINETY_DAYS_S, ORDERING, Server, authority, code, create_general, curl, isolated, isolated_with, link, run,
+    until,
 };
 use crate::support::browser::Browser;
 use crate::support::element::field;
@@ -59,6 +60,7 @@ fn a_browser_writes_while_two_machines_join_and_goes_on_when_its_own_is_killed()
         let (first, mut ada) = (Server::start(1, &format!("serve {ORDERING}")), browser());
         ada.open(link(&first.says("/invite#admin/")));
         let token = run("on 1 lockstep token create admin test 2>/dev/null");
+        create_general(&curl(1, "/v1/channels/general -k").replace("--cacert root.pem", ""), &token);
         let messages =
             format!("/v1/channels/general/messages?limit=100 -H 'Authorization: Bearer {}'", token.is(0, &[]).trim());
         run(&curl(1, &format!(r#"{} --json '{{"text": "welcome"}}'"#, messages.replace("?limit=100", ""))))
@@ -124,6 +126,7 @@ fn the_commands_miss_a_record_and_a_page_goes_on_when_its_machine_falls_silent()
         ada.fill(field("signin", "password"), "correct horse battery");
         assert_eq!(text(&mut ada, "me"), "admin");
         let token = run("on 1 lockstep token create admin test 2>/dev/null");
+        create_general(&curl(1, "/v1/channels/general -k").replace("--cacert root.pem", ""), &token);
         let path = format!("/v1/channels/general/messages -k -H 'Authorization: Bearer {}'", token.is(0, &[]).trim());
         run(&format!("{} -d text=welcome", curl(2, &path).replace("--cacert root.pem", ""))).is(0, &["HTTP/1.1 201"]);
         ada.open("https://chat.example.com/c/general");
