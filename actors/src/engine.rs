@@ -298,7 +298,7 @@ impl Engine {
             return Ok(());
         }
 
-        self.reserve.make_space();
+        self.reserve.make_space_for(self.tables.full_bytes());
         if let Some((before, _)) = self.retired.take_if(|_| drops_log) {
             self.tables.drop_log_before(&before)?;
         }

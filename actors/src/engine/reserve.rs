@@ -70,6 +70,8 @@ pub(crate) struct Reserve {
     pub(super) directory: PathBuf,
     /// The size at the last change. Reading it needs no system call.
     held_bytes: AtomicU64,
+    /// The size of the memtables that were last written out.
+    table_bytes: AtomicU64,
     /// When the engine last needed space. Locked while the size changes.
     needed_at: Mutex<Option<Instant>>,
 }
@@ -79,6 +81,7 @@ impl Reserve {
         Self {
             directory: directory.to_owned(),
             held_bytes: reserve_bytes(directory).into(),
+            table_bytes: AtomicU64::default(),
             needed_at: Mutex::default(),
         }
     }
@@ -97,12 +100,27 @@ impl Reserve {
         self.held_bytes() > 0 && free_bytes(&self.directory) < self.work_bytes()
     }
 
+    /// The free space for a whole write-out. The worker may write faster than `make_space` is called.
+    fn write_out_bytes(&self) -> u64 {
+        self.work_bytes().max(self.table_bytes.load(Ordering::Relaxed) + 4 * PIECE_BYTES)
+    }
+
+    /// Releases space before memtables of this size are written out.
+    pub(super) fn make_space_for(&self, table_bytes: u64) {
+        self.table_bytes.store(table_bytes, Ordering::Relaxed);
+        self.make_free(self.write_out_bytes());
+    }
+
     /// Releases as much as the worker lacks for writing tables.
     pub(super) fn make_space(&self) {
+        self.make_free(self.work_bytes());
+    }
+
+    fn make_free(&self, bytes: u64) {
         if self.held_bytes() > 0 {
             let mut needed_at = lock(&self.needed_at);
             *needed_at = Some(Instant::now());
-            self.release(self.work_bytes().saturating_sub(free_bytes(&self.directory)));
+            self.release(bytes.saturating_sub(free_bytes(&self.directory)));
         }
     }
 
@@ -165,7 +183,7 @@ impl Reserve {
     pub(crate) fn resize(&self, bytes: u64) -> io::Result<()> {
         let needed_at = lock(&self.needed_at);
         let is_needed = needed_at.is_some_and(|at| at.elapsed() < NEEDED_FOR);
-        let left_bytes = if is_needed { self.work_bytes() } else { 4 * PIECE_BYTES };
+        let left_bytes = if is_needed { self.write_out_bytes() } else { 4 * PIECE_BYTES };
         let usable_bytes = free_bytes(&self.directory).saturating_sub(left_bytes) / PIECE_BYTES * PIECE_BYTES;
 
         let held_bytes = reserve_bytes(&self.directory);

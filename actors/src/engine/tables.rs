@@ -153,7 +153,13 @@ impl Tables {
     }
 
     pub fn has_full(&self) -> bool {
-        self.buffers().any(|(keyspace, bytes)| keyspace.tree.active_memtable().size() > bytes)
+        self.full_bytes() > 0
+    }
+
+    /// The size of the full memtables. Their tables take no more than that.
+    pub fn full_bytes(&self) -> u64 {
+        let sizes = self.buffers().map(|(keyspace, limit)| (keyspace.tree.active_memtable().size(), limit));
+        sizes.filter(|(bytes, limit)| bytes > limit).map(|(bytes, _)| bytes).sum()
     }
 
     /// Whether a memtable can wait no longer.

@@ -104,6 +104,8 @@ impl Guests {
         let host = Rc::new(client(&shared.tokens, HOST, shared)?);
         let title = format!("{word} – Größere Pläne – 計画");
         let channel = host.ask(&call::begin_conversation(Some(&title), &[])).await?.channel.name;
+        let square = format!("square-{}", shared.names.run);
+        host.ask(&call::create_channel(&square)).await?;
         let mut tasks = Vec::new();
         for name in names() {
             let mut events = client(&shared.tokens, &name, shared)?.follow(&[], None);
@@ -118,7 +120,7 @@ impl Guests {
                 channel: channel.clone(),
                 direct,
                 attic: format!("attic-{}-{name}", shared.names.run),
-                square: format!("square-{}", shared.names.run),
+                square: square.clone(),
                 word: word.clone(),
                 found: found.clone(),
                 events,

@@ -39,6 +39,7 @@ impl Scribe {
         self.write(&mut Request::new(OWNER, "PUT", self.inbox_path(""), None)).await?;
         self.write(&mut Request::new(OWNER, "POST", self.inbox_path("/members"), Some(json!({ "handle": OWNER }))))
             .await?;
+        self.write(&mut Request::new(AUTHOR, "PUT", self.inbox_path("-other"), None)).await?;
         let body = json!({ "text": format!("@{OWNER}") });
         let answer =
             self.write(&mut Request::new(AUTHOR, "POST", self.inbox_path("-other/messages"), Some(body))).await?;
