@@ -5,6 +5,7 @@
 
 #![cfg_attr(not(test), warn(clippy::print_stdout, clippy::print_stderr))]
 
+pub mod demo;
 pub mod output;
 mod stops;
 mod typed_path;

@@ -459,7 +459,9 @@ impl Machine for Campaign {
                 self.pursue(now, out)
             }
             Input::Note(Note::Behind { view }) => {
-                if let Some(view) = self.view_if_replica(view).filter(|_| self.run.is_some()) {
+                if let Some(view) = self.view_if_replica(view)
+                    && self.run.is_some()
+                {
                     self.fail(&view, true, UNFIT, out)
                 }
             }

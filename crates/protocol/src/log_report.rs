@@ -1,4 +1,4 @@
-//! What a replica reports about its log when it promises a ballot.
+//! The report that a replica gives about its log when it promises a ballot.
 //!
 //! Every replica of a view holds every committed entry, unless its disk was replaced with an older copy, such as the
 //! snapshot of a virtual machine. The replica cannot notice that by itself, so a candidate compares its log with these

@@ -16,7 +16,7 @@ use lockstep_protocol::storage::sim_disk::SimDisk;
 use lockstep_protocol::version::NEWEST;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What a node has lost in a rollback. The checks of its disk make an exception until it has that again.
+/// The state that a node has lost in a rollback. The checks of its disk make an exception until it has that again.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Forgotten {
     /// Until it has rejoined, or has committed the last decided entry.

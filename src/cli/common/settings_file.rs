@@ -6,9 +6,9 @@
 use super::CommandError;
 use crate::settings::{Role, Settings};
 use clap::Args;
+use lockstep_console::demo::{self, runs};
 use lockstep_console::output::complain;
 use lockstep_console::{expand_path, typed_path};
-use lockstep_lab::local::layout::{self, Layout};
 use lockstep_setup::folder::{Folder, INSTALLED};
 use nix::unistd::geteuid;
 use std::io::ErrorKind;
@@ -20,7 +20,7 @@ pub use lockstep_setup::folder::SETTINGS_FILE;
 
 const VARIABLE: &str = "LOCKSTEP_CONFIG";
 /// The default folders of `lockstep demo`.
-pub const DEMOS: [&str; 2] = [layout::DIR, layout::SAMPLE_DIR];
+pub const DEMOS: [&str; 2] = [demo::DIR, demo::SAMPLE_DIR];
 
 // The flag of a command that works with the settings of any process. A doc comment would become the command's help.
 #[derive(Debug, Args)]
@@ -107,10 +107,6 @@ fn is_of_demo_at(file: &Path, gateways: &str) -> bool {
     let first = file.canonicalize().ok().map(|file| file.with_file_name("gateway-1.toml"));
     let settings = first.and_then(|first| Settings::load_silently(Some(&first), Role::Gateway).ok());
     settings.is_some_and(|settings| gateways.split(',').any(|url| url == format!("http://{}", settings.gateway.listen)))
-}
-
-fn runs(demo: &Path) -> bool {
-    !Layout::new(demo, 0, 0, 0).survivors().is_empty()
 }
 
 /// The settings of the demos that run, or else of all of them.

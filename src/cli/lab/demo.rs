@@ -22,10 +22,11 @@ use crate::cli::common::{CommandError, block_on};
 use clap::Args;
 use lockstep_actors::gateway::GatewayHandle;
 use lockstep_client::Client;
+use lockstep_console::demo::{DIR, SAMPLE_DIR};
 use lockstep_console::output::{complain, say, until_gone};
 use lockstep_console::{Stops, typed_path};
 use lockstep_lab::local::children::Children;
-use lockstep_lab::local::layout::{self, GATEWAYS_MAX, Layout, Member, NODES_MAX, PORT_OFFSET_MAX};
+use lockstep_lab::local::layout::{GATEWAYS_MAX, Layout, Member, NODES_MAX, PORT_OFFSET_MAX};
 use lockstep_lab::local::{lock, make_dir, refuse_survivors, write_secret};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -71,7 +72,7 @@ pub struct Arguments {
 /// Runs the demo until it is told to stop.
 pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
     let Arguments { dir, data_nodes, gateways, port_offset, .. } = arguments;
-    let usual = Path::new(if arguments.sample { layout::SAMPLE_DIR } else { layout::DIR });
+    let usual = Path::new(if arguments.sample { SAMPLE_DIR } else { DIR });
     let layout = Layout::new(dir.as_deref().unwrap_or(usual), *data_nodes, *gateways, *port_offset);
     make_dir(&layout.dir)?;
     let _lock = lock(&layout)?;

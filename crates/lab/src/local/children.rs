@@ -4,8 +4,9 @@
 //! processes that the user restarted by hand.
 
 use super::LOOK;
-use super::layout::{Kind, Layout, Member, member_of, running};
+use super::layout::{Kind, Layout, Member, member_of};
 use crate::LabError;
+use lockstep_console::demo::running;
 use lockstep_console::output::say;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;

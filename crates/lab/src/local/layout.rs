@@ -2,12 +2,9 @@
 //!
 //! Each cluster gets its settings in its own directory. The files in `config/` show those of the default demo.
 
+use lockstep_console::demo::running;
 use std::path::{Path, PathBuf};
 
-/// The default of `--dir`.
-pub const DIR: &str = "lockstep-data";
-/// The default of `--dir` with `--sample`. The sample has accounts, so the demo without accounts cannot share its data.
-pub const SAMPLE_DIR: &str = "lockstep-sample";
 /// The most data nodes: their ports must not reach those of the witnesses.
 pub const NODES_MAX: u32 = 49;
 pub const GATEWAYS_MAX: u32 = 49;
@@ -251,17 +248,6 @@ pub fn member_of(name: &str) -> Option<(Kind, u32)> {
     Some((kind, number.parse().ok()?))
 }
 
-/// The id in a pid file, if that process runs and is one of ours.
-pub fn running(pid_file: &Path) -> Option<i32> {
-    let pid: i32 = std::fs::read_to_string(pid_file).ok()?.trim().parse().ok().filter(|pid| *pid > 1)?;
-    nix::sys::signal::kill(nix::unistd::Pid::from_raw(pid), None).ok()?;
-    // Pids are reused, so check the command line. Without `/proc`, trust the pid file.
-    match std::fs::read(format!("/proc/{pid}/cmdline")) {
-        Ok(line) => String::from_utf8_lossy(&line).contains("--pid-file").then_some(pid),
-        Err(_) => Some(pid),
-    }
-}
-
 /// A path as one word of a shell's line.
 fn quoted(path: &Path) -> String {
     let text = path.to_string_lossy();
@@ -280,7 +266,7 @@ mod tests {
 
     #[test]
     fn the_files_in_config_are_what_a_demo_would_write() {
-        let layout = Layout::new(Path::new(DIR), 3, 2, 0);
+        let layout = Layout::new(Path::new(lockstep_console::demo::DIR), 3, 2, 0);
         let config = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../config");
         for member in &layout.members {
             let file = std::fs::read_to_string(config.join(format!("{}.toml", member.name))).expect("in config/");

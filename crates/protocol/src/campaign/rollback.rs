@@ -44,7 +44,7 @@ impl Campaign {
     /// The wait that the running campaign has to observe, if any.
     fn current_restart_wait(&self) -> Option<&RestartWait> {
         let is_gathering = self.run.as_ref().is_some_and(|run| run.stage == Stage::Promise);
-        self.restart_wait.as_ref().filter(|_| is_gathering && self.unverified_log().is_some())
+        if is_gathering && self.unverified_log().is_some() { self.restart_wait.as_ref() } else { None }
     }
 
     /// A refused connection does not end the wait, because that process may be about to start.

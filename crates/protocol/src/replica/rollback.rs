@@ -24,7 +24,7 @@ use std::sync::Arc;
 pub(super) const WAITS_WHILE_BEHIND: &str = "a primary with newer data, because this node has started from an older \
     disk. If the view has no other replica, run `lockstep recover` on the node with the highest last entry";
 
-/// What this process knows about the completeness of its log. None of it is durable, because a disk may be old.
+/// This process's knowledge of whether its log is complete. None of it is durable, because a disk may be old.
 #[derive(Clone, Debug)]
 pub(super) struct Completeness {
     is_verified: bool,
