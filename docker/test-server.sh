@@ -88,7 +88,8 @@ replacement() {
   serve --network "$name-1"
   [[ "$(identity)" != "${before% *} "* && "$(identity)" != *" ${before#* }" ]]
   has_the_message
-  eval "$(own '### Upgrade the server' 'docker exec')"
+  # A test has no terminal, so it confirms with the flag.
+  eval "$(own '### Upgrade the server' 'docker exec' | sed 's/ -it / /') --yes"
   if grep '/invite#' "$scratch/log"; then false; fi
 }
 
