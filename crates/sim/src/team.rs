@@ -108,7 +108,11 @@ impl Team {
         let may_remove = !matches!(action, Action::RemoveChannel(removed) if !self.manages(user, &removed.channel));
         // Only validation refuses this, so `change` does not know the rule.
         let needs_channel = self.is_closed && Feature::ExplicitChannels.is_in(self.version);
-        let may_post = !matches!(action, Action::Post(post) if needs_channel && !self.exists(&post.channel));
+        let may_post = match action {
+            Action::Post(post) => !needs_channel || self.exists(&post.channel),
+            Action::RichPost(rich) => !needs_channel || self.exists(&rich.post.channel),
+            _ => true,
+        };
         is_known && may_remove && may_post && self.clone().change(user, now, action).is_some()
     }
 
