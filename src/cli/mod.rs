@@ -50,6 +50,9 @@ use std::process::ExitCode;
 struct CommandLine {
     #[command(subcommand)]
     command: Command,
+    /// Do not ask before a change that cannot be undone
+    #[arg(long, global = true, display_order = 900)]
+    yes: bool,
 }
 
 // Each command also needs its place in `help::GROUPS`.

@@ -119,8 +119,10 @@ fn command_section(command: &Command) -> String {
     let usage: Vec<_> = usage.trim_start_matches("Usage:").lines().map(str::trim).collect();
     let about = about.to_string().replace(".\n\n", "\n\n").replace("\n\n", ".\n\n");
     let mut text = format!("\n### {name}\n\n{}.\n\n```text\n{}\n```\n", about.trim_end_matches('.'), usage.join("\n"));
-    let mut arguments: Vec<_> =
-        command.get_arguments().filter(|one| !one.is_hide_set() && one.get_id() != "help").collect();
+    let mut arguments: Vec<_> = command
+        .get_arguments()
+        .filter(|one| !one.is_hide_set() && !["help", "yes"].contains(&one.get_id().as_str()))
+        .collect();
     arguments.sort_by_key(|argument| !argument.is_positional());
     // The commands below repeat the global arguments.
     arguments.retain(|argument| !(command.has_subcommands() && argument.is_global_set()));

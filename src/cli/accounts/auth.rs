@@ -4,7 +4,6 @@ use super::invitations::Link;
 use super::lookup::is_known;
 use super::sign_in;
 use super::target::Target;
-use crate::cli::common::confirmation::IgnoredYes;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::print;
 use crate::cli::common::{CommandError, block_on};
@@ -17,8 +16,6 @@ use std::process::ExitCode;
 pub struct Auth {
     #[command(subcommand)]
     what: AuthCommand,
-    #[command(flatten)]
-    _yes: IgnoredYes,
     #[command(flatten)]
     target: Target,
 }

@@ -2,7 +2,7 @@
 
 use super::lookup::{account, all_profiles};
 use super::target::{Output, Target};
-use crate::cli::common::confirmation::{Confirmation, IgnoredYes, announce};
+use crate::cli::common::confirmation::{Confirmation, announce};
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{counted, field, join_non_empty, print};
 use crate::cli::common::{CommandError, block_on};
@@ -70,8 +70,6 @@ struct Named {
 
 #[derive(Debug, Args)]
 struct Flags {
-    #[command(flatten)]
-    _yes: IgnoredYes,
     /// The name that people see. An empty text takes it away
     #[arg(long)]
     title: Option<String>,

@@ -8,7 +8,7 @@ use super::lookup::{account, active, all_profiles};
 use super::private_channels;
 use super::resets::{bring_back, reset, reset_stolen};
 use super::target::{Output, Target};
-use crate::cli::common::confirmation::{Confirmation, IgnoredYes};
+use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{counted, field, join_non_empty, moment, print};
 use crate::cli::common::{CommandError, block_on};
@@ -95,8 +95,6 @@ enum Manage {
     Disable {
         /// The handle
         handle: String,
-        #[command(flatten)]
-        _yes: IgnoredYes,
     },
     /// Print a link for a new password. A disabled user is active again
     Reset {
@@ -108,8 +106,6 @@ enum Manage {
         /// First end all ways into the account: password, second factor, passkeys, sessions, tokens, devices and address
         #[arg(long, conflicts_with = "mail")]
         stolen: bool,
-        #[command(flatten)]
-        _yes: IgnoredYes,
     },
     /// Remove a user's second factor, and end the user's sessions and the devices that alerts ring
     ResetSecondFactor {
@@ -155,8 +151,6 @@ enum Access {
         handle: String,
         #[command(flatten)]
         flags: GuestFlags,
-        #[command(flatten)]
-        _yes: IgnoredYes,
     },
     /// Make a guest a member
     Member {

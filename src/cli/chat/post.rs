@@ -1,7 +1,6 @@
 //! `lockstep post`: posts a message.
 
 use super::api::Target;
-use crate::cli::common::confirmation::IgnoredYes;
 use crate::cli::common::{CommandError, terminal};
 use crate::cli::{Command, CommandLine};
 use clap::error::{ContextKind, ContextValue, ErrorKind};
@@ -34,8 +33,6 @@ pub struct Arguments {
     /// The idempotency key of an earlier attempt, to retry it safely
     #[arg(long, allow_hyphen_values = true)]
     key: Option<String>,
-    #[command(flatten)]
-    _yes: IgnoredYes,
     #[command(flatten)]
     target: Target,
 }

@@ -15,16 +15,8 @@ const ANSWER_BYTES_MAX: u64 = 4_096;
 // A doc comment would become the command's help.
 #[derive(Debug, Args)]
 pub struct Confirmation {
-    /// Do not ask before a change that cannot be undone. Without a terminal, such a change needs this flag
-    #[arg(long, global = true)]
+    #[arg(from_global)]
     yes: bool,
-}
-
-// For a command that never asks, but whose scripts pass `--yes` because the manual of 0.6.0 shows it.
-#[derive(Debug, Args)]
-pub struct IgnoredYes {
-    #[arg(long = "yes", global = true, hide = true)]
-    _yes: bool,
 }
 
 impl Confirmation {

@@ -12,7 +12,7 @@ pub mod service;
 mod welcome;
 
 use crate::cli::cluster::process;
-use crate::cli::common::confirmation::{IgnoredYes, announce};
+use crate::cli::common::confirmation::announce;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::print;
@@ -42,8 +42,6 @@ pub struct Arguments {
     /// Fail if the folder has no server, instead of making a new one
     #[arg(long)]
     existing: bool,
-    #[command(flatten)]
-    _yes: IgnoredYes,
 }
 
 #[derive(Debug, Args)]

@@ -2,7 +2,7 @@
 
 use super::TIMEOUT;
 use super::welcome::Welcome;
-use crate::cli::common::confirmation::{IgnoredYes, announce};
+use crate::cli::common::confirmation::announce;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::{CommandError, block_on};
 use crate::cli::server::install::{
@@ -52,8 +52,6 @@ struct Install {
     /// Start a gateway of --folder although the cluster is open: every client can use any name
     #[arg(long, requires = "folders", conflicts_with_all = server_flags())]
     open: bool,
-    #[command(flatten)]
-    _yes: IgnoredYes,
 }
 
 impl Arguments {
