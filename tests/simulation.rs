@@ -1,6 +1,6 @@
 //! Runs the simulator with fixed seeds for safety and liveness, and with some fresh seeds.
 //!
-//! A failure prints the seed and its shortest failing run. Replay it with `lockstep sim --seed N --trace`, and add
+//! A failure prints the seed and its shortest failing run. Replay it with `lockstep-sim --seed N --trace`, and add
 //! `--liveness` for a liveness seed.
 //!
 //! `LOCKSTEP_SIM_FRESH` sets the number of fresh seeds (200 by default).
@@ -108,7 +108,7 @@ fn a_healthy_core_serves_whatever_ails_the_others() {
     meets_everything(seeds, |kind| kind.needs_liveness() && kind != Case::InconclusiveRuns);
 }
 
-/// A removed member gets nothing more, even through repeated or in-flight requests. `lockstep sim --people` runs more
+/// A removed member gets nothing more, even through repeated or in-flight requests. `lockstep-sim --people` runs more
 /// seeds.
 #[test]
 fn rights_members_come_and_go_while_everything_fails() {
@@ -118,7 +118,7 @@ fn rights_members_come_and_go_while_everything_fails() {
     meets_everything(seeds, Case::needs_accounts);
 }
 
-/// `lockstep sim --rollback` runs more seeds.
+/// `lockstep-sim --rollback` runs more seeds.
 #[test]
 fn r37_an_older_disk_never_overrules_an_intact_replica() {
     // A last view with only older disks is rare, and need not occur.

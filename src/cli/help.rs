@@ -35,7 +35,7 @@ pub const GROUPS: &[Group] = &[
         names: &["drain", "remove", "prepare-stop", "upgrade", "recover", "abort-write"],
     },
     Group { title: "Back up and move data", names: &["backup", "restore", "repair", "import", "export", "erase"] },
-    Group { title: "Test and measure", names: &["bench", "drill", "sim"] },
+    Group { title: "Test and measure", names: &["bench", "drill"] },
     Group { title: "Set up your shell", names: &["completions", "manual"] },
 ];
 

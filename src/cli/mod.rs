@@ -33,7 +33,7 @@ use common::{CommandError, block_on};
 use data::{backup, erase, export, import, repair, restore};
 use lab::{company, demo};
 use lockstep_console::output::{self, complain};
-use lockstep_lab::{bench, drill, sim};
+use lockstep_lab::{bench, drill};
 use server::{install, serve};
 use shell::{completions, manual};
 use std::ffi::OsString;
@@ -154,8 +154,6 @@ enum Command {
     /// Stop all data nodes. Run this on each of them: it prints a statement, and changes nothing. Run it on each again,
     /// with the statements of all. It refuses if any has applied the write. Then start them, and run `lockstep verify`
     AbortWrite(abort::Arguments),
-    /// Run the protocol in the simulator: one seed, one run
-    Sim(sim::SimArgs),
     /// Measure a cluster under load, and check its promises
     Bench(Box<bench::Arguments>),
     /// Post a message
@@ -288,7 +286,6 @@ fn run(command: Command) -> Result<ExitCode, CommandError> {
         Command::Repair(arguments) => block_on(repair::run(&arguments)),
         Command::Recover(arguments) => recover::run(&arguments),
         Command::AbortWrite(arguments) => abort::run(&arguments),
-        Command::Sim(arguments) => Ok(sim::run(&arguments)),
         Command::Bench(arguments) => match arguments.company() {
             Some(plan) => company::run(&plan),
             None => block_on(bench::run(*arguments)).map_err(CommandError::from),

@@ -64,14 +64,14 @@ copy() {
 # The short ones run without optimisation, which would take minutes for each patch.
 checks() {
     local plain='--config profile.dev.package.lockstep-protocol.opt-level=0 --config profile.dev.package.lockstep-sim.opt-level=0'
-    local simulator='run -p lockstep-sim --example seeds' kind=''
+    local simulator='run -p lockstep-sim' kind='--no-story --threads 1'
     if grep -q '^Simulator: .*liveness' "$1"; then
-        kind=lasting
+        kind+=' --liveness'
     elif grep -q '^Simulator: .*older disks' "$1"; then
-        kind=rollback
+        kind+=' --rollback'
     fi
     if [ "$mode" = simulator ]; then
-        echo "simulator:$simulator --profile bench:0 $seeds $kind"
+        echo "simulator:$simulator --profile bench:--seeds=0..$seeds $kind"
         return
     fi
     if touches "$1" crates/chat; then
@@ -83,8 +83,8 @@ checks() {
     if touches "$1" 'crates/protocol|crates/chat'; then
         echo "unit test:test -p lockstep-protocol --lib $plain:"
         sed -n "s/^Scenario: /scenario:test -p lockstep-sim --lib $plain:/p" "$1"
-        echo "simulator:$simulator $plain:0 200 $kind"
-        echo "simulator:$simulator:200 $seeds $kind"
+        echo "simulator:$simulator $plain:--seeds=0..200 $kind"
+        echo "simulator:$simulator:--seeds=200..$seeds $kind"
         echo "simulator's test:test -p lockstep-sim --lib --test scripts:"
         echo "model:test -p lockstep-sim --test model:--include-ignored --skip large_"
     fi
@@ -97,8 +97,8 @@ checks() {
 # Extracts the cause from a failed check's output: a promise, a script and its line, or a test.
 reason() {
     local story='^  [a-z0-9-]*: line [0-9]*: ' told='^  [a-z0-9-]*: ' count
-    if grep -q '^broken: seed ' "$dir/out"; then
-        sed -n 's/^broken: seed \([0-9]*: .*\)$/seed \1/p' "$dir/out" | head -n 1 | cut -c 1-80
+    if grep -q '^seed [0-9]' "$dir/out"; then
+        grep -m 1 '^seed [0-9]' "$dir/out" | cut -c 1-80
     elif grep -q "$story\|$told.*told" "$dir/out"; then
         grep "$story" "$dir/out" | sed 's/^  \([^:]*\): line \([0-9]*\).*/\1, line \2/' >"$dir/stories" || true
         grep "$told.*told" "$dir/out" | sed 's/^  \([^:]*\): .*/\1, as told/' >>"$dir/stories" || true
@@ -126,8 +126,8 @@ execute() {
 # Ends the audit unless the check that has just failed passes without a patch. Of the simulator, only the failed seed runs.
 confirm() {
     local command=$1 arguments=$2 seed
-    seed=$(sed -n '/^broken: seed /{s/^broken: seed \([0-9]*\).*/\1/p;q}' "$dir/out")
-    [ -z "$seed" ] || arguments="$seed $((seed + 1)) ${arguments#* * }"
+    seed=$(sed -n '/^seed [0-9]/{s/^seed \([0-9]*\).*/\1/p;q}' "$dir/out")
+    [ -z "$seed" ] || arguments="--seed=$seed ${arguments#* }"
     [ -z "${confirmed[$command $arguments]:-}" ] || return 0
     if ! { compile "$command" && execute "$command" "$arguments"; }; then
         echo "cargo $command -- $arguments fails without any patch: $(reason). Mend that first. See $dir/out" >&2

@@ -15,6 +15,6 @@ fn only_the_demo_the_company_and_the_list_of_commands_use_the_lab() {
     let users = repository::below("src").filter(|path| repository::read(path).contains("lockstep_lab"));
     let users = users.filter_map(|path| path.strip_prefix("src/"));
     let users = Vec::from_iter(users.filter(|path| !path.starts_with("cli/lab/")));
-    // `mod.rs` hands `bench`, `drill` and `sim` to the lab, and `error.rs` takes its errors.
+    // `mod.rs` hands `bench` and `drill` to the lab, and `error.rs` takes its errors.
     assert_eq!(users, ["cli/common/error.rs", "cli/mod.rs"], "use `lockstep_console`");
 }

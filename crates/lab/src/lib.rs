@@ -2,7 +2,7 @@
 //!
 //! Reading order: [`local`] (a cluster on this machine, also for `lockstep demo`), [`bench`](mod@bench) (load and its
 //! cost), [`company`] (the load of people),
-//! [`drill`] (load, faults and a checker), [`sim`] (many seeds of the simulator).
+//! [`drill`] (load, faults and a checker).
 
 #![cfg_attr(not(test), warn(clippy::print_stdout, clippy::print_stderr))]
 
@@ -10,7 +10,6 @@ pub mod bench;
 pub mod company;
 pub mod drill;
 pub mod local;
-pub mod sim;
 
 /// An error message for the user.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]

@@ -88,7 +88,7 @@ mod tests {
     use crate::testing::{node, witness};
 
     /// Rotating by list position would always skip one node if the list is shorter every second time
-    /// (`lockstep sim --seed 396545`).
+    /// (`lockstep-sim --seed 396545`).
     #[test]
     fn r25_every_address_gets_its_turn_although_the_set_changes() {
         let all = |names: &[&str]| names.iter().map(|name| Address::new(name)).collect::<BTreeSet<_>>();

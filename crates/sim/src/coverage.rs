@@ -1,6 +1,6 @@
 //! Coverage counters: how often a run met each kind of fault and each corner case.
 //!
-//! The simulator proves nothing about a case that it never reaches. So `lockstep sim` prints the counters, and a test
+//! The simulator proves nothing about a case that it never reaches. So `lockstep-sim` prints the counters, and a test
 //! demands that each case occurs.
 //!
 //! Not here: the counting (`corners.rs`, `faults.rs`, `liveness.rs`).

@@ -199,7 +199,7 @@ fn r13_an_unreachable_voter_is_not_waited_for() {
     let _ = proposal(&campaign.step(at(1), Input::Unreachable { address: witness(2).address }));
 }
 
-/// Otherwise the primary would step down and be elected again, in an endless loop (`lockstep sim --seed 8285`).
+/// Otherwise the primary would step down and be elected again, in an endless loop (`lockstep-sim --seed 8285`).
 #[test]
 fn r13_a_voter_to_be_set_offline_may_still_be_needed_for_the_quorum() {
     let mut campaign = machine();
@@ -340,7 +340,7 @@ fn r17_a_stopping_primary_leaves_the_view() {
     assert_eq!((next.primary, next.witnesses.len()), (NodeId(2), 1));
 }
 
-/// Otherwise the view's cause would name both successors (`lockstep sim --seed 210870`).
+/// Otherwise the view's cause would name both successors (`lockstep-sim --seed 210870`).
 #[test]
 fn r17_the_view_records_only_the_last_of_two_hand_overs() {
     let mut campaign = machine();
@@ -416,7 +416,7 @@ fn r24_a_witness_on_a_machine_of_its_own_replaces_one_beside_a_replica() {
 }
 
 /// Leaving out a slow replica would also remove the witness's place. Both would join again, in an endless loop
-/// (`lockstep sim --liveness --seed 66497`).
+/// (`lockstep-sim --liveness --seed 66497`).
 #[test]
 fn r24_nobody_is_left_out_for_a_witness() {
     let mut campaign = Campaign::new(&setup(&node(3)));

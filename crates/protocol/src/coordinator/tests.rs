@@ -773,7 +773,7 @@ fn r2_a_gateway_that_creates_no_channels_repeats_the_same_request() {
 }
 
 /// An inherited entry may wait for one channel behind a reader. A client's ticket could take its other channel, and
-/// keep it until this primary serves. That is a deadlock (`lockstep sim --seed 17538`).
+/// keep it until this primary serves. That is a deadlock (`lockstep-sim --seed 17538`).
 #[test]
 fn r16_no_client_holds_locks_before_the_primary_serves() {
     let e = entry(1, Hash::default(), "found");

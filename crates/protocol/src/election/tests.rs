@@ -170,7 +170,7 @@ fn r12_5_failed_checks_become_rare() {
 }
 
 /// Otherwise a flapping node would lead at each return. It could list voters that the healthy nodes cannot reach, and
-/// leave them without a quorum (`lockstep sim --liveness --seed 39417`).
+/// leave them without a quorum (`lockstep-sim --liveness --seed 39417`).
 #[test]
 fn r12_5_a_node_that_just_joined_takes_over_only_after_the_backoff() {
     let mut election = Election::new(&setup(&node(3)));

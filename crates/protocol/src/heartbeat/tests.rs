@@ -203,7 +203,7 @@ fn r24_a_witness_that_is_not_listed_asks_to_be_and_the_primary_passes_it_on() {
 }
 
 /// Such a witness learns views from other nodes. Two of them would be listed and set offline in turn, for ever
-/// (`lockstep sim --liveness --seed 5626`).
+/// (`lockstep-sim --liveness --seed 5626`).
 #[test]
 fn r24_a_witness_that_the_primary_never_answers_does_not_ask_to_be_listed() {
     let (mut heartbeats, _) = machine(&witness(2));
@@ -377,7 +377,7 @@ fn r26_the_end_of_a_drain_waits_for_the_next_beat() {
     assert!(matches!(sent_to(&next, &node(3))[..], [PeerMessage::Heartbeat { .. }]), "and asks for nothing: {next:?}");
 }
 
-/// While a node is away, all nodes that it knows may be replaced (`lockstep sim --seed 819375`).
+/// While a node is away, all nodes that it knows may be replaced (`lockstep-sim --seed 819375`).
 #[test]
 fn r18_a_primary_sends_its_view_to_unlisted_members() {
     let member = |peer: Peer, removed| crate::member::Member { peer, removed };

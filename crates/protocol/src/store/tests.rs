@@ -297,7 +297,7 @@ fn r2_a_key_stands_for_one_request_of_one_caller() {
 }
 
 /// A post must not rely on a channel that a waiting operation creates: that batch may be aborted
-/// (`lockstep sim --seed 11617`).
+/// (`lockstep-sim --seed 11617`).
 #[test]
 fn r2_validation_sees_only_committed_data() {
     let mut bench = Bench::new();

@@ -384,7 +384,7 @@ fn r21_writes_wait_for_the_lock_no_longer_than_lock_timeout() {
     assert_eq!(source.log_read(2_001, 50, 50, 50), ["n1: entries 50 none true"]);
 }
 
-/// Otherwise a write could commit while the campaign lists a joiner that lacks it (`lockstep sim --seed 291487`).
+/// Otherwise a write could commit while the campaign lists a joiner that lacks it (`lockstep-sim --seed 291487`).
 #[test]
 fn r21_a_late_grant_of_a_lock_that_was_given_up_is_no_grant_of_the_next() {
     let mut source = open(40);

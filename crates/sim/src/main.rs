@@ -1,9 +1,9 @@
-//! `lockstep sim`: runs seeds of the simulator in parallel. Prints the faults and corner cases that they covered, and
+//! Runs seeds of the simulator in parallel. Prints the faults and corner cases that they covered, and
 //! the shortest trace of a failure.
 //!
-//! Not here: the simulation and its checks (`lockstep_sim`).
+//! Not here: the simulation and its checks (`lib.rs`).
 
-use clap::Args;
+use clap::Parser;
 use lockstep_console::output::{complain, say};
 use lockstep_sim::coverage::Totals;
 use lockstep_sim::plan::Shape;
@@ -17,44 +17,44 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 /// Runs the deterministic simulator: one seed is one run, bit for bit.
-#[derive(Args, Clone, Debug)]
-pub struct SimArgs {
+#[derive(Debug, Parser)]
+struct Arguments {
     /// The seeds to run, `A..B`, without B.
     #[arg(long, value_parser = parse_range, default_value = "0..1000", conflicts_with = "seed")]
-    pub seeds: Range<u64>,
+    seeds: Range<u64>,
     /// One seed only.
     #[arg(long)]
-    pub seed: Option<u64>,
+    seed: Option<u64>,
     /// Print the events of that seed; twice, with every peer message; three times, with every input.
     #[arg(long, action = clap::ArgAction::Count, requires = "seed")]
-    pub trace: u8,
+    trace: u8,
     /// Data nodes, 1 to 5; drawn by each seed when not given.
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..=5))]
-    pub data: Option<u32>,
+    data: Option<u32>,
     /// Witnesses, 0 to 3; drawn by each seed when not given.
     #[arg(long, value_parser = clap::value_parser!(u32).range(0..=3))]
-    pub witnesses: Option<u32>,
+    witnesses: Option<u32>,
     /// Test liveness: faults become permanent, but a connected quorum (the healthy core) must serve.
     #[arg(long)]
-    pub liveness: bool,
+    liveness: bool,
     /// With accounts and a private channel, whose members come and go.
     #[arg(long)]
-    pub people: bool,
+    people: bool,
     /// Draw all operations in every seed, also with odd arguments.
     #[arg(long, conflicts_with_all = ["liveness", "people"])]
-    pub operations: bool,
+    operations: bool,
     /// Start a minority of the machines from older copies of their disks.
     #[arg(long, conflicts_with = "liveness")]
-    pub rollback: bool,
+    rollback: bool,
     /// How many seeds run at once; by default as many as there are cores.
     #[arg(long)]
-    pub threads: Option<usize>,
+    threads: Option<usize>,
     /// Continue after a failing seed.
     #[arg(long)]
-    pub keep_going: bool,
+    keep_going: bool,
     /// Do not look for the shortest run of a failing seed.
     #[arg(long)]
-    pub no_story: bool,
+    no_story: bool,
 }
 
 fn parse_range(text: &str) -> Result<Range<u64>, String> {
@@ -71,8 +71,9 @@ thread_local! {
     static RUNNING: Cell<Option<u64>> = const { Cell::new(None) };
 }
 
-/// Runs the command. The exit code is 1 when a promise was broken.
-pub fn run(args: &SimArgs) -> ExitCode {
+/// The exit code is 1 when a promise was broken.
+fn main() -> ExitCode {
+    let args = &Arguments::parse();
     name_the_seed_of_a_panic();
     let shape = Shape {
         data: args.data,
@@ -98,6 +99,7 @@ fn name_the_seed_of_a_panic() {
             ));
         }
         before(info);
+        std::process::exit(1); // The other threads would go on with their seeds.
     }));
 }
 
@@ -137,7 +139,7 @@ struct Shared {
     failed: Mutex<Vec<Report>>,
 }
 
-fn run_many(args: &SimArgs, seeds: Range<u64>, shape: Shape) -> ExitCode {
+fn run_many(args: &Arguments, seeds: Range<u64>, shape: Shape) -> ExitCode {
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let threads = args.threads.unwrap_or(cores).max(1);
     let shared = Shared {
