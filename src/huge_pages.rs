@@ -1,6 +1,6 @@
 //! Lets only a large server use transparent huge pages. They save it most page faults, but would bloat a small process.
 //!
-//! The allocator asks for them for all its memory (`.cargo/config.toml`), and cannot change that while it runs. So each
+//! The allocator asks for them for all its memory (`allocator.rs`), and cannot change that while it runs. So each
 //! process begins by forbidding them, and a server allows them while its heap is large.
 
 use crate::system::heap_bytes;

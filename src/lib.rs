@@ -6,6 +6,7 @@
 //! commands ([`cli`]). [`mod@backup`] defines the backup file, and [`system`] queries the operating system. A gateway
 //! mounts `lockstep-api`, `lockstep-slack` and `lockstep-web` at its client port. The peer port is `lockstep-peer`.
 
+mod allocator;
 pub mod backup;
 pub mod cli;
 pub mod drafts;
@@ -15,7 +16,6 @@ pub mod jobs;
 pub mod metrics;
 pub mod node;
 mod panics;
-mod small_machine;
 pub mod system;
 
 pub use lockstep_settings as settings;

@@ -1,6 +1,5 @@
 //! The command `lockstep`: parses the command line, runs one command, and ends with its exit code.
 
-use lockstep_allocator as _;
 use std::process::ExitCode;
 
 fn main() -> ExitCode {

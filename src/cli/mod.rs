@@ -213,8 +213,9 @@ pub fn main() -> ExitCode {
     let typed: Vec<_> = std::env::args_os().collect();
     let command = parse(&typed).unwrap_or_else(|error| help::end(&typed, &error));
     crate::settings::ignore_variables_of(&keys_of_flags(&command));
-    crate::small_machine::return_memory_soon(settings_of_server(&command));
-    if !matches!(command, Command::Node(_) | Command::Gateway(_) | Command::Serve(_) | Command::Join(_)) {
+    let is_server = matches!(command, Command::Node(_) | Command::Gateway(_) | Command::Serve(_) | Command::Join(_));
+    crate::allocator::set_options(is_server, settings_of_server(&command));
+    if !is_server {
         crate::panics::abort_on_panic();
     }
     let code = run(command).unwrap_or_else(|failure| {

@@ -41,7 +41,6 @@ use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::verify::{FreezeAnswer, ScanAnswer};
 use lockstep_protocol::version::FIRST;
 use lockstep_protocol::wire::Wire;
-use lockstep_reports::Report;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::cell::{Cell, RefCell};
@@ -430,9 +429,9 @@ impl NodePort for RequestClient {
                 peer_http::get_with_versions(&client, &url, ASK_TIMEOUT),
                 peer_http::get(client.get(peer_http::url(&of, "upkeep")), ASK_TIMEOUT)
             );
-            let upkeep = upkeep.ok().and_then(|body| Upkeep::from_json(&body).ok());
+            let upkeep = upkeep.ok().and_then(|body| serde_json::from_slice::<Upkeep>(&body).ok());
             let (body, versions) = answered.map_err(|failed| shared.failed(&of, failed))?;
-            let report = NodeReport::from_json(&body).map_err(|_| unreadable_answer())?;
+            let report = serde_json::from_slice::<NodeReport>(&body).map_err(|_| unreadable_answer())?;
             Ok(NodeReport { speaks: versions.speaks, cluster_version: versions.cluster, upkeep, ..report })
         };
         ask.boxed_local()

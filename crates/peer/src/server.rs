@@ -62,7 +62,6 @@ use lockstep_protocol::ids::{Index, ViewNumber};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION};
 use lockstep_protocol::route::EnvelopeRefused;
 use lockstep_protocol::wire::Wire;
-use lockstep_reports::Report;
 use postcard::experimental::serialized_size;
 use serde::{Deserialize, Serialize};
 use std::cell::OnceCell;
@@ -252,8 +251,8 @@ fn binary(body: Vec<u8>) -> HttpResponse {
     HttpResponse::Ok().content_type("application/octet-stream").body(body)
 }
 
-fn json(report: &impl Report) -> actix_web::Result<HttpResponse> {
-    Ok(HttpResponse::Ok().content_type("application/json").body(report.to_json()?))
+fn json(report: &impl serde::Serialize) -> actix_web::Result<HttpResponse> {
+    Ok(HttpResponse::Ok().content_type("application/json").body(serde_json::to_vec(report)?))
 }
 
 async fn read(request: &HttpRequest, body: web::Payload) -> actix_web::Result<Bytes> {

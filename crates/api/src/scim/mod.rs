@@ -35,7 +35,6 @@ pub const PATH: &str = "/scim/v2";
 const MEDIA_TYPE: &str = "application/scim+json";
 const MINUTE_US: u64 = 60_000_000;
 
-#[inline]
 pub fn routes() -> Vec<Route> {
     const ALL: &str = "/scim/v2/{resource}";
     const ONE: &str = "/scim/v2/{resource}/{id}";
@@ -283,7 +282,6 @@ async fn respond(asked: ForeignRequest<'_>) -> Result<HttpResponse, Error> {
     Ok(success(&scim.query, status, json))
 }
 
-#[inline] // As `v1::routes` explains.
 fn serve(request: ForeignRequest<'_>) -> LocalBoxFuture<'_, HttpResponse> {
     Box::pin(async move { respond(request).await.unwrap_or_else(|error| error.response()) })
 }

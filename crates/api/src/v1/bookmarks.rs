@@ -15,7 +15,6 @@ const ONE: &str = "/v1/channels/{channel}/bookmarks/{id}";
 const OF_CHANGES: &[Code] =
     &[Code::ChannelNotFound, Code::ChannelArchived, Code::ChannelReadOnly, Code::BookmarkNotFound];
 
-#[inline]
 pub(super) fn routes() -> Vec<Route> {
     vec![Route::of::<List>(), Route::of::<Add>(), Route::of::<Edit>(), Route::of::<Remove>()]
 }

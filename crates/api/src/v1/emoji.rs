@@ -16,7 +16,6 @@ use utoipa::ToSchema;
 use utoipa::openapi::schema::ObjectBuilder;
 
 const PATH: &str = "/v1/emoji/{name}";
-#[inline]
 pub(super) fn routes() -> Vec<Route> {
     vec![
         Route::of::<GetPicture>(),

@@ -65,10 +65,6 @@ use lockstep_gateway::endpoint::Route;
 
 /// All endpoints. The most used come first, because the table is searched from the top. The header `Allow` has this order,
 /// too. An endpoint that is missing here is reported as dead code.
-///
-/// A generic or async handler is compiled in the crate that compiles its list. So `#[inline]` leaves a list to the program's
-/// crate, which the profile `release` does not optimise. That takes minutes off the build.
-#[inline]
 pub fn routes() -> Vec<Route> {
     let mut all = frequent_routes();
     all.extend(account_routes());
@@ -81,8 +77,6 @@ pub fn routes() -> Vec<Route> {
     all
 }
 
-/// These are compiled here, with full optimisation.
-#[inline(never)]
 fn frequent_routes() -> Vec<Route> {
     vec![
         Route::of::<messages::History>(),
@@ -122,7 +116,6 @@ fn frequent_routes() -> Vec<Route> {
     ]
 }
 
-#[inline]
 fn account_routes() -> Vec<Route> {
     vec![
         Route::of::<session::SignIn>(),
@@ -161,7 +154,6 @@ fn account_routes() -> Vec<Route> {
     ]
 }
 
-#[inline]
 fn operation_routes() -> Vec<Route> {
     vec![
         Route::of::<cluster::ListChanges>(),
@@ -171,7 +163,6 @@ fn operation_routes() -> Vec<Route> {
     ]
 }
 
-#[inline]
 fn everyday_routes() -> Vec<Route> {
     vec![
         Route::of::<previews::GetPicture>(),
@@ -191,7 +182,6 @@ fn everyday_routes() -> Vec<Route> {
     ]
 }
 
-#[inline]
 fn people_routes() -> Vec<Route> {
     vec![
         Route::of::<groups::ListGroups>(),
@@ -213,7 +203,6 @@ fn people_routes() -> Vec<Route> {
     ]
 }
 
-#[inline]
 fn invitation_routes() -> Vec<Route> {
     vec![
         Route::of::<invitation_lists::InviteList>(),
@@ -225,7 +214,6 @@ fn invitation_routes() -> Vec<Route> {
     ]
 }
 
-#[inline]
 fn notification_routes() -> Vec<Route> {
     vec![
         Route::of::<signals::SetClient>(),

@@ -13,7 +13,6 @@ use utoipa::ToSchema;
 
 const OF_READS: &[Code] = &[Code::MessageNotFound, Code::MessageDeleted, Code::PollNotFound];
 
-#[inline]
 pub(super) fn routes() -> Vec<Route> {
     vec![Route::of::<GetVote>(), Route::of::<SetVote>(), Route::of::<ListVoters>(), Route::of::<Close>()]
 }

@@ -17,7 +17,6 @@ use serde::{Deserialize, Serialize};
 use std::num::NonZeroU32;
 use utoipa::ToSchema;
 
-#[inline]
 pub(super) fn routes() -> Vec<Route> {
     vec![Route::of::<Append>(), Route::of::<Finish>(), Route::of::<Stop>()]
 }

@@ -21,9 +21,6 @@ const ARRIVAL_RATE: f64 = 10_000.0 / 60.0;
 const RUSH_S: f64 = 5.0;
 
 /// The rush has its own copy of the data, so that it neither inherits a collapse nor leaves one.
-///
-/// The box keeps the people's code in this crate. A plain future would be compiled in its caller's, without optimisation.
-#[inline(never)]
 pub fn run<'r>(
     plan: &'r Plan,
     chart: &'r Rc<Chart>,

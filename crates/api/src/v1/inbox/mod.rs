@@ -22,7 +22,6 @@ use std::collections::BTreeMap;
 use utoipa::ToSchema;
 use utoipa::openapi::schema::{ObjectBuilder, Type};
 
-#[inline]
 pub(super) fn routes() -> Vec<Route> {
     vec![
         Route::of::<summary::GetSummary>(),

@@ -11,7 +11,6 @@ use lockstep_parse::names;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-#[inline]
 pub(super) fn routes() -> Vec<Route> {
     vec![Route::of::<Save>(), Route::of::<List>()]
 }

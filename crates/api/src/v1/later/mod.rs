@@ -13,7 +13,6 @@ pub(super) use scheduled::ScheduledList;
 
 use lockstep_gateway::endpoint::Route;
 
-#[inline]
 pub(super) fn routes() -> Vec<Route> {
     [drafts::routes(), reminders::routes(), scheduled::routes()].into_iter().flatten().collect()
 }

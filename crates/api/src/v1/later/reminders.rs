@@ -13,7 +13,6 @@ use utoipa::ToSchema;
 
 const PATH: &str = "/v1/messages/{id}/reminder";
 
-#[inline]
 pub(super) fn routes() -> Vec<Route> {
     vec![Route::of::<GetLater>(), Route::of::<Set>(), Route::of::<Remove>()]
 }

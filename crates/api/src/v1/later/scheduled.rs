@@ -37,7 +37,6 @@ const OF_POST: &[Code] = &[
     Code::ChangedMeanwhile,
 ];
 
-#[inline]
 pub(super) fn routes() -> Vec<Route> {
     vec![
         Route::of::<List>(),

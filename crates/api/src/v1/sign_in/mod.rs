@@ -24,7 +24,6 @@ async fn own_state(context: &Context<'_>) -> Result<SignInState, ApiError> {
     Ok(*context.read_own(ReadSignIn::User(context.me()?)).await?)
 }
 
-#[inline]
 pub(super) fn routes() -> Vec<Route> {
     vec![
         Route::of::<single_sign_on::Begin>(),
