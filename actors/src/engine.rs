@@ -200,7 +200,7 @@ impl Engine {
         let reserved_bytes = reserve.held_bytes();
         let place = directory.join("engine");
         if !place.try_exists().map_err(at(&place))? {
-            reserve.make_space();
+            reserve.make_space(0);
             create(directory, &place)?;
         }
         version::check(&place)?;
@@ -211,7 +211,7 @@ impl Engine {
         manifests::check(&place)?;
         let torn = journal::renew(&place, &reserve)?;
         // The worker may write tables at once.
-        reserve.make_space();
+        reserve.make_space(0);
         let database = open_database(&place)?;
         let tables = Tables::open(&database)?;
         let space_for_tables = keep_space_for_tables(&reserve, &database, &tables)?;
@@ -225,7 +225,7 @@ impl Engine {
         let files = FileFolder::open(directory).map_err(at(directory))?.into();
         if !is_worker_busy(&database, &tables) {
             // Otherwise another program would take what the start has left.
-            reserve.end_need();
+            reserve.end_claim();
             let _ = reserve.resize(reserved_bytes);
         }
 
@@ -298,7 +298,7 @@ impl Engine {
             return Ok(());
         }
 
-        self.reserve.make_space_for(self.tables.full_bytes());
+        self.reserve.make_space(self.tables.full_bytes());
         if let Some((before, _)) = self.retired.take_if(|_| drops_log) {
             self.tables.drop_log_before(&before)?;
         }
@@ -381,7 +381,7 @@ fn keep_space_for_tables(
         let pause = || reserve::pause_for(reserve::free_bytes(&reserve.directory));
         while stop.recv_timeout(pause()) == Err(RecvTimeoutError::Timeout) {
             if is_worker_busy(&database, &tables) {
-                reserve.make_space();
+                reserve.make_space(0);
             }
         }
     })
@@ -507,7 +507,7 @@ impl Kv for Engine {
         self.allocate_journal(journal_space::bytes_of(&batch));
         self.is_dirty = true;
         for (table, key, value) in &batch.writes {
-            let make_space = || self.reserve.make_space();
+            let make_space = || self.reserve.make_space(0);
             if *table == Table::Store && value.is_some() && self.tables.create_for(&self.database, key, make_space)? {
                 sync_folders(&self.directory.join("engine"))?;
             }
@@ -528,7 +528,7 @@ impl Kv for Engine {
 
     fn clear(&mut self, table: Table) -> Result<(), TableError> {
         self.allocate_journal(0);
-        self.reserve.make_space(); // For the new lists of tables.
+        self.reserve.make_space(0); // For the new lists of tables.
         self.is_dirty = true;
         let _compaction = self.tables.exclude_compaction();
         let _writing = crate::lock(&self.writing);

@@ -67,7 +67,7 @@ impl Engine {
         }
         self.tables.mark_idle()?;
         self.flush()?;
-        self.reserve.make_space();
+        self.reserve.make_space(0);
         self.tables.all().try_for_each(|keyspace| keyspace.rotate_memtable().map(drop).map_err(engine_error))?;
         Ok(true)
     }

@@ -5,8 +5,9 @@
 //!
 //! - The journal gets its space before it is written (`allocate`). An allocation can be repeated, so this works however
 //!   fast another program writes.
-//! - The engine's worker creates its tables by itself, so they need free space (`make_space`). On a full disk they wait
-//!   for as long as the memory allows (`Engine::tidy`).
+//! - The engine's worker creates its tables by itself, so they need free space (`make_space`). The reserve does not
+//!   grow back into that space while the claim lasts. On a full disk, tables wait for as long as the memory allows
+//!   (`Engine::tidy`).
 //!
 //! Not here: the size of the reserve, and the level of the disk (`storage/guard.rs`).
 
@@ -28,8 +29,8 @@ pub const RESERVE: &str = "RESERVE";
 pub(super) const PIECE_BYTES: u64 = 256 << 10;
 /// The free space that the worker gets while it writes tables. It lasts from one look at the disk to the next.
 const WORK_BYTES_MAX: u64 = 32 << 20;
-/// For this long after the engine has needed space, the reserve leaves the worker its space.
-const NEEDED_FOR: Duration = Duration::from_secs(2);
+/// A busy worker renews its claim sooner than this.
+const CLAIM_DURATION: Duration = Duration::from_secs(2);
 
 /// The fastest that a disk is expected to fill up. The next look comes before the free space can be gone.
 const FILL_BYTES_PER_MS: u64 = 2 << 20;
@@ -70,20 +71,30 @@ pub(crate) struct Reserve {
     pub(super) directory: PathBuf,
     /// The size at the last change. Reading it needs no system call.
     held_bytes: AtomicU64,
-    /// The size of the memtables that were last written out.
-    table_bytes: AtomicU64,
-    /// When the engine last needed space. Locked while the size changes.
-    needed_at: Mutex<Option<Instant>>,
+    /// Locked while the size changes.
+    claim: Mutex<Claim>,
+}
+
+/// The free space that the engine is about to use.
+#[derive(Default)]
+struct Claim {
+    bytes: u64,
+    renewed_at: Option<Instant>,
+}
+
+impl Claim {
+    fn bytes(&self) -> u64 {
+        if self.renewed_at.is_some_and(|at| at.elapsed() < CLAIM_DURATION) { self.bytes } else { 0 }
+    }
+
+    fn renew(&mut self, bytes: u64) {
+        *self = Self { bytes: bytes.max(self.bytes()), renewed_at: Some(Instant::now()) };
+    }
 }
 
 impl Reserve {
     pub(crate) fn of(directory: &Path) -> Self {
-        Self {
-            directory: directory.to_owned(),
-            held_bytes: reserve_bytes(directory).into(),
-            table_bytes: AtomicU64::default(),
-            needed_at: Mutex::default(),
-        }
+        Self { directory: directory.to_owned(), held_bytes: reserve_bytes(directory).into(), claim: Mutex::default() }
     }
 
     pub(crate) fn held_bytes(&self) -> u64 {
@@ -100,26 +111,13 @@ impl Reserve {
         self.held_bytes() > 0 && free_bytes(&self.directory) < self.work_bytes()
     }
 
-    /// The free space for a whole write-out. The worker may write faster than `make_space` is called.
-    fn write_out_bytes(&self) -> u64 {
-        self.work_bytes().max(self.table_bytes.load(Ordering::Relaxed) + 4 * PIECE_BYTES)
-    }
-
-    /// Releases space before memtables of this size are written out.
-    pub(super) fn make_space_for(&self, table_bytes: u64) {
-        self.table_bytes.store(table_bytes, Ordering::Relaxed);
-        self.make_free(self.write_out_bytes());
-    }
-
-    /// Releases as much as the worker lacks for writing tables.
-    pub(super) fn make_space(&self) {
-        self.make_free(self.work_bytes());
-    }
-
-    fn make_free(&self, bytes: u64) {
+    /// Releases as much as the worker lacks for its work, which includes memtables of this size. They get their space at
+    /// once, because the worker may write them before the next call.
+    pub(super) fn make_space(&self, table_bytes: u64) {
         if self.held_bytes() > 0 {
-            let mut needed_at = lock(&self.needed_at);
-            *needed_at = Some(Instant::now());
+            let bytes = self.work_bytes().max(table_bytes + 4 * PIECE_BYTES);
+            let mut claim = lock(&self.claim);
+            claim.renew(bytes);
             self.release(bytes.saturating_sub(free_bytes(&self.directory)));
         }
     }
@@ -127,7 +125,7 @@ impl Reserve {
     /// Allocates a range of a file, whose length stays. If that fails even with the whole reserve, the caller's write
     /// reports it.
     pub(super) fn allocate(&self, file: &File, mut range: Range<u64>) {
-        let mut needed_at = lock(&self.needed_at);
+        let mut claim = lock(&self.claim);
         while !range.is_empty() && self.held_bytes() > 0 {
             // Small steps leave little to another program between a release and the allocation.
             let step_bytes = (range.end - range.start).min(4 * PIECE_BYTES);
@@ -135,7 +133,7 @@ impl Reserve {
                 Ok(()) => range.start += step_bytes,
                 Err(Errno::INTR) => {}
                 Err(Errno::NOSPC) => {
-                    *needed_at = Some(Instant::now());
+                    claim.renew(self.work_bytes());
                     // One more piece serves the file system's own records.
                     if !self.release(step_bytes + PIECE_BYTES) {
                         return;
@@ -175,15 +173,14 @@ impl Reserve {
     }
 
     /// Says that the engine needs no more space for now.
-    pub(super) fn end_need(&self) {
-        *lock(&self.needed_at) = None;
+    pub(super) fn end_claim(&self) {
+        *lock(&self.claim) = Claim::default();
     }
 
     /// Grows or shrinks the reserve. It grows only into free space that the engine does not need.
     pub(crate) fn resize(&self, bytes: u64) -> io::Result<()> {
-        let needed_at = lock(&self.needed_at);
-        let is_needed = needed_at.is_some_and(|at| at.elapsed() < NEEDED_FOR);
-        let left_bytes = if is_needed { self.write_out_bytes() } else { 4 * PIECE_BYTES };
+        let claim = lock(&self.claim);
+        let left_bytes = claim.bytes().max(4 * PIECE_BYTES);
         let usable_bytes = free_bytes(&self.directory).saturating_sub(left_bytes) / PIECE_BYTES * PIECE_BYTES;
 
         let held_bytes = reserve_bytes(&self.directory);
