@@ -9,8 +9,17 @@ pub const SAMPLE_DIR: &str = "lockstep-sample";
 
 /// Whether a process of the demo in this folder runs.
 pub fn runs(demo: &Path) -> bool {
-    let mut entries = std::fs::read_dir(demo).into_iter().flatten().flatten();
-    entries.any(|entry| running(&entry.path().join("pid")).is_some())
+    !processes(demo).is_empty()
+}
+
+/// The names and ids of the running processes of the demo in this folder, sorted by name.
+pub fn processes(demo: &Path) -> Vec<(String, i32)> {
+    let entries = std::fs::read_dir(demo).into_iter().flatten().flatten();
+    let mut processes: Vec<_> = entries
+        .filter_map(|entry| Some((entry.file_name().into_string().ok()?, running(&entry.path().join("pid"))?)))
+        .collect();
+    processes.sort();
+    processes
 }
 
 /// The id in a pid file, if that process runs and is one of ours.

@@ -2,7 +2,7 @@
 //!
 //! Each cluster gets its settings in its own directory. The files in `config/` show those of the default demo.
 
-use lockstep_console::demo::running;
+use lockstep_console::demo::processes;
 use std::path::{Path, PathBuf};
 
 /// The most data nodes: their ports must not reach those of the witnesses.
@@ -207,14 +207,7 @@ impl Layout {
 
     /// Processes of an earlier demo in this directory that still run.
     pub fn survivors(&self) -> Vec<(String, i32)> {
-        let entries = std::fs::read_dir(&self.dir).into_iter().flatten().filter_map(Result::ok);
-        let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
-        let mut survivors: Vec<_> = names
-            .filter(|name| member_of(name).is_some())
-            .filter_map(|name| running(&self.pid(&name)).map(|pid| (name, pid)))
-            .collect();
-        survivors.sort();
-        survivors
+        processes(&self.dir)
     }
 
     /// Four lines to paste: post, read, star, look.
