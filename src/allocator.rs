@@ -1,4 +1,4 @@
-//! The memory allocator, and its options.
+//! Sets the options of the memory allocator, jemalloc.
 //!
 //! The allocator reads its options before `main`, and has no safe call that changes them. So a process that needs other
 //! options replaces itself. Options from `.cargo/config.toml` would be lost in `cargo install --git`.
@@ -8,11 +8,6 @@ use lockstep_settings::{Role, Settings};
 use std::os::unix::process::CommandExt;
 use std::path::PathBuf;
 use std::process::Command;
-
-/// A post allocates in every process that it passes through. With jemalloc, these processes need 10 % less time than
-/// with the system allocator.
-#[global_allocator]
-static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
 const OPTIONS_VARIABLE: &str = "_RJEM_MALLOC_CONF";
 /// Keeps freed memory for a minute, so that a load does not fault it in again. Asks for huge pages, which

@@ -37,7 +37,8 @@ def _model(printed: str) -> str:
 
 
 def _simulation(title: str, flag: str, seeds: int) -> Check:
-    return Check(title, f"lockstep-sim {flag}--seeds 0..{seeds}", lambda _: f"no violation in {seeds:,} seeds")
+    command = f"cargo run --release -p lockstep-sim -- {flag}--seeds 0..{seeds}"
+    return Check(title, command, lambda _: f"no violation in {seeds:,} seeds")
 
 
 def _power_cuts(printed: str) -> str:

@@ -64,8 +64,6 @@ struct PairsIter<'p>(&'p [u8]);
 impl<'p> Iterator for PairsIter<'p> {
     type Item = (&'p [u8], &'p [u8]);
 
-    /// The profile `release` does not optimise the program, which would get its own copy.
-    #[inline(never)]
     fn next(&mut self) -> Option<Self::Item> {
         let mut part = || {
             let length = u32::from_le_bytes(self.0.split_off(..4)?.try_into().ok()?);

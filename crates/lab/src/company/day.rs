@@ -7,7 +7,6 @@ use super::report::Report;
 use super::servers::{Servers, Session};
 use super::{EARLY, Part, Plan};
 use crate::LabError;
-use futures_util::future::LocalBoxFuture;
 use lockstep_console::output::complain;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -21,23 +20,21 @@ const ARRIVAL_RATE: f64 = 10_000.0 / 60.0;
 const RUSH_S: f64 = 5.0;
 
 /// The rush has its own copy of the data, so that it neither inherits a collapse nor leaves one.
-pub fn run<'r>(
-    plan: &'r Plan,
-    chart: &'r Rc<Chart>,
-    servers: &'r mut Servers,
-    report: &'r Rc<RefCell<Report>>,
-) -> LocalBoxFuture<'r, Result<(), LabError>> {
-    Box::pin(async move {
-        if plan.parts != [Part::Rush] {
-            let day = begin(plan, chart, servers, report).await?;
-            day.spend(day.usual()).await;
-        }
-        if plan.has(Part::Rush) {
-            let day = begin(plan, chart, servers, report).await?;
-            day.spend(day.rush()).await;
-        }
-        Ok::<(), LabError>(())
-    })
+pub async fn run(
+    plan: &Plan,
+    chart: &Rc<Chart>,
+    servers: &mut Servers,
+    report: &Rc<RefCell<Report>>,
+) -> Result<(), LabError> {
+    if plan.parts != [Part::Rush] {
+        let day = begin(plan, chart, servers, report).await?;
+        day.spend(day.usual()).await;
+    }
+    if plan.has(Part::Rush) {
+        let day = begin(plan, chart, servers, report).await?;
+        day.spend(day.rush()).await;
+    }
+    Ok(())
 }
 
 async fn begin<'d>(
