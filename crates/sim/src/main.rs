@@ -3,6 +3,8 @@
 //!
 //! Not here: the simulation and its checks (`lib.rs`).
 
+#![expect(clippy::disallowed_types, reason = "the real clock only measures how fast the seeds run")]
+
 use clap::Parser;
 use lockstep_console::output::{complain, say};
 use lockstep_sim::coverage::Totals;
