@@ -6,7 +6,7 @@
 //! Not here: the records (`lockstep_protocol::backup`).
 
 mod flushing;
-pub mod salvage;
+pub mod own;
 
 use crate::drafts;
 use flushing::FlushingFile;

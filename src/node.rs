@@ -4,7 +4,7 @@
 //!
 //! Not here: parsing the command line and the settings file.
 
-use crate::backup::salvage;
+use crate::backup::own;
 use crate::metrics::server as metrics_server;
 use crate::metrics::sources::{NodeSource, Sources};
 use crate::system::unix_seconds;
@@ -142,7 +142,7 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     key.log_faults(&config.address);
     let (remove, removed) = watch::channel(false);
     let opened =
-        open(config, salvage::write, on_end(remove)).map_err(|error| format!("{dir}: {error}{}", error.remedy()))?;
+        open(config, own::salvage, on_end(remove)).map_err(|error| format!("{dir}: {error}{}", error.remedy()))?;
     exposure::check(&key, listen, opened.version(), &seeds).await?;
     let listener = listen_on(listen)?;
     let node: Arc<OnceLock<Node>> = Arc::default();
@@ -165,6 +165,7 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     let _ = node.set(started.clone()); // This is the only call of `set`.
     arbiters.work.spawn_fn(move || drop(api.keeper()));
     bulk.spawn(remember_nodes(started.clone(), known_nodes));
+    bulk.spawn(started.clone().raise_old_version(data_dir.clone(), own::before_upgrade));
     let source = NodeSource { node: started.clone(), data_dir, envelopes, peers, upkeep };
     Ok(Running { node: started, source, server, stop, removed, arbiters: vec![vital, bulk] })
 }

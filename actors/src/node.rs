@@ -5,6 +5,8 @@
 //!
 //! A witness runs the same actors. The machines that it does not need stay idle.
 
+mod raise;
+
 use crate::election::ElectionActor;
 use crate::engine::{Engine, FaultPlan, Frozen, Salvager, StoredBytes};
 use crate::files::folder::Pin;
@@ -39,7 +41,7 @@ use lockstep_protocol::storage::scan::{copy, scan};
 use lockstep_protocol::storage::{Recovered, Storage, StorageError, StorageEvent};
 use lockstep_protocol::store::VIEWS_MAX;
 use lockstep_protocol::verify::{FreezeAnswer, ScanAnswer};
-use lockstep_protocol::version::NEWEST;
+use lockstep_protocol::version::{NEWEST, OLDEST_SERVED};
 use lockstep_protocol::view::View;
 use std::collections::{BTreeMap, VecDeque};
 use std::path::PathBuf;
@@ -397,6 +399,10 @@ impl Node {
     /// Runs the requests and waits for all answers. They go to one actor, so its mailbox accepts all of them or none.
     pub async fn calls(&self, known: ViewNumber, calls: Vec<ClientRequest>) -> BatchReplies {
         let count = calls.len();
+        if self.version() < OLDEST_SERVED && calls.iter().any(|call| call.since() >= OLDEST_SERVED) {
+            return BatchReplies { answers: vec![self.unanswered(false); count], view: self.leading(known).view };
+        }
+
         let mut pending = PendingRequests { executor: &self.executor, waiting: VecDeque::with_capacity(count) };
         let deliveries = pending.open(calls);
         let answers = if self.executor.mailboxes.try_deliver(deliveries) {
@@ -479,10 +485,15 @@ impl Node {
         let changes = timeout(REPORT_TIMEOUT, self.view_changes(REPORT_CHANGES));
         let (status, changes) = tokio::join!(status, changes);
         let cluster = self.executor.known().cluster;
+        let mut status = status.ok().flatten().unwrap_or_else(silent);
+        if self.version() < OLDEST_SERVED && status.serving.take().is_some() {
+            status.waiting_for = format!("its backup, before it raises the cluster version to {OLDEST_SERVED}");
+        }
+
         NodeReport {
             me: self.me().clone(),
             cluster,
-            status: status.ok().flatten().unwrap_or_else(silent),
+            status,
             changes: changes.unwrap_or_default(),
             disk: None,
             gateways: self.executor.heard.gateways(),

@@ -131,6 +131,12 @@ impl Executor {
         (self.on_end)(End::Halted(why));
     }
 
+    /// Ends the node for a cause that its operator can remove.
+    pub fn fail(&self, why: &str) {
+        log::error!("{why}");
+        (self.on_end)(End::Halted(why));
+    }
+
     /// Sends a note to the node's machines.
     pub fn tell(&self, note: Note) {
         self.observer.hear(&note);

@@ -8,7 +8,7 @@ use lockstep_protocol::disk_level::DiskLevel;
 use lockstep_protocol::ids::{Peer, ViewNumber};
 use lockstep_protocol::machine::Note;
 use lockstep_protocol::member::Members;
-use lockstep_protocol::version::FIRST;
+use lockstep_protocol::version::{FIRST, OLDEST_SERVED};
 use lockstep_protocol::view::View;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -60,6 +60,12 @@ impl Observer {
         let _ = self.state.subscribe().wait_for(is_deposed).await; // Cannot fail: `self` holds the sender.
     }
 
+    /// Completes when the node leads. Returns whether its cluster's version is too old to be served.
+    pub async fn leads_unserved_version(&self) -> bool {
+        let _ = self.state.subscribe().wait_for(|state| state.serving.is_some()).await; // `self` holds the sender.
+        self.version() < OLDEST_SERVED
+    }
+
     /// Completes when the node has a view, and its membership differs from `last`.
     pub async fn membership_other_than(&self, last: Option<&Membership>) -> Membership {
         let mut state = self.state.subscribe();
@@ -81,7 +87,8 @@ impl Observer {
     pub fn leading(&self, known: ViewNumber) -> Leading {
         let State { view, serving, .. } = &*self.state.borrow();
         let cluster = view.as_ref().map(|view| view.cluster);
-        Leading { cluster, serving: *serving, view: view.clone().filter(|view| view.number > known) }
+        let serving = serving.filter(|_| self.version() >= OLDEST_SERVED);
+        Leading { cluster, serving, view: view.clone().filter(|view| view.number > known) }
     }
 
     /// Called with each note before the machines get it.

@@ -5,7 +5,9 @@
 //! - **Broken**: the connection ended before the answer. The peer may only have closed a pooled connection.
 //! - **Silent**: connecting or the request timed out. The request counts as lost.
 
-use super::versions::{CLOCK_HEADER, CLUSTER_VERSION_HEADER, SPEAKS_HEADER, URL_HEADER, Versions, parse_header};
+use super::versions::{
+    CLOCK_HEADER, CLUSTER_VERSION_HEADER, SPEAKS_HEADER, TOO_OLD, URL_HEADER, Versions, parse_header, spoken,
+};
 use crate::key::PeerKey;
 use crate::server::{BODY_BYTES_MAX, FROM_HEADER, SECRET_HEADER, VERSION_HEADER};
 use actix_rt::net::TcpStream;
@@ -20,7 +22,7 @@ use lockstep_actors::wall_clock;
 use lockstep_net::tls::{ClientStream, faults};
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::message::PROTOCOL_VERSION;
-use lockstep_protocol::version::{FIRST, NEWEST};
+use lockstep_protocol::version::{FIRST, NEWEST, OLDEST_SERVED};
 use std::collections::HashMap;
 use std::io::Error;
 use std::sync::{Mutex, PoisonError};
@@ -190,6 +192,9 @@ where
 {
     let mut response = sent.map_err(|error| failed(&error))?;
     let status = response.status();
+    if status.is_success() && spoken(response.headers()) < OLDEST_SERVED {
+        return Err(RequestFailed::Denied(format!("its program {TOO_OLD}")));
+    }
     if status == StatusCode::NO_CONTENT {
         return Ok(Bytes::new());
     }
@@ -292,8 +297,20 @@ mod tests {
         assert!(refusals.is_news(&peer, "401", now + Duration::from_secs(61)));
     }
 
-    /// Sends a request to a fake peer that replies with `answer`.
+    #[actix_rt::test]
+    async fn r38_the_answer_of_a_program_before_the_previous_release_is_not_used() {
+        let answered = asked_with_version("HTTP/1.1 200 OK\r\nContent-Length: 1\r\n\r\nx", OLDEST_SERVED - 1).await;
+
+        assert_eq!(answered, Err(RequestFailed::Denied(format!("its program {TOO_OLD}"))));
+    }
+
     async fn asked(answer: String) -> Result<Bytes, RequestFailed> {
+        asked_with_version(&answer, OLDEST_SERVED).await
+    }
+
+    /// Sends a request to a fake peer that replies with `answer`.
+    async fn asked_with_version(answer: &str, version: u16) -> Result<Bytes, RequestFailed> {
+        let answer = answer.replacen("\r\n", &format!("\r\n{SPEAKS_HEADER}: {version}\r\n"), 1);
         let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
         let url = format!("http://{}/", listener.local_addr().expect("bound"));
         let peer = std::thread::spawn(move || {

@@ -29,7 +29,7 @@
 //!
 //! Not here: the meaning of peer messages, and the client side (`outbox.rs`, `requests.rs`).
 
-use super::versions;
+use super::versions::{self, TOO_OLD};
 use crate::certificates::{Certificates, HeardCertificates};
 use crate::disk;
 use crate::files::client::FileClient;
@@ -61,6 +61,7 @@ use lockstep_protocol::feed::ParsePositionError;
 use lockstep_protocol::ids::{Index, ViewNumber};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION};
 use lockstep_protocol::route::EnvelopeRefused;
+use lockstep_protocol::version::OLDEST_SERVED;
 use lockstep_protocol::wire::Wire;
 use postcard::experimental::serialized_size;
 use serde::{Deserialize, Serialize};
@@ -116,6 +117,9 @@ pub enum PeerRefused {
         "this cluster has version {cluster}, and the program of this process knows versions up to {theirs}: install a newer release"
     )]
     Older { cluster: u16, theirs: u16 },
+    ///
+    #[error("this node runs a newer release, and the program of this process {TOO_OLD}")]
+    TooOld,
     #[error("malformed body: {0}")]
     Malformed(postcard::Error),
     #[error(transparent)]
@@ -134,7 +138,7 @@ impl ResponseError for PeerRefused {
     fn status_code(&self) -> StatusCode {
         match self {
             Self::Secret => StatusCode::UNAUTHORIZED,
-            Self::Version { .. } | Self::Older { .. } | Self::Malformed(_) | Self::Position(_) => {
+            Self::Version { .. } | Self::Older { .. } | Self::TooOld | Self::Malformed(_) | Self::Position(_) => {
                 StatusCode::BAD_REQUEST
             }
             Self::Envelope(EnvelopeRefused::Version { .. } | EnvelopeRefused::Malformed) => StatusCode::BAD_REQUEST,
@@ -212,6 +216,9 @@ impl PeerApi {
             return Some(PeerRefused::Version { theirs: theirs.to_owned() });
         }
         let theirs = versions::spoken(headers);
+        if theirs < OLDEST_SERVED {
+            return Some(PeerRefused::TooOld);
+        }
         let cluster = self.node.get().map_or(0, Node::version);
         (theirs < cluster).then_some(PeerRefused::Older { cluster, theirs })
     }
@@ -579,6 +586,7 @@ fn serve_within(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::versions::SPEAKS_HEADER;
     use actix_web::{App, test};
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
     use tokio::net::TcpStream;
@@ -609,7 +617,17 @@ mod tests {
     }
 
     fn trusted(request: test::TestRequest) -> test::TestRequest {
-        request.insert_header((SECRET_HEADER, SECRET)).insert_header((VERSION_HEADER, PROTOCOL_VERSION.to_string()))
+        let request =
+            request.insert_header((SECRET_HEADER, SECRET)).insert_header((SPEAKS_HEADER, OLDEST_SERVED.to_string()));
+        request.insert_header((VERSION_HEADER, PROTOCOL_VERSION.to_string()))
+    }
+
+    #[actix_rt::test]
+    async fn r38_a_program_before_the_previous_release_is_told_why_it_is_refused() {
+        let (status, reason) = answer(trusted(post(vec![0])).insert_header((SPEAKS_HEADER, "12"))).await;
+
+        assert_eq!(status, StatusCode::BAD_REQUEST);
+        assert!(reason.contains("is older than 0.6.0"), "{reason}");
     }
 
     #[actix_rt::test]
@@ -654,7 +672,7 @@ mod tests {
     /// Asks for the node's status, and reads the start of the answer.
     async fn ask(stream: &mut TcpStream, secret: &str) -> String {
         let head = format!("GET /peer/v1/status HTTP/1.1\r\nHost: test\r\n{SECRET_HEADER}: {secret}\r\n");
-        let request = format!("{head}{VERSION_HEADER}: {PROTOCOL_VERSION}\r\n\r\n");
+        let request = format!("{head}{VERSION_HEADER}: {PROTOCOL_VERSION}\r\n{SPEAKS_HEADER}: {OLDEST_SERVED}\r\n\r\n");
         stream.write_all(request.as_bytes()).await.expect("sent");
         let mut answer = [0; 4_096];
         let length = stream.read(&mut answer).await.expect("an answer");

@@ -1,7 +1,5 @@
 //! The headers in which a process describes itself: its known cluster versions (R-27), its clock (R-3), and a gateway's
 //! URL.
-//!
-//! The first release neither sends nor reads these headers.
 
 use super::server::FROM_HEADER;
 use actix_web::http::header::{HeaderMap, HeaderName, HeaderValue};
@@ -19,6 +17,10 @@ pub const URL_HEADER: &str = "lockstep-url";
 
 /// The header with the sender's wall clock. Microseconds since 1970.
 pub const CLOCK_HEADER: &str = "lockstep-clock";
+
+/// Why a process that does not know `OLDEST_SERVED` is refused (R-38).
+pub(crate) const TOO_OLD: &str = "is older than 0.6.0, so the two cannot work together. Install the new program on all \
+    machines. They serve again as soon as enough of them have it";
 
 pub(crate) fn header_text<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
     headers.get(name)?.to_str().ok()
@@ -46,7 +48,7 @@ pub struct Versions {
     pub cluster: u16,
 }
 
-/// The highest cluster version that the sender of a request knows.
+/// The highest cluster version that the sender of a request or a response knows. The first release does not say.
 pub fn spoken(headers: &HeaderMap) -> u16 {
     parse_header(headers, SPEAKS_HEADER).unwrap_or(FIRST)
 }

@@ -3,16 +3,11 @@
 use crate::ids::ViewNumber;
 use crate::operation::{Answer, Operation};
 use crate::operator::OperatorRequest;
-use crate::version::FIRST;
+use crate::version::{FIRST, OLDEST_SERVED};
 use crate::view::View;
 use lockstep_chat::{Found, Proof, Query};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
-
-/// The cluster version that brought proofs.
-const PROOFS_SINCE: u16 = 9;
-/// The cluster version that brought R-32.
-const SHUTDOWN_SINCE: u16 = 11;
 
 /// A request for the primary. An operation already has its idempotency key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,7 +17,7 @@ pub enum ClientRequest {
     Read(Query),
     /// Comes only from operators, never from clients.
     Operator(OperatorRequest),
-    /// A write with a proof of the caller's identity. The first release cannot read it.
+    /// A write with a proof of the caller's identity.
     ProvenWrite(Proof, Operation),
 }
 
@@ -42,13 +37,14 @@ impl ClientRequest {
         }
     }
 
-    /// The cluster version that introduced this request. Older nodes may be unable to read it.
+    /// The lowest cluster version at which this request may be sent. Older nodes may be unable to read it, and
+    /// this program serves no version below `OLDEST_SERVED`.
     pub fn since(&self) -> u16 {
         match self {
-            Self::Write(operation) => operation.action.since(),
-            Self::ProvenWrite(_, operation) => PROOFS_SINCE.max(operation.action.since()),
-            Self::Read(query) => query.since(),
-            Self::Operator(OperatorRequest::PrepareShutdown { .. }) => SHUTDOWN_SINCE,
+            Self::Write(operation) | Self::ProvenWrite(_, operation) => operation.action.since().max(OLDEST_SERVED),
+            Self::Read(query) => query.since().max(OLDEST_SERVED),
+            Self::Operator(OperatorRequest::Upgrade) => OLDEST_SERVED,
+            // They also go to witnesses and joiners, whose stores have no version.
             Self::Operator(_) => FIRST,
         }
     }

@@ -387,7 +387,8 @@ impl Coordinator {
     /// Whether another entry may be sent for votes. A removal or an upgrade waits until all earlier entries are
     /// acknowledged, and other entries wait behind it.
     fn may_send(&self) -> bool {
-        let committing_max = if self.leaving.is_waiting() || self.upgrade.wanted { 1 } else { COMMITTING_MAX };
+        let committing_max =
+            if self.leaving.is_waiting() || self.upgrade.wanted.is_some() { 1 } else { COMMITTING_MAX };
         self.flight.is_none() && self.is_apply_requested() && self.committing.len() < committing_max
     }
 
@@ -469,6 +470,7 @@ impl Machine for Coordinator {
             Input::Peer(from, P::LetMeGo { view }) => self.on_let_me_go(now, &from, view, out),
             Input::Note(Note::Members { members }) => self.on_members(now, members, out),
             Input::Note(Note::Version { version }) => self.upgrade.version = version,
+            Input::Note(Note::Raise) => self.on_raise(now, out),
             Input::Upgrade { request: None, versions } => {
                 self.upgrade.founding = self.view.is_none() && self.behind(&versions).is_empty()
             }
@@ -526,7 +528,10 @@ impl Machine for Coordinator {
             let has_entries = self.flight.is_some() || !self.committing.is_empty() || !self.inherited.is_empty();
             assert!(!has_entries, "a former primary keeps no entry to send or abort (R-9)");
             assert!(self.queue.len() == 0 && self.settled.is_empty(), "a former primary has answered all (R-10)");
-            assert!(!self.leaving.is_waiting() && !self.upgrade.wanted, "only a primary removes or upgrades (R-10)");
+            assert!(
+                !self.leaving.is_waiting() && self.upgrade.wanted.is_none(),
+                "only a primary removes or upgrades (R-10)"
+            );
         }
         if let Some(flight) = self.flight.as_ref().filter(|flight| flight.stage != Stage::Unsent) {
             assert!(self.is_leading(), "a primary that stepped down asks for no votes (R-10)");

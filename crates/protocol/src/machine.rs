@@ -203,6 +203,8 @@ pub enum Note {
     /// Replica to coordinator, heartbeat and campaign, at the start: the cluster version on disk. The storage reports
     /// later changes.
     Version { version: u16 },
+    /// The node to the coordinator, after its backup: raise the cluster version to `OLDEST_SERVED`.
+    Raise,
     /// Coordinator to heartbeat and sync: this node is to leave the view and stay out, or may come back.
     Draining { on: bool },
     /// Coordinator to campaign: keep the view in force, or campaign again.

@@ -241,6 +241,7 @@ pub fn note(note: Note) -> Vec<Delivery> {
         Note::CampaignFailed { .. } => &[Coordinator, Election],
         Note::LogPosition { .. } | Note::Draining { .. } => &[Heartbeat, Sync],
         Note::Lead { .. } | Note::Silent { .. } | Note::HandOver { .. } | Note::Decided { .. } => &[Coordinator],
+        Note::Raise => &[Coordinator],
         Note::Applying { .. } | Note::Pace { .. } | Note::SetAside { .. } | Note::DiskLevel { .. } => &[Coordinator],
         Note::IndexLags { .. } => &[Election],
         Note::Version { .. } => &[Campaign, Heartbeat, Replica, Coordinator],

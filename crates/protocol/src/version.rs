@@ -11,6 +11,9 @@ use std::collections::BTreeMap;
 /// The cluster version of the first release.
 pub const FIRST: u16 = 8;
 
+/// The cluster version of the previous release. A primary raises an older cluster to it before it takes requests.
+pub const OLDEST_SERVED: u16 = NEWEST - 1;
+
 /// The highest cluster version that this program knows.
 pub const NEWEST: u16 = 14;
 

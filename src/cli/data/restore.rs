@@ -205,6 +205,7 @@ impl Restore {
             drop(installer); // A data directory has its id from the beginning.
             installer = fill(settings, draft, origin)?;
         }
+        installer.raise_old_version()?;
         let former_folder = origin.install_files(&mut installer).await?;
         if server.is_some() {
             forget_others(&mut installer, settings)?;

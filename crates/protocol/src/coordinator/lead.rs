@@ -122,8 +122,8 @@ impl Coordinator {
             return self.send_for_votes(now, Flight::new(entry.into(), None), out);
         }
         if std::mem::take(&mut self.upgrade.founding) {
-            self.upgrade.wanted = true; // No client may see the older version.
-            return self.form_upgrade(now, out);
+            self.upgrade.wanted = Some(self.upgrade.target); // No client may see the older version.
+            return self.form_upgrade(now, self.upgrade.target, out);
         }
         self.phase = Phase::Serving;
         let took_ms = self.unlogged.serves(now.elapsed, view.number, self.timing.resend_ms);

@@ -11,7 +11,7 @@ use crate::log::Batch;
 use crate::machine::{Effects, Note};
 use crate::operation::{Answer, OperationError};
 use crate::operator::{OperatorAnswer, OperatorRefusal};
-use crate::version::{FIRST, KnownVersions, NEWEST};
+use crate::version::{FIRST, KnownVersions, NEWEST, OLDEST_SERVED};
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug)]
@@ -19,9 +19,9 @@ pub(super) struct Upgrade {
     /// The cluster version in the store.
     pub version: u16,
     /// The version that an upgrade logs. Only the simulator lowers it, to act as an older release.
-    target: u16,
-    /// Version `target` is to be logged, or is in flight.
-    pub wanted: bool,
+    pub target: u16,
+    /// The version that is to be logged, or is in flight.
+    pub wanted: Option<u16>,
     /// If this node founds a cluster, it raises the version to `NEWEST` before it serves.
     pub founding: bool,
     waiting: Vec<RequestId>,
@@ -29,20 +29,20 @@ pub(super) struct Upgrade {
 
 impl Default for Upgrade {
     fn default() -> Self {
-        Self { version: FIRST, target: NEWEST, wanted: false, founding: false, waiting: Vec::new() }
+        Self { version: FIRST, target: NEWEST, wanted: None, founding: false, waiting: Vec::new() }
     }
 }
 
 impl Upgrade {
     /// This node leads no more. It does not know what becomes of the entry, so its callers ask the next primary.
     pub fn give_up(&mut self, out: &mut Effects) {
-        self.wanted = false;
+        self.wanted = None;
         out.answer_all(self.waiting.drain(..), &Answer::Failed(OperationError::OutcomeUnknown))
     }
 
     /// The version is committed on every replica.
     pub fn done(&mut self, version: u16, out: &mut Effects) {
-        self.wanted = false;
+        self.wanted = None;
         self.version = self.version.max(version);
         let answer = Answer::Operator(OperatorAnswer::Upgraded { version });
         out.answer_all(self.waiting.drain(..), &answer)
@@ -81,19 +81,27 @@ impl Coordinator {
         if let Some(answer) = known {
             return out.tell(Note::AnswerWhenConfirmed { request, answer: Answer::Operator(answer) });
         }
-        self.upgrade.wanted = true;
+        self.upgrade.wanted = Some(self.upgrade.target);
         self.upgrade.waiting.push(request);
         self.advance(now, out);
     }
 
+    /// waits for no absent member, because each node refuses the programs that do not know this version.
+    pub(super) fn on_raise(&mut self, now: Now, out: &mut Effects) {
+        if self.phase == Phase::Serving && self.upgrade.version < OLDEST_SERVED && self.upgrade.wanted.is_none() {
+            self.upgrade.wanted = Some(OLDEST_SERVED);
+            self.advance(now, out);
+        }
+    }
+
     /// Sends the entry, once its lock is held.
-    pub(super) fn form_upgrade(&mut self, now: Now, out: &mut Effects) {
+    pub(super) fn form_upgrade(&mut self, now: Now, version: u16, out: &mut Effects) {
         assert!(self.committing.is_empty(), "an upgrade waits until all earlier entries are acknowledged (R-27)");
-        if self.upgrade.version >= self.upgrade.target {
+        if self.upgrade.version >= version {
             // An entry from an earlier view has already raised the version.
             self.upgrade.done(self.upgrade.version, out);
             return self.advance(now, out);
         }
-        self.lock_then_log(now, Batch::Upgrade(self.upgrade.target), out)
+        self.lock_then_log(now, Batch::Upgrade(version), out)
     }
 }

@@ -151,8 +151,8 @@ impl Coordinator {
         if self.leaving.is_waiting() {
             return self.form_removal(now, out);
         }
-        if self.upgrade.wanted {
-            return self.form_upgrade(now, out);
+        if let Some(version) = self.upgrade.wanted {
+            return self.form_upgrade(now, version, out);
         }
         let Some((idle, busy)) = self.unlogged.due_at else { return self.form_batch(now, out) };
         if now.elapsed < busy {

@@ -53,6 +53,7 @@ impl Leftover {
     fn old_data(old: &OldData, on_machine: &str) -> Self {
         let detail = match old.kind {
             OldKind::Replaced => "a restore has put the earlier data aside here. Delete this folder",
+            OldKind::BeforeUpgrade => "a node has saved its data here before an upgrade. Delete this file",
             OldKind::Salvage => {
                 "a node keeps writes here that the cluster lacks, with all its other data. Delete this file"
             }

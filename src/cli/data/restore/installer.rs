@@ -6,6 +6,7 @@ use lockstep_actors::engine::{Engine, FaultPlan};
 use lockstep_actors::wall_clock;
 use lockstep_chat::files::stored;
 use lockstep_chat::{Action, ChannelName, Manifest, Packed, Proof, ReadVault, SealFile, UserName, WriteVault, export};
+use lockstep_console::output::complain;
 use lockstep_gateway::headers::fresh_key;
 use lockstep_gateway::service::files::bucket::BucketChoice;
 use lockstep_gateway::service::vault::Vaulted;
@@ -17,6 +18,7 @@ use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
 use lockstep_protocol::storage::kv::ReadKv;
 use lockstep_protocol::storage::{Storage, StorageError, StorageEvent, StorageRequest, Verdict};
 use lockstep_protocol::store::{self, Hints};
+use lockstep_protocol::version::OLDEST_SERVED;
 use std::path::Path;
 
 /// The manifest of the largest file has 64 KiB.
@@ -80,6 +82,18 @@ impl Installer {
     /// Finishes the installation of a full backup.
     pub fn end(&mut self, (index, hash): (Index, Hash)) -> Result<(), CommandError> {
         self.write(|write| StorageRequest::InstallEnd { write, index, hash })
+    }
+
+    /// the backup's own entries have applied by the rules of their version. All that follows needs today's.
+    pub(super) fn raise_old_version(&mut self) -> Result<(), CommandError> {
+        let version = store::version(self.storage.kv_mut()).map_err(StorageError::from)?;
+        if version < OLDEST_SERVED {
+            self.append(Batch::Upgrade(OLDEST_SERVED))?;
+            complain(format_args!(
+                "lockstep: the backup has cluster version {version}. The restored data are raised to version {OLDEST_SERVED}"
+            ));
+        }
+        Ok(())
     }
 
     /// A removed name cannot return. A rehearsal takes no former name, because it would call that name's former address.

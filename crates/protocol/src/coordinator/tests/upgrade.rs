@@ -4,7 +4,7 @@ use super::*;
 use crate::member::{Member, Members};
 use crate::operator::{OperatorAnswer, OperatorRefusal};
 use crate::testing::witness;
-use crate::version::{FIRST, KnownVersions, NEWEST};
+use crate::version::{FIRST, KnownVersions, NEWEST, OLDEST_SERVED};
 use lockstep_chat::{Action, PostPart};
 
 /// Nodes 1 to 3 and witness 1 are members; node 4 was removed.
@@ -96,6 +96,20 @@ fn r27_a_new_cluster_has_the_newest_version_before_it_serves() {
         assert_eq!(primary.machine.phase, Phase::Serving);
         assert_eq!(primary.machine.upgrade.version, known);
     }
+}
+
+#[test]
+fn r38_an_old_cluster_is_raised_once_and_without_word_from_its_members() {
+    let mut primary = primary();
+    let raise = |primary: &mut Primary| primary.machine.step(at(10), Input::Note(Note::Raise));
+
+    let _ = raise(&mut primary);
+    assert_eq!(primary.flight().1.batch, Batch::Upgrade(OLDEST_SERVED));
+    let _ = raise(&mut primary);
+    let _ = primary.complete();
+    let _ = raise(&mut primary);
+
+    assert_eq!((primary.machine.upgrade.version, primary.machine.upgrade.wanted), (OLDEST_SERVED, None));
 }
 
 #[test]
