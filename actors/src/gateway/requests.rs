@@ -67,20 +67,19 @@ pub struct NodeReport {
     /// `None` if the operating system gives no figures.
     #[serde(default)]
     pub disk: Option<DiskReport>,
-    /// The gateways that called recently. The first release omits this field.
+    /// The gateways that called recently.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub gateways: Vec<GatewaySeen>,
-    /// The certificates of this process and of the gateways that called recently. The first release omits this field.
+    /// The certificates of this process and of the gateways that called recently.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub certificates: Vec<CertificateSeen>,
-    /// The highest cluster version that the program knows. Sent outside the report, because the first release
-    /// lacks it.
+    /// The highest cluster version that the program knows. It comes in a header of the response.
     #[serde(skip)]
     pub speaks: u16,
-    /// The cluster version in the node's store. Also sent outside the report.
+    /// The cluster version in the node's store. It comes in a header, too.
     #[serde(skip)]
     pub cluster_version: u16,
-    /// Fetched with a separate request. `None` if the node runs an earlier release.
+    /// Fetched with a separate request. `None` if that request failed.
     #[serde(skip)]
     pub upkeep: Option<Upkeep>,
 }
@@ -94,7 +93,6 @@ pub struct Upkeep {
     pub is_tls_optional: bool,
     /// The gateways that probed this node in the last hour.
     pub gateways: Vec<GatewayContact>,
-    /// Earlier releases have none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backlog: Option<BacklogSummary>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -130,7 +128,6 @@ pub struct ProcessFacts {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GatewayContact {
     pub name: String,
-    /// Gateways of the first release send no URL.
     pub url: Option<String>,
     /// The URL that leads to this gateway's machine alone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -185,11 +182,8 @@ pub struct DiskReport {
     pub used_bytes: u64,
     /// The space that is still available on its disk.
     pub free_bytes: u64,
-    /// Earlier releases do not report it.
-    #[serde(default)]
     pub kinds: Option<DiskKinds>,
-    /// The size of the disk. Earlier releases do not report it.
-    #[serde(default)]
+    /// The size of the disk.
     pub size_bytes: Option<u64>,
 }
 
@@ -269,7 +263,7 @@ impl ClusterReport {
     /// The gateways whose probes are overdue at every node, by name. A gateway whose witness has been in a view is
     /// expected until it is removed. Any other gateway is expected while a node remembers it.
     pub fn missing_gateways(&self) -> Vec<MissingGateway> {
-        // Gateways probe the replicas of the view for certain. Earlier releases do not report the probes.
+        // Gateways probe the replicas of the view for certain.
         let is_replica = |report: &&NodeReport| self.view.as_ref().is_some_and(|view| view.lists_replica(&report.me));
         let knows_probes = self.reports().filter(is_replica).any(|report| report.upkeep.is_some());
         if !knows_probes {

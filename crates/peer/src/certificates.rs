@@ -1,8 +1,7 @@
 //! Collects the expiry times of the certificates of all processes.
 //!
 //! A data node or a witness includes its expiry in its report. A gateway may have no witness, so it sends a header with
-//! each `leading` request. The data nodes add these values to their reports. The first release neither sends nor reads
-//! the header.
+//! each `leading` request. The data nodes add these values to their reports.
 
 use super::versions::{header_text, sender};
 use crate::key::PeerKey;
@@ -104,7 +103,7 @@ mod tests {
             heard.hear(&headers);
             heard.lately()
         };
-        assert_eq!(hear("gateway-1", None), [], "the first release");
+        assert_eq!(hear("gateway-1", None), [], "no header");
         hear("gateway-1", Some("clients=5,peers=6"));
         let both = [seen("gateway-1", "clients", 5), seen("gateway-1", "peers", 6), seen("gateway-2", "peers", 8)];
         assert_eq!(hear("gateway-2", Some("peers=8")), both);

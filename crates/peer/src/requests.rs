@@ -307,11 +307,11 @@ impl RequestClient {
         ticket: u64,
         timeout: Duration,
     ) -> LocalBoxFuture<'static, Result<ScanAnswer, Unanswered>> {
-        let what = format!("scan?ticket={ticket}&content=true");
+        let what = format!("scan?ticket={ticket}&content=true"); // A node of 0.6.0 needs `content`.
         self.ask_within(timeout, of, &what, decode)
     }
 
-    /// Asks a node to read all its files. It needs cluster version 11.
+    /// Asks a node to read all its files.
     pub fn check_files(
         &self,
         of: &Address,
@@ -331,7 +331,7 @@ impl RequestClient {
         self.ask_within(COPY_TIMEOUT, of, &format!("copy?ticket={ticket}&from={from}"), decode)
     }
 
-    /// Tells a data node a fact for its record. A node of an earlier release refuses it.
+    /// Tells a data node a fact for its record.
     pub async fn notify(&self, to: &Address, notice: &Notice) -> Result<(), RequestFailed> {
         let body = Bytes::from(serde_json::to_vec(notice).unwrap_or_default());
         peer_http::post(&self.shared.background_client, &peer_http::url(to, "upkeep"), body, ASK_TIMEOUT)
@@ -450,7 +450,6 @@ impl NodePort for RequestClient {
         self.ask_within(ASK_TIMEOUT + wait, of, &what, Feed::decode)
     }
 
-    /// A node of an earlier release refuses both requests for signals. That is no reason for a warning.
     fn send_signals(&self, to: &Address, packet: Vec<u8>) -> LocalBoxFuture<'static, Result<(), Unanswered>> {
         let client = self.shared.client.clone();
         let url = peer_http::url(to, "signals");

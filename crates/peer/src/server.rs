@@ -423,8 +423,7 @@ async fn changes(api: web::Data<PeerApi>, query: web::Query<Limit>) -> Result<Ht
 
 #[derive(Deserialize)]
 struct FeedAfter {
-    /// In hexadecimal digits. An earlier release sends none.
-    #[serde(default)]
+    /// In hexadecimal digits.
     consumer: String,
     after: Option<String>,
     wait_ms: u64,
@@ -468,14 +467,11 @@ async fn freeze(api: web::Data<PeerApi>, query: web::Query<FreezeAt>) -> Result<
 struct ScanQuery {
     /// The id of the snapshot, from the answer to `freeze`.
     ticket: u64,
-    /// Whether to include the digest of the users' data. Tools of the first release cannot read it.
-    #[serde(default)]
-    content: bool,
 }
 
 async fn scan(api: web::Data<PeerApi>, query: web::Query<ScanQuery>) -> Result<HttpResponse, PeerRefused> {
     let answer = api.node()?.scan(query.ticket).await;
-    encoded(&if query.content { answer.with_content() } else { answer })
+    encoded(&answer.with_content())
 }
 
 #[derive(Deserialize)]

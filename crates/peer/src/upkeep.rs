@@ -1,8 +1,7 @@
 //! Keeps the facts for operators that are not part of the protocol: the time of the last backup, and the last probe of
 //! each gateway.
 //!
-//! Each data node keeps its own record, and `lockstep status` merges them. Earlier releases answer both requests with
-//! 404, and do not send the headers.
+//! Each data node keeps its own record, and `lockstep status` merges them.
 
 use super::versions::{header_text, parse_header, sender, url};
 use actix_web::http::header::HeaderMap;

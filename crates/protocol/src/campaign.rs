@@ -30,10 +30,8 @@ use crate::message::PeerMessage;
 use crate::operator::{SHUTDOWN_MS, WAITS_FOR_SHUTDOWN};
 use crate::probation;
 use crate::status::NodeStatus;
-use crate::version::FIRST;
 use crate::view::View;
 use goals::Goals;
-use lockstep_chat::Feature;
 use rollback::RestartWait;
 use stats::{DecidedStats, Stats};
 use std::collections::{BTreeMap, BTreeSet};
@@ -95,7 +93,6 @@ pub struct Campaign {
     me: Peer,
     timing: Timing,
     copies_floor: usize,
-    version: u16,
     rng: fastrand::Rng,
     view: Option<Arc<View>>,
     goals: Goals,
@@ -121,7 +118,6 @@ impl Campaign {
             me: setup.me.clone(),
             timing: setup.timing.clone(),
             copies_floor: setup.limits.copies_floor(),
-            version: FIRST,
             rng: fastrand::Rng::with_seed(setup.seed ^ 0x00ca_33a1),
             view: None,
             goals: Goals::default(),
@@ -320,7 +316,7 @@ impl Campaign {
     }
 
     fn keeps_records(&self) -> bool {
-        Feature::Delays.is_in(self.version) && self.timing.probation_ms > 0
+        self.timing.probation_ms > 0
     }
 
     fn is_excused(&self, view: &View, peer: &Peer) -> bool {
@@ -471,7 +467,6 @@ impl Machine for Campaign {
             Input::Unreachable { address } => self.on_unreachable(now, &address, out),
             Input::Note(Note::NotServing { view, can_lead }) => self.on_not_serving(view, can_lead, out),
             Input::Note(Note::ViewChanged { view }) => self.on_view_changed(now, &view, out),
-            Input::Note(Note::Version { version }) => self.version = version,
             Input::Note(Note::PrepareShutdown { on }) => {
                 self.keeps_view_until = on.then(|| now.elapsed.plus(SHUTDOWN_MS));
             }

@@ -41,8 +41,7 @@ mod view_stats;
 use crate::change::Leave;
 use crate::delay::Stall;
 use crate::ids::{
-    Attempt, DECIMAL_TIMESTAMP_MAX, Hash, Index, Millis, NodeId, Now, Peer, RequestId, TIMESTAMP_MAX, Timestamp,
-    ViewNumber, Voter,
+    Attempt, Hash, Index, Millis, NodeId, Now, Peer, RequestId, TIMESTAMP_MAX, Timestamp, ViewNumber, Voter,
 };
 use crate::log::{Batch, Entry};
 use crate::machine::{Effects, Input, Limits, Machine, Note, Setup, Timing, misrouted};
@@ -55,7 +54,7 @@ use crate::view::View;
 use disk_level::DiskLevels;
 use flight::{Flight, Stage};
 use leaving::Leaving;
-use lockstep_chat::{Feature, Outcome, Proof, Refusal};
+use lockstep_chat::{Outcome, Proof, Refusal};
 use queue::{Clients, Pending, Queue};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -203,11 +202,7 @@ impl Coordinator {
     fn on_write(&mut self, request: RequestId, mut operation: Operation, out: &mut Effects) {
         let unquoted = operation.owner.key.unquoted();
         let mut quoted = None;
-        // S3: a write from before the upgrade is pending with its quotes, and its retry must find it.
-        if let Some(key) = unquoted
-            && Feature::UnquotedKeys.is_in(self.upgrade.version)
-            && !self.is_pending(&operation.owner)
-        {
+        if let Some(key) = unquoted {
             quoted = Some(std::mem::replace(&mut operation.owner.key, key));
         }
 
@@ -239,10 +234,6 @@ impl Coordinator {
         }
     }
 
-    fn is_pending(&mut self, key: &ScopedKey) -> bool {
-        self.queue.with_key(key).is_some() || self.sent_with_key(key).is_some()
-    }
-
     /// the operation with this key that was sent but not answered yet.
     fn sent_with_key(&mut self, key: &ScopedKey) -> Option<&mut Pending> {
         let flights = self.committing.iter_mut().chain(&mut self.flight).chain(&mut self.inherited);
@@ -265,7 +256,7 @@ impl Coordinator {
         }
         self.keys_clock_base.get_or_insert((keys_at, now.elapsed));
         let disk_level = self.disk_level(now);
-        let no_space = |operation: &Operation| disk_level.refusal(|| operation.action.growth(), self.upgrade.version);
+        let no_space = |operation: &Operation| disk_level.refusal(|| operation.action.growth());
         let refused =
             self.queue.on_verdicts((round, verdicts), no_space, now.elapsed.plus(self.timing.lock_timeout_ms), out);
         for (pending, verdict) in refused {
@@ -330,14 +321,11 @@ impl Coordinator {
         });
     }
 
-    /// timestamps are unique and increase in log order, across failovers and clock jumps. The first release cannot
-    /// read ids above `DECIMAL_TIMESTAMP_MAX`. Reserves `count` consecutive ids, and returns the last one.
-    /// An import needs one id for each of its messages.
+    /// timestamps are unique and increase in log order, across failovers and clock jumps. Reserves `count`
+    /// consecutive ids, and returns the last one. An import needs one id for each of its messages.
     fn next_timestamp(&mut self, now: Now, count: u64) -> Timestamp {
         let at = now.wall.0.max(self.last_timestamp.0.saturating_add(count));
-        // The higher ids need cluster version 9, which also added `RichPost`.
-        let max = if Feature::PostParts.is_in(self.upgrade.version) { TIMESTAMP_MAX } else { DECIMAL_TIMESTAMP_MAX };
-        self.last_timestamp = Timestamp(at.min(max.0));
+        self.last_timestamp = Timestamp(at.min(TIMESTAMP_MAX.0));
         self.last_timestamp
     }
 

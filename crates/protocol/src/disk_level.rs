@@ -2,7 +2,7 @@
 //!
 //! Not here: measuring a disk (`storage/guard.rs` in the crate `actors`), and telling the primary (`coordinator/disk_level.rs`).
 
-use lockstep_chat::{Feature, Growth, Refusal};
+use lockstep_chat::{Growth, Refusal};
 use serde::{Deserialize, Serialize};
 
 /// How full a disk is. Each level includes the earlier ones.
@@ -32,16 +32,13 @@ impl DiskLevel {
         fullest.min(Self::NoFiles).max(emptiest)
     }
 
-    /// Gateways of an earlier cluster version know only the refusal for `files.max_bytes`.
-    pub(crate) fn refusal(self, growth: impl FnOnce() -> Growth, version: u16) -> Option<Refusal> {
+    pub(crate) fn refusal(self, growth: impl FnOnce() -> Growth) -> Option<Refusal> {
         if self < Self::NoFiles {
             return None;
         }
-        let is_known = Feature::FullDisks.is_in(version);
         match growth() {
-            Growth::File if is_known => Some(Refusal::NoRoomForFiles),
-            Growth::File => Some(Refusal::FilesFull),
-            Growth::Text if self == Self::NoTexts && is_known => Some(Refusal::NoRoomForTexts),
+            Growth::File => Some(Refusal::NoRoomForFiles),
+            Growth::Text if self == Self::NoTexts => Some(Refusal::NoRoomForTexts),
             Growth::Text | Growth::Little => None,
         }
     }
@@ -66,15 +63,10 @@ mod tests {
 
     #[test]
     fn r33_files_are_refused_first_and_deletions_never() {
-        let refused = |disk_level: DiskLevel, version| {
-            [Growth::File, Growth::Text, Growth::Little].map(|it| disk_level.refusal(|| it, version))
-        };
-        assert_eq!(refused(Low, Feature::FullDisks.since()), [None, None, None]);
-        assert_eq!(refused(NoFiles, Feature::FullDisks.since()), [Some(Refusal::NoRoomForFiles), None, None]);
-        assert_eq!(
-            refused(NoTexts, Feature::FullDisks.since()),
-            [Some(Refusal::NoRoomForFiles), Some(Refusal::NoRoomForTexts), None]
-        );
-        assert_eq!(refused(NoTexts, Feature::FullDisks.since() - 1), [Some(Refusal::FilesFull), None, None], "R-27");
+        let refused =
+            |disk_level: DiskLevel| [Growth::File, Growth::Text, Growth::Little].map(|it| disk_level.refusal(|| it));
+        assert_eq!(refused(Low), [None, None, None]);
+        assert_eq!(refused(NoFiles), [Some(Refusal::NoRoomForFiles), None, None]);
+        assert_eq!(refused(NoTexts), [Some(Refusal::NoRoomForFiles), Some(Refusal::NoRoomForTexts), None]);
     }
 }

@@ -133,17 +133,15 @@ pub enum Feed {
 }
 
 impl Feed {
-    /// The form on the wire. An earlier release reads only the first part.
+    /// The form on the wire: the feed, and then the people whom each event concerns.
     pub fn sendable(&self) -> impl Serialize {
         let events = if let Self::Page(page) = self { page.events.as_slice() } else { &[] };
         (self, Vec::from_iter(events.iter().map(|event| &event.concerned)))
     }
 
-    /// Also takes the answer of an earlier release.
     pub fn decode(bytes: &[u8]) -> Option<Self> {
-        let (mut feed, rest) = postcard::take_from_bytes(bytes).ok()?;
-        if let (Self::Page(page), false) = (&mut feed, rest.is_empty()) {
-            let lists: Vec<Vec<UserName>> = postcard::from_bytes(rest).ok()?;
+        let (mut feed, lists): (Self, Vec<Vec<UserName>>) = postcard::from_bytes(bytes).ok()?;
+        if let Self::Page(page) = &mut feed {
             page.events.iter_mut().zip(lists).for_each(|(event, list)| event.concerned = list);
         }
         Some(feed)

@@ -413,7 +413,6 @@ impl Machine for Heartbeats {
             }
             Input::Note(Note::Waited { view, wait }) => self.meter.on_waited(now, view, wait, out),
             Input::Note(Note::Flushed { ms }) => self.meter.on_flushed(ms),
-            Input::Note(Note::Version { version }) => self.meter.on_version(version),
             other => misrouted(&other),
         }
     }

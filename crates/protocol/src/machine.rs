@@ -200,7 +200,7 @@ pub enum Note {
     /// Replica to coordinator, heartbeat, campaign and sync, at the start: the members on disk. The storage reports
     /// later changes.
     Members { members: Members },
-    /// Replica to coordinator, heartbeat and campaign, at the start: the cluster version on disk. The storage reports
+    /// Replica to coordinator, at the start: the cluster version on disk. The storage reports
     /// later changes.
     Version { version: u16 },
     /// The node to the coordinator, after its backup: raise the cluster version to `OLDEST_SERVED`.

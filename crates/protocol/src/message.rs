@@ -15,7 +15,7 @@ use crate::view::View;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// The version of the envelope. It stays 8, as in the first release, and any other value is refused. New messages need
+/// The version of the envelope. Any other value is refused. New messages need
 /// a new cluster version (`version.rs`).
 pub const PROTOCOL_VERSION: u16 = 8;
 

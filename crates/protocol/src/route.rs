@@ -244,7 +244,7 @@ pub fn note(note: Note) -> Vec<Delivery> {
         Note::Raise => &[Coordinator],
         Note::Applying { .. } | Note::Pace { .. } | Note::SetAside { .. } | Note::DiskLevel { .. } => &[Coordinator],
         Note::IndexLags { .. } => &[Election],
-        Note::Version { .. } => &[Campaign, Heartbeat, Replica, Coordinator],
+        Note::Version { .. } => &[Replica, Coordinator],
         Note::Waited { .. } | Note::Flushed { .. } => &[Heartbeat],
         Note::Campaign { .. } | Note::ChangeView { .. } | Note::HandOverNow { .. } | Note::Behind { .. } => &[Campaign],
         Note::AddReplica { .. } | Note::AddWitness { .. } | Note::PrepareShutdown { .. } => &[Campaign],

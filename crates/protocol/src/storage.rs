@@ -185,14 +185,7 @@ pub enum StorageEvent {
     /// Committed entries in order, and the last applied index. `hash` is the hash of entry `after`, or `None` if the
     /// store has not applied that entry, or the log no longer knows its hash, or a marked entry follows ([`abort`]).
     /// `entries` is empty then. `version` is the cluster version.
-    LogRead {
-        session: SessionId,
-        after: Index,
-        hash: Option<Hash>,
-        entries: Vec<Arc<Entry>>,
-        applied: Index,
-        version: u16,
-    },
+    LogRead { session: SessionId, after: Index, hash: Option<Hash>, entries: Vec<Arc<Entry>>, applied: Index },
     /// all members, after a request that may have changed them. Sent before the answer to that request.
     Members { members: Members },
     /// the view of the last applied view entry, after a request that may have changed it.

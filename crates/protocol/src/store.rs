@@ -183,14 +183,10 @@ pub fn validate<K: ReadKv>(kv: &K, operations: &[Operation], hints: &Hints) -> R
         let validated = Wall::Validation.catch(|| validate_one(&store, &mut authorizer, hints, version, operation));
         validated.unwrap_or_else(|Panicked| {
             authorizer = Authorizer::with_hints(&store, hints);
-            Ok(Verdict::Failed(error_of_panic(version)))
+            Ok(Verdict::Failed(OperationError::Panicked))
         })
     };
     operations.iter().map(verdict).collect()
-}
-
-fn error_of_panic(version: u16) -> OperationError {
-    if Feature::Walls.is_in(version) { OperationError::Panicked } else { OperationError::Overloaded }
 }
 
 fn validate_one(
@@ -232,7 +228,7 @@ pub fn query<K: ReadKv>(kv: &K, query: &Query) -> Result<Result<Found, Operation
 
     match within_wall(kv, read) {
         Ok(found) => Ok(Failure::separate_fatal(found)?.map_err(Into::into)),
-        Err(Panicked) => Ok(Err(error_of_panic(version(kv)?))),
+        Err(Panicked) => Ok(Err(OperationError::Panicked)),
     }
 }
 

@@ -42,8 +42,8 @@ pub struct Scan {
     pub log_first: Index,
     /// The log ends here; right before `log_first` when it is empty.
     pub log_end: Index,
-    /// The digest of the users' data ([`crate::storage::scan::Content`]). The first release does not know it, so it is
-    /// sent separately.
+    /// The digest of the users' data ([`crate::storage::scan::Content`]). It is sent after the other fields, in
+    /// `ScanAnswer::with_content`.
     #[serde(skip)]
     pub content: Option<Hash>,
 }

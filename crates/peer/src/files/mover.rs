@@ -11,7 +11,7 @@ use lockstep_actors::gateway::ClientRequest;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::files::stored;
 use lockstep_chat::{
-    Act, Action, Feature, FileId, Manifest, PIECE_BYTES, PieceHash, Proof, RecordAct, Refusal, SealFile, UserName,
+    Act, Action, FileId, Manifest, PIECE_BYTES, PieceHash, Proof, RecordAct, Refusal, SealFile, UserName,
 };
 use lockstep_protocol::ids::ViewNumber;
 use lockstep_protocol::operation::{Answer, Operation, OperationError, ScopedKey};
@@ -28,9 +28,7 @@ pub(super) async fn run(keeper: &Keeper) {
     let mut has_moved = false;
     let mut was_stuck = false;
     loop {
-        if !Feature::Manifests.is_in(keeper.node.version())
-            || keeper.node.leading(ViewNumber(u64::MAX)).serving.is_none()
-        {
+        if keeper.node.leading(ViewNumber(u64::MAX)).serving.is_none() {
             sleep(POLL).await;
             continue;
         }

@@ -8,7 +8,6 @@ use crate::disk_level::DiskLevel;
 use crate::ids::{Millis, NodeId, Now, Peer, Voter};
 use crate::machine::Effects;
 use crate::message::PeerMessage;
-use lockstep_chat::Feature;
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, Default)]
@@ -30,9 +29,6 @@ impl Coordinator {
         let disk_level = self.disk_levels.own;
         self.disk_levels.report_at =
             (disk_level != DiskLevel::Enough).then(|| now.elapsed.plus(self.timing.heartbeat_interval_ms));
-        if !Feature::FullDisks.is_in(self.upgrade.version) {
-            return;
-        }
         let Some(view) = &self.view else { return };
         if let Some(primary) = view.primary_peer().filter(|primary| *primary != self.me && view.lists_replica(&self.me))
         {

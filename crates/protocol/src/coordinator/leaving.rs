@@ -22,7 +22,6 @@ use crate::operation::{Answer, OperationError};
 use crate::operator::{OperatorAnswer, OperatorRefusal, OperatorRequest};
 use crate::version::KnownVersions;
 use crate::view::View;
-use lockstep_chat::Feature;
 use std::collections::BTreeSet;
 
 /// The most unanswered requests for a removal. One more gets `overloaded`.
@@ -273,9 +272,7 @@ impl Coordinator {
     /// This process was asked to stop.
     pub(super) fn on_stop(&mut self, now: Now, out: &mut Effects) {
         let is_secondary = |view: &&View| view.lists_replica(&self.me) && !view.is_primary(&self.me);
-        if Feature::Delays.is_in(self.upgrade.version)
-            && let Some(primary) = self.view.as_deref().filter(is_secondary).and_then(View::primary_peer)
-        {
+        if let Some(primary) = self.view.as_deref().filter(is_secondary).and_then(View::primary_peer) {
             out.send(&primary.address, PeerMessage::Stopping { view: self.view_number() });
         }
         self.hand_over(now, None, Some(Leave::Stops), out)

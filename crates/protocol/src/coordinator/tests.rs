@@ -382,15 +382,10 @@ fn r3_timestamps_rise_through_clock_jumps() {
 /// In release 1, a clock set to 2296 used up the ids of digits, and every later write was aborted.
 #[test]
 fn r3_ids_go_on_after_the_last_one_of_digits() {
-    for (version, next) in
-        [(RichPost::SINCE - 1, DECIMAL_TIMESTAMP_MAX), (RichPost::SINCE, Timestamp(DECIMAL_TIMESTAMP_MAX.0 + 1))]
-    {
-        let mut primary = Primary::new(&[3]);
-        primary.machine.upgrade.version = version;
-        primary.machine.last_timestamp = DECIMAL_TIMESTAMP_MAX;
-        let _ = primary.submit(1, post("a"));
-        assert_eq!(primary.flight().1.last_timestamp(), Some(next), "cluster version {version}");
-    }
+    let mut primary = Primary::new(&[3]);
+    primary.machine.last_timestamp = crate::ids::DECIMAL_TIMESTAMP_MAX;
+    let _ = primary.submit(1, post("a"));
+    assert_eq!(primary.flight().1.last_timestamp(), Some(Timestamp(crate::ids::DECIMAL_TIMESTAMP_MAX.0 + 1)));
 }
 
 #[test]

@@ -13,9 +13,7 @@ use crate::ids::{Millis, NodeId, Now, Peer, ViewNumber};
 use crate::machine::{Effects, Note, Setup, Timing};
 use crate::member::Members;
 use crate::message::PeerMessage;
-use crate::version::FIRST;
 use crate::view::View;
-use lockstep_chat::Feature;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -29,7 +27,6 @@ pub struct Meter {
     pub(super) me: Peer,
     pub(super) timing: Timing,
     pub(super) copies_floor: usize,
-    pub(super) version: u16,
     pub(super) view: Option<Arc<View>>,
     leading: bool,
     /// On the primary: the replicas, itself included, and the learners. On a secondary: the other secondaries, and the
@@ -55,7 +52,6 @@ impl Meter {
             me: setup.me.clone(),
             timing: setup.timing.clone(),
             copies_floor: setup.limits.copies_floor(),
-            version: FIRST,
             view: None,
             leading: false,
             nodes: BTreeMap::new(),
@@ -68,10 +64,6 @@ impl Meter {
             judge_at: Millis(0),
             next_verdict_at: Millis(0),
         }
-    }
-
-    pub fn on_version(&mut self, version: u16) {
-        self.version = version;
     }
 
     /// The measures survive a view change that keeps the primary. A node that leaves loses its accounts. When a node
@@ -116,9 +108,6 @@ impl Meter {
 
     /// Called before each step of the hosting machine, whose timer was set to `due`.
     pub fn before_step(&mut self, now: Now, due: Option<Millis>) {
-        if !Feature::Delays.is_in(self.version) {
-            return;
-        }
         let stepped_at = std::mem::replace(&mut self.stepped_at, now.elapsed);
         let late_ms = due.map_or(0, |due| now.elapsed.since(due.max(stepped_at)));
         if late_ms > self.timing.slow_replica_limit_ms {
@@ -188,9 +177,6 @@ impl Meter {
     }
 
     fn watch_closely(&mut self, now: Now) {
-        if !Feature::Delays.is_in(self.version) {
-            return;
-        }
         let since = self.close.map_or(now.elapsed, |(since, _)| since);
         self.close = Some((since, now.elapsed.plus(self.timing.slow_replica_window_ms.saturating_mul(CLOSE_WINDOWS))));
     }
@@ -228,17 +214,11 @@ impl Meter {
     }
 
     pub fn deadline(&self) -> Option<Millis> {
-        if !Feature::Delays.is_in(self.version) {
-            return None;
-        }
         let pings = self.nodes.values().filter_map(|measure| self.ping_at(measure));
         pings.chain(self.judges().then_some(self.judge_at)).min()
     }
 
     pub fn on_deadline(&mut self, now: Now, out: &mut Effects) {
-        if !Feature::Delays.is_in(self.version) {
-            return;
-        }
         self.fade(now);
         if self.judges() && self.judge_at <= now.elapsed {
             self.judge_at = now.elapsed.plus(self.timing.heartbeat_interval_ms);

@@ -3,9 +3,7 @@
 use super::accounts::{Kind, Measure};
 use super::*;
 use crate::machine::{Effects, Note};
-use crate::message::PeerMessage;
-use crate::testing::{all_sent, at, node, notes, setup, view};
-use lockstep_chat::Feature;
+use crate::testing::{at, node, notes, setup, view};
 
 #[test]
 fn r28_overlapping_waits_count_once_beyond_the_allowance_and_fade() {
@@ -30,23 +28,8 @@ fn r31_a_restart_adds_no_delay_but_begins_the_clean_period_again() {
 }
 
 #[test]
-fn r27_no_ping_is_sent_before_cluster_version_11() {
-    for (version, expected) in [(Feature::Delays.since() - 1, 0), (Feature::Delays.since(), 2)] {
-        let (mut meter, mut out) = (Meter::new(&setup(&node(3))), Effects::default());
-        meter.on_version(version);
-        meter.on_view(at(0), &view(1, 3, &[1, 2, 3], 2).into());
-        meter.on_deadline(at(5_000), &mut out);
-        assert_eq!(
-            all_sent(&out).iter().filter(|(_, sent)| matches!(sent, PeerMessage::Ping { .. })).count(),
-            expected
-        );
-    }
-}
-
-#[test]
 fn r28_a_pause_of_the_primary_is_no_delay_of_a_link() {
     let (mut meter, mut out) = (Meter::new(&setup(&node(3))), Effects::default());
-    meter.on_version(Feature::Delays.since());
     meter.on_view(at(0), &view(1, 3, &[1, 2, 3], 2).into());
     meter.on_deadline(at(1), &mut out);
     meter.before_step(at(5_000), meter.deadline());
@@ -58,7 +41,6 @@ fn r28_a_pause_of_the_primary_is_no_delay_of_a_link() {
 fn r29_the_primary_suspects_its_own_link_if_its_only_secondary_and_the_learner_are_late() {
     let named = |late: &[u32], best_link_ms| {
         let mut meter = Meter::new(&setup(&node(3)));
-        meter.on_version(Feature::Delays.since());
         meter.on_view(at(0), &view(1, 3, &[2, 3], 1).into());
         meter.nodes.insert(NodeId(1), Measure::new(node(1), Some(30_000)));
         for id in late {
@@ -79,7 +61,6 @@ fn r29_the_primary_suspects_its_own_link_if_its_only_secondary_and_the_learner_a
 fn r29_the_empty_accounts_of_a_newcomer_make_no_replica_stand_out() {
     let mut meter = Meter::new(&setup(&node(3)));
     let mut out = Effects::default();
-    meter.on_version(Feature::Delays.since());
     meter.on_view(at(0), &view(1, 3, &[1, 2, 3], 2).into());
     for secondary in [1, 2] {
         let measure = meter.nodes.get_mut(&NodeId(secondary)).expect("a measure");
@@ -94,7 +75,6 @@ fn r29_the_empty_accounts_of_a_newcomer_make_no_replica_stand_out() {
 fn r31_no_probation_is_longer_than_a_first_one_while_the_floor_keeps_a_slow_replica() {
     let periods = |replicas: &[u32]| {
         let mut meter = Meter::new(&setup(&node(3)));
-        meter.on_version(Feature::Delays.since());
         meter.on_view(at(0), &view(1, 3, replicas, 1).into());
         meter.nodes.insert(NodeId(9), Measure::new(node(9), Some(900_000)));
         let measure = meter.nodes.get_mut(&NodeId(2)).expect("a measure");

@@ -7,7 +7,6 @@ use super::{COPIES_MIN, Meter, Part, Slowness, Wait};
 use crate::change::LeaveCause;
 use crate::ids::{NodeId, Now};
 use crate::machine::{Effects, Note};
-use lockstep_chat::Feature;
 use std::collections::BTreeSet;
 
 /// A replica stands out if its account is this multiple of the others'. With random losses on all links, one account
@@ -86,10 +85,7 @@ impl Meter {
         if view.replicas.len() <= self.copies_floor && !can_hand_over {
             return;
         }
-        let fault = match Feature::Delays.is_in(self.version) {
-            true => LeaveCause::Lagging { part, ms },
-            false => LeaveCause::Late { limit_ms: self.timing.slow_replica_limit_ms, ms },
-        };
+        let fault = LeaveCause::Lagging { part, ms };
         out.tell(Note::SetAside { view: view.number, node, fault });
         if let Some(measure) = self.nodes.get_mut(&node) {
             measure.mark_slow(now, part);

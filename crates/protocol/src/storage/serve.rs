@@ -298,7 +298,7 @@ impl<K: Kv> Storage<K> {
             entries.last().is_none_or(|entry| entry.index <= applied),
             "a joiner gets only committed entries (R-20)"
         );
-        Ok(StorageEvent::LogRead { session, after, hash, entries, applied, version: store::version(&self.kv)? })
+        Ok(StorageEvent::LogRead { session, after, hash, entries, applied })
     }
 
     fn drop_tail(&mut self) -> Result<(), TableError> {

@@ -130,8 +130,8 @@ impl Machine for Sync {
             Input::Storage(StorageEvent::ChunkRead { session, cursor, chunk }) => {
                 source.on_chunk_read(now, session, cursor, chunk, out)
             }
-            Input::Storage(StorageEvent::LogRead { session, after, hash, entries, applied, version }) => {
-                source.on_log_read(now, session, source::LogRange { after, hash, entries, applied, version }, out)
+            Input::Storage(StorageEvent::LogRead { session, after, hash, entries, applied }) => {
+                source.on_log_read(now, session, source::LogRange { after, hash, entries, applied }, out)
             }
             Input::Note(Note::Granted { owner }) => source.on_granted(now, owner, out),
             Input::Note(Note::AddFailed { view, peer }) => source.on_add_failed(now, view, &peer, out),

@@ -62,7 +62,6 @@ pub(super) struct LogRange {
     pub hash: Option<Hash>,
     pub entries: Vec<Arc<Entry>>,
     pub applied: Index,
-    pub version: u16,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

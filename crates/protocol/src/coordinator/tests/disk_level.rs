@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::disk_level::DiskLevel;
-use lockstep_chat::Feature;
 use lockstep_chat::Refusal::NoRoomForTexts;
 
 fn own(disk_level: DiskLevel) -> Input {
@@ -12,7 +11,7 @@ fn own(disk_level: DiskLevel) -> Input {
 fn primary_with_full_disks() -> Primary {
     let mut primary = Primary::new(&[2, 3]);
     let report = Input::Peer(node(2), PeerMessage::RoomIs { disk_level: DiskLevel::NoTexts });
-    for input in [Input::Note(Note::Version { version: Feature::FullDisks.since() }), own(DiskLevel::NoTexts), report] {
+    for input in [own(DiskLevel::NoTexts), report] {
         let _ = primary.machine.step(at(10), input);
     }
     primary
@@ -42,15 +41,12 @@ fn r33_a_repeated_write_still_learns_its_result() {
 
 #[test]
 fn r33_a_secondary_repeats_its_report_until_it_has_space() {
-    for (version, reports) in [(Feature::FullDisks.since() - 1, 0), (Feature::FullDisks.since(), 1)] {
-        let mut secondary = Coordinator::new(&setup(&node(2)));
-        let _ = secondary.step(at(0), Input::Note(Note::Version { version }));
-        let _ = secondary.step(at(0), Input::Note(Note::ViewChanged { view: view(1, 3, &[2, 3], 0).into() }));
-        let expected = |disk_level| vec![PeerMessage::RoomIs { disk_level }; reports];
-        assert_eq!(sent_to(&secondary.step(at(0), own(DiskLevel::Low)), &node(3)), expected(DiskLevel::Low));
-        assert_eq!(secondary.deadline(), Some(Millis(1_000)));
-        assert_eq!(sent_to(&secondary.tick(at(1_000)), &node(3)), expected(DiskLevel::Low));
-        assert_eq!(sent_to(&secondary.step(at(1_500), own(DiskLevel::Enough)), &node(3)), expected(DiskLevel::Enough));
-        assert_eq!(secondary.deadline(), None);
-    }
+    let mut secondary = Coordinator::new(&setup(&node(2)));
+    let _ = secondary.step(at(0), Input::Note(Note::ViewChanged { view: view(1, 3, &[2, 3], 0).into() }));
+    let expected = |disk_level| vec![PeerMessage::RoomIs { disk_level }];
+    assert_eq!(sent_to(&secondary.step(at(0), own(DiskLevel::Low)), &node(3)), expected(DiskLevel::Low));
+    assert_eq!(secondary.deadline(), Some(Millis(1_000)));
+    assert_eq!(sent_to(&secondary.tick(at(1_000)), &node(3)), expected(DiskLevel::Low));
+    assert_eq!(sent_to(&secondary.step(at(1_500), own(DiskLevel::Enough)), &node(3)), expected(DiskLevel::Enough));
+    assert_eq!(secondary.deadline(), None);
 }

@@ -7,7 +7,6 @@ use crate::machine::{Effects, Note};
 use crate::message::{PeerMessage, SyncFrom, SyncRefusal};
 use crate::storage::StorageRequest;
 use crate::sync::SNAPSHOT_REQUEST_HASH;
-use lockstep_chat::Feature;
 
 impl Source {
     fn refusal(&self, now: Now, from: &Peer) -> Option<SyncRefusal> {
@@ -97,7 +96,7 @@ impl Source {
         if read.hash == Some(commit.1) {
             session.after = commit.0;
             self.ask_accepted(SyncFrom::Log(commit.0), out);
-        } else if can_tell && Feature::Salvage.is_in(read.version) {
+        } else if can_tell {
             self.abort_session("its history has diverged", Some(SyncRefusal::Diverged(commit.0)), out);
         } else {
             session.phase = Phase::Pinning;

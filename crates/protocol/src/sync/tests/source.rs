@@ -31,14 +31,7 @@ impl Machine1 {
         let (session, after, applied) = (self.id(), Index(after), Index(applied));
         self.hears(
             ms,
-            Input::Storage(StorageEvent::LogRead {
-                session,
-                after,
-                hash,
-                entries: entries(after.0, to),
-                applied,
-                version: 12,
-            }),
+            Input::Storage(StorageEvent::LogRead { session, after, hash, entries: entries(after.0, to), applied }),
         )
     }
 
@@ -48,14 +41,7 @@ impl Machine1 {
         let (session, after, applied) = (self.id(), Index(after), Index(to));
         self.says(
             ms,
-            Input::Storage(StorageEvent::LogRead {
-                session,
-                after,
-                hash,
-                entries: entries(after.0, to),
-                applied,
-                version: 12,
-            }),
+            Input::Storage(StorageEvent::LogRead { session, after, hash, entries: entries(after.0, to), applied }),
         )
     }
 
@@ -124,12 +110,12 @@ fn r18_an_empty_node_needs_only_the_log_while_that_reaches_back() {
 }
 
 #[test]
-fn r18_from_version_13_on_only_a_joiner_with_another_history_hears_of_it() {
+fn r18_only_a_joiner_with_another_history_hears_of_it() {
     for (hash, applied, hears) in [(Some(Hash([9; 32])), 50, true), (None, 30, true), (None, 50, false)] {
         let mut source = serving();
         source.begin(0, peer(1), 7, position(40));
         let (session, after, applied) = (source.id(), Index(40), Index(applied));
-        let read = StorageEvent::LogRead { session, after, hash, entries: Vec::new(), applied, version: 13 };
+        let read = StorageEvent::LogRead { session, after, hash, entries: Vec::new(), applied };
 
         let told = source.hears(0, Input::Storage(read));
         assert_eq!(told.iter().any(|line| line.contains("Diverged")), hears, "{told:?}");
@@ -137,23 +123,19 @@ fn r18_from_version_13_on_only_a_joiner_with_another_history_hears_of_it() {
 }
 
 #[test]
-fn r18_another_history_or_a_short_log_needs_a_snapshot() {
-    let reads = [Some(Hash([9; 32])), None];
-    for hash in reads {
-        let mut source = serving();
-        source.begin(0, peer(1), 7, position(40));
-        let (session, after, applied) = (source.id(), Index(40), Index(50));
-        let told = source.hears(
-            0,
-            Input::Storage(StorageEvent::LogRead { session, after, hash, entries: Vec::new(), applied, version: 12 }),
-        );
-        assert_eq!(told, ["pin"]);
-        let (index, hash) = position(50);
-        let pinned =
-            Input::Storage(StorageEvent::Pinned { session, index, hash, bytes: 100, last_timestamp: Timestamp(50) });
-        assert_eq!(source.hears(0, pinned), ["ask accepted 5"]);
-        assert_eq!(source.has_accepted(0, false), ["n1: ok to 7 in 5: snapshot 50"]);
-    }
+fn r18_a_short_log_needs_a_snapshot() {
+    let hash = None;
+    let mut source = serving();
+    source.begin(0, peer(1), 7, position(40));
+    let (session, after, applied) = (source.id(), Index(40), Index(50));
+    let told =
+        source.hears(0, Input::Storage(StorageEvent::LogRead { session, after, hash, entries: Vec::new(), applied }));
+    assert_eq!(told, ["pin"]);
+    let (index, hash) = position(50);
+    let pinned =
+        Input::Storage(StorageEvent::Pinned { session, index, hash, bytes: 100, last_timestamp: Timestamp(50) });
+    assert_eq!(source.hears(0, pinned), ["ask accepted 5"]);
+    assert_eq!(source.has_accepted(0, false), ["n1: ok to 7 in 5: snapshot 50"]);
     assert_eq!(
         serving().begin(0, peer(1), 7, (Index(0), SNAPSHOT_REQUEST_HASH)),
         ["pin"],
@@ -617,7 +599,6 @@ fn r18_a_log_that_was_cut_meanwhile_ends_the_session() {
         hash: None,
         entries: Vec::new(),
         applied: Index(50),
-        version: 12,
     });
     assert_eq!(source.hears(1, cut), ["n1: refused session: NoSession"]);
 }
@@ -774,14 +755,8 @@ fn r22_the_pause_in_writes_is_measured_from_the_grant_of_the_lock() {
     assert_eq!(source.log_read(5, 40, 50, 50), ["n1: entries 40 41..50 true"]);
     source.end(7, 50);
     let (session, (after, hash)) = (source.id(), position(50));
-    let read = Input::Storage(StorageEvent::LogRead {
-        session,
-        after,
-        hash: Some(hash),
-        entries: Vec::new(),
-        applied: after,
-        version: 12,
-    });
+    let read =
+        Input::Storage(StorageEvent::LogRead { session, after, hash: Some(hash), entries: Vec::new(), applied: after });
     let effects = source.0.step(at(8), read);
     let locked_at = effects.as_slice().iter().find_map(|effect| match effect {
         Effect::Tell(Note::AddReplica { locked_at, .. }) => Some(*locked_at),
@@ -844,7 +819,6 @@ fn r22_a_joiner_whose_end_the_log_does_not_hold_is_not_added() {
         hash: None,
         entries: Vec::new(),
         applied: index,
-        version: 12,
     });
     assert_eq!(source.hears(3, cut), ["n1: refused session: NoSession", "release"], "nobody knows whether it agrees");
 }

@@ -63,7 +63,7 @@ impl Disk {
                 let hash = self.hash_at(after);
                 let rest = self.log.iter().filter(|entry| hash.is_some() && entry.index > after);
                 let (entries, applied) = (rest.take(count).cloned().collect(), self.end().0);
-                Some(StorageEvent::LogRead { session, after, hash, entries, applied, version: 12 })
+                Some(StorageEvent::LogRead { session, after, hash, entries, applied })
             }
             StorageRequest::DropTail | StorageRequest::Salvage => None,
             StorageRequest::InstallBegin => {
