@@ -20,7 +20,7 @@ const FUNCTION_LINES_MAX: usize = 70;
 /// Handlers in `api` and `peer` hold no rule: parse, ask, answer.
 const HANDLER_LINES_MAX: usize = 20;
 /// The rules of `docs/internals/protocol.md`: R-1 up to this one.
-const RULES: usize = 37;
+const RULES: usize = 38;
 
 /// The machines: each a file (or a folder of that name) in `crates/protocol/src`. None may know another.
 const MACHINES: &[&str] =
