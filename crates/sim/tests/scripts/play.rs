@@ -138,7 +138,7 @@ impl Play {
             halted: BTreeSet::new(),
             newcomers: Vec::new(),
             // Most stories hold messages back for a second or two, and are not about slow nodes.
-            timing: Timing { slow_replica_limit_ms: 1_000, ..Timing::default() },
+            timing: Timing { slow_replica_limit_ms: 1_000, probation_ms: 0, ..Timing::default() },
             limits: Limits::default(),
             mail: VecDeque::new(),
             held: Vec::new(),
@@ -437,8 +437,12 @@ impl Play {
         let is_cut = self.cuts.contains(&(packet.from, packet.to));
         let fate = if is_cut { Some(Verb::Lose) } else { rule };
         let (from, to) = (&self.names[packet.from], &self.names[packet.to]);
-        let beats = matches!(kind(&packet.envelope.message).as_str(), "Heartbeat" | "HeartbeatAnswer");
-        if !beats {
+        let is_routine = match kind(&packet.envelope.message).as_str() {
+            "Heartbeat" | "HeartbeatAnswer" => true,
+            "Ping" | "Pong" => self.timing.probation_ms == 0,
+            _ => false,
+        };
+        if !is_routine {
             let after = fate.map_or("", |verb| if verb == Verb::Lose { " (lost)" } else { " (held)" });
             self.lines.push(format!("{from} -> {to}: {}{after}", words::peer_message(&packet.envelope.message)));
         }
