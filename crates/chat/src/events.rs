@@ -41,9 +41,9 @@ pub enum Subject {
     Account,
     WithDetails(Channel, Details),
     User(Account),
-    /// A channel that has attributes. From cluster version 10 on.
+    /// A channel that has attributes.
     DescribedChannel(Box<DescribedChannel>),
-    /// An account that has public attributes. From cluster version 10 on.
+    /// An account that has public attributes.
     Profile(Box<Profile>),
 }
 

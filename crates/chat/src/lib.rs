@@ -23,7 +23,7 @@
 //! 5. Whole messages: [`previews`], [`calls`], [`alerts`], [`messages`], [`code_hosts`], [`later`], [`imports`], [`retention`], [`erasure`].
 //!    [`changes`] reads the lists of several features at once.
 //! 6. The numbered lists, and their users: [`ops`], [`reads`], [`mod@recall`], [`export`], [`restoring`], [`events`].
-//! 7. The rules of old releases: `compat`.
+//! 7. The frozen rules by which old log entries apply: `replay`.
 //!
 //! So a feature can lie below `messages` and still answer with messages. It returns a `ChangedMessage` or a
 //! `Selection`, and the lists read the messages for it.
@@ -44,13 +44,13 @@ pub mod calls;
 pub mod changes;
 pub mod channels;
 pub mod code_hosts;
-mod compat;
 pub mod directory;
 pub mod drafts;
 pub mod emoji;
 pub mod erasure;
 pub mod events;
 pub mod export;
+mod fallbacks;
 pub mod files;
 pub mod groups;
 pub mod guests;
@@ -73,6 +73,7 @@ pub mod push;
 pub mod reactions;
 pub mod reads;
 pub mod recall;
+mod replay;
 pub mod request;
 pub mod restoring;
 pub mod retention;
@@ -104,4 +105,5 @@ pub use table::kv::{ReadKv, Result};
 pub use table::notes::is_deleted;
 pub use table::overlay::Overlay;
 pub use types::feature::Feature;
+pub use types::old_rule::OldRule;
 pub use types::time::{DECIMAL_TIMESTAMP_MAX, TIMESTAMP_MAX, Timestamp};

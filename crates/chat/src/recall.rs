@@ -53,15 +53,15 @@ pub enum StoredOutcome {
     MessageChanged { request: Fingerprint, channel: ChannelName, id: Timestamp, starred_by: UserBitmap },
     /// The answer was a channel. `created` says whether it was new.
     Channel { request: Fingerprint, channel: ChannelName, created: bool },
-    /// A post that created its channel. From cluster version 9 on.
+    /// A post that created its channel.
     PostedFirst { request: Fingerprint, channel: ChannelName, id: Timestamp },
     /// `id` is the timestamp of the operation, and the id of anything that it created.
     Done { request: Fingerprint, id: Timestamp },
     /// `count` is the number of messages that were new.
     Imported { request: Fingerprint, count: u32 },
-    /// Like `Aborted`, but by `lockstep abort-write`. From cluster version 12 on.
+    /// Like `Aborted`, but by `lockstep abort-write`.
     Halted,
-    /// From cluster version 12 on.
+    /// The read positions of `StorePositions`.
     Moves { request: Fingerprint, stored: StoredMoves },
 }
 

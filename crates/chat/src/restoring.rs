@@ -82,8 +82,6 @@ pub struct Unknown {
 pub struct Comparison<'a> {
     restored: Overlay<'a>,
     newer: Overlay<'a>,
-    /// The cluster version of the restored store.
-    version: u16,
 }
 
 fn end(user: &UserName, what: impl Into<String>, action: impl Into<Action>) -> AccessEnd {
@@ -119,8 +117,8 @@ fn token_name(kind: &TokenKind) -> String {
 }
 
 impl<'a> Comparison<'a> {
-    pub fn new(restored: &'a dyn ReadKv, newer: &'a dyn ReadKv, version: u16) -> Self {
-        Self { restored: Overlay::new(restored), newer: Overlay::new(newer), version }
+    pub fn new(restored: &'a dyn ReadKv, newer: &'a dyn ReadKv, _version: u16) -> Self {
+        Self { restored: Overlay::new(restored), newer: Overlay::new(newer) }
     }
 
     fn last_audit_number(store: &Overlay<'_>) -> Result<u64> {
@@ -341,11 +339,10 @@ impl<'a> Comparison<'a> {
         let devices = on_call::pager(&self.restored, user)?.devices;
         let later = on_call::pager(&self.newer, user)?.devices;
         let are_kept = devices.iter().all(|device| later.iter().any(|other| other.id == device.id));
-        let keeping = Action::from(SetPasswordKeepingDevices { set: set.clone().into() });
         let ended = if devices.is_empty() {
             end(user, what, set)
-        } else if are_kept && keeping.since() <= self.version {
-            end(user, what, keeping)
+        } else if are_kept {
+            end(user, what, SetPasswordKeepingDevices { set: set.into() })
         } else {
             end(user, format!("{what}, and must connect the devices for on call again"), set)
         };

@@ -224,7 +224,7 @@ pub fn draw_channel(rng: &mut Rng) -> ChannelName {
 }
 
 /// Draws a caller, a proof and an action. While a setup step is missing, half of the draws pick that step.
-pub fn draw(rng: &mut Rng, users: &[UserName], access: &Access, version: u16) -> Option<(UserName, Proof, Action)> {
+pub fn draw(rng: &mut Rng, users: &[UserName], access: &Access) -> Option<(UserName, Proof, Action)> {
     let operator = UserName::operator();
     let (caller, other) = (users[rng.usize(0..users.len())].clone(), users[rng.usize(0..users.len())].clone());
     let channel = draw_channel(rng);
@@ -266,7 +266,7 @@ pub fn draw(rng: &mut Rng, users: &[UserName], access: &Access, version: u16) ->
             let change = UserChange::DisplayName(Label::new(&format!("Ада {}", rng.u8(..))).ok());
             (caller, Proof::Gateway, ChangeUser { user: other, change: change.into() }.into())
         }
-        28 if version >= SetChannelAttribute::SINCE => {
+        28 => {
             let purpose = match Purpose::new("Geheim") {
                 Ok(purpose) if rng.bool() => Some(purpose),
                 _ => None,
@@ -274,11 +274,11 @@ pub fn draw(rng: &mut Rng, users: &[UserName], access: &Access, version: u16) ->
             let attribute = ChannelAttribute::Purpose(purpose).into();
             (caller, Proof::Gateway, SetChannelAttribute { channel, attribute }.into())
         }
-        15 if version >= SetClosed::SINCE => {
+        15 => {
             let [_, channel] = private_channels();
             (caller, Proof::Gateway, SetClosed { channel, is_closed: rng.bool() }.into())
         }
-        29 if version >= SetAccountAttribute::SINCE => {
+        29 => {
             let attribute = AccountAttribute::Kind(rng.bool().then_some(AccountKind::Bot)).into();
             (caller, Proof::Gateway, SetAccountAttribute { user: other, attribute }.into())
         }

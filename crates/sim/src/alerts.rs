@@ -17,8 +17,8 @@ mod steps;
 use crate::team::Team;
 use lockstep_chat::{
     ActOnAlert, Action, AlertAct, AlertActor, AlertId, AlertTask, AlertsAnswer, AnswerKind, ChannelName, DeviceNews,
-    DueTimer, EscalationPolicy, Feature, OnCallChange, OnCallNote, Outcome, RingDeviceId, ShiftOverride, SourceId,
-    StepTarget, TeamId, Timestamp, UserName,
+    DueTimer, EscalationPolicy, OnCallChange, OnCallNote, Outcome, RingDeviceId, ShiftOverride, SourceId, StepTarget,
+    TeamId, Timestamp, UserName,
 };
 use lockstep_protocol::invariant::{Checked, Invariant, require};
 use lockstep_protocol::operation::LoggedOperation;
@@ -148,10 +148,6 @@ impl Alerts {
         }
     }
 
-    fn rings_again(&self) -> bool {
-        Feature::RingsAgain.is_in(self.accounts.version)
-    }
-
     fn note_if(&mut self, is_reached: bool, corner: Corner) {
         if is_reached {
             self.corners.insert(corner);
@@ -159,9 +155,7 @@ impl Alerts {
     }
 
     fn request_review(&mut self, id: TeamId) {
-        if self.rings_again()
-            && let Some(team) = self.teams.get_mut(&id)
-        {
+        if let Some(team) = self.teams.get_mut(&id) {
             team.review.get_or_insert_default().1 = Some(Timestamp(0));
             team.changed_at = Some(self.at);
         }

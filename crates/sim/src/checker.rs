@@ -16,8 +16,8 @@ use super::event_checker::Events;
 use super::oracle::Oracle;
 use super::reference::Reference;
 use lockstep_chat::{
-    Action, Caller, ChannelName, Feature, Found, Message, Outcome, Proof, Query, ReadMessage, ReadReplies, Refusal,
-    STARS_MAX, UserName,
+    Action, Caller, ChannelName, Found, Message, Outcome, Proof, Query, ReadMessage, ReadReplies, Refusal, STARS_MAX,
+    UserName,
 };
 use lockstep_protocol::feed::Event;
 use lockstep_protocol::ids::{Attempt, Hash, Incarnation, Index, Peer, Timestamp, ViewNumber, Voter};
@@ -75,7 +75,7 @@ pub struct Checker {
     members: BTreeSet<(Voter, Incarnation)>,
     removed: BTreeSet<(Voter, Incarnation)>,
     last_instant: Timestamp,
-    /// The cluster version in the decided log. 0 stands for the first release.
+    /// The cluster version in the decided log. It is 0 before the first entry that raises it.
     pub(super) version: u16,
     /// How many writes were acknowledged to a client.
     pub(super) acknowledged: u64,
@@ -159,11 +159,7 @@ impl Checker {
             }
             Batch::Upgrade(version) => {
                 self.version = self.version.max(*version);
-                self.oracle.is_upgraded = true;
-                self.oracle.set_version(self.version);
-                if Feature::Inbox.is_in(self.version) {
-                    self.oracle.inboxes.since.get_or_insert(entry.index);
-                }
+                self.oracle.version = self.version;
                 self.events.begin(entry.index);
                 Ok(())
             }

@@ -20,10 +20,10 @@ use super::world::{Event, World};
 use fastrand::Rng;
 use lockstep_chat::request::right::Right;
 use lockstep_chat::{
-    Action, AddMember, Caller, ChannelName, CreateChannel, Feature, Outcome, PAGE_MAX, Page, Post, Proof, Query,
-    ReadChannel, ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadInbox, ReadJoined, ReadMembers, ReadMessage,
-    ReadReplies, ReadSearch, ReadStars, ReadStarsOf, ReadSummary, ReadWithoutHiddenReplies, Reason, RemoveChannel,
-    ScheduleMessage, SealFile, Term, Text, UserName,
+    Action, AddMember, Caller, ChannelName, CreateChannel, Outcome, PAGE_MAX, Page, Post, Proof, Query, ReadChannel,
+    ReadChannels, ReadFile, ReadFilePart, ReadHistory, ReadInbox, ReadJoined, ReadMembers, ReadMessage, ReadReplies,
+    ReadSearch, ReadStars, ReadStarsOf, ReadSummary, ReadWithoutHiddenReplies, Reason, RemoveChannel, Term, Text,
+    UserName,
 };
 use lockstep_protocol::feed::Position;
 use lockstep_protocol::ids::{RequestId, Timestamp, ViewNumber, Voter};
@@ -32,7 +32,7 @@ use lockstep_protocol::machine::Limits;
 use lockstep_protocol::operation::{Answer, Operation, OperationError, ScopedKey};
 use lockstep_protocol::operator::OperatorRequest;
 use lockstep_protocol::route::{self, Delivery};
-use lockstep_protocol::version::FIRST;
+use lockstep_protocol::version::NEWEST;
 
 #[derive(Clone, Debug, PartialEq)]
 enum RequestKind {
@@ -135,12 +135,12 @@ impl Clients {
         Some(call)
     }
 
-    fn draw(&self, plan: &Plan, call: usize, (version, oracle): (u16, &Oracle)) -> Option<RequestKind> {
+    fn draw(&self, plan: &Plan, call: usize, oracle: &Oracle) -> Option<RequestKind> {
         let mut rng = Rng::with_seed(plan.calls[call].dice);
         let access = &oracle.access;
-        let has_accounts = plan.has_accounts && version > FIRST;
+        let has_accounts = plan.has_accounts;
         if rng.u32(0..1_000) >= plan.writes_permille {
-            if version > FIRST && rng.u8(0..6) == 0 {
+            if rng.u8(0..6) == 0 {
                 return Some(RequestKind::Read(self.draw_inbox(&mut rng, has_accounts)));
             }
             let query = self.draw_query(&mut rng, oracle)?;
@@ -148,7 +148,7 @@ impl Clients {
         }
         // It takes three writes about one scheduled message to send it twice or to lose it. So every fourth run has
         // mostly such writes.
-        let wants_later = version >= ScheduleMessage::SINCE && plan.calls[0].dice % 4 == 1 && rng.u8(0..4) > 0;
+        let wants_later = plan.calls[0].dice % 4 == 1 && rng.u8(0..4) > 0;
         let proof = if has_accounts { Proof::Gateway } else { Proof::Claimed };
         // With accounts, no post creates the channels of the workload.
         let missing = self.channels.iter().find(|channel| has_accounts && oracle.channel_or_removed(channel).is_none());
@@ -159,18 +159,18 @@ impl Clients {
         } else if wants_later {
             let user = self.users.first()?;
             (user.clone(), proof, oracle.draw_later(&mut rng, user, self.channels.first()?.clone())?)
-        } else if Feature::Agents.is_in(version) && plan.calls[0].dice % 4 == 2 && rng.u8(0..3) > 0 {
+        } else if plan.calls[0].dice % 4 == 2 && rng.u8(0..3) > 0 {
             // In another fourth, most writes come from the copies of one agent, and the rest from one person.
             let user = self.users.get(usize::from(rng.u8(0..3) == 0))?;
             (user.clone(), proof, oracle.draw_answer(&mut rng, self.channels.first()?.clone())?)
         } else if has_accounts && rng.u8(0..4) > 0 {
-            access::draw(&mut rng, &self.users, access, version)?
+            access::draw(&mut rng, &self.users, access)?
         } else {
             let user = self.users.get(rng.usize(0..self.users.len()))?.clone();
             // A file needs two writes, so chance alone seals too few. Every fourth run has mostly such writes.
-            let wants_file = version >= SealFile::SINCE && plan.calls[0].dice.is_multiple_of(4) && rng.u8(0..4) > 0;
+            let wants_file = plan.calls[0].dice.is_multiple_of(4) && rng.u8(0..4) > 0;
             let is_file = |action: &Action| matches!(action, Action::BeginFile(_) | Action::SealFile(_));
-            let mut actions = std::iter::repeat_with(|| self.draw_action(&mut rng, &user, (version, oracle)));
+            let mut actions = std::iter::repeat_with(|| self.draw_action(&mut rng, &user, oracle));
             let action = if wants_file { actions.take(100).flatten().find(is_file)? } else { actions.next()?? };
             (user, if action.right() == Right::Operator { Proof::Operator } else { proof }, action)
         };
@@ -198,7 +198,8 @@ impl Clients {
         now: Timestamp,
     ) -> Result<Option<RequestKind>, Violation> {
         let rng = &mut Rng::with_seed(plan.calls[call].dice);
-        if !Feature::People.is_in(reference.version) {
+        // The models of the other workloads do not know the timer that an upgrade starts.
+        if plan.workload != Workload::Everything && reference.version < NEWEST {
             return Ok(None);
         }
         if rng.u8(0..8) == 0 {
@@ -250,18 +251,18 @@ impl Clients {
         Query::Inbox(ReadInbox { user, reasons, limit: rng.u32(1..6), before }).by(caller)
     }
 
-    fn draw_action(&self, rng: &mut Rng, user: &UserName, (version, oracle): (u16, &Oracle)) -> Option<Action> {
+    fn draw_action(&self, rng: &mut Rng, user: &UserName, oracle: &Oracle) -> Option<Action> {
         let channel = self.channels.get(rng.usize(0..self.channels.len() - 1))?.clone();
-        if version > FIRST && rng.u8(0..16) == 0 {
+        if rng.u8(0..16) == 0 {
             return Some(AddMember { channel, member: user.clone() }.into());
         }
-        if version >= ScheduleMessage::SINCE && rng.u8(0..16) == 0 {
+        if rng.u8(0..16) == 0 {
             return oracle.draw_later(rng, user, channel);
         }
         let channel_of = |id| oracle.channel_of(id).cloned();
         let (message, file) = (|rng: &mut Rng| self.draw_id(rng), |rng: &mut Rng| oracle.uploads.draw(rng));
         let targets = Targets { channel, message: &message, channel_of: &channel_of, file: &file };
-        match targets.draw(rng, version)? {
+        match targets.draw(rng)? {
             Action::CreateChannel(_) | Action::RemoveChannel(_) if rng.bool() => self.create_or_remove(oracle),
             action => Some(action),
         }
@@ -327,10 +328,9 @@ fn draw_terms(rng: &mut Rng, channel: ChannelName, user: Option<UserName>) -> Ve
 
 impl World {
     pub(super) fn call(&mut self, call: usize) -> Checked {
-        let known = (self.checker.version.max(FIRST), &self.checker.oracle);
         let drawn = match &self.checker.reference {
             Some(reference) => self.clients.draw_for(reference, &self.plan, call, self.gateway_time())?,
-            None => self.clients.draw(&self.plan, call, known),
+            None => self.clients.draw(&self.plan, call, &self.checker.oracle),
         };
         let Some(mut kind) = drawn else { return Ok(()) };
         if let RequestKind::Write { operation: Operation { action: Action::SealFile(seal), .. }, .. } = &mut kind {

@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 pub(super) struct Events {
     all: BTreeMap<EventKey, Event>,
     views: BTreeMap<Index, ViewNumber>,
-    /// The entry that raised the cluster version to the one that has events.
+    /// The first entry that raised the cluster version. No feed can begin before it.
     began: Option<Index>,
     /// For each channel, the last entry whose event reached a client.
     delivered: BTreeMap<ChannelName, Index>,
@@ -36,10 +36,8 @@ impl Events {
 
     /// An operation changed something.
     pub(super) fn push(&mut self, entry: Index, event: Event) {
-        if self.began.is_some() {
-            let number = self.all.range((entry, 0)..).count();
-            self.all.insert((entry, u32::try_from(number).unwrap_or(u32::MAX)), event);
-        }
+        let number = self.all.range((entry, 0)..).count();
+        self.all.insert((entry, u32::try_from(number).unwrap_or(u32::MAX)), event);
     }
 
     /// Expects the events of the reference's last entry.

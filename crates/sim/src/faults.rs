@@ -28,7 +28,7 @@ use lockstep_protocol::message::PeerMessage;
 use lockstep_protocol::operator::OperatorRequest;
 use lockstep_protocol::route;
 use lockstep_protocol::storage::{Storage, is_half_installed, scan, sim_disk};
-use lockstep_protocol::version::{FIRST, NEWEST};
+use lockstep_protocol::version::NEWEST;
 use lockstep_protocol::view::View;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -306,36 +306,21 @@ impl World {
         self.operate(primary, life, OperatorRequest::Remove { voter });
     }
 
-    /// The version of an earlier release that needs an upgrade, each in turn.
-    fn earlier_version(&self) -> u16 {
-        let earlier_count = u64::from(NEWEST - FIRST - 1);
-        NEWEST - 1 - (self.plan.seed / 6 % earlier_count) as u16
-    }
-
-    /// A sixth of the runs end with the cluster version of an earlier release.
-    fn last_version(&self) -> u16 {
-        if self.plan.seed % 6 == 4 && !self.rollbacks.are_planned() { self.earlier_version() } else { NEWEST }
-    }
-
-    /// Another sixth pass through that version, and leave it in the last quarter of the faults.
-    fn upgrade_target(&self) -> u16 {
-        let is_early = self.now < self.plan.faults_end_us / 4 * 3;
-        if self.plan.seed % 6 == 1 && is_early { self.earlier_version() } else { self.last_version() }
-    }
-
     /// the operator asks the primary to raise the cluster version, until the log has the upgrade.
     pub(super) fn upgrade(&mut self, times: u8) {
-        let target = self.upgrade_target();
-        if times == 0 || self.checker.version >= self.last_version() {
+        // A sixth of the runs end with the cluster version of the previous release.
+        let never_upgrades = self.plan.seed % 6 == 4 && !self.rollbacks.are_planned();
+        if times == 0 || never_upgrades || self.checker.version >= NEWEST {
             return;
         }
         self.after(self.plan.timeout_us(), Event::Upgrade { times: times - 1 });
-        if self.checker.version >= target {
+
+        // Another sixth leave that version only in the last quarter of the faults.
+        if self.plan.seed % 6 == 1 && self.now < self.plan.faults_end_us / 4 * 3 {
             return;
         }
 
         let Some(primary) = self.primary() else { return };
-        self.nodes[primary].process.iter_mut().for_each(|process| process.upgrade_to(target));
         let heard = self.nodes.iter().filter(|node| node.process.is_some());
         let versions = heard.map(|node| (node.me.voter.process_name(), NEWEST)).collect();
         let request = Request { call: None, asked: Asked::Operator(OperatorRequest::Upgrade) };

@@ -231,11 +231,6 @@ impl Process {
         !self.executors[executor.index()].is_empty()
     }
 
-    /// Sets the cluster version that this process logs at an upgrade.
-    pub fn upgrade_to(&mut self, version: u16) {
-        self.machines.coordinator.upgrade_to(version);
-    }
-
     /// Marks the machines whose deadline has come.
     pub fn mark_due(&mut self, elapsed: Millis) {
         for (due, deadline) in self.due.iter_mut().zip(self.deadlines) {

@@ -36,7 +36,7 @@ struct Posted {
     thread: Option<(Timestamp, bool)>,
     /// The other users whom it mentions, if they can read it.
     mentions: Vec<UserName>,
-    /// Whether it has `@channel`, after the post and after each edit of cluster version 10.
+    /// Whether it has `@channel`, after the post and after each edit.
     calls_everyone: Vec<(Index, bool)>,
     /// The extras after each change, the first ones with the index of the post.
     extras: Vec<(Index, Option<Extras>)>,
@@ -182,10 +182,8 @@ impl Known {
 /// Every state that the store was in.
 #[derive(Clone, Debug, Default)]
 pub struct Oracle {
-    /// The cluster version is 9 or later.
-    pub(super) is_upgraded: bool,
     /// The cluster version, or 0 before the first upgrade.
-    version: u16,
+    pub(super) version: u16,
     channels: BTreeMap<ChannelName, Known>,
     messages: BTreeMap<Timestamp, Posted>,
     /// The change of the last operation, as its event reports it. The checker takes it.
@@ -207,11 +205,6 @@ pub struct Oracle {
 }
 
 impl Oracle {
-    pub(super) fn set_version(&mut self, version: u16) {
-        self.version = version;
-        self.uploads.is_limited = Feature::UploadLimits.is_in(version);
-    }
-
     pub fn channel_of(&self, id: Timestamp) -> Option<&ChannelName> {
         self.messages.get(&id).map(|posted| &posted.message.channel)
     }
@@ -450,19 +443,18 @@ impl Oracle {
         let (ChangeChannel { channel, change }, user) = (asked, &logged.operation.owner.user);
         let needs_operator = matches!(**change, ChannelChange::Retention(_));
         // Clients change only private conversations, and their creator is the admin.
-        let is_for_members = matches!(**change, ChannelChange::Topic(_))
-            && Feature::People.is_in(self.version)
-            && !self.access.details(channel, index).is_archived;
+        let is_for_members =
+            matches!(**change, ChannelChange::Topic(_)) && !self.access.details(channel, index).is_archived;
         let may = self.access.sees(channel, user, index) && (is_for_members || self.access.manages(user, index));
         let is_possible = self.has_channel(channel, index) && (needs_operator || may);
         if !is_possible {
             return Outcome::Aborted;
         }
         let mut details = self.access.details(channel, index);
-        let edit = if Feature::ChannelEdits.is_in(self.version) { change.edit(channel, &details) } else { None };
+        let edit = change.edit(channel, &details);
         match &**change {
             ChannelChange::Title(title) => {
-                if Feature::ChannelNames.is_in(self.version) && channel.is_private() && *title != details.title {
+                if channel.is_private() && *title != details.title {
                     self.access.set_channel_attribute(channel, index, &ChannelAttribute::NamedAt(Some(logged.at)));
                 }
                 details.title.clone_from(title);
@@ -555,7 +547,7 @@ impl Oracle {
         }
         if !create_channel && !self.has_channel(channel, index) {
             // This is possible only if the channel was removed after the validation.
-            return self.is_upgraded.then_some(Outcome::Aborted);
+            return Some(Outcome::Aborted);
         }
         if self.access.details(channel, index).is_archived {
             return Some(Outcome::Aborted);
@@ -615,7 +607,7 @@ impl Oracle {
             self.add_reply(index, first, (id, posted_at.unwrap_or(id)))?;
         }
         self.change = Some(Change::MessagePosted { channel: message.channel.clone(), is_first });
-        let outcome = if is_first && self.is_upgraded { Outcome::FirstMessage } else { Outcome::Message };
+        let outcome = if is_first { Outcome::FirstMessage } else { Outcome::Message };
         is_new.then(|| with_notes(outcome(message), &notes))
     }
 
@@ -701,7 +693,6 @@ impl Oracle {
         if let Some((first, _)) = posted.thread
             && edit.is_none()
             && !is_deleted
-            && Feature::DeletedReplies.is_in(self.version)
         {
             self.count_deleted_replies(index, first, 1)?;
         }
@@ -714,7 +705,6 @@ impl Oracle {
         self.follow_after_reply(index, id)
     }
 
-    /// These runs fire no timer, so the deletions from before the upgrade stay uncounted.
     fn count_deleted_replies(&mut self, index: Index, first: Timestamp, more: i32) -> Option<()> {
         let replies = self.messages.values().filter(|reply| reply.thread.is_some_and(|(id, _)| id == first));
         let mut replies = replies.filter(|reply| reply.is_there(index));

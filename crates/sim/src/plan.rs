@@ -293,7 +293,7 @@ pub enum Workload {
 }
 
 impl Workload {
-    /// The seeds of `Team` and `Alerts` go straight to the newest cluster version, which their models need.
+    /// The seeds of `Team` and `Alerts` upgrade to the newest cluster version without delay, which their models need.
     fn of(seed: u64, shape: Shape) -> Self {
         match seed % 9 {
             _ if shape.draws_everything => Self::Everything,
@@ -401,7 +401,7 @@ impl Plan {
             lasting,
             has_accounts,
             shares_machines: rng.bool(),
-            // Accounts need a newer cluster version, and so do pings, probation and reports of logs.
+            // The rules for new channels with accounts, and the reports of logs, need the newest cluster version.
             upgrade_at_us: faults_end_us / if has_accounts || shape.rolls_back || rng.bool() { 20 } else { 2 },
         }
     }

@@ -29,8 +29,8 @@ struct Upload {
     /// The entry that gave the file its manifest, and deleted its parts.
     sealed: Option<(Index, CopyName)>,
     removed: Option<Index>,
-    /// The limit for all files, if this file counts against it part by part.
-    bytes_max: Option<u64>,
+    /// The limit for all files. This file counts against it part by part.
+    bytes_max: u64,
 }
 
 impl Upload {
@@ -55,8 +55,6 @@ impl Upload {
 #[derive(Clone, Debug, Default)]
 pub struct Uploads {
     all: BTreeMap<FileId, Upload>,
-    /// Whether the cluster has `Feature::UploadLimits`.
-    pub(super) is_limited: bool,
 }
 
 impl Uploads {
@@ -66,14 +64,13 @@ impl Uploads {
             let late = self.all.iter().rev().filter(|(old, _)| old.0.0.saturating_add(age_us) <= now.0);
             late.filter(|(_, upload)| upload.is_there(index) && is_chosen(upload)).map(|(id, _)| *id).take(10).collect()
         };
-        let is_incomplete = |upload: &Upload| upload.bytes_max.is_some() && upload.received(index) < upload.info.bytes;
+        let is_incomplete = |upload: &Upload| upload.received(index) < upload.info.bytes;
         let late = [newest(DAY_US, &|upload| upload.message.is_none()), newest(INCOMPLETE_US, &is_incomplete)].concat();
         self.all.iter_mut().filter(|(id, _)| late.contains(id)).for_each(|(_, upload)| upload.removed = Some(index));
     }
 
     fn bytes(&self, at: Index) -> u64 {
-        let taken = |upload: &Upload| if upload.bytes_max.is_some() { upload.received(at) } else { upload.info.bytes };
-        self.all.values().filter(|upload| upload.is_there(at)).map(|upload| u64::from(taken(upload))).sum()
+        self.all.values().filter(|upload| upload.is_there(at)).map(|upload| u64::from(upload.received(at))).sum()
     }
 
     /// Whether another user has uploaded the file, and no message had it after this entry.
@@ -92,7 +89,7 @@ impl Uploads {
         let channel = channel.clone();
         let user = user.clone();
         let info = (**info).clone();
-        let bytes_max = self.is_limited.then_some(*bytes_max);
+        let bytes_max = *bytes_max;
         let upload = Upload {
             index,
             channel,
@@ -105,9 +102,7 @@ impl Uploads {
             bytes_max,
         };
         self.all.insert(id, upload);
-        if let Some(bytes_max) = bytes_max {
-            self.keep_share(index, id, bytes_max / 4);
-        }
+        self.keep_share(index, id, bytes_max / 4);
         true
     }
 
@@ -115,7 +110,7 @@ impl Uploads {
     fn keep_share(&mut self, index: Index, newest: FileId, share_bytes: u64) {
         let (user, mut bytes) = (self.all[&newest].user.clone(), 0);
         for (id, upload) in self.all.iter_mut().rev() {
-            if upload.user == user && upload.bytes_max.is_some() && upload.message.is_none() && upload.is_there(index) {
+            if upload.user == user && upload.message.is_none() && upload.is_there(index) {
                 bytes += u64::from(upload.info.bytes);
                 upload.removed = if bytes > share_bytes && *id != newest { Some(index) } else { None };
             }
@@ -136,7 +131,7 @@ impl Uploads {
         }
         let is_next = added.offset == received
             && received + bytes <= upload.info.bytes
-            && upload.bytes_max.is_none_or(|max| used + u64::from(bytes) <= max);
+            && used + u64::from(bytes) <= upload.bytes_max;
         if is_next {
             upload.parts.push((index, received, (*added.part).clone()));
         }
@@ -153,7 +148,7 @@ impl Uploads {
             return false;
         }
         let missing = upload.info.bytes - upload.received(index);
-        let has_space = upload.bytes_max.is_none_or(|max| used + u64::from(missing) <= max);
+        let has_space = used + u64::from(missing) <= upload.bytes_max;
         if upload.sealed.is_none() && if missing > 0 { has_space } else { seal.is_operator } {
             upload.sealed = Some((index, seal.manifest.name()));
         }

@@ -19,40 +19,40 @@ crate::types::attributes::attributes! {
     pub struct AccountAttributes;
 
     /// An account without a kind is a person's.
-    Kind(kind: AccountKind) since 10,
+    Kind(kind: AccountKind),
     /// The id of the profile picture. Only `SetPicture` sets it.
-    Picture(picture: PictureId) since 10,
+    Picture(picture: PictureId),
     /// A short text beside the name, such as "On holiday until Monday".
-    Status(status: Label) since 10,
+    Status(status: Label),
     /// The user gets no notification before this time.
-    PausedUntil(paused_until: Timestamp) since 10,
-    QuietHours(quiet_hours: QuietHours) since 10,
+    PausedUntil(paused_until: Timestamp),
+    QuietHours(quiet_hours: QuietHours),
     /// The confirmed address. Only `ChangeEmail` and the import set it.
-    Email(email: EmailAddress) since 10,
+    Email(email: EmailAddress),
     /// The address that waits for its confirmation.
-    NewEmail(new_email: EmailAddress) since 10,
+    NewEmail(new_email: EmailAddress),
     /// Whether the user wants mails about missed messages. The default is yes.
-    MissedMail(missed_mail: bool) since 10,
+    MissedMail(missed_mail: bool),
     /// Shows a limited reach. `guests::set_reach` writes it together with the record that the rule reads.
-    Reach(reach: Reach) since 11,
+    Reach(reach: Reach),
     /// When the access of a guest ends, or has ended.
-    EndsAt(ends_at: Timestamp) since 11,
+    EndsAt(ends_at: Timestamp),
     /// The last sign-in at the provider of single sign-on.
-    SignedOnAt(signed_on_at: Timestamp) since 11,
+    SignedOnAt(signed_on_at: Timestamp),
     /// The status is not shown after this time. A new status removes it.
-    StatusUntil(status_until: Timestamp) since 11,
+    StatusUntil(status_until: Timestamp),
     /// A job title, such as "Designer".
-    Title(title: Label) since 11,
+    Title(title: Label),
     /// A name of the IANA database.
-    TimeZone(time_zone: Label) since 11,
-    Keywords(keywords: Vec<Label>) since 11,
-    QuietDays(quiet_days: QuietDays) since 11,
+    TimeZone(time_zone: Label),
+    Keywords(keywords: Vec<Label>),
+    QuietDays(quiet_days: QuietDays),
     /// The tag of the language that the user has chosen, such as `de`.
-    Language(language: Label) since 11,
+    Language(language: Label),
     /// Applies while the user has chosen no language. An invitation sets it to the language of the admin.
-    BrowserLanguage(browser_language: Label) since 11,
+    BrowserLanguage(browser_language: Label),
     /// Set on an app's bot. The app then gets no events and no interactions from guests.
-    RefusesGuests(refuses_guests: bool) since 12,
+    RefusesGuests(refuses_guests: bool),
 }
 
 /// Quiet hours that replace `QuietHours` on single days of the week.

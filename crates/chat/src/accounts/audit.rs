@@ -9,9 +9,9 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
 use crate::types::events::Change;
-use crate::types::feature::Feature;
 use crate::types::ids::TokenId;
 use crate::types::names::UserName;
+use crate::types::old_rule::OldRule;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -36,14 +36,14 @@ pub struct AuditEntry {
 
 /// Adds an entry, and drops old ones.
 pub(crate) fn add(context: &mut Context<'_, '_, '_>, change: AccountChange) -> Result<()> {
-    let keeps_young = context.has(Feature::FullAudit);
+    let is_old_entry = context.replays(OldRule::ShortAuditLog);
     let Context { ref mut store, user: by, wall: at, .. } = *context;
     let number = store.read::<u64>(keys::LAST_AUDIT_NUMBER)?.unwrap_or_default() + 1;
     store.put(keys::LAST_AUDIT_NUMBER.to_vec(), encode(&number));
     store.put(keys::audit(number), encode(&AuditEntry { number, at, by: by.clone(), change }));
     match number.checked_sub(ENTRIES_KEPT) {
-        Some(last) if keeps_young => drop_old(store, last, at)?,
-        Some(last) => store.delete(keys::audit(last)),
+        Some(last) if is_old_entry => store.delete(keys::audit(last)),
+        Some(last) => drop_old(store, last, at)?,
         None => {}
     }
     Ok(())

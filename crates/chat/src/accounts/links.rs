@@ -1,6 +1,6 @@
 //! Remembers which admin made a password link, because the link must end with that admin's role.
 //!
-//! A link opens another user's account. Links from before `Feature::LinkOwners` end only by their age.
+//! A link opens another user's account. Links from before cluster version 10 end only by their age.
 
 use crate::accounts::{self, Token, join_link};
 use crate::request::context::Context;
@@ -8,14 +8,14 @@ use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{decode, encode};
 use crate::types::caller::{TokenHash, TokenKind};
-use crate::types::feature::Feature;
 use crate::types::ids::TokenId;
 use crate::types::names::UserName;
+use crate::types::old_rule::OldRule;
 
 /// Stores a link for `user`, made by the caller.
 pub(crate) fn put(context: &mut Context<'_, '_, '_>, user: &UserName, link: TokenHash) {
     accounts::put_token(context.store, link, &Token::new(user.clone(), TokenId(context.at), TokenKind::Link));
-    if context.has(Feature::LinkOwners) && *context.user != UserName::operator() {
+    if !context.replays(OldRule::NoLinkOwners) && *context.user != UserName::operator() {
         context.store.put(keys::link_by(context.user, user), encode(&context.at));
     }
 }

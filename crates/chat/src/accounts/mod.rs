@@ -20,9 +20,9 @@ use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::caller::{TokenHash, TokenKind};
-use crate::types::feature::Feature;
 use crate::types::ids::TokenId;
 use crate::types::names::{Label, Password, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -192,7 +192,7 @@ pub(crate) fn put_token(store: &mut Overlay<'_>, hash: TokenHash, token: &Token)
 
 /// Stores a token whose secret the caller sees. The removal of the caller then names it.
 pub(crate) fn put_new_token(context: &mut Context<'_, '_, '_>, user: &UserName, hash: TokenHash, kind: TokenKind) {
-    if context.has(Feature::People) && context.user != user {
+    if !context.replays(OldRule::NoTokenMakers) && context.user != user {
         context.store.put(keys::token_maker(user, TokenId(context.at)), encode(context.user));
     }
     put_token(context.store, hash, &Token::new(user.clone(), TokenId(context.at), kind));

@@ -114,10 +114,6 @@ impl Operation for ActOnAlert {
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
-    fn content_since(&self) -> u16 {
-        if let AlertAct::Escalate { duty, .. } = &*self.act { duty.since() } else { 0 }
-    }
-
     /// A gateway fills in the turn if the client names none, so a retry can have a later one.
     fn request_identity(&self) -> Vec<u8> {
         let act = if matches!(*self.act, AlertAct::Escalate { .. }) { None } else { Some(&self.act) };

@@ -127,10 +127,6 @@ impl Operation for FireAlertTimer {
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
-    fn content_since(&self) -> u16 {
-        self.due.duty.since()
-    }
-
     fn text_bytes(&self) -> usize {
         self.due.text.as_str().len()
     }

@@ -10,9 +10,9 @@ use crate::table::keys::{compose, id_of, under};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::alerts::{Alert, AlertState};
-use crate::types::feature::Feature;
 use crate::types::ids::{AlertId, SourceId, TeamId};
 use crate::types::names::{ChannelName, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::on_call::OnCallRefusal;
 use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
@@ -71,7 +71,7 @@ pub(super) fn acknowledged_key(id: AlertId) -> Vec<u8> {
     key("acknowledged", id)
 }
 
-pub(super) fn hash_of(alert_key: &str) -> [u8; 32] {
+pub(crate) fn hash_of(alert_key: &str) -> [u8; 32] {
     *blake3::hash(alert_key.as_bytes()).as_bytes()
 }
 
@@ -114,11 +114,11 @@ fn counted(store: &Overlay<'_>, key: &[u8]) -> Result<usize> {
     Ok(store.read::<u32>(key)?.unwrap_or_default() as usize)
 }
 
-pub(super) fn require_capacity(store: &Overlay<'_>, team: TeamId, source: SourceId) -> Result<(), Failure> {
+pub(crate) fn require_capacity(store: &Overlay<'_>, team: TeamId, source: SourceId) -> Result<(), Failure> {
     require(counted(store, &count_key(team, Some(source)))? < OPEN_ALERTS_MAX, OnCallRefusal::TooManyAlerts.into())
 }
 
-/// Without a share, as in cluster version 12, all people have one limit.
+/// Without a share (`OldRule::NoPageQuotas`), all people have one limit.
 pub(super) fn require_share(store: &Overlay<'_>, team: TeamId, share: Option<u64>) -> Result<(), Failure> {
     let of_all = counted(store, &count_key(team, None))?;
     let own = share.map(|share| counted(store, &share_key(team, share))).transpose()?;
@@ -152,7 +152,7 @@ pub(super) fn list(context: &mut Context<'_, '_, '_>, alert: &Alert) {
         is_firing: alert.state() == AlertState::Firing,
         is_unanswered: alert.is_unanswered,
         is_quiet: alert.is_quiet(),
-        changed_at: if context.has(Feature::RingsAgain) { alert.changed_at } else { Timestamp(0) },
+        changed_at: if context.replays(OldRule::AlertsRingOnce) { Timestamp(0) } else { alert.changed_at },
     };
     context.store.put(listed_key(if alert.resolved.is_some() { DONE } else { OPEN }, alert), encode(&listed));
 }

@@ -1,6 +1,7 @@
 //! The late copies of cluster version 12, which knows no members.
 //!
-//! For 10 minutes, it ignores a request that names only instances which its source has resolved.
+//! For 10 minutes, it ignores a request that names only instances which its source has resolved. `replay/v12.rs` writes
+//! the records. They still decide about the end of an alert that was open at the upgrade.
 
 use super::index;
 use super::report::{AlertSignal, SourceReport};
@@ -22,7 +23,7 @@ fn ended_at(store: &Overlay<'_>, report: &SourceReport, instance: u64) -> Result
     Ok(store.read::<(u64, Timestamp)>(&slot)?.filter(|(ended, _)| *ended == hash).map(|(_, at)| at))
 }
 
-pub(super) fn is_late(store: &Overlay<'_>, report: &SourceReport) -> Result<bool> {
+pub(crate) fn is_late(store: &Overlay<'_>, report: &SourceReport) -> Result<bool> {
     let instances = if let AlertSignal::Fire { instances, .. } = &report.signal {
         instances
     } else if report.signal == AlertSignal::Resolve {
@@ -39,7 +40,7 @@ pub(super) fn is_late(store: &Overlay<'_>, report: &SourceReport) -> Result<bool
     Ok(!instances.is_empty())
 }
 
-pub(super) fn record(store: &mut Overlay<'_>, report: &SourceReport) -> Result<()> {
+pub(crate) fn record(store: &mut Overlay<'_>, report: &SourceReport) -> Result<()> {
     // The next end of an instance that fires again is no late copy.
     if let AlertSignal::Fire { instances, .. } = &report.signal {
         for &instance in instances {

@@ -10,9 +10,9 @@ use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::overlay::Overlay;
 use crate::types::alerts::{Alert, AlertCard, AlertOrigin};
-use crate::types::feature::Feature;
 use crate::types::ids::TeamId;
 use crate::types::names::{Text, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::on_call::{EscalationPolicy, PolicyStep, StepTarget};
 use serde::{Deserialize, Serialize};
 
@@ -40,10 +40,6 @@ pub struct NewPage {
     pub duty: Duty,
 }
 
-fn share_in(version: u16, user: &UserName) -> Option<u64> {
-    Feature::RingsAgain.is_in(version).then(|| index::share_of(user))
-}
-
 fn after_step_for(person: &UserName, mut policy: EscalationPolicy) -> EscalationPolicy {
     for step in &mut policy.steps {
         step.after_s = step.after_s.saturating_add(PERSON_SECONDS);
@@ -58,12 +54,12 @@ impl NewPage {
     fn check(
         &self,
         store: &Overlay<'_>,
-        (user, version): (&UserName, u16),
+        (user, share): (&UserName, Option<u64>),
         person: Option<&UserName>,
     ) -> Result<OnCallTeam, Failure> {
         let mut team = require_team(store, user, self.team)?;
         check_content(&self.text, &self.card)?;
-        index::require_share(store, team.id, share_in(version, user))?;
+        index::require_share(store, team.id, share)?;
 
         if let Some(person) = person {
             let is_member = on_call::members(store, &team)?.contains(person);
@@ -76,17 +72,17 @@ impl NewPage {
         Ok(team)
     }
 
-    fn validate(&self, store: &Overlay<'_>, caller: (&UserName, u16), person: Option<&UserName>) -> Validated {
-        let team = self.check(store, caller, person)?;
+    fn validate(&self, store: &Overlay<'_>, user: &UserName, person: Option<&UserName>) -> Validated {
+        let team = self.check(store, (user, Some(index::share_of(user))), person)?;
         self.duty.require_current(store, team.id)?;
         Ok(team.channel)
     }
 
     fn open<'e>(&'e self, context: &mut Context<'_, '_, 'e>, person: Option<&UserName>) -> Result<Done, Failure> {
         context.require_newest()?;
-        let team = self.check(context.store, (context.user, context.version), person)?;
+        let share = if context.replays(OldRule::NoPageQuotas) { None } else { Some(index::share_of(context.user)) };
+        let team = self.check(context.store, (context.user, share), person)?;
 
-        let share = share_in(context.version, context.user);
         let alert = Alert { share, ..steps::new_alert(context, team, AlertOrigin::Person, self.card.clone()) };
         steps::open(context, alert, &self.text, &self.duty)?;
         Ok(context.done())
@@ -106,10 +102,6 @@ impl Operation for PageTeam {
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
-    fn content_since(&self) -> u16 {
-        self.page.duty.since()
-    }
-
     fn text_bytes(&self) -> usize {
         self.page.text_bytes()
     }
@@ -124,11 +116,7 @@ impl Operation for PageTeam {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        self.validate_in(store, user, Feature::RingsAgain.since())
-    }
-
-    fn validate_in(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Validated {
-        self.page.validate(store, (user, version), None)
+        self.page.validate(store, user, None)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
@@ -159,7 +147,7 @@ impl Operation for PagePerson {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        self.page.validate(store, (user, Feature::RingsAgain.since()), Some(&self.person))
+        self.page.validate(store, user, Some(&self.person))
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {

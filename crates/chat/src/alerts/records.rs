@@ -6,7 +6,6 @@ use crate::on_call;
 use crate::table::failure::{Failure, require};
 use crate::table::overlay::Overlay;
 use crate::types::alerts::Severity;
-use crate::types::feature::Feature;
 use crate::types::ids::{AlertId, TeamId};
 use crate::types::names::UserName;
 use crate::types::on_call::{OnCallRefusal, RingWay, StepTarget};
@@ -83,12 +82,8 @@ impl Duty {
         !self.others.is_empty() || self.shift_end.is_some()
     }
 
-    pub(super) fn since(&self) -> u16 {
-        Feature::RingsAgain.since_if(self.has_more())
-    }
-
     /// Only for validation. A logged step fires even if the schedule has changed a moment before.
-    pub(super) fn require_current(&self, store: &Overlay<'_>, team: TeamId) -> Result<(), Failure> {
+    pub(crate) fn require_current(&self, store: &Overlay<'_>, team: TeamId) -> Result<(), Failure> {
         let is_current = on_call::team(store, team)?.is_none_or(|team| team.revision == self.revision);
         require(is_current, OnCallRefusal::Stale.into())
     }

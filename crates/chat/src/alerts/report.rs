@@ -15,7 +15,6 @@ use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::alerts::{Alert, AlertActor, AlertCard, AlertOrigin, Happening, RestartCause};
-use crate::types::feature::Feature;
 use crate::types::ids::{AlertId, SourceId};
 use crate::types::names::{Text, UserName};
 use crate::types::on_call::{OnCallRefusal, SourceFormat};
@@ -25,12 +24,6 @@ use serde::{Deserialize, Serialize};
 
 /// The key of a missed heartbeat's alert.
 pub(super) const HEARTBEAT_KEY: &str = "";
-
-/// Like [`ReportAlertFrom`], by the rules of cluster version 12. It knows no members, so no repeat rings.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub struct ReportAlert {
-    pub report: Box<SourceReport>,
-}
 
 /// One request of a source. The answer is the alert that it concerns.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -104,63 +97,43 @@ impl SourceReport {
         }
     }
 
-    fn fires(&self) -> bool {
+    pub(crate) fn fires(&self) -> bool {
         matches!(self.signal, AlertSignal::Fire { .. })
     }
 
-    /// Without a roster, the rules of cluster version 12 hold.
-    fn check(
-        &self,
-        store: &Overlay<'_>,
-        roster: Option<&Roster>,
-    ) -> Result<(AlertSource, OnCallTeam, Option<Alert>), Failure> {
+    /// Finds the source, its team and the alert that the report concerns, and checks the sizes.
+    pub(crate) fn resolve(&self, store: &Overlay<'_>) -> Result<(AlertSource, OnCallTeam, Option<Alert>), Failure> {
         let source = on_call::source(store, self.source)?.ok_or(Refusal::OnCall(OnCallRefusal::SourceNotFound))?;
         let team = on_call::team(store, source.team)?.ok_or(Refusal::OnCall(OnCallRefusal::SourceNotFound))?;
         self.check_sizes()?;
-        roster.map(check_roster).transpose()?;
 
         let alert = self.alert(store, &source)?;
-        if self.fires() && alert.is_none() && (roster.is_some() || !late_copies::is_late(store, self)?) {
+        Ok((source, team, alert))
+    }
+
+    fn check(&self, store: &Overlay<'_>, roster: &Roster) -> Result<(AlertSource, OnCallTeam, Option<Alert>), Failure> {
+        let (source, team, alert) = self.resolve(store)?;
+        check_roster(roster)?;
+
+        if self.fires() && alert.is_none() {
             index::require_capacity(store, team.id, source.id)?;
         }
         Ok((source, team, alert))
     }
 
-    /// The same in both operations, because a gateway sends the older one during an upgrade.
-    fn identity(&self) -> Vec<u8> {
+    /// `ReportAlert` has the same identity, so that a retry matches across an upgrade.
+    pub(crate) fn identity(&self) -> Vec<u8> {
         let Self { source, key, duty: _, ended, signal } = self;
         whole_request(b"ReportAlert", &(source, key, ended, signal))
     }
 
-    fn validate(&self, store: &Overlay<'_>, roster: Option<&Roster>) -> Validated {
-        let (_, team, alert) = self.check(store, roster)?;
-        // A repeat needs the duty, too, because its alert can be resolved before it applies.
-        let is_rated = roster.is_some_and(|roster| roster.severity.is_some());
-        if self.fires() || is_rated || self.signal == AlertSignal::Unacknowledge {
-            self.duty.require_current(store, team.id)?;
-        }
-        Ok(alert.map_or(team.channel, |alert| alert.channel))
-    }
-
-    fn apply<'e>(
-        &'e self,
-        context: &mut Context<'_, '_, 'e>,
-        roster: Option<&Roster>,
-    ) -> Result<Option<AlertId>, Failure> {
-        context.require_newest()?;
-        let (mut source, team, alert) = self.check(context.store, roster)?;
-        let id = match roster {
-            Some(roster) => self.take(context, (&source, team), alert, roster)?,
-            None => self.take_in_version_12(context, (&source, team), alert)?,
-        };
-
+    pub(crate) fn record_receipt(&self, context: &mut Context<'_, '_, '_>, mut source: AlertSource) {
         if self.signal == AlertSignal::Ping {
             arm(context.store, &mut source, self.duty.now);
         }
         source.received_at = Some(context.wall);
         source.error = None;
         on_call::put_source(context.store, &source);
-        Ok(id)
     }
 
     fn take<'e>(
@@ -191,31 +164,8 @@ impl SourceReport {
         }
     }
 
-    fn take_in_version_12<'e>(
-        &'e self,
-        context: &mut Context<'_, '_, 'e>,
-        origin: (&AlertSource, OnCallTeam),
-        alert: Option<Alert>,
-    ) -> Result<Option<AlertId>> {
-        if late_copies::is_late(context.store, self)? {
-            return Ok(None);
-        }
-
-        let mut id = alert.as_ref().map(|alert| alert.id);
-        if let Some(alert) = alert {
-            self.change(context, alert)?;
-        } else if let AlertSignal::Fire { text, card, .. } = &self.signal {
-            let alert = new_alert(context, origin, index::hash_of(&self.key), card.clone());
-            id = Some(alert.id);
-            steps::open(context, alert, text, &self.duty)?;
-        }
-
-        late_copies::record(context.store, self)?;
-        Ok(id)
-    }
-
     /// Changes the whole alert, without a look at its members.
-    fn change(&self, context: &mut Context<'_, '_, '_>, mut alert: Alert) -> Result<()> {
+    pub(crate) fn change(&self, context: &mut Context<'_, '_, '_>, mut alert: Alert) -> Result<()> {
         match &self.signal {
             AlertSignal::Fire { card, .. } => fold(context, alert, card.clone()),
             AlertSignal::Acknowledge | AlertSignal::ById { resolves: false, .. } => {
@@ -254,7 +204,7 @@ fn described(old: AlertCard, title: &Option<String>, summary: &Option<String>) -
     AlertCard { title, summary, ..old }.cut()
 }
 
-pub(super) fn new_alert(
+pub(crate) fn new_alert(
     context: &Context<'_, '_, '_>,
     (source, team): (&AlertSource, OnCallTeam),
     key: [u8; 32],
@@ -280,40 +230,6 @@ pub(super) fn arm(store: &mut Overlay<'_>, source: &mut AlertSource, now: Timest
     }
 }
 
-impl Operation for ReportAlert {
-    type Output = Option<AlertId>;
-
-    const GUESTS: Guests<Self> = Guests::LikeMembers;
-    const ASSISTANTS: Assistants<Self> = Assistants::Refused;
-    const FULL_DISK: FullDisk<Self> = FullDisk::Never;
-    const CHANNEL: NamedChannel<Self> = NamedChannel::None;
-    const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn content_since(&self) -> u16 {
-        self.report.duty.since().max(Feature::RingsAgain.since_if(self.report.signal == AlertSignal::Unacknowledge))
-    }
-
-    fn text_bytes(&self) -> usize {
-        encode(self).len()
-    }
-
-    fn request_identity(&self) -> Vec<u8> {
-        self.report.identity()
-    }
-
-    fn right(&self) -> Right<'_> {
-        Right::Operator
-    }
-
-    fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
-        self.report.validate(store, None)
-    }
-
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Option<AlertId>, Failure> {
-        self.report.apply(context, None)
-    }
-}
-
 impl Operation for ReportAlertFrom {
     type Output = Option<AlertId>;
 
@@ -336,10 +252,28 @@ impl Operation for ReportAlertFrom {
     }
 
     fn validate(&self, store: &Overlay<'_>, _: &UserName) -> Validated {
-        self.report.validate(store, Some(&self.roster))
+        let Self { report, roster } = self;
+        let (_, team, alert) = report.check(store, roster)?;
+        // A repeat needs the duty, too, because its alert can be resolved before it applies.
+        if report.fires() || roster.severity.is_some() || report.signal == AlertSignal::Unacknowledge {
+            report.duty.require_current(store, team.id)?;
+        }
+        Ok(alert.map_or(team.channel, |alert| alert.channel))
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Option<AlertId>, Failure> {
-        self.report.apply(context, Some(&self.roster))
+        let Self { report, roster } = self;
+        context.require_newest()?;
+        let (source, team, alert) = report.check(context.store, roster)?;
+
+        let id = report.take(context, (&source, team), alert, roster)?;
+        report.record_receipt(context, source);
+        Ok(id)
     }
+}
+
+/// The report of cluster version 12, which only old logs hold (`replay/v12.rs`). It has no roster, so no repeat rings.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct ReportAlert {
+    pub report: Box<SourceReport>,
 }

@@ -16,9 +16,9 @@ use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::{Overlay, encode};
 use crate::types::alerts::Alert;
 use crate::types::events::PersonalList;
-use crate::types::feature::Feature;
 use crate::types::ids::AlertId;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::on_call::RingWay;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -66,7 +66,7 @@ pub(super) fn ways(pager: &Pager) -> Vec<RingWay> {
 pub(super) fn start(context: &mut Context<'_, '_, '_>, user: &UserName, alert: Option<&Alert>) -> Result<()> {
     let id = alert.map_or(AlertId(context.at), |alert| alert.id);
     let ongoing = going_on(context.store, user, id)?;
-    let former = if context.has(Feature::RingsAgain) { ongoing } else { None };
+    let former = if context.replays(OldRule::AlertsRingOnce) { None } else { ongoing };
     let ring = AlertRing {
         alert: id,
         id: context.at,

@@ -15,8 +15,8 @@ use crate::table::overlay::Overlay;
 use crate::types::alerts::{Alert, AlertActor, AlertCard, AlertOrigin, AwaitedRing, Happening};
 use crate::types::alerts::{RestartCause, Severity, Silence, SilenceKind};
 use crate::types::events::Change;
-use crate::types::feature::Feature;
 use crate::types::names::{Text, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::on_call::{RingWay, SourceFormat, StepTarget};
 use crate::types::time::Timestamp;
 
@@ -75,7 +75,7 @@ pub(super) fn new_alert(
 }
 
 /// Posts a new alert, and begins its policy.
-pub(super) fn open<'e>(context: &mut Context<'_, '_, 'e>, mut alert: Alert, text: &'e Text, duty: &Duty) -> Result<()> {
+pub(crate) fn open<'e>(context: &mut Context<'_, '_, 'e>, mut alert: Alert, text: &'e Text, duty: &Duty) -> Result<()> {
     post(context, &alert.channel, text);
     index::add(context.store, &alert)?;
     timeline::add(context, &alert, Happening::Opened)?;
@@ -169,7 +169,7 @@ pub(super) fn advance(context: &mut Context<'_, '_, '_>, alert: &mut Alert, duty
     let next_s = alert.policy.steps.get(usize::from(alert.next_step)).map(|step| step.after_s);
     let gap_s = next_s.unwrap_or(alert.policy.round_s).saturating_sub(reached_s);
     alert.due_at = Some(next_due(duty.now, gap_s.into(), cause));
-    if next_s.is_some() && context.has(Feature::RingsAgain) {
+    if next_s.is_some() && !context.replays(OldRule::AlertsRingOnce) {
         alert.awaited = Some(AwaitedRing { id: context.at, due_at: seconds_after(duty.now, TAKING_SECONDS) });
     }
     Ok(())
@@ -276,7 +276,7 @@ pub(super) fn resolve(context: &mut Context<'_, '_, '_>, mut alert: Alert, actor
     // The job may still be dead, so its heartbeat must be able to fire again.
     if let AlertOrigin::Source { id, format: SourceFormat::Heartbeat, .. } = alert.origin
         && matches!(actor, AlertActor::Person(..))
-        && context.has(Feature::RingsAgain)
+        && !context.replays(OldRule::AlertsRingOnce)
         && on_call::source(context.store, id)?.is_some()
     {
         AlertTimer::at_once(AlertTask::Rearm { source: id }).start(context.store);

@@ -6,9 +6,9 @@ use crate::table::keys::{number_of, under};
 use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::types::alerts::{Alert, Happening, TimelineEntry};
-use crate::types::feature::Feature;
 use crate::types::ids::AlertId;
 use crate::types::names::ChannelName;
+use crate::types::old_rule::OldRule;
 use crate::types::tagged::tagged;
 
 pub(super) const LINE: &str = "line";
@@ -16,8 +16,6 @@ pub(super) const LINE: &str = "line";
 /// A full timeline keeps its first 100 entries, and its newest ones.
 const ENTRIES_MAX: u64 = 500;
 const NEWEST_MAX: u64 = 400;
-/// In cluster version 12, it takes only `Acknowledged` and `Resolved`. Beyond this many entries, an acknowledgement replaces the last one.
-const WITH_ACKNOWLEDGEMENTS_MAX: u64 = 600;
 
 tagged! {
     /// It names its message, because an erasure looks at each record alone.
@@ -51,14 +49,11 @@ pub(super) fn add(context: &mut Context<'_, '_, '_>, alert: &Alert, mut what: Ha
     }
 
     let key_of = |number: u64| [&key(LINE, alert.id)[..], &(!number).to_be_bytes()].concat();
-    if context.has(Feature::RingsAgain) {
-        if number >= ENTRIES_MAX {
-            context.store.delete(key_of(number - NEWEST_MAX));
-        }
-    } else if matches!(what, Happening::Acknowledged(_)) {
-        number = number.min(WITH_ACKNOWLEDGEMENTS_MAX - 1);
-    } else if number >= ENTRIES_MAX && !matches!(what, Happening::Resolved(_)) {
-        return Ok(());
+    if context.replays(OldRule::TimelineDropsNewEntries) {
+        let Some(old_number) = what.number_in_version_12(number) else { return Ok(()) };
+        number = old_number;
+    } else if number >= ENTRIES_MAX {
+        context.store.delete(key_of(number - NEWEST_MAX));
     }
 
     let entry = TimelineEntry { at: context.wall, what };

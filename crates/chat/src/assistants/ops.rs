@@ -87,10 +87,6 @@ impl Operation for CreateGrant {
         whole_request(b"CreateGrant", &self.consent)
     }
 
-    fn content_since(&self) -> u16 {
-        self.consent.terms.channels.since()
-    }
-
     fn right(&self) -> Right<'_> {
         Right::Write
     }
@@ -136,10 +132,6 @@ impl Operation for ChangeGrant {
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"ChangeGrant", self)
-    }
-
-    fn content_since(&self) -> u16 {
-        self.terms.channels.since()
     }
 
     fn right(&self) -> Right<'_> {

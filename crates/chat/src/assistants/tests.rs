@@ -176,14 +176,8 @@ fn a_public_grant_reaches_later_channels_and_nothing_private() {
 }
 
 #[test]
-fn version_11_reads_its_grants_and_gets_no_public_one() {
+fn the_grants_of_version_11_keep_their_encoding() {
     let names = vec![channel("general")];
     assert_eq!(postcard::to_stdvec(&Granted::All), postcard::to_stdvec(&None::<Vec<ChannelName>>));
     assert_eq!(postcard::to_stdvec(&Granted::Only(names.clone())), postcard::to_stdvec(&Some(names)));
-
-    for (terms, since) in [(terms(true), 11), (public_terms(), 12)] {
-        let consent = Consent { name: name(), host: "quill.example".to_owned(), terms: terms.clone() }.into();
-        assert_eq!(Action::from(CreateGrant { token: token(ASSISTANT).into(), consent }).since(), since);
-        assert_eq!(Action::from(ChangeGrant { id: TokenId(ENDS_AT), terms: terms.into() }).since(), since);
-    }
 }

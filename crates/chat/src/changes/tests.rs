@@ -59,7 +59,7 @@ impl Scene {
     /// Returns the timestamp of the operation.
     fn does(&mut self, by: &str, action: impl Into<Action>) -> Timestamp {
         let mut action = action.into();
-        action.enrich(self.cluster.version(), None);
+        action.enrich(None);
         assert_ne!(self.cluster.by(by, action).expect("it is valid"), Outcome::Aborted);
         Timestamp(self.cluster.at)
     }

@@ -11,17 +11,17 @@ crate::types::attributes::attributes! {
     pub struct ChannelAttributes;
 
     /// The lasting reason for the conversation, beside its changing topic.
-    Purpose(purpose: Purpose) since 10,
+    Purpose(purpose: Purpose),
     /// The name that a public channel shows after a rename (`renames.rs`).
-    Name(name: ChannelName) since 10,
+    Name(name: ChannelName),
     /// When a private channel got its present title.
-    NamedAt(named_at: Timestamp) since 10,
-    TopicSet(topic_set: Setter) since 10,
-    PurposeSet(purpose_set: Setter) since 10,
+    NamedAt(named_at: Timestamp),
+    TopicSet(topic_set: Setter),
+    PurposeSet(purpose_set: Setter),
     /// Only admins and bots post.
-    ReadOnly(read_only: ()) since 11,
+    ReadOnly(read_only: ()),
     /// The last change of the bookmarks, while there are any. Only `bookmarks::put` sets it.
-    BookmarkedAt(bookmarked_at: Timestamp) since 12,
+    BookmarkedAt(bookmarked_at: Timestamp),
 }
 
 /// The user who set a text, and the time.

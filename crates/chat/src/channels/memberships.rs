@@ -10,8 +10,8 @@ use crate::table::failure::{Failure, require};
 use crate::table::kv::{Direction, KeyRange, ReadKv, Result};
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::table::{keys, scan};
-use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -54,7 +54,7 @@ fn counts(store: &Overlay<'_>, user: &UserName) -> Result<Counts> {
     Ok(counts)
 }
 
-/// Stores the user's counts, so that later checks need no scan. Must not be called before `Feature::MembershipCounts`.
+/// Stores the user's counts, so that later checks need no scan.
 pub(crate) fn keep_counts(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
     let counts = counts(store, user)?;
     store.put(keys::membership_counts(user), encode(&counts));
@@ -73,8 +73,9 @@ pub(crate) fn require_space(
         return Ok(());
     }
 
-    let has_reserve =
-        Feature::Shares.is_in(version) && !channel.is_direct() && used_reserve(user, by).get(store)? < RESERVE;
+    let has_reserve = !OldRule::NoUserQuotas.holds_in(version)
+        && !channel.is_direct()
+        && used_reserve(user, by).get(store)? < RESERVE;
     require(has_reserve && has_space(store, channel, user, user)?, Refusal::TooManyConversations(user.clone()))
 }
 
@@ -84,7 +85,7 @@ fn used_reserve(user: &UserName, by: &UserName) -> Count {
 
 /// Runs before the caller adds this user. Counts the membership if it needs the caller's reserve.
 pub(crate) fn count_reserve(context: &mut Context<'_, '_, '_>, channel: &ChannelName, user: &UserName) -> Result<()> {
-    if context.has(Feature::Shares) && !has_space(context.store, channel, user, context.user)? {
+    if !context.replays(OldRule::NoUserQuotas) && !has_space(context.store, channel, user, context.user)? {
         used_reserve(user, context.user).add(context.store, 1)?;
     }
     Ok(())

@@ -18,9 +18,9 @@ use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
-use crate::types::feature::Feature;
 use crate::types::model::Channel;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::people::Reach;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
@@ -68,7 +68,7 @@ pub(crate) fn find_including_removed(store: &Overlay<'_>, name: &ChannelName) ->
     }
 }
 
-/// Moves the record out of the list of channels. Must not be called before `Feature::ChannelNames`.
+/// Moves the record out of the list of channels.
 pub(crate) fn set_aside(store: &mut Overlay<'_>, Channel { name, created_at, created_by }: &Channel) {
     store.delete(keys::channel(name));
     store.put(keys::former_channel(name), encode(&(created_at, created_by)));
@@ -99,10 +99,10 @@ pub(crate) fn find_or_create(
 }
 
 fn restore(context: &mut Context<'_, '_, '_>, name: &ChannelName, user: &UserName) -> Result<()> {
-    if context.has(Feature::ChannelNames) && !name.is_private() {
+    if !context.replays(OldRule::NoNameTimes) && !name.is_private() {
         context.store.put(keys::name_taken(name), encode(&context.at));
     }
-    if context.has(Feature::RestoreWithoutGuests) && !name.is_direct() {
+    if !context.replays(OldRule::RestoreKeepsGuests) && !name.is_direct() {
         drop_limited_members(context, name)?;
     }
     memberships::relist_for_all(context.store, name, user)

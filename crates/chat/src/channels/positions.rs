@@ -1,14 +1,14 @@
 //! The records of read positions: how far each user has read each conversation.
 //!
-//! A record is the id of a message. From `Feature::ReadRevisions` on, its revision follows: the timestamp of the operation
-//! that wrote it. A later entry has higher revisions. `unread/ops.rs` moves positions.
+//! A record is the id of a message and its revision: the timestamp of the operation that wrote it. A later entry has
+//! higher revisions. A record from before cluster version 12 has only the id. `unread/ops.rs` moves positions.
 
 use crate::request::context::Context;
 use crate::table::kv::{ReadKv, Result};
 use crate::table::overlay::{Overlay, damaged, decode, encode};
 use crate::table::{keys, scan};
-use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
 
@@ -52,7 +52,7 @@ pub(crate) fn put(
     channel: &ChannelName,
     id: Timestamp,
 ) -> StoredPosition {
-    let revision = context.has(Feature::ReadRevisions).then_some(context.at);
+    let revision = if context.replays(OldRule::NoReadRevisions) { None } else { Some(context.at) };
     let record = match revision {
         Some(revision) => encode(&(id, revision)),
         None => encode(&id),

@@ -37,7 +37,7 @@ pub(crate) fn require_creatable(
     user: &UserName,
     version: u16,
 ) -> Result<(), Failure> {
-    if !Feature::PrivateTitles.is_in(version) || name.is_private() {
+    if name.is_private() {
         return Ok(());
     }
 
@@ -107,11 +107,10 @@ impl Read for ReadNamesakes {
 #[cfg(test)]
 mod tests {
     use crate::testing::prelude::*;
-    use crate::types::feature::Feature;
 
     /// Ada and bob are in a private channel with this title. Eve is not.
     fn with_title(title: &str) -> (Cluster, ChannelName) {
-        let mut cluster = Cluster::of_version(Feature::PrivateTitles.since());
+        let mut cluster = Cluster::of_version(13);
         for (number, name) in [(1, "ada"), (2, "bob"), (3, "eve")] {
             cluster.signed_in(name, name == "ada", number);
         }

@@ -9,7 +9,6 @@ use crate::request::read::{Cost, Read, Reader};
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
-use crate::types::feature::Feature;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::people::Reach;
@@ -28,7 +27,7 @@ pub enum UserFilter {
     Disabled,
     /// People who have not set a password yet.
     WithoutPassword,
-    /// This filter and `NoGuests` need cluster version 11. Disabled accounts count, too.
+    /// Disabled accounts count, too.
     Guests,
     NoGuests,
 }
@@ -115,10 +114,6 @@ impl Read for FindUsers {
 
     fn cost(&self) -> Cost {
         if self.names.is_some() { Cost::Scan } else { Self::COST }
-    }
-
-    fn content_since(&self) -> u16 {
-        if matches!(self.filter, UserFilter::Guests | UserFilter::NoGuests) { Feature::People.since() } else { 0 }
     }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Matches<FoundUser>, Failure> {

@@ -17,8 +17,8 @@ use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::{Overlay, decode, encode};
 use crate::table::scan;
 use crate::types::events::Change;
-use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, Emoji, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::people::PeopleRefusal;
 use crate::types::refusal::{Kept, Refusal};
 use crate::types::time::Timestamp;
@@ -54,13 +54,13 @@ fn count() -> Count {
     Count::of("emoji", "")
 }
 
-/// The emoji that a user has added, less those that were removed, since `Feature::EmojiShares`. Until then, it is 0.
+/// The emoji that a user has added, less those that were removed. Changes before cluster version 12 do not count.
 fn count_of(user: &UserName) -> Count {
     Count::of("emoji", user.as_str())
 }
 
 fn add_to_counts(context: &mut Context<'_, '_, '_>, emoji: &CustomEmoji, change: i32) -> Result<()> {
-    if context.has(Feature::EmojiShares)
+    if !context.replays(OldRule::NoUserQuotas)
         && let Some(user) = &emoji.added_by
     {
         count_of(user).add(context.store, change)?;
@@ -122,13 +122,6 @@ impl Operation for ChangeEmoji {
     const FULL_DISK: FullDisk<Self> = FullDisk::AsFileIf(|emoji| matches!(*emoji.change, EmojiChange::Add(_)));
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn content_since(&self) -> u16 {
-        match &*self.change {
-            EmojiChange::AliasOfCustom(of) | EmojiChange::AliasOfStandard(of) => self.name.since().max(of.since()),
-            EmojiChange::Add(_) | EmojiChange::Remove => self.name.since(),
-        }
-    }
 
     fn text_bytes(&self) -> usize {
         if let EmojiChange::Add(picture) = &*self.change { picture.content.0.len() } else { 0 }
@@ -206,10 +199,6 @@ impl Read for ReadEmojiPicture {
     type Output = Picture;
 
     const COST: Cost = Cost::Page;
-
-    fn content_since(&self) -> u16 {
-        self.name.since()
-    }
 
     fn answer(&self, store: &Overlay<'_>, _: Reader<'_>) -> Result<Picture, Failure> {
         Ok(store.read(&picture_key(&self.name))?.ok_or_else(|| Refusal::EmojiNotFound(self.name.clone()))?)

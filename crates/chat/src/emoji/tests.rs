@@ -48,31 +48,3 @@ fn a_member_has_a_share_of_the_emoji_from_version_12_on() {
         cluster.by("bob", alias("again")).expect("the removal has freed a place");
     }
 }
-
-/// An older node cannot decode such a name.
-#[test]
-fn each_request_with_a_name_beyond_ascii_needs_version_12() {
-    let versions = |of: &str| {
-        let messages = vec![ImportedMessage {
-            posted_at: Timestamp(1),
-            user: user("bob"),
-            text: Text::deleted(),
-            with: vec![ImportedDetail::Reaction(name(of), vec![user("ada")])],
-        }];
-        let query = ImportQuery::Differences { channel: channel("general"), messages: messages.clone() };
-
-        [
-            Action::from(React { id: Timestamp(1), name: name(of), on: true, refuse_if_unchanged: false }).since(),
-            Action::from(Import { channel: channel("general"), messages: messages.clone() }).since(),
-            Action::from(UpdateImported { channel: channel("general"), messages }).since(),
-            Query::from(ReadImports { query: query.into() }).since(),
-            Action::from(change(of, EmojiChange::Remove)).since(),
-            Action::from(change(of, EmojiChange::AliasOfStandard(name("tada")))).since(),
-            Action::from(change("ok", EmojiChange::AliasOfCustom(name(of)))).since(),
-            Query::from(ReadEmojiPicture { name: name(of) }).since(),
-        ]
-    };
-
-    assert_eq!(versions("roger"), [9, 9, 10, 10, 11, 11, 11, 11]);
-    assert_eq!(versions("了解"), [12; 8]);
-}

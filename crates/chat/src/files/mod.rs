@@ -1,8 +1,8 @@
 //! Files that are attached to messages.
 //!
-//! - From cluster version 11 on, a file's bytes lie beside the store, and `seal.rs` records their manifest.
+//! - A file's bytes lie beside the store, and `seal.rs` records their manifest.
 //! - `bucket.rs` records that the bytes have moved on to a bucket.
-//! - Earlier versions store the bytes here, in parts of one operation each. `stored.rs` helps to move them out.
+//! - Versions before 11 stored the bytes here, in parts of one operation each. `stored.rs` helps to move them out.
 //! - A file belongs to one channel, and later to one message there. Deleting the message removes the file.
 //! - Slack's clients name the channel after the upload. Until `PlaceFile`, such a file is in `ChannelName::accounts`.
 //! - An image can have a thumbnail, which its uploader supplies. It has the readers of its file, and is removed with it.
@@ -31,7 +31,7 @@ use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
-/// The size limit of a file in cluster version 9. From version 10 on, the setting `files.max_file_bytes` limits it.
+/// The quota of a user's uploads assumes files of at least this size. The setting `files.max_file_bytes` limits a file.
 pub const SMALL_FILE_BYTES_MAX: u32 = 10 << 20;
 /// The default of that setting, for programs that have no settings.
 pub const FILE_BYTES_DEFAULT: u32 = 100 << 20;
@@ -56,11 +56,6 @@ pub(crate) struct Record {
 }
 
 impl FileInfo {
-    /// The lowest cluster version that can store this file.
-    pub(crate) fn since(&self) -> u16 {
-        if self.bytes > SMALL_FILE_BYTES_MAX { 10 } else { self.name.since() }
-    }
-
     /// Whether a part of this length may follow the first `received` bytes.
     pub(crate) fn accepts_part(&self, received: u32, bytes: u32) -> bool {
         let rest = self.bytes - received;

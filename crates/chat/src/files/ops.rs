@@ -12,10 +12,10 @@ use crate::table::keys;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::ACCOUNTS;
-use crate::types::feature::Feature;
 use crate::types::ids::FileId;
 use crate::types::names::{ChannelName, MimeType, UserName};
 use crate::types::notes::FileInfo;
+use crate::types::old_rule::OldRule;
 use crate::types::packed::Packed;
 use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
@@ -39,10 +39,6 @@ impl Operation for BeginFile {
     const FULL_DISK: FullDisk<Self> = FullDisk::AsFile;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|own| &mut own.channel);
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn content_since(&self) -> u16 {
-        if self.channel == *ACCOUNTS { Feature::Pictures.since() } else { self.info.since() }
-    }
 
     fn request_identity(&self) -> Vec<u8> {
         [&channel_request(b"G", &self.channel, "")[..], &encode(&self.info)].concat()
@@ -73,7 +69,7 @@ impl Operation for BeginFile {
         context.require_newest()?;
         require(!context.store.has(&keys::file(FileId(context.at)))?, Refusal::FileTaken(FileId(context.at)))?;
         self.validate(context.store, context.user)?;
-        if context.has(Feature::UploadLimits) {
+        if !context.replays(OldRule::NoUploadLimits) {
             uploads::begin(context.store, FileId(context.at), context.user, &self.info, self.bytes_max)?;
         }
         files::begin(context.store, FileId(context.at), (&self.channel, context.user), &self.info)?;

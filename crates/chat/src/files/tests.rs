@@ -178,9 +178,7 @@ fn the_unattached_files_of_a_user_take_a_quarter_of_a_small_store_or_are_one_fil
 }
 
 #[test]
-fn a_large_file_needs_version_10_and_ten_of_them_fit_into_a_message() {
-    let since = |bytes| Action::from(begin_file(bytes, u64::MAX)).since();
-    assert_eq!([since(10 << 20), since((10 << 20) + 1)], [9, 10]);
+fn ten_large_files_fit_into_a_message() {
     let mut cluster = Cluster::team(10);
     let ids: Vec<_> = (0..21).map(|_| cluster.done("eve", Proof::Gateway, begin_file(100 << 20, u64::MAX))).collect();
     let is_there = |id| cluster.read_by("eve", Query::File(ReadFile { id })).is_ok();

@@ -5,7 +5,7 @@
 //! - A user who exceeds the limits for unattached files loses the oldest ones. Other users are not affected.
 //! - The last tenth of the room is kept for the users who have posted less than a tenth. So one user cannot fill it.
 //!
-//! Files from before `Feature::UploadLimits`, and imported ones, take their whole room at once.
+//! Files from before cluster version 10, and imported ones, take their whole room at once.
 
 use crate::files::{self, FILES_MAX, SMALL_FILE_BYTES_MAX};
 use crate::table::keys;
@@ -39,7 +39,7 @@ fn posted_bytes(store: &Overlay<'_>, user: &UserName) -> Result<u64> {
     Ok(store.read(&keys::posted_bytes(user))?.unwrap_or_default())
 }
 
-/// Writes nothing while the count stays 0, as it does before `Feature::UploadLimits`.
+/// Writes nothing while the count stays 0, as it does under `OldRule::NoUploadLimits`.
 pub(super) fn count_posted(store: &mut Overlay<'_>, user: &UserName, change: i64) -> Result<()> {
     let before = posted_bytes(store, user)?;
     let after = before.saturating_add_signed(change);

@@ -95,11 +95,6 @@ impl Read for ReadImports {
 
     const COST: Cost = Cost::Page;
 
-    fn content_since(&self) -> u16 {
-        let ImportQuery::Differences { messages, .. } = &*self.query else { return 0 };
-        messages.iter().map(ImportedMessage::since).max().unwrap_or_default()
-    }
-
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Operator)
     }

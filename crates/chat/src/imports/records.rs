@@ -68,7 +68,7 @@ pub(crate) fn person(source: &Label) -> Vec<u8> {
     compose(b'I', &["p", source.as_str()], None)
 }
 
-/// Marks an account whose person an import has seen as a guest. From cluster version 11 on.
+/// Marks an account whose person an import has seen as a guest.
 pub(crate) fn guest(user: &UserName) -> Vec<u8> {
     compose(b'I', &["g", user.as_str()], None)
 }
@@ -77,7 +77,7 @@ pub(crate) fn progress(channel: &ChannelName) -> Vec<u8> {
     compose(b'I', &["s", channel.as_str()], None)
 }
 
-/// Marks a conversation that has got the purpose and the bookmarks of its source. From cluster version 13 on.
+/// Marks a conversation that has got the purpose and the bookmarks of its source.
 pub(crate) fn described(channel: &ChannelName) -> Vec<u8> {
     compose(b'I', &["a", channel.as_str()], None)
 }
@@ -102,7 +102,7 @@ pub(crate) fn remaining_files(channel: &ChannelName, id: Timestamp) -> Vec<u8> {
     compose(b'I', &["d", channel.as_str()], Some(id.0))
 }
 
-/// Marks a message that an import has saved for this user. From cluster version 12 on.
+/// Marks a message that an import has saved for this user.
 pub(crate) fn saved(user: &UserName, id: Timestamp) -> Vec<u8> {
     compose(b'I', &["v", user.as_str()], Some(id.0))
 }

@@ -275,20 +275,6 @@ fn replies_stay_hidden_when_an_undo_removes_the_messages_between_them() {
 }
 
 #[test]
-fn an_import_with_a_detail_of_version_10_needs_that_version() {
-    let since = |with| Action::from(Import { channel: channel("general"), messages: vec![message(6, with)] }).since();
-    assert_eq!(since(reply_to(5)), 9);
-    for detail in [
-        ImportedDetail::ChangedHere(Timestamp(7)),
-        ImportedDetail::Gone,
-        ImportedDetail::Files(Vec::new()),
-        ImportedDetail::RemainingFiles(Vec::new()),
-    ] {
-        assert_eq!(since(vec![detail]), 10);
-    }
-}
-
-#[test]
 fn retention_removes_old_imported_messages_beside_and_behind_young_ones() {
     let mut cluster = begun_import();
     let (now, change) = (Timestamp(10_000), ChannelChange::Retention(Some(5_000)).into());
@@ -320,7 +306,7 @@ fn retention_removes_old_imported_messages_beside_and_behind_young_ones() {
 
 #[test]
 fn an_imported_mark_arrives_once_and_only_for_a_reader() {
-    let mut cluster = Cluster::team(ImportMarks::SINCE);
+    let mut cluster = Cluster::team(13);
     let private = ChannelName::of_private([1; PRIVATE_ID_DIGITS]);
     cluster.try_it("operator", Proof::Operator, begin(&private, "T1/C1", &["bob"])).expect("begun");
     let records = cluster.count(b'I');
@@ -348,7 +334,7 @@ fn an_imported_mark_arrives_once_and_only_for_a_reader() {
 
 #[test]
 fn a_description_arrives_once_and_replaces_nothing() {
-    let mut cluster = Cluster::team(ImportDescription::SINCE);
+    let mut cluster = Cluster::team(13);
     let private = ChannelName::of_private([1; PRIVATE_ID_DIGITS]);
     cluster.try_it("operator", Proof::Operator, begin(&private, "T1/C1", &["ada"])).expect("begun");
     let link = |title: &str, number: usize| {

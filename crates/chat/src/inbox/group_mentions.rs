@@ -11,8 +11,8 @@ use crate::table::keys::{LAST_OF_VERSION_11, id_of, last_group_mention};
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{notes, scan};
-use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::time::Timestamp;
 use crate::{accounts, groups};
 use serde::{Deserialize, Serialize};
@@ -51,7 +51,7 @@ pub(crate) fn set(
 
         // An edit can add a mention to an older message.
         let last = last_group_mention(channel);
-        if context.has(Feature::ReadRevisions) && context.store.read::<Timestamp>(&last)? < Some(id) {
+        if !context.replays(OldRule::NoReadRevisions) && context.store.read::<Timestamp>(&last)? < Some(id) {
             context.store.put(last, encode(&id));
         }
     }

@@ -11,10 +11,10 @@ use crate::request::read::Reader;
 use crate::table::kv::{Direction, ReadKv, Result, Table};
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, keys, notes, scan};
-use crate::types::feature::Feature;
 use crate::types::model::MessageKey;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::Note;
+use crate::types::old_rule::OldRule;
 use crate::types::time::Timestamp;
 use lockstep_text::{has_markup, parse};
 use serde::{Deserialize, Serialize};
@@ -44,21 +44,7 @@ pub(super) struct EveryoneMention {
 }
 
 impl Mentions {
-    /// By the rules of the newest cluster version.
     pub fn of(text: &str) -> Self {
-        Self::by(text, Feature::Inbox.since())
-    }
-
-    /// Whether `other` notifies no further user.
-    pub fn includes(&self, other: &Self) -> bool {
-        let reach = |mentions: &Self| mentions.is_everyone.then_some(!mentions.is_for_active);
-        reach(self) >= reach(other) && other.users.iter().all(|user| self.users.contains(user))
-    }
-
-    pub fn by(text: &str, version: u16) -> Self {
-        if !Feature::Inbox.is_in(version) {
-            return Self::in_version_9(text);
-        }
         if !has_markup(text) {
             return Self::default();
         }
@@ -66,6 +52,12 @@ impl Mentions {
         let users = parts.mentions().into_iter().filter_map(|handle| UserName::new(handle).ok()).collect();
         let is_everyone = parts.calls_everyone();
         Self { users, is_everyone, is_for_active: is_everyone && !parts.calls_absent() }
+    }
+
+    /// Whether `other` notifies no further user.
+    pub fn includes(&self, other: &Self) -> bool {
+        let reach = |mentions: &Self| mentions.is_everyone.then_some(!mentions.is_for_active);
+        reach(self) >= reach(other) && other.users.iter().all(|user| self.users.contains(user))
     }
 }
 
@@ -80,7 +72,7 @@ pub(super) const KEYWORD: [u8; 1] = [2];
 /// The record of a mention.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Stored {
-    /// From before `Feature::Inbox`. The record is empty, and stays when its message goes.
+    /// From before cluster version 10. The record is empty, and stays when its message goes.
     Old,
     Current,
     /// The text has one of the user's keywords. An edit neither adds nor removes this record.
@@ -105,7 +97,7 @@ pub(super) fn split_named(store: &Overlay<'_>, message: MessageKey<'_>) -> Resul
     Ok(both)
 }
 
-/// The users whom a message mentions now. `None` if it has no mention and no edit since `Feature::Inbox`.
+/// The users whom a message mentions now. `None` if it has no mention and no edit since cluster version 10.
 pub(crate) fn named_by(store: &Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<Option<Vec<UserName>>> {
     store.read(&keys::mentioned_by(channel, id))
 }
@@ -127,11 +119,11 @@ fn readers(context: &Context<'_, '_, '_>, channel: &ChannelName, users: &[UserNa
 /// Stores a mention for each of the users who can read the new message.
 pub(crate) fn put(context: &mut Context<'_, '_, '_>, channel: &ChannelName, users: &[UserName]) -> Result<()> {
     let readers = readers(context, channel, users)?;
-    let record = if context.has(Feature::Inbox) { vec![1] } else { Vec::new() };
+    let record = if context.replays(OldRule::NoInbox) { Vec::new() } else { vec![1] };
     for user in &readers {
         context.store.put(keys::mention(user, channel, context.at), record.clone());
     }
-    if context.has(Feature::Inbox) && !readers.is_empty() {
+    if !context.replays(OldRule::NoInbox) && !readers.is_empty() {
         context.store.put(keys::mentioned_by(channel, context.at), encode(&readers));
     }
     group_mentions::set(context, (channel, context.at), users)
@@ -174,7 +166,7 @@ pub(super) fn replace(
     group_mentions::set(context, message, users).map(|()| added)
 }
 
-/// Removes the mentions of a message. Those from before `Feature::Inbox` cannot be found, and stay.
+/// Removes the mentions of a message. Those from before cluster version 10 cannot be found, and stay.
 pub(super) fn remove(store: &mut Overlay<'_>, (channel, id): MessageKey<'_>) -> Result<()> {
     if let Some(users) = named_by(store, (channel, id))? {
         users.iter().try_for_each(|user| forget(store, user, (channel, id)))?;
@@ -242,7 +234,7 @@ pub(crate) fn count_unread(
     let mention = |key: &[u8], record: &[u8]| Ok((keys::id_of(key)?, record.is_empty()));
     let mut all = scan::take(kv, &range, (EXAMINED_MAX, Direction::Forward), mention)?;
 
-    // The record of a mention from before `Feature::Inbox` stays when its message is deleted, or expires.
+    // The record of a mention from before cluster version 10 stays when its message is deleted, or expires.
     if all.iter().any(|(_, is_old)| *is_old) {
         let Some(oldest) = blocks::oldest(kv, channel)? else { return Ok(0) };
         all.retain(|(id, _)| *id >= oldest);
@@ -263,9 +255,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn from_version_10_on_the_parts_of_a_text_decide() {
-        let found = |version| Mentions::by("`@ada` 请@bob看", version).users;
-        let users = |name| vec![UserName::new(name).expect("a name")];
-        assert_eq!([found(9), found(10)], [users("ada"), users("bob")]);
+    fn a_mention_counts_outside_of_code_and_also_without_spaces_around_it() {
+        assert_eq!(mentioned("`@ada` 请@bob看"), [UserName::new("bob").expect("a name")]);
     }
 }

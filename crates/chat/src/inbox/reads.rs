@@ -14,7 +14,6 @@ use crate::table::keys::id_of;
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::scan;
-use crate::types::feature::Feature;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
@@ -81,11 +80,6 @@ impl Read for ReadInbox {
     type Output = Annotated<Selection, Reason>;
 
     const COST: Cost = Cost::Inbox;
-
-    fn content_since(&self) -> u16 {
-        let is_new = |reason| matches!(reason, &Reason::Keyword | &Reason::Reminder);
-        if self.reasons.iter().any(is_new) { Feature::Later.since() } else { 0 }
-    }
 
     fn right(&self, caller: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::owner_or_operator(caller, &self.user))

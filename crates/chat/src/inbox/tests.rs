@@ -20,7 +20,7 @@ impl Cluster {
     /// Writes as the primary would log it.
     fn enriched(&mut self, by: &str, action: impl Into<Action>) -> Timestamp {
         let mut action = action.into();
-        action.enrich(self.version(), None);
+        action.enrich(None);
         self.by(by, action).expect("written").message().expect("a message").id
     }
 

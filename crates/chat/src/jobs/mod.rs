@@ -29,9 +29,9 @@ pub enum JobName {
     Push,
     Mail,
     Apps,
-    /// Finds keywords and link previews for new posts. From cluster version 11 on.
+    /// Finds keywords and link previews for new posts.
     Posts,
-    /// Sends the rings of alerts to outside services. From cluster version 12 on.
+    /// Sends the rings of alerts to outside services.
     Rings,
 }
 
@@ -46,14 +46,6 @@ impl JobName {
             Self::Apps => "apps",
             Self::Posts => "posts",
             Self::Rings => "rings",
-        }
-    }
-
-    /// The cluster version that a write for this job needs, beyond that of its operation.
-    fn since(self) -> u16 {
-        match self {
-            Self::Push | Self::Mail | Self::Apps | Self::Posts => 0,
-            Self::Rings => 12,
         }
     }
 
@@ -162,10 +154,6 @@ impl Operation for TakeLease {
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
-    fn content_since(&self) -> u16 {
-        self.job.since()
-    }
-
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"TakeLease", self)
     }
@@ -212,10 +200,6 @@ impl Operation for SaveProgress {
     const FULL_DISK: FullDisk<Self> = FullDisk::Never; // A job that cannot save would repeat its deliveries.
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn content_since(&self) -> u16 {
-        self.job.since()
-    }
 
     fn text_bytes(&self) -> usize {
         self.saved.receivers.len() * RECEIVER_BYTES

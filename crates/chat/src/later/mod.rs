@@ -21,9 +21,9 @@ use crate::table::kv::{KeyRange, Result};
 use crate::table::overlay::{Overlay, encode};
 use crate::timers::{Task, Timer};
 use crate::types::events::PersonalList;
-use crate::types::feature::Feature;
 use crate::types::ids::{FileId, ScheduledId};
 use crate::types::names::{ChannelName, Text, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use plan::{ReminderPlan, Repeat};
@@ -38,7 +38,7 @@ pub enum Destination {
     Reminder,
     /// Like `Reminder`, for a text of the program. No list shows it.
     Notice,
-    /// A reminder that repeats, or is for a conversation. From cluster version 12 on, as the next one.
+    /// A reminder that repeats, or is for a conversation.
     Planned(Box<ReminderPlan>),
     /// A notice that the message of a due reminder was deleted in this conversation. The gateway words it.
     LostReminder(ChannelName),
@@ -178,7 +178,7 @@ pub(crate) fn sent(context: &mut Context<'_, '_, '_>, ticket: &Ticket, next: Opt
     let old = require_current(context.store, ticket)?;
     old.remove_record(context.store, user)?;
 
-    if context.has(Feature::DueReminders) && old.destination.is_own_reminder() {
+    if !context.replays(OldRule::NoDueReminders) && old.destination.is_own_reminder() {
         reminders::mark_post_as_due(context, user)?;
     }
     if let Some(due_at) = next {
@@ -200,7 +200,7 @@ pub(crate) fn remind(
     due_at: Timestamp,
 ) -> Result<()> {
     reminders::fire(context, user, id)?;
-    if !context.has(Feature::DueReminders) {
+    if context.replays(OldRule::NoDueReminders) {
         return Ok(());
     }
 

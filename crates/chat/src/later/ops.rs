@@ -14,9 +14,9 @@ use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::PersonalList;
-use crate::types::feature::Feature;
 use crate::types::ids::ScheduledId;
 use crate::types::names::{ChannelName, Text, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::refusal::{Kept, Refusal};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -59,16 +59,6 @@ impl Operation for ScheduleMessage {
     const FULL_DISK: FullDisk<Self> = FullDisk::AsText;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Sometimes(Self::channel_mut);
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn content_since(&self) -> u16 {
-        match &*self.destination {
-            Destination::Conversation(channel, _) => {
-                self.destination.post(channel.clone(), self.text.clone()).content_since()
-            }
-            Destination::Reminder | Destination::Notice => 0,
-            Destination::Planned(_) | Destination::LostReminder(_) => Feature::DueReminders.since(),
-        }
-    }
 
     fn text_bytes(&self) -> usize {
         self.text.as_str().len() + encode(&self.destination).len()
@@ -229,7 +219,7 @@ impl Operation for ReturnScheduled {
             let notice =
                 Scheduled { id: ScheduledId(at), revision: at, text, destination: Destination::Notice, ..old.clone() };
             // A restore returns a message before its time.
-            let due_at = if context.has(Feature::AccountNotices) { old.due_at.min(at) } else { old.due_at };
+            let due_at = if context.replays(OldRule::NoticeWaitsForDueTime) { old.due_at } else { old.due_at.min(at) };
             Scheduled { unsent: None, due_at, ..notice }.put(context.store, user)?;
         }
         if !old.destination.is_notice() {

@@ -56,10 +56,7 @@ fn only_a_repeating_reminder_has_a_next_turn_and_it_is_later() {
 }
 
 #[test]
-fn a_plan_needs_version_12_and_its_conversation() {
-    let since = |destination| Action::from(reminder(destination)).since();
-    assert_eq!([Destination::Reminder, daily_in("general")].map(since), [11, 12]);
-
+fn a_plan_needs_its_conversation() {
     let mut cluster = Cluster::team(12);
     for destination in [daily_in("nowhere"), Destination::LostReminder(channel("general"))] {
         assert!(cluster.by("bob", reminder(destination)).is_err());

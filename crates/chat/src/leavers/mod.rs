@@ -20,8 +20,8 @@ use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::audit::AccountChange;
 use crate::types::caller::TokenKind;
-use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::people::Source;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
@@ -33,7 +33,9 @@ pub(crate) fn end_access(context: &mut Context<'_, '_, '_>, user: &UserName) -> 
     let mut account = accounts::require_known(context.store, user)?;
     account.is_disabled = true;
     account.password = None;
-    account.is_admin &= !context.has(Feature::People);
+    if !context.replays(OldRule::RemovalKeepsRole) {
+        account.is_admin = false;
+    }
     accounts::put(context.store, user, &account);
     accounts::revoke_all(context.store, user, |_| true)?;
     // A guest has made no link, and has never had the present join link.
@@ -41,10 +43,10 @@ pub(crate) fn end_access(context: &mut Context<'_, '_, '_>, user: &UserName) -> 
         links::revoke_made_by(context, user)?;
     }
     let done = audit::add_and_emit(context, AccountChange::Disabled { user: user.clone() })?;
-    if context.has(Feature::AccountRecovery) {
+    if !context.replays(OldRule::NoAccountRecovery) {
         end_recovery(context, user)?;
     }
-    if context.has(Feature::People) {
+    if !context.replays(OldRule::RemovalKeepsRole) {
         push::put(context.store, user, &[]);
         roles::forget_admin(context.store, user);
         groups::leave(context, user, |source| matches!(source, Source::Admin | Source::Provider))?;

@@ -11,9 +11,9 @@ use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::timers::AccountNotice;
 use crate::types::caller::{TokenHash, TokenKind};
-use crate::types::feature::Feature;
 use crate::types::ids::TokenId;
 use crate::types::names::UserName;
+use crate::types::old_rule::OldRule;
 
 pub(crate) fn tell_of_link(context: &mut Context<'_, '_, '_>, owner: &UserName) -> Result<()> {
     tell(context, owner, LinkKind::Made, AccountNotice::LinkMade(TokenId(context.at), context.user.clone()))
@@ -29,7 +29,7 @@ pub(crate) fn tell_of_use(context: &mut Context<'_, '_, '_>, link: &TokenHash) -
 }
 
 fn tell(context: &mut Context<'_, '_, '_>, owner: &UserName, kind: LinkKind, notice: AccountNotice) -> Result<()> {
-    if !context.has(Feature::AccountNotices)
+    if context.replays(OldRule::NoAccountNotices)
         || !accounts::is_closed(context.store)?
         || attributes::is_bot(context.store, owner)?
     {

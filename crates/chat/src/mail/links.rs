@@ -17,7 +17,6 @@ use crate::table::overlay::{Overlay, decode, encode};
 use crate::table::scan;
 use crate::types::audit::AccountChange;
 use crate::types::caller::{TokenHash, TokenKind};
-use crate::types::feature::Feature;
 use crate::types::ids::TokenId;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::{ChannelName, EmailAddress, Label, UserName};
@@ -35,7 +34,7 @@ pub enum LinkKind {
     Invitation,
     Confirmation,
     Reset,
-    /// A warning that an admin has made a password link. From cluster version 13 on, as the next one.
+    /// A warning that an admin has made a password link.
     Made,
     /// A warning that such a link was used.
     Used,
@@ -267,10 +266,6 @@ impl Operation for FinishLinkMail {
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn content_since(&self) -> u16 {
-        Feature::AccountNotices.since_if(self.mail.kind.is_warning())
-    }
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"FinishLinkMail", self)

@@ -4,7 +4,7 @@ use crate::testing::prelude::*;
 
 fn post(cluster: &mut Cluster, by: &str, words: &str, with: Vec<PostPart>) -> Result<Timestamp, Refusal> {
     let mut action = Action::from(rich_post("general", words, with));
-    action.enrich(11, None);
+    action.enrich(None);
     cluster.by(by, action).map(|outcome| outcome.message().expect("a message").id)
 }
 
@@ -104,7 +104,7 @@ fn a_stream_takes_each_piece_once_and_arrives_only_with_its_end() {
 
     let mut finish =
         Action::from(FinishMessage::new(id, growing(&notes).expect("it grows"), text("haha @ada"), ExtrasEdit::Keep));
-    finish.enrich(11, None);
+    finish.enrich(None);
     cluster.by("bob", finish).expect("finished");
     let summary = cluster.read("ada", ReadSummary { user: user("ada") }).expect("a summary");
     assert_eq!(Vec::from_iter(summary.items.iter().map(|item| (item.id, item.reason))), [(id, Reason::Mention)]);

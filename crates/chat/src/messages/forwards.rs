@@ -7,9 +7,9 @@ use crate::table::keys::compose;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, damaged, decode, encode};
 use crate::table::{blocks, notes};
-use crate::types::feature::Feature;
 use crate::types::names::{Text, UserName};
 use crate::types::notes::{Forward, Note};
+use crate::types::old_rule::OldRule;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -44,7 +44,7 @@ pub fn forward_in(stored_key: &[u8], value: &[u8], author: &UserName) -> Result<
 /// Stores the copy for the caller's new message.
 pub(super) fn put(context: &mut Context<'_, '_, '_>, mut copy: Forward) {
     // The bot repeats any text as a reminder, and people trust its name.
-    if context.has(Feature::ForwardedReminders) && copy.user == UserName::own_bot() {
+    if !context.replays(OldRule::ForwardNamesOwnBot) && copy.user == UserName::own_bot() {
         copy.user = context.user.clone();
     }
     context.store.put(key(context.at), encode(&copy));

@@ -19,9 +19,9 @@ use crate::table::{blocks, keys, notes};
 use crate::timers::{Task, Timer};
 use crate::types::agents::{AgentRefusal, Growing, NO_TEXT_YET, StreamEnd};
 use crate::types::events::Change;
-use crate::types::feature::Feature;
 use crate::types::names::{Label, Text, UserName};
 use crate::types::notes::Note;
+use crate::types::old_rule::OldRule;
 use crate::types::refusal::{Kept, Refusal};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -41,7 +41,7 @@ fn author_key(id: Timestamp) -> Vec<u8> {
     keys::compose(b'S', &["stream"], Some(id.0))
 }
 
-/// Nothing is counted before `Feature::Shares`.
+/// A message from before cluster version 12 was not counted.
 pub(super) fn require_share(store: &Overlay<'_>, author: &UserName) -> Result<(), Failure> {
     count_of(author).require_below(store, OF_AUTHOR_MAX, Kept::Streams)
 }
@@ -65,7 +65,7 @@ fn start_timer(store: &mut Overlay<'_>, id: Timestamp, now: Timestamp) -> Timest
 
 /// Returns the note for the message that is being posted.
 pub(super) fn begin(context: &mut Context<'_, '_, '_>, post: &RichPost, status: Option<Label>) -> Result<Note> {
-    if context.has(Feature::Shares) {
+    if !context.replays(OldRule::NoUserQuotas) {
         context.store.put(author_key(context.at), encode(context.user));
         count_of(context.user).add(context.store, 1)?;
     }

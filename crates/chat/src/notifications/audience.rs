@@ -33,7 +33,6 @@ pub enum RecipientGroup {
     /// The users who have chosen `Level::All`.
     Listeners(ChannelName),
     Everybody,
-    /// From cluster version 11 on.
     User(UserName),
 }
 

@@ -9,9 +9,9 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::timers::AccountNotice;
 use crate::types::events::Change;
-use crate::types::feature::Feature;
 use crate::types::ids::TokenId;
 use crate::types::names::UserName;
+use crate::types::old_rule::OldRule;
 use crate::types::on_call::StepTarget;
 use crate::types::time::Timestamp;
 
@@ -34,7 +34,9 @@ pub(crate) fn remove_devices(context: &mut Context<'_, '_, '_>, user: &UserName)
 /// Runs after each operation that can cost the user a device. The comparison is with the state before the entry.
 pub(crate) fn follow_devices(context: &mut Context<'_, '_, '_>, user: &UserName) -> Result<()> {
     let has_device = |store: &Overlay<'_>| on_call::pager(store, user).map(|pager| pager.has_counting_device());
-    if context.has(Feature::RingsAgain) && has_device(&Overlay::new(context.store.kv()))? && !has_device(context.store)?
+    if !context.replays(OldRule::NoAccountNotices)
+        && has_device(&Overlay::new(context.store.kv()))?
+        && !has_device(context.store)?
     {
         AccountNotice::RingsLost.tell(context.store, user);
     }

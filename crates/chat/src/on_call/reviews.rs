@@ -6,9 +6,9 @@ use crate::on_call::{AlertTask, id_key};
 use crate::request::context::Context;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
-use crate::types::feature::Feature;
 use crate::types::ids::{AlertId, TeamId};
 use crate::types::names::UserName;
+use crate::types::old_rule::OldRule;
 use crate::types::tagged::tagged;
 use crate::types::time::Timestamp;
 
@@ -39,21 +39,19 @@ pub(crate) fn put_review(store: &mut Overlay<'_>, team: TeamId, review: Review, 
 
 /// Begins a review at once.
 pub(crate) fn request_review(context: &mut Context<'_, '_, '_>, team: TeamId) -> Result<()> {
-    if context.has(Feature::RingsAgain) {
-        let former = review(context.store, team)?.unwrap_or_default();
-        put_review(
-            context.store,
-            team,
-            Review { after: None, requested_at: Some(context.at), ..former },
-            Some(Timestamp(0)),
-        );
+    if context.replays(OldRule::AlertsRingOnce) {
+        return Ok(());
     }
+
+    let former = review(context.store, team)?.unwrap_or_default();
+    let requested = Review { after: None, requested_at: Some(context.at), ..former };
+    put_review(context.store, team, requested, Some(Timestamp(0)));
     Ok(())
 }
 
 /// A team from before cluster version 13 gets its first review with the first operation that names its person on call.
 pub(crate) fn ensure_review(context: &mut Context<'_, '_, '_>, team: TeamId, holder: Option<&UserName>) -> Result<()> {
-    if context.has(Feature::RingsAgain) && review(context.store, team)?.is_none() {
+    if !context.replays(OldRule::AlertsRingOnce) && review(context.store, team)?.is_none() {
         let first = Review { holder: holder.cloned(), ..Review::default() };
         put_review(context.store, team, first, Some(Timestamp(0)));
     }

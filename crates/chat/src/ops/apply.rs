@@ -13,8 +13,8 @@ use crate::table::hints::Hints;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::events::Event;
-use crate::types::feature::Feature;
 use crate::types::names::UserName;
+use crate::types::old_rule::OldRule;
 use crate::types::time::Timestamp;
 use std::cell::Cell;
 
@@ -78,7 +78,7 @@ impl<'e> Applier<'e> {
 
         let applied = Failure::separate_fatal(applied)?;
         if let Err(refusal) = &applied
-            && Feature::AllOrNothing.is_in(version)
+            && !OldRule::RefusalKeepsWrites.holds_in(version)
         {
             let dropped = self.roll_back(&savepoint, store, hints);
             assert!(
@@ -135,7 +135,7 @@ mod tests {
             let table = MemoryTable::default();
             let store = &mut Overlay::new(&table);
             let hints = &mut Hints::default();
-            let version = Feature::AllOrNothing.since();
+            let version = 13;
             let mut applier = Applier::new(Timestamp(0), version);
             applier.apply(store, hints, (&user, Timestamp(1)), &old).expect("applies");
             store.put(b"kept".into(), vec![1]);

@@ -21,7 +21,7 @@ use crate::sign_in::factor::FactorChange;
 use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::types::audit::AccountChange;
-use crate::types::feature::Feature;
+use crate::types::old_rule::OldRule;
 use crate::types::people::Reach;
 use crate::{alerts, drafts, guests, later, leavers, on_call, provisioning, sidebar, sign_in, team};
 
@@ -75,7 +75,7 @@ pub(super) fn settle_admin(set: &SetReach, context: &mut Context<'_, '_, '_>) ->
 }
 
 pub(super) fn begin_recovery(link: &CreatePasswordLink, context: &mut Context<'_, '_, '_>) -> Followed {
-    if context.has(Feature::AccountRecovery) {
+    if !context.replays(OldRule::NoAccountRecovery) {
         addresses::end_proposal(context, &link.user)?;
         provisioning::after_link(context, &link.user)?;
     }
@@ -84,7 +84,7 @@ pub(super) fn begin_recovery(link: &CreatePasswordLink, context: &mut Context<'_
 }
 
 pub(super) fn own_admin_role(changed: &ChangeUser, context: &mut Context<'_, '_, '_>) -> Followed {
-    if context.has(Feature::People) && matches!(*changed.change, UserChange::Admin(_)) {
+    if !context.replays(OldRule::NoGroups) && matches!(*changed.change, UserChange::Admin(_)) {
         roles::forget_admin(context.store, &changed.user);
     }
     Ok(())
@@ -92,7 +92,7 @@ pub(super) fn own_admin_role(changed: &ChangeUser, context: &mut Context<'_, '_,
 
 pub(super) fn follow_app(app: &ChangeApp, context: &mut Context<'_, '_, '_>) -> Followed {
     let bot = &app.name;
-    if context.has(Feature::People) && matches!(*app.change, AppChange::Renew(_) | AppChange::Remove) {
+    if !context.replays(OldRule::BotKeepsAccess) && matches!(*app.change, AppChange::Renew(_) | AppChange::Remove) {
         leavers::revoke_other_bot_access(context, bot)?;
         later::remove_all(context.store, bot)?;
     } else if matches!(*app.change, AppChange::Add { .. }) && reach::of(context.store, bot)? == Reach::Invited {
@@ -103,14 +103,14 @@ pub(super) fn follow_app(app: &ChangeApp, context: &mut Context<'_, '_, '_>) -> 
 }
 
 pub(super) fn fill_inboxes(post: &Post, context: &mut Context<'_, '_, '_>) -> Followed {
-    if context.has(Feature::Inbox) && post.channel.is_direct() {
+    if !context.replays(OldRule::NoInbox) && post.channel.is_direct() {
         arrivals::posted(context, &post.channel, None)?;
     }
     Ok(())
 }
 
 pub(super) fn follow_rich_post(rich: &RichPost, context: &mut Context<'_, '_, '_>) -> Followed {
-    if !context.has(Feature::Inbox) {
+    if context.replays(OldRule::NoInbox) {
         return Ok(());
     }
 

@@ -2,7 +2,6 @@
 
 use crate::inbox::mentions::Mentions;
 use crate::ops::{Action, FinishMessage, PostPart, RichEdit, RichPost};
-use crate::types::feature::Feature;
 use crate::types::time::Timestamp;
 
 impl Action {
@@ -27,25 +26,20 @@ impl Action {
     }
 
     /// Both steps at once, for tests and models.
-    pub fn enrich(&mut self, version: u16, wall: Option<Timestamp>) {
-        self.enrich_with(self.mentions(), version, wall);
+    pub fn enrich(&mut self, wall: Option<Timestamp>) {
+        self.enrich_with(self.mentions(), 0, wall);
     }
 
     /// `wall` becomes the time of an operation that has none.
-    pub fn enrich_with(&mut self, mentions: Mentions, version: u16, wall: Option<Timestamp>) {
-        // The version may have risen since the validation, so the old rule is chosen here. It needs no parser.
-        let mentions =
-            if Feature::Inbox.is_in(version) { mentions } else { Mentions::by(self.calling_text(), version) };
+    pub fn enrich_with(&mut self, mentions: Mentions, _version: u16, wall: Option<Timestamp>) {
         if let Self::FinishMessage(FinishMessage { last, .. }) = self {
             last.mentions.clone_from(&mentions);
         } else if let Self::StorePositions(positions) = self {
             positions.drop_proofs();
         }
 
-        if let Self::Post(post) = self
-            && Feature::PostParts.is_in(version)
-        {
-            // A plain post is logged as in the first release.
+        if let Self::Post(post) = self {
+            // A post without parts keeps its shorter encoding.
             let with = parts(mentions, wall);
             if !with.is_empty() {
                 *self = RichPost { post: Box::new(post.clone()), with }.into();
@@ -53,13 +47,9 @@ impl Action {
         } else if let Self::RichPost(rich) = self {
             let wall = if rich.posted_at().is_some() { None } else { wall };
             rich.with.extend(parts(mentions, wall));
-        } else if let Self::EditMessage(edit) = self
-            && Feature::Inbox.is_in(version)
-        {
+        } else if let Self::EditMessage(edit) = self {
             *self = RichEdit { edit: edit.clone().into(), mentions: mentions.into() }.into();
-        } else if let Some(wall) = wall
-            && Feature::TrueTimes.is_in(version)
-        {
+        } else if let Some(wall) = wall {
             self.add_time(wall);
         }
     }

@@ -12,7 +12,6 @@ use crate::table::failure::{Failure, require};
 use crate::table::overlay::Overlay;
 use crate::threads::deleted;
 use crate::timers::{Task, Timer};
-use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::refusal::Refusal;
 use crate::{assistants, leavers, passkeys};
@@ -33,12 +32,6 @@ impl Operation for FireTimer {
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn content_since(&self) -> u16 {
-        let notices = matches!(self.timer.task, Task::Tell(..) | Task::DestroyWithheld(_));
-        let counts = matches!(self.timer.task, Task::CountDeletedReplies(..));
-        Feature::AccountNotices.since_if(notices).max(Feature::DeletedReplies.since_if(counts))
-    }
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"FireTimer", self)

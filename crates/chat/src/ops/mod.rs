@@ -3,6 +3,7 @@
 //! The position in the list is the operation's number in the log, on the wire and in backups. So add a line only at
 //! the end, and never move or remove one.
 //!
+//! An operation that is new in this release has `since` and its cluster version, so that no older node meets it.
 //! A line can name a `rule` and an `effect` that other features add to the operation (`rules.rs`, `effects.rs`).
 
 pub(crate) mod apply;
@@ -85,9 +86,9 @@ use crate::table::failure::Failure;
 use crate::table::hints::Hints;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
-use crate::types::feature::Feature;
 use crate::types::ids::FileId;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::refusal::Refusal;
 use serde::{Deserialize, Serialize};
 use std::fmt::Debug;
@@ -100,17 +101,8 @@ pub trait TypedWrite: Into<Action> {
     fn decode(outcome: Outcome) -> Option<Self::Answer>;
 }
 
-/// The pattern for a read with the mark `unsimulated`. Any other mark does not compile.
-#[doc(hidden)]
-#[macro_export]
-macro_rules! marked_variant {
-    (unsimulated $list:ident $variant:ident) => {
-        $crate::$list::$variant(_)
-    };
-}
-
 macro_rules! operations {
-    ($($operation:ident since $version:literal $(rule $rule:ident)? $(effect $effect:ident)?,)*) => {
+    ($($operation:ident $(since $version:literal)? $(rule $rule:ident)? $(effect $effect:ident)?,)*) => {
         /// An operation without its arguments. The simulator draws each one.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum OperationKind {
@@ -139,9 +131,9 @@ macro_rules! operations {
                 match self { $(Self::$operation(_) => OperationKind::$operation),* }
             }
 
-            /// The lowest cluster version that knows this operation and the names in it.
+            /// The cluster version that this operation and its content need, or 0 if every served version knows them.
             pub fn since(&self) -> u16 {
-                match self { $(Self::$operation(operation) => operation.content_since().max($version)),* }
+                match self { $(Self::$operation(operation) => operation.content_since()$(.max($version))?),* }
             }
 
             pub fn text_bytes(&self) -> usize {
@@ -216,7 +208,7 @@ macro_rules! operations {
             }
 
             pub(crate) fn check_limits(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Result<(), Failure> {
-                if !Feature::StoreLimits.is_in(version) {
+                if OldRule::NoStoreLimits.holds_in(version) {
                     return self.check_rules_of_version_9(store, user);
                 }
                 match self { $(Self::$operation(operation) => operation.check_limits(store, user, version)),* }
@@ -242,153 +234,153 @@ macro_rules! operations {
             }
         })*
 
-        $(impl $operation {
-            /// The cluster version that introduced the operation. The first release has version 8.
+        $($(impl $operation {
+            /// The cluster version that introduced the operation.
             pub const SINCE: u16 = $version;
-        })*
+        })?)*
 
         #[cfg(test)]
-        const VERSIONS: &[u16] = &[$($version),*];
+        const VERSIONS: &[u16] = &[$(0 $(+ $version)?),*];
     };
 }
 
 operations! {
-    Post since 8 effect fill_inboxes,
-    Star since 8,
-    Unstar since 8,
-    CreateChannel since 8,
-    RemoveChannel since 9 rule keep_on_call_channel,
-    RichPost since 9 effect follow_rich_post,
-    CloseCluster since 9,
-    AddUser since 9 rule free_handle_of_user effect welcome_user,
-    CreatePasswordLink since 9 rule link_needs_access effect begin_recovery,
-    DisableUser since 9 effect block_in_directory,
-    SetPassword since 9 effect follow_own_devices,
-    CreateToken since 9,
-    RevokeToken since 9 effect end_devices_of_session,
-    OpenConversation since 9,
-    AddMember since 9,
-    RemoveMember since 9,
-    ChangeChannel since 9 rule keep_on_call_channel_open,
-    ChangeUser since 9 rule changeable_user effect own_admin_role,
-    RecordTokenUse since 9,
-    AddMemberAsOperator since 9,
-    EditMessage since 9 rule no_edit_of_open_alert,
-    DeleteMessage since 9 rule keep_open_alert,
-    React since 9,
-    MarkRead since 9,
-    BeginFile since 9,
-    AddPart since 9,
-    Expire since 9,
-    ChangeStar since 9,
-    BeginImport since 9,
-    Import since 9,
-    ImportFile since 9,
-    UsePasswordLink since 9 effect end_passkeys_and_devices,
-    ExpireAt since 10,
-    RecordAct since 10,
-    RecordImport since 10,
-    ImportPeople since 10,
-    ImportConversation since 10,
-    UpdateImported since 10,
-    MarkImportRead since 10,
-    UndoImport since 10,
-    ReleaseImport since 10,
-    SetAccountAttribute since 10 rule no_guest_as_bot effect index_keywords,
-    SetChannelAttribute since 10,
-    SetPicture since 10,
-    SetClosed since 10,
-    ChangeTeam since 10,
-    AddThumbnail since 10,
-    RichEdit since 10 rule no_rich_edit_of_open_alert,
-    MarkThreadRead since 10,
-    FollowThread since 10,
-    SetLevel since 10,
-    MarkItems since 10,
-    TakeLease since 10,
-    SaveProgress since 10,
-    AddDevice since 10 rule caller_is_person,
-    RemoveDevice since 10,
-    ProposePushKey since 10,
-    ChangeEmail since 10 rule changeable_address,
-    MailInvitation since 10,
-    RequestReset since 10 rule no_reset_past_directory,
-    FinishLinkMail since 10,
-    SetJoinLink since 10,
-    UseJoinLink since 10 rule free_handle_of_caller effect welcome_caller,
-    WriteVault since 10,
-    ChangeSignIn since 10,
-    ChangeFactor since 10 effect end_devices_at_reset,
-    SignOn since 10 rule account_of_visitor effect follow_sign_on,
-    PlaceFile since 10,
-    ChangeApp since 10 rule free_handle_of_app effect follow_app,
-    SaveAppProgress since 10,
-    BindName since 11,
-    SaveLateEvents since 11,
-    SealFile since 11,
-    PrepareOwnBot since 11,
-    EraseTraces since 11,
-    EraseProfile since 11 effect erase_person,
-    MoveFile since 11,
-    Timed since 11,
-    SetReach since 11 effect settle_admin,
-    AddGuest since 11 rule free_handle_of_guest,
-    LimitApp since 11 rule free_handle_of_limited_app,
-    FireTimer since 11,
-    AddGroup since 11,
-    ChangeGroup since 11,
-    FollowClaim since 11,
-    ChangePeople since 11,
-    UnblockUser since 11,
-    ImportGuests since 11,
-    ScheduleMessage since 11,
-    ChangeScheduled since 11,
-    ReturnScheduled since 11,
-    SetReminder since 11,
-    SaveDraft since 11,
-    SaveSidebar since 11,
-    ChangeEmoji since 11,
-    NoteKeywords since 11,
-    AddPreview since 11,
-    RemovePreview since 11,
-    MarkThreadUnread since 11,
-    SteerCall since 11,
-    SetRing since 11,
-    AddPiece since 11,
-    FinishMessage since 11,
-    StopMessage since 11,
-    CreateGrant since 11,
-    ChangeGrant since 11,
-    RecordActivity since 11,
-    StorePositions since 12,
-    AddOnCallTeam since 12,
-    ChangeOnCallTeam since 12 rule keep_team_of_open_alerts effect end_tests,
-    ChangePager since 12 effect follow_devices_of_pager,
-    ChangeOnCallSettings since 12,
-    NoteOnCall since 12 effect record_delivery,
-    ReportAlert since 12,
-    PageTeam since 12,
-    ActOnAlert since 12,
-    FireAlertTimer since 12,
-    SendTestAlert since 12,
-    SettleRings since 12,
-    SilenceAlerts since 12,
-    RemoveFile since 12 effect keep_file_from_imports,
-    Vote since 12,
-    ClosePoll since 12,
-    ChangeBookmarks since 12,
-    ChangePasskeys since 12 effect follow_devices_of_passkeys,
-    UsePasskey since 12,
-    ImportMarks since 12,
-    PostFromHost since 12,
-    SetWebhookSecret since 12,
-    ReportAlertFrom since 13,
-    AnswerAlerts since 13,
-    SetPasswordKeepingDevices since 13,
-    PagePerson since 13,
-    BringBack since 13,
-    ResetStolen since 13 rule own_password effect follow_stolen_reset,
-    ImportDescription since 13,
+    Post effect fill_inboxes,
+    Star,
+    Unstar,
+    CreateChannel,
+    RemoveChannel rule keep_on_call_channel,
+    RichPost effect follow_rich_post,
+    CloseCluster,
+    AddUser rule free_handle_of_user effect welcome_user,
+    CreatePasswordLink rule link_needs_access effect begin_recovery,
+    DisableUser effect block_in_directory,
+    SetPassword effect follow_own_devices,
+    CreateToken,
+    RevokeToken effect end_devices_of_session,
+    OpenConversation,
+    AddMember,
+    RemoveMember,
+    ChangeChannel rule keep_on_call_channel_open,
+    ChangeUser rule changeable_user effect own_admin_role,
+    RecordTokenUse,
+    AddMemberAsOperator,
+    EditMessage rule no_edit_of_open_alert,
+    DeleteMessage rule keep_open_alert,
+    React,
+    MarkRead,
+    BeginFile,
+    AddPart,
+    Expire,
+    ChangeStar,
+    BeginImport,
+    Import,
+    ImportFile,
+    UsePasswordLink effect end_passkeys_and_devices,
+    ExpireAt,
+    RecordAct,
+    RecordImport,
+    ImportPeople,
+    ImportConversation,
+    UpdateImported,
+    MarkImportRead,
+    UndoImport,
+    ReleaseImport,
+    SetAccountAttribute rule no_guest_as_bot effect index_keywords,
+    SetChannelAttribute,
+    SetPicture,
+    SetClosed,
+    ChangeTeam,
+    AddThumbnail,
+    RichEdit rule no_rich_edit_of_open_alert,
+    MarkThreadRead,
+    FollowThread,
+    SetLevel,
+    MarkItems,
+    TakeLease,
+    SaveProgress,
+    AddDevice rule caller_is_person,
+    RemoveDevice,
+    ProposePushKey,
+    ChangeEmail rule changeable_address,
+    MailInvitation,
+    RequestReset rule no_reset_past_directory,
+    FinishLinkMail,
+    SetJoinLink,
+    UseJoinLink rule free_handle_of_caller effect welcome_caller,
+    WriteVault,
+    ChangeSignIn,
+    ChangeFactor effect end_devices_at_reset,
+    SignOn rule account_of_visitor effect follow_sign_on,
+    PlaceFile,
+    ChangeApp rule free_handle_of_app effect follow_app,
+    SaveAppProgress,
+    BindName,
+    SaveLateEvents,
+    SealFile,
+    PrepareOwnBot,
+    EraseTraces,
+    EraseProfile effect erase_person,
+    MoveFile,
+    Timed,
+    SetReach effect settle_admin,
+    AddGuest rule free_handle_of_guest,
+    LimitApp rule free_handle_of_limited_app,
+    FireTimer,
+    AddGroup,
+    ChangeGroup,
+    FollowClaim,
+    ChangePeople,
+    UnblockUser,
+    ImportGuests,
+    ScheduleMessage,
+    ChangeScheduled,
+    ReturnScheduled,
+    SetReminder,
+    SaveDraft,
+    SaveSidebar,
+    ChangeEmoji,
+    NoteKeywords,
+    AddPreview,
+    RemovePreview,
+    MarkThreadUnread,
+    SteerCall,
+    SetRing,
+    AddPiece,
+    FinishMessage,
+    StopMessage,
+    CreateGrant,
+    ChangeGrant,
+    RecordActivity,
+    StorePositions,
+    AddOnCallTeam,
+    ChangeOnCallTeam rule keep_team_of_open_alerts effect end_tests,
+    ChangePager effect follow_devices_of_pager,
+    ChangeOnCallSettings,
+    NoteOnCall effect record_delivery,
+    ReportAlert,
+    PageTeam,
+    ActOnAlert,
+    FireAlertTimer,
+    SendTestAlert,
+    SettleRings,
+    SilenceAlerts,
+    RemoveFile effect keep_file_from_imports,
+    Vote,
+    ClosePoll,
+    ChangeBookmarks,
+    ChangePasskeys effect follow_devices_of_passkeys,
+    UsePasskey,
+    ImportMarks,
+    PostFromHost,
+    SetWebhookSecret,
+    ReportAlertFrom,
+    AnswerAlerts,
+    SetPasswordKeepingDevices,
+    PagePerson,
+    BringBack,
+    ResetStolen rule own_password effect follow_stolen_reset,
+    ImportDescription,
     GrowFile since 14,
 }
 
@@ -437,8 +429,6 @@ mod tests {
     #[test]
     fn operations_are_listed_in_the_order_of_their_versions() {
         assert!(VERSIONS.is_sorted(), "an operation of a later version must not change the number of an earlier one");
-        let first_release = [post("hi", true), Star { id: Timestamp(1) }.into(), Unstar { id: Timestamp(1) }.into()];
-        assert!(first_release.iter().all(|action| action.since() == 8), "nodes of the first release know them");
     }
 
     #[test]

@@ -28,7 +28,7 @@ pub enum Outcome {
     Channel { channel: Channel, created: bool },
     /// The write had no effect, and never will.
     Aborted,
-    /// A post that created its channel. Before cluster version 9, such a post returns `Message`.
+    /// A post that created its channel.
     FirstMessage(Message),
     /// Wraps an outcome with the metadata of its message.
     WithNotes(Box<Self>, Vec<Note>),
@@ -37,7 +37,7 @@ pub enum Outcome {
     Done(Timestamp),
     /// The number of newly imported messages. The others existed already.
     Imported(u32),
-    /// From cluster version 12 on.
+    /// The read positions of `StorePositions`.
     Moves(StoredMoves),
 }
 
@@ -77,7 +77,7 @@ pub struct WrittenMessage {
     pub id: Timestamp,
     /// `None` for a repeated request, if the message has expired or the user may no longer see it.
     pub message: Option<NotedMessage>,
-    /// Whether a post created its channel. Always false before cluster version 9.
+    /// Whether a post created its channel.
     pub created_channel: bool,
 }
 
@@ -107,7 +107,7 @@ pub trait Output {
     fn decode(outcome: Outcome) -> Option<Self::Answer>;
 }
 
-/// The alert that a report concerns. Cluster version 12 sends 0 for none.
+/// The alert that a report concerns. The id 0 stands for none.
 impl Output for Option<AlertId> {
     type Answer = Self;
 

@@ -1,4 +1,4 @@
-//! The rules that one feature adds to the operations of another, from `Feature::People` on.
+//! The rules that one feature adds to the operations of another.
 //!
 //! They run before an operation's own checks, whose refusals could tell a guest what exists. An operation's line in
 //! `operations!` names its rule. An operation that takes a handle, or changes what a directory manages, needs one.
@@ -19,8 +19,8 @@ use crate::table::failure::{Failure, require};
 use crate::table::keys;
 use crate::table::overlay::Overlay;
 use crate::types::caller::Proof;
-use crate::types::feature::Feature;
 use crate::types::names::UserName;
+use crate::types::old_rule::OldRule;
 use crate::types::on_call::OnCallRefusal;
 use crate::types::people::{PeopleRefusal, Reach, Source};
 use crate::{alerts, guests, later, on_call, provisioning};
@@ -42,7 +42,7 @@ impl Authorizer<'_> {
 }
 
 pub(super) fn check(action: &Action, store: &Overlay<'_>, user: &UserName, version: u16) -> Result<(), Failure> {
-    if !Feature::People.is_in(version) {
+    if OldRule::NoAddedRules.holds_in(version) {
         return action.check_rules_of_version_10(store, user);
     }
 

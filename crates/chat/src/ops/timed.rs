@@ -77,7 +77,7 @@ mod tests {
     /// Applies the operation as a primary whose ids are ahead would log it. Returns its id.
     fn run_ahead(cluster: &mut Cluster, by: &str, action: impl Into<Action>) -> Timestamp {
         let mut request = cluster.operation(by, Proof::Gateway, action);
-        request.action.enrich(cluster.version(), Some(WALL));
+        request.action.enrich(Some(WALL));
         let id = Timestamp(cluster.at);
         assert_eq!(cluster.run(id.0, vec![request]), [Outcome::Done(id)]);
         id
@@ -85,7 +85,7 @@ mod tests {
 
     #[test]
     fn r3_the_trail_and_a_session_keep_their_true_time_while_ids_are_ahead() {
-        let mut cluster = Cluster::of_version(Timed::SINCE);
+        let mut cluster = Cluster::of_version(13);
         cluster.signed_in("ada", true, 1);
         let session = CreateToken { user: user("ada"), token: token(2).into(), kind: TokenKind::Browser.into() };
         let id = run_ahead(&mut cluster, "ada", session);
@@ -105,16 +105,12 @@ mod tests {
     #[test]
     fn r3_only_the_primary_adds_a_time_and_a_retry_still_matches() {
         let plain = Action::from(create("general"));
-        let timed = |version| {
-            let mut action = plain.clone();
-            action.enrich(version, Some(WALL));
-            action
-        };
-        assert_eq!(timed(10), plain, "release 3 could not read it");
-        assert!(timed(11) != plain && timed(11).is_same_request(&plain));
-        assert!(Cluster::of_version(11).try_it("ada", Proof::Claimed, timed(11)).is_err());
+        let mut timed = plain.clone();
+        timed.enrich(Some(WALL));
+        assert!(timed != plain && timed.is_same_request(&plain));
+        assert!(Cluster::of_version(13).try_it("ada", Proof::Claimed, timed.clone()).is_err());
 
-        let [once, bare] = [timed(11), plain].map(|action| postcard::to_stdvec(&action).expect("encodes"));
+        let [once, bare] = [timed, plain].map(|action| postcard::to_stdvec(&action).expect("encodes"));
         let endless = [once[..once.len() - bare.len()].repeat(1_000_000), bare].concat();
         assert!(postcard::from_bytes::<Action>(&endless).is_err());
     }

@@ -79,7 +79,6 @@ fn a_vote_replaces_the_last_one_and_counts_once() {
 #[test]
 fn odd_polls_votes_and_edits_are_refused() {
     let (mut cluster, id) = voted(plain());
-    assert_eq!(Action::from(asking("general", plain())).since(), 12);
     for options in ["a", "a a", "a b c d e f g h i j k"] {
         let odd = terms(&Vec::from_iter(options.split(' ')));
         assert_eq!(cluster.by("eve", asking("general", odd)), no(PollRefusal::Options));

@@ -119,7 +119,7 @@ impl Listing {
         id.into_iter().chain([login_key(self.source, &self.person.login)]).collect()
     }
 
-    /// `ChangePeople` adds this key from `Feature::SharedIds` on, and `put` only keeps it.
+    /// `ChangePeople` adds this key, and `put` only keeps it.
     fn sharer_key(&self) -> Option<Vec<u8>> {
         let (shared, _) = self.person.id.split_once('\0')?;
         Some([sharers_prefix(self.source, shared).as_slice(), self.user.as_str().as_bytes()].concat())

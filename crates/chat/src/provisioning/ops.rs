@@ -12,8 +12,8 @@ use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
-use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::people::{PeopleRefusal, Reach, Source};
 use crate::types::refusal::Refusal;
 use crate::{groups, guests, team};
@@ -85,7 +85,7 @@ impl PersonChange {
                 let listing = Listing { user, source, person: person.clone(), is_blocked };
                 listing.put(context.store)?;
                 if let Some(key) = listing.sharer_key()
-                    && context.has(Feature::SharedIds)
+                    && !context.replays(OldRule::NoSharedIds)
                 {
                     context.store.put(key, encode(&listing.user));
                 }
@@ -171,10 +171,6 @@ impl Operation for ChangePeople {
     const FULL_DISK: FullDisk<Self> = FullDisk::Never; // A full disk must not keep a leaver in the team.
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn content_since(&self) -> u16 {
-        Feature::WithheldAccess.since_if(self.changes.iter().any(|change| matches!(change, PersonChange::Hold(_))))
-    }
 
     fn text_bytes(&self) -> usize {
         let people = self.changes.iter().filter_map(PersonChange::person);

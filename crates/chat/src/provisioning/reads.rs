@@ -8,7 +8,6 @@ use crate::table::keys::{self, compose, under};
 use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::scan;
-use crate::types::feature::Feature;
 use crate::types::model::PAGE_MAX;
 use crate::types::names::UserName;
 use crate::types::people::Source;
@@ -37,10 +36,6 @@ impl Read for ReadListings {
     type Output = Vec<Listing>;
 
     const COST: Cost = Cost::Scan;
-
-    fn content_since(&self) -> u16 {
-        if matches!(self, Self::Sharing(..)) { Feature::SharedIds.since() } else { 0 }
-    }
 
     fn cost(&self) -> Cost {
         if matches!(self, Self::After(_) | Self::Sharing(..)) { Self::COST } else { Cost::Record }

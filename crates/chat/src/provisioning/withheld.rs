@@ -22,8 +22,8 @@ use crate::timers::{Task, Timer};
 use crate::types::audit::AccountChange;
 use crate::types::caller::TokenHash;
 use crate::types::events::Change;
-use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, Password, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::people::{PeopleAct, PeopleRefusal, Source};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -115,7 +115,7 @@ pub(crate) fn destroy(store: &mut Overlay<'_>, user: &UserName) -> Result<()> {
 
 /// Runs before the directory ends an access. A second wrong run must not replace what the first one has taken.
 pub(super) fn keep(context: &mut Context<'_, '_, '_>, source: Source, user: &UserName) -> Result<()> {
-    if source != Source::Scim || !context.has(Feature::WithheldAccess) {
+    if source != Source::Scim || context.replays(OldRule::NoWithheldAccess) {
         return Ok(());
     }
 

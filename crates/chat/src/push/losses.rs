@@ -13,9 +13,9 @@ use crate::table::keys::{compose, name_of, under};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, decode};
 use crate::timers::AccountNotice;
-use crate::types::feature::Feature;
 use crate::types::ids::PushDeviceId;
 use crate::types::names::UserName;
+use crate::types::old_rule::OldRule;
 use serde::{Deserialize, Serialize};
 
 /// A read returns the devices of this many users.
@@ -34,7 +34,7 @@ pub(super) fn replace(
     remaining: &[Device],
     given_up: Option<PushDeviceId>,
 ) -> Result<()> {
-    let mut lost = if context.has(Feature::AccountNotices) { stored(context.store, user)? } else { Vec::new() };
+    let mut lost = if context.replays(OldRule::NoAccountNotices) { Vec::new() } else { stored(context.store, user)? };
     lost.retain(|old| Some(old.id) != given_up && !remaining.iter().any(|new| new == old || is_succeeded(old, new)));
 
     // After a new password, a browser returns with another session and another address. Only its name stays.

@@ -12,9 +12,9 @@ use crate::table::kv::Result;
 use crate::table::notes;
 use crate::table::overlay::Overlay;
 use crate::types::events::Change;
-use crate::types::feature::Feature;
 use crate::types::names::{Emoji, UserName};
 use crate::types::notes::Note;
+use crate::types::old_rule::OldRule;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -57,10 +57,6 @@ impl Operation for React {
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
-    fn content_since(&self) -> u16 {
-        self.name.since()
-    }
-
     fn request_identity(&self) -> Vec<u8> {
         let kind = u8::from(self.on) + 2 * u8::from(self.refuse_if_unchanged);
         [&b"i"[..], &self.id.0.to_be_bytes(), &[kind], self.name.as_str().as_bytes()].concat()
@@ -71,16 +67,12 @@ impl Operation for React {
     }
 
     fn validate(&self, store: &Overlay<'_>, user: &UserName) -> Validated {
-        self.validate_in(store, user, Feature::Shares.since())
-    }
-
-    fn validate_in(&self, store: &Overlay<'_>, user: &UserName, version: u16) -> Validated {
-        Ok(self.check(store, user, Feature::Shares.is_in(version))?.block.channel)
+        Ok(self.check(store, user, true)?.block.channel)
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<ChangedMessage, Failure> {
-        let MessageToChange { block, mut notes, .. } =
-            self.check(context.store, context.user, context.has(Feature::Shares))?;
+        let has_shares = !context.replays(OldRule::NoUserQuotas);
+        let MessageToChange { block, mut notes, .. } = self.check(context.store, context.user, has_shares)?;
         let Self { id, ref name, on, .. } = *self;
         let update = reactions::set(context.store, (&block.channel, id), (context.user, name, on))?;
         let Update { is_changed, has_any } = update.ok_or(Refusal::TooManyReactions(id))?;

@@ -63,8 +63,8 @@ fn reactions_have_space_for_fifty_names() {
         on: true,
         refuse_if_unchanged: false,
     };
-    for number in 0..NAMES_MAX {
-        cluster.try_it("ada", Proof::Claimed, react(number)).expect("reacted");
+    for (number, by) in (0..NAMES_MAX).zip(["ada", "eve"].into_iter().cycle()) {
+        cluster.try_it(by, Proof::Claimed, react(number)).expect("reacted");
     }
     assert_eq!(cluster.try_it("ada", Proof::Claimed, react(NAMES_MAX)), refused(Refusal::TooManyReactions(id)));
     cluster.try_it("bob", Proof::Claimed, react(0)).expect("a known name");

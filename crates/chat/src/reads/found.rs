@@ -156,8 +156,7 @@ found! {
     /// Also any other list of conversations. Pinned records of release 2 have this name.
     ChannelsToExpire(Vec<ChannelName>) as plain,
     Imports(Box<ImportAnswer>) as unboxed(ImportAnswer),
-    /// Wraps a result with the attributes of its accounts and conversations. No attribute exists before cluster
-    /// version 10, so older processes never get this variant.
+    /// Wraps a result with the attributes of its accounts and conversations.
     WithAttributes(Box<Self>, Box<AttributeLists>),
     FoundUsers(Matches<FoundUser>) as plain,
     FoundChannels(Matches<FoundChannel>) as plain,

@@ -2,6 +2,8 @@
 //!
 //! The position in the list is the read's number on the wire. So add a line only at the end, and never move or remove
 //! one. `crates/protocol/src/read.rs` ensures that a read sees the last committed state.
+//!
+//! A read that is new in this release has `since` and its cluster version, so that no older node meets it.
 
 pub(crate) mod found;
 mod period;
@@ -98,11 +100,11 @@ pub trait TypedRead: Into<Query> + Clone {
 /// The two wrappers stand between the reads, because their positions are their numbers.
 macro_rules! reads {
     (
-        $($first:ident($first_read:ident) since $first_version:literal $($first_mark:ident)?,)*
+        $($first:ident($first_read:ident) $(since $first_version:literal)? $(unsimulated $($first_mark:lifetime)?)?,)*
         [By]
-        $($second:ident($second_read:ident) since $second_version:literal $($second_mark:ident)?,)*
+        $($second:ident($second_read:ident) $(since $second_version:literal)? $(unsimulated $($second_mark:lifetime)?)?,)*
         [During]
-        $($third:ident($third_read:ident) since $third_version:literal $($third_mark:ident)?,)*
+        $($third:ident($third_read:ident) $(since $third_version:literal)? $(unsimulated $($third_mark:lifetime)?)?,)*
     ) => {
         /// A read of any kind. Each `limit` is 1 to `PAGE_MAX`. The bounds `before` and `after` are exclusive.
         #[derive(Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -130,28 +132,28 @@ macro_rules! reads {
         }
 
         dispatch! {
-            $($first($first_read) since $first_version $($first_mark)?,)*
-            $($second($second_read) since $second_version $($second_mark)?,)*
-            $($third($third_read) since $third_version $($third_mark)?,)*
+            $($first($first_read) $(since $first_version)? $(unsimulated $($first_mark)?)?,)*
+            $($second($second_read) $(since $second_version)? $(unsimulated $($second_mark)?)?,)*
+            $($third($third_read) $(since $third_version)? $(unsimulated $($third_mark)?)?,)*
         }
     };
 }
 
+/// `$mark` is always empty. It exists because a macro can repeat the word `unsimulated` only through a variable.
 macro_rules! dispatch {
-    ($($variant:ident($read:ident) since $version:literal $($mark:ident)?,)*) => {
+    ($($variant:ident($read:ident) $(since $version:literal)? $(unsimulated $($mark:lifetime)?)?,)*) => {
         /// A pattern for the reads that no simulated client sends.
         #[macro_export]
         macro_rules! unsimulated_reads {
-            () => { $crate::Query::During(..) $($(| $crate::marked_variant!($mark Query $variant))?)* };
+            () => { $crate::Query::During(..) $($(| $crate::Query::$variant(_) $($mark)?)?)* };
         }
 
         impl Query {
-            /// The lowest cluster version that knows this query and the values in it.
+            /// The cluster version that this query and its values need, or 0 if every served version knows them.
             pub fn since(&self) -> u16 {
                 match self {
-                    $(Self::$variant(read) => read.content_since().max($version),)*
-                    Self::By(_, query) => query.since().max(9),
-                    Self::During(_, query) => query.since().max(10),
+                    $(Self::$variant(read) => read.content_since()$(.max($version))?,)*
+                    Self::By(_, query) | Self::During(_, query) => query.since(),
                 }
             }
 
@@ -210,130 +212,133 @@ macro_rules! dispatch {
                 WireAnswer::decode(found)
             }
         })*
+
+        #[cfg(test)]
+        const VERSIONS: &[u16] = &[$(0 $(+ $version)?),*];
     };
 }
 
 reads! {
-    History(ReadHistory) since 8,
-    Stars(ReadStars) since 8,
-    Message(ReadMessage) since 8,
-    Channels(ReadChannels) since 8,
-    Channel(ReadChannel) since 8,
-    StarsOf(ReadStarsOf) since 9,
+    History(ReadHistory),
+    Stars(ReadStars),
+    Message(ReadMessage),
+    Channels(ReadChannels),
+    Channel(ReadChannel),
+    StarsOf(ReadStarsOf),
     [By]
-    Access(ReadAccess) since 9 unsimulated,
-    Token(ReadToken) since 9 unsimulated,
-    Password(ReadPassword) since 9 unsimulated,
-    Accounts(ReadAccounts) since 9 unsimulated,
-    Joined(ReadJoined) since 9,
-    Members(ReadMembers) since 9,
-    Tokens(ReadTokens) since 9 unsimulated,
-    Audit(ReadAudit) since 9 unsimulated,
-    WithoutHiddenReplies(ReadWithoutHiddenReplies) since 9,
-    Replies(ReadReplies) since 9,
-    Search(ReadSearch) since 9,
-    File(ReadFile) since 9,
-    FilePart(ReadFilePart) since 9,
-    Expired(ReadExpired) since 9 unsimulated,
-    Due(ReadDue) since 10 unsimulated,
+    Access(ReadAccess) unsimulated,
+    Token(ReadToken) unsimulated,
+    Password(ReadPassword) unsimulated,
+    Accounts(ReadAccounts) unsimulated,
+    Joined(ReadJoined),
+    Members(ReadMembers),
+    Tokens(ReadTokens) unsimulated,
+    Audit(ReadAudit) unsimulated,
+    WithoutHiddenReplies(ReadWithoutHiddenReplies),
+    Replies(ReadReplies),
+    Search(ReadSearch),
+    File(ReadFile),
+    FilePart(ReadFilePart),
+    Expired(ReadExpired) unsimulated,
+    Due(ReadDue) unsimulated,
     [During]
-    PrivateChannels(ReadPrivateChannels) since 10 unsimulated,
-    Imports(ReadImports) since 10 unsimulated,
-    FindUsers(FindUsers) since 10 unsimulated,
-    FindChannels(FindChannels) since 10 unsimulated,
-    ChannelKey(ReadChannelKey) since 10 unsimulated,
-    Closings(ReadClosings) since 10 unsimulated,
-    Picture(ReadPicture) since 10 unsimulated,
-    Team(ReadTeam) since 10 unsimulated,
-    TeamName(ReadTeamName) since 10 unsimulated,
-    Webhooks(ReadWebhooks) since 10 unsimulated,
-    Thumbnail(ReadThumbnail) since 10 unsimulated,
-    Summary(ReadSummary) since 10,
-    Inbox(ReadInbox) since 10,
-    Marked(ReadMarked) since 10 unsimulated,
-    Threads(ReadThreads) since 10 unsimulated,
-    ThreadState(ReadThreadState) since 10 unsimulated,
-    Jobs(ReadJobs) since 10 unsimulated,
-    Waiting(ReadWaiting) since 10 unsimulated,
-    Devices(ReadDevices) since 10 unsimulated,
-    PushKey(ReadPushKey) since 10 unsimulated,
-    LinkMails(ReadLinkMails) since 10 unsimulated,
-    Audience(ReadAudience) since 10 unsimulated,
-    News(ReadNews) since 10 unsimulated,
-    Writer(CheckWriter) since 10 unsimulated,
-    FindMessages(FindMessages) since 10 unsimulated,
-    Memberships(ReadMemberships) since 10 unsimulated,
-    JoinedPage(ReadJoinedPage) since 10 unsimulated,
-    JoinLink(ReadJoinLink) since 10 unsimulated,
-    Invitee(ReadInvitee) since 10 unsimulated,
-    Vault(ReadVault) since 10 unsimulated,
-    SignIn(ReadSignIn) since 10 unsimulated,
-    FilePlace(ReadFilePlace) since 10 unsimulated,
-    References(ReadReferences) since 10 unsimulated,
-    Apps(ReadApps) since 10 unsimulated,
-    JoinTimes(ReadJoinTimes) since 10 unsimulated,
-    Binding(ReadBinding) since 11 unsimulated,
-    LateEvents(ReadLateEvents) since 11 unsimulated,
-    FileUsage(ReadFileUsage) since 11 unsimulated,
-    Piece(ReadPiece) since 11 unsimulated,
-    Manifests(ReadManifests) since 11 unsimulated,
-    SessionStart(ReadSessionStart) since 11 unsimulated,
-    Groups(ReadGroups) since 11 unsimulated,
-    GroupMembers(ReadGroupMembers) since 11 unsimulated,
-    Visibility(ReadVisibility) since 11 unsimulated,
-    KnownPeople(ReadKnownPeople) since 11 unsimulated,
-    Timers(ReadTimers) since 11 unsimulated,
-    Leaving(ReadLeaving) since 11 unsimulated,
-    TokenMakers(ReadTokenMakers) since 11 unsimulated,
-    Listings(ReadListings) since 11 unsimulated,
-    PersonFacts(ReadPersonFacts) since 11 unsimulated,
-    ChannelFacts(ReadChannelFacts) since 11 unsimulated,
-    MailTextHidden(ReadMailTextHidden) since 11 unsimulated,
-    AddressOwner(ReadAddressOwner) since 11 unsimulated,
-    Addresses(ReadAddresses) since 11 unsimulated,
-    ScheduledPage(ReadScheduledPage) since 11 unsimulated,
-    Scheduled(ReadScheduled) since 11 unsimulated,
-    LaterMarks(ReadLaterMarks) since 11 unsimulated,
-    Drafts(ReadDrafts) since 11 unsimulated,
-    Sidebar(ReadSidebar) since 11 unsimulated,
-    Emoji(ReadEmoji) since 11 unsimulated,
-    EmojiPicture(ReadEmojiPicture) since 11 unsimulated,
-    Keywords(ReadKeywords) since 11 unsimulated,
-    Mentions(ReadMentions) since 11 unsimulated,
-    HasPreviews(ReadHasPreviews) since 11 unsimulated,
-    PostWork(ReadPostWork) since 11 unsimulated,
-    PreviewPicture(ReadPreviewPicture) since 11 unsimulated,
-    Calls(ReadCalls) since 11 unsimulated,
-    CallToJoin(ReadCallToJoin) since 11 unsimulated,
-    Hosting(ReadHosting) since 11 unsimulated,
-    Assistants(ReadAssistants) since 11 unsimulated,
-    AssistantPolicy(ReadAssistantPolicy) since 11 unsimulated,
-    Language(ReadLanguage) since 11 unsimulated,
-    Changes(ReadChanges) since 12 unsimulated,
-    OwnPage(ReadOwnPage) since 12 unsimulated,
-    HasOnCall(ReadHasOnCall) since 12 unsimulated,
-    OnCallTeams(ReadOnCallTeams) since 12 unsimulated,
-    AlertSource(ReadAlertSource) since 12 unsimulated,
-    Pagers(ReadPagers) since 12 unsimulated,
-    OnCallSetup(ReadOnCallSetup) since 12 unsimulated,
-    AlertTimers(ReadAlertTimers) since 12 unsimulated,
-    Alerts(ReadAlerts) since 12 unsimulated,
-    Alert(ReadAlert) since 12 unsimulated,
-    Rings(ReadRings) since 12 unsimulated,
-    Owed(ReadOwed) since 12 unsimulated,
-    TestRound(ReadTestRound) since 12 unsimulated,
-    Vote(ReadVote) since 12 unsimulated,
-    Voters(ReadVoters) since 12 unsimulated,
-    Bookmarks(ReadBookmarks) since 12 unsimulated,
-    Passkeys(ReadPasskeys) since 12 unsimulated,
-    WebhookSecrets(ReadWebhookSecrets) since 12 unsimulated,
-    OpenAlerts(ReadOpenAlerts) since 13 unsimulated,
-    HeldCard(ReadHeldCard) since 13 unsimulated,
-    FileBytes(ReadFileBytes) since 13 unsimulated,
-    RecoveryGap(ReadRecoveryGap) since 13 unsimulated,
-    Withheld(ReadWithheld) since 13 unsimulated,
-    LooseTokens(ReadLooseTokens) since 13 unsimulated,
-    AllDevices(ReadAllDevices) since 13 unsimulated,
+    PrivateChannels(ReadPrivateChannels) unsimulated,
+    Imports(ReadImports) unsimulated,
+    FindUsers(FindUsers) unsimulated,
+    FindChannels(FindChannels) unsimulated,
+    ChannelKey(ReadChannelKey) unsimulated,
+    Closings(ReadClosings) unsimulated,
+    Picture(ReadPicture) unsimulated,
+    Team(ReadTeam) unsimulated,
+    TeamName(ReadTeamName) unsimulated,
+    Webhooks(ReadWebhooks) unsimulated,
+    Thumbnail(ReadThumbnail) unsimulated,
+    Summary(ReadSummary),
+    Inbox(ReadInbox),
+    Marked(ReadMarked) unsimulated,
+    Threads(ReadThreads) unsimulated,
+    ThreadState(ReadThreadState) unsimulated,
+    Jobs(ReadJobs) unsimulated,
+    Waiting(ReadWaiting) unsimulated,
+    Devices(ReadDevices) unsimulated,
+    PushKey(ReadPushKey) unsimulated,
+    LinkMails(ReadLinkMails) unsimulated,
+    Audience(ReadAudience) unsimulated,
+    News(ReadNews) unsimulated,
+    Writer(CheckWriter) unsimulated,
+    FindMessages(FindMessages) unsimulated,
+    Memberships(ReadMemberships) unsimulated,
+    JoinedPage(ReadJoinedPage) unsimulated,
+    JoinLink(ReadJoinLink) unsimulated,
+    Invitee(ReadInvitee) unsimulated,
+    Vault(ReadVault) unsimulated,
+    SignIn(ReadSignIn) unsimulated,
+    FilePlace(ReadFilePlace) unsimulated,
+    References(ReadReferences) unsimulated,
+    Apps(ReadApps) unsimulated,
+    JoinTimes(ReadJoinTimes) unsimulated,
+    Binding(ReadBinding) unsimulated,
+    LateEvents(ReadLateEvents) unsimulated,
+    FileUsage(ReadFileUsage) unsimulated,
+    Piece(ReadPiece) unsimulated,
+    Manifests(ReadManifests) unsimulated,
+    SessionStart(ReadSessionStart) unsimulated,
+    Groups(ReadGroups) unsimulated,
+    GroupMembers(ReadGroupMembers) unsimulated,
+    Visibility(ReadVisibility) unsimulated,
+    KnownPeople(ReadKnownPeople) unsimulated,
+    Timers(ReadTimers) unsimulated,
+    Leaving(ReadLeaving) unsimulated,
+    TokenMakers(ReadTokenMakers) unsimulated,
+    Listings(ReadListings) unsimulated,
+    PersonFacts(ReadPersonFacts) unsimulated,
+    ChannelFacts(ReadChannelFacts) unsimulated,
+    MailTextHidden(ReadMailTextHidden) unsimulated,
+    AddressOwner(ReadAddressOwner) unsimulated,
+    Addresses(ReadAddresses) unsimulated,
+    ScheduledPage(ReadScheduledPage) unsimulated,
+    Scheduled(ReadScheduled) unsimulated,
+    LaterMarks(ReadLaterMarks) unsimulated,
+    Drafts(ReadDrafts) unsimulated,
+    Sidebar(ReadSidebar) unsimulated,
+    Emoji(ReadEmoji) unsimulated,
+    EmojiPicture(ReadEmojiPicture) unsimulated,
+    Keywords(ReadKeywords) unsimulated,
+    Mentions(ReadMentions) unsimulated,
+    HasPreviews(ReadHasPreviews) unsimulated,
+    PostWork(ReadPostWork) unsimulated,
+    PreviewPicture(ReadPreviewPicture) unsimulated,
+    Calls(ReadCalls) unsimulated,
+    CallToJoin(ReadCallToJoin) unsimulated,
+    Hosting(ReadHosting) unsimulated,
+    Assistants(ReadAssistants) unsimulated,
+    AssistantPolicy(ReadAssistantPolicy) unsimulated,
+    Language(ReadLanguage) unsimulated,
+    Changes(ReadChanges) unsimulated,
+    OwnPage(ReadOwnPage) unsimulated,
+    HasOnCall(ReadHasOnCall) unsimulated,
+    OnCallTeams(ReadOnCallTeams) unsimulated,
+    AlertSource(ReadAlertSource) unsimulated,
+    Pagers(ReadPagers) unsimulated,
+    OnCallSetup(ReadOnCallSetup) unsimulated,
+    AlertTimers(ReadAlertTimers) unsimulated,
+    Alerts(ReadAlerts) unsimulated,
+    Alert(ReadAlert) unsimulated,
+    Rings(ReadRings) unsimulated,
+    Owed(ReadOwed) unsimulated,
+    TestRound(ReadTestRound) unsimulated,
+    Vote(ReadVote) unsimulated,
+    Voters(ReadVoters) unsimulated,
+    Bookmarks(ReadBookmarks) unsimulated,
+    Passkeys(ReadPasskeys) unsimulated,
+    WebhookSecrets(ReadWebhookSecrets) unsimulated,
+    OpenAlerts(ReadOpenAlerts) unsimulated,
+    HeldCard(ReadHeldCard) unsimulated,
+    FileBytes(ReadFileBytes) unsimulated,
+    RecoveryGap(ReadRecoveryGap) unsimulated,
+    Withheld(ReadWithheld) unsimulated,
+    LooseTokens(ReadLooseTokens) unsimulated,
+    AllDevices(ReadAllDevices) unsimulated,
     Namesakes(ReadNamesakes) since 14 unsimulated,
     LacksAccounts(ReadLacksAccounts) since 14 unsimulated,
 }
@@ -429,7 +434,7 @@ pub struct During<R> {
 }
 
 impl<R: Into<Query>> From<During<R>> for Query {
-    /// An unlimited period needs no wrapper, so the query also works before cluster version 10.
+    /// An unlimited period needs no wrapper, which would make the query a costly one.
     fn from(During { period, read }: During<R>) -> Self {
         if period == Period::default() { read.into() } else { Self::During(period, Box::new(read.into())) }
     }

@@ -65,18 +65,23 @@ fn a_period_selects_exactly_the_messages_that_were_posted_in_it() {
 }
 
 #[test]
-fn the_cost_and_the_version_of_a_read_follow_from_its_wrappers_and_its_channel() {
-    let of = |query: Query| (query.is_page(), query.is_long(), query.since());
+fn reads_are_listed_in_the_order_of_their_versions() {
+    assert!(super::VERSIONS.is_sorted(), "a new read stands at the end, and names its cluster version");
+    assert_eq!(Query::from(By::trusted(&user("ada"), ReadNamesakes { name: channel("general") })).since(), 14);
+}
+
+#[test]
+fn the_cost_of_a_read_follows_from_its_wrappers() {
+    let of = |query: Query| (query.is_page(), query.is_long());
     let general = ReadHistory { channel: channel("general"), page: page(1) };
     let caller = Caller { user: user("ada"), proof: Proof::Gateway };
     let period = Period { before: Some(Timestamp(5)), after: None };
-    assert_eq!(of(ReadMessage { id: Timestamp(1) }.into()), (false, false, 8));
-    assert_eq!(of(general.clone().into()), (true, false, 8));
+    assert_eq!(of(ReadMessage { id: Timestamp(1) }.into()), (false, false));
+    assert_eq!(of(general.clone().into()), (true, false));
     assert!(of(ReadJoined { user: user("ada") }.into()).1, "a user can have 10,000 conversations");
-    assert_eq!(of(ReadHistory { channel: numbered_channel(1).channel, page: page(1) }.into()), (true, false, 9));
-    assert_eq!(of(By { caller: caller.clone(), read: general.clone() }.into()), (true, false, 9));
-    assert_eq!(of(During { period: Period::default(), read: general.clone() }.into()), (true, false, 8));
-    assert_eq!(of(By { caller, read: During { period, read: general } }.into()), (true, true, 10));
+    assert_eq!(of(By { caller: caller.clone(), read: general.clone() }.into()), (true, false));
+    assert_eq!(of(During { period: Period::default(), read: general.clone() }.into()), (true, false));
+    assert_eq!(of(By { caller, read: During { period, read: general } }.into()), (true, true));
 }
 
 #[test]

@@ -10,6 +10,7 @@ use crate::types::audit::AccountChange;
 use crate::types::events::{Change, Event, PersonalList};
 use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::people::PeopleAct;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
@@ -40,6 +41,11 @@ impl Context<'_, '_, '_> {
         feature.is_in(self.version)
     }
 
+    /// Whether the operation is from an old log entry that follows this rule. It is false in a cluster that serves.
+    pub(crate) fn replays(&self, rule: OldRule) -> bool {
+        rule.holds_in(self.version)
+    }
+
     /// Aborts an operation whose timestamp cannot become an id. Clients never see a refusal of `apply`.
     pub(crate) fn require_newest(&self) -> Result<(), Failure> {
         require(self.is_newest, Refusal::NothingToChange(self.at))
@@ -57,7 +63,7 @@ impl Context<'_, '_, '_> {
 
     /// For an operation that acts for several users.
     pub(crate) fn emit_by(&mut self, user: &UserName, change: Change) {
-        if self.has(Feature::Events) {
+        if !self.replays(OldRule::NoEvents) {
             self.events.push(Event { at: self.at, user: user.clone(), change });
         }
     }

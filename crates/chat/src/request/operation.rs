@@ -63,7 +63,7 @@ pub trait Operation: Sized {
         self.validate(store, user)
     }
 
-    /// Checks the limits of `Feature::StoreLimits` and later. Runs after `validate`, and again before `apply`.
+    /// Checks the limits of the store. Runs after `validate`, and again before `apply`.
     fn check_limits(&self, _store: &Overlay<'_>, _user: &UserName, _version: u16) -> Result<(), Failure> {
         Ok(())
     }

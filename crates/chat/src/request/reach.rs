@@ -12,7 +12,6 @@ use crate::table::memo::{self, Fact};
 use crate::table::overlay::Overlay;
 use crate::table::{keys, scan};
 use crate::types::events::ACCOUNTS;
-use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::people::Reach;
 use crate::types::refusal::Refusal;
@@ -29,7 +28,7 @@ pub(crate) fn is_guest(store: &Overlay<'_>, user: &UserName) -> Result<bool> {
 }
 
 /// The conversations of a grant, as far as its person may see them. Stored: add new variants at the end.
-/// Cluster version 11 reads the first two as `None` and `Some`.
+/// The first two have the bytes of the `None` and `Some` that cluster version 11 stored.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub enum Granted {
     All,
@@ -52,13 +51,6 @@ impl Granted {
         match self {
             Self::Only(names) => names,
             Self::All | Self::Public => &[],
-        }
-    }
-
-    pub(crate) fn since(&self) -> u16 {
-        match self {
-            Self::All | Self::Only(_) => 0,
-            Self::Public => Feature::PublicGrants.since(),
         }
     }
 }

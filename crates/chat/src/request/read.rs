@@ -24,9 +24,9 @@ pub trait Read {
         Self::COST
     }
 
-    /// The lowest cluster version that knows the values in the read.
+    /// The cluster version that the values in the read need, if that can be later than the read's own.
     fn content_since(&self) -> u16 {
-        self.channel().map_or(0, ChannelName::since)
+        0
     }
 
     /// The permission that the caller needs. `None` if the read is public, or if only gateways send it.
@@ -34,7 +34,7 @@ pub trait Read {
         Some(Right::Read)
     }
 
-    /// The one channel that the read covers, if it names one. Its name may need a later cluster version.
+    /// The one channel that the read covers, if it names one.
     fn channel(&self) -> Option<&ChannelName> {
         None
     }

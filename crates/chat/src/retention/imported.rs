@@ -1,4 +1,4 @@
-//! Removes expired messages of imports one by one, from cluster version 10 on.
+//! Removes expired messages of imports one by one.
 //!
 //! An import packs messages of many days into one block, and can put old ones behind young ones. So they are found by
 //! their import records, which are sorted by the time of posting. These records stay, so a cursor skips the used ones.

@@ -12,6 +12,8 @@ mod removal;
 use crate::channels::conversations::{self, Details};
 use crate::files::uploads;
 use crate::request::context::Context;
+use crate::request::operation::Done;
+use crate::table::failure::Failure;
 use crate::table::kv::{ReadKv, Result};
 use crate::table::overlay::{Overlay, decode};
 use crate::table::{blocks, keys, notes, scan};
@@ -46,14 +48,21 @@ impl Age {
     }
 }
 
-/// Removes the expired messages of a channel in whole blocks, oldest first. Stops at a block with an unexpired message.
-/// Once no whole block is left, it removes single imported messages.
-pub(crate) fn remove_old(
+/// Removes abandoned uploads, and the expired messages of a channel.
+pub(crate) fn expire(
     context: &mut Context<'_, '_, '_>,
     channel: &ChannelName,
     now: Timestamp,
     age: Age,
-) -> Result<()> {
+) -> Result<Done, Failure> {
+    uploads::remove_abandoned(context.store, now)?;
+    remove_old(context, channel, now, age)?;
+    Ok(context.done())
+}
+
+/// Removes the expired messages of a channel in whole blocks, oldest first. Stops at a block with an unexpired message.
+/// Once no whole block is left, it removes single imported messages.
+fn remove_old(context: &mut Context<'_, '_, '_>, channel: &ChannelName, now: Timestamp, age: Age) -> Result<()> {
     let store = &mut *context.store;
     let Some(retention_us) = conversations::details(store, channel)?.retention_us else { return Ok(()) };
     let cutoff = Timestamp(now.0.saturating_sub(retention_us));

@@ -1,6 +1,5 @@
 //! Remove expired messages and abandoned uploads. `mod.rs` decides which have expired.
 
-use crate::files::uploads;
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, channel_request};
 use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChannel};
@@ -46,44 +45,12 @@ impl Operation for ExpireAt {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        expire(context, &self.channel, self.now.min(context.at), Age::SincePosted)
+        retention::expire(context, &self.channel, self.now.min(context.at), Age::SincePosted)
     }
 }
 
-/// Like [`ExpireAt`], for cluster version 9. It trusts its own timestamp.
+/// The [`ExpireAt`] of cluster version 9, which only old logs hold (`replay/v9.rs`). It trusts its own timestamp.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Expire {
     pub channel: ChannelName,
-}
-
-impl Operation for Expire {
-    type Output = Done;
-
-    const GUESTS: Guests<Self> = Guests::LikeMembers;
-    const ASSISTANTS: Assistants<Self> = Assistants::Refused;
-    const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
-    const CHANNEL: NamedChannel<Self> = NamedChannel::None;
-    const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn request_identity(&self) -> Vec<u8> {
-        channel_request(b"K", &self.channel, "")
-    }
-
-    fn right(&self) -> Right<'_> {
-        Right::Operator
-    }
-
-    fn validate(&self, _: &Overlay<'_>, _: &UserName) -> Validated {
-        Ok(self.channel.clone())
-    }
-
-    fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        expire(context, &self.channel, context.at, Age::SinceId)
-    }
-}
-
-fn expire(context: &mut Context<'_, '_, '_>, channel: &ChannelName, now: Timestamp, age: Age) -> Result<Done, Failure> {
-    uploads::remove_abandoned(context.store, now)?;
-    retention::remove_old(context, channel, now, age)?;
-    Ok(context.done())
 }

@@ -33,7 +33,7 @@ impl Read for ReadDue {
     }
 }
 
-/// Like [`ReadDue`], for the operation `Expire` of cluster version 9.
+/// Like [`ReadDue`], for the operation `Expire` of cluster version 9. No gateway sends it, but it keeps its number.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ReadExpired {
     pub now: Timestamp,

@@ -17,7 +17,6 @@ mod walk;
 pub use walk::SCANNED_MAX;
 pub(crate) use walk::find;
 
-use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -29,10 +28,10 @@ pub enum Term {
     Words(Box<str>),
     From(UserName),
     In(ChannelName),
-    /// A folded phrase that the message must not have. From cluster version 10 on, as is the next one.
+    /// A folded phrase that the message must not have.
     Without(Box<str>),
     HasFile,
-    /// An address of the web. From cluster version 12 on, as are the next ones.
+    /// An address of the web.
     HasLink,
     /// The star of anybody.
     HasStar,
@@ -52,19 +51,6 @@ impl Term {
     /// The word or the phrase that a hit must have.
     pub fn words(&self) -> Option<&str> {
         if let Self::Words(words) | Self::Loose(words) = self { Some(words) } else { None }
-    }
-
-    fn since(&self) -> u16 {
-        match self {
-            Self::Words(_) | Self::From(_) | Self::In(_) | Self::Without(_) | Self::HasFile => 0,
-            Self::HasLink
-            | Self::HasStar
-            | Self::InThread
-            | Self::Saved
-            | Self::ToMe
-            | Self::Loose(_)
-            | Self::Among(_) => Feature::SearchFilters.since(),
-        }
     }
 }
 

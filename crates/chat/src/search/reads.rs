@@ -21,10 +21,6 @@ impl Read for ReadSearch {
 
     const COST: Cost = Cost::Search;
 
-    fn content_since(&self) -> u16 {
-        self.terms.iter().map(Term::since).max().unwrap_or(0)
-    }
-
     fn page_mut(&mut self) -> Option<&mut Page> {
         Some(&mut self.page)
     }
@@ -49,10 +45,6 @@ impl Read for FindMessages {
     type Output = Hits<Ranked>;
 
     const COST: Cost = Cost::Search;
-
-    fn content_since(&self) -> u16 {
-        self.terms.iter().map(Term::since).max().unwrap_or(0)
-    }
 
     fn answer(&self, store: &Overlay<'_>, reader: Reader<'_>) -> Result<Hits<Ranked>, Failure> {
         ranked::find(store, reader, self)

@@ -21,8 +21,8 @@ use crate::team;
 use crate::types::audit::AccountChange;
 use crate::types::caller::{TokenHash, TokenKind};
 use crate::types::events::Change;
-use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, EmailAddress, Label, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::people::PeopleRefusal;
 use crate::types::refusal::Refusal;
 use crate::types::sign_in::{SignInAct, SignInRefusal};
@@ -37,7 +37,7 @@ struct Identity {
     issuer: String,
     subject: SubjectHash,
     /// The person came with an admin's link from outside the allowed domains and groups, which therefore do not apply.
-    /// From cluster version 11 on, only a guest gets this exemption, and it ends with a sign-in from inside.
+    /// Only a guest gets this exemption, and it ends with a sign-in from inside.
     is_guest: bool,
     /// The person came with a link or a session. Without domains and groups, only these people get in.
     is_vouched: bool,
@@ -207,7 +207,7 @@ impl Visitor {
         account.display_name = account.display_name.or_else(|| self.name.clone());
         // The first use of the session sets `seen_at`. A person whom a group makes a guest before that has seen no join
         // link.
-        if !context.has(Feature::People) {
+        if context.replays(OldRule::SignOnCountsAsSeen) {
             account.seen_at = Some(context.wall);
         }
         accounts::put(context.store, user, &account);
@@ -259,7 +259,7 @@ pub struct SignOn {
 }
 
 impl SignOn {
-    /// The rules of `Feature::People`: nobody enters a bot's account, and only a guest gets a new exemption.
+    /// Nobody enters a bot's account, and only a guest gets a new exemption.
     pub(crate) fn check_account(&self, store: &Overlay<'_>) -> Result<(), Failure> {
         let visitor = &self.visitor;
         let connected = visitor.account(store)?;
@@ -310,7 +310,7 @@ impl Operation for SignOn {
             self.visitor.connect(context.store, user)?;
             record(context, Some(user), SignInAct::Connected)?;
         }
-        if context.has(Feature::ProviderAddress)
+        if !context.replays(OldRule::NoProviderAddress)
             && let Some(user) = owner(context.store, &self.visitor.subject)?
         {
             // The company's directory decides the address of its people.

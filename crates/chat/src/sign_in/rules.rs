@@ -98,10 +98,6 @@ impl Operation for ChangeSignIn {
         whole_request(b"ChangeSignIn", self)
     }
 
-    fn content_since(&self) -> u16 {
-        if matches!(self, Self::SsoPasskeys(_)) { 12 } else { 0 }
-    }
-
     fn right(&self) -> Right<'_> {
         match self {
             Self::Provider(_) => Right::Operator,

@@ -16,7 +16,6 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::calls::CallService;
 use crate::types::events::Change;
-use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, Label, UserName};
 use serde::{Deserialize, Serialize};
 
@@ -44,7 +43,6 @@ pub enum TeamChange {
     /// Any name of each channel. Only the first `DEFAULT_CHANNELS_MAX` count.
     DefaultChannels(Vec<ChannelName>),
     HidesPushText(bool),
-    /// From cluster version 11 on, as the next ones.
     HidesMailText(bool),
     LinkPreviews(bool),
     Calls(CallService),
@@ -84,15 +82,6 @@ impl Operation for ChangeTeam {
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn content_since(&self) -> u16 {
-        match *self.change {
-            TeamChange::Name(_) | TeamChange::DefaultChannels(_) | TeamChange::HidesPushText(_) => 0,
-            TeamChange::HidesMailText(_) | TeamChange::LinkPreviews(_) => Feature::People.since(),
-            TeamChange::Calls(_) => Feature::Calls.since(),
-            TeamChange::Assistants(_) => Feature::Agents.since(),
-        }
-    }
 
     fn request_identity(&self) -> Vec<u8> {
         whole_request(b"ChangeTeam", self)

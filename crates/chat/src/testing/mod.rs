@@ -64,10 +64,6 @@ impl Cluster {
         Self { disk, at: 10, events, stamps: None, version, last, segment, hints, applied }
     }
 
-    pub(crate) fn version(&self) -> u16 {
-        self.version
-    }
-
     pub(crate) fn upgrade(&mut self, version: u16) {
         self.version = version;
     }

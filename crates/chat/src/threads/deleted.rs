@@ -14,6 +14,7 @@ use crate::types::feature::Feature;
 use crate::types::model::MessageKey;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::Note;
+use crate::types::old_rule::OldRule;
 use crate::types::time::Timestamp;
 
 /// A step of the count begins no thread after this many replies, because other writes wait meanwhile.
@@ -45,7 +46,7 @@ fn take_count(notes: &mut Vec<Note>) -> u32 {
 /// Runs after a reply was deleted (1), came back or was removed as a placeholder (-1), or was removed alive (0).
 /// `reply` has its notes.
 pub(crate) fn adjust(context: &mut Context<'_, '_, '_>, channel: &ChannelName, reply: &[Note], by: i32) -> Result<()> {
-    if context.has(Feature::DeletedReplies)
+    if !context.replays(OldRule::NoDeletedReplyCounts)
         && let Some((first, _)) = notes::thread(reply)
     {
         set_count(context.store, (channel, first), |count| count.saturating_add_signed(by))?;

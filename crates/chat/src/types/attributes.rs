@@ -3,12 +3,12 @@
 /// Defines an enum with one variant for each attribute, and a struct with one optional field for each.
 ///
 /// The struct is encoded as the list of the attributes that are set. The position of a line is its tag, so add lines
-/// only at the end. The number after `since` is the first cluster version that knows the attribute.
+/// only at the end. A new line ends with `since` and the first cluster version that knows the attribute.
 macro_rules! attributes {
     (
         $(#[$one_doc:meta])* pub enum $one:ident;
         $(#[$all_doc:meta])* pub struct $all:ident;
-        $($(#[$doc:meta])* $tag:ident($field:ident: $value:ty) since $version:literal,)+
+        $($(#[$doc:meta])* $tag:ident($field:ident: $value:ty) $(since $version:literal)?,)+
     ) => {
         $(#[$one_doc])*
         #[derive(Clone, Debug, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
@@ -17,9 +17,9 @@ macro_rules! attributes {
         }
 
         impl $one {
-            /// The cluster version that introduced this attribute.
+            /// The cluster version that this attribute needs, or 0 if every served version knows it.
             pub fn since(&self) -> u16 {
-                match self { $(Self::$tag(_) => $version,)+ }
+                match self { $(Self::$tag(_) => 0 $(+ $version)?,)+ }
             }
         }
 

@@ -1,7 +1,6 @@
 //! The changes that the audit trail records. Gateways also get most of them as events.
 
 use crate::types::caller::TokenKind;
-use crate::types::feature::Feature;
 use crate::types::ids::TokenId;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::on_call::OnCallAct;
@@ -157,20 +156,6 @@ pub enum Act {
         name: Label,
         is_accepted: bool,
     },
-}
-
-impl Act {
-    /// The cluster version that introduced this act.
-    pub(crate) fn since(&self) -> u16 {
-        match self {
-            Self::Backup | Self::Export { .. } | Self::Import | Self::ImportUndo | Self::Restore => 10,
-            Self::SignIn { .. } | Self::SignInPause { .. } => 10,
-            Self::Erase => Feature::Erasing.since(),
-            Self::SettingChange { .. } | Self::PersonExport { .. } | Self::PersonErase { .. } => 11,
-            Self::JoinCode | Self::JoinCodeUse { .. } | Self::JoinCodesEnd | Self::Removal { .. } => 11,
-            Self::RiskAcceptance { .. } => 13,
-        }
-    }
 }
 
 impl AccountChange {

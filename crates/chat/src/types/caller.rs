@@ -19,7 +19,7 @@ pub enum Proof {
     Gateway,
     /// An operator, who knows the cluster's secret.
     Operator,
-    /// The token of a webhook that has a secret. The gateway has checked the signature. From cluster version 12 on.
+    /// The token of a webhook that has a secret. The gateway has checked the signature.
     Signed(TokenHash),
 }
 
@@ -61,7 +61,7 @@ pub enum TokenKind {
     Webhook {
         channel: ChannelName,
     },
-    /// An assistant of this name. Its `Grant` says what it may do. From cluster version 11 on.
+    /// An assistant of this name. Its `Grant` says what it may do.
     Assistant(Label),
 }
 

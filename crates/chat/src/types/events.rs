@@ -124,7 +124,7 @@ pub enum Change {
     PreferencesChanged {
         user: UserName,
     },
-    /// Replaces `ChannelChanged` from cluster version 10 on, where bots need to know the kind of change.
+    /// Replaces `ChannelChanged` where bots need to know the kind of change.
     ChannelEdited {
         channel: ChannelName,
         edit: ChannelEdit,

@@ -16,6 +16,7 @@ pub mod model;
 pub mod names;
 pub(crate) mod nesting;
 pub mod notes;
+pub mod old_rule;
 pub mod on_call;
 pub mod packed;
 pub mod page;

@@ -2,7 +2,6 @@
 //!
 //! Limits that end in `_CHARS_MAX` count Unicode scalar values.
 
-use crate::types::feature::Feature;
 use serde::de::Visitor;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
@@ -274,11 +273,6 @@ impl ChannelName {
         Self(std::iter::once(kind).chain(digits).collect::<String>().into())
     }
 
-    /// The cluster version that introduced this kind of name.
-    pub fn since(&self) -> u16 {
-        if self.is_private() { 9 } else { 8 }
-    }
-
     /// Like `new`, but also accepts the pseudo-channel of accounts.
     fn parse_stored(text: &str) -> Result<Self, Invalid> {
         if text == ACCOUNTS { Ok(Self::accounts()) } else { Self::new(text) }
@@ -291,24 +285,12 @@ impl ChannelName {
     }
 }
 
-impl Emoji {
-    /// The cluster version that can decode this name.
-    pub fn since(&self) -> u16 {
-        if self.0.is_ascii() { 9 } else { Feature::WideEmoji.since() }
-    }
-}
-
 impl FileName {
     /// Like `new`, but drops the marks that change the direction of text. They can make `a.exe` look like `a.pdf`.
     pub fn without_direction_marks(text: &str) -> Result<Self, Invalid> {
         let is_mark =
             |c| matches!(c, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
         Self::new(text.replace(is_mark, "").trim())
-    }
-
-    /// The cluster version that knows this name. Version 9 counts bytes, not characters.
-    pub fn since(&self) -> u16 {
-        if self.0.len() > FILE_NAME_CHARS_MAX { 10 } else { 9 }
     }
 }
 

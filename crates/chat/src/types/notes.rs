@@ -1,6 +1,4 @@
 //! Notes: the metadata of a message, in a separate record. Most messages have none.
-//!
-//! Before cluster version 9, no note is written or sent.
 
 use crate::types::agents::{Growing, StreamEnd};
 use crate::types::alerts::Alert;
@@ -54,7 +52,7 @@ pub enum Note {
     Streamed(StreamEnd, Timestamp),
     Alert(Box<Alert>),
     Poll(Box<Poll>),
-    /// Beside `Replies`, from cluster version 13 on, if some of them are deleted.
+    /// Beside `Replies`, if some of them are deleted.
     DeletedReplies {
         count: u32,
         last_living_at: Option<Timestamp>,

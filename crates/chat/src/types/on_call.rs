@@ -1,7 +1,6 @@
 //! The types that on-call teams and their alerts share.
 
 use crate::types::codes::Code;
-use crate::types::feature::Feature;
 use crate::types::ids::TeamId;
 use crate::types::names::UserName;
 use crate::types::tagged::tagged;
@@ -46,11 +45,6 @@ tagged! {
 }
 
 impl EscalationPolicy {
-    pub(crate) fn since(&self) -> u16 {
-        let is_new = self.until_answered || self.steps.iter().any(|step| step.target.is_other());
-        Feature::RingsAgain.since_if(is_new)
-    }
-
     pub(crate) fn named_people(&self) -> impl Iterator<Item = &UserName> {
         self.steps.iter().filter_map(|step| match &step.target {
             StepTarget::Person(user) => Some(user),

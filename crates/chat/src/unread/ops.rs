@@ -17,8 +17,8 @@ use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::events::Change;
-use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::time::Timestamp;
 use serde::{Deserialize, Serialize};
 
@@ -73,16 +73,16 @@ fn move_position(
     id: Timestamp,
 ) -> Result<StoredPosition> {
     // A position in the future would hide later messages from the inbox.
-    let id = if context.has(Feature::Inbox) { id.min(context.at) } else { id };
+    let id = if context.replays(OldRule::NoInbox) { id } else { id.min(context.at) };
     let before = match positions::of(context.store, reader, channel)? {
         Some(stored) if stored.id == id => return Ok(stored),
         stored => stored.map(|stored| stored.id),
     };
 
-    if context.has(Feature::Inbox) {
+    if !context.replays(OldRule::NoInbox) {
         mentions::keep_old_replies(context.store, (reader, channel), (before, id))?;
     }
-    if context.has(Feature::People) && group_mentions::may_exist_after(context.store, channel, before)? {
+    if !context.replays(OldRule::NoGroups) && group_mentions::may_exist_after(context.store, channel, before)? {
         group_mentions::follow_passed_replies(context.store, (reader, channel), (before, id))?;
     }
 

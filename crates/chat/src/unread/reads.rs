@@ -138,7 +138,7 @@ pub enum JoinedFilter {
 }
 
 impl JoinedFilter {
-    fn admits(&self, name: &ChannelName, details: &Details) -> bool {
+    pub(crate) fn admits(&self, name: &ChannelName, details: &Details) -> bool {
         match self {
             Self::All => true,
             Self::Private => name.is_private(),
@@ -164,14 +164,6 @@ pub struct ReadJoinedPage {
 impl ReadJoinedPage {
     fn count(&self) -> usize {
         (self.limit as usize).min(JOINED_MAX) + 1
-    }
-
-    /// The same page out of the answer to `ReadJoined`, for cluster version 9.
-    pub fn select(&self, all: Vec<ListedConversation>) -> Vec<ListedConversation> {
-        let is_wanted = |ListedConversation { conversation: one, .. }: &ListedConversation| {
-            Some(&one.channel.name) > self.after.as_ref() && self.filter.admits(&one.channel.name, &one.details)
-        };
-        all.into_iter().filter(is_wanted).take(self.count()).collect()
     }
 
     fn range(&self) -> KeyRange {

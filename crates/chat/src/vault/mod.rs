@@ -52,16 +52,6 @@ pub enum VaultName {
 }
 
 impl VaultName {
-    fn since(self) -> u16 {
-        match self {
-            Self::Certificate | Self::JoinCodes | Self::Chores => 10,
-            Self::Settings | Self::Backups | Self::Bulletins | Self::Bucket | Self::Directory => 11,
-            Self::FileKey | Self::BucketCheck | Self::Setbacks => 12,
-            Self::Risks | Self::SealKey => 13,
-            Self::WarnedDevices => 13,
-        }
-    }
-
     /// The key in the store, whose value is a `VaultRecord`.
     pub fn key(self) -> Vec<u8> {
         compose(b'S', &["v"], Some(self as u64))
@@ -90,10 +80,6 @@ impl Operation for WriteVault {
     const FULL_DISK: FullDisk<Self> = FullDisk::Never;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn content_since(&self) -> u16 {
-        self.name.since()
-    }
 
     fn text_bytes(&self) -> usize {
         self.content.0.len()
@@ -130,10 +116,6 @@ impl Read for ReadVault {
     type Output = Option<VaultRecord>;
 
     const COST: Cost = Cost::Record;
-
-    fn content_since(&self) -> u16 {
-        self.name.since()
-    }
 
     fn right(&self, _: Option<&UserName>) -> Option<Right<'_>> {
         Some(Right::Operator)

@@ -37,7 +37,7 @@ pub(super) struct Source {
     pub(super) awaits_rearming: bool,
     pub(super) rings_only_high: bool,
     paused_until: Option<Timestamp>,
-    /// The time of each end in cluster version 12, by key and instance.
+    /// The time of each end that a `ReportAlert` has named, by key and instance.
     instances: BTreeMap<(String, u64), Timestamp>,
     /// By key and fingerprint.
     ends: BTreeMap<(String, u64), End>,

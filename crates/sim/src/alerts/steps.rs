@@ -172,9 +172,7 @@ impl Alerts {
     }
 
     pub(super) fn ensure_review(&mut self, team: TeamId, duty: &Duty) {
-        if self.rings_again()
-            && let Some(team) = self.teams.get_mut(&team)
-        {
+        if let Some(team) = self.teams.get_mut(&team) {
             team.review.get_or_insert((duty.on_call.clone(), Some(Timestamp(0))));
         }
     }
@@ -201,12 +199,12 @@ impl Alerts {
         }
 
         // A late timer makes up for its delay, but with at most half of the gap.
-        let awaited = self.rings_again().then_some((self.at, after(duty.now, 60)));
+        let awaited = (self.at, after(duty.now, 60));
         let incident = self.incidents.get_mut(&id)?;
         let gap_us = incident.gap_us();
         let late_us = if let Cause::Timer(due_at) = cause { duty.now.0 - due_at.0 } else { 0 };
         incident.due_at = Some(Timestamp(duty.now.0 + gap_us - late_us.min(gap_us / 2)));
-        incident.awaited = if awaited.is_some() && incident.next_step() > 0 { awaited } else { None };
+        incident.awaited = (incident.next_step() > 0).then_some(awaited);
         Some(())
     }
 
@@ -251,7 +249,7 @@ impl Alerts {
     }
 
     pub(super) fn resolve(&mut self, id: AlertId, by: AlertActor) {
-        let is_by_hand = matches!(by, AlertActor::Person(..)) && self.rings_again();
+        let is_by_hand = matches!(by, AlertActor::Person(..));
         let Some(incident) = self.incidents.get_mut(&id).filter(|incident| incident.resolver.is_none()) else { return };
         incident.resolver = Some(by);
 

@@ -3,10 +3,10 @@
 use super::dice::{Dice, Drawn, valid};
 use crate::plan::SECOND;
 use lockstep_chat::{
-    Action, AlertId, AlertSource, ChangeOnCallTeam, DeviceAddress, DeviceNews, EscalationPolicy, Feature, Label,
-    NewOnCallTeam, OnCallChange, OnCallNote, OnCallSetting, OnCallTeam, OperationKind as Kind, Packed, PagerBy,
-    PagerChange, PolicyStep, ReadGroups, ReadOnCallTeams, ReadPagers, RingDeviceId, Rotation, ShiftOverride,
-    SourceFormat, SourceId, StepTarget, TeamId, TeamView, Timestamp, UserName,
+    Action, AlertId, AlertSource, ChangeOnCallTeam, DeviceAddress, DeviceNews, EscalationPolicy, Label, NewOnCallTeam,
+    OnCallChange, OnCallNote, OnCallSetting, OnCallTeam, OperationKind as Kind, Packed, PagerBy, PagerChange,
+    PolicyStep, ReadGroups, ReadOnCallTeams, ReadPagers, RingDeviceId, Rotation, ShiftOverride, SourceFormat, SourceId,
+    StepTarget, TeamId, TeamView, Timestamp, UserName,
 };
 
 pub(super) const RESPONDERS: [&str; 3] = ["u0", "u1", "u2"];
@@ -54,9 +54,7 @@ impl Dice<'_> {
     /// A sound policy ends within 10 s.
     fn policy(&self) -> EscalationPolicy {
         let count: u32 = self.or_odd(self.pick(&[1, 2, 3, 3]), &[0, 11]);
-        let rings_again = Feature::RingsAgain.is_in(self.reference.version);
-        let other = if rings_again { StepTarget::Next } else { StepTarget::OnCall };
-        let other = self.or_odd(other, &[StepTarget::Team(TeamId(self.time()), self.responder())]);
+        let other = self.or_odd(StepTarget::Next, &[StepTarget::Team(TeamId(self.time()), self.responder())]);
         let step = |after_s| PolicyStep {
             after_s: self.u32(after_s),
             target: self.pick(&[
@@ -70,7 +68,7 @@ impl Dice<'_> {
             steps: (0..count).map(step).collect(),
             round_s: self.u32(count + u32::from(self.bool()) * 2),
             repeats: self.or_odd(u8::from(self.bool()), &[9, u8::MAX]),
-            until_answered: rings_again && self.below(10) == 0,
+            until_answered: self.below(10) == 0,
         }
     }
 

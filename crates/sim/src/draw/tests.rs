@@ -8,7 +8,7 @@ use crate::reference::Reference;
 use crate::trace::Trace;
 use crate::world::World;
 use fastrand::Rng;
-use lockstep_chat::{Applier, ChannelName, Feature, Hints, OperationKind as Kind, Outcome, Timestamp, UserName};
+use lockstep_chat::{Applier, ChannelName, Hints, OperationKind as Kind, Outcome, Timestamp, UserName};
 use lockstep_protocol::invariant::{Checked, Violation};
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::operation::LoggedOperation;
@@ -57,7 +57,7 @@ fn history(workload: Workload, seed: u64, version: u16, seen: &mut Seen) -> Chec
                 seen.refused.insert(drawn);
                 continue;
             }
-            operation.action.enrich(version, (rng.u8(..8) == 0).then_some(Timestamp(at.0 - MS)));
+            operation.action.enrich((rng.u8(..8) == 0).then_some(Timestamp(at.0 - MS)));
             kinds.push([drawn, operation.action.kind()]);
             operations.push(LoggedOperation { operation, channel: ChannelName::accounts(), at });
         }
@@ -103,7 +103,7 @@ fn every_operation_takes_effect_and_gets_odd_arguments() {
 
 #[test]
 fn guests_groups_timers_and_ends_agree_with_their_model() {
-    histories(Workload::Team, Feature::People.since(), 5);
+    histories(Workload::Team, NEWEST - 1, 5);
     let seen = histories(Workload::Team, NEWEST, 20);
     assert_eq!(missing(crate::team::KINDS, &seen.done), [], "these never took effect");
     assert_eq!(missing(crate::team::KINDS, &seen.refused), [], "these were never refused");
@@ -113,7 +113,7 @@ const RACES: [Corner; 4] = [Corner::Folded, Corner::SecondTimer, Corner::TimerAf
 
 #[test]
 fn s9_alerts_agree_with_their_model() {
-    histories(Workload::Alerts, 12, 5);
+    histories(Workload::Alerts, NEWEST - 1, 5);
     let seen = histories(Workload::Alerts, NEWEST, 60);
     let others = [
         Corner::Held,

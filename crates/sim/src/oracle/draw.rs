@@ -34,8 +34,8 @@ type Draw = fn(&mut Rng, &Targets<'_>) -> Option<Action>;
 
 macro_rules! draws {
     ($($operation:ident: $frequency:literal => $draw:expr,)*) => {
-        /// The relative frequency, the first cluster version and the generator of each operation.
-        const DRAWS: &[(u8, u16, Draw)] = &[$(($frequency, $operation::SINCE, $draw)),*];
+        /// The relative frequency and the generator of each operation.
+        const DRAWS: &[(u8, Draw)] = &[$(($frequency, $draw)),*];
     };
 }
 
@@ -82,13 +82,11 @@ draws! {
 }
 
 impl Targets<'_> {
-    /// Draws an operation that this cluster version knows.
-    pub fn draw(&self, rng: &mut Rng, version: u16) -> Option<Action> {
-        let known = DRAWS.iter().filter(|(_, since, _)| *since <= version);
-        let dice = rng.u8(0..known.clone().map(|(frequency, ..)| frequency).sum());
-        let mut faces = known.flat_map(|(frequency, _, draw)| std::iter::repeat_n(draw, usize::from(*frequency)));
+    pub fn draw(&self, rng: &mut Rng) -> Option<Action> {
+        let dice = rng.u8(0..DRAWS.iter().map(|(frequency, _)| frequency).sum());
+        let mut faces = DRAWS.iter().flat_map(|(frequency, draw)| std::iter::repeat_n(draw, usize::from(*frequency)));
         match faces.nth(dice.into())?(rng, self)? {
-            Action::MarkRead(_) if version >= StorePositions::SINCE && rng.u8(0..4) > 0 => store_positions(rng, self),
+            Action::MarkRead(_) if rng.u8(0..4) > 0 => store_positions(rng, self),
             action => Some(action),
         }
     }

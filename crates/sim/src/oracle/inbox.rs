@@ -61,8 +61,6 @@ enum Edited {
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Inboxes {
-    /// The entry that began cluster version 10.
-    pub(crate) since: Option<Index>,
     threads: Histories<Timestamp, InThread>,
     conversations: Histories<ChannelName, InConversation>,
     done: Histories<Timestamp, bool>,
@@ -75,9 +73,7 @@ impl Inboxes {
     }
 
     pub(super) fn joined(&mut self, user: &UserName, channel: &ChannelName, (index, at): (Index, Timestamp)) {
-        if self.since.is_some() {
-            self.conversations.change(user, channel, index, |state| state.joined_at = at);
-        }
+        self.conversations.change(user, channel, index, |state| state.joined_at = at);
     }
 
     /// Nobody is done with the placeholder of an expired message.
@@ -98,14 +94,10 @@ impl Inboxes {
     /// After an undo, only "done" ends an answered mention.
     pub(super) fn answered(&mut self, index: Index, user: &UserName, item: &Posted) {
         let id = item.message.id;
-        if self.is_current(item) && !item.is_deleted(index) && self.is_named_by_post(user, item, index) {
+        if !item.is_deleted(index) && self.is_named_by_post(user, item, index) {
             self.edited.change(user, &id, index, |edited| *edited = Edited::Added);
         }
         self.done.change(user, &id, index, |is_done| *is_done = true);
-    }
-
-    fn is_current(&self, posted: &Posted) -> bool {
-        self.since.is_some_and(|since| posted.index > since)
     }
 
     /// Whether the user has read the reply in its thread, or has unfollowed that thread since.
@@ -147,24 +139,17 @@ impl Oracle {
         let reply = self.messages.get(&id)?;
         let inboxes = &self.inboxes;
         let Some((thread, _)) = reply.thread else { return Some(()) };
-        if !inboxes.is_current(reply) {
-            return Some(());
-        }
 
         let first = self.messages.get(&thread)?;
         let channel = &reply.message.channel;
         let mut people = [reply.mentions.clone(), vec![reply.message.user.clone()]].concat();
         people.extend(if channel.is_direct() { self.access.members(channel, index) } else { Vec::new() });
-        let earlier = self.messages.range(..id).map(|(_, posted)| posted);
-        let earlier = Vec::from_iter(earlier.filter(|posted| posted.thread.is_some_and(|(of, _)| of == thread)));
-        if !earlier.iter().any(|posted| inboxes.is_current(posted)) {
-            // Before version 10, the store kept no list of the names in a message.
-            let has_list = inboxes.is_current(first) || !first.calls_everyone.is_empty();
+        let mut earlier = self.messages.range(..id).map(|(_, posted)| posted);
+        if !earlier.any(|posted| posted.thread.is_some_and(|(of, _)| of == thread)) {
             let named = inboxes.candidates(first).into_iter();
-            let named =
-                named.filter(|user| has_list && !first.is_deleted(index) && inboxes.is_named(user, first, index));
-            let authors = earlier.into_iter().chain([first]).filter(|posted| posted.is_there(index));
-            let all = authors.map(|posted| posted.message.user.clone()).chain(named);
+            let named = named.filter(|user| !first.is_deleted(index) && inboxes.is_named(user, first, index));
+            let author = first.is_there(index).then(|| first.message.user.clone());
+            let all = author.into_iter().chain(named);
             people.extend(all.filter(|user| inboxes.threads.at(user, &thread, index).unfollowed_at.is_none()));
         }
         people.iter().for_each(|user| self.inboxes.follow(user, thread, (index, id)));
@@ -246,16 +231,6 @@ impl Oracle {
         posted.is_shown_in_channel() && value_at(reads, at) >= Some(&posted.message.id)
     }
 
-    /// Release 2 let a conversation's position cover mentions in hidden replies. Those stay seen while it covers them.
-    fn was_seen_in_release_2(&self, user: &UserName, posted: &Posted, at: Index) -> bool {
-        let reads = self.reads_of(user, &posted.message.channel);
-        let from = self.inboxes.since.map_or(at, |since| since.min(at));
-        let mut later = reads.iter().filter(|(index, _)| (from..=at).contains(index));
-        !self.inboxes.is_current(posted)
-            && value_at(reads, from) >= Some(&posted.message.id)
-            && later.all(|(_, read)| *read >= posted.message.id)
-    }
-
     fn reason(&self, user: &UserName, posted: &Posted, at: Index) -> Option<Reason> {
         let inboxes = &self.inboxes;
         let id = posted.message.id;
@@ -270,7 +245,7 @@ impl Oracle {
         if inboxes.is_seen_in_thread(user, posted, at) || self.is_seen_in_conversation(user, posted, at) {
             return None;
         }
-        if inboxes.is_named_by_post(user, posted, at) && !self.was_seen_in_release_2(user, posted, at) {
+        if inboxes.is_named_by_post(user, posted, at) {
             return Some(Reason::Mention);
         }
         let state = inboxes.conversations.at(user, channel, at);
@@ -278,7 +253,7 @@ impl Oracle {
         let reaches_members =
             posted.is_shown_in_channel() && self.access.members(channel, at).contains(user) && id > state.joined_at;
         let reasons = [
-            (Reason::Direct, channel.is_direct() && inboxes.is_current(posted)),
+            (Reason::Direct, channel.is_direct()),
             (Reason::Reply, followed_from.is_some_and(|from| id >= from)),
             (
                 Reason::Everyone,

@@ -2,7 +2,7 @@
 
 use super::Oracle;
 use lockstep_chat::{
-    ChannelName, Feature, MarkRead, MoveResult, Outcome, StorePositions, StoredMoves, StoredPosition, UserName,
+    ChannelName, MarkRead, MoveResult, Outcome, StorePositions, StoredMoves, StoredPosition, UserName,
 };
 use lockstep_protocol::feed::{Change, Event};
 use lockstep_protocol::ids::{Index, Timestamp};
@@ -49,7 +49,7 @@ impl Oracle {
             return MoveResult::ChannelNotFound;
         }
 
-        let id = if self.inboxes.since.is_some() { id.min(at) } else { id };
+        let id = id.min(at);
         let key = (reader.clone(), channel.clone());
         let reads = self.reads.entry(key.clone()).or_default();
         if reads.last().is_none_or(|(_, known)| *known != id) {
@@ -57,10 +57,8 @@ impl Oracle {
             let change = Change::ConversationRead { channel: channel.clone(), reader: reader.clone(), id };
             self.read_events.push(Event { at, user: reader.clone(), change });
 
-            if Feature::ReadRevisions.is_in(self.version) {
-                assert!(self.revisions.values().all(|earlier| *earlier <= at), "revisions grow with the log");
-                self.revisions.insert(key.clone(), at);
-            }
+            assert!(self.revisions.values().all(|earlier| *earlier <= at), "revisions grow with the log");
+            self.revisions.insert(key.clone(), at);
         }
         MoveResult::Stored(StoredPosition { id, revision: self.revisions.get(&key).copied() })
     }

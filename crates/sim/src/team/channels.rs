@@ -1,7 +1,7 @@
 //! The model of what members and guests see, and of who changes that.
 
 use super::{Team, need};
-use lockstep_chat::{ChannelName, Feature, Post, Timestamp, UserName};
+use lockstep_chat::{ChannelName, Post, Timestamp, UserName};
 use std::collections::BTreeSet;
 
 #[derive(Clone, Debug)]
@@ -55,7 +55,7 @@ impl Team {
     pub(super) fn create(&mut self, by: &UserName, name: &ChannelName) {
         let new = Channel { creator: by.clone(), is_removed: false, members: BTreeSet::new() };
         let channel = self.channels.entry(name.clone()).or_insert(new);
-        if channel.is_removed && Feature::RestoreWithoutGuests.is_in(self.version) {
+        if channel.is_removed {
             channel.members.retain(|member| self.people.get(member).is_none_or(|person| !person.is_guest));
         }
         channel.is_removed = false;

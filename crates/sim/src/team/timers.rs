@@ -2,8 +2,8 @@
 
 use super::{Team, need};
 use lockstep_chat::{
-    ChangeScheduled, Destination, Feature, GrantTerms, ScheduleMessage, ScheduledChange, ScheduledId, SetReminder,
-    Task, Ticket, Timer, Timestamp, TokenId, UserName,
+    ChangeScheduled, Destination, GrantTerms, ScheduleMessage, ScheduledChange, ScheduledId, SetReminder, Task, Ticket,
+    Timer, Timestamp, TokenId, UserName,
 };
 
 #[derive(Clone, Debug)]
@@ -109,7 +109,7 @@ impl Team {
     pub(super) fn return_scheduled(&mut self, at: Timestamp, ticket: &Ticket) -> Option<()> {
         let old = Scheduled { revision: at, ..self.redeem(ticket)? };
         if old.gets_notice && self.is_closed {
-            let due_at = if Feature::AccountNotices.is_in(self.version) { old.due_at.min(at) } else { old.due_at };
+            let due_at = old.due_at.min(at);
             self.scheduled.insert(
                 ScheduledId(at),
                 Scheduled { due_at, gets_notice: false, repeats: false, is_returned: false, ..old.clone() },

@@ -39,14 +39,12 @@ fn keeping_guests_from_an_app_is_no_change_of_a_profile() {
     assert_eq!(cluster.changes(), [Change::PreferencesChanged { user: user("bob") }]);
 }
 
-/// Programs of cluster version 9 know neither the wrapper nor the operation.
 #[test]
 fn answers_without_attributes_have_no_wrapper() {
     let cluster = Cluster::team(10);
     let listed = cluster.read_by("ada", ReadAccounts { limit: 10, after: None }.into());
     assert!(matches!(listed, Ok(Found::Accounts { .. })), "{listed:?}");
     assert!(matches!(cluster.read_by("ada", ReadAccess.into()), Ok(Found::Access { account: Some(_), .. })));
-    assert_eq!(Action::from(set_kind("bob", None)).since(), 10);
 }
 
 #[test]

@@ -30,10 +30,6 @@ impl Operation for RecordAct {
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
-    fn content_since(&self) -> u16 {
-        self.act.since()
-    }
-
     fn request_identity(&self) -> Vec<u8> {
         [&b"Y"[..], &encode(&self.act)].concat()
     }

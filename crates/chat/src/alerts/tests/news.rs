@@ -2,7 +2,6 @@
 
 use super::{Night, act, firing, second};
 use crate::testing::prelude::*;
-use crate::types::feature::Feature;
 
 /// A host with its start and its end, in seconds.
 pub(super) type Host = (u64, u64, u64);
@@ -29,7 +28,7 @@ impl Night {
     /// Its first review is done.
     pub(super) fn upgraded() -> Self {
         let mut night = Self::new();
-        night.cluster.upgrade(Feature::RingsAgain.since());
+        night.cluster.upgrade(13);
         night.change(OnCallChange::AcknowledgedS(None));
         night.pass(0);
         night
@@ -205,7 +204,7 @@ fn for_an_alert_from_before_the_upgrade_only_later_starts_are_news() {
     night.cluster.at += second(1_000).0;
     let id = night.fire("down");
     night.acknowledge("bob", id, None);
-    night.cluster.upgrade(Feature::RingsAgain.since());
+    night.cluster.upgrade(13);
 
     night.take(1_001, roster(1, &[DB1], &[]));
     night.take(1_002, roster(2, &[DB2], &[]));

@@ -150,7 +150,7 @@ fn a_page_for_a_member_rings_them_first_and_then_follows_the_policy() {
 #[test]
 fn a_page_for_a_member_without_a_device_rings_the_person_on_call_at_once() {
     let mut night = Night::with_devices(&["bob"]);
-    night.cluster.upgrade(PagePerson::SINCE);
+    night.cluster.upgrade(13);
     let page = PagePerson { page: night.page().page, person: user("eve") };
 
     let id = night.by("ada", page);

@@ -126,7 +126,8 @@ fn people_cannot_use_up_the_share_of_a_source() {
         night.by("eve", page.clone());
     }
 
-    assert_eq!(night.cluster.by("eve", page), refused(OnCallRefusal::TooManyAlerts.into()));
+    let logged = night.cluster.operation("ada", Proof::Gateway, page);
+    assert_eq!(night.cluster.run(night.cluster.at, vec![logged]), [Outcome::Aborted], "all people have one limit");
     assert_ne!(night.fire("disk"), Timestamp(0));
 }
 

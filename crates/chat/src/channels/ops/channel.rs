@@ -15,9 +15,9 @@ use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, keys};
 use crate::types::audit::AccountChange;
 use crate::types::events::Change;
-use crate::types::feature::Feature;
 use crate::types::model::Channel;
 use crate::types::names::{ChannelName, Label, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::people::PeopleRefusal;
 use crate::types::people::Reach;
 use crate::types::refusal::Refusal;
@@ -45,10 +45,6 @@ impl Operation for CreateChannel {
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|own| &mut own.channel);
     const NEW_CHANNEL: NewChannel = NewChannel::Possible;
-
-    fn content_since(&self) -> u16 {
-        self.channel.since()
-    }
 
     fn request_identity(&self) -> Vec<u8> {
         channel_request(b"c", &self.channel, "")
@@ -167,7 +163,7 @@ impl Operation for OpenConversation {
         if created {
             let Opening { title, members } = &*self.opening;
             for member in members {
-                if context.has(Feature::MembershipCounts) {
+                if !context.replays(OldRule::NoMembershipCounts) {
                     memberships::keep_counts(context.store, member)?;
                     memberships::count_reserve(context, &self.channel, member)?;
                     if self.channel.is_direct() && members.len() > 2 && member != context.user {
@@ -240,12 +236,12 @@ impl Operation for ChangeChannel {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         let mut details = conversations::details(context.store, &self.channel)?;
-        let has_edits = context.has(Feature::ChannelEdits);
-        let edit = if has_edits { self.change.edit(&self.channel, &details) } else { None };
+        let edit =
+            if context.replays(OldRule::NoChannelEdits) { None } else { self.change.edit(&self.channel, &details) };
         match &*self.change {
             ChannelChange::Title(title) => {
                 let lower = |title: &Option<Label>| title.as_ref().map(|title| title.as_str().to_lowercase());
-                if context.has(Feature::ChannelNames)
+                if !context.replays(OldRule::NoNameTimes)
                     && self.channel.is_private()
                     && lower(title) != lower(&details.title)
                 {
@@ -266,7 +262,7 @@ impl Operation for ChangeChannel {
             ChannelChange::Archived(is_archived) => details.is_archived = *is_archived,
             &ChannelChange::Retention(retention_us) => {
                 details.retention_us = retention_us;
-                if context.has(Feature::FullAudit) {
+                if !context.replays(OldRule::ShortAuditLog) {
                     audit::add(context, AccountChange::RetentionSet { channel: self.channel.clone(), retention_us })?;
                 }
             }
@@ -316,11 +312,11 @@ impl Operation for RemoveChannel {
         let is_used = context.messages.last(name).is_some() || blocks::ever_had_messages(context.store.kv(), name)?;
         require(!is_used, Refusal::ChannelNotEmpty(name.clone()))?;
         // The members and their read positions stay.
-        if context.has(Feature::ChannelNames) {
+        if context.replays(OldRule::RemovedChannelStaysListed) {
+            context.store.put(keys::removed(name), Vec::new());
+        } else {
             channels::set_aside(context.store, &channel);
             memberships::unlist_for_all(context.store, name)?;
-        } else {
-            context.store.put(keys::removed(name), Vec::new());
         }
         conversations::reset_details(context.store, name, Details::default())?;
         context.hints.forget_channel(name);

@@ -14,8 +14,8 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::audit::AccountChange;
 use crate::types::events::Change;
-use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, UserName};
+use crate::types::old_rule::OldRule;
 use crate::types::people::Reach;
 use crate::types::refusal::Refusal;
 use crate::{accounts, channels};
@@ -64,7 +64,7 @@ impl Operation for AddMember {
         let Self { channel, member } = self;
         let may_add = (member == user && !channel.is_private())
             || (conversations::is_member(store, channel, user)? && accounts::find_active(store, member)?.is_some());
-        // Release 2 has this refusal also for a caller who may not add others.
+        // A caller who may not add others gets this refusal, too.
         require(may_add, Refusal::UserNotFound(member.clone()))?;
         Ok(self.channel.clone())
     }
@@ -114,7 +114,7 @@ impl Operation for AddMemberAsOperator {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         self.validate(context.store, context.user)?;
         let Self { channel, member } = self;
-        if context.has(Feature::FullAudit) && !conversations::is_member(context.store, channel, member)? {
+        if !context.replays(OldRule::ShortAuditLog) && !conversations::is_member(context.store, channel, member)? {
             audit::add(context, AccountChange::Admitted { user: member.clone(), channel: channel.clone() })?;
         }
         admit(context, channel, member)
@@ -176,11 +176,11 @@ pub(crate) fn admit(
     member: &UserName,
 ) -> Result<Done, Failure> {
     if !conversations::is_member(context.store, channel, member)? {
-        if context.has(Feature::MembershipCounts) {
+        if !context.replays(OldRule::NoMembershipCounts) {
             memberships::keep_counts(context.store, member)?;
         }
         memberships::add_member(context.store, channel, member)?;
-        if context.has(Feature::MembershipCounts) {
+        if !context.replays(OldRule::NoMembershipCounts) {
             context.store.put(keys::member(channel, member), encode(&context.at));
         }
         context.emit(Change::MemberAdded { channel: channel.clone(), member: member.clone() });
@@ -198,7 +198,7 @@ pub(crate) fn admit_at_end(
     {
         return Ok(());
     }
-    if context.has(Feature::People)
+    if !context.replays(OldRule::DefaultChannelsAreUnread)
         && !conversations::is_member(context.store, channel, member)?
         && let Some(last) = context.last_message(channel)?
     {

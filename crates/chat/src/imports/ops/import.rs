@@ -113,11 +113,6 @@ pub struct ImportedMessage {
 }
 
 impl ImportedMessage {
-    /// The cluster version that can decode all its parts.
-    pub fn since(&self) -> u16 {
-        self.with.iter().map(ImportedDetail::since).max().unwrap_or_default()
-    }
-
     /// Roughly the size in the log.
     pub fn bytes(&self) -> usize {
         let bytes = |part: &ImportedDetail| match part {
@@ -161,19 +156,6 @@ pub enum ImportedDetail {
     Uploads(usize),
 }
 
-impl ImportedDetail {
-    /// The cluster version that can decode this part.
-    pub fn since(&self) -> u16 {
-        match self {
-            Self::Reply { .. } | Self::EditedAt(_) | Self::DeletedAt(_) => 9,
-            Self::Extras(_) | Self::Stars(_) => 9,
-            Self::Reaction(name, _) => name.since(),
-            Self::ChangedHere(_) | Self::Gone | Self::Files(_) | Self::RemainingFiles(_) => 10,
-            Self::Uploads(_) => 12,
-        }
-    }
-}
-
 /// Adds messages of another program to a channel, oldest first. Skips the messages that were imported before.
 /// Emits one `MessagesImported` event, and stores no mentions.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -192,10 +174,6 @@ impl Operation for Import {
     const FULL_DISK: FullDisk<Self> = FullDisk::AsText;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn content_since(&self) -> u16 {
-        self.messages.iter().map(ImportedMessage::since).max().unwrap_or_default()
-    }
 
     fn text_bytes(&self) -> usize {
         self.messages.iter().map(ImportedMessage::bytes).sum()

@@ -10,7 +10,6 @@ use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::notes;
 use crate::table::overlay::{Overlay, encode};
-use crate::types::feature::Feature;
 use crate::types::ids::FileId;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::notes::{File, FileInfo, Note};
@@ -22,7 +21,7 @@ use serde::{Deserialize, Serialize};
 /// Adds the next part of a file to an imported message. The first part also attaches the file.
 ///
 /// A part that is stored already is refused before it is logged, so a second import writes nothing.
-/// From cluster version 11 on, the part may be empty. It then only attaches the file, and `SealFile` follows.
+/// The part may be empty. It then only attaches the file, and `SealFile` follows.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct ImportFile {
     pub channel: ChannelName,
@@ -80,10 +79,6 @@ impl Operation for ImportFile {
     const FULL_DISK: FullDisk<Self> = FullDisk::AsFile;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn content_since(&self) -> u16 {
-        if self.part.content.0.is_empty() { Feature::Manifests.since() } else { self.part.info.since() }
-    }
 
     fn text_bytes(&self) -> usize {
         self.part.content.0.len()

@@ -284,10 +284,6 @@ impl Operation for UpdateImported {
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
-    fn content_since(&self) -> u16 {
-        self.messages.iter().map(ImportedMessage::since).max().unwrap_or_default()
-    }
-
     fn text_bytes(&self) -> usize {
         self.messages.iter().map(ImportedMessage::bytes).sum()
     }

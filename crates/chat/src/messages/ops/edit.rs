@@ -22,16 +22,16 @@ use crate::threads::deleted;
 use crate::types::agents::AgentRefusal;
 use crate::types::audit::AccountChange;
 use crate::types::events::Change;
-use crate::types::feature::Feature;
 use crate::types::model::MessageKey;
 use crate::types::names::{Extras, Text, UserName};
 use crate::types::notes::Note;
+use crate::types::old_rule::OldRule;
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
 use crate::{access, alerts, files, polls, previews, reactions};
 use serde::{Deserialize, Serialize};
 
-/// Only the author may edit a message. From cluster version 10 on, the primary logs a [`RichEdit`] instead.
+/// Only the author may edit a message. The primary logs this operation as a [`RichEdit`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct EditMessage {
     pub id: Timestamp,
@@ -147,7 +147,7 @@ impl EditMessage {
         notes.push(Note::EditedAt(context.at));
         previews::follow_text(context.store, id, &mut notes, &self.text);
         let extras = match &*self.extras {
-            ExtrasEdit::Keep if notes.contains(&Note::HasExtras) && context.has(Feature::EditsReplaceBlocks) => {
+            ExtrasEdit::Keep if notes.contains(&Note::HasExtras) && !context.replays(OldRule::EditKeepsBlocks) => {
                 &Some(without_content(context.store.text(&keys::extras(channel, id), Extras::new)?)).into()
             }
             extras => extras,

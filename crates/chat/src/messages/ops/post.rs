@@ -11,10 +11,10 @@ use crate::table::failure::Failure;
 use crate::table::kv::Result;
 use crate::table::overlay::Overlay;
 use crate::types::events::Change;
-use crate::types::feature::Feature;
 use crate::types::model::Message;
 use crate::types::names::{ChannelName, Text, UserName};
 use crate::types::notes::Note;
+use crate::types::old_rule::OldRule;
 use crate::types::people::Reach;
 use serde::{Deserialize, Serialize};
 
@@ -60,10 +60,6 @@ impl Operation for Post {
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|own| &mut own.channel);
     const NEW_CHANNEL: NewChannel = NewChannel::Possible;
 
-    fn content_since(&self) -> u16 {
-        self.channel.since()
-    }
-
     fn text_bytes(&self) -> usize {
         self.text.as_str().len()
     }
@@ -93,12 +89,10 @@ impl Operation for Post {
         let Self { channel, text, create_channel } = self;
         let mut is_first = false;
         if !context.hints.allows_post(channel, context.user) {
-            // A replica that runs the first release does not check for private or archived channels. It gets the same
-            // result, because neither exists before cluster version 9.
             let is_open_to_all = self.check(context.store, context.user)?;
             if *create_channel && !channel.is_private() {
                 let (_, created) = channels::find_or_create(context, channel, context.user)?;
-                is_first = created && context.has(Feature::FirstMessage);
+                is_first = created && !context.replays(OldRule::NoFirstMessages);
             }
             if is_open_to_all {
                 context.hints.saw_post(channel, context.user);

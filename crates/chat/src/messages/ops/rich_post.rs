@@ -17,7 +17,6 @@ use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{keys, notes};
 use crate::threads::{self, Visibility};
-use crate::types::feature::Feature;
 use crate::types::ids::{FileId, ScheduledId};
 use crate::types::names::{Extras, Label, TEXT_CHARS_MAX, UserName};
 use crate::types::notes::{File, Forward, Note};
@@ -52,11 +51,11 @@ pub enum PostPart {
     Extras(Extras),
     /// The ids of files that the author has uploaded to the channel.
     Files(Vec<FileId>),
-    /// The text calls all members. Added by the primary, from cluster version 10 on.
+    /// The text calls all members. Added by the primary.
     Everyone,
     /// The call of `Everyone` is only `@here`.
     ForActive,
-    /// The message carries a copy of this one. From cluster version 11 on, as the next ones.
+    /// The message carries a copy of this one.
     Forward(Timestamp),
     /// The post sends a scheduled message, and removes it in the same step (`later`).
     Scheduled(Ticket),
@@ -71,11 +70,11 @@ pub enum PostPart {
     /// This assistant writes for the author.
     Via(Label),
     Once(Once),
-    /// The text is the question of this poll. From cluster version 12 on.
+    /// The text is the question of this poll.
     Poll(Box<NewPoll>),
-    /// Beside the ticket of a repeating reminder: its next turn. From cluster version 12 on.
+    /// Beside the ticket of a repeating reminder: its next turn.
     Next(Timestamp),
-    /// Beside `Forward`: the post is refused if the source has another text. From cluster version 12 on.
+    /// Beside `Forward`: the post is refused if the source has another text.
     SourceText(TextHash),
 }
 
@@ -237,28 +236,6 @@ impl Operation for RichPost {
     const FULL_DISK: FullDisk<Self> = FullDisk::AsText;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|own| &mut own.post.channel);
     const NEW_CHANNEL: NewChannel = NewChannel::Possible;
-
-    fn content_since(&self) -> u16 {
-        let since = |part: &PostPart| match part {
-            PostPart::Forward(_) | PostPart::Scheduled(_) => Feature::Later.since(),
-            PostPart::Call(_) => Feature::Calls.since(),
-            PostPart::Poll(_) => Feature::Polls.since(),
-            PostPart::Next(_) => Feature::DueReminders.since(),
-            PostPart::SourceText(_) => Feature::CheckedForwards.since(),
-            PostPart::LastSeen(_)
-            | PostPart::Answers(_)
-            | PostPart::Stream(_)
-            | PostPart::Via(_)
-            | PostPart::Once(_) => Feature::Agents.since(),
-            PostPart::Everyone | PostPart::ForActive => Feature::Inbox.since(),
-            PostPart::PostedAt(_)
-            | PostPart::Reply { .. }
-            | PostPart::Mentions(_)
-            | PostPart::Extras(_)
-            | PostPart::Files(_) => 0,
-        };
-        self.with.iter().map(since).max().unwrap_or_default()
-    }
 
     fn text_bytes(&self) -> usize {
         // The copy comes from the store, and may be a long text.

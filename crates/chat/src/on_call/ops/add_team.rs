@@ -70,10 +70,6 @@ impl Operation for AddOnCallTeam {
     const CHANNEL: NamedChannel<Self> = NamedChannel::Always(|add| &mut add.team.channel);
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
 
-    fn content_since(&self) -> u16 {
-        self.team.policy.since()
-    }
-
     fn text_bytes(&self) -> usize {
         encode(self).len()
     }

@@ -14,7 +14,6 @@ use crate::table::failure::{Failure, require};
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
-use crate::types::feature::Feature;
 use crate::types::ids::{SourceId, TeamId};
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::on_call::{EscalationPolicy, OnCallAct, OnCallRefusal, SourceFormat};
@@ -150,22 +149,6 @@ impl Operation for ChangeOnCallTeam {
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::Sometimes(Self::named_channel);
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn content_since(&self) -> u16 {
-        match &*self.change {
-            OnCallChange::Policy(policy) => policy.since(),
-            OnCallChange::AcknowledgedS(_) | OnCallChange::RingsOnlyHigh { .. } | OnCallChange::Pause { .. } => {
-                Feature::RingsAgain.since()
-            }
-            OnCallChange::Channel(_)
-            | OnCallChange::Rotation(_)
-            | OnCallChange::Overrides { .. }
-            | OnCallChange::AddSource { .. }
-            | OnCallChange::EditSource { .. }
-            | OnCallChange::RemoveSource(_)
-            | OnCallChange::Remove => 0,
-        }
-    }
 
     fn text_bytes(&self) -> usize {
         encode(self).len()

@@ -20,8 +20,8 @@ use crate::on_call::OnCallTeam;
 use crate::request::context::Context;
 use crate::table::kv::Result;
 use crate::types::audit::AccountChange;
-use crate::types::feature::Feature;
 use crate::types::names::Label;
+use crate::types::old_rule::OldRule;
 use crate::types::on_call::OnCallAct;
 
 fn audit(
@@ -30,7 +30,7 @@ fn audit(
     act: OnCallAct,
     name: Option<Label>,
 ) -> Result<()> {
-    if context.has(Feature::RingsAgain) {
+    if !context.replays(OldRule::NoOnCallAudit) {
         accounts::audit::add(context, AccountChange::OnCall { team: team.map(|team| team.group.clone()), act, name })?;
     }
     Ok(())

@@ -7,7 +7,6 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::overlay::{Overlay, encode};
-use crate::types::feature::Feature;
 use crate::types::ids::{AlertId, RingDeviceId, SourceId};
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
@@ -60,14 +59,6 @@ impl Operation for NoteOnCall {
     const FULL_DISK: FullDisk<Self> = FullDisk::Never;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn content_since(&self) -> u16 {
-        let is_new = matches!(
-            *self.note,
-            OnCallNote::Delivery(_) | OnCallNote::Device { news: DeviceNews::RangAndShown { .. }, .. }
-        );
-        Feature::RingsAgain.since_if(is_new)
-    }
 
     fn text_bytes(&self) -> usize {
         encode(self).len()

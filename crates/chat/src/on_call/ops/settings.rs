@@ -8,7 +8,6 @@ use crate::request::policy::{Assistants, FullDisk, Guests, NamedChannel, NewChan
 use crate::request::right::Right;
 use crate::table::failure::Failure;
 use crate::table::overlay::{Overlay, encode};
-use crate::types::feature::Feature;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::on_call::OnCallAct;
 use crate::types::packed::Packed;
@@ -58,10 +57,6 @@ impl Operation for ChangeOnCallSettings {
     const FULL_DISK: FullDisk<Self> = FullDisk::IfLarge;
     const CHANNEL: NamedChannel<Self> = NamedChannel::None;
     const NEW_CHANNEL: NewChannel = NewChannel::Never;
-
-    fn content_since(&self) -> u16 {
-        Feature::RingsAgain.since_if(matches!(*self.change, OnCallSetting::WebhookCounts(_)))
-    }
 
     fn text_bytes(&self) -> usize {
         encode(self).len()

@@ -82,7 +82,6 @@ fn a_hold_outlasts_the_directorys_changes_and_destroys_nothing() {
     bring_back(&mut cluster).expect("brought back");
 
     let hold = ChangePeople { source: Source::Scim, changes: vec![PersonChange::Hold(user("kim"))] };
-    assert_eq!(Action::from(hold.clone()).since(), 13);
     cluster.operate(hold);
     set_active(&mut cluster, true);
     assert!(profile(&cluster, "kim").account.is_disabled);

@@ -31,19 +31,17 @@ fn a_user_who_fills_anothers_channels_leaves_a_reserve_to_each_colleague() {
 
 #[test]
 fn one_user_leaves_names_of_reactions_to_the_others() {
-    for version in [11, 12] {
-        let mut cluster = Cluster::team(version);
-        let posted = cluster.by("ada", rich_post("general", "vote", Vec::new())).expect("posted");
-        let id = posted.message().expect("a message").id;
-        let mut react = |by: &str, number: usize| {
-            let name = Emoji::new(&format!("n{number}")).expect("a name");
-            cluster.by(by, React { id, name, on: true, refuse_if_unchanged: false }).err()
-        };
+    let mut cluster = Cluster::team(13);
+    let posted = cluster.by("ada", rich_post("general", "vote", Vec::new())).expect("posted");
+    let id = posted.message().expect("a message").id;
+    let mut react = |by: &str, number: usize| {
+        let name = Emoji::new(&format!("n{number}")).expect("a name");
+        cluster.by(by, React { id, name, on: true, refuse_if_unchanged: false }).err()
+    };
 
-        assert!((0..NAMES_OF_USER_MAX).all(|number| react("eve", number).is_none()));
-        assert_eq!(react("eve", 100), (version == 12).then_some(Refusal::TooManyReactions(id)));
-        assert_eq!([react("bob", 101), react("eve", 101)], [None, None]);
-    }
+    assert!((0..NAMES_OF_USER_MAX).all(|number| react("eve", number).is_none()));
+    assert_eq!(react("eve", 100), Some(Refusal::TooManyReactions(id)));
+    assert_eq!([react("bob", 101), react("eve", 101)], [None, None]);
 }
 
 fn stream(cluster: &mut Cluster, by: &str) -> Result<Timestamp, Refusal> {

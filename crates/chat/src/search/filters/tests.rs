@@ -61,8 +61,6 @@ fn each_filter_finds_its_messages_within_the_readers_reach() {
         (vec![Term::Among(vec![code, direct])], vec![direct, code], vec![code]),
     ] {
         assert_eq!(["bob", "ada"].map(|by| hits(&cluster, by, &terms)), [of_bob, of_ada], "{terms:?}");
-        assert_eq!(Query::from(find(&terms, 1)).since(), 12);
-        assert_eq!(Query::from(ReadSearch { terms, page: page(1) }).since(), 12);
     }
 }
 

@@ -120,7 +120,7 @@ fn validation_names_the_moves_of_each_refused_reader() {
 fn the_log_gets_no_proofs_and_a_retry_still_matches() {
     let sent = Action::from(batch(&[("bob", "general", 5)]));
     let mut logged = sent.clone();
-    logged.enrich(12, None);
+    logged.enrich(None);
     assert!(logged != sent && logged.is_same_request(&sent));
 }
 

@@ -8,9 +8,9 @@ use fastrand::Rng;
 use lockstep_chat::request::right::Right;
 use lockstep_chat::table::kv::{Direction, KeyRange, Table, Visit};
 use lockstep_chat::{
-    Action, AddMember, Applier, Authorizer, ChangeChannel, ChannelChange, ChannelName, DeleteMessage, ExpireAt,
-    Feature, Hints, Outcome, Overlay, Page, Post, PostPart, Proof, Query, ReadHistory, ReadInbox, ReadJoined, ReadKv,
-    ReadSummary, ReadWithoutHiddenReplies, Result, RichPost, Segment, Star, Text, UserName, export,
+    Action, AddMember, Applier, Authorizer, ChangeChannel, ChannelChange, ChannelName, DeleteMessage, ExpireAt, Hints,
+    Outcome, Overlay, Page, Post, PostPart, Proof, Query, ReadHistory, ReadInbox, ReadJoined, ReadKv, ReadSummary,
+    ReadWithoutHiddenReplies, Result, RichPost, Segment, Star, Text, UserName, export,
 };
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
@@ -58,7 +58,7 @@ impl History {
     /// An operation that is valid before its entry.
     fn draw(&self, rng: &mut Rng, users: &[UserName], version: u16) -> Option<(UserName, Action)> {
         let (user, action) = if rng.u8(0..6) == 0 {
-            access::draw(rng, users, &self.oracle.access, version).map(|(user, _, action)| (user, action))?
+            access::draw(rng, users, &self.oracle.access).map(|(user, _, action)| (user, action))?
         } else {
             let user = rng.choice(users)?.clone();
             let channel = if rng.bool() { ChannelName::new("c0").ok()? } else { access::draw_channel(rng) };
@@ -69,7 +69,7 @@ impl History {
                 Targets { channel: channel.clone(), message: &message, channel_of: &channel_of, file: &|_| None };
             match rng.u8(0..20) {
                 0 if !channel.is_private() => (user.clone(), AddMember { channel, member: user }.into()),
-                _ => (user, targets.draw(rng, version)?),
+                _ => (user, targets.draw(rng)?),
             }
         };
         // The model has no removed private channels.
@@ -87,7 +87,7 @@ impl History {
     }
 
     fn apply(&mut self, index: Index, version: u16, mut entry: Vec<(UserName, Action)>) {
-        entry.iter_mut().for_each(|(_, action)| action.enrich(version, None));
+        entry.iter_mut().for_each(|(_, action)| action.enrich(None));
         let (mut store, mut applier) = (Overlay::new(&self.disk), Applier::new(self.last, version));
         for (user, action) in &entry {
             self.last = Timestamp(self.last.0 + 20_000);
@@ -135,21 +135,19 @@ impl History {
     }
 }
 
-/// The history begins without an inbox, and is upgraded to `upgraded`.
+/// The history begins with the version of the previous release, and ends with `upgraded`.
 fn run(seed: u64, upgraded: u16) -> History {
     let mut rng = Rng::with_seed(seed);
     let mut history = History::default();
     let users = ["u0", "u1", "u2"].map(|name| UserName::new(name).expect("a name"));
     let upgrade_at = if rng.bool() { 0 } else { rng.u64(0..80) };
-    history.oracle.is_upgraded = true;
     for index in (0..200).map(Index) {
         if index.0 == upgrade_at {
-            history.oracle.set_version(upgraded);
+            history.oracle.version = upgraded;
             history.browsers = (upgraded == NEWEST).then(|| Browsers::new(seed, &users));
-            history.oracle.inboxes.since = Some(index);
             continue;
         }
-        let version = if index.0 > upgrade_at { upgraded } else { Feature::Inbox.since() - 1 };
+        let version = if index.0 > upgrade_at { upgraded } else { NEWEST - 1 };
         let entry = (0..rng.u8(1..5)).filter_map(|_| history.draw(&mut rng, &users, version)).collect();
         history.apply(index, version, entry);
         for user in &users {
@@ -195,9 +193,7 @@ fn s2_the_store_and_the_model_agree_on_threads_that_expire() {
     let mut removed_placeholders = 0;
     for seed in 0..20 {
         let (mut rng, mut history) = (Rng::with_seed(seed), History::default());
-        history.oracle.is_upgraded = true;
-        history.oracle.set_version(NEWEST);
-        history.oracle.inboxes.since = Some(Index(0));
+        history.oracle.version = NEWEST;
         for index in (1..200).map(Index) {
             let mut entry =
                 Vec::from_iter((0..rng.u8(1..6)).filter_map(|_| history.draw_in_thread(&mut rng, &channel, &users)));
@@ -222,7 +218,7 @@ fn s2_the_store_and_the_model_agree_on_threads_that_expire() {
 
 #[test]
 fn s7_the_store_and_the_model_agree_on_long_histories() {
-    let reasons = (0..20).flat_map(|seed| run(seed, Feature::Inbox.since()).reasons);
+    let reasons = (0..20).flat_map(|seed| run(seed, NEWEST - 1).reasons);
     assert_eq!(BTreeSet::from_iter(reasons).len(), 5, "every reason occurs");
 }
 
@@ -236,6 +232,6 @@ fn s7_the_merged_changes_and_the_model_agree_on_long_histories() {
 #[ignore = "takes minutes; run by name"]
 fn s7_they_agree_on_many_histories() {
     for seed in 20..500_u64 {
-        run(seed, if seed.is_multiple_of(4) { NEWEST } else { Feature::Inbox.since() });
+        run(seed, if seed.is_multiple_of(4) { NEWEST } else { NEWEST - 1 });
     }
 }
