@@ -426,7 +426,7 @@ impl World {
     /// A copy of a request reaches a node.
     pub(super) fn ask(&mut self, call: usize, attempt: u32, node: usize) {
         let Some(open) = self.clients.calls[call].as_ref() else { return };
-        if self.nodes[node].process.is_none() {
+        if self.nodes[node].process.is_none() || !self.is_raised() {
             return self.after(200, Event::Answered { call, attempt, answer: None });
         }
         let call = Some((call, attempt));

@@ -15,7 +15,7 @@
 use super::checker::Asked;
 use super::coverage::Case;
 use super::node::{Node, Request};
-use super::plan::{Conditions, CrashPoint, Fault};
+use super::plan::{Conditions, CrashPoint, Fault, MS};
 use super::slowdown::Slowdown;
 use super::trace::Verbosity;
 use super::world::{Event, World};
@@ -28,7 +28,7 @@ use lockstep_protocol::message::PeerMessage;
 use lockstep_protocol::operator::OperatorRequest;
 use lockstep_protocol::route;
 use lockstep_protocol::storage::{Storage, is_half_installed, scan, sim_disk};
-use lockstep_protocol::version::NEWEST;
+use lockstep_protocol::version::{NEWEST, OLDEST_SERVED};
 use lockstep_protocol::view::View;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -306,6 +306,25 @@ impl World {
         self.operate(primary, life, OperatorRequest::Remove { voter });
     }
 
+    /// Whether the log has a version at which the cluster takes requests.
+    pub(super) fn is_raised(&self) -> bool {
+        self.checker.version >= OLDEST_SERVED
+    }
+
+    /// a simulated cluster begins with an empty store of the first version, which its primary raises.
+    pub(super) fn raise(&mut self) {
+        if self.is_raised() {
+            return;
+        }
+
+        self.after(10 * MS, Event::Raise);
+        for node in 0..self.nodes.len() {
+            if self.nodes[node].serving().is_some() {
+                self.deliver(node, self.nodes[node].life, route::note(Note::Raise));
+            }
+        }
+    }
+
     /// the operator asks the primary to raise the cluster version, until the log has the upgrade.
     pub(super) fn upgrade(&mut self, times: u8) {
         // A sixth of the runs end with the cluster version of the previous release.
@@ -316,7 +335,8 @@ impl World {
         self.after(self.plan.timeout_us(), Event::Upgrade { times: times - 1 });
 
         // Another sixth leave that version only in the last quarter of the faults.
-        if self.plan.seed % 6 == 1 && self.now < self.plan.faults_end_us / 4 * 3 {
+        let is_too_early = self.plan.seed % 6 == 1 && self.now < self.plan.faults_end_us / 4 * 3;
+        if is_too_early || !self.is_raised() {
             return;
         }
 

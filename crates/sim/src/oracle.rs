@@ -17,8 +17,8 @@ use super::uploads::Uploads;
 use lockstep_chat::{
     AccountChange, Action, AddMember, AddMemberAsOperator, AddUser, ChangeChannel, ChangeStar, ChangeUser, Channel,
     ChannelAttribute, ChannelChange, ChannelName, CreateChannel, DeleteMessage, EditMessage, Emoji, Expire, ExpireAt,
-    Extras, ExtrasEdit, Feature, File, FileId, KnownEdit, Message, Note, OpenConversation, Outcome, Post, PostPart,
-    React, Reaction, Refusal, RemoveChannel, RemoveMember, RichEdit, RichPost, SetAccountAttribute,
+    Extras, ExtrasEdit, Feature, File, FileId, KnownEdit, Message, Note, OldRule, OpenConversation, Outcome, Post,
+    PostPart, React, Reaction, Refusal, RemoveChannel, RemoveMember, RichEdit, RichPost, SetAccountAttribute,
     SetChannelAttribute, SetClosed, Star, Text, Unstar, UserName,
 };
 use lockstep_protocol::feed::{Change, Event};
@@ -607,7 +607,9 @@ impl Oracle {
             self.add_reply(index, first, (id, posted_at.unwrap_or(id)))?;
         }
         self.change = Some(Change::MessagePosted { channel: message.channel.clone(), is_first });
-        let outcome = if is_first { Outcome::FirstMessage } else { Outcome::Message };
+        // The stories of `stage.rs` test the protocol alone, and mostly post to a store whose version was never raised.
+        let names_first = !OldRule::NoFirstMessages.holds_in(self.version);
+        let outcome = if is_first && names_first { Outcome::FirstMessage } else { Outcome::Message };
         is_new.then(|| with_notes(outcome(message), &notes))
     }
 

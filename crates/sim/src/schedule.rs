@@ -58,6 +58,8 @@ pub(super) enum Event {
     Retry { call: usize, attempt: u32 },
     /// The operator asks the primary to remove a node, `times` more times.
     Remove { node: usize, times: u8 },
+    /// Each primary is told to raise the cluster to the oldest served version, until the log has that entry.
+    Raise,
     /// The operator asks for the next cluster version, at most `times` more times.
     Upgrade { times: u8 },
     /// An operator ends a drain.

@@ -104,9 +104,7 @@ impl Forger {
     }
 
     fn told(&mut self, asked: &Asked, message: Message, index: u64) -> Checked {
-        // In each of these histories, the post "a" creates the channel.
-        let outcome = if message.text.as_str() == "a" { Outcome::FirstMessage } else { Outcome::Message };
-        self.checker.answered(asked, &Answer::Written(outcome(message), Self::receipt(index)))
+        self.checker.answered(asked, &Answer::Written(Outcome::Message(message), Self::receipt(index)))
     }
 
     /// A post that came, was decided and was acknowledged.

@@ -150,6 +150,7 @@ impl World {
             self.at(self.plan.calls[call].at_us, Event::PlannedRequest { call });
         }
         self.at(self.plan.faults_end_us, Event::CheckRecovery);
+        self.at(0, Event::Raise);
         self.at(self.plan.upgrade_at_us, Event::Upgrade { times: UPGRADE_TIMES });
         for gateway in 0..GATEWAYS {
             self.at(self.plan.faults_end_us / 2, Event::Follow { gateway });
@@ -225,6 +226,7 @@ impl World {
             Event::Answered { call, attempt, answer } => self.on_answer(call, attempt, answer.map(|answer| *answer)),
             Event::Retry { call, attempt } => self.retry(call, attempt),
             Event::Remove { node, times } => self.remove(node, times),
+            Event::Raise => self.raise(),
             Event::Upgrade { times } => self.upgrade(times),
             Event::EndDrain { node, life } => self.operate(node, life, OperatorRequest::Drain { on: false }),
         }

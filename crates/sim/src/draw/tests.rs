@@ -13,7 +13,7 @@ use lockstep_protocol::invariant::{Checked, Violation};
 use lockstep_protocol::log::{Batch, Entry};
 use lockstep_protocol::operation::LoggedOperation;
 use lockstep_protocol::store;
-use lockstep_protocol::version::NEWEST;
+use lockstep_protocol::version::{NEWEST, OLDEST_SERVED};
 use std::collections::BTreeSet;
 
 #[derive(Default)]
@@ -103,7 +103,7 @@ fn every_operation_takes_effect_and_gets_odd_arguments() {
 
 #[test]
 fn guests_groups_timers_and_ends_agree_with_their_model() {
-    histories(Workload::Team, NEWEST - 1, 5);
+    histories(Workload::Team, OLDEST_SERVED, 5);
     let seen = histories(Workload::Team, NEWEST, 20);
     assert_eq!(missing(crate::team::KINDS, &seen.done), [], "these never took effect");
     assert_eq!(missing(crate::team::KINDS, &seen.refused), [], "these were never refused");
@@ -113,7 +113,7 @@ const RACES: [Corner; 4] = [Corner::Folded, Corner::SecondTimer, Corner::TimerAf
 
 #[test]
 fn s9_alerts_agree_with_their_model() {
-    histories(Workload::Alerts, NEWEST - 1, 5);
+    histories(Workload::Alerts, OLDEST_SERVED, 5);
     let seen = histories(Workload::Alerts, NEWEST, 60);
     let others = [
         Corner::Held,

@@ -39,6 +39,7 @@ fn batch(batch: &Batch) -> String {
                 let key = logged.operation.owner.key.as_str();
                 match &logged.operation.action {
                     Action::Post(Post { text, .. }) => format!("post {key} {:?}", text.as_str()),
+                    Action::RichPost(rich) => format!("post {key} {:?}", rich.post.text.as_str()),
                     Action::Star(_) => format!("star {key}"),
                     Action::Unstar(_) => format!("unstar {key}"),
                     Action::CreateChannel(CreateChannel { channel }) => format!("channel {key} {channel}"),

@@ -14,7 +14,7 @@ use lockstep_chat::{
 };
 use lockstep_protocol::ids::{Index, Timestamp};
 use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
-use lockstep_protocol::version::NEWEST;
+use lockstep_protocol::version::{NEWEST, OLDEST_SERVED};
 use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
@@ -147,7 +147,7 @@ fn run(seed: u64, upgraded: u16) -> History {
             history.browsers = (upgraded == NEWEST).then(|| Browsers::new(seed, &users));
             continue;
         }
-        let version = if index.0 > upgrade_at { upgraded } else { NEWEST - 1 };
+        let version = if index.0 > upgrade_at { upgraded } else { OLDEST_SERVED };
         let entry = (0..rng.u8(1..5)).filter_map(|_| history.draw(&mut rng, &users, version)).collect();
         history.apply(index, version, entry);
         for user in &users {
@@ -218,7 +218,7 @@ fn s2_the_store_and_the_model_agree_on_threads_that_expire() {
 
 #[test]
 fn s7_the_store_and_the_model_agree_on_long_histories() {
-    let reasons = (0..20).flat_map(|seed| run(seed, NEWEST - 1).reasons);
+    let reasons = (0..20).flat_map(|seed| run(seed, OLDEST_SERVED).reasons);
     assert_eq!(BTreeSet::from_iter(reasons).len(), 5, "every reason occurs");
 }
 
@@ -232,6 +232,6 @@ fn s7_the_merged_changes_and_the_model_agree_on_long_histories() {
 #[ignore = "takes minutes; run by name"]
 fn s7_they_agree_on_many_histories() {
     for seed in 20..500_u64 {
-        run(seed, if seed.is_multiple_of(4) { NEWEST } else { NEWEST - 1 });
+        run(seed, if seed.is_multiple_of(4) { NEWEST } else { OLDEST_SERVED });
     }
 }
