@@ -3,7 +3,7 @@
 use crate::channels::memberships::JOINED_MAX;
 use crate::prelude::{
     ChangeEmoji, EraseProfile, EraseTraces, ImportMarks, ImportedDetail, ListedConversation, PrepareOwnBot,
-    ReadJoinedPage, RichPost,
+    ReadJoinedPage,
 };
 
 macro_rules! since {
@@ -14,7 +14,7 @@ macro_rules! since {
     };
 }
 
-since!(RichPost 9, PrepareOwnBot 11, ChangeEmoji 11, EraseProfile 11, EraseTraces 11, ImportMarks 12);
+since!(PrepareOwnBot 11, ChangeEmoji 11, EraseProfile 11, EraseTraces 11, ImportMarks 12);
 
 impl ImportedDetail {
     /// Only the version of a reaction's name is asked for.

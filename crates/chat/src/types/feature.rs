@@ -21,8 +21,6 @@ pub enum Feature {
     // Every served version has the following ones. The operations of this crate ask for none of them.
     /// Operations emit events for clients.
     Events,
-    /// The primary adds parts to a post, such as its time. So ids may run far ahead of the clock.
-    PostParts,
     /// The idempotency key `"k"` is the key `k`.
     UnquotedKeys,
     /// Mentions, direct messages and `@channel` reach the inbox.
@@ -33,10 +31,6 @@ pub enum Feature {
     SearchRevisions,
     /// The bytes of a file lie beside the store.
     Manifests,
-    /// Data nodes ping each other, and views hold the records of faults (section 14).
-    Delays,
-    /// Secondaries report full disks, and full disks refuse texts.
-    FullDisks,
     /// A read position has a revision, and the store knows the last mention of a group in each channel.
     ReadRevisions,
     /// A grant can cover all public channels.
@@ -45,12 +39,8 @@ pub enum Feature {
     WideEmoji,
     /// People who share an id of the company's directory have an index.
     SharedIds,
-    /// All gateways know the error for a panic of a read or a validation.
-    Walls,
     /// All data nodes obey the marks of `lockstep abort-write`.
     AbortMarks,
-    /// The source of a join tells a node that the cluster lacks its committed entries.
-    Salvage,
     /// The store records which files a recovery may have lost.
     RecoveryGaps,
     /// A thread counts its deleted replies.
@@ -62,16 +52,11 @@ impl Feature {
     pub const fn since(self) -> u16 {
         match self {
             Self::LogReports | Self::ExpiredThreads | Self::ExplicitChannels | Self::GuardedPeerPorts => 14,
-            Self::Events | Self::PostParts | Self::UnquotedKeys => 9,
+            Self::Events | Self::UnquotedKeys => 9,
             Self::Inbox | Self::SharedEntryCount | Self::SearchRevisions => 10,
-            Self::Manifests | Self::Delays | Self::FullDisks => 11,
-            Self::ReadRevisions
-            | Self::PublicGrants
-            | Self::WideEmoji
-            | Self::SharedIds
-            | Self::Walls
-            | Self::AbortMarks => 12,
-            Self::Salvage | Self::RecoveryGaps | Self::DeletedReplies => 13,
+            Self::Manifests => 11,
+            Self::ReadRevisions | Self::PublicGrants | Self::WideEmoji | Self::SharedIds | Self::AbortMarks => 12,
+            Self::RecoveryGaps | Self::DeletedReplies => 13,
         }
     }
 
