@@ -6,7 +6,7 @@ import { ANSWER_MS, askOverHttp, endPauses, isPassing, machine, repeatRequests, 
 import { Pacer } from "./pacer.js";
 import { Silence } from "./silence.js";
 /** @import { Answer, Options } from "./client.js" */
-/** @import { Cluster, Event } from "./types.js" */
+/** @import { Event } from "./types.js" */
 
 const CHECK_EVERY_MS = 250;
 /** A line that has not opened after this time counts as lost. */
@@ -15,9 +15,6 @@ const TROUBLE_AFTER_MS = 2_000;
 const PAUSE_FIRST_MS = 100;
 const PAUSE_MIN_MS = 500;
 const PAUSE_MAX_MS = 10_000;
-const POLL_MS = 5_000;
-const FIRST_VERSION_WITH_EVENTS = 9;
-const FIRST_VERSION_WITH_SIGNALS = 10;
 /** These have no position. */
 const SIGNALS = [
   "typing",
@@ -32,7 +29,7 @@ const SIGNALS = [
 /** These endpoints carry bytes or set cookies. */
 const HTTP_ONLY = /^\/v1\/(session|password|files|pictures|me\/picture|channels\/[^/]+\/files)\b/;
 
-/** @typedef {{ state: "live" | "connecting" | "offline", isTroubled: boolean, hasEvents: boolean, isJoined?: boolean }} Status */
+/** @typedef {{ state: "live" | "connecting" | "offline", isTroubled: boolean, isJoined?: boolean }} Status */
 /**
  * @typedef {object} Listener
  * @property {(event: Event) => void} event
@@ -62,14 +59,11 @@ export class Socket {
   #silence = new Silence();
   #wasSilent = false;
   #pacer = new Pacer((event) => this.#on.event(event));
-  #polledAt = 0;
   #lostAt = Date.now();
   #isLive = false;
   #isReachable = true;
-  #hasEvents = true;
   #hadSocket = false;
   #hadStream = false;
-  #knowsSignals = true;
   #wantsStream = false;
   /** The channels to follow beside the user's own. Null for all. @type {string[] | null} */
   #channels;
@@ -151,9 +145,8 @@ export class Socket {
 
   #connect() {
     clearTimeout(this.#timer);
-    // A gateway of version 0.2.0 refuses the parameters `signals` and `joined`.
-    this.#told = this.#knowsSignals ? this.#channels : null;
-    const query = withQuery("", { after: this.#position, signals: this.#knowsSignals ? this.#client : "" }) +
+    this.#told = this.#channels;
+    const query = withQuery("", { after: this.#position, signals: this.#client }) +
       (this.#told ? ["&joined=true", ...this.#told].join("&channel=") : "");
     const origin = machine.peek() || location.origin;
     const line = this.#wantsStream
@@ -196,15 +189,12 @@ export class Socket {
 
   /** A browser does not say why a socket was refused. */
   async #findOut() {
-    /** @type {Answer<Cluster> | null} */
     const answer = await askOverHttp("GET", "/v1/cluster?recent=true").catch(() => null);
     if (this.#isLive) return;
     this.#isReachable = answer !== null && ![502, 504].includes(answer.status);
     if (!answer || !this.#isReachable) return;
     if (answer.status === 401) return this.#on.signedOut();
-    this.#hasEvents = !((answer.body.version ?? Infinity) < FIRST_VERSION_WITH_EVENTS);
-    this.#knowsSignals = (answer.body.version ?? Infinity) >= FIRST_VERSION_WITH_SIGNALS;
-    this.#wantsStream = this.#hasEvents && !this.#hadSocket;
+    this.#wantsStream = !this.#hadSocket;
   }
 
   /** @param {WebSocket | EventSource} line @param {number} now */
@@ -225,21 +215,14 @@ export class Socket {
     else askOverHttp("GET", "/healthz").catch(end);
   }
 
-  /** Is the line silent, does the user have to know, and is it time to poll? */
+  /** Is the line silent, and does the user have to know? */
   #check() {
     const now = Date.now();
     if (this.#line) this.#checkSilence(this.#line, now);
     const isLost = this.#wasSilent || now - this.#lostAt > OPEN_MS;
     this.failover?.check(now, this.#isLive ? "live" : isLost ? "lost" : "opening");
     if (this.#isLive || now - this.#lostAt < TROUBLE_AFTER_MS) return;
-    this.#on.status({
-      state: this.#isReachable ? "connecting" : "offline",
-      isTroubled: true,
-      hasEvents: this.#hasEvents,
-    });
-    if (this.#hasEvents || !this.#isReachable || now - this.#polledAt < POLL_MS) return;
-    this.#polledAt = now;
-    this.#on.reset();
+    this.#on.status({ state: this.#isReachable ? "connecting" : "offline", isTroubled: true });
   }
 
   /** @param {any} hello */
@@ -248,14 +231,14 @@ export class Socket {
     this.#position ||= hello.position ?? "";
     this.#hadSocket ||= this.#line instanceof WebSocket;
     this.#hadStream ||= this.#line instanceof EventSource;
-    this.#isLive = this.#isReachable = this.#hasEvents = true;
+    this.#isLive = this.#isReachable = true;
     this.#failures = 0;
     this.#takes = hello.takes ?? [];
     const missed = this.#untold();
     this.follow(this.#channels ?? []);
     missed.forEach(this.#on.gap);
     this.#on.hello(hello);
-    this.#on.status({ state: "live", isTroubled: false, hasEvents: true, isJoined: Boolean(this.#told) });
+    this.#on.status({ state: "live", isTroubled: false, isJoined: Boolean(this.#told) });
     // Events begin only now, so data that was read before may be stale.
     if (isNew) this.#on.reset();
     if (this.#wasSilent) repeatRequests();

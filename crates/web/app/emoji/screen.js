@@ -93,7 +93,7 @@ function content(all) {
   if (all?.size) return h(List, { all });
   const text = all
     ? t("Add pictures, one by one or a whole folder. Everybody can then use them in messages and reactions.")
-    : t("They are not available yet. The servers may be in the middle of an upgrade.");
+    : t("They are not available yet.");
   return h(Empty, { icon: "smile", title: t("No custom emoji"), text: all && isGuest() ? null : text });
 }
 

@@ -29,7 +29,6 @@ async function read() {
   const answer = await ask("GET", "/v1/commands").catch(() => null);
   loading = null;
   if (!answer || isPassing(answer)) return false;
-  // A cluster whose upgrade is not finished refuses the request, and has no apps.
   const next = answer.body.apps ?? [];
   if (JSON.stringify(next) !== JSON.stringify(apps.peek())) apps.value = next;
   return true;

@@ -2,14 +2,14 @@
 //
 // 1. A caller gets the answer of a request that has left after its call.
 // 2. A renewal is the first call after the start or a reset. It also brings the small lists, and checks the kept people.
-// 3. Without the route, or after a refusal, callers get null and read their own routes, until the next session.
+// 3. Without an account, or after a refusal, callers get null.
 
 import { getOrNull, link, withQuery } from "../api/client.js";
 import { signal } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
 import { advance } from "./mirror.js";
 import { checkKeptPeople, refreshPeople } from "./people.js";
-import { isShared, session } from "./session.js";
+import { isShared } from "./session.js";
 import { expectUnread } from "./unread.js";
 /** @import { ListName, Mirror } from "./mirror.js" */
 
@@ -18,15 +18,6 @@ export const mirror = signal(/** @type {Mirror | null} */ (null));
 export const merges = signal(0);
 
 let isRenewalDue = false;
-
-/** Whether the gateway has `GET /v1/me/changes` and `PUT /v1/me/read`. */
-export const hasChanges = () => Boolean(isShared() && session.peek()?.changes);
-
-export function loseChanges() {
-  const old = session.peek();
-  if (old?.changes) session.value = { ...old, changes: false };
-  mirror.value = null;
-}
 
 /** @param {boolean} isRenewal */
 async function call(isRenewal) {
@@ -45,13 +36,13 @@ async function call(isRenewal) {
   return { ...next.mirror, lists: next.changes.lists };
 }
 
-/** It waits for the gate, because only the server's session tells whether the route exists. */
+/** It waits for the gate, because only the server's session tells whether the user has an account. */
 export const loadChanges = coalesced(async () => {
   const isRenewal = isRenewalDue;
   isRenewalDue = false;
 
-  const next = hasChanges() ? await call(isRenewal) : null;
-  if (!next) loseChanges();
+  const next = isShared() ? await call(isRenewal) : null;
+  if (!next) mirror.value = null;
   return next;
 }, () => link.gate);
 

@@ -40,9 +40,7 @@ export const isDirect = (key) => isPrivate(key) && key.startsWith("D");
 const batch = batched(async (names) => {
   /** @type {ChannelPage | null} */
   const page = await getOrNull(withQuery("/v1/directory/channels", { names: names.join(",") }));
-  if (page) return page.channels.forEach(learnChannel);
-  // A cluster whose upgrade is not finished has no directory.
-  for (const name of names) await reloadChannel(name);
+  page?.channels.forEach(learnChannel);
 });
 
 /** Merges the given fields into a channel's record. @param {Channel} fields */
@@ -66,11 +64,7 @@ export async function reloadChannel(key) {
 export async function readGuests(key) {
   batch.have(key);
   const page = await getOrNull(withQuery("/v1/directory/channels", { names: key, details: true }));
-  if (!page) {
-    // A gateway of an older release refuses `details`.
-    refreshChannel(key);
-    return null;
-  }
+  if (!page) return null;
 
   const { details, ...found } = page.channels[0] ?? {};
   if (found.name) learnChannel(found);
@@ -118,16 +112,7 @@ export const iconOf = (key) => (isDirect(key) ? "person" : isPrivate(key) ? "loc
  */
 export async function searchChannels(query, signal) {
   /** @type {ChannelPage} */
-  const page = await get(withQuery("/v1/directory/channels", query), { signal }).catch(async (error) => {
-    if (error.status !== 404 && error.code !== "upgrade_unfinished") throw error;
-    /** @type {ChannelPage} */
-    const all = await get("/v1/channels?limit=1000", { signal });
-    const words = (query.q ?? "").toLowerCase().split(/\s+/);
-    const isShown = (/** @type {Channel} */ { name, archived = false }) =>
-      words.every((word) => name.includes(word)) && (query.show === "all" || archived === (query.show === "archived"));
-    const found = all.channels.filter(isShown);
-    return { channels: found, total: found.length, has_more: false };
-  });
+  const page = await get(withQuery("/v1/directory/channels", query), { signal });
   page.channels.forEach(learnChannel);
   return page;
 }

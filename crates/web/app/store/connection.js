@@ -16,7 +16,7 @@ let askedAt = 0;
 
 /** Null until the page connects. */
 export const socket = signal(/** @type {Socket | null} */ (null));
-export const connection = signal(/** @type {Status} */ ({ state: "connecting", isTroubled: false, hasEvents: true }));
+export const connection = signal(/** @type {Status} */ ({ state: "connecting", isTroubled: false }));
 /** Whether the gateway has a newer version of the page. */
 export const isPageOld = signal(false);
 export const gateways = signal(/** @type {Gateway[]} */ ([]));

@@ -32,7 +32,7 @@ import { confirmed, hasOnCall, isGuest, isShared, loadSession, loadTeam, me, res
 import { endTyping } from "./signals.js";
 import { arrivesWith } from "./streams.js";
 import { addMessage, countArrival, dropTimelines, resetTimelines } from "./timelines.js";
-import { hasUnread, hearOfMention, hearOfNewest, hearOfRead, hearOfReset, markRead } from "./unread.js";
+import { hasUnread, hearOfMention, hearOfNewest, hearOfRead, markRead } from "./unread.js";
 /** @import { Channel, Event, Message } from "../api/types.js" */
 
 /** `isArrival`: the event brings a whole new message. @typedef {Event & { isArrival: boolean }} Heard */
@@ -171,7 +171,6 @@ export async function loadOwn() {
 /** Events may have been missed, so all that is shown is read again. */
 export function hearReset() {
   resetTimelines();
-  hearOfReset();
   loadOwn();
   channels.keys().forEach(refreshChannel);
   resets.value += 1;

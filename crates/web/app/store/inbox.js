@@ -1,5 +1,5 @@
 // The user's new items. The cluster lists them, and this browser hides those that it has seen since.
-// All counts come from this one list. An open cluster, and one with an unfinished upgrade, has no inbox.
+// All counts come from this one list. An open cluster has no inbox.
 
 import { channelApi, getOrNull, pause, reasonOf, request, withQuery } from "../api/client.js";
 import { t } from "../lib/language.js";
@@ -65,9 +65,8 @@ merges.subscribe(() => showing = showMirror());
 
 export const loadInbox = coalesced(async () => {
   if (!isShared()) return;
-  const isMirrored = await loadChanges();
+  await loadChanges();
   await showing;
-  if (!isMirrored) await show(await getOrNull("/v1/inbox/summary"));
   pausing = pause(PAUSE_MS);
 }, () => pausing);
 

@@ -1,6 +1,6 @@
 // The user's conversations. A closed cluster keeps them. In an open cluster, the browser does.
 
-import { channelApi, getOrNull, request, withQuery } from "../api/client.js";
+import { channelApi, request, withQuery } from "../api/client.js";
 import { signal } from "../lib/signal.js";
 import { coalesced } from "./batch.js";
 import { loadChanges } from "./changes.js";
@@ -9,10 +9,8 @@ import { draftedChannels, dropDrafts } from "./drafts.js";
 import { read, write } from "./keep.js";
 import { channelsWithPolls } from "./poll-drafts.js";
 import { isGuest, isShared, me } from "./session.js";
-import { expectUnread, findNewest } from "./unread.js";
+import { findNewest } from "./unread.js";
 /** @import { OwnConversations } from "../api/types.js" */
-
-const PAGE = 500;
 
 export const joined = signal(/** @type {ReadonlySet<string>} */ (new Set()));
 /** Whether `joined` has come from the server or the snapshot. */
@@ -43,19 +41,6 @@ export function setJoined(key, isIn) {
   if (!isShared()) write(keptName(), [...next].sort());
 }
 
-/** For a gateway without changes. One of version 0.2.0 has no pages. @returns {Promise<OwnConversations | null>} */
-async function readJoined() {
-  const learnUnread = expectUnread();
-  const all = await getOrNull(`/v1/me?limit=${PAGE}`) ?? await getOrNull("/v1/me");
-  for (let page = all; page?.next; all.conversations.push(...page.conversations)) {
-    page = await getOrNull(withQuery("/v1/me", { limit: PAGE, cursor: page.next }));
-    if (!page) return null;
-  }
-
-  if (all) learnUnread(all.conversations, true);
-  return all;
-}
-
 /** @param {OwnConversations["conversations"][number] & { read_revision?: unknown }} conversation */
 function channelOf(conversation) {
   const { newest: _newest, read: _read, read_revision: _revision, mentions: _mentions, ...channel } = conversation;
@@ -70,7 +55,7 @@ export const loadJoined = coalesced(async () => {
     return;
   }
   const [before, drafted] = [changes, [...draftedChannels(), ...channelsWithPolls()]];
-  const answer = await loadChanges() ?? await readJoined();
+  const answer = await loadChanges();
   if (before !== changes) loadJoined();
   for (const one of answer?.conversations ?? []) learnChannel(channelOf(one));
   listed = new Set(answer?.conversations.map(({ name }) => name));

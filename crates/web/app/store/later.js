@@ -17,7 +17,7 @@ import { isShared } from "./session.js";
 
 /** A repeat in the time zone of this device. @typedef {Omit<Repeat, "time_zone">} Rule */
 
-/** Null while the cluster has no reminders: it is open, or its upgrade is not finished. */
+/** Null while the cluster has no reminders: it is open. */
 export const later = signal(/** @type {Later | null} */ (null));
 /** Soonest first. It also has the reminders with a text. One with a failure waits for its author. */
 export const scheduled = signal(/** @type {Scheduled[]} */ ([]));

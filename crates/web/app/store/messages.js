@@ -34,7 +34,6 @@ const grown = new Map();
 /** Changes when a message loses its row, or gets it back. */
 export const removals = signal(0);
 let tick = 0;
-let hasThreads = true;
 
 /** Undefined while it is loaded, and null if it does not exist. A message that is not known is asked for. @param {string} id */
 export function message(id) {
@@ -48,7 +47,7 @@ export const heldMessage = (id) => shown.get(id);
 /** As the server has told it. It asks for nothing, and the caller does not depend on it. @param {string} id */
 export const peekMessage = (id) => fromServer.get(id);
 
-/** The replies that are not deleted. A node of release 5 counts all. @param {Plain | null | undefined} message */
+/** The replies that are not deleted. Until an older thread is recounted, all of them count. @param {Plain | null | undefined} message */
 export const countReplies = (message) => message?.living_reply_count ?? message?.reply_count ?? 0;
 
 /** @param {Plain} message */
@@ -59,7 +58,7 @@ export const lastReplyAt = (message) =>
 export const isGone = (id) => Boolean(shown.peek(id)?.deleted_at && !countReplies(shown.peek(id)));
 
 /** Whether the channel's list has this message. @param {{ thread?: string | null, broadcast?: boolean }} message */
-export const isInChannel = ({ thread, broadcast }) => !thread || Boolean(broadcast) || !hasThreads;
+export const isInChannel = ({ thread, broadcast }) => !thread || Boolean(broadcast);
 
 /** @param {string} id */
 function show(id) {
@@ -112,16 +111,9 @@ export async function readMessages(path, signal, read = get) {
  * @param {string} key @param {string | null} thread @param {Record<string, string | number | undefined>} query
  * @returns {Promise<MessagePage>}
  */
-export async function readPage(key, thread, query) {
+export function readPage(key, thread, query) {
   if (thread) return readMessages(withQuery(`/v1/messages/${encodeURIComponent(thread)}/replies`, query));
-  const replies = hasThreads ? false : undefined;
-  try {
-    return await readMessages(withQuery(`${channelApi(key)}/messages`, { ...query, replies }));
-  } catch (error) {
-    if (replies === undefined || Object(error).code !== "upgrade_unfinished") throw error;
-    hasThreads = false;
-    return readPage(key, thread, query);
-  }
+  return readMessages(withQuery(`${channelApi(key)}/messages`, { ...query, replies: false }));
 }
 
 /** Reads a message again. Many changes at once cause one more read. @param {string} id */

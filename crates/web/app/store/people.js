@@ -140,24 +140,9 @@ export function noteAuthor(handle) {
  */
 export async function searchPeople(query, signal) {
   /** @type {PeoplePage} */
-  const page = await get(withQuery("/v1/directory/users", query), { signal }).catch((error) => {
-    if (error.status !== 404 && error.code !== "upgrade_unfinished") throw error;
-    return searchAccounts(query);
-  });
+  const page = await get(withQuery("/v1/directory/users", query), { signal });
   page.users.forEach(learnWhole);
   return page;
-}
-
-/** A cluster whose upgrade is not finished has no directory. @param {{ q?: string, names?: string, show?: string }} query */
-async function searchAccounts({ q = "", names, show }) {
-  /** @type {Person[]} */
-  const all = (await get("/v1/users?limit=1000")).users;
-  const words = q.toLowerCase().replace("@", "").split(/\s+/);
-  const isFound = (/** @type {Person} */ { handle, display_name, disabled }) =>
-    (show === "all" || !disabled) &&
-    words.every((word) => `${handle} ${display_name ?? ""}`.toLowerCase().includes(word));
-  const users = all.filter(names ? ({ handle }) => names.split(",").includes(handle) : isFound);
-  return { users, total: users.length, has_more: false };
 }
 
 /** Asks for a person again if they are on the screen, or when they are shown next. @param {string} handle */

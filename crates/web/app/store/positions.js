@@ -3,7 +3,7 @@
 // A move back is sent until it is confirmed. A move forward is dropped where it could undo another device's move.
 // Tabs show each other's moves, and the tab that has made one sends it. No clock decides which position is true.
 
-import { channelApi, isPassing, pauseAfter } from "../api/client.js";
+import { isPassing, pauseAfter } from "../api/client.js";
 /** @import { Answer } from "../api/client.js" */
 
 /** "" stands for no position, and for no revision. @typedef {{ read: string, revision: string }} Stored */
@@ -14,11 +14,10 @@ import { channelApi, isPassing, pauseAfter } from "../api/client.js";
 /** `serial` counts the moves of all tabs. @typedef {{ stored?: Stored, move?: Move, serial: number }} Kept */
 /**
  * A doubtful move waits for an answer whose request left after `doubtedAt`.
- * `accepted` is the id that went to the old route, until it is seen as stored. Its answer does not tell that.
  * `hasOverlap`: the last request left before an earlier one was answered, so either may be stored last.
  * @typedef {Kept & {
  *   key: string, state?: "waiting" | "sent" | "doubtful" | "foreign", heardAt: number, doubtedAt: number,
- *   requests: number, hasOverlap?: boolean, accepted?: string,
+ *   requests: number, hasOverlap?: boolean,
  * }} Entry
  */
 /** @typedef {{ read?: string | null, read_revision?: string | null }} Told */
@@ -26,7 +25,7 @@ import { channelApi, isPassing, pauseAfter } from "../api/client.js";
  * `put` gives null for no answer. `refresh` must lead to a call of `expect`.
  * @typedef {{
  *   put: (path: string, body: unknown, isLeaving: boolean) => Promise<Answer | null>,
- *   hasRoute: () => boolean, loseRoute: () => void, refresh: () => unknown,
+ *   refresh: () => unknown,
  *   load: () => Record<string, Kept>, save: (all: Record<string, Kept>) => void,
  *   show: (key: string, id: string) => void, onStored: (key: string, mayBeBack: boolean) => void,
  * }} Surroundings
@@ -124,14 +123,6 @@ export class Positions {
     };
   }
 
-  /** Events were missed, perhaps those that confirm the old route's moves. */
-  reset() {
-    for (const entry of this.#entries.values()) {
-      entry.accepted = undefined;
-      if (entry.state === "sent" && !entry.requests) this.#doubt(entry);
-    }
-  }
-
   /** Takes the moves that other tabs have made or ended. */
   followTabs() {
     for (const [key, { stored, move, serial }] of Object.entries(this.page.load())) {
@@ -160,37 +151,18 @@ export class Positions {
     }
 
     this.#requests += 1;
-    const failure = await (this.page.hasRoute() ? this.#putAll(sent, isLeaving) : this.#putEach(sent, isLeaving));
+    const positions = sent.map(({ entry, move }) => ({ channel: entry.key, read: move.id }));
+    const failure = this.#answered(sent, await this.page.put("/v1/me/read", { positions }, isLeaving));
     this.#requests -= 1;
 
     this.#failures = failure === undefined ? 0 : this.#failures + 1;
-    const usual = this.page.hasRoute() ? PAUSE_MS : SEND_AFTER_MS;
-    this.#sendAfter(this.#failures ? Math.max(SEND_AFTER_MS, pauseAfter(this.#failures, failure)) : usual);
+    this.#sendAfter(this.#failures ? Math.max(SEND_AFTER_MS, pauseAfter(this.#failures, failure)) : PAUSE_MS);
   }
 
-  /** Gives the answer, or null, only after a failure. @param {Sent[]} sent @param {boolean} isLeaving */
-  async #putAll(sent, isLeaving) {
-    const positions = sent.map(({ entry, move }) => ({ channel: entry.key, read: move.id }));
-    const answer = await this.page.put("/v1/me/read", { positions }, isLeaving);
-    if (answer && ([404, 405].includes(answer.status) || answer.body?.code === "upgrade_unfinished")) {
-      this.page.loseRoute();
-      return this.#answered(sent, null);
-    }
-    return this.#answered(sent, answer);
-  }
-
-  /** @param {Sent[]} sent @param {boolean} isLeaving */
-  async #putEach(sent, isLeaving) {
-    const failures = sent.map(async (one) => {
-      // Its event can come before the answer, and an unchanged position has none.
-      one.entry.accepted = one.move.id === one.entry.stored?.read ? undefined : one.move.id;
-      const path = `${channelApi(one.entry.key)}/read?id=${one.move.id}`;
-      return this.#answered([one], await this.page.put(path, undefined, isLeaving));
-    });
-    return (await Promise.all(failures)).find((failure) => failure !== undefined);
-  }
-
-  /** An answer concerns only the move that its request has carried. @param {Sent[]} sent @param {Answer | null} answer */
+  /**
+   * An answer concerns only the move that its request has carried. Gives the answer, or null, only after a failure.
+   * @param {Sent[]} sent @param {Answer | null} answer
+   */
   #answered(sent, answer) {
     this.followTabs();
     const hasFailed = !answer || isPassing(answer) || answer.status === 401 || answer.body?.code === "aborted";
@@ -202,11 +174,9 @@ export class Positions {
       if (told) this.#confirm(entry, move, storedOf(told));
       entry.requests -= 1;
 
-      const isAccepted = answer && answer.status < 400 && !positions;
-      if (!isAccepted && entry.accepted === move.id) entry.accepted = undefined;
       if (entry.move === move) {
         if (hasFailed || entry.hasOverlap) this.#doubt(entry);
-        else if (!isAccepted) entry.move = undefined;
+        else entry.move = undefined;
       } else if (hasFailed && (entry.state === "waiting" || entry.state === "doubtful")) this.#doubt(entry);
       this.#settle(entry);
     }
@@ -240,10 +210,9 @@ export class Positions {
   /** @param {Entry} entry @param {Stored | undefined} next */
   #take(entry, next) {
     const wentBack = next && next.read < (entry.stored ?? NONE).read;
-    const mayBeOwn = entry.requests || next?.read === entry.accepted;
     entry.stored = next;
     entry.heardAt = this.#asked;
-    if (wentBack && !mayBeOwn && entry.state === "waiting") this.#judge(entry);
+    if (wentBack && !entry.requests && entry.state === "waiting") this.#judge(entry);
   }
 
   /** Drops a move forward if the position has changed since it was made. @param {Entry} entry */
@@ -257,15 +226,8 @@ export class Positions {
   /** Ends a move that the stored position has reached, and shows the result. @param {Entry} entry */
   #settle(entry) {
     const { move, stored = NONE, state } = entry;
-    if (stored.read === entry.accepted) entry.accepted = undefined;
-
-    if (move && !entry.requests) {
-      const isPassed = !isBack(move) && stored.read >= move.id;
-      const isDone = state === "sent"
-        ? isPassed || !entry.accepted
-        : state === "waiting" && isPassed && !entry.accepted;
-      if (isDone) entry.move = undefined;
-    }
+    const isPassed = move && !isBack(move) && stored.read >= move.id;
+    if (!entry.requests && (state === "sent" || (state === "waiting" && isPassed))) entry.move = undefined;
 
     if (entry.move && state === "waiting" && !this.#timer) this.#sendAfter(SEND_AFTER_MS);
     this.page.show(entry.key, shown(entry));

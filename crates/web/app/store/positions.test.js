@@ -28,9 +28,8 @@ class Cluster {
   requests = [];
   writes = 0;
 
-  constructor(hasRoute = true) {
+  constructor() {
     timers.clear();
-    this.hasRoute = hasRoute;
   }
 
   at = (key) => Number(this.stored.get(key)?.read ?? 0);
@@ -43,20 +42,12 @@ class Cluster {
     return this.stored.get(channel);
   }
 
-  put(path, body) {
+  put(body) {
     this.writes += 1;
-    if (body && !this.hasRoute) return { status: 404, body: {} };
-    if (body) {
-      return {
-        status: 200,
-        body: { positions: body.positions.map((one) => this.store(one.channel, one.read)) },
-      };
-    }
-    this.store(...path.match(/(\w+)\/read\?id=(\d+)/).slice(1));
-    return { status: 202, body: {} };
+    return { status: 200, body: { positions: body.positions.map((one) => this.store(one.channel, one.read)) } };
   }
 
-  list = () => KEYS.map((name) => ({ name, ...this.stored.get(name), ...this.hasRoute || { read_revision: null } }));
+  list = () => KEYS.map((name) => ({ name, ...this.stored.get(name) }));
 
   ask(tab, serve) {
     return new Promise((resolve) => {
@@ -92,12 +83,10 @@ class Tab {
   told = [];
 
   constructor(cluster, browser = { kept: "{}" }, own = {}) {
-    Object.assign(this, { cluster, browser, hasRoute: cluster.hasRoute });
+    Object.assign(this, { cluster, browser });
     cluster.tabs.push(this);
     this.positions = new Positions({
-      put: (path, body) => cluster.ask(this, () => cluster.put(path, body)),
-      hasRoute: () => this.hasRoute,
-      loseRoute: () => this.hasRoute = false,
+      put: (_, body) => cluster.ask(this, () => cluster.put(body)),
       refresh: () => this.refresh(),
       load: () => JSON.parse(browser.kept),
       save: (all) => cluster.tabs.includes(this) && (browser.kept = JSON.stringify(all)),
@@ -129,7 +118,6 @@ class Tab {
 
   reset() {
     this.events = [];
-    this.positions.reset();
     this.refresh();
   }
 
@@ -145,8 +133,8 @@ class Tab {
 }
 
 /** One tab, with the stored position 10 in `a`. */
-async function begin(hasRoute) {
-  const cluster = new Cluster(hasRoute);
+async function begin() {
+  const cluster = new Cluster();
   cluster.store("a", id(10));
   const tab = new Tab(cluster);
   await cluster.calm();
@@ -220,31 +208,12 @@ test("a move back that a hidden page sends outlasts the request that it has over
   assert.equal(cluster.at("a"), 15);
 });
 
-test("a refused move is dropped, and without the route the old one takes it", async () => {
+test("a refused move is dropped", async () => {
   const { cluster, tab } = await begin();
   tab.move("a", 20);
   pass(1_000);
   await cluster.requests[0].answer({ status: 200, body: { positions: [], refused: [{ channel: "a" }] } });
   assert.equal(tab.at("a"), 10);
-
-  cluster.hasRoute = false;
-  tab.move("a", 30);
-  await cluster.calm();
-  assert.equal(cluster.at("a"), 30);
-});
-
-test("a move that the old route has accepted stays shown, and is sent again only after a reset", async () => {
-  const { cluster, tab } = await begin(false);
-  tab.move("a", 20);
-  pass(1_000);
-  await cluster.requests[0].answer({ status: 202, body: {} });
-  tab.refresh();
-  await cluster.calm();
-  assert.deepEqual([tab.at("a"), cluster.at("a")], [20, 10]);
-
-  tab.reset();
-  await cluster.calm();
-  assert.equal(cluster.at("a"), 20);
 });
 
 test("a second tab shows a move at once, and sends it only if the first has gone", async () => {
@@ -282,7 +251,7 @@ function anyStep(cluster, random, hasFaults) {
 test("two devices end at the stored position, and none hides what its user has marked as unread", () =>
   eachSeed(200, async (seed) => {
     const random = randomOf(seed);
-    const cluster = new Cluster(seed % 4 > 0);
+    const cluster = new Cluster();
     const hasFaults = seed % 3 > 0;
     const laptop = new Tab(cluster).browser;
     const phone = new Tab(cluster).browser;
@@ -300,11 +269,11 @@ test("two devices end at the stored position, and none hides what its user has m
       else writer().move("a", wanted = next(writer().at("a")));
 
       await settle();
-      if (cluster.hasRoute) assert.ok(isRight(writer().at("a")), `step ${step}: ${writer().at("a")} for ${wanted}`);
+      assert.ok(isRight(writer().at("a")), `step ${step}: ${writer().at("a")} for ${wanted}`);
     }
 
     await cluster.calm();
-    if (cluster.hasRoute) assert.ok(isRight(cluster.at("a")), `${cluster.at("a")} is stored for ${wanted}`);
+    assert.ok(isRight(cluster.at("a")), `${cluster.at("a")} is stored for ${wanted}`);
     for (const tab of cluster.tabs) assert.deepEqual(KEYS.map(tab.at), KEYS.map(cluster.at));
   }));
 

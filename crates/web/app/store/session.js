@@ -19,7 +19,7 @@ import {
 } from "./keep.js";
 /** @import { Session as Plain } from "../api/types.js" */
 
-/** @typedef {Plain & { team?: string | null, picture?: string | null, changes?: boolean }} Session */
+/** @typedef {Plain & { team?: string | null, picture?: string | null }} Session */
 
 /** The handle of the user who is signed in. Older pages write `true`. Its removal tells other tabs of a sign-out. */
 const SIGNED_IN = "signed-in";
@@ -74,7 +74,6 @@ let isAdmitted = false;
 /** Asks for the session. The first read of a page load takes a place in the gateway's line, and waits for its turn. */
 async function askInTurn() {
   for (let arrival = "first";;) {
-    // Another machine of an older release would refuse the header.
     const isArriving = !isAdmitted && !machine.peek();
     const headers = isArriving ? { "Lockstep-Arrival": arrival } : undefined;
     const answer = await fetchHere("/v1/session", { headers, signal: untilRepeat() }).catch(() => null);

@@ -6,7 +6,6 @@ import { guarded } from "../lib/dom.js";
 import { isCut } from "../lib/network.js";
 import { hearStatus } from "./agents.js";
 import { APP_SIGNALS, doubtApps } from "./apps.js";
-import { hasChanges, loseChanges } from "./changes.js";
 import { refreshChannel } from "./channels.js";
 import { connection, isPageOld, loadCluster, needsCluster, socket, watchHealth } from "./connection.js";
 import { hearEvent, hearReset, loadOwn, onEvent } from "./events.js";
@@ -59,7 +58,7 @@ function catchUp(isStart) {
 /** @param {string} version */
 function connect(version) {
   let [greetings, followed] = [0, named.peek()];
-  // A cluster whose upgrade is not finished gives the session no position, and would refuse the channels.
+  // Without a primary, the session has no position, and only assumes that the user has an account.
   const canFilter = isShared() && (sessionPosition() || summary.peek());
   const line = new Socket({
     event: hearEvent,
@@ -129,7 +128,7 @@ export function startStore(version) {
     isStarted = true;
     learnPerson({ handle: user, display_name, picture });
     tried.then(() => connect(version));
-    startPositions({ hasRoute: hasChanges, loseRoute: loseChanges, refresh: loadJoined });
+    startPositions(loadJoined);
     loadOwn();
     resumeOutbox();
     keepSnapshots();

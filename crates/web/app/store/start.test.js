@@ -238,13 +238,8 @@ test("after a refused setting, the people are named and read again", async () =>
   answer("/v1/directory/users", { users: [] });
 });
 
-test("an older gateway gets the requests that it knows", async () => {
+test("a line that takes no settings leaves the presence to a request", async () => {
   connectNow();
   greet([]);
   assert.match([...new Set(await pass(9_500))].join(" "), /^socket \/v1\/me\/clients\/\w+$/);
-
-  loadInbox();
-  await pass();
-  answer("/v1/me/changes", {}, 404);
-  assert.deepEqual([await pass(), mirror.value], [["/v1/inbox/summary"], null]);
 });

@@ -25,8 +25,6 @@ const sharedName = () => `positions:${me()}`;
 
 const positions = new Positions({
   put: (path, body, isLeaving) => (isLeaving ? putAndLeave(path, body) : ask("PUT", path, { body })).catch(() => null),
-  hasRoute: () => false,
-  loseRoute() {},
   refresh() {},
   load: () => read(sharedName(), {}),
   save: (all) => write(sharedName(), all),
@@ -163,15 +161,13 @@ function learnNews(key, known) {
   change(key, { mentions: own > (known.read ?? "") && !hasUnread(key) ? 0 : mentions });
 }
 
-/** Takes a `conversation_read`. A gateway of version 0.4.0 sends no revision. @param {Told & { at: string, channel?: { name: string } | null }} event */
-export function hearOfRead({ at, channel, read, read_revision }) {
+/** Takes a `conversation_read`. @param {Told & { channel?: { name: string } | null }} event */
+export function hearOfRead({ channel, read, read_revision }) {
   if (!channel || !read) return;
-  if (isShared()) return positions.hear(channel.name, { read, read_revision: read_revision ?? idAt(at) });
+  if (isShared()) return positions.hear(channel.name, { read, read_revision });
   moveRead(channel.name, read);
   endMentionsIfRead(channel.name);
 }
-
-export const hearOfReset = () => positions.reset();
 
 /** Calls `hear` once for each revision that an event or an own write brings. Returns the function that ends it. @param {Surroundings["onStored"]} hear */
 export function onStoredRead(hear) {
@@ -187,10 +183,10 @@ function loadOwnPositions() {
   }
 }
 
-/** Call it before the first `expectUnread`. @param {Pick<Surroundings, "hasRoute" | "loseRoute" | "refresh">} cluster */
-export function startPositions(cluster) {
+/** Call it before the first `expectUnread`. @param {Surroundings["refresh"]} refresh */
+export function startPositions(refresh) {
   if (!isShared()) return loadOwnPositions();
-  Object.assign(positions.page, cluster);
+  positions.page.refresh = refresh;
   positions.start(ownPositions());
   write(ownName(), undefined);
 }

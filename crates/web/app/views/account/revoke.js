@@ -31,10 +31,10 @@ async function tokenList() {
 
 export const ownTokens = async () => (await tokenList()).tokens;
 
-/** All but this browser's session. A gateway of release 0.5.0 does not name that one, so all sessions stay. */
+/** All but this browser's session. */
 async function otherTokens() {
   const { tokens, current } = await tokenList();
-  return tokens.filter(({ id, kind }) => current ? id !== current : kind !== "browser");
+  return tokens.filter(({ id }) => id !== current);
 }
 
 async function revokeTokens() {

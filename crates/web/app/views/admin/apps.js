@@ -14,7 +14,6 @@ import { More, usePages } from "../ui/pages.js";
 import { Empty } from "../ui/screen.js";
 import { useWatch } from "../ui/watch.js";
 import { AppDetails, appState, manifestField, showCredentials } from "./app.js";
-import { canKeepGuestsFromApps } from "./compat/v11.js";
 import { AdminTable, column, Lead } from "./parts.js";
 /** @import { App } from "../../api/types.js" */
 
@@ -64,7 +63,7 @@ function NewApp({ close, onCreated }) {
         onChange: () => setSeesAll(true),
       }),
     ),
-    seesAll && canKeepGuestsFromApps() &&
+    seesAll &&
       h(Check, { name: "noGuests", value: "on", label: t("Keep guests from the app"), defaultChecked: true }),
   );
 }

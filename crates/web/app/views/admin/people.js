@@ -36,8 +36,7 @@ const useAccounts = (q, show) =>
   usePages(`${show} ${q}`, async (cursor, signal) => {
     if (!show) return { items: [] };
     const { users, next, total } = await searchPeople({ q, show, details: true, limit: PAGE_ROWS, cursor }, signal);
-    // During an upgrade, the search gives all accounts for these filters.
-    const found = /** @type {FoundUser[]} */ (users).filter(({ reach }) => show !== "guests" || reach === "guest");
+    const found = /** @type {FoundUser[]} */ (users);
     const items = show === "members" ? found.filter((one) => !isPlaceholder(one)) : found;
     return items.length ? { items, next, total: total - (found.length - items.length) } : { items, total: 0 };
   });

@@ -82,14 +82,10 @@ const runningShifts = (handle) =>
 export async function remove(user) {
   const name = nameOf(user.handle);
   const isBlock = isOfDirectory(user);
-  /** @type {Removal | null} */
-  const removal = await get(`${userPath(user.handle)}/removal`).catch((error) => {
-    // A cluster whose upgrade is not finished has no preview, but can remove people.
-    if (error.code !== "upgrade_unfinished") throw error;
-    return null;
-  });
-  const rows = removal ? [...runningShifts(user.handle), ...endings(removal, name)] : [];
-  const secrets = distinct(removal?.secrets ?? []);
+  /** @type {Removal} */
+  const removal = await get(`${userPath(user.handle)}/removal`);
+  const rows = [...runningShifts(user.handle), ...endings(removal, name)];
+  const secrets = distinct(removal.secrets);
   const title = isBlock ? t("Block {name}?", { name }) : t("Remove {name}?|person", { name });
   const action = isBlock ? t("Block person") : t("Remove person");
   await openDialog({ title, testid: "confirm" }, (close) => {

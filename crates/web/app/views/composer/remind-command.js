@@ -16,7 +16,7 @@ const SHOWN_CHARS_MAX = 80;
 /** Gives false, or throws, if the draft must stay. @param {Place} place @param {string} words @returns {Promise<boolean | void>} */
 export async function runRemind(place, words) {
   if (!later.peek() && isLaterKnown()) {
-    throw new Error(t("Reminders need an account, and a server whose upgrade is finished."));
+    throw new Error(t("Reminders need an account."));
   }
   if (LIST.test(words)) return void go("/later/reminders");
   if (!words.trim()) return void askForReminder(place.channel);

@@ -8,7 +8,6 @@ import { sleep } from "../../lib/time.js";
 import { deleteMessage, react, toggleReaction } from "../../store/actions.js";
 import { apps, loadApps } from "../../store/apps.js";
 import { isSaved, later, save, unsave } from "../../store/later.js";
-import { isInChannel } from "../../store/messages.js";
 import { channelPath } from "../../store/router.js";
 import { isShared, me } from "../../store/session.js";
 import { announce } from "../ui/announce.js";
@@ -23,8 +22,8 @@ const SHORTCUTS_MS = 300;
 /** @param {Message} message */
 const linkOf = ({ channel, id }) => channelPath(channel, id);
 
-/** A cluster of release 1 has no threads, and shows all replies in the channel. @param {Message} message @param {Reader} reader */
-export const canReply = ({ id }, reader) => !reader.place.thread && !isInChannel({ thread: id });
+/** @param {Reader} reader */
+export const canReply = (reader) => !reader.place.thread;
 
 /** @param {Message} message */
 export function toggleSaved({ id }) {
@@ -34,7 +33,7 @@ export function toggleSaved({ id }) {
   announce(t("Saved. You find it under Later."));
 }
 
-/** Only the replies of others can be new in a thread, and only on a cluster that is as new as Later. @param {Message} message @param {Reader} reader */
+/** Only the replies of others can be new in a thread. @param {Message} message @param {Reader} reader */
 export const canMarkUnread = ({ thread, user }, { marker, place }) =>
   marker.isKept || Boolean(place.thread && thread && later.value && user !== me());
 

@@ -23,7 +23,7 @@ import {
 function actionsOf(message, row, reader) {
   const isThere = !message.deleted_at;
   return {
-    [LETTERS.reply]: canReply(message, reader) && (() => openThread(message.thread ?? message.id)),
+    [LETTERS.reply]: canReply(reader) && (() => openThread(message.thread ?? message.id)),
     [LETTERS.react]: isThere &&
       (() => pickReaction(/** @type {HTMLElement | null} */ (row.querySelector(".to-react")), message)),
     [LETTERS.star]: isThere && (() => toggleStar(message)),

@@ -30,8 +30,7 @@ export async function firstSince(key, day, isWanted) {
   while (found && dayOf(found.posted_at) > day) {
     const before = startOf(dayOf(found.posted_at)).toISOString();
     const nearer = await firstOf(key, { after, before }, isWanted);
-    // A cluster whose upgrade is not finished selects by id, and may give the same message again.
-    if (!nearer || nearer.id === found.id) break;
+    if (!nearer) break;
     found = nearer;
   }
   return found;

@@ -4,7 +4,7 @@ import assert from "node:assert";
 import { test } from "node:test";
 import { Gateway, settle } from "../../../tools/gateway.js";
 import { eachSeed, randomOf } from "../../../tools/seeds.js";
-import { hasChanges, mirror } from "../../store/changes.js";
+import { mirror } from "../../store/changes.js";
 import { hearEvent, hearReset, loadOwn } from "../../store/events.js";
 import { newItems, summary } from "../../store/inbox.js";
 import { reloadJoined } from "../../store/joined.js";
@@ -26,7 +26,7 @@ globalThis.setTimeout = (run, ms = 0) => timers.set(++lastTimer, { run, at: now 
 globalThis.clearTimeout = (timer) => timers.delete(timer);
 globalThis.document = { hasFocus: () => true, visibilityState: "visible", querySelector: () => null };
 session.value = { ...session.value, cluster: "closed", account: true };
-startPositions({ hasRoute: hasChanges, refresh: reloadJoined });
+startPositions(reloadJoined);
 
 function pass(ms) {
   now += ms;

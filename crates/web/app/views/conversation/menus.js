@@ -105,7 +105,7 @@ export function openMessageMenu(button, message, reader) {
     align: "end",
     head: isWhole ? (close) => head(message, close) : undefined,
     items: () => [
-      isWhole && canReply(message, reader) &&
+      isWhole && canReply(reader) &&
       { label: t("Reply in thread"), icon: "thread", run: () => openThread(message.thread ?? id) },
       canEdit(message) && { label: t("Edit"), icon: "edit", hint: hint("E"), run: () => edit(message, reader) },
       canForward() && { label: t("Forward"), icon: "share", hint: hint("F"), run: () => forward(message) },

@@ -29,7 +29,7 @@ function swipeOf(way, target, scroller, reader) {
   }
   const row = target.closest("article");
   const message = peekMessage(row?.dataset.id ?? "");
-  if (!row || !message || !canReply(message, reader)) return;
+  if (!row || !message || !canReply(reader)) return;
   return { moved: row, way, run: () => openThread(message.thread ?? message.id) };
 }
 
@@ -39,7 +39,7 @@ function onTap({ target, defaultPrevented }, reader) {
 
   const hit = target.closest(`article, ${CLICKABLE}`);
   const message = hit?.matches("article") && peekMessage(hit.getAttribute("data-id") ?? "");
-  if (message && canReply(message, reader)) openThread(message.thread ?? message.id);
+  if (message && canReply(reader)) openThread(message.thread ?? message.id);
 }
 
 /** @param {HTMLElement} scroller @param {Reader} reader */

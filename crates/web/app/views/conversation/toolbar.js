@@ -64,7 +64,7 @@ export function Toolbar({ message, reader, wasVisited }) {
     wasVisited && quickNames(QUICK_MAX).map((name) => quickReaction(message, name)),
     wasVisited && h("span", { class: "divider" }),
     tool("react", t("React"), LETTERS.react, (button) => pickReaction(button, message)),
-    canReply(message, reader) && tool("thread", t("Reply in thread"), LETTERS.reply, () => openThread(thread)),
+    canReply(reader) && tool("thread", t("Reply in thread"), LETTERS.reply, () => openThread(thread)),
     // An open cluster has no saved messages.
     isShared()
       ? tool("later", t("Save for later"), LETTERS.save, () => toggleSaved(message), {

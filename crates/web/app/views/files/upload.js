@@ -54,7 +54,6 @@ function send(path, file, key, { signal, onProgress, patienceMs }) {
 
 /** A browser may lose the refusal of a long body, so the page asks first. @param {File} file @param {AbortSignal} signal */
 async function checkSize(file, signal) {
-  // A gateway of release 0.2.0 does not know the endpoint, and then refuses the file itself.
   const limits = await get("/v1/limits", { signal }).catch(() => null);
   if (!(file.size > limits?.file_bytes_max)) return;
   const mib = Math.floor(limits.file_bytes_max / 2 ** 20 * 1_000) / 1_000;

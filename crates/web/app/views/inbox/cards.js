@@ -69,7 +69,7 @@ export function NoInbox(props) {
   if (isShared() && !isInboxKnown.value) return h(Screen, props, h(Loading, null));
 
   const text = isShared()
-    ? t("It appears once the cluster answers, and an operator has finished its upgrade.")
+    ? t("It appears once the cluster answers.")
     : t("It needs accounts. Ask your admin to switch sign-in on.");
   return h(
     Screen,

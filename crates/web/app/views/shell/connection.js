@@ -1,4 +1,4 @@
-// The bar that tells of a wait at the start, a lost connection, an unfinished upgrade, or a page that needs a reload.
+// The bar that tells of a wait at the start, a lost connection, or a page that needs a reload.
 
 import { h, memo } from "../../lib/dom.js";
 import { icon } from "../../lib/icons.js";
@@ -40,7 +40,7 @@ function content() {
   if (isWaiting.value) return line("info", t("Many people are arriving right now. You will be connected in a moment."));
   if (!session.value && isOffline()) return line("offline", t("The server does not answer."), t("Try now"), connectNow);
 
-  const { state, isTroubled, hasEvents } = connection.value;
+  const { state, isTroubled } = connection.value;
   if (state === "live" && isPageOld.value) {
     return line("info", t("There is a new version of this page."), t("Reload"), () => location.reload());
   }
@@ -61,14 +61,7 @@ function content() {
       : [h("b", null, t("You are offline.")), kept];
     return line("offline", text, t("Try now"), connectNow);
   }
-  if (hasEvents) return line("retry", h("b", null, t("Connecting …")), t("Try now"), connectNow);
-  return line(
-    "info",
-    rich("This cluster has no live events yet. An operator finishes the upgrade with {command}.", {
-      // deno-lint-ignore texts/untranslated
-      command: h("code", null, "lockstep upgrade"),
-    }),
-  );
+  return line("retry", h("b", null, t("Connecting …")), t("Try now"), connectNow);
 }
 
 export const ConnectionBar = memo(() => {
