@@ -31,7 +31,7 @@ pub fn token(api: &ClientApi, headers: &HeaderMap) -> Option<(TokenHash, bool)> 
 
 /// The token in the cookie, unless a page of a listed website sent the request.
 pub fn cookie_secret(api: &ClientApi, headers: &HeaderMap) -> Option<String> {
-    let token = cookies::token(headers)?;
+    let token = cookies::token(api, headers)?;
     if api.origins.is_listed_website(headers) { None } else { Some(token) }
 }
 

@@ -1,7 +1,6 @@
 //! The cookies of a browser: its token, or in an open cluster its user's name.
 //!
-//! With HTTPS, the token is in two cookies. The one with the prefix `__Host-` takes precedence, because a neighbouring
-//! subdomain cannot set it. The other one is for gateways of version 0.2.0 behind the same address.
+//! With HTTPS, the token's cookie has the prefix `__Host-`, so that a neighbouring subdomain cannot set it.
 //!
 //! Not here: which websites may use a cookie (`origins.rs`).
 
@@ -22,8 +21,8 @@ pub enum Identity<'a> {
     Token(&'a str),
 }
 
-pub fn token(headers: &HeaderMap) -> Option<String> {
-    value(headers, HOST_TOKEN).or_else(|| value(headers, TOKEN))
+pub fn token(api: &ClientApi, headers: &HeaderMap) -> Option<String> {
+    value(headers, if api.is_https() { HOST_TOKEN } else { TOKEN })
 }
 
 pub fn user(headers: &HeaderMap) -> Option<String> {
@@ -55,8 +54,8 @@ pub fn set(api: &ClientApi, identity: Identity<'_>) -> Vec<String> {
         let max_age_s = if value.is_empty() { 0 } else { api.service.tokens.lifetime_s() };
         format!("{name}={value}; Path={path}; Max-Age={max_age_s}; HttpOnly; SameSite=Strict{secure}")
     };
-    let of_host = api.is_https().then(|| cookie(HOST_TOKEN, token, "/"));
-    of_host.into_iter().chain([cookie(TOKEN, token, "/v1"), cookie(USER, &user, "/v1")]).collect()
+    let of_token = if api.is_https() { cookie(HOST_TOKEN, token, "/") } else { cookie(TOKEN, token, "/v1") };
+    vec![of_token, cookie(USER, &user, "/v1")]
 }
 
 fn sign_on_name(api: &ClientApi) -> &'static str {
@@ -83,9 +82,9 @@ mod tests {
         let read = |cookies| {
             let mut headers = HeaderMap::new();
             headers.insert(COOKIE, HeaderValue::from_static(cookies));
-            token(&headers)
+            value(&headers, TOKEN)
         };
         assert_eq!(read("lockstep_token=eve; lockstep_token=ada"), None);
-        assert_eq!(read("lockstep_token=eve; lockstep_token=ada; __Host-lockstep_token=ada").as_deref(), Some("ada"));
+        assert_eq!(read("lockstep_token=ada; lockstep_token=ada").as_deref(), Some("ada"));
     }
 }
