@@ -252,7 +252,6 @@ pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings, outgoing:
             max => max,
         },
     };
-    let sign_in_proxies = [&gateway.sign_in_proxies[..], &gateway.trusted_proxies].concat();
     let options = Options {
         limits,
         stop_delay: Duration::from_millis(gateway.stop_delay_ms),
@@ -260,7 +259,7 @@ pub fn client_api(handle: Arc<dyn GatewayHandle>, settings: &Settings, outgoing:
         requests_per_second_max: gateway.requests_per_second_max,
         // A gateway cannot start without a secret, so the random fallback is for tests.
         secret: settings.secret().map_or_else(|_| fresh_key(), |secret| secret.as_str().to_owned()),
-        proxies: Proxies::new(&sign_in_proxies, &gateway.forwarding_proxies),
+        proxies: Proxies::new(&gateway.sign_in_proxies, &gateway.forwarding_proxies),
         origins: Origins::new(&gateway.url, &gateway.allowed_origins),
         url: settings.gateway_url(),
         machine_url: settings.machine_url(),

@@ -115,6 +115,17 @@ fn a_misspelt_key_names_the_right_one() {
 }
 
 #[test]
+fn a_deleted_key_names_its_replacement() {
+    let in_file = refusal("gateway.trusted_proxies = [\"10.0.0.1\"]");
+    let in_variable = load("", &[("LOCKSTEP__GATEWAY__TRUSTED_PROXIES", "10.0.0.1")]).expect_err("it is refused");
+
+    for said in [in_file, in_variable.to_string()] {
+        assert!(said.contains("`gateway.trusted_proxies` no longer exists"), "{said}");
+        assert!(said.contains("Rename it to `gateway.sign_in_proxies`"), "{said}");
+    }
+}
+
+#[test]
 fn a_wrong_type_shows_the_right_form() {
     let said = refusal("heartbeat.interval_ms = \"fast\"");
     let expected = "`heartbeat.interval_ms` is \"fast\". Set it to a whole number from 10 to 60000 (milliseconds).";

@@ -9,6 +9,9 @@ pub enum SettingsError {
     /// A misspelt key or table. `hint` is the nearest key, in the syntax of the file or variable `origin`.
     #[error("{origin}: there is no setting `{key}`. Did you mean `{hint}`? All settings are in config/default.toml.")]
     UnknownKey { key: String, origin: String, hint: String },
+    /// A key that an earlier release had. `remedy` names its replacement.
+    #[error("{origin}: the setting `{key}` no longer exists. {remedy}.")]
+    DeletedKey { key: String, origin: String, remedy: &'static str },
     /// A variable that looks like a setting, and would be ignored.
     #[error("variable {name}: a setting's variable begins with LOCKSTEP__ in capitals. Write {hint}, or unset it.")]
     MisspeltVariable { name: String, hint: String },

@@ -52,7 +52,6 @@ const FORMS: &[(&str, Form)] = &[
     ("acme.former_urls", Form::Origins),
     ("gateway.forwarding_proxies", Form::Networks),
     ("gateway.sign_in_proxies", Form::Networks),
-    ("gateway.trusted_proxies", Form::Networks),
     ("*.tls_certificate", Form::Path),
     ("*.tls_key", Form::Path),
     ("*.tls_authority", Form::Path),

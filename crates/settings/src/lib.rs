@@ -51,10 +51,6 @@ use std::path::Path;
 /// The text of `config/default.toml`: every key, with its unit and reason.
 pub const DEFAULT_TOML: &str = include_str!("../default.toml");
 
-/// In other servers, a setting of this name is only about `X-Forwarded-For`.
-const TRUSTED_PROXIES: &str = "`gateway.trusted_proxies` lets these proxies sign in as any user. If you want that, \
-    rename it to `gateway.sign_in_proxies`. For X-Forwarded-For, set `gateway.forwarding_proxies` instead.";
-
 /// The kind of process, which decides the required keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
@@ -106,9 +102,6 @@ impl Settings {
             (&settings.calls.turn_secret_file, "the TURN server's secret"),
         ] {
             settings.warnings.extend(secret::permission_warning(file, content));
-        }
-        if !settings.gateway.trusted_proxies.is_empty() {
-            settings.warnings.push(TRUSTED_PROXIES.to_owned());
         }
         Ok(settings)
     }

@@ -9,6 +9,14 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The prefix of environment variables that hold settings.
 pub(super) const PREFIX: &str = "LOCKSTEP__";
 
+/// The keys that earlier releases had, each with its replacement.
+const DELETED: &[(&str, &str)] = &[(
+    "gateway.trusted_proxies",
+    // In other servers, a setting of this name is only about `X-Forwarded-For`.
+    "Rename it to `gateway.sign_in_proxies` if these proxies may sign in as any user, or to \
+     `gateway.forwarding_proxies` if they only send X-Forwarded-For",
+)];
+
 pub(super) struct Schema {
     forms: BTreeMap<String, Form>,
     /// Keys whose default is an empty text. They accept an empty text, whatever their form.
@@ -53,7 +61,7 @@ impl Schema {
                 Err(SettingsError::Invalid { key, origin, allowed, found: written.shown() })
             }
             (false, _) if self.forms.contains_key(&key) => Ok(()),
-            (false, _) => Err(SettingsError::UnknownKey { hint: self.nearest(&key).to_owned(), key, origin }),
+            (false, _) => Err(unknown(&key, origin, self.nearest(&key).to_owned())),
         }
     }
 
@@ -71,8 +79,7 @@ impl Schema {
         if self.forms.contains_key(&key) {
             return Ok(Some(key));
         }
-        let (hint, origin) = (self.nearest_variable(&key), format!("variable {name}"));
-        Err(SettingsError::UnknownKey { key, origin, hint })
+        Err(unknown(&key, format!("variable {name}"), self.nearest_variable(&key)))
     }
 
     /// The intended variable, if `name` differs only by having single underscores. Such a variable sets nothing, and
@@ -97,6 +104,14 @@ impl Schema {
             false => 1 + distance(key, known),
         });
         nearest.map(|key| variable(key)).unwrap_or_default()
+    }
+}
+
+fn unknown(key: &str, origin: String, hint: String) -> SettingsError {
+    let key = key.to_owned();
+    match DELETED.iter().find(|(deleted, _)| *deleted == key) {
+        Some((_, remedy)) => SettingsError::DeletedKey { key, origin, remedy },
+        None => SettingsError::UnknownKey { key, origin, hint },
     }
 }
 

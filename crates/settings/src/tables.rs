@@ -240,8 +240,6 @@ pub struct GatewaySettings {
     pub allowed_origins: Vec<String>,
     /// The addresses of proxies that sign users in. In a closed cluster, the gateway believes their user names.
     pub sign_in_proxies: Vec<String>,
-    /// The name of `sign_in_proxies` in version 0.2.0. Both lists count.
-    pub trusted_proxies: Vec<String>,
     /// The addresses of proxies whose `X-Forwarded-For` is believed.
     pub forwarding_proxies: Vec<String>,
     /// Whether the gateway turns accounts on before it serves its first client.

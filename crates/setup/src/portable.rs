@@ -24,14 +24,13 @@ const OWN: [&str; 12] = [
 ];
 
 /// The beginnings of the keys that would make a rehearsal answer under the team's name.
-const PUBLIC: [&str; 10] = [
+const PUBLIC: [&str; 9] = [
     "gateway.url",
     "gateway.listen",
     "gateway.tls_",
     "gateway.allowed_origins",
     "gateway.forwarding_proxies",
     "gateway.sign_in_proxies",
-    "gateway.trusted_proxies",
     "acme.",
     "mail.",
     "calls.turn_",

@@ -35,7 +35,7 @@ async fn rights_a_closed_cluster_believes_a_name_that_a_trusted_proxy_gives() {
 
 #[actix_rt::test]
 async fn rights_a_refused_write_tells_the_gateway_that_the_cluster_was_closed() {
-    let server = Server::with(&[("LOCKSTEP__GATEWAY__TRUSTED_PROXIES", "127.0.0.1")]);
+    let server = Server::with(&[("LOCKSTEP__GATEWAY__SIGN_IN_PROXIES", "127.0.0.1")]);
     assert_eq!(server.get("/v1/session").await.body["cluster"], "open");
     *server.fake.is_closed.lock().expect("access") = true;
     for answer in [Answer::Failed(Refusal::Unauthenticated.into()), written()] {

@@ -29,7 +29,7 @@ fn a_listed_website_does_not_act_as_the_browsers_user() {
     let bearer = format!("Bearer {}", made["token"].as_str().expect("a token"));
     operator(&cluster, &["auth", "on"]);
     let (wiki, own) = ("http://wiki.example.com", "http://chat.example.com");
-    restart_with(&mut cluster, 0, &[("allowed_origins", wiki), ("url", own), ("trusted_proxies", "127.0.0.1")]);
+    restart_with(&mut cluster, 0, &[("allowed_origins", wiki), ("url", own), ("sign_in_proxies", "127.0.0.1")]);
     let (by_cookie, by_proxy) = (("Cookie", session.as_str()), ("Lockstep-User", "ada"));
     for (origin, proof, expected) in [
         (own, by_cookie, [201, 200, 101]),
@@ -75,9 +75,10 @@ fn an_open_cluster_answers_browsers_only_under_its_own_names() {
 }
 
 #[test]
-fn under_https_a_neighbour_cannot_replace_the_cookie_and_earlier_cookies_work() {
+fn under_https_a_neighbour_cannot_plant_a_session() {
     let mut cluster = Cluster::ready(SMALL);
-    let (earlier, planted) = (admin(&cluster, "ada"), admin(&cluster, "eve"));
+    admin(&cluster, "ada");
+    let planted = admin(&cluster, "eve");
     let hsts = "strict-transport-security: max-age=31536000";
     assert!(!ask_at(&cluster, "chat.example.com", "GET /", BROWSER).contains(hsts));
     restart_with(&mut cluster, 0, &[("url", "https://chat.example.com")]);
@@ -88,7 +89,7 @@ fn under_https_a_neighbour_cannot_replace_the_cookie_and_earlier_cookies_work() 
     let reply = send(&cluster, ("POST", "/v1/session"), &body, &[]);
     let set = reply.header("set-cookie").expect("a cookie");
     assert!(set.starts_with("__Host-") && set.contains("; Path=/;") && set.ends_with("; Secure"), "{set}");
-    for cookies in [earlier, format!("{planted}; {}", cookie(&reply))] {
-        assert_eq!(get(&cluster, "/v1/me", &[("Cookie", &cookies)]).json["user"], "ada", "{cookies}");
-    }
+    let both = format!("{planted}; {}", cookie(&reply));
+    assert_eq!(get(&cluster, "/v1/me", &[("Cookie", &both)]).json["user"], "ada");
+    assert_eq!(get(&cluster, "/v1/session", &[("Cookie", &planted)]).json["user"], json!(null));
 }

@@ -83,7 +83,7 @@ fn only_a_session_needs_the_password_for_tokens_and_links() {
     let made = operator(&cluster, &["token", "create", "ada", "bot"]);
     let program = format!("Bearer {}", made["token"].as_str().expect("a token"));
     operator(&cluster, &["auth", "on"]);
-    restart_with(&mut cluster, 0, &[("trusted_proxies", "127.0.0.1")]);
+    restart_with(&mut cluster, 0, &[("sign_in_proxies", "127.0.0.1")]);
     let calls = |handle: &str| {
         let link = ("/v1/users/bob/link", Value::Null);
         [("/v1/tokens", json!({ "name": "bot" })), ("/v1/users", json!({ "handle": handle })), link]
@@ -125,7 +125,7 @@ fn a_sign_in_ends_the_browsers_earlier_session() {
 fn the_first_request_of_a_proxys_user_works_after_the_cluster_is_closed() {
     let mut cluster = Cluster::ready(SMALL);
     invite(&cluster, "ada");
-    restart_with(&mut cluster, 0, &[("trusted_proxies", "127.0.0.1")]);
+    restart_with(&mut cluster, 0, &[("sign_in_proxies", "127.0.0.1")]);
     let named = [("Lockstep-User", "ada")];
     assert_eq!(get(&cluster, "/v1/channels", &named).status, 200);
     operator(&cluster, &["auth", "on"]);
