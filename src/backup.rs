@@ -10,7 +10,6 @@ pub mod own;
 
 use crate::drafts;
 use flushing::FlushingFile;
-use lockstep_chat::Feature;
 use lockstep_protocol::backup::{End, Head, Record};
 use lockstep_protocol::ids::{Hash, Index};
 use postcard::experimental::serialized_size;
@@ -24,6 +23,7 @@ use zstd::zstd_safe::{CParameter, ParamSwitch};
 const TITLE: &[u8] = b"LOCKSTEP BACKUP ";
 /// The title line, with the format version. Format 2 adds the pieces of files.
 const FIRST_LINE: &[u8] = b"LOCKSTEP BACKUP 2\n";
+/// Releases up to 0.3.0 wrote this line. Their records are those of format 2.
 const FIRST_LINE_OF_FORMAT_1: &[u8] = b"LOCKSTEP BACKUP 1\n";
 /// Our default zstd level. It finds only long repetitions, and so keeps up with a disk. Huffman coding does the rest.
 const LEVEL: i32 = -1_000;
@@ -72,10 +72,9 @@ pub struct Encoder<W: Write> {
 }
 
 impl<W: Write> Encoder<W> {
-    /// `level` is a zstd level. The backup of an earlier cluster `version` has format 1, so that the earlier release can
-    /// still restore it. With 0 `threads`, the caller's thread compresses.
-    pub fn new(mut out: W, head: &Head, version: u16, level: Option<i32>, threads: u32) -> io::Result<Self> {
-        out.write_all(if Feature::Manifests.is_in(version) { FIRST_LINE } else { FIRST_LINE_OF_FORMAT_1 })?;
+    /// `level` is a zstd level. With 0 `threads`, the caller's thread compresses.
+    pub fn new(mut out: W, head: &Head, level: Option<i32>, threads: u32) -> io::Result<Self> {
+        out.write_all(FIRST_LINE)?;
         let mut out = zstd::Encoder::new(out, level.unwrap_or(LEVEL))?;
         // Negative levels turn Huffman coding off by default.
         out.set_parameter(CParameter::LiteralCompressionMode(ParamSwitch::Enable))?;
@@ -128,13 +127,13 @@ pub struct Writer {
 
 impl Writer {
     /// Begins a file, which must not exist yet.
-    pub fn create(path: &Path, head: &Head, version: u16, level: Option<i32>) -> Result<Self, BackupError> {
+    pub fn create(path: &Path, head: &Head, level: Option<i32>) -> Result<Self, BackupError> {
         let failed = |error| BackupError::File(path.to_owned(), error);
         refuse_existing(path).map_err(failed)?;
         let unfinished = drafts::file_beside(path).map_err(failed)?;
         let file = unfinished.as_file().try_clone().map_err(failed)?;
         let threads = std::thread::available_parallelism().map_or(1, usize::from).min(THREADS_MAX) as u32;
-        let encoder = Encoder::new(FlushingFile::new(file), head, version, level, threads).map_err(failed)?;
+        let encoder = Encoder::new(FlushingFile::new(file), head, level, threads).map_err(failed)?;
         Ok(Self { path: path.to_owned(), unfinished, encoder })
     }
 
@@ -226,7 +225,6 @@ mod tests {
     use super::*;
     use lockstep_protocol::backup::Pairs;
     use lockstep_protocol::ids::{ClusterId, Timestamp, ViewNumber};
-    use lockstep_protocol::version::NEWEST;
     use std::fs;
     use std::os::unix::fs::MetadataExt;
 
@@ -247,7 +245,7 @@ mod tests {
     fn a_file_that_appears_during_the_backup_is_kept() {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("a.backup");
-        let writer = Writer::create(&path, &head(), NEWEST, None).expect("a file");
+        let writer = Writer::create(&path, &head(), None).expect("a file");
         fs::write(&path, "other").expect("written");
         assert!(writer.finish((Index(5), Hash([1; 32])), None).is_err());
         assert_eq!(fs::read(&path).expect("bytes"), b"other");
@@ -257,8 +255,7 @@ mod tests {
     fn the_default_compresses_text_and_a_level_compresses_it_more() {
         let (folder, text) = (tempfile::tempdir().expect("a folder"), include_bytes!("../docs/internals/protocol.md"));
         let [default, higher] = [None, Some(3)].map(|level| {
-            let mut writer =
-                Writer::create(&folder.path().join(format!("{level:?}")), &head(), NEWEST, level).expect("a file");
+            let mut writer = Writer::create(&folder.path().join(format!("{level:?}")), &head(), level).expect("a file");
             let mut pairs = Pairs::default();
             pairs.push(b"key", text);
             writer.put(&Record::Pairs(pairs)).expect("written");
@@ -275,16 +272,16 @@ mod tests {
         let mut pairs = Pairs::default();
         pairs.push(b"key", &b"value".repeat(1_000));
         let record = Record::Pairs(pairs);
-        drop(Writer::create(&path, &head, NEWEST, None));
+        drop(Writer::create(&path, &head, None));
         assert_eq!(fs::read_dir(&folder).expect("a folder").count(), 0, "a failed backup leaves no file");
-        let mut writer = Writer::create(&path, &head, NEWEST, None).expect("a file");
+        let mut writer = Writer::create(&path, &head, None).expect("a file");
         writer.put(&record).expect("written");
         assert!(!path.exists(), "it is not whole yet");
         let (_, length) = writer.finish((Index(5), Hash([1; 32])), None).expect("written");
         assert_eq!(fs::metadata(&path).expect("a file").mode() & 0o777, 0o600);
         let (summary, records) = all(&path).expect("whole");
         assert_eq!((summary.head.clone(), summary.end.index, records), (head.clone(), Index(5), vec![record]));
-        assert!(matches!(Writer::create(&path, &head, NEWEST, None), Err(BackupError::File(..))), "it would be lost");
+        assert!(matches!(Writer::create(&path, &head, None), Err(BackupError::File(..))), "it would be lost");
 
         let whole = fs::read(&path).expect("bytes");
         assert_eq!(whole.len() as u64, length);

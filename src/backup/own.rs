@@ -86,7 +86,7 @@ fn write_before_upgrade(tables: &Frozen, files: &FileFolder, folder: &Path) -> R
 fn write(tables: &Frozen, files: &FileFolder, view: &View, path: &Path) -> Result<(), OwnBackupError> {
     let state = store::state(tables)?;
     let head = Head { cluster: view.cluster, view: view.number, made_at: now(), since: None };
-    let mut writer = Writer::create(path, &head, store::version(tables)?, None)?;
+    let mut writer = Writer::create(path, &head, None)?;
     let content = put_store(tables, &mut writer)?;
 
     let mut manifests = Vec::new();

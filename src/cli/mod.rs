@@ -15,7 +15,6 @@ mod accounts;
 mod chat;
 mod cluster;
 mod common;
-mod compat;
 mod data;
 pub mod help;
 mod lab;
@@ -34,7 +33,7 @@ use data::{backup, erase, export, import, repair, restore};
 use lab::{company, demo};
 use lockstep_console::output::{self, complain};
 use lockstep_lab::{bench, drill};
-use server::{install, serve};
+use server::serve;
 use shell::{completions, manual};
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -75,9 +74,6 @@ enum Command {
     Drill(drill::Arguments),
     /// Write the settings, certificates and units of a new cluster
     Init(init::Arguments),
-    /// The earlier name of `service install --folder`
-    #[command(hide = true)]
-    Install(install::Arguments),
     /// Forward the media of calls. A gateway starts this process
     #[command(hide = true)]
     Media { listen: std::net::SocketAddr },
@@ -259,7 +255,6 @@ fn run(command: Command) -> Result<ExitCode, CommandError> {
         Command::Join(flags) => serve::join(&flags),
         Command::Drill(arguments) => Ok(drill::run(&arguments)),
         Command::Init(arguments) => init::run(&arguments),
-        Command::Install(arguments) => install::run(&arguments),
         Command::Media { listen } => process::media(listen),
         Command::Decode { page_type } => process::decode(page_type.as_deref()),
         Command::Node(arguments) => process::node(&arguments),

@@ -21,7 +21,7 @@ use fake::{ID, READ_RECEIPT, RECEIPT, Server, channel_name, operation, page, sto
 use lockstep_actors::gateway::ClientRequest;
 use lockstep_chat::{
     Action, EXTRAS_BYTES_MAX, EditMessage, Emoji, Extras, Found, KnownEdit, Note, Notes, Outcome, Post, PostPart,
-    Query, React, ReadChannels, ReadHistory, ReadMessage, ReadSearch, ReadStars, ReadStarsOf, Star, Term, Text, Unstar,
+    Query, React, ReadChannels, ReadHistory, ReadMessage, ReadStars, ReadStarsOf, Resume, Star, Term, Text, Unstar,
 };
 use lockstep_protocol::ids::{Timestamp, ViewNumber};
 use lockstep_protocol::operation::{Answer, Operation, OperationError};
@@ -196,19 +196,6 @@ async fn extras_are_one_object_that_is_kept_as_it_came() {
 }
 
 #[actix_rt::test]
-async fn a_page_that_ended_early_names_the_next_one() {
-    let (server, path) = (Server::start(), "/v1/search?q=deploy");
-    let found = Found::ScanStoppedAt(Found::MessagesAcrossChannels { messages: Vec::new(), has_more: true }.into(), ID);
-    let reply = server.will_answer(Answer::Read(found, READ_RECEIPT)).get(path).await;
-    let next = reply.body["next"].as_str().expect("a cursor").to_owned();
-    let last = Answer::Read(Found::MessagesAcrossChannels { messages: Vec::new(), has_more: false }, READ_RECEIPT);
-    assert_eq!(server.will_answer(last).get(&format!("{path}&cursor={next}")).await.body["next"], json!(null));
-    let calls = server.calls();
-    let Some(ClientRequest::Read(Query::Search(ReadSearch { page, .. }))) = calls.last() else { panic!("{calls:?}") };
-    assert_eq!(page.before, Some(ID));
-}
-
-#[actix_rt::test]
 async fn a_reaction_is_a_name_in_the_query() {
     let (path, server) = ("/v1/messages/1700000000.000123/reactions", Server::start());
     for (typed, name) in [("tada", "tada"), ("%3Atada%3A", "tada"), ("%2B1", "+1"), ("+1", "+1"), ("my-own", "my-own")]
@@ -327,17 +314,21 @@ async fn the_callers_stars_of_all_channels() {
 async fn a_search_that_ended_early_goes_on_where_it_ended() {
     let server = Server::start();
     let found = Found::MessagesAcrossChannels { messages: vec![stored(ID, "a")], has_more: true };
-    let last = Timestamp(ID.0 - 1_000);
-    server.will_answer(Answer::Read(Found::ScanStoppedAt(found.clone().into(), last), READ_RECEIPT));
+    let mut resume = json!(Resume::default());
+    resume["scanned_from"] = json!(ID);
+    let resume: Resume = serde_json::from_value(resume).expect("a place");
+    server.will_answer(Answer::Read(Found::Hits(found.clone().into(), Some(resume.clone())), READ_RECEIPT));
     let reply = server.get("/v1/search?q=Out+of%20memory&limit=5").await;
     assert_eq!((reply.status, &reply.body["messages"][0]["id"]), (200, &ID.to_string().into()));
     let cursor = reply.body["next"].as_str().expect("a cursor").to_owned();
-    server.will_answer(Answer::Read(found, READ_RECEIPT));
-    server.get(&format!("/v1/search?q=out+of+memory&cursor={cursor}")).await;
+    server.will_answer(Answer::Read(Found::Hits(found.into(), None), READ_RECEIPT));
+    assert_eq!(server.get(&format!("/v1/search?q=out+of+memory&cursor={cursor}")).await.body["next"], json!(null));
+
     let words = ["out", "of", "memory"].map(|word| Term::Words(word.into()));
-    for (call, expected) in server.calls().iter().zip([(5, None), (100, Some(last))]) {
-        let ClientRequest::Read(Query::Search(ReadSearch { terms, page })) = call else { panic!("{call:?}") };
-        assert_eq!((&terms[..], (page.limit, page.before), page.ascending), (&words[..], expected, false));
+    for (call, expected) in server.calls().iter().zip([(5, Resume::default()), (100, resume)]) {
+        let ClientRequest::Read(query) = call else { panic!("{call:?}") };
+        let Query::FindMessages(read) = query.split().1 else { panic!("{call:?}") };
+        assert_eq!((&read.terms[..], (read.limit, *read.resume.clone())), (&words[..], expected));
     }
     for (query, field) in [("", "q"), ("?q=", "q"), ("?q=b&order=asc", "order"), ("?q=b&cursor={}", "cursor")] {
         let path = format!("/v1/search{}", query.replace("{}", &cursor));

@@ -12,10 +12,8 @@
 //! | [`jobs`] | fires the timers, and reports Lockstep's own problems |
 //! | [`rings`] | sends the rings that the steps owe |
 //! | `proposals` | the times, texts and secrets that a gateway puts into operations |
-//! | `compat` | the reports of sources while an upgrade is unfinished |
 
 mod calendar;
-mod compat;
 mod export;
 pub mod jobs;
 mod ntfy;

@@ -2,6 +2,5 @@
 //!
 //! Not here: the port, callers, limits and events (`lockstep_gateway`).
 
-mod compat;
 pub mod scim;
 pub mod v1;

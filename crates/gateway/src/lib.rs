@@ -13,7 +13,7 @@
 //! | --- | --- |
 //! | [`server`] | the port, and the way of an HTTP request |
 //! | [`actions`] | the steps of handlers that several protocols share |
-//! | [`compat`] | today's answers from a cluster of an old version |
+//! | [`compat`] | today's answers from a cluster of the previous version |
 //! | [`job`] | the trait of a job, its leases, and the loop that runs it |
 //! | [`endpoint`] | the trait of an endpoint, routes, and the OpenAPI document |
 //! | [`media`] | the server of calls, and the way to it |

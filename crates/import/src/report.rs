@@ -264,7 +264,7 @@ impl Report {
         lines.extend(handles("Accounts of leavers and guests that are disabled now:", &self.disabled_users));
         let rule = match self.has_guests {
             true => "As guests here, they see only their conversations",
-            false => "Guests need a closed cluster of version 11. Enabled, they read every public channel",
+            false => "Guests need a closed cluster. Enabled, they read every public channel",
         };
         lines.extend(handles(&format!("Guests at {}. {rule}:", self.program), &self.guests));
         let title = format!("Admins and owners at {}. The import makes nobody an admin:", self.program);

@@ -45,7 +45,7 @@ impl Job for DevicesJob {
     async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
         let service = &api.service;
         Ok(!api.outgoing.policy.is_rehearsal()
-            && !service.read_as_operator_or_empty(ReadAllDevices { after: None }).await?.is_empty())
+            && !service.read_as_operator(ReadAllDevices { after: None }).await?.is_empty())
     }
 
     async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {

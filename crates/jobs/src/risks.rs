@@ -4,7 +4,6 @@
 
 use crate::problems::admins::Admins;
 use lockstep_actors::wall_clock::now;
-use lockstep_gateway::compat::v12;
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Turn};
 use lockstep_gateway::state::ClientApi;
@@ -25,7 +24,7 @@ impl Job for RisksJob {
     const SCHEDULE: Schedule = Schedule::Every(Duration::from_secs(60));
 
     async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {
-        Ok(!api.outgoing.policy.is_rehearsal() && v12::has_risks(&api.service).await?)
+        Ok(!api.outgoing.policy.is_rehearsal())
     }
 
     async fn run(&mut self, turn: &Turn<'_>) -> Result<(), JobError> {

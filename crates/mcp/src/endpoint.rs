@@ -108,7 +108,7 @@ async fn answer(api: &ClientApi, request: &HttpRequest, payload: web::Payload) -
 
 /// Asks the primary, because the gateway's cache may hold a token that is revoked.
 async fn check_token(session: &Session<'_>) -> Result<(), ApiError> {
-    match session.context.read_or_empty(ReadAssistantPolicy).await {
+    match session.context.read(ReadAssistantPolicy).await {
         Err(error) if error.code() != Code::TokenTooWeak => Err(error),
         Ok(_) | Err(_) => Ok(()), // A token that may only post is valid, too.
     }

@@ -5,7 +5,6 @@
 
 pub mod apps;
 pub mod archive;
-mod compat;
 pub mod methods;
 mod routes;
 mod socket;

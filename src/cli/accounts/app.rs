@@ -20,7 +20,7 @@ use lockstep_protocol::feed::Position;
 use lockstep_protocol::operation::Answer;
 use lockstep_slack::apps::admin::{described, is_limited};
 use lockstep_slack::apps::app::{App as KnownApp, Credentials, NO_TOKEN};
-use lockstep_slack::apps::guests::GuestRule;
+use lockstep_slack::apps::guests;
 use lockstep_slack::apps::manifest::Draft;
 use lockstep_slack::apps::settings::{Command, Settings};
 use serde_json::{Value, json};
@@ -43,7 +43,6 @@ pub struct App {
 #[derive(Debug, Subcommand)]
 enum AppCommand {
     /// Add an app with its bot, and print its secrets once, as variables for its environment
-    #[command(alias = "create")]
     Add {
         /// The bot's handle. The default follows from the manifest
         #[arg(required_unless_present = "manifest")]
@@ -137,8 +136,8 @@ impl Flags {
         self.reach.as_ref().map(|reach| if reach == "team" { ReachJson::Team } else { ReachJson::Invited })
     }
 
-    async fn guest_rule(&self, operator: &Operator, name: &UserName) -> Result<GuestRule, CommandError> {
-        Ok(GuestRule::new(&operator.service(), name, self.guests.as_ref().map(|word| word == "allow")).await?)
+    async fn store_guest_rule(&self, operator: &Operator, name: &UserName) -> Result<(), CommandError> {
+        Ok(guests::store(&operator.service(), name, self.guests.as_ref().map(|word| word == "allow")).await?)
     }
 
     /// An address that an admin has set stays as it is.
@@ -175,10 +174,9 @@ pub fn run(App { what, confirmation, target }: &App) -> Result<ExitCode, Command
             AppCommand::Change { app, flags } => {
                 let (name, old) = app.find(operator).await?;
                 let settings = flags.draft(old)?.settings;
-                let rule = flags.guest_rule(operator, &name).await?;
                 let output =
                     change(operator, &name, AppChange::Set(settings.clone().stored(&name)?), "is changed").await?;
-                rule.store(&operator.service()).await?;
+                flags.store_guest_rule(operator, &name).await?;
                 flags.allow_own_urls(operator, &name, &settings).await;
                 if let Some(reach) = flags.reach() {
                     let change = if reach == ReachJson::Team { ReachChange::Team } else { ReachChange::Invited };
@@ -192,8 +190,7 @@ pub fn run(App { what, confirmation, target }: &App) -> Result<ExitCode, Command
             }
             AppCommand::Renew(app) => {
                 let (name, _) = app.find(operator).await?;
-                let count =
-                    operator.try_read(ReadLeaving { user: name.clone() }).await?.map_or(0, |leaving| leaving.scheduled);
+                let count = operator.read(ReadLeaving { user: name.clone() }).await?.scheduled;
                 let loss = format!("this deletes {} of {name}", counted(count as usize, "scheduled message"));
                 confirmation.require((count > 0).then_some(loss).as_slice()).await?;
                 with_secrets(operator, &name, AppChange::Renew, false).await
@@ -246,14 +243,13 @@ async fn add(operator: &Operator, name: Option<&str>, flags: &Flags, invites: bo
     }
 
     let settings = draft.settings.clone().stored(&name)?;
-    let rule = flags.guest_rule(operator, &name).await?;
     let position = match operator.ask(ReadAccess.into()).await? {
         Answer::Read(_, receipt) => Position::after_entry(receipt.view, receipt.index).to_string(),
         answer => return Err(refusal(answer)),
     };
     let output =
         with_secrets(operator, &name, |secrets| AppChange::Add { settings, secrets, position }, is_limited).await?;
-    rule.store(&operator.service()).await?;
+    flags.store_guest_rule(operator, &name).await?;
     flags.allow_own_urls(operator, &name, &draft.settings).await;
     Ok(output)
 }

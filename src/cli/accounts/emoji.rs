@@ -7,7 +7,6 @@ use crate::cli::common::confirmation::Confirmation;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::{print, safe};
 use crate::cli::common::{CommandError, block_on};
-use crate::cli::compat::v11::is_name_too_new;
 use clap::{Args, Subcommand};
 use files::Source;
 use lockstep_api::v1::emoji::{EmojiList, addition, alias_of};
@@ -92,11 +91,6 @@ async fn add(operator: &Operator, path: &Path) -> Result<Report, CommandError> {
         match operator.service().write_by(&caller(), change).await {
             Ok(_) => report.added.push(name),
             Err(ServiceError::Operation(OperationError::Refused(Refusal::EmojiTaken(_)))) => report.present.push(name),
-            Err(failure) if is_name_too_new(&failure) => {
-                report
-                    .refused
-                    .push(format!("{file}: a name beyond a-z needs a finished upgrade; run `lockstep upgrade`"));
-            }
             Err(failure) => return Err(failure.into()),
         }
     }
@@ -121,7 +115,6 @@ fn show(Report { added, present, refused }: &Report, is_json: bool) -> ExitCode 
 pub fn run(Arguments { what, target }: &Arguments) -> Result<ExitCode, CommandError> {
     block_on(async {
         let operator = target.operator()?;
-        operator.require_version(ChangeEmoji::SINCE).await?;
         let (change, done) = match what {
             Command::Add { path } => return Ok(show(&add(&operator, path).await?, target.json)),
             Command::List => {

@@ -66,7 +66,7 @@ async fn lost_channels(
         return Ok(None);
     }
 
-    let all = private_channels::all(operator).await?.unwrap_or_default();
+    let all = private_channels::all(operator).await?;
     let left = all.iter().filter(|listed| listed.members.contains(user));
     let names = Vec::from_iter(left.map(|listed| listed.channel.name.as_str()));
     let count = counted(names.len(), "private channel");

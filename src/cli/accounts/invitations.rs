@@ -34,7 +34,7 @@ impl Link {
     }
 
     async fn mail(&self, operator: &Operator) -> Result<(), CommandError> {
-        if !operator.try_read(ReadJobs).await?.is_some_and(|jobs| jobs.contains_key(&JobName::Mail)) {
+        if !operator.read(ReadJobs).await?.contains_key(&JobName::Mail) {
             return Err(CommandError::new("no gateway has the setting `mail.host`, or it is still starting"));
         }
         operator.write(MailInvitation { user: self.user.clone(), nonce: self.nonce.into() }).await.map(drop)
@@ -65,8 +65,6 @@ pub async fn add_bot(
     (user, is_admin): (UserName, bool),
     name: Option<Label>,
 ) -> Result<Output, CommandError> {
-    // Fails during an upgrade, before an account without its kind exists.
-    operator.read(ReadJobs).await?;
     // Nobody learns this link.
     let link = TokenHash(secrets::random()?).into();
     operator.write(AddUser { user: user.clone(), is_admin, link }).await?;

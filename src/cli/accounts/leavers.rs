@@ -37,10 +37,10 @@ fn lasting_loss(user: &UserName, leaving: &Leaving) -> Option<String> {
 }
 
 pub async fn disable_user(operator: &Operator, user: UserName) -> Result<Output, CommandError> {
-    let channels = private_channels::all(operator).await?.unwrap_or_default();
-    let leaving = operator.try_read(ReadLeaving { user: user.clone() }).await?;
-    let ended = json!(leaving.as_deref().map(Removal::from));
-    announce(leaving.as_deref().and_then(|leaving| lasting_loss(&user, leaving)).as_slice());
+    let channels = private_channels::all(operator).await?;
+    let leaving = operator.read(ReadLeaving { user: user.clone() }).await?;
+    let ended = json!(Removal::from(&*leaving));
+    announce(lasting_loss(&user, &leaving).as_slice());
 
     operator.write(DisableUser { user: user.clone() }).await?;
     let left = private_channels::left_behind(&channels, &user);
@@ -48,8 +48,9 @@ pub async fn disable_user(operator: &Operator, user: UserName) -> Result<Output,
     let mut lines = vec![format!("{user} is signed out everywhere; `reset` takes it back")];
     lines.extend((ended["admin"] == true).then(|| format!("{user} is no admin any more, also after a `reset`")));
     lines.extend((ended["join_link"] == true).then(|| "The team's join link has ended".to_owned()));
-    let scheduled = leaving.map(|leaving| leaving.scheduled).filter(|count| *count > 0);
-    lines.extend(scheduled.map(|count| format!("Scheduled messages and reminders that are deleted: {count}")));
+    if leaving.scheduled > 0 {
+        lines.push(format!("Scheduled messages and reminders that are deleted: {}", leaving.scheduled));
+    }
     lines.extend(secret_lines(&user, &ended));
     lines.extend(left.iter().map(|(listed, reason)| private_channels::warning(listed, reason)));
     Ok((json!({ "handle": user.as_str(), "disabled": true, "channels_left_behind": listed, "removal": ended }), lines))

@@ -4,22 +4,24 @@ use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::terminal::safe;
 use lockstep_chat::{
-    ChannelName, Conversation, Details, Label, Namesakes, ReadChannel, ReadChannelKey, ReadNamesakes,
+    By, ChannelName, Conversation, Details, Label, Namesakes, ReadChannel, ReadChannelKey, ReadNamesakes,
     ReadPrivateChannels, UserName,
 };
 use lockstep_console::output::complain;
+use lockstep_gateway::service::operator::caller;
 use lockstep_parse::names;
 use serde_json::{Value, json};
 
-/// All private channels, each with its first members who are not disabled. `None` before cluster version 10.
-pub async fn all(operator: &Operator) -> Result<Option<Vec<Conversation>>, CommandError> {
+/// All private channels, each with its first members who are not disabled.
+pub async fn all(operator: &Operator) -> Result<Vec<Conversation>, CommandError> {
     let mut all: Vec<Conversation> = Vec::new();
     loop {
         let after = all.last().map(|last| last.channel.name.clone());
-        match operator.try_read(ReadPrivateChannels { after }).await? {
-            Some(page) if !page.is_empty() => all.extend(page.into_iter().map(|listed| listed.conversation)),
-            found => return Ok(found.map(|_| all)),
+        let page = operator.read(ReadPrivateChannels { after }).await?;
+        if page.is_empty() {
+            return Ok(all);
         }
+        all.extend(page.into_iter().map(|listed| listed.conversation));
     }
 }
 
@@ -66,14 +68,14 @@ pub async fn find(operator: &Operator, typed: &str) -> Result<Option<ChannelName
     let named = match name_in(typed) {
         Some(name) if name.is_private() => return Ok(Some(name)),
         Some(name) => {
-            let key = operator.try_read(ReadChannelKey { name: name.clone() }).await?.map_or(name, |found| found.key);
+            let key = operator.read(ReadChannelKey { name }).await?.key;
             operator.try_read(ReadChannel { channel: key.clone() }).await?.map(|_| key)
         }
         None => None,
     };
-    let all = all(operator).await?.unwrap_or_default();
+    let all = all(operator).await?;
     if let Some(read) = namesakes_of(typed) {
-        let namesakes = operator.try_read(read).await?.unwrap_or_default();
+        let namesakes = operator.service().read_or_empty(By { caller: caller(), read }).await?;
         refuse_ambiguous(typed, &namesakes, all.iter().map(Candidate::from))?;
     }
     choose(typed, named, all.iter().map(Candidate::from))

@@ -74,7 +74,7 @@ async fn reader_of(operator: &Operator, channel: &ChannelName) -> Result<Option<
         return Ok(Some(UserName::operator()));
     }
 
-    let all = private_channels::all(operator).await?.unwrap_or_default();
+    let all = private_channels::all(operator).await?;
     Ok(all
         .into_iter()
         .find(|listed| listed.channel.name == *channel)

@@ -11,9 +11,12 @@ use crate::cli::common::terminal::safe;
 use clap::{Args, Subcommand};
 use lockstep_api::v1::sign_in::sign_in_rules::RulesJson;
 use lockstep_api::v1::sign_in::single_sign_on::{CALLBACK, discover};
-use lockstep_chat::{ChangeSignIn, Concealed, Label, PasswordUse, Provider, ReadPasskeys, ReadSignIn, SignInRules};
+use lockstep_chat::{
+    ChangeSignIn, Concealed, Label, PasswordUse, Provider, ReadPasskeys, ReadSignIn, SignInRules, Source,
+};
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
+use lockstep_gateway::provisioning;
 use lockstep_gateway::upkeep::directory::{Directory, SignOnOptions};
 use lockstep_outgoing::openid::issuer_url;
 use lockstep_parse::names;
@@ -188,13 +191,13 @@ impl Command {
 /// Groups that no longer follow the provider pass to the admins.
 async fn set_options(operator: &Operator, options: SignOnOptions) -> Result<(), CommandError> {
     let service = operator.service();
-    if service.read_vault_or_empty::<Directory>().await?.sign_on != options {
+    if service.read_vault::<Directory>().await?.sign_on != options {
         service.change_vault(|directory: &mut Directory| directory.sign_on = options.clone()).await?;
     }
     if options.group_prefix.is_some() {
         return Ok(());
     }
-    Ok(service.release_provider().await?)
+    Ok(provisioning::release(&service, Source::Provider).await?)
 }
 
 pub async fn run(command: &Command, target: &Target) -> Result<Output, CommandError> {
@@ -240,6 +243,6 @@ pub async fn run(command: &Command, target: &Target) -> Result<Output, CommandEr
             safe(&before)
         ));
     }
-    let sso_passkeys = operator.try_read(ReadPasskeys::Rule).await?.is_some_and(|state| state.allows_sso);
+    let sso_passkeys = operator.read(ReadPasskeys::Rule).await?.allows_sso;
     Ok(shown(&rules, sso_passkeys, &redirect))
 }

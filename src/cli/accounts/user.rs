@@ -16,8 +16,8 @@ use crate::cli::data::person;
 use clap::{Args, Subcommand};
 use lockstep_api::v1::users::UserList;
 use lockstep_chat::{
-    AccountPage, Action, AddMemberAsOperator, ChangeFactor, ChangePasskeys, ChangeUser, EraseProfile, FactorChange,
-    Label, PasskeyChange, ReachChange, ReadHasOnCall, SetReach, UnblockUser, UserChange, UserName,
+    AccountPage, Action, AddMemberAsOperator, ChangeFactor, ChangePasskeys, ChangeUser, FactorChange, Label,
+    PasskeyChange, ReachChange, ReadHasOnCall, SetReach, UnblockUser, UserChange, UserName,
 };
 use lockstep_console::output::complain;
 use lockstep_console::typed_path;
@@ -178,8 +178,6 @@ pub fn user(arguments: &User) -> Result<ExitCode, CommandError> {
 }
 
 fn export_user(target: &Target, handle: &str, file: &Path) -> Result<Output, CommandError> {
-    // Without the version, the audit trail could not name the person.
-    block_on(async { target.operator()?.require_version(EraseProfile::SINCE).await })?;
     let user = target.user(handle)?;
     let (messages, files) = person::export::run(&target.config()?, &user, file)?;
     let line = format!("{}: {messages} messages and {files} files of {user}", file.display());
@@ -281,7 +279,6 @@ fn manage(what: &Manage, target: &Target) -> Result<Output, CommandError> {
             }
             Manage::Channels => {
                 let all = private_channels::all(operator).await?;
-                let all = all.ok_or_else(CommandError::needs_upgrade)?;
                 let answer = json!({ "channels": all.iter().map(private_channels::json).collect::<Vec<_>>() });
                 Ok((answer, all.iter().map(private_channels::line).collect()))
             }
@@ -312,7 +309,7 @@ async fn reset_passkeys(operator: &Operator, user: UserName) -> Result<Output, C
 async fn report_reset(operator: &Operator, user: &UserName, removed: &str) -> Result<Output, CommandError> {
     let mut lines = vec![format!("{user} has no {removed} now, and is signed out")];
 
-    if operator.try_read(ReadHasOnCall).await? == Some(true) {
+    if operator.read(ReadHasOnCall).await? {
         lines.push(format!("Alerts ring no device of {user} until they add one again"));
     }
 

@@ -147,7 +147,7 @@ async fn find_channel(operator: &Operator, typed: &str) -> Result<ChannelName, C
 
 /// Any other creator of a private channel could have chosen its title to catch the webhook's messages.
 async fn is_made_by_admin(operator: &Operator, channel: &ChannelName) -> Result<bool, CommandError> {
-    let all = private_channels::all(operator).await?.unwrap_or_default();
+    let all = private_channels::all(operator).await?;
     let Some(listed) = all.into_iter().find(|listed| listed.channel.name == *channel) else { return Ok(false) };
     let names = Some(vec![listed.channel.created_by]);
     let window = Window { skip: 0, limit: 1 };

@@ -113,11 +113,7 @@ async fn file_bytes_max(client: &Client, files: &[PathBuf]) -> Result<u64, Comma
     if !files.iter().filter_map(|path| path.metadata().ok()).any(|file| !file.is_file() || file.len() > small) {
         return Ok(small);
     }
-    match client.ask(&call::limits()).await {
-        Err(error @ Error::Unavailable { .. }) => Err(error.into()),
-        // A gateway of release 0.2.0 does not know the endpoint.
-        answer => Ok(answer.ok().and_then(|limits| limits["file_bytes_max"].as_u64()).unwrap_or(small)),
-    }
+    Ok(client.ask(&call::limits()).await?["file_bytes_max"].as_u64().unwrap_or(small))
 }
 
 /// Reads a file to attach, but no more than a message can take.

@@ -63,7 +63,7 @@ pub async fn run(
 }
 
 async fn team_server(file: &Path) -> Result<Server, CommandError> {
-    let read = async { Ok::<_, CommandError>(Operator::new(file, PATIENCE)?.service().read_vault_or_empty().await?) };
+    let read = async { Ok::<_, CommandError>(Operator::new(file, PATIENCE)?.service().read_vault().await?) };
     let off = |rest: &str| {
         CommandError::new(format!(
             "{}: mail is off{rest}. Run `lockstep set mail`, or set `mail.host` and `mail.from`",

@@ -150,7 +150,7 @@ impl Operator {
 
     /// The data nodes come first, so that a refusal leaves the machine whole.
     async fn voters_on(&self, typed: &str) -> Result<Vec<Voter>, CommandError> {
-        let bulletins: Bulletins = self.service().read_vault_or_empty().await?;
+        let bulletins: Bulletins = self.service().read_vault().await?;
         let report = self.gateway.cluster().await;
         let all = machines::all(&report, &bulletins.names);
         let is_meant =
@@ -228,7 +228,7 @@ impl Operator {
         }
     }
 
-    /// Deletes a process's chores, and returns whether it had any. A cluster before version 10 has none.
+    /// Deletes a process's chores, and returns whether it had any.
     async fn forget_chores(&self, process: &str) -> bool {
         let _ = self.service().change_vault(|settings: &mut TeamSettings| settings.differing.remove(process)).await;
         self.service().change_vault(|chores: &mut Chores| chores.forget(process)).await.unwrap_or(false)
@@ -257,7 +257,6 @@ impl Operator {
     }
 
     async fn upgrade(&self, confirmation: &Confirmation) -> Result<String, CommandError> {
-        // A primary of the first release does not know this request.
         let report = self.report_with_primary().await?;
         if let Some(old) = report.primary().filter(|primary| primary.speaks < NEWEST) {
             let voter = &old.me.voter;

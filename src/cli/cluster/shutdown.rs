@@ -4,7 +4,6 @@
 use super::members::{Target, served};
 use crate::cli::common::operator::Operator;
 use crate::cli::common::{CommandError, block_on};
-use crate::cli::compat::v10::can_prepare_shutdown;
 use clap::Args;
 use lockstep_actors::Node;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
@@ -35,9 +34,6 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
 async fn prepare(operator: &Operator) -> Result<String, CommandError> {
     let report = operator.report_when(|report| served(report).is_some()).await;
     let view = served(&report).ok_or_else(|| CommandError::unavailable(&report))?;
-    if !report.primary().is_some_and(can_prepare_shutdown) {
-        return Err(CommandError::new("this command needs a finished upgrade. Run `lockstep upgrade` first"));
-    }
     if let Err(failure) = keep(operator, &view).await {
         drop(end(operator).await); // A node that misses this forgets the preparation by itself.
         return Err(CommandError::new(format!("{failure}. Nothing is prepared; repeat the command")));
@@ -63,11 +59,7 @@ async fn end(operator: &Operator) -> Result<String, CommandError> {
     let report = operator.gateway.cluster().await;
     let mut told = Vec::new();
     for node in report.reports().filter(|node| node.me.voter.node().is_some()) {
-        if can_prepare_shutdown(node) {
-            operator
-                .tell_node(&node.me.voter, &node.me.address, OperatorRequest::PrepareShutdown { on: false })
-                .await?;
-        }
+        operator.tell_node(&node.me.voter, &node.me.address, OperatorRequest::PrepareShutdown { on: false }).await?;
         told.push(node.me.voter.to_string());
     }
     if told.is_empty() {

@@ -14,7 +14,6 @@ use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SettingsFile;
 use crate::cli::common::terminal::{print, safe};
-use crate::cli::compat::v10::has_manifests;
 use crate::cli::data::repository::recovery_key;
 use clap::Args;
 use futures_util::future::join_all;
@@ -87,7 +86,6 @@ struct Report {
     verdict: Comparison,
     /// Where each replica with a different history diverged.
     since: BTreeMap<NodeId, Divergence>,
-    /// Empty before cluster version 11.
     files: BTreeMap<NodeId, files::Checked>,
 }
 
@@ -100,8 +98,6 @@ impl Run {
         let held = self.scan(&addresses, &tickets).await;
         let verdict = judge(&held, Some(view.primary));
         let since = self.search(&addresses, &held, &verdict, index).await;
-        let has_files = cluster.reports().any(|report| has_manifests(report.cluster_version));
-        addresses.retain(|_, _| has_files);
         let files = files::check(&self.operator, &addresses, self.patience).await;
         Ok(Report { view, index, held, verdict, since, files })
     }

@@ -87,7 +87,7 @@ impl Operator {
 
     /// The limits that hold at this machine.
     pub async fn file_limits(&self) -> Result<FileLimits, CommandError> {
-        Ok(self.own_file_limits.over(self.service().read_vault_or_empty::<TeamSettings>().await?.files))
+        Ok(self.own_file_limits.over(self.service().read_vault::<TeamSettings>().await?.files))
     }
 
     /// A warning, if the DNS does not lead people to each machine.

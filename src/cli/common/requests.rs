@@ -30,6 +30,14 @@ impl Operator {
         decoded::<R>(self.ask(read.into()).await?)
     }
 
+    /// Like `read`. `None` if the channel is missing.
+    pub async fn try_read<R: TypedRead>(&self, read: R) -> Result<Option<R::Answer>, CommandError> {
+        match self.ask(read.into()).await? {
+            Answer::Failed(OperationError::ChannelNotFound { .. }) => Ok(None),
+            answer => decoded::<R>(answer).map(Some),
+        }
+    }
+
     /// Whether callers must prove who they are.
     pub async fn is_closed(&self) -> Result<bool, CommandError> {
         Ok(self.read(ReadAccess).await?.is_closed)

@@ -185,7 +185,7 @@ impl<'a> FileBackup<'a> {
             None => None,
         };
         let head = source.head(if first.is_some() { since } else { None });
-        let (parts, writer) = spawn_writer(Writer::create(self.file, &head, source.version, self.level)?);
+        let (parts, writer) = spawn_writer(Writer::create(self.file, &head, self.level)?);
         let put = async |record| {
             if self.keeps_reserve {
                 lockstep_repository::require_space(folder_of(self.file), 0)?;

@@ -42,7 +42,7 @@ pub struct Arguments {
 pub async fn run(Arguments { address, key_file, access, config }: &Arguments) -> Result<ExitCode, CommandError> {
     let operator = Operator::new(&config.find()?, PATIENCE)?;
     let service = operator.service();
-    let choice: BucketChoice = service.read_vault_or_empty().await?;
+    let choice: BucketChoice = service.read_vault().await?;
     if !choice.may_have_files() {
         return Err(CommandError::new(
             "this team has no files in a bucket. For the machines' files, run `lockstep verify`",

@@ -473,7 +473,6 @@ mod tests {
     use crate::cli::data::backup::check_chain;
     use lockstep_protocol::backup::{Head, Record};
     use lockstep_protocol::log::Entry;
-    use lockstep_protocol::version::NEWEST;
 
     #[test]
     fn root_gives_the_restored_files_to_the_owner_of_the_settings() {
@@ -496,7 +495,7 @@ mod tests {
         let Summary { head, end } = check_chain(&files[..1]).expect("a full backup");
         let removal = Entry::new(end.index.next(), end.hash, Batch::Remove(settings.node_voter()));
         let head = Head { since: Some((end.index, end.hash)), ..head };
-        let mut writer = Writer::create(&files[1], &head, NEWEST, None).expect("a file");
+        let mut writer = Writer::create(&files[1], &head, None).expect("a file");
         writer.put(&Record::Entries(vec![removal.clone().into()])).expect("written");
         writer.finish((removal.index, removal.hash), None).expect("written");
         check_chain(&files).expect("the backups follow each other");

@@ -10,9 +10,7 @@ use crate::cli::common::operator::Operator;
 use crate::cli::common::settings_file::SETTINGS_FILE;
 use crate::cli::common::{CommandError, block_on};
 use crate::settings::{Role, Settings};
-use clap::Args;
 use lockstep_console::output::say;
-use lockstep_console::typed_path;
 use std::ffi::OsStr;
 use std::net::{SocketAddr, TcpListener};
 use std::os::unix::fs::MetadataExt;
@@ -24,17 +22,6 @@ const UNITS: &str = "/etc/systemd/system";
 /// How long the data nodes may take to say whether the cluster is closed.
 const TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The arguments of `lockstep install`, the name of this command in release 0.3.0.
-#[derive(Debug, Args)]
-pub struct Arguments {
-    /// The folders of the processes that run on this machine, such as /var/lib/lockstep/node-1
-    #[arg(required = true, value_name = "FOLDER", value_parser = typed_path())]
-    folders: Vec<PathBuf>,
-    /// Start a gateway although the cluster is open: every client can use any name
-    #[arg(long)]
-    open: bool,
-}
-
 /// A folder that has passed all checks.
 struct Service {
     folder: PathBuf,
@@ -42,10 +29,6 @@ struct Service {
     name: String,
     command: &'static str,
     port_min: u16,
-}
-
-pub fn run(arguments: &Arguments) -> Result<ExitCode, CommandError> {
-    install_folders(&arguments.folders, arguments.open)
 }
 
 pub fn install_folders(folders: &[PathBuf], may_be_open: bool) -> Result<ExitCode, CommandError> {

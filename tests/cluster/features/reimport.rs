@@ -431,11 +431,7 @@ pub fn an_import_of_release_2_is_confirmed_once_and_then_corrected() {
     let posted = team.post("bob", "notes", &json!({ "text": "before the edit", "extras": extras }));
     let posted = format!("/v1/messages/{}", posted.as_str().expect("an id"));
     team.send("bob", Request::with_body("PATCH", &posted, &json!({ "text": "after it" })));
-    let refused = team.run(&["import", "slack", &second]);
-    assert!(
-        refused.status.code() == Some(2) && String::from_utf8_lossy(&refused.stderr).contains("lockstep upgrade"),
-        "{refused:?}"
-    );
+
     for process in team.cluster.nodes.values_mut().chain(&mut team.cluster.gateways) {
         process.stop();
         process.start_as(Release::Today);

@@ -7,7 +7,6 @@ use crate::support::gate::{self, eventually};
 use crate::support::harness::{Cluster, Plan, SMALL, SMALL_WITH_EDITS};
 use crate::support::mock_bucket;
 use crate::support::peer_port::as_operator;
-use crate::support::process::Release;
 use lockstep_gateway::service::files::bucket::{BucketCheck, BucketChoice};
 use lockstep_gateway::upkeep::backups::Backups;
 use lockstep_outgoing::bucket::{Bucket as Client, BucketAddress, BucketSettings};
@@ -141,22 +140,6 @@ fn new_objects_are_encrypted_and_plain_ones_stay_readable() {
 
     folder.put(&objects[0], files[0].content.as_bytes());
     Uploader::of(&cluster).downloads(&files);
-}
-
-#[test]
-#[ignore = "needs the binary of release 4"]
-fn from_release_4_objects_stay_plain_until_the_upgrade_is_finished() {
-    Release::Fourth.is_next();
-    let mut cluster = Cluster::ready(SMALL);
-    cluster.gateways[0].stop();
-    cluster.gateways[0].start_as(Release::Today);
-    cluster.post("general", "the new gateway serves");
-
-    let (files, folder) = move_files(&mut cluster, &mock_bucket::start(), &[1_000]);
-    assert_eq!(folder.get(&folder.objects()[0]), files[0].content.as_bytes());
-
-    let other = set_bucket(&format!("{}/other", folder.address));
-    operate(&cluster, &format!("{other} --replace")).is(1, &["lockstep upgrade"]);
 }
 
 #[test]

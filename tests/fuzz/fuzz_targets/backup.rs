@@ -11,7 +11,6 @@ use lockstep_fuzz::store;
 use lockstep_protocol::backup::{End, Head, Record};
 use lockstep_protocol::ids::WriteId;
 use lockstep_protocol::storage::{StorageEvent, StorageRequest};
-use lockstep_protocol::version::NEWEST;
 use std::fs;
 use std::path::Path;
 use xxhash_rust::xxh3::xxh3_64;
@@ -50,7 +49,7 @@ fn read_all(path: &Path) -> Option<(Summary, Vec<Record>)> {
 }
 
 fn check_file(path: &Path, Backup { head, records, end }: &Backup, dice: u64) {
-    let mut writer = Writer::create(path, head, NEWEST, None).expect("a file");
+    let mut writer = Writer::create(path, head, None).expect("a file");
     records.iter().for_each(|record| writer.put(record).expect("written"));
     let (end, _) = writer.finish((end.index, end.hash), end.content).expect("written");
     let written = (Summary { head: head.clone(), end }, records.clone());

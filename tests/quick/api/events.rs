@@ -126,13 +126,6 @@ async fn an_invalid_position_is_refused_and_one_of_another_history_is_reset() {
 }
 
 #[actix_rt::test]
-async fn a_cluster_without_events_says_what_to_do() {
-    let server = Server::start();
-    server.fake.feeds.lock().expect("feeds").push_back(Feed::NoEvents);
-    server.get("/v1/events").await.is_problem(503, "upgrade_unfinished");
-}
-
-#[actix_rt::test]
 async fn streams_leave_space_for_requests() {
     let server = Server::with(&[("LOCKSTEP__GATEWAY__CONNECTIONS_MAX", "4")]);
     let begin = Feed::Page(Page { events: Vec::new(), views: Vec::new(), through: end(10) });

@@ -55,17 +55,6 @@ async fn an_upload_in_doubt_names_the_key_that_resumes_it() {
 }
 
 #[actix_rt::test]
-async fn files_keep_their_old_limit_until_the_upgrade_is_finished() {
-    let (server, too_old) = (Server::start(), || Answer::Failed(OperationError::UpgradeUnfinished));
-    let limits = server.will_answer(too_old()).send("GET", "/v1/limits", &[], b"").await;
-    assert_eq!(limits.body["file_bytes_max"], 10 << 20);
-    // The refusal follows the first part, so the rest need not come.
-    let head = "POST /v1/channels/general/files?name=a HTTP/1.1\r\nHost: x\r\nContent-Length: 10485761\r\n\r\n";
-    let reply = server.will_answer(too_old()).raw(&[head.as_bytes(), &vec![0; 512 << 10]].concat()).await;
-    assert!(reply.is_problem(413, "too_large").text.contains("10 MiB until an operator"), "{reply:?}");
-}
-
-#[actix_rt::test]
 async fn a_slack_post_to_a_title_reports_an_outage_as_temporary() {
     let server = Server::start();
     // The use of this token is recorded already, so the gateway writes nothing.

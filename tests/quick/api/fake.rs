@@ -71,6 +71,7 @@ impl GatewayHandle for Fake {
             ClientRequest::Read(query) if matches!(query.split().1, Query::SignIn(_)) => {
                 Some(Found::SignIn(self.sign_in.lock().expect("a state").clone().into()))
             }
+            ClientRequest::Read(query) if matches!(query.split().1, Query::HasOnCall(_)) => Some(Found::Flag(false)),
             ClientRequest::Read(Query::SessionStart(_)) => {
                 Some(Found::SessionStart(self.session_start.lock().expect("a time").expect("the test has set it")))
             }
@@ -79,11 +80,6 @@ impl GatewayHandle for Fake {
             }
             _ => None,
         };
-        // For these reads, the fake has cluster version 9. Tests with processes cover version 10.
-        if matches!(&call, ClientRequest::Read(query) if matches!(query.split().1, Query::FindMessages(_) | Query::HasOnCall(_) | Query::Memberships(_) | Query::Visibility(_)))
-        {
-            return async { Answer::Failed(lockstep_protocol::operation::OperationError::UpgradeUnfinished) }.boxed();
-        }
         if let Some(found) = own {
             return async move { Answer::Read(found, READ_RECEIPT) }.boxed();
         }

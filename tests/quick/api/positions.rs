@@ -3,13 +3,13 @@
 use super::fake::{Fake, ID, RECEIPT, Server, channel_name, operation};
 use futures_util::future::join_all;
 use lockstep_chat::{
-    Action, Caller, ChannelName, MarkRead, MoveResult, Outcome, PositionMove, Proof, Refusal, RefusedMove,
-    StorePositions, StoredMoves, UserName,
+    Action, Caller, MoveResult, Outcome, PositionMove, Proof, Refusal, RefusedMove, StorePositions, StoredMoves,
+    UserName,
 };
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::service::ClientService;
 use lockstep_gateway::service::tokens::SessionLimits;
-use lockstep_protocol::operation::{Answer, OperationError};
+use lockstep_protocol::operation::Answer;
 use serde_json::json;
 use std::sync::Arc;
 
@@ -55,46 +55,6 @@ async fn readers_share_one_write_and_a_refused_one_fails_alone() {
 async fn a_refusal_of_a_move_that_was_not_sent_ends_the_write() {
     let (errors, _) = mark_together(vec![refused(2)]).await;
     assert!(errors.iter().all(|error| matches!(error, Some(ServiceError::Internal(_)))), "{errors:?}");
-}
-
-#[actix_rt::test]
-async fn before_version_12_each_position_is_a_write_of_its_reader() {
-    let done = Answer::Written(Outcome::Done(ID), RECEIPT);
-    let (errors, writes) =
-        mark_together(vec![Answer::Failed(OperationError::UpgradeUnfinished), done.clone(), done]).await;
-
-    let single = Action::from(MarkRead { channel: channel_name(), id: ID });
-    assert_eq!(errors, [None, None]);
-    assert_eq!(writes[1..], [single.clone(), single]);
-}
-
-#[actix_rt::test]
-async fn before_version_12_a_large_batch_does_not_leave_at_once() {
-    let fake = Arc::new(Fake::default());
-    let mut answers = vec![Answer::Failed(OperationError::UpgradeUnfinished)];
-    answers.resize(1_001, Answer::Written(Outcome::Done(ID), RECEIPT));
-    fake.answers.lock().expect("answers").extend(answers);
-    let service = ClientService::new(fake.clone(), SessionLimits { idle_hours: 720, lifetime_hours: 8_760 });
-
-    // All tasks share one thread, so these turns let the writer go as far as it can.
-    let count_calls = async || {
-        for _ in 0..1_000 {
-            tokio::task::yield_now().await;
-        }
-        fake.calls.lock().expect("calls").len()
-    };
-
-    let gate = fake.gate.lock().await;
-    let moves = (0..1_000).map(|number| (ChannelName::new(&format!("c{number}")).expect("a name"), ID));
-    let write = actix_rt::spawn(async move { service.store_positions(reader("ada"), moves.collect()).await.is_ok() });
-    assert_eq!(count_calls().await, 1);
-
-    // The gate is fair, so only the refusal passes.
-    let (gate, ()) = futures_util::future::join(fake.gate.lock(), async { drop(gate) }).await;
-    assert_eq!(count_calls().await, 1 + 128);
-
-    drop(gate);
-    assert!(write.await.expect("ended"));
 }
 
 #[actix_rt::test]

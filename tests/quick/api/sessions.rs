@@ -102,7 +102,7 @@ async fn follow_to_the_end(path: &str, left_us: u64) -> bool {
     let server = Server::start();
     let through = Position::after_entry(ViewNumber(3), Index(10));
     server.fake.feeds.lock().expect("feeds").push_back(Feed::Page(Page { events: vec![], views: vec![], through }));
-    server.will_answer(Answer::Read(Found::Conversations(Vec::new()), READ_RECEIPT));
+    server.will_answer(Answer::Read(Found::Visibility(Box::default()), READ_RECEIPT));
     let session = token(TokenKind::Browser, 365 * DAY_US - left_us, 0);
     store(&server, session.clone());
     let heard = if path == "/v1/events" {

@@ -84,7 +84,11 @@ fn install_refuses_a_folder_that_the_service_cannot_reach() {
         }
         // The second folder is missing, so that the command never changes this machine.
         said(
-            &lockstep(&["install"]).arg(cluster.join("node-1")).arg(cluster.join("missing")).output().expect("it ends"),
+            &lockstep(&["service", "install", "--folder"])
+                .arg(cluster.join("node-1"))
+                .arg(cluster.join("missing"))
+                .output()
+                .expect("it ends"),
         )
     };
     let closed = refusal(0o750);

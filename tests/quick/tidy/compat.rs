@@ -1,7 +1,8 @@
-//! Only the folders `compat` know what old releases lack. The data nodes ask a `Feature` instead.
+//! Only the folders `compat` know what the previous release lacks. The data nodes ask a `Feature` instead.
 
 use super::source::Source;
-use super::{nothing_found, sources};
+use super::{files, nothing_found, sources};
+use lockstep_protocol::version::NEWEST;
 use regex_lite::Regex;
 
 /// Tests and the simulator run every version.
@@ -15,12 +16,12 @@ const MECHANISM: &[&str] = &[
     "crates/protocol/src/coordinator.rs",
     "crates/slack/src/methods/refused.rs",
 ];
-/// The code of the data nodes, and the format of a backup.
-const WITH_FEATURES: &[&str] = &["actors/", "crates/chat/", "crates/peer/", "crates/protocol/", "src/backup.rs"];
+/// The code of the data nodes.
+const WITH_FEATURES: &[&str] = &["actors/", "crates/chat/", "crates/peer/", "crates/protocol/"];
 
 fn checks_of_versions(sources: &[Source]) -> Vec<String> {
     let [refusal, feature, comparison] = [
-        r"OperationError::UpgradeUnfinished|is_upgrade_unfinished|if_supported",
+        r"OperationError::UpgradeUnfinished",
         r"\bFeature::",
         r"(version|speaks|since)(\(\))? ([<>]=?|[=!]=) \d| [<>]=? [\w:]*SINCE|SINCE [<>]",
     ]
@@ -45,15 +46,39 @@ fn checks_of_versions(sources: &[Source]) -> Vec<String> {
 
 #[test]
 fn each_kind_of_check_is_found_outside_of_compat() {
-    let text =
-        "if version >= 11 {}\nif v < Post::SINCE {}\nif_supported(read);\nFeature::Calls.is_in(v);\n// version < 9\n";
+    let text = "if version >= 11 {}\nif v < Post::SINCE {}\nErr(OperationError::UpgradeUnfinished) => {}\nFeature::Calls.is_in(v);\n// version < 9\n";
     let count = |path| checks_of_versions(&[Source::new(path, text)]).len();
 
-    assert_eq!(["crates/api/src/a.rs", "crates/chat/src/a.rs", "crates/api/src/compat/v9.rs"].map(count), [4, 3, 0]);
+    assert_eq!(["crates/api/src/a.rs", "crates/chat/src/a.rs", "crates/api/src/compat/v13.rs"].map(count), [4, 3, 0]);
 }
 
 #[test]
 fn only_compat_knows_old_versions() {
     let findings = checks_of_versions(&sources(&["src", "actors", "crates"]));
     nothing_found("Move these checks of the cluster version into a folder `compat`, or ask a `Feature`:", &findings);
+}
+
+/// The files in folders `compat` that are neither their `mod.rs` nor named for this cluster version.
+fn outdated(paths: &[String], previous: u16) -> Vec<String> {
+    let allowed = ["mod".to_owned(), format!("v{previous}")];
+    let is_outdated = |path: &&String| {
+        let name = path.split_once("/compat/").and_then(|(_, below)| below.split(['.', '/']).next());
+        name.is_some_and(|name| !allowed.iter().any(|one| one == name))
+    };
+    paths.iter().filter(is_outdated).cloned().collect()
+}
+
+#[test]
+fn a_file_for_an_earlier_version_is_found() {
+    let paths = ["a/compat/v12.rs", "a/compat/v1.test.js", "a/compat/v13.rs", "a/compat/mod.rs", "a/v12.rs"];
+    let paths = paths.map(str::to_owned);
+
+    assert_eq!(outdated(&paths, 13), paths[..2]);
+}
+
+/// Each release has one cluster version, so the first change of a release makes this test fail.
+#[test]
+fn compat_serves_only_the_previous_release() {
+    let findings = outdated(&files(&["src", "actors", "crates"], &["rs", "js"]), NEWEST - 1);
+    nothing_found("The program serves only the cluster version of the previous release. Delete:", &findings);
 }

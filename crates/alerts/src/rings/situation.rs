@@ -1,7 +1,6 @@
 //! The stored facts that the rings of one person depend on.
 
 use super::token::Target;
-use crate::compat::v12;
 use crate::proposals::{is_stale, team_now};
 use lockstep_chat::{
     By, Caller, DeviceNews, EmailAddress, Label, NoteOnCall, OnCallNote, OnCallSetup, Pager, PagerBy, Proof,
@@ -113,9 +112,8 @@ async fn write_note(api: &ClientApi, note: OnCallNote) -> Result<(), ServiceErro
 
 /// A lost note loses no ring, so it is not repeated.
 pub(crate) async fn note(api: &ClientApi, user: &UserName, device: RingDeviceId, news: DeviceNews) {
-    let write =
-        async |news| write_note(api, OnCallNote::Device { user: user.clone(), device, at: team_now(api), news }).await;
-    if let Err(failure) = v12::note_device(news, write).await {
+    let note = OnCallNote::Device { user: user.clone(), device, at: team_now(api), news };
+    if let Err(failure) = write_note(api, note).await {
         log::debug!("rings: the state of a device is not stored: {failure:?}");
     }
 }

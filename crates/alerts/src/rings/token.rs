@@ -1,11 +1,10 @@
 //! The token of a ring. It acknowledges for one person, without a session: one alert, or all that its ring has counted.
 
 use super::situation::{Asker, read_rings};
-use crate::compat::v12;
 use data_encoding::HEXLOWER;
 use lockstep_chat::{
-    ALERTS_PAGE_MAX, ActOnAlert, AlertAct, AlertId, AlertRing, AlertsAnswer, AnswerKind, OnCallSetup, Proof,
-    RingDeviceId, RingWay, Rings, Timestamp, UserName,
+    ALERTS_PAGE_MAX, ActOnAlert, AlertAct, AlertId, AlertRing, AlertsAnswer, AnswerAlerts, AnswerKind, OnCallSetup,
+    Proof, RingDeviceId, RingWay, Rings, Timestamp, UserName,
 };
 use lockstep_gateway::auth::mail_keys::MailKeys;
 use lockstep_gateway::error::ApiError;
@@ -78,7 +77,8 @@ impl RingToken {
         let others = Vec::from_iter(self.covered(&rings).map(|ring| ring.alert));
         for alerts in others.chunks(ALERTS_PAGE_MAX).map(<[AlertId]>::to_vec) {
             let answer = AlertsAnswer { alerts, kind: AnswerKind::Acknowledge, seen: Some(self.ring), way, device };
-            v12::acknowledge(&api.service, &self.user, answer).await?;
+            let owner = headers::scoped_key(self.user.clone(), None)?;
+            api.service.write_past_aborts(owner, Proof::Operator, AnswerAlerts { answer: answer.into() }).await?;
         }
         Ok(())
     }

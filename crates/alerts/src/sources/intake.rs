@@ -1,7 +1,6 @@
 //! Finds the source of a request, and stores its notice or its error.
 
 use super::notice::{self, Notice};
-use crate::compat::v12;
 use crate::proposals::{duty_of, is_stale, team_now, write_past_changes};
 use actix_web::{HttpRequest, web};
 use lockstep_chat::{
@@ -13,6 +12,7 @@ use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::http::{body, caller, metered};
 use lockstep_gateway::json::alerts::format_name;
 use lockstep_gateway::limits::key::ClientKey;
+use lockstep_gateway::service::own_bot;
 use lockstep_gateway::state::ClientApi;
 use lockstep_parse::json_guard;
 use lockstep_protocol::ids::Timestamp;
@@ -114,7 +114,7 @@ impl<'a> Intake<'a> {
             ended: notice.ended.clone(),
             signal: notice.signal.clone(),
         };
-        v12::report(&self.api.service, ReportAlertFrom { report: report.into(), roster }).await
+        Ok(self.api.service.write_by(&own_bot::caller(), ReportAlertFrom { report: report.into(), roster }).await?)
     }
 
     /// Stores an error for the source's row, unless the cause is an outage or overload.

@@ -14,7 +14,7 @@ pub struct Notice {
     /// With its source, it identifies an open alert.
     pub key: String,
     pub roster: Roster,
-    /// For cluster version 12: the instances that the sender has resolved.
+    /// The instances that the sender has resolved. Alerts that were opened before cluster version 13 need them.
     pub ended: Vec<u64>,
     pub signal: AlertSignal,
 }

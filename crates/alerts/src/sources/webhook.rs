@@ -91,8 +91,8 @@ pub fn notice(body: &Value) -> Result<Notice, ApiError> {
     Ok(Notice { roster, ended, ..notice })
 }
 
-/// The hashes that identify the alerts, or an empty list if one is missing. Cluster version 12 decides by this list
-/// whether to ignore a request, so a partial list could lose an alert.
+/// The hashes that identify the alerts, or an empty list if one is missing. For an alert from before cluster version 13,
+/// this list decides whether a request is ignored, so a partial list could lose an alert.
 fn instances(alerts: &[&Value], truncated: u64) -> Vec<u64> {
     if truncated > 0 || alerts.len() > INSTANCES_MAX {
         return Vec::new();

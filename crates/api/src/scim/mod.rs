@@ -230,7 +230,7 @@ impl Scim<'_> {
 
 /// Returns when the directory last brought a change.
 async fn authenticate(service: &ClientService, request: &HttpRequest) -> Result<Option<Timestamp>, Error> {
-    let settings = service.read_vault_or_empty::<Directory>().await?.scim;
+    let settings = service.read_vault::<Directory>().await?.scim;
     let settings =
         settings.filter(|scim| caller::bearers(request.headers()).any(|token| secrets::hash(token) == scim.token));
     let refused = || Error::new(StatusCode::UNAUTHORIZED, "send the token of `lockstep set scim` as a bearer token");

@@ -89,7 +89,8 @@ async fn is_new_hire(scim: &Scim<'_>, listing: &Listing) -> Result<bool, Error> 
 
 /// A refusal alone would come too late for an account that is active again. The listing keeps the leaver's name.
 async fn hold(scim: &Scim<'_>, listing: &Listing, departure: Departure) -> Result<(), Error> {
-    scim.service.hold_listing(&listing.user).await?;
+    let changes = vec![PersonChange::Hold(listing.user.clone())];
+    scim.service.write_as_operator(ChangePeople { source: Source::Scim, changes }).await?;
 
     let (mut user, _) = stored(listing);
     departure.held().put(&mut user);
@@ -125,9 +126,6 @@ async fn write(scim: &Scim<'_>, change: PersonChange) -> Result<bool, Error> {
     let operation = |change| ChangePeople { source: Source::Scim, changes: vec![change] };
     let mut written = scim.service.write_as_operator(operation(change.clone())).await;
     if written.as_ref().is_err_and(is_duplicate) {
-        if !scim.service.can_share_ids().await? {
-            return Err(Error::taken("another user has this `userName` or `externalId`; change that user instead"));
-        }
         written = scim.service.write_as_operator(operation(with_unique_id(change))).await;
     }
 

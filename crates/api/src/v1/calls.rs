@@ -127,7 +127,7 @@ impl Endpoint for List {
     type Answer<'a> = RunningCalls<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let found = context.read_or_empty(ReadCalls).await?;
+        let found = context.read(ReadCalls).await?;
         Reply::of(&RunningCalls::from(&found))
     }
 }

@@ -45,7 +45,7 @@ pub struct DirectoryJson {
 
 impl DirectoryJson {
     pub async fn read(service: &ClientService) -> Result<Self, ApiError> {
-        let directory: Directory = service.read_vault_or_empty().await?;
+        let directory: Directory = service.read_vault().await?;
         let ldap = directory.ldap.as_ref();
         let all = [
             directory.scim.map(|scim| (Source::Scim, scim.changed_at)),

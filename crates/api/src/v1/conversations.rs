@@ -120,7 +120,7 @@ impl ListOwn {
             return Ok((context.read_own(ReadJoined { user: user.clone() }).await?, None));
         };
         let page = ReadJoinedPage { user: user.clone(), filter: JoinedFilter::All, after, limit };
-        let (mut all, receipt) = context.api.service.joined_page(context.caller.asks_as(user, page)).await?;
+        let (mut all, receipt) = context.api.service.fetch(context.caller.asks_as(user, page)).await?.with_receipt()?;
         context.keep(receipt);
         let has_more = all.len() > limit as usize;
         all.truncate(limit as usize);
@@ -151,7 +151,7 @@ impl Endpoint for ListOwn {
         let last = if has_more == Some(true) { all.last() } else { None };
         let next = last.and_then(|last| Place::Joined { after: last.conversation.channel.name.clone() }.encode());
         let has_direct = all.iter().any(|listed| listed.conversation.channel.name.is_direct());
-        let closings = if has_direct { context.read_or_empty(ReadClosings).await? } else { Closings::default() };
+        let closings = if has_direct { context.read(ReadClosings).await? } else { Closings::default() };
         let is_closed = |one: &Conversation| closings.hides(&one.channel.name, one.newest);
         let conversations =
             all.iter().map(|listed| ConversationJson::of(listed, is_closed(&listed.conversation))).collect();

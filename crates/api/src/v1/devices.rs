@@ -206,7 +206,7 @@ pub(super) struct PushTest {
 async fn test(context: &Context<'_>, Device { id, subscribed }: &Device) -> Result<PushTest, ApiError> {
     count_contact(context)?;
     let api = context.api;
-    let tag = api.service.read_as_operator_or_empty(ReadLanguage { user: context.me()? }).await?;
+    let tag = api.service.read_as_operator(ReadLanguage { user: context.me()? }).await?;
     let language = api.outgoing.languages.get(tag.as_ref());
     let title = &language.text("Test notification", &[]);
     let body = &language.text("Notifications reach this device.", &[]);

@@ -6,7 +6,6 @@ use lockstep_chat::{
     ChannelFacts, ChannelName, FindChannels, FindUsers, FoundChannel, FoundUser, Invalid, LOOKUP_NAMES_MAX, Label,
     Matches, PersonFacts, ReadChannelFacts, ReadPersonFacts, TypedRead, UserFilter, UserName, Window, slack,
 };
-use lockstep_gateway::compat::EmptyBefore;
 use lockstep_gateway::endpoint::parameters::Value;
 use lockstep_gateway::endpoint::values::{Cursor, Limit};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spec, parameters};
@@ -197,12 +196,12 @@ impl<'a> FoundUserJson<'a> {
     }
 }
 
-async fn details<R: TypedRead<Answer: Default> + EmptyBefore>(
+async fn details<R: TypedRead<Answer: Default>>(
     context: &Context<'_>,
     is_wanted: Option<bool>,
     read: R,
 ) -> Result<R::Answer, ApiError> {
-    if is_wanted == Some(true) { context.read_or_empty(read).await } else { Ok(Default::default()) }
+    if is_wanted == Some(true) { context.read(read).await } else { Ok(Default::default()) }
 }
 
 impl Endpoint for Users {

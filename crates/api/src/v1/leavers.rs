@@ -143,7 +143,7 @@ impl Endpoint for EndSessions {
         context.require_admin().await?;
         let mut sessions = context.read(ReadTokens { user: self.handle.clone() }).await?;
         sessions.retain(|token| token.kind.is_of_session());
-        let has_on_call = context.read_or_empty(ReadHasOnCall).await?;
+        let has_on_call = context.read(ReadHasOnCall).await?;
 
         let admin = context.me()?;
         for session in &sessions {

@@ -1,6 +1,5 @@
 //! The limits that a client must know before it sends. A browser may lose the refusal of a long body.
 
-use crate::compat::v9;
 use actix_web::http::Method;
 use lockstep_chat::FILES_MAX;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Reply, Rights, Spec, parameters};
@@ -14,7 +13,7 @@ parameters! {
 
 #[derive(Serialize, ToSchema)]
 pub(super) struct Limits {
-    /// The size of the largest file: the setting `files.max_file_bytes`, but at most 10 MiB before cluster version 10.
+    /// The size of the largest file: the setting `files.max_file_bytes`.
     file_bytes_max: u32,
     /// The most files of one message.
     files_max: usize,
@@ -26,7 +25,7 @@ impl Endpoint for GetLimits {
     type Answer<'a> = Limits;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let file_bytes_max = v9::file_bytes_max(context.api).await;
+        let file_bytes_max = context.api.file_limits.get().max_file_bytes;
         Reply::of(&Limits { file_bytes_max, files_max: FILES_MAX })
     }
 }

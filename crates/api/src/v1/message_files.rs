@@ -6,7 +6,7 @@ use super::downloads::complete_file;
 use super::messages::WrittenJson;
 use super::uploads::{self, Rest, UploadedFile};
 use actix_web::http::{Method, StatusCode};
-use lockstep_chat::{AddThumbnail, ChannelName, File, FileId, Refusal, RemoveFile};
+use lockstep_chat::{AddThumbnail, ChannelName, File, FileId, ReadThumbnail, Refusal, RemoveFile};
 use lockstep_gateway::actions::messages::may_edit;
 use lockstep_gateway::endpoint::spec::MESSAGE_BYTES;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, Http, JsonBody, Reply, Rights, Spec, parameters};
@@ -57,7 +57,7 @@ async fn copy_bytes(context: &Context<'_>, id: FileId, channel: ChannelName) -> 
 }
 
 async fn copy_thumbnail(context: &Context<'_>, source: FileId, id: FileId) -> Result<(), ApiError> {
-    let image = context.thumbnail(source).await?;
+    let image = context.read(ReadThumbnail { id: source }).await?.0;
     if !image.is_empty() {
         let bytes_max = context.api.file_limits.get().max_bytes;
         context.write_with_fresh_key(AddThumbnail { id, image: Packed(image).into(), bytes_max }).await?;

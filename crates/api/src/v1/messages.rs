@@ -136,7 +136,6 @@ impl Endpoint for PostMessage {
     async fn handle(self, context: &Context<'_>, NewMessage { text, parts }: NewMessage) -> Answered<Self> {
         let channel = context.unambiguous(self.channel.with_parts(&parts)).await?;
         let post = Post { channel, text, create_channel: context.api.rules.creates };
-        // The first release does not know `RichPost`.
         let written = match parts.is_empty() {
             true => context.write(post).await?,
             false => rich_post(context, RichPost { post: post.into(), with: parts }).await?,
@@ -158,7 +157,7 @@ async fn rich_post(context: &Context<'_>, post: RichPost) -> Result<WrittenMessa
     if post.last_seen().is_none() && post.item().is_none() && post.source_text().is_none() {
         return context.write(post).await;
     }
-    let refused = match Box::pin(context.post_in_any_version(post)).await {
+    let refused = match Box::pin(context.write_past_aborts(post)).await {
         Err(refused) => refused,
         written => return written,
     };

@@ -5,10 +5,9 @@
 //! a different `order` is refused.
 
 use super::inbox::OwnList;
-use crate::compat::v9;
 use data_encoding::HEXLOWER_PERMISSIVE as HEX;
 use lockstep_chat::{
-    ChannelName, DraftPlace, FindMessages, Invalid, MessagePage, Page, Period, Term, TypedRead, UserName,
+    ChannelName, DraftPlace, During, FindMessages, Invalid, MessagePage, Page, Period, TypedRead, UserName,
 };
 use lockstep_gateway::endpoint::parameters::Value;
 use lockstep_gateway::endpoint::reply::ANSWER_BYTES;
@@ -135,7 +134,6 @@ pub enum List {
     StarsOf { user: UserName },
     WithoutHiddenReplies { channel: ChannelName },
     Replies { id: Timestamp },
-    Search { terms: Vec<Term> },
 }
 
 impl Place {
@@ -216,7 +214,12 @@ impl Paging {
         R: TypedRead<Answer = MessagePage>,
     {
         let (page, period) = self.bounds(&list)?;
-        v9::read_during(context, page, period, read, |found, page, period| reply(found, &list, page, period)).await
+        let reply = |found: &MessagePage| reply(found, &list, page, period);
+        if period == Period::default() {
+            context.read_shared(read(page), reply).await
+        } else {
+            context.read_shared(During { period, read: read(page) }, reply).await
+        }
     }
 }
 

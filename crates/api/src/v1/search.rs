@@ -2,11 +2,10 @@
 
 mod relevance;
 
-use super::paging::{List, PageJson, Paging, Place, Ranking};
-use crate::compat::{v9, v11};
+use super::paging::{PageJson, Paging, Place, Ranking};
 use actix_web::http::Method;
 use jiff::tz::TimeZone;
-use lockstep_chat::{FindMessages, Hits, Invalid, MessageList, MessagePage, Period, ReadSearch, Term};
+use lockstep_chat::{FindMessages, Hits, Invalid, MessageList, MessagePage, Period, Term};
 use lockstep_gateway::actions::search::terms_of;
 use lockstep_gateway::endpoint::parameters::Value;
 use lockstep_gateway::endpoint::values::text;
@@ -95,7 +94,7 @@ impl Endpoint for Search {
         let first = self.first_read(terms, days)?;
 
         let answered = match self.sort {
-            Sort::Newest => self.newest(context, first, days).await,
+            Sort::Newest => by_time(context, self.resumed(first)?).await,
             Sort::Relevance => relevance::answer(context, self.ranking(first)?).await,
         };
         match answered {
@@ -116,28 +115,12 @@ impl Search {
         Ok(FindMessages { terms, period: period.within(days), ids, limit: page.limit, resume: Box::default() })
     }
 
-    async fn newest(&self, context: &Context<'_>, first: FindMessages, days: Period) -> Answered<Self> {
-        let terms = v11::strict(&first.terms);
-        if let Some(read) = self.resumed(first, v9::knows(&terms))? {
-            match by_time(context, read).await {
-                Err(error) if v9::must_search_by_id(&error, &terms, days) => {}
-                answered => return answered,
-            }
-        }
-
-        // The cursors of a search by id stay valid.
-        let list = List::Search { terms: terms.clone() };
-        self.paging.answer(context, list, |page| ReadSearch { terms: terms.clone(), page }).await
-    }
-
-    /// `None` for a cursor of another form.
-    fn resumed(&self, first: FindMessages, may_be_by_id: bool) -> Result<Option<FindMessages>, ApiError> {
-        let decode = |text: &str| Place::decode(text).filter(|place| may_be_by_id || matches!(place, Place::Hits(_)));
-        Ok(match self.paging.cursor().decode(decode)? {
-            Some(Place::Hits(read)) if read.terms == first.terms => Some(FindMessages { limit: first.limit, ..read }),
-            Some(_) => None,
-            None => Some(first),
-        })
+    fn resumed(&self, first: FindMessages) -> Result<FindMessages, ApiError> {
+        let resumed = self.paging.cursor().decode(|text| match Place::decode(text)? {
+            Place::Hits(read) if read.terms == first.terms => Some(FindMessages { limit: first.limit, ..read }),
+            _ => None,
+        })?;
+        Ok(resumed.unwrap_or(first))
     }
 
     fn ranking(&self, first: FindMessages) -> Result<Ranking, ApiError> {
@@ -162,7 +145,7 @@ fn no_hits() -> Answered<Search> {
 }
 
 async fn by_time(context: &Context<'_>, read: FindMessages) -> Answered<Search> {
-    let Hits { page, next } = v11::find(context, &read).await?;
+    let Hits { page, next } = context.read(read.clone()).await?;
     let next = next.and_then(|resume| Place::Hits(FindMessages { resume: resume.into(), ..read }).encode());
     Reply::of(&PageJson::of(&page, next))
 }

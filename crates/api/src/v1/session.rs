@@ -48,11 +48,7 @@ async fn rules(context: &Context<'_>) -> Option<RulesJson> {
 
 async fn has_on_call(context: &Context<'_>) -> bool {
     context.caller.proven().is_some()
-        && context.api.service.while_fit(context.read_or_empty(ReadHasOnCall)).await == Some(Ok(true))
-}
-
-async fn has_changes(context: &Context<'_>, access: Option<&Access>) -> bool {
-    access.is_some_and(|access| access.is_closed && access.profile.is_some()) && context.api.service.has_changes().await
+        && context.api.service.while_fit(context.read(ReadHasOnCall)).await == Some(Ok(true))
 }
 
 parameters! {
@@ -124,7 +120,7 @@ impl<'a> Session<'a> {
             team: None,
             sign_in: None,
             passkey_host: if is_closed { sign_in::passkeys::host(&context.api.url) } else { None },
-            changes: false,
+            changes: is_closed && profile.is_some(),
             on_call: false,
             machine_names: context.api.machine_url.is_some(),
             mail: context.api.outgoing.has_mail(),
@@ -154,8 +150,7 @@ impl Endpoint for GetSession {
             known => (context.caller, known?),
         };
         let team = team.as_ref().map(Label::as_str);
-        let changes = has_changes(context, access.as_ref()).await;
-        Reply::of(&Session { team, changes, on_call, sign_in, ..Session::of(context, caller, access.as_ref()) })
+        Reply::of(&Session { team, on_call, sign_in, ..Session::of(context, caller, access.as_ref()) })
     }
 }
 
@@ -275,7 +270,7 @@ pub(super) async fn end_former(context: &Context<'_>, request: &HttpRequest, use
 async fn keep_ringing(context: &Context<'_>, request: &HttpRequest, user: &UserName) -> Result<(), ApiError> {
     let service = &context.api.service;
     let Some(hash) = caller::cookie_token(context.api, request.headers()) else { return Ok(()) };
-    if !service.read_as_operator_or_empty(ReadHasOnCall).await? {
+    if !service.read_as_operator(ReadHasOnCall).await? {
         return Ok(());
     }
     let session = match service.stored_token(hash).await.map_err(ApiError::from) {

@@ -3,7 +3,7 @@
 //! Both need a proof. In an open cluster, invented names could fill the memory of all gateways.
 
 use actix_web::http::{Method, StatusCode};
-use lockstep_chat::{ChannelName, Invalid, UserName};
+use lockstep_chat::{ChannelName, Invalid, ReadKnownPeople, UserName};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::{ApiError, Code};
 use lockstep_gateway::signals::{ClientId, Interest};
@@ -88,7 +88,7 @@ impl Endpoint for SetClient {
         let signals = &context.api.signals;
         context.caller.require_proof()?;
         context.api.service.batcher.wait(&context.me()?).await;
-        let known = context.known_people().await?;
+        let known = context.read_own(ReadKnownPeople).await?;
         let lasting = signals.update(&context.me()?, self.client, &interest);
         let people = interest.people.iter().filter(|user| known.as_ref().is_none_or(|known| known.contains(user)));
         Reply::of(&Presence {

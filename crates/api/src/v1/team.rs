@@ -38,21 +38,21 @@ pub(super) struct TeamJson {
 
 async fn read(context: &Context<'_>) -> Result<TeamJson, ApiError> {
     let team = context.read(ReadTeam).await?;
-    let mail_text = !context.read_or_empty(ReadMailTextHidden).await?;
+    let mail_text = !context.read(ReadMailTextHidden).await?;
     let default_channels = team.default_channels.iter().map(ToString::to_string).collect();
     Ok(TeamJson {
         name: team.name.map(|name| name.to_string()),
         default_channels,
         push_text: !team.hides_push_text,
         mail_text,
-        link_previews: context.read_or_empty(ReadHasPreviews).await?,
-        calls: calls::service_text(&context.read_or_empty(ReadCalls).await?.service).to_owned(),
-        assistants: match context.read_or_empty(ReadAssistantPolicy).await? {
+        link_previews: context.read(ReadHasPreviews).await?,
+        calls: calls::service_text(&context.read(ReadCalls).await?.service).to_owned(),
+        assistants: match context.read(ReadAssistantPolicy).await? {
             AssistantPolicy::Off => "off".to_owned(),
             AssistantPolicy::All => "all".to_owned(),
             AssistantPolicy::Only(hosts) => hosts.join(", "),
         },
-        on_call: context.read_or_empty(ReadHasOnCall).await?,
+        on_call: context.read(ReadHasOnCall).await?,
     })
 }
 

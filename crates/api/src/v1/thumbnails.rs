@@ -4,7 +4,7 @@ use super::downloads::{FileBytes, complete_file, content, head, is_cached};
 use super::uploads::bytes_body;
 use actix_web::http::header::{CONTENT_TYPE, EntityTag};
 use actix_web::http::{Method, StatusCode};
-use lockstep_chat::{AddThumbnail, FileId, FileInfo, Invalid, THUMBNAIL_BYTES_MAX};
+use lockstep_chat::{AddThumbnail, FileId, FileInfo, Invalid, ReadThumbnail, THUMBNAIL_BYTES_MAX};
 use lockstep_gateway::endpoint::bodies::{Source, http_only};
 use lockstep_gateway::endpoint::document::Schemas;
 use lockstep_gateway::endpoint::{Answered, Body, Context, Endpoint, Http, Reply, Rights, Spec, parameters};
@@ -105,7 +105,7 @@ impl Endpoint for GetThumbnail {
             response.headers_mut().remove(CONTENT_TYPE);
             return Ok(Reply::raw(response));
         }
-        let image = context.thumbnail(id).await?;
+        let image = context.read(ReadThumbnail { id }).await?.0;
         if image.is_empty() {
             return content(context, &request, id, &info).await.map(Reply::raw);
         }

@@ -1,17 +1,16 @@
 //! Uploads, which the gateway passes on while they arrive.
 //!
 //! A client retries an upload at any gateway, by sending the whole file again with the same idempotency key. The
-//! gateway compares the bytes that are stored already. Before cluster version 11, it writes the parts into the log.
+//! gateway compares the bytes that are stored already.
 //!
 //! A form or gzip does not tell the size of its file. Such an upload begins with the size of its first part, and grows.
 
 use super::downloads::bytes_content;
-use crate::compat::v9;
 use actix_web::http::{Method, StatusCode};
 use bytes::Bytes;
 use lockstep_chat::{
-    AddPart, BeginFile, By, Caller, ChannelName, CreateChannel, File, FileId, FileInfo, FileName, GrowFile, Invalid,
-    MimeType, Proof, ReadFile, Refusal, TypedRead, TypedWrite, UserName,
+    BeginFile, By, Caller, ChannelName, CreateChannel, File, FileId, FileInfo, FileName, GrowFile, Invalid, MimeType,
+    Proof, ReadFile, Refusal, TypedRead, TypedWrite, UserName,
 };
 use lockstep_gateway::endpoint::bodies::{Source, http_only};
 use lockstep_gateway::endpoint::document::Schemas;
@@ -25,7 +24,6 @@ use lockstep_gateway::json::messages::FileJson;
 use lockstep_gateway::service::files::StoredFile;
 use lockstep_parse::file_type::{BYTES, kind_of, or_by_name};
 use lockstep_protocol::operation::{IdempotencyKey, OperationError};
-use lockstep_protocol::packed::Packed;
 use serde::Serialize;
 use std::ops::Range;
 use utoipa::ToSchema;
@@ -207,7 +205,7 @@ impl Uploader<'_> {
                 self.context.write_as((self.me.clone(), self.vouched_proof()), None, CreateChannel { channel }).await?;
                 Ok(FileId(reserve().await?.at))
             }
-            written => Ok(FileId(written.map_err(|error| v9::upload_error(error, begun.info.bytes))?.at)),
+            written => Ok(FileId(written?.at)),
         }
     }
 
@@ -225,7 +223,7 @@ impl Uploader<'_> {
         mut parts: Rest,
     ) -> Result<u32, ApiError> {
         let Some(mut upload) = self.file(id).upload().await? else {
-            return self.add_parts(id, known, first, parts).await.map(|()| begun);
+            return self.compare(id, first, parts).await.map(|()| begun);
         };
         let mut next = Some(first);
         let mut bytes = 0;
@@ -243,30 +241,18 @@ impl Uploader<'_> {
         Ok(bytes)
     }
 
-    /// Stores the parts after the first `known` bytes. Parts that are stored already are compared instead.
-    async fn add_parts(&self, id: FileId, known: u32, first: Bytes, mut parts: Rest) -> Result<(), ApiError> {
+    /// The idempotency key does not cover the content. Without this check, a retry with other bytes would seem to succeed.
+    async fn compare(&self, id: FileId, first: Bytes, mut parts: Rest) -> Result<(), ApiError> {
         let mut next = Some(first);
-        let mut end = 0;
+        let mut offset = 0;
         while let Some(part) = next {
-            let begin = end;
-            end += u32::try_from(part.len()).unwrap_or(u32::MAX);
-            if end <= known {
-                self.compare(id, begin, &part).await?;
-            } else {
-                let offset = begin.max(known);
-                let part = Packed(part[(offset - begin) as usize..].to_vec());
-                self.write_step(AddPart { id, offset, part: part.into() }).await?;
+            if !self.file(id).read_at(offset).await?.starts_with(&part) {
+                return Err(ApiError::Operation { error: OperationError::KeyReused, key: None });
             }
+            offset += u32::try_from(part.len()).unwrap_or(u32::MAX);
             next = parts.next().await?;
         }
         Ok(())
-    }
-
-    /// The idempotency key does not cover the content. Without this check, a retry with other bytes would mix two
-    /// files.
-    async fn compare(&self, id: FileId, offset: u32, part: &[u8]) -> Result<(), ApiError> {
-        let is_same = self.file(id).read_at(offset).await?.starts_with(part);
-        if is_same { Ok(()) } else { Err(ApiError::Operation { error: OperationError::KeyReused, key: None }) }
     }
 
     /// The client cannot repeat one step of an upload, so the gateway does.

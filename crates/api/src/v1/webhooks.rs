@@ -109,9 +109,9 @@ impl Endpoint for ListWebhooks {
         tokens.truncate(self.limit.0 as usize);
         let next = if has_more { tokens.last().map(|last| Id(last.id.0)) } else { None };
         let ids = tokens.iter().map(|token| (token.user.clone(), token.id)).collect();
-        let makers = context.read_or_empty(ReadTokenMakers { tokens: ids }).await?;
+        let makers = context.read(ReadTokenMakers { tokens: ids }).await?;
         let read = ReadWebhookSecrets { ids: tokens.iter().map(|token| token.id).collect() };
-        let secrets = context.api.service.read_as_operator_or_empty(read).await?;
+        let secrets = context.api.service.read_as_operator(read).await?;
 
         let all = tokens.iter().enumerate().filter_map(|(at, token)| {
             let has_secret = secrets.get(at).is_some_and(Option::is_some);

@@ -60,7 +60,7 @@ impl Endpoint for List {
     type Answer<'a> = WithheldList<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let all = context.read_or_empty(ReadWithheld).await?;
+        let all = context.read(ReadWithheld).await?;
         Reply::of(&WithheldList { people: all.iter().map(AccessJson::from).collect() })
     }
 }

@@ -15,7 +15,7 @@ const QUOTED_CHARS_MAX: usize = 1_000;
 
 /// English if the read fails, because a message in English is better than none.
 pub async fn language_of<'a>(api: &'a ClientApi, user: &UserName) -> &'a Language {
-    let tag = api.service.read_as_operator_or_empty(ReadLanguage { user: user.clone() }).await;
+    let tag = api.service.read_as_operator(ReadLanguage { user: user.clone() }).await;
     api.outgoing.languages.get(tag.unwrap_or_default().as_ref())
 }
 

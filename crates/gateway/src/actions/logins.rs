@@ -18,7 +18,7 @@ pub async fn resolve_login(context: &Context<'_>, typed: &str) -> Result<UserNam
     let typed = match names::handle(typed) {
         Ok(handle) => handle,
         // A login of LDAP may have any letters.
-        Err(_) if service.read_vault_or_empty::<Directory>().await?.ldap.is_some() => {
+        Err(_) if service.read_vault::<Directory>().await?.ldap.is_some() => {
             let login = Label::new(typed.trim()).map_err(|_| ApiError::WrongPassword)?;
             return with_login(context, login.as_str()).await?.ok_or(ApiError::WrongPassword);
         }
@@ -34,24 +34,24 @@ pub async fn resolve_login(context: &Context<'_>, typed: &str) -> Result<UserNam
         return Ok(user);
     }
     let Ok(address) = names::email(typed.as_str()) else { return Ok(lower) };
-    Ok(service.read_as_operator_or_empty(ReadAddressOwner { address }).await?.unwrap_or(lower))
+    Ok(service.read_as_operator(ReadAddressOwner { address }).await?.unwrap_or(lower))
 }
 
 async fn with_login(context: &Context<'_>, login: &str) -> Result<Option<UserName>, ApiError> {
     let read = ReadListings::WithLogin(Source::Ldap, login.to_owned());
-    Ok(context.api.service.read_as_operator_or_empty(read).await?.pop().map(|listing| listing.user))
+    Ok(context.api.service.read_as_operator(read).await?.pop().map(|listing| listing.user))
 }
 
 /// The user's listing, if it is from LDAP.
 pub async fn listing(context: &Context<'_>, user: &UserName) -> Result<Option<Listing>, ApiError> {
-    let found = context.api.service.read_as_operator_or_empty(ReadListings::OfUser(user.clone())).await?.pop();
+    let found = context.api.service.read_as_operator(ReadListings::OfUser(user.clone())).await?.pop();
     Ok(found.filter(|listing| listing.source == Source::Ldap))
 }
 
 /// The account whose password of LDAP this is. For a new colleague, `user` is only the login. `None` without LDAP.
 pub async fn check(context: &Context<'_>, user: &UserName, typed: &str) -> Result<Option<UserName>, ApiError> {
     let service = context.api.service.clone();
-    let Some(settings) = service.read_vault_or_empty::<Directory>().await?.ldap else { return Ok(None) };
+    let Some(settings) = service.read_vault::<Directory>().await?.ldap else { return Ok(None) };
     let login = listing(context, user).await?.map_or_else(|| user.to_string(), |listing| listing.person.login);
     let password = typed.to_owned();
     let ask = async move { ldap::sign_in(&service, &settings.server, &login, &password).await.map_err(failed) };

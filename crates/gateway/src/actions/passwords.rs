@@ -4,7 +4,11 @@ use super::logins;
 use crate::auth::passwords::{Attempt, Verdict};
 use crate::endpoint::Context;
 use crate::error::ApiError;
-use lockstep_chat::{Password, Proof, ReadPassword, ReadSignIn, SignInRefusal, TokenKind, UserName};
+use crate::service::ClientService;
+use lockstep_actors::wall_clock::now;
+use lockstep_chat::{
+    Password, Proof, ReadPassword, ReadSessionStart, ReadSignIn, SignInRefusal, TokenHash, TokenKind, UserName,
+};
 
 /// For this time after its start, a session of single sign-on may do what others need their password for.
 const RECENT_US: u64 = 10 * 60 * 1_000_000;
@@ -19,12 +23,17 @@ pub async fn confirm(context: &Context<'_>, password: Option<String>) -> Result<
     }
     // The cache may have a revoked session, which must not test passwords.
     let session = service.valid_token(hash).await?;
-    let state = service.sign_in_state(ReadSignIn::User(session.user.clone())).await?;
+    let state = service.read_as_operator(ReadSignIn::User(session.user.clone())).await?;
     if state.is_connected && !state.uses_password() {
-        let age_us = service.session_age_us(hash, session.id).await?;
+        let age_us = session_age_us(service, hash).await?;
         return if age_us < RECENT_US { Ok(()) } else { Err(SignInRefusal::NotRecent.into()) };
     }
     check(context, &session.user, password.ok_or(ApiError::PasswordNeeded)?).await
+}
+
+async fn session_age_us(service: &ClientService, hash: TokenHash) -> Result<u64, ApiError> {
+    let start = service.read(ReadSessionStart { hash }).await?;
+    Ok(now().0.abs_diff(start.0))
 }
 
 /// Like `confirm`, but does not ask for a password that would not help.
@@ -44,7 +53,8 @@ pub async fn confirm_unless_founder(context: &Context<'_>, password: Option<Stri
     };
 
     let service = &context.api.service;
-    let is_recent = service.session_age_us(hash, service.valid_token(hash).await?.id).await? < RECENT_US;
+    service.valid_token(hash).await?;
+    let is_recent = session_age_us(service, hash).await? < RECENT_US;
     if is_recent && service.only_person().await?.is_some() { Ok(()) } else { confirmed }
 }
 
@@ -72,13 +82,13 @@ pub async fn check_for_session(
     typed: String,
 ) -> Result<(UserName, Option<Password>), ApiError> {
     let service = &context.api.service;
-    let is_allowed = service.sign_in_state(ReadSignIn::User(user.clone())).await?.allows_password();
+    let is_allowed = service.read_as_operator(ReadSignIn::User(user.clone())).await?.allows_password();
     let stored = stored(context, user).await?;
     if stored.is_none()
         && is_allowed
         && let Some(found) = logins::check(context, user, &typed).await?
     {
-        let account = service.sign_in_state(ReadSignIn::User(found.clone())).await?.account;
+        let account = service.read_as_operator(ReadSignIn::User(found.clone())).await?.account;
         let is_active = account.is_some_and(|account| !account.is_disabled);
         return if is_active { Ok((found, None)) } else { Err(ApiError::WrongPassword) };
     }

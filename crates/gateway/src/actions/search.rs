@@ -2,7 +2,6 @@
 //!
 //! `from:` and `in:` take the names that the page shows. A handle or the name of a public channel always wins.
 
-use crate::compat::v9;
 use crate::endpoint::Context;
 use crate::error::ApiError;
 use jiff::tz::TimeZone;
@@ -68,8 +67,7 @@ async fn channels(context: &Context<'_>, name: &Label) -> Result<Vec<String>, Ap
 /// `None` if the name stays as it is.
 async fn resolve(context: &Context<'_>, Named { name, is_person, .. }: &Named<'_>) -> Result<Option<String>, ApiError> {
     let Ok(label) = Label::new(name) else { return Ok(None) };
-    let found = if *is_person { people(context, &label).await } else { channels(context, &label).await };
-    let Some(found) = v9::resolved(found)? else { return Ok(None) };
+    let found = if *is_person { people(context, &label).await? } else { channels(context, &label).await? };
 
     let is_key = if *is_person { names::handle(name).is_ok() } else { names::channel(name).is_ok() };
     match &found[..] {

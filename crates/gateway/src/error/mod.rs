@@ -70,8 +70,6 @@ pub enum ApiError {
     FileTooLarge {
         bytes_max: u32,
     },
-    /// The file exceeds the limit of cluster version 9.
-    FileNeedsUpgrade,
     /// The header `Range` selects nothing of a file of this size.
     RangeNotSatisfiable {
         bytes: u32,
@@ -168,7 +166,7 @@ impl ApiError {
             Self::MethodNotAllowed { .. } => (Code::MethodNotAllowed, "This path does not know this method"),
             Self::BodyTooLarge { .. } => (Code::BodyTooLarge, "The body is too large"),
             Self::HeaderTooLarge { .. } => (Code::HeaderTooLarge, "The header is too large"),
-            Self::FileTooLarge { .. } | Self::FileNeedsUpgrade => (Code::BodyTooLarge, "The file is too large"),
+            Self::FileTooLarge { .. } => (Code::BodyTooLarge, "The file is too large"),
             Self::RangeNotSatisfiable { .. } => (Code::RangeNotSatisfiable, "The range is outside the file"),
             Self::BodyTimeout => (Code::RequestTimeout, "The body did not come in time"),
             Self::UnsupportedMediaType(_) => (Code::UnsupportedMediaType, "The body's media type is not supported"),
@@ -217,9 +215,6 @@ impl ApiError {
             Self::JoinForOther => "only a member adds others, and only active accounts; join first, and check the handle".to_owned(),
             Self::FileTooLarge { bytes_max } => {
                 format!("a file has at most {bytes_max} bytes; send a smaller one, or raise files.max_file_bytes with `lockstep set files`")
-            }
-            Self::FileNeedsUpgrade => {
-                "a file has at most 10 MiB until an operator finishes the upgrade with `lockstep upgrade`".to_owned()
             }
             Self::RangeNotSatisfiable { bytes } => format!("the file has {bytes} bytes; ask for a range within them"),
             Self::BodyTimeout => "the connection is closed; send the request again".to_owned(),
@@ -319,8 +314,10 @@ impl ApiError {
 
     /// Whether the connection is closed, because the rest of the request is not read.
     fn closes(&self) -> bool {
-        matches!(self, Self::BodyTooLarge { .. } | Self::HeaderTooLarge { .. } | Self::BodyTimeout)
-            || matches!(self, Self::FileTooLarge { .. } | Self::FileNeedsUpgrade)
+        matches!(
+            self,
+            Self::BodyTooLarge { .. } | Self::HeaderTooLarge { .. } | Self::BodyTimeout | Self::FileTooLarge { .. }
+        )
     }
 }
 

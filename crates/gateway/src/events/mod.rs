@@ -86,8 +86,6 @@ struct State {
     edits: Edits,
     /// The last entry that changed each account.
     accounts: HashMap<String, Index>,
-    /// Whether the cluster version supports events. None while no data node has said so.
-    has_events: Option<bool>,
     /// The last event that changed each profile.
     profiles: HashMap<UserName, Position>,
     is_followed: bool,
@@ -105,7 +103,6 @@ impl Events {
             edits: Edits::default(),
             accounts: HashMap::new(),
             profiles: HashMap::new(),
-            has_events: None,
             is_followed: false,
             idle_since: begun,
         };
@@ -140,7 +137,7 @@ impl Events {
     /// Starts after `after`, or else now. Needs an actix thread.
     ///
     /// # Errors
-    /// The caller may not read, there are too many clients, the cluster version has no events, or no primary answers.
+    /// The caller may not read, there are too many clients, or no primary answers.
     pub async fn follow(
         &self,
         caller: Caller<'static>,
@@ -152,15 +149,9 @@ impl Events {
         let mut news = self.0.news.subscribe();
         let deadline = (Instant::now() + START_TIMEOUT).into();
         loop {
-            let (has_events, through) = {
-                let state = self.0.state();
-                (state.has_events, state.buffer.through())
-            };
-            if has_events == Some(false) {
-                return Err(ApiError::no_events());
-            }
+            let through = self.0.state().buffer.through();
             if let Some(through) = through {
-                let joined = self.0.authorize(&caller, through.index, wanted.is_joined).await?;
+                let joined = self.0.authorize(&caller, through.index).await?;
                 // The primary is often ahead of the buffer, and so is the position of a page that has just opened.
                 let checked = through.index.max(joined.as_of());
                 let scope = Scope::new(wanted, joined);
@@ -211,7 +202,7 @@ impl Shared {
     async fn check(&self, caller: &Caller<'_>, entry: Index) -> Option<Joined> {
         let mut pause = RETRY;
         loop {
-            match self.authorize(caller, entry, false).await {
+            match self.authorize(caller, entry).await {
                 Ok(joined) => return Some(joined),
                 Err(error) if error.status().is_client_error() => return None,
                 Err(_) => sleep(pause).await,
@@ -233,19 +224,19 @@ impl Shared {
     }
 
     /// Checks that the caller may still read after `entry`, and returns the caller's conversations.
-    async fn authorize(&self, caller: &Caller<'_>, entry: Index, needs_inbox: bool) -> Result<Joined, ApiError> {
+    async fn authorize(&self, caller: &Caller<'_>, entry: Index) -> Result<Joined, ApiError> {
         if caller.proof == Proof::Claimed {
             self.ask(caller.attach_or_anonymous(ReadAccess)?, entry).await?;
             return Ok(Joined::default());
         }
         let user = headers::user(caller.user.as_deref())?;
-        let (visibility, as_of) = self.visibility(caller.asks_as(&user, ReadVisibility), entry, needs_inbox).await?;
-        Ok(Joined::new(user, visibility, as_of))
+        let (visibility, as_of) = self.ask(caller.asks_as(&user, ReadVisibility), entry).await?;
+        Ok(Joined::new(user, *visibility, as_of))
     }
 
     /// Queries the primary until its answer includes `entry`. A replica may report an entry just before the primary
     /// applies it.
-    pub(crate) async fn ask<R: TypedRead>(&self, read: R, entry: Index) -> Result<(R::Answer, Index), ApiError> {
+    async fn ask<R: TypedRead>(&self, read: R, entry: Index) -> Result<(R::Answer, Index), ApiError> {
         let query = read.into();
         let _permit = self.service.read_permits().take(&query).await;
         loop {
@@ -302,13 +293,6 @@ impl Shared {
     fn hear(self: &Arc<Self>, feed: Feed) -> Heard {
         let now = self.millis(Instant::now());
         let mut state = self.state();
-        let had_events = state.has_events;
-        match feed {
-            Feed::Page(_) => state.has_events = Some(true),
-            Feed::NoEvents => state.has_events = Some(false),
-            Feed::Reset | Feed::Behind => {}
-        }
-        let is_news = state.has_events != had_events;
         let State { buffer, fanout, edits, accounts, profiles, .. } = &mut *state;
         let old_end = buffer.end();
         let heard = buffer.on_feed(now, feed, |feed_event| {
@@ -338,7 +322,7 @@ impl Shared {
         }
         edits.apply(buffer, old_end);
         state.buffer.trim(now);
-        if is_news { Heard::More } else { heard }
+        heard
     }
 
     /// The streams share this thread. So those of one turn run before this task goes on.
@@ -359,7 +343,7 @@ impl Shared {
         state.profiles.clear();
         state.fanout = Fanout::default();
         state.edits = Edits::default();
-        (state.has_events, state.is_followed) = (None, false);
+        state.is_followed = false;
         false
     }
 }

@@ -41,7 +41,7 @@ pub async fn listings(service: &ClientService, source: Source) -> Result<Vec<Lis
 pub async fn listings_with_id(service: &ClientService, source: Source, id: &str) -> Result<Vec<Listing>, ServiceError> {
     let sharing = |after| ReadListings::Sharing(source, id.to_owned(), after);
     let mut all = service.read_as_operator(ReadListings::WithId(source, id.to_owned())).await?;
-    all.extend(all_pages(source, async |after| service.read_as_operator_or_empty(sharing(after)).await).await?);
+    all.extend(all_pages(source, async |after| service.read_as_operator(sharing(after)).await).await?);
     Ok(all)
 }
 

@@ -1,5 +1,6 @@
 //! The entries of the audit trail that a gateway reports, and the search in the trail.
 
+use crate::error::ServiceError;
 use crate::service::ClientService;
 use lockstep_chat::{Act, AuditEntry, AuditPage, Label, PAGE_MAX, ReadAudit, RecordAct, TokenId, UserName};
 use lockstep_protocol::ids::Timestamp;
@@ -13,11 +14,15 @@ use std::time::{Duration, Instant};
 const PAUSE_REPORT_INTERVAL: Duration = Duration::from_secs(10);
 
 impl ClientService {
+    /// Adds an act to the audit trail.
+    pub async fn record(&self, act: Act) -> Result<(), ServiceError> {
+        self.write_as_operator(RecordAct { act: act.into() }).await.map(drop)
+    }
+
     /// The store has recorded the sign-in itself. So a failure loses only the address.
     pub async fn report_sign_in(&self, user: &UserName, id: TokenId, address: Option<IpAddr>) {
         if let Some(address) = label(address) {
-            let _ =
-                self.write_as_operator(RecordAct { act: Act::SignIn { user: user.clone(), id, address }.into() }).await;
+            let _ = self.record(Act::SignIn { user: user.clone(), id, address }).await;
         }
     }
 

@@ -58,8 +58,6 @@ pub struct ClientService {
     is_leaving: Arc<AtomicBool>,
     /// Whether the cluster is known to be closed. A closed cluster is never opened again.
     is_closed: Arc<AtomicBool>,
-    /// Whether the cluster is known to answer `ReadChanges`.
-    pub(crate) knows_changes: Arc<AtomicBool>,
     pub tokens: Tokens,
     pub setbacks: setbacks::Ledger,
     pub(crate) positions: Positions,
@@ -93,7 +91,6 @@ impl ClientService {
             pages: Arc::default(),
             is_leaving: Arc::default(),
             is_closed: Arc::default(),
-            knows_changes: Arc::default(),
             tokens: Tokens::new(sessions),
             positions: Positions::default(),
             event_bytes: EventBytesLimit::default(),

@@ -11,7 +11,8 @@ pub use queue::QUEUED_MAX;
 use crate::error::ServiceError;
 use crate::service::{BROKEN_PEER, ClientService};
 use lockstep_chat::{
-    Caller, ChannelName, MoveResult, PositionMove, Refusal, RefusedMove, StorePositions, StoredPosition,
+    By, Caller, ChannelName, CheckWriter, MoveResult, PositionMove, Refusal, RefusedMove, StorePositions,
+    StoredPosition,
 };
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::OperationError;
@@ -27,7 +28,7 @@ use tokio::time::{Instant, sleep_until, timeout, timeout_at};
 const WAIT_MAX: Duration = Duration::from_secs(60);
 
 /// The result of one move.
-pub(crate) type Moved = Result<StoredPosition, ServiceError>;
+type Moved = Result<StoredPosition, ServiceError>;
 
 /// The results of one reader's write, sorted by the conversation.
 #[derive(Clone)]
@@ -68,7 +69,7 @@ impl ClientService {
 
         // The caller's token may have been revoked since the last write.
         self.batcher.wait(&reader.user).await;
-        self.require_writer(&reader).await?;
+        self.read(By { caller: reader.clone(), read: CheckWriter { channel: ChannelName::accounts() } }).await?;
         self.queue_positions(reader, moves).map(drop)
     }
 
@@ -112,7 +113,7 @@ impl ClientService {
         let mut open = Vec::from_iter(0..moves.len());
         while !open.is_empty() {
             let sent = Vec::from_iter(open.iter().map(|place| &moves[*place]));
-            let tried = match self.write_moves_of_any_version(&sent).await {
+            let tried = match self.write_moves_together(&sent).await {
                 Ok(written) => written.into_iter().map(Some).collect(),
                 Err(failure) => results_of_failure(&failure, sent.len()),
             };
@@ -131,7 +132,7 @@ impl ClientService {
         results
     }
 
-    pub(crate) async fn write_moves_together(&self, moves: &[&PositionMove]) -> Result<Vec<Moved>, ServiceError> {
+    async fn write_moves_together(&self, moves: &[&PositionMove]) -> Result<Vec<Moved>, ServiceError> {
         let stored = self.write_as_operator(StorePositions { moves: moves.iter().copied().cloned().collect() }).await?;
         let results = moves.iter().enumerate().map(|(place, one)| match stored.result_of(place, one.id) {
             MoveResult::Stored(position) => Ok(position),

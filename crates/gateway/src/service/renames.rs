@@ -4,10 +4,15 @@
 use super::ClientService;
 use crate::error::ServiceError;
 use crate::service::pages::ReadResult;
-use lockstep_chat::{Outcome, Query, Refusal};
+use lockstep_chat::{ChannelKey, ChannelName, Outcome, Query, ReadChannelKey, Refusal};
 use lockstep_protocol::operation::{Operation, OperationError, Receipt};
 
 impl ClientService {
+    /// Checks no right, and does not check that the channel exists.
+    pub async fn key_of(&self, name: &ChannelName) -> Result<ChannelKey, ServiceError> {
+        self.read(ReadChannelKey { name: name.clone() }).await
+    }
+
     pub(super) async fn execute_by_any_name(
         &self,
         mut operation: Operation,

@@ -9,8 +9,8 @@ use crate::auth::secrets;
 use crate::error::{ApiError, ServiceError};
 use crate::headers::scoped_key;
 use lockstep_chat::{
-    AccountKind, AddUser, By, Caller, Invalid, Profile, Proof, ReadAccess, ReadSignIn, ReadTokens, Refusal, Token,
-    TokenKind, TypedWrite, UserName,
+    AccountAttribute, AccountKind, AddUser, By, Caller, Invalid, Profile, Proof, ReadAccess, ReadSignIn, ReadTokens,
+    Refusal, SetAccountAttribute, Token, TokenKind, TypedWrite, UserName,
 };
 use lockstep_protocol::operation::OperationError;
 
@@ -48,7 +48,7 @@ impl ClientService {
         let caller = Caller { user: user.clone(), proof: Proof::Operator };
         let profile = self.read(By { caller, read: ReadAccess }).await?.profile;
         let Some(profile) = profile.filter(|profile| !profile.account.is_disabled) else { return Ok(None) };
-        let has_identity = self.sign_in_state(ReadSignIn::User(user.clone())).await?.is_connected;
+        let has_identity = self.read_as_operator(ReadSignIn::User(user.clone())).await?.is_connected;
         Ok(Some(State { profile, has_identity, tokens: self.read_as_operator(ReadTokens { user }).await? }))
     }
 
@@ -74,7 +74,8 @@ impl ClientService {
             added => added?,
         }
         // An account of release 0.2.0 lacks the mark, too.
-        self.mark_as_bot(admin, user).await
+        let attribute = AccountAttribute::Kind(Some(AccountKind::Bot)).into();
+        self.write_for(admin, SetAccountAttribute { user, attribute }).await
     }
 
     pub(crate) async fn write_for(&self, caller: &Caller, write: impl TypedWrite) -> Result<(), ApiError> {

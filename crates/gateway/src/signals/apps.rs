@@ -29,7 +29,7 @@ const REQUESTS_MAX: usize = 128;
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub struct Repeat {
     pub id: u64,
-    /// Its place among the events of this socket.
+    /// Always 0. It keeps the encoding of 0.6.0.
     pub number: u64,
 }
 
@@ -39,7 +39,7 @@ pub enum SocketRequest {
     Events {
         /// Ids and payloads, in order.
         new: Vec<(u64, String)>,
-        /// An event without a payload is withdrawn.
+        /// Always empty. It keeps the encoding of 0.6.0.
         repeats: Vec<(Repeat, Option<String>)>,
     },
     /// The socket answers when the app has acknowledged the envelope.
@@ -51,7 +51,9 @@ pub enum SocketReply {
     /// The ids of the events that were finished since the last such reply.
     Events {
         acknowledged: Vec<u64>,
+        /// Always empty. It keeps the encoding of 0.6.0.
         given_up: Vec<u64>,
+        /// The events whose try has failed.
         due: Vec<Repeat>,
         is_open: bool,
         /// Further events must wait.

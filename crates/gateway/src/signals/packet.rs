@@ -1,6 +1,6 @@
 //! The bytes of a packet: its sender, its signals, and then the user of each `Step::Use`, if it has any.
 //!
-//! Earlier releases neither send nor read the users. They would lose a whole packet with a new variant.
+//! The users follow the signals because gateways of 0.6.0 expect them there.
 
 use super::apps::AppSignal;
 use super::{Signal, Step};

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 pub const BACKUP: &str = "backup";
 pub const CERTIFICATE: &str = "certificate";
-/// Names the process whose machine may restart now. Earlier releases keep this entry, so it works during an upgrade.
+/// Names the process whose machine may restart now.
 pub const RESTART: &str = "restart";
 
 /// The last result, by chore and then by process.

@@ -25,9 +25,6 @@ impl Default for FileLimits {
 }
 
 impl FileLimits {
-    /// The first cluster version whose gateways all follow the team's limits.
-    pub const SINCE: u16 = 12;
-
     pub fn is_default(&self) -> bool {
         *self == Self::default()
     }

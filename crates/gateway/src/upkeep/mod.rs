@@ -70,12 +70,12 @@ impl Stored {
         let (jobs, chores, settings, backups, bulletins, bucket, directory, setbacks) = tokio::try_join!(
             service.read_as_operator(ReadJobs),
             service.read_vault(),
-            service.read_vault_or_empty(),
-            service.read_vault_or_empty(),
-            service.read_vault_or_empty(),
-            service.read_vault_or_empty(),
-            service.read_vault_or_empty(),
-            service.read_vault_or_empty(),
+            service.read_vault(),
+            service.read_vault(),
+            service.read_vault(),
+            service.read_vault(),
+            service.read_vault(),
+            service.read_vault(),
         )?;
         let has_on_call = jobs.contains_key(&JobName::Rings);
         let (on_call, unanswered) = if has_on_call { read_on_call(service).await? } else { (Vec::new(), 0) };

@@ -35,9 +35,9 @@ pub struct Directory {
     pub imported: BTreeMap<Label, ImportedPerson>,
     pub accounts: BTreeMap<UserName, Account>,
     pub attributes: BTreeMap<UserName, AccountAttributes>,
-    /// The confirmed addresses of the accounts. Empty before cluster version 11.
+    /// The confirmed addresses of the accounts.
     pub addresses: BTreeMap<UserName, EmailAddress>,
-    /// The accounts of guests. `None` if the cluster is open, or older than version 11.
+    /// The accounts of guests. `None` if the cluster is open.
     pub guests: Option<BTreeSet<UserName>>,
     /// The key of each group, by its handle.
     pub groups: HashMap<String, UserName>,

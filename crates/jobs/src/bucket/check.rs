@@ -95,7 +95,7 @@ impl Checker {
     }
 
     async fn advance(&mut self, bucket: &FileBucket, choice: &BucketChoice, pieces: u64) -> Result<(), BucketError> {
-        let Some((stored, written_at)) = self.service.bucket_check().await? else { return Ok(()) };
+        let (stored, written_at) = self.service.read_with_time::<BucketCheck>().await?;
         if written_at != self.written_at {
             (self.check, self.written_at) = (stored.clone(), written_at);
         }

@@ -104,7 +104,7 @@ async fn send<'a>(
         let team = lease.read(ReadTeamName, Index(0)).await;
         let team = team.as_ref().map_or("Lockstep", |name| name.as_str());
         // An English mail is better than a late one.
-        let tag = lease.api.service.read_as_operator_or_empty(ReadLanguage { user: mail.user.clone() }).await;
+        let tag = lease.api.service.read_as_operator(ReadLanguage { user: mail.user.clone() }).await;
         let language = lease.api.outgoing.languages.get(tag.ok().flatten().as_ref());
         match mailer.send(compose(lease.api, language, mail, team)).await {
             Ok(()) => lease.record_success(mailer.host()),

@@ -56,10 +56,9 @@ impl Medium for MissedMail<'_> {
             return Ok(Delivered::Nothing);
         };
         let service = &task.lease.api.service;
-        let Ok((is_admitted, hides_text)) = tokio::try_join!(
-            is_admitted(service, &due.profile),
-            service.read_as_operator_or_empty(ReadMailTextHidden),
-        ) else {
+        let Ok((is_admitted, hides_text)) =
+            tokio::try_join!(is_admitted(service, &due.profile), service.read_as_operator(ReadMailTextHidden),)
+        else {
             return Ok(Delivered::Later(RETRY));
         };
         if !is_admitted {
@@ -87,9 +86,9 @@ async fn is_admitted(service: &ClientService, Profile { account, attributes }: &
     if last.is_none_or(|at| now().0.saturating_sub(at.0) <= lifetime_us) {
         return Ok(true);
     }
-    let state = service.sign_in_state(ReadSignIn::User(account.user.clone())).await?;
+    let state = service.read_as_operator(ReadSignIn::User(account.user.clone())).await?;
     // SCIM and LDAP say when a person leaves.
-    let is_listed = !service.read_as_operator_or_empty(ReadListings::OfUser(account.user.clone())).await?.is_empty();
+    let is_listed = !service.read_as_operator(ReadListings::OfUser(account.user.clone())).await?.is_empty();
     Ok(!state.is_connected || state.uses_password() || is_listed)
 }
 

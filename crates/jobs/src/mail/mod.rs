@@ -29,8 +29,8 @@ impl Job for MailJob {
     const RUNNER: Runner = Runner::Lease(JobName::Mail);
     const SCHEDULE: Schedule = Schedule::Always;
 
-    fn status(stored: &Stored, report: &ClusterReport) -> Status {
-        if stored.settings.may_have_mail(report) { Status::of_lease(stored, JobName::Mail) } else { Status::Off }
+    fn status(stored: &Stored, _: &ClusterReport) -> Status {
+        if stored.settings.has_mail() { Status::of_lease(stored, JobName::Mail) } else { Status::Off }
     }
 
     async fn is_due(&mut self, api: &ClientApi) -> Result<bool, ServiceError> {

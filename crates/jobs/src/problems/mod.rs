@@ -10,7 +10,6 @@ use admins::Admins;
 use deliveries::{Deliveries, Delivery};
 use lockstep_actors::gateway::ClusterReport;
 use lockstep_actors::wall_clock::now;
-use lockstep_gateway::compat::v10;
 use lockstep_gateway::error::ServiceError;
 use lockstep_gateway::job::{Job, JobError, Runner, Schedule, Status, Turn};
 use lockstep_gateway::state::ClientApi;
@@ -63,17 +62,12 @@ impl Job for ProblemsJob {
         }
 
         let is_first = machines::is_first_gateway(&report, turn.gateway.as_str());
-        let has_bot = v10::has_own_bot(&report);
-        let has_quorum = found.iter().all(|problem| problem.kind != Kind::NoQuorum);
-        let is_for_mail = |problem: &&Problem| {
-            if has_quorum { !has_bot && is_first } else { problem.kind == Kind::NoQuorum }
-        };
+        let outages = Vec::from_iter(found.iter().filter(|problem| problem.kind == Kind::NoQuorum).cloned());
         let mailer = api.outgoing.mailer.borrow().clone();
-        self.outage.add_round(&Vec::from_iter(found.iter().filter(is_for_mail).cloned()), mailer.as_deref()).await;
+        self.outage.add_round(&outages, mailer.as_deref()).await;
 
         if let Some(stored) = stored
-            && has_bot
-            && has_quorum
+            && outages.is_empty()
         {
             self.seen.add_round(&found, Instant::now());
             if stored.is_closed && is_first {

@@ -3,9 +3,6 @@
 //!
 //! Not here: which messages have expired. Each data node decides that from the log (`lockstep_chat::retention`).
 
-mod compat;
-
-use compat::v9;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{ExpireAt, ReadDue};
 use lockstep_gateway::error::ServiceError;
@@ -67,7 +64,7 @@ impl Job for RetentionJob {
 /// Removes what has expired at `now`. `None` stands for a clock that is not believed.
 pub async fn check(service: &ClientService, now: Option<Timestamp>) -> Result<(), String> {
     let removed = match now {
-        Some(now) => v9::remove_old(service, now).await,
+        Some(now) => remove_old(service, now).await,
         None => Err(ServiceError::Internal("this machine's clock jumped forward, and is believed only after a day")),
     };
 

@@ -63,7 +63,7 @@ pub struct Arguments {
     /// The parts of the company's day to measure [default: all]
     #[arg(long, value_name = "PART,...", requires = "company", value_enum, value_delimiter = ',')]
     parts: Vec<company::Part>,
-    /// The program of the company's servers: Lockstep 0.4.0 or later [default: this one]
+    /// The program of the company's servers: Lockstep 0.6.0 or later [default: this one]
     #[arg(long, value_name = "PATH", requires = "company", value_parser = typed_path())]
     program: Option<PathBuf>,
     /// The workload

@@ -1,6 +1,6 @@
 //! Creates the accounts, sessions and conversations of a company, with a history that everybody has read.
 //!
-//! It uses only operations that release 4 has. Each conversation is finished while its records are still in memory.
+//! It uses only operations that the previous release has. Each conversation is finished while its records are still in memory.
 
 use super::chart::{self, Chart, Conversation, Kind};
 use super::servers::{Servers, Session};

@@ -168,7 +168,8 @@ pub(super) async fn register(
         answer["client_name"] = json!(name);
     }
     let ends_at = Timestamp(now().0 + REGISTRATION_LIFE_US);
-    answer["client_id"] = api.seal_lasting(&Registration { client, ends_at }).await?.into();
+    let seals = api.service.lasting_seals().await.map_err(ApiError::from)?;
+    answer["client_id"] = seals.seal(&Registration { client, ends_at })?.into();
     Ok(answer)
 }
 

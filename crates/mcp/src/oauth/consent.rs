@@ -9,8 +9,7 @@ use actix_web::http::Method;
 use data_encoding::BASE64URL_NOPAD as BASE64;
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{
-    AgentRefusal, Caller, Consent, GrantTerms, Granted, Invalid, Label, ReadAssistantPolicy, ReadChannel, Refusal,
-    UserName,
+    AgentRefusal, Caller, Consent, GrantTerms, Invalid, Label, ReadAssistantPolicy, ReadChannel, Refusal, UserName,
 };
 use lockstep_gateway::auth::seals::Sealed;
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
@@ -136,7 +135,7 @@ fn challenge(url: &Url, issuer: &str) -> Result<[u8; 32], Invalid> {
 /// Also returns the host that the assistant comes from.
 async fn open(context: &Context<'_>, url: &Url) -> Result<(Request, String), ApiError> {
     let api = context.api;
-    let policy = context.read_or_empty(ReadAssistantPolicy).await?;
+    let policy = context.read(ReadAssistantPolicy).await?;
     let require_allowed = |host: &str| {
         let forbidden = ServiceError::Operation(Refusal::Agent(AgentRefusal::Forbidden).into());
         policy.allows(host).then_some(()).ok_or(forbidden)
@@ -216,9 +215,6 @@ pub(super) struct GivenConsent {
 
 /// The person can still correct the choice here, and the assistant cannot.
 async fn check_terms(context: &Context<'_>, terms: &GrantTerms) -> Result<(), ApiError> {
-    if terms.channels == Granted::Public {
-        context.api.service.require_public_grants().await?;
-    }
     for channel in terms.channels.named() {
         context.read(ReadChannel { channel: channel.clone() }).await?;
     }

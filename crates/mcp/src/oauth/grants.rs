@@ -101,7 +101,7 @@ impl Endpoint for List {
     type Answer<'a> = AssistantList<'a>;
 
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
-        let all = context.read_or_empty(ReadAssistants).await?;
+        let all = context.read(ReadAssistants).await?;
         Reply::of(&AssistantList { assistants: all.iter().map(AssistantJson::from).collect() })
     }
 }

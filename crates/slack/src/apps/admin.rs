@@ -1,7 +1,7 @@
 //! The endpoints with which admins manage apps. The gateway reads apps as the operator, so each endpoint checks its caller.
 
 use super::app::{App, Credentials, NO_TOKEN, not_found};
-use super::guests::GuestRule;
+use super::guests;
 use super::manifest::Draft;
 use super::request_url;
 use super::settings::Settings;
@@ -221,10 +221,9 @@ async fn change(
     guests: Option<bool>,
     mut warnings: Vec<String>,
 ) -> Result<ChangedApp, ApiError> {
-    let rule = GuestRule::new(&context.api.service, &name, guests).await?;
     let change = ChangeApp { name: name.clone(), change: change.into() };
     if is_limited { context.write(LimitApp { change: change.into() }).await } else { context.write(change).await }?;
-    rule.store(&context.api.service).await?;
+    guests::store(&context.api.service, &name, guests).await?;
 
     let stored = find(context, &name).await?;
     let app = App::from(stored.record.clone());

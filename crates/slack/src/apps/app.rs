@@ -72,9 +72,9 @@ impl From<AppRecord> for App {
 }
 
 impl App {
-    /// Only those with a valid token. There are none before an upgrade is finished.
+    /// Only those with a valid token.
     pub(crate) async fn find(api: &ClientApi, which: ReadApps) -> Result<Vec<Self>, ApiError> {
-        let found = api.service.read_as_operator_or_empty(which).await?;
+        let found = api.service.read_as_operator(which).await?;
         Ok(found.into_iter().filter(|app| app.is_active).map(|app| app.record.into()).collect())
     }
 

@@ -182,7 +182,6 @@ impl AppSocket {
         for id in acknowledged.iter().chain(&failed) {
             self.events.remove(id);
         }
-        // A worker of release 3 repeats the events in `due`, and would lose those in `given_up`.
         let reply = SocketReply::Events {
             acknowledged,
             given_up: Vec::new(),
@@ -196,10 +195,8 @@ impl AppSocket {
 
     fn pass_on(&mut self, call: u64, request: SocketRequest, heard_at: Instant) {
         match request {
-            SocketRequest::Events { new, repeats } => {
-                // Only a worker of release 3 sends its repeats apart.
-                let repeats = repeats.into_iter().filter_map(|(repeat, payload)| Some((repeat.id, payload?)));
-                for (id, payload) in repeats.chain(new) {
+            SocketRequest::Events { new, .. } => {
+                for (id, payload) in new {
                     if self.events.insert(id) {
                         self.outbox.push(Kind::Event(id), payload);
                     }

@@ -247,7 +247,7 @@ impl SlackRequest<'_> {
 
     /// A page of the caller's private conversations, and the last one if there may be more.
     async fn private_channels(&self, page: &ReadJoinedPage) -> Result<(Vec<Value>, Option<ChannelName>), SlackError> {
-        let (all, _) = self.api.service.joined_page(self.caller.asks_as(&self.me, page.clone())).await?;
+        let all = self.api.service.read(self.caller.asks_as(&self.me, page.clone())).await?;
         let last = all.get(page.limit as usize).map(|last| last.conversation.channel.name.clone());
         let json = |ListedConversation { conversation: one, attributes }: &ListedConversation| {
             self.renderer().channel(&one.channel, &one.details, attributes, &one.members)

@@ -34,12 +34,11 @@ impl SlackRequest<'_> {
             return Ok(Vec::new());
         }
         let mut titled = Vec::new();
-        // Two reads, because a primary of release 3 compares the whole title.
         for title in [title.to_lowercase(), format!("#{}", title.to_lowercase())] {
             let user = self.me.clone();
             let filter = JoinedFilter::Titled(title.into());
             let read = ReadJoinedPage { user: user.clone(), filter, after: None, limit: u32::MAX };
-            titled.extend(self.api.service.joined_page(By { caller: Caller { user, proof }, read }).await?.0);
+            titled.extend(self.api.service.read(By { caller: Caller { user, proof }, read }).await?);
         }
         let named = titled.into_iter().map(|one| {
             let channel = one.conversation.channel;
@@ -57,7 +56,7 @@ impl SlackRequest<'_> {
             return channel(to);
         }
         let name = TypedName::new(to.strip_prefix('#').unwrap_or(to));
-        if let Some(bound) = self.bound_channel(to, name).await? {
+        if let Some(bound) = self.binding(to, name).await? {
             return Ok(bound);
         }
 
@@ -67,7 +66,7 @@ impl SlackRequest<'_> {
     }
 
     /// The channel to which this name has led the caller before.
-    pub(crate) async fn binding(&self, to: &str, name: TypedName) -> Result<Option<ChannelName>, SlackError> {
+    async fn binding(&self, to: &str, name: TypedName) -> Result<Option<ChannelName>, SlackError> {
         // The first read checks the token. Only a valid token that may not read gets the help of `Proof::Gateway`.
         let bound = match self.read_with(self.caller.proof, ReadBinding { name }).await {
             Err(refused) if refused.code == "missing_scope" => {
@@ -84,7 +83,7 @@ impl SlackRequest<'_> {
     }
 
     /// The channel for a name that the caller has not used yet.
-    pub(crate) async fn first_choice(&self, to: &str) -> Result<ChannelName, SlackError> {
+    async fn first_choice(&self, to: &str) -> Result<ChannelName, SlackError> {
         let named = channel(to);
         let title = to.strip_prefix('#').unwrap_or(to);
         let (titled, may_read) = match self.titled(self.caller.proof, title).await {

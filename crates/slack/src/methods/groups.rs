@@ -50,7 +50,7 @@ impl SlackRequest<'_> {
     }
 
     pub async fn groups(&self) -> Answer {
-        let all = match self.all_groups().await {
+        let all = match self.read_own(ReadGroups::All).await {
             Err(refused) if refused.code == "missing_scope" => Vec::new(),
             all => all?,
         };

@@ -1,7 +1,7 @@
 //! The members of conversations.
 //!
 //! Every user can read and post in public channels. A bot sees who has joined one. Other callers see every user as a
-//! member, as in release 0.2.0.
+//! member.
 
 use super::conversations::{is_archived, users_of};
 use super::history::paged;

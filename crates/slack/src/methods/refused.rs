@@ -3,7 +3,6 @@
 use actix_web::HttpResponse;
 use actix_web::http::header::RETRY_AFTER;
 use lockstep_chat::{AgentRefusal, Invalid, PeopleRefusal, Refusal};
-use lockstep_gateway::compat::Unsupported;
 use lockstep_gateway::error::{ApiError, ServiceError, brief};
 use lockstep_parse::slack::Rejected;
 use lockstep_protocol::operation::OperationError;
@@ -16,14 +15,12 @@ pub struct SlackError {
     pub code: &'static str,
     /// The reason, for people.
     pub detail: Option<String>,
-    /// The cluster version does not know the request yet.
-    pub is_upgrade_unfinished: bool,
     retry_after_s: Option<u64>,
 }
 
 impl SlackError {
     pub fn new(code: &'static str) -> Self {
-        Self { code, detail: None, is_upgrade_unfinished: false, retry_after_s: None }
+        Self { code, detail: None, retry_after_s: None }
     }
 
     pub fn because(code: &'static str, detail: impl Into<String>) -> Self {
@@ -109,11 +106,7 @@ impl From<ApiError> for SlackError {
             _ => "internal_error",
         };
         let retry_after_s = if code == "ratelimited" { error.retry_after_s() } else { None };
-        Self {
-            retry_after_s,
-            is_upgrade_unfinished: error.is_upgrade_unfinished(),
-            ..Self::because(code, error.detail())
-        }
+        Self { retry_after_s, ..Self::because(code, error.detail()) }
     }
 }
 

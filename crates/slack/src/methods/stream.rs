@@ -1,16 +1,14 @@
 //! `chat.startStream`, `chat.appendStream` and `chat.stopStream`: a message that grows in pieces.
 //!
 //! Until the stop, the message's text is the Markdown as it came, because a piece can end inside a link or a style.
-//! Cluster version 10 has no streamed messages. There, the message grows by edits, and its extras mark it.
 
 use super::chat::extras_of;
 use super::refused::SlackError;
 use super::request::SlackRequest;
 use super::table::Answer;
-use crate::compat::v10;
 use lockstep_chat::{
-    AddPiece, AgentRefusal, ExtrasEdit, FinishMessage, Label, NO_TEXT_YET, NotedMessage, PostPart, Refusal, StreamEnd,
-    TextPiece, growing, slack, stream_end,
+    AddPiece, AgentRefusal, ExtrasEdit, FinishMessage, Growing, Label, NO_TEXT_YET, NotedMessage, PostPart, Refusal,
+    StreamEnd, TextPiece, growing, slack, stream_end,
 };
 use lockstep_gateway::actions::messages::may_edit;
 use lockstep_gateway::error::ServiceError;
@@ -79,19 +77,18 @@ impl Added {
         joined(waiting.unwrap_or_default(), self.blocks.clone())
     }
 
-    /// With `is_marked`, the extras have the key also without a block.
-    fn grown(
-        &self,
-        (old, mut extras): (&str, Map<String, Value>),
-        sent: &Parameters,
-        is_marked: bool,
-    ) -> Result<Content, SlackError> {
+    /// The content of the message at the start of its stream.
+    fn begun(&self, sent: &Parameters) -> Result<Content, SlackError> {
         let mut fields = sent.0.clone();
-        fields.insert("text".to_owned(), self.behind(old).into());
+        fields.insert("text".to_owned(), self.behind(NO_TEXT_YET).into());
         fields.retain(|name, _| name != "blocks" && name != "attachments");
+
+        let mut extras = Map::new();
         let blocks = self.all_blocks(&mut extras)?;
-        extras.extend((is_marked || !blocks.is_empty()).then(|| (KEY.to_owned(), json!({ "blocks": blocks }))));
-        Ok(Content::changed(&Parameters(fields), old, extras)?)
+        if !blocks.is_empty() {
+            extras.insert(KEY.to_owned(), json!({ "blocks": blocks }));
+        }
+        Ok(Content::changed(&Parameters(fields), NO_TEXT_YET, extras)?)
     }
 
     fn stopped(&self, old: &NotedMessage, sent: &Parameters) -> Result<Content, SlackError> {
@@ -124,9 +121,13 @@ impl Added {
     }
 }
 
-fn require_streaming(noted: &NotedMessage) -> Result<(), SlackError> {
-    let refusal = match stream_end(&noted.notes) {
-        None if growing(&noted.notes).is_some() || extras_of(noted).contains_key(KEY) => return Ok(()),
+fn require_streaming(noted: &NotedMessage) -> Result<&Growing, SlackError> {
+    let end = stream_end(&noted.notes);
+    if let (Some(growing), None) = (growing(&noted.notes), &end) {
+        return Ok(growing);
+    }
+
+    let refusal = match end {
         Some(StreamEnd::StoppedBy(user)) => AgentRefusal::Stopped(user.clone()),
         Some(StreamEnd::Finished | StreamEnd::Abandoned) | None => AgentRefusal::NotGrowing(noted.message.id),
     };
@@ -137,28 +138,21 @@ impl SlackRequest<'_> {
     pub async fn start_stream(&self) -> Answer {
         may_edit(self.api, self.caller.proof).await?;
         let added = Added::of(&self.parameters)?;
-        let content = |is_marked| added.grown((NO_TEXT_YET, Map::new()), &self.parameters, is_marked);
         let stream = PostPart::Stream(added.status.clone().flatten());
-        v10::begin_stream(stream, async |part, is_marked| self.post_with(part, async || content(is_marked)).await).await
+        self.post_with(Some(stream), async || added.begun(&self.parameters)).await
     }
 
     pub async fn continue_stream(&self, is_last: bool) -> Answer {
         let added = Added::of(&self.parameters)?;
         let edit = async |old: &NotedMessage| {
-            require_streaming(old)?;
-            match (growing(&old.notes), is_last) {
-                (Some(_), false) => self.append(old, &added).await,
-                (Some(growing), true) => {
-                    let Content { text, extras } = added.stopped(old, &self.parameters)?;
-                    self.api.signals.has_replied(old);
-                    self.write_edit(old, FinishMessage::new(old.message.id, growing, text, Some(extras).into())).await
-                }
-                (None, false) => {
-                    self.replace(old, added.grown((old.message.text.as_str(), extras_of(old)), &self.parameters, true)?)
-                        .await
-                }
-                (None, true) => self.replace(old, added.stopped(old, &self.parameters)?).await,
+            let growing = require_streaming(old)?;
+            if !is_last {
+                return self.append(old, &added).await;
             }
+
+            let Content { text, extras } = added.stopped(old, &self.parameters)?;
+            self.api.signals.has_replied(old);
+            self.write_edit(old, FinishMessage::new(old.message.id, growing, text, Some(extras).into())).await
         };
         let code = "message_not_owned_by_app";
         self.edit_with(edit)

@@ -6,7 +6,7 @@ use super::{TEAM, TEAM_DOMAIN, TEAM_NAME};
 use crate::methods::parameters;
 use actix_web::{HttpRequest, web};
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{CustomEmoji, ReadAccess, ReadTeamName, slack};
+use lockstep_chat::{CustomEmoji, ReadAccess, ReadEmoji, ReadTeamName, slack};
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::http::caller;
 use lockstep_gateway::json::emoji::picture_path;
@@ -184,7 +184,7 @@ impl SlackRequest<'_> {
 
     /// A token that may only post sees no emoji.
     async fn emoji(&self) -> Answer {
-        let all = match self.all_emoji().await {
+        let all = match self.read(ReadEmoji).await {
             Err(refused) if refused.code == "missing_scope" => self.check_token().await.map(|()| Vec::new()),
             all => all,
         }?;
@@ -205,7 +205,6 @@ impl SlackRequest<'_> {
         } }))
     }
 
-    /// A cluster that has not finished its upgrade cannot tell a name.
     async fn team_name(&self) -> String {
         let name = self.api.service.read(ReadTeamName).await.ok().flatten();
         name.map_or_else(|| TEAM_NAME.to_owned(), |name| name.to_string())

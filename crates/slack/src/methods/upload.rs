@@ -4,11 +4,10 @@
 //! file tells whether the address was used. An upload that broke off can be repeated.
 
 use super::refused::SlackError;
-use super::request::write;
 use actix_web::http::StatusCode;
 use actix_web::{HttpRequest, HttpResponse, web};
 use lockstep_actors::wall_clock::now;
-use lockstep_chat::{AddPart, By, Caller, FileId, Invalid, PART_BYTES_MAX, Packed, Proof, ReadFile, ReadFilePart};
+use lockstep_chat::{By, Caller, FileId, Invalid, PART_BYTES_MAX, Packed, Proof, ReadFile};
 use lockstep_gateway::auth::mail_keys::MailKeys;
 use lockstep_gateway::error::{ApiError, ServiceError};
 use lockstep_gateway::http::caller::admit;
@@ -71,30 +70,16 @@ pub async fn store(
     }
     let limit = SizeLimit { bytes_max: bytes as usize, error: wrong_length() };
     let mut body = Box::pin(FileBody::open(api, (request, payload), limit, OtherFields::Ignored)).await?;
-    let offsets = (0..bytes).step_by(PART_BYTES_MAX as usize);
-    if let Some(mut upload) =
-        api.service.file(Some(Caller { user: user.clone(), proof: Proof::Gateway }), id).upload().await?
-    {
-        for offset in offsets {
-            upload.add(&next_part(&mut body, bytes - offset).await?.0).await?;
-        }
-        return match upload.seal(&Caller { user, proof }).await {
-            Err(ServiceError::Operation(OperationError::KeyReused)) => Err(used()),
-            sealed => Ok(sealed.map(|_| bytes)?),
-        };
+    let file = api.service.file(Some(Caller { user: user.clone(), proof: Proof::Gateway }), id);
+    let mut upload = file.upload().await?.ok_or_else(used)?;
+    for offset in (0..bytes).step_by(PART_BYTES_MAX as usize) {
+        upload.add(&next_part(&mut body, bytes - offset).await?.0).await?;
     }
-    // Before cluster version 11, the parts go into the log.
-    for offset in offsets {
-        let part = next_part(&mut body, bytes - offset).await?;
-        if offset >= stored.received {
-            write(&api.service, (&user, proof), None, AddPart { id, offset, part: part.clone().into() }).await?;
-        }
-        // The store keeps the first part that arrives. That may be from another upload to this address.
-        if api.service.read(By::trusted(&user, ReadFilePart { id, offset })).await? != part {
-            return Err(used());
-        }
+
+    match upload.seal(&Caller { user, proof }).await {
+        Err(ServiceError::Operation(OperationError::KeyReused)) => Err(used()),
+        sealed => Ok(sealed.map(|_| bytes)?),
     }
-    Ok(bytes)
 }
 
 /// Clients look only at the status here.

@@ -1,6 +1,6 @@
 //! Completes the JSON of messages with the accounts, channels and threads that they refer to.
 //!
-//! A bot gets Slack's exact forms. Other readers keep the forms of release 0.2.0, and get only further fields.
+//! A bot gets Slack's exact forms. Other readers get simpler ones, such as texts as they were typed.
 
 use super::json::{self, Renderer};
 use super::links::permalink;
@@ -61,7 +61,7 @@ impl<'a> View<'a> {
     /// Does not check the reader's token.
     pub async fn read(api: &'a ClientApi, me: &'a UserName, mut referred: Referred) -> Result<Self, SlackError> {
         referred.users.insert(me.clone());
-        let known = api.service.read_or_empty(By::trusted(me, ReadReferences(referred.into()))).await?;
+        let known = api.service.read(By::trusted(me, ReadReferences(referred.into()))).await?;
         Ok(Self {
             renderer: Renderer { me, url: &api.url },
             is_exact: known.users.get(me).is_some_and(json::is_bot),

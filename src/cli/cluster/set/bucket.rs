@@ -13,7 +13,6 @@ use crate::cli::data::repository::Access;
 use clap::Args;
 use lockstep_console::output::{complain, say};
 use lockstep_console::typed_path;
-use lockstep_gateway::compat::v11::REPLACE_BUCKET_SINCE;
 use lockstep_gateway::service::files::bucket::{BucketChoice, Phase};
 use lockstep_outgoing::bucket::{Bucket, BucketSettings};
 use lockstep_outgoing::http::Policy;
@@ -53,9 +52,7 @@ impl Arguments {
         let policy = team.own.outgoing_policy()?;
         let settings = self.access.bucket(address, &policy).await?;
         let before: BucketChoice = service.read_vault().await?;
-        if self.replace {
-            team.operator.require_version(REPLACE_BUCKET_SINCE).await?;
-        } else {
+        if !self.replace {
             require_no_other(&before, &settings)?;
         }
 

@@ -47,7 +47,6 @@ impl Arguments {
         if !self.off && self.max_bytes.is_none() && self.max_file_bytes.is_none() {
             return Err(CommandError::usage("give --max-file-bytes, --max-bytes or --off"));
         }
-        team.operator.require_version(FileLimits::SINCE).await?;
 
         let stored = team.operator.service().read_vault::<TeamSettings>().await?.files;
         let kept = if self.off { FileLimits::default() } else { stored };

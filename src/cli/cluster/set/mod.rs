@@ -15,7 +15,7 @@ use crate::settings::{Settings, is_address};
 use clap::{Args, Subcommand};
 use lockstep_api::v1::company::DirectoryJson;
 use lockstep_api::v1::machines::SettingsJson;
-use lockstep_chat::{Act, Label, PrepareOwnBot, RecordAct};
+use lockstep_chat::{Act, Label, RecordAct};
 use lockstep_console::output::{complain, say};
 use lockstep_gateway::upkeep::Stored;
 use lockstep_gateway::upkeep::settings::{ALLOWED_HOSTS, TeamSettings};
@@ -97,7 +97,6 @@ struct Team {
 pub async fn run(Arguments { what, config, json }: Arguments) -> Result<ExitCode, CommandError> {
     let config = config.find()?;
     let team = Team { operator: Operator::new(&config, PATIENCE)?, own: Settings::load_any(&config)?.0, config };
-    team.operator.require_version(PrepareOwnBot::SINCE).await?;
     match what {
         None => team.show(json).await?,
         Some(SetCommand::Mail(arguments)) => arguments.run(&team).await?,

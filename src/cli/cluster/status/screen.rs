@@ -114,7 +114,7 @@ fn has_answered(node: &Value) -> bool {
     node["applied"].is_u64()
 }
 
-/// The cluster version, and the newest version that each node and witness knows. An older gateway reports neither.
+/// The cluster version, and the newest version that each node and witness knows.
 fn version(cluster: &Value) -> Option<String> {
     let version = cluster["version"].as_u64()?;
     let members = |name: &str, key: &'static str| {

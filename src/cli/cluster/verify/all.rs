@@ -101,7 +101,7 @@ fn replicas(report: &Report) -> Part {
 }
 
 async fn bucket(service: &ClientService) -> Result<Part, CommandError> {
-    let choice: BucketChoice = service.read_vault_or_empty().await?;
+    let choice: BucketChoice = service.read_vault().await?;
     if !choice.may_have_files() {
         return Ok(State::Whole.because("the team keeps no files in a bucket"));
     }
@@ -121,7 +121,7 @@ async fn bucket(service: &ClientService) -> Result<Part, CommandError> {
 
 async fn backup(operator: &Operator, key: Option<RecoveryKey>) -> Result<Part, CommandError> {
     let service = &operator.service();
-    let team = service.read_vault_or_empty::<TeamSettings>().await?;
+    let team = service.read_vault::<TeamSettings>().await?;
     let plan = team
         .backups
         .clone()

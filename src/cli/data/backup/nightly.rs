@@ -100,7 +100,7 @@ async fn copy(source: &Source, writer: &Writer<'_, impl Save>) -> Result<u64, Co
 
 async fn copy_store(source: &Source, writer: &Writer<'_, impl Save>) -> Result<Vec<Manifest>, CommandError> {
     let failed = |error| CommandError::new(format!("the store cannot be compressed: {error}"));
-    let mut encoder = Encoder::new(Vec::new(), &source.head(None), source.version, None, 0).map_err(failed)?;
+    let mut encoder = Encoder::new(Vec::new(), &source.head(None), None, 0).map_err(failed)?;
     let put = async |record| {
         encoder.put(&record).map_err(failed)?;
         while encoder.output().len() >= PART_BYTES_MAX {

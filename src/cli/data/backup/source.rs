@@ -10,7 +10,6 @@ use crate::cli::cluster::verify::{last_applied, replica_addresses};
 use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
 use crate::cli::common::progress::Phase;
-use crate::cli::compat::v10::has_manifests;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
 use lockstep_actors::wall_clock::now;
 use lockstep_chat::{Act, Manifest};
@@ -58,8 +57,6 @@ pub struct Source {
     ticket: u64,
     /// The data nodes that stand in for the source's damaged files: the replicas or, without a primary, all that answer.
     pub(super) others: Vec<Address>,
-    /// The cluster version.
-    pub(super) version: u16,
     /// Whether the snapshot has all writes that were confirmed before the command began.
     pub(super) is_current: bool,
     pub(super) bucket: OnceCell<Option<FileBucket>>,
@@ -118,7 +115,6 @@ impl Source {
             let answer = operator.port.freeze(&address, at, wait).await;
             match answer.map_err(|failed| CommandError::new(format!("{address}: {failed}")))? {
                 FreezeAnswer::Frozen { ticket, .. } => {
-                    let version = cluster.reports().map(|report| report.cluster_version).max().unwrap_or_default();
                     let (bucket, bucket_fault, copied_choice, copied_key) = Default::default();
                     return Ok(Self {
                         operator,
@@ -126,7 +122,6 @@ impl Source {
                         address,
                         ticket,
                         others,
-                        version,
                         is_current,
                         bucket,
                         bucket_fault,
@@ -169,8 +164,7 @@ impl Source {
             failed = keep_alive => failed,
         };
         // Without its snapshot, the source may have deleted files that the copy lists.
-        let is_kept = if result.is_ok() && has_manifests(self.version) { renew().await } else { Ok(()) };
-        // An earlier release refuses this, and drops the snapshot after a minute.
+        let is_kept = if result.is_ok() { renew().await } else { Ok(()) };
         let _ = self.operator.port.notify(&self.address, &Notice::SnapshotRead(self.ticket)).await;
         is_kept.and(result)
     }
@@ -183,7 +177,7 @@ impl Source {
     pub(super) async fn announce(&self, at: Timestamp) {
         if self.is_current {
             self.operator.notify(&self.operator.gateway.cluster().await, &Notice::BackupMade(at)).await;
-            // The data nodes may all be replaced one day. Cluster version 10 has no such record.
+            // The data nodes may all be replaced one day.
             let _ = self.operator.service().change_vault(|backups: &mut Backups| backups.last_at = Some(at)).await;
         }
     }

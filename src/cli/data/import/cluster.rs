@@ -3,7 +3,6 @@
 
 use crate::cli::common::CommandError;
 use crate::cli::common::operator::Operator;
-use crate::cli::compat::v9::import_failure;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use lockstep_actors::gateway::ClientRequest;
 use lockstep_chat::{
@@ -106,20 +105,13 @@ impl Cluster {
         }
     }
 
-    pub async fn require_version(&self, version: u16) -> Result<(), CommandError> {
-        if let Some(operator) = &self.operator {
-            operator.require_version(version).await?;
-        }
-        Ok(())
-    }
-
     pub fn service(&self) -> Option<ClientService> {
         self.operator.as_ref().map(Operator::service)
     }
 
-    /// Whether the bytes of files go beside the store. False in a dry run, which sends none.
-    pub async fn takes_manifests(&self) -> Result<bool, CommandError> {
-        Ok(self.operator.is_some() && !self.is_dry_run && self.has_guests_and_manifests().await?)
+    /// False in a dry run, and without a cluster.
+    pub fn writes(&self) -> bool {
+        self.operator.is_some() && !self.is_dry_run
     }
 
     /// Asks the cluster only once.
@@ -138,7 +130,7 @@ impl Cluster {
         match self.send(action.into()).await? {
             Ok(outcome) => Ok(Ok(outcome)),
             Err(OperationError::Refused(refusal)) => Ok(Err(refusal)),
-            Err(error) => Err(import_failure(error)),
+            Err(error) => Err(stopped(error)),
         }
     }
 
@@ -164,7 +156,7 @@ impl Cluster {
 
     /// None without a cluster.
     async fn read<R: TypedRead>(&self, read: R) -> Result<Option<R::Answer>, CommandError> {
-        self.try_read(read).await?.map_err(import_failure)
+        self.try_read(read).await?.map_err(stopped)
     }
 
     pub async fn try_read<R: TypedRead>(

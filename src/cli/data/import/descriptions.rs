@@ -3,7 +3,6 @@
 use super::cluster::{Cluster, REQUESTS_AT_ONCE, at_once, stopped};
 use super::plan::Target;
 use crate::cli::common::CommandError;
-use crate::cli::compat::v12::lost_description;
 use lockstep_chat::{ImportDescription, ImportedDescription, Outcome, Refusal};
 use lockstep_import::report::Report;
 use lockstep_import::state::description::LINK_LOST;
@@ -24,7 +23,7 @@ pub async fn write(cluster: &Cluster, targets: &[Target], report: &mut Report) -
             // An earlier import has brought it, or somebody has removed the conversation.
             Ok(_)
             | Err(OperationError::Refused(Refusal::NothingToChange(_)) | OperationError::ChannelNotFound { .. }) => {}
-            Err(error) => report.lose(lost_description(&error).ok_or_else(|| stopped(&error))?, place),
+            Err(error) => return Err(stopped(error)),
         }
     }
     Ok(())

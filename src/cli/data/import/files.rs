@@ -37,7 +37,7 @@ impl Cluster {
     ) -> Result<Result<(), Refusal>, CommandError> {
         let write =
             async |part: ImportedPart| self.try_write(ImportFile { channel: channel.clone(), part: part.into() }).await;
-        if content.len() == place.info.bytes as usize && self.takes_manifests().await? {
+        if content.len() == place.info.bytes as usize && self.writes() {
             let id = match write(place.clone()).await? {
                 Ok(Some(Outcome::Done(id))) => Some(FileId(id)),
                 Ok(_) | Err(Refusal::NothingToChange(_)) => {
@@ -60,6 +60,8 @@ impl Cluster {
                 Err(failure) => Err(failed(failure)),
             };
         }
+
+        // An incomplete file has no manifest, so its bytes stay parts in the store.
         for (number, content) in (0..).zip(content.chunks(PART_BYTES_MAX as usize)) {
             match write(ImportedPart {
                 offset: number * PART_BYTES_MAX,

@@ -157,14 +157,13 @@ fn archive_record(state: &State, Common { archive, .. }: &Common) -> Option<Impo
 async fn accounts(cluster: &Cluster) -> Result<Directory, CommandError> {
     let profiles = cluster.profiles().await?;
     let mut directory = Directory::default();
-    if cluster.has_guests_and_manifests().await? {
-        let guests = profiles.iter().filter(|profile| profile.attributes.reach == Some(Reach::Guest));
-        directory.guests = cluster.is_closed().await?.then(|| guests.map(|guest| guest.account.user.clone()).collect());
-        let users = Vec::from_iter(profiles.iter().map(|profile| profile.account.user.clone()));
-        directory.addresses = cluster.addresses(&users).await?;
-        for FoundGroup { group, .. } in cluster.groups().await? {
-            directory.groups.extend(group.handles().map(|handle| (handle.to_string(), group.key.clone())));
-        }
+    let guests = profiles.iter().filter(|profile| profile.attributes.reach == Some(Reach::Guest));
+    directory.guests = cluster.is_closed().await?.then(|| guests.map(|guest| guest.account.user.clone()).collect());
+    let users = Vec::from_iter(profiles.iter().map(|profile| profile.account.user.clone()));
+    directory.addresses = cluster.addresses(&users).await?;
+
+    for FoundGroup { group, .. } in cluster.groups().await? {
+        directory.groups.extend(group.handles().map(|handle| (handle.to_string(), group.key.clone())));
     }
     for profile in profiles {
         directory.attributes.insert(profile.account.user.clone(), profile.attributes);

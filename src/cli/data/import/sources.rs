@@ -6,7 +6,7 @@ use super::prepare::prepare;
 use super::{fetch, import};
 use crate::cli::common::CommandError;
 use crate::cli::common::progress::{self, Phase};
-use lockstep_chat::{ImportMarks, UserName};
+use lockstep_chat::UserName;
 use lockstep_import::mattermost::{BulkExport, Choices};
 use lockstep_import::report::Report;
 use lockstep_import::slack::walk::Walk;
@@ -58,7 +58,6 @@ pub async fn mattermost(
         open_channels: common.channel.iter().map(|(theirs, _)| theirs.clone()).collect(),
     };
     let (mut export, cluster) = open(common, |phase| BulkExport::open(&common.archive, choices, &phase.done))?;
-    cluster.require_version(ImportMarks::SINCE).await?;
 
     let prepared = prepare(&cluster, &mut export, common).await?;
     import(&cluster, Box::new(export), prepared, common).await

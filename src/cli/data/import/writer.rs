@@ -159,8 +159,7 @@ impl<'c> Writer<'c> {
         }
         match step {
             Step::People(people) => self.people(&people).await,
-            Step::Messages(mut import) => {
-                self.cluster.fit_reactions(&mut import, &mut self.answers).await?;
+            Step::Messages(import) => {
                 self.waiting.push(import);
                 Ok(())
             }

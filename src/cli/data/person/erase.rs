@@ -82,7 +82,6 @@ pub async fn count(config: &Path, user: &UserName) -> Result<usize, CommandError
 
 pub async fn run(operator: &Operator, config: &Path, account: &Account) -> Result<Found, CommandError> {
     let user = &account.user;
-    operator.require_version(EraseTraces::SINCE).await?;
     if !account.is_disabled {
         operator.write(DisableUser { user: user.clone() }).await?;
     }

@@ -9,7 +9,6 @@ use crate::support::gate::{WIDE, enter_alone, eventually};
 use crate::support::harness::{Cluster, DEMO, Plan, SMALL, SMALL_WITH_EDITS, gateway_name};
 use crate::support::http::Request;
 use crate::support::peer_port::as_operator;
-use crate::support::process::{Process, Release};
 use crate::support::slack::{Socket, call};
 use awc::ws::Frame;
 use futures_util::{StreamExt, future::join_all};
@@ -180,40 +179,6 @@ fn the_position_passes_a_late_event_and_the_next_holder_delivers_it() {
         assert_eq!(eventually("a late try", || heard_post(program, "edited"))["event_id"], first["event_id"]);
     }
     eventually("no stored event", || (late_events(&cluster) == [0, 0]).then_some(()));
-}
-
-#[test]
-#[ignore = "needs release 3"]
-fn from_release_3_no_late_event_is_lost_before_the_upgrade_ends() {
-    let old = Release::Third;
-    for (holder, other) in [(old, Release::Today), (Release::Today, old), (Release::Today, Release::Today)] {
-        old.is_next();
-        let (mut cluster, tokens) = closed(Plan { gateways: 2, ..SMALL_WITH_EDITS });
-        cluster.gateways.iter_mut().for_each(Process::kill);
-        cluster.gateways[0].start_as(holder);
-        let web = Program::over_http(&cluster, "web");
-        eventually("a lease", || job(&Person(&cluster, &tokens["admin"]), "apps")["gateway"].as_str().map(drop));
-        cluster.gateways[1].start_as(other);
-        let programs = [web, Program::add(&cluster, "socket", &[]).connect(&cluster.client_ports[1..])];
-        let ada = Person(&cluster, &tokens["admin"]);
-        let late = say(&ada, "general", "fails");
-        say(&ada, "general", "later");
-        for program in &programs {
-            program.texts_through("later");
-            let tries = || program.state().heard.iter().filter(|one| one["event"]["text"] == "fails").count();
-            // A socket of release 3 takes no repeat from today's worker before it has given the event up.
-            let wanted = if (holder, other) == (Release::Today, old) { 1 } else { 4 };
-            eventually("a late try", || (tries() >= wanted).then_some(()));
-        }
-        cluster.gateways.iter_mut().for_each(Process::kill);
-        cluster.gateways.iter_mut().for_each(|gateway| gateway.start_as(Release::Today));
-        let ada = Person(&cluster, &tokens["admin"]);
-        say(&ada, "general", "restarted");
-        ada.does("PATCH", &format!("/v1/messages/{late}"), &json!({ "text": "edited" }));
-        for program in &programs {
-            eventually("the late event", || heard_post(program, "edited"));
-        }
-    }
 }
 
 #[actix_rt::test]

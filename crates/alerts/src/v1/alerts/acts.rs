@@ -2,7 +2,6 @@
 //!
 //! The log decides a race, and the later act has no effect. So each answer is the alert as it is after the write.
 
-use crate::compat::v12;
 use crate::proposals::{self, team_now, text_of, tidy, write_past_changes};
 use crate::v1::on_call::team_to_change;
 use actix_web::http::{Method, StatusCode};
@@ -189,7 +188,8 @@ impl Endpoint for Resolve {
             return Reply::of(&act_on(context, self.id, AlertAct::Resolve { way: way(self.page) }).await?);
         }
 
-        v12::resolve(context, self.id, answer(self.id, AnswerKind::Resolve, self.revision, self.page)).await?;
+        let answer = answer(self.id, AnswerKind::Resolve, self.revision, self.page);
+        context.write_past_aborts(AnswerAlerts { answer: answer.into() }).await?;
         Reply::of(&read(context, self.id).await?)
     }
 }

@@ -4,7 +4,6 @@
 
 use super::acts::way;
 use super::id_of_team;
-use crate::compat::v12;
 use actix_web::http::Method;
 use lockstep_chat::{
     ALERTS_PAGE_MAX, AlertId, AlertPage, AlertsAnswer, AnswerAlerts, AnswerKind, OpenAlerts, ReadOpenAlerts, RingWay,
@@ -67,7 +66,7 @@ struct OpenAlertsJson {
     open: u32,
     /// The number of those that are not acknowledged.
     firing: u32,
-    /// For an answer to all of them. Left out without open alerts, and until an upgrade from 0.5.0 is finished.
+    /// For an answer to all of them. Left out without open alerts.
     #[serde(skip_serializing_if = "Option::is_none")]
     revision: Option<Id>,
 }
@@ -81,7 +80,7 @@ impl Endpoint for List {
     async fn handle(self, context: &Context<'_>, (): ()) -> Answered<Self> {
         let team = id_of_team(context, self.team.as_ref()).await?;
         let read = ReadOpenAlerts { team, after: self.after, limit: self.limit.0, with_ids: false };
-        let OpenAlerts { page, revision, .. } = v12::open_alerts(context, read).await?;
+        let OpenAlerts { page, revision, .. } = context.read(read).await?;
 
         let AlertPage { alerts, next, open, firing, .. } = page;
         Reply::of(&OpenAlertsJson {

@@ -5,7 +5,6 @@
 //! depends only on its own message, because statistics of the index would differ by node, and tell of private texts.
 
 use super::Search;
-use crate::compat::v11;
 use crate::v1::paging::{PageJson, Place, Ranking};
 use lockstep_chat::{FindMessages, Hits, Message, MessageList, MessagePage, Note, Notes, PAGE_BYTES_MAX, Term};
 use lockstep_gateway::endpoint::{Answered, Context, Reply};
@@ -106,7 +105,7 @@ async fn begin_window(context: &Context<'_>, ranking: &mut Ranking) -> Result<Wi
         if !ranking.has_older || limit == 0 || window.bytes >= WINDOW_BYTES {
             break;
         }
-        let Hits { page, next } = v11::find(context, &FindMessages { limit, ..ranking.read.clone() }).await?;
+        let Hits { page, next } = context.read(FindMessages { limit, ..ranking.read.clone() }).await?;
         window.add(page);
         ranking.has_older = next.is_some();
         *ranking.read.resume = next.unwrap_or_default();

@@ -16,7 +16,7 @@ use lockstep_gateway::error::ApiError;
 
 /// Reads with the gateway's own rights.
 pub(super) async fn state(context: &Context<'_>, read: ReadSignIn) -> Result<SignInState, ApiError> {
-    Ok(context.api.service.sign_in_state(read).await?)
+    Ok(*context.api.service.read_as_operator(read).await?)
 }
 
 /// Fails unless the caller has a valid session, or a token with all rights.

@@ -39,8 +39,7 @@ impl RulesJson {
     /// Reads the rule for passkeys, if the team has a provider.
     pub(crate) async fn complete(context: &Context<'_>, rules: &SignInRules) -> Result<Self, ApiError> {
         let service = &context.api.service;
-        let sso_passkeys =
-            rules.provider.is_some() && service.read_as_operator_or_empty(ReadPasskeys::Rule).await?.allows_sso;
+        let sso_passkeys = rules.provider.is_some() && service.read_as_operator(ReadPasskeys::Rule).await?.allows_sso;
         Ok(Self::new(rules, sso_passkeys))
     }
 }

@@ -232,7 +232,7 @@ fn explained(failure: ServiceError, rules: &ClaimRules<'_>) -> ApiError {
 async fn account(context: &Context<'_>, pending: &PendingSignOn, code: &str) -> Result<UserName, ApiError> {
     let service = &context.api.service;
     let (provider, client, _permit) = &provider_client(context).await?;
-    let options = &service.read_vault_or_empty::<Directory>().await?.sign_on;
+    let options = &service.read_vault::<Directory>().await?.sign_on;
     let is_complete = |claims: &Claims| ClaimRules { provider, options, claims }.is_complete();
     let Redeemed { claims, user_info_fault } =
         client.redeem(&pending.attempt(), code, is_complete).await.map_err(|fault| failed(context, fault))?;

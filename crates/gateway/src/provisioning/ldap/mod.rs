@@ -151,7 +151,7 @@ impl<'a> Sync<'a> {
 
 /// Syncs with the team's server, and records the result for the admins. `None` if the team has no server.
 pub async fn sync_team(service: &ClientService, is_forced: bool) -> Result<Option<Report>, SyncError> {
-    let Some(ldap) = service.read_vault_or_empty::<Directory>().await?.ldap else { return Ok(None) };
+    let Some(ldap) = service.read_vault::<Directory>().await?.ldap else { return Ok(None) };
     let result = async { Ok(Sync::prepare(service, &ldap.server, is_forced).await?.run().await?) }.await;
     let problem = match &result {
         Ok(_) => None,

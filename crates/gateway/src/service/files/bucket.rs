@@ -54,9 +54,9 @@ pub struct BucketChoice {
     pub trouble: Option<String>,
     /// The pieces that a download, a sweep or a check has missed, by file and number. The job reads them again.
     pub suspects: BTreeSet<(FileId, u32)>,
-    /// No file moves to the bucket, because another one is about to take its place. From cluster version 12 on.
+    /// No file moves to the bucket, because another one is about to take its place.
     pub paused_at: Option<Timestamp>,
-    /// The locations that have got files, and that no sweep reaches. From cluster version 12 on.
+    /// The locations that have got files, and that no sweep reaches.
     pub former: BTreeSet<String>,
 }
 
@@ -174,7 +174,7 @@ impl FileBucket {
         if let Some(key) = self.key.get() {
             return Ok(*key);
         }
-        let key: FileKey = self.service.read_vault_or_empty().await?;
+        let key: FileKey = self.service.read_vault().await?;
         Ok(if key.exists() { *self.key.get_or_init(|| key) } else { key })
     }
 
@@ -206,13 +206,10 @@ impl FileBucket {
     /// Reads the object back.
     async fn put(&self, piece: Piece, bytes: Bytes) -> Result<(), BucketError> {
         let key = match self.key.get() {
-            Some(key) => Some(*key),
-            None => self.service.key_of_new_objects().await?,
+            Some(key) => *key,
+            None => self.service.read_or_draw_file_key().await?,
         };
-        let object = match key {
-            Some(key) => Bytes::from(key.encrypt(piece, &bytes)?),
-            None => bytes,
-        };
+        let object = Bytes::from(key.encrypt(piece, &bytes)?);
 
         self.bucket.put(&self.name(piece), object).await?;
         self.get(piece).await.map(drop)
@@ -264,7 +261,7 @@ impl FileBucket {
             listed.extend(page.iter().map(|manifest| (manifest.name(), vec![false; manifest.hashes.len()])));
         }
 
-        let gap = self.service.read_as_operator_or_empty(ReadRecoveryGap).await?;
+        let gap = self.service.read_as_operator(ReadRecoveryGap).await?;
         self.sweep_and_tick_off(Phase::Filling, gap, &mut listed).await?;
 
         let mut suspects = 0;

@@ -102,9 +102,9 @@ impl StoredFile {
         self.service.turns.of_copy(self.caller.as_ref()).await
     }
 
-    async fn place(&self, number: u32) -> Result<Option<PiecePlace>, ServiceError> {
+    async fn place(&self, number: u32) -> Result<PiecePlace, ServiceError> {
         let read = ReadPiece { id: self.id, number, is_operator: self.is_operator() };
-        self.service.place_of(Asked(self.caller.clone(), read)).await
+        self.service.read(Asked(self.caller.clone(), read)).await
     }
 
     /// Some bytes from `offset` on, at most a piece. `offset` must be a multiple of `PART_BYTES_MAX`, or follow the bytes
@@ -118,12 +118,12 @@ impl StoredFile {
             }
             let rest = |mut bytes: Bytes| bytes.split_off(bytes.len().min((offset % PIECE_BYTES) as usize));
             let read = match place {
-                Some(PiecePlace::Beside(piece)) => {
+                PiecePlace::Beside(piece) => {
                     let _turn = self.service.turns.of_piece(self.caller.as_ref()).await;
                     self.service.fetch_piece(piece).await.map(rest)
                 }
-                Some(PiecePlace::Bucket(piece)) => self.read_moved(piece).await.map(rest),
-                Some(PiecePlace::Incomplete | PiecePlace::Store) | None => self.read_part(offset).await,
+                PiecePlace::Bucket(piece) => self.read_moved(piece).await.map(rest),
+                PiecePlace::Incomplete | PiecePlace::Store => self.read_part(offset).await,
             };
             match read {
                 // The file may just have moved.
@@ -165,14 +165,12 @@ impl StoredFile {
     }
 
     /// Begins to send the bytes of the file. If the file has a manifest already, the upload only compares them with it.
-    /// `None` if the bytes belong into the store: before cluster version 11, or if they are all there.
+    /// `None` for a complete file whose bytes an earlier release has put into the store.
     pub async fn upload(&self) -> Result<Option<Upload>, ServiceError> {
         Ok(match self.place(0).await? {
-            None | Some(PiecePlace::Store) => None,
-            Some(PiecePlace::Incomplete) => {
-                Some(Upload::new(self.service.clone(), self.id, None).by(self.caller.clone()))
-            }
-            Some(PiecePlace::Beside(piece) | PiecePlace::Bucket(piece)) => {
+            PiecePlace::Store => None,
+            PiecePlace::Incomplete => Some(Upload::new(self.service.clone(), self.id, None).by(self.caller.clone())),
+            PiecePlace::Beside(piece) | PiecePlace::Bucket(piece) => {
                 Some(Upload::new(self.service.clone(), self.id, Some(piece.copy)))
             }
         })

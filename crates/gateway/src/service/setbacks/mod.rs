@@ -1,7 +1,7 @@
 //! The work that has failed twice in a row: the items that jobs have set aside, and the jobs and services that fail.
 //!
 //! A gateway notes both in its `Ledger`. Each round of the job `problems` merges that with the record in the vault.
-//! So work that succeeds causes no read and no write. Until an upgrade is finished, only the ledgers know.
+//! So work that succeeds causes no read and no write.
 
 mod item;
 mod ledger;

@@ -188,7 +188,7 @@ impl Survey {
 }
 
 pub async fn read(service: &ClientService, stored: &Stored, own: OwnFileLimits) -> Result<Vec<Risk>, ServiceError> {
-    let record: RiskRecord = service.read_vault_or_empty().await?;
+    let record: RiskRecord = service.read_vault().await?;
     if !record.is_in_use || stored.is_rehearsal {
         return Ok(Vec::new());
     }

@@ -1,12 +1,11 @@
 //! One open page: the requests of `crates/web/app/store`, with its pauses. The browser already has the page's files.
 //!
-//! `start` opens it, `stream` keeps its socket, and `talk` answers events. `compat` has the page of release 4.
+//! `start` opens it, `stream` keeps its socket, and `talk` answers events.
 //! The test `browser::requests` compares it with the real page.
 //!
 //! A page has one connection at a time, because all share one limit of open files. So its requests wait for the socket,
 //! where the real page would turn to HTTP. It also keeps a socket whose probe is answered late.
 
-mod compat;
 mod start;
 mod stream;
 mod talk;
@@ -53,8 +52,6 @@ pub struct Page {
     number: usize,
     person: Person,
     office: Rc<Office>,
-    /// Whether the session offers `changes`.
-    has_changes: Cell<bool>,
     stream: stream::State,
     talk: RefCell<talk::State>,
     tasks: RefCell<Vec<JoinHandle<()>>>,
@@ -79,7 +76,6 @@ impl Page {
             number,
             person,
             office: office.clone(),
-            has_changes: Cell::new(false),
             stream: stream::State::default(),
             talk: RefCell::default(),
             tasks: RefCell::default(),

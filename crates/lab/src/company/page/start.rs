@@ -47,11 +47,7 @@ impl Page {
         self.connect(position).await;
 
         let pause = sleep(self.office.pause(REPORT_PAUSE));
-        if self.has_changes.get() {
-            self.load().await;
-        } else {
-            self.load_v11().await;
-        }
+        self.load().await;
         if !has_waited {
             self.fetch_ahead().await;
         }
@@ -60,7 +56,7 @@ impl Page {
         self.is_settled.set(true);
     }
 
-    /// Waits in the gateway's line, and says whether it had to. An older gateway ignores the header.
+    /// Waits in the gateway's line, and says whether it had to.
     async fn read_session(&self) -> (Position, bool) {
         let mut http = Http::to(self.office.gateway(self.number));
         let mut arrival = "first";
@@ -69,7 +65,6 @@ impl Page {
             let (answer, position) = http.get(self, "/v1/session", Some(arrival)).await;
             match (answer.is_success(), position) {
                 (true, Some(position)) => {
-                    self.has_changes.set(scan::is_true(&answer.text, "changes"));
                     self.office.time("session", self.due_at);
                     return (position, arrival == "again");
                 }
@@ -96,12 +91,8 @@ impl Page {
             }
         };
         let screen = async {
-            let (mut wanted, (authors, has_more), (), ()) = tokio::join!(
-                self.read_changes(),
-                self.read_messages(),
-                self.read_channel("&details=true"),
-                self.read_members()
-            );
+            let (mut wanted, (authors, has_more), (), ()) =
+                tokio::join!(self.read_changes(), self.read_messages(), self.read_channel(), self.read_members());
             let shown = [&self.person.handle].into_iter().chain(&self.person.partners).chain(&authors);
             wanted.extend(self.add_people(shown));
             self.look_up(wanted).await;
@@ -122,7 +113,7 @@ impl Page {
     }
 
     /// The screen is whole.
-    pub(super) fn enter(&self) {
+    fn enter(&self) {
         self.office.attendance[self.number].set(Attendance::In);
         self.office.time("open the page", self.due_at);
     }
@@ -158,18 +149,18 @@ impl Page {
     }
 
     /// Returns the authors on the screen, and whether older messages exist.
-    pub(super) async fn read_messages(&self) -> (Vec<String>, bool) {
+    async fn read_messages(&self) -> (Vec<String>, bool) {
         let key = &self.person.channel;
         let answer = self.read(&format!("/v1/channels/{key}/messages?order=desc&limit=100&replies=false")).await;
         let authors = scan::strings(&answer, "user").take(AUTHORS).map(str::to_owned).collect();
         (authors, scan::is_true(&answer, "has_more"))
     }
 
-    pub(super) async fn read_channel(&self, parameters: &str) {
-        self.read(&format!("/v1/directory/channels?names={}{parameters}", self.person.channel)).await;
+    async fn read_channel(&self) {
+        self.read(&format!("/v1/directory/channels?names={}&details=true", self.person.channel)).await;
     }
 
-    pub(super) async fn read_members(&self) {
+    async fn read_members(&self) {
         self.read(&format!("/v1/channels/{}/members?limit=3", self.person.channel)).await;
     }
 

@@ -20,7 +20,6 @@ const QUIET: Duration = Duration::from_millis(1_250);
 const HANDSHAKE_MAX: Duration = Duration::from_secs(12);
 const FIRST_PAUSE: Duration = Duration::from_millis(100);
 const REPORT_EVERY: Duration = Duration::from_secs(255);
-const CLUSTER_EVERY: Duration = Duration::from_secs(600);
 const PRESENT_MAX: usize = 200;
 
 #[derive(Default)]
@@ -80,7 +79,7 @@ impl Page {
 
     /// A new browser connects before it shows a channel, and names that channel afterwards.
     fn is_blank(&self) -> bool {
-        self.has_changes.get() && self.mirror.borrow().since.is_empty()
+        self.mirror.borrow().since.is_empty()
     }
 
     /// Returns when the socket ends.
@@ -99,8 +98,7 @@ impl Page {
 
     /// A browser does not say why a socket was refused, so the page asks.
     async fn find_out(&self, place: usize) {
-        let path = if self.has_changes.get() { CLUSTER } else { "/v1/cluster" };
-        let (answer, _) = Http::to(self.office.gateway(place)).get(self, path, None).await;
+        let (answer, _) = Http::to(self.office.gateway(place)).get(self, CLUSTER, None).await;
         if !answer.is_success() {
             self.office.refused("cluster", &answer);
         }
@@ -158,9 +156,6 @@ impl Page {
 
     async fn send_late_requests(self: Rc<Self>) {
         sleep(self.office.pause(Duration::from_millis(fastrand::u64(3_000..9_000)))).await;
-        if !self.has_changes.get() {
-            self.ask_once("cluster", "GET", CLUSTER, "").await;
-        }
         self.report_presence().await;
         self.is_settled.set(true);
     }
@@ -200,9 +195,6 @@ impl Page {
 
         if is_due(REPORT_EVERY) {
             self.spawn(|page| async move { page.report_presence().await });
-        }
-        if is_visible && !self.has_changes.get() && is_due(CLUSTER_EVERY) {
-            self.tell("cluster", "GET", CLUSTER.to_owned());
         }
     }
 }

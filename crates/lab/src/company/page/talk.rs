@@ -1,7 +1,6 @@
 //! The posts of a page, and the requests that events cause: the inbox, unknown authors, and read positions.
 
 use super::Page;
-use super::compat::v11::SUMMARY;
 use crate::company::chart::{Conversation, Kind};
 use crate::company::phases::started;
 use crate::company::scan;
@@ -18,14 +17,12 @@ const STORE_PAUSE: Duration = Duration::from_secs(10);
 const READ_EVERY: u8 = 5;
 
 /// The ids of messages, by the keys of their conversations.
-pub(super) type Moves = BTreeMap<String, String>;
+type Moves = BTreeMap<String, String>;
 
 #[derive(Default)]
 pub(super) struct State {
     /// The conversations with unread messages.
     unread: BTreeSet<usize>,
-    /// The keys of the conversations with items in the inbox.
-    with_items: BTreeSet<String>,
     wants_inbox: bool,
     is_reading_inbox: bool,
     /// The moves of a muted office.
@@ -77,10 +74,7 @@ impl Page {
         let Conversation { key, kind, .. } = &self.office.chart.conversations[conversation];
         let is_own = author == self.person.handle;
         let was_unread = !self.talk.borrow_mut().unread.insert(conversation);
-        if *kind == Kind::Direct && !is_own {
-            self.talk.borrow_mut().with_items.insert(key.clone());
-            self.want_inbox();
-        } else if is_own && was_unread {
+        if (*kind == Kind::Direct && !is_own) || (is_own && was_unread) {
             self.want_inbox();
         }
 
@@ -99,11 +93,6 @@ impl Page {
         if is_last_move {
             self.talk.borrow_mut().unconfirmed.remove(key);
         }
-
-        let had_items = self.talk.borrow_mut().with_items.remove(key);
-        if had_items && !self.has_changes.get() && !self.office.is_muted.get() {
-            self.want_inbox();
-        }
     }
 
     fn want_inbox(self: &Rc<Self>) {
@@ -116,13 +105,9 @@ impl Page {
 
     async fn read_inbox(self: Rc<Self>) {
         while take(&mut self.talk.borrow_mut().wants_inbox) {
-            if self.has_changes.get() {
-                let path = format!("/v1/me/changes?since={}", self.mirror.borrow().since);
-                let answer = self.get("inbox", &path).await;
-                self.mirror.borrow_mut().since = scan::string(&answer, "since").to_owned();
-            } else {
-                self.get("inbox", SUMMARY).await;
-            }
+            let path = format!("/v1/me/changes?since={}", self.mirror.borrow().since);
+            let answer = self.get("inbox", &path).await;
+            self.mirror.borrow_mut().since = scan::string(&answer, "since").to_owned();
             sleep(INBOX_PAUSE).await;
         }
         self.talk.borrow_mut().is_reading_inbox = false;
@@ -141,11 +126,6 @@ impl Page {
         while !self.talk.borrow().unsent.is_empty() {
             sleep(self.office.pause(READ_PAUSE)).await;
             let moves = take(&mut self.talk.borrow_mut().unsent);
-            if !self.has_changes.get() {
-                self.send_moves_v11(moves);
-                continue;
-            }
-
             let positions =
                 Vec::from_iter(moves.iter().map(|(key, id)| format!(r#"{{"channel":"{key}","read":"{id}"}}"#)));
             let body = format!(r#","body":{{"positions":[{}]}}"#, positions.join(","));

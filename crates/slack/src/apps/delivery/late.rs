@@ -1,11 +1,10 @@
 //! Keeps the late events of an app in the store, so that its position moves on and the next holder finds them.
 //!
-//! The position passes a late event only after the event is stored. Before cluster version 11, it therefore stays.
+//! The position passes a late event only after the event is stored.
 
 use super::INTERVAL;
 use super::queue::Queue;
 use super::worker::{AppWorker, POLL};
-use crate::compat::v10;
 use lockstep_chat::{LateChanges, LateEvent, ReadLateEvents, SaveLateEvents};
 use lockstep_protocol::feed::FeedEvent;
 use lockstep_protocol::ids::Timestamp;
@@ -21,7 +20,7 @@ pub(super) async fn load(worker: &AppWorker) {
     let mut stored = Vec::<LateEvent>::new();
     loop {
         let read = ReadLateEvents { app: worker.app.name().clone(), after: stored.last().map(|event| event.id) };
-        match worker.api.service.read_as_operator_or_empty(read).await {
+        match worker.api.service.read_as_operator(read).await {
             Ok(page) if page.is_empty() => break,
             Ok(page) => stored.extend(page),
             Err(_) => sleep(POLL).await,
@@ -70,18 +69,15 @@ pub(super) async fn keep_stored(worker: &AppWorker, lease: Timestamp) {
         let app = worker.app.name().clone();
         let save =
             SaveLateEvents { lease, app, created_at: worker.app.record.created_at, changes: changes.clone().into() };
-        let saved = v10::save_late_events(&worker.api.service, save).await;
+        if worker.api.service.write_as_operator(save).await.is_err() {
+            continue;
+        }
+
         let mut queue = worker.queue.borrow_mut();
-        match saved {
-            Ok(true) => {
-                let stored = changes.added.iter().map(|event| event.id).filter(|id| queue.note_stored(*id));
-                worker.progress.borrow_mut().finished.extend(stored);
-                for id in &changes.removed {
-                    queue.obsolete().remove(id);
-                }
-            }
-            Ok(false) => queue.obsolete().clear(),
-            Err(_) => {}
+        let stored = changes.added.iter().map(|event| event.id).filter(|id| queue.note_stored(*id));
+        worker.progress.borrow_mut().finished.extend(stored);
+        for id in &changes.removed {
+            queue.obsolete().remove(id);
         }
     }
 }

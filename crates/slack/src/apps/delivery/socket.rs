@@ -111,7 +111,7 @@ impl<'a> SocketDelivery<'a> {
     }
 
     fn on_reply(&mut self, reply: Option<SocketReply>) -> Result<(), String> {
-        let Some(SocketReply::Events { acknowledged, given_up, due, is_open, is_full, is_stalled }) = reply else {
+        let Some(SocketReply::Events { acknowledged, due, is_open, is_full, is_stalled, .. }) = reply else {
             return Err("its socket does not answer".to_owned());
         };
         let worker = self.worker;
@@ -120,9 +120,8 @@ impl<'a> SocketDelivery<'a> {
         for id in acknowledged {
             worker.end(id, End::Delivered);
         }
-        // Only a socket of release 3 gives events up. They come again, too.
-        for id in due.iter().map(|repeat| repeat.id).chain(given_up) {
-            self.fail(id);
+        for repeat in due {
+            self.fail(repeat.id);
         }
         // An event that crashes the app must count as failed and reach `Stage::Late`, or it would always be sent first.
         let unanswered = worker.queue.borrow().oldest_under_way();

@@ -6,8 +6,6 @@ use lockstep_protocol::ids::Timestamp;
 use std::collections::{BTreeSet, VecDeque};
 
 /// At this length, the finished changes behind an unfinished one are forgotten. After a crash, they come again.
-///
-/// Before cluster version 11, late events cannot be stored. One of them then holds the position back for a day.
 const CHANGES_MAX: usize = 2 * EVENTS_MAX;
 
 /// A position, and the time of the last change before it.

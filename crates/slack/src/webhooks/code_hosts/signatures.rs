@@ -29,7 +29,7 @@ pub async fn check(
     headers: &HeaderMap,
     bodies: [&[u8]; 2],
 ) -> Result<Proof, SlackError> {
-    let secrets = api.service.read_as_operator_or_empty(ReadWebhookSecrets { ids: vec![webhook] }).await?;
+    let secrets = api.service.read_as_operator(ReadWebhookSecrets { ids: vec![webhook] }).await?;
     let Some(Some(secret)) = secrets.first() else { return Ok(Proof::Token(hash)) };
     if !bodies.iter().any(|body| is_proven(secret.0.as_str(), headers, body)) {
         return Err(SlackError::because("invalid_signature", REFUSED));

@@ -22,8 +22,7 @@ impl Sealed for UserHandle {
 
 /// In base64url. It is stable, so that an authenticator replaces a removed passkey with the new one.
 pub(super) async fn of(api: &ClientApi, user: &UserName) -> Result<String, ApiError> {
-    let owner = PasskeyOwner::of(user);
-    Ok(api.seal_stable(&UserHandle(owner)).await?.unwrap_or_else(|| BASE64.encode(&owner.0)))
+    api.service.lasting_seals().await?.seal_stable(&UserHandle(PasskeyOwner::of(user)))
 }
 
 pub(super) async fn owner(api: &ClientApi, handle: &str) -> Result<PasskeyOwner, ApiError> {

@@ -117,6 +117,7 @@ impl ClientService {
         };
 
         let unlisted = self.change_vault(replace).await??;
-        Ok(self.set_bucket_check(&BucketCheck::ended(before, unlisted)).await?)
+        let ended = BucketCheck::ended(before, unlisted);
+        Ok(self.change_vault(|check: &mut BucketCheck| check.clone_from(&ended)).await?)
     }
 }

@@ -1,3 +1,0 @@
-//! Retention for a cluster whose upgrade is unfinished. `lockstep_gateway::compat` has the rules.
-
-pub(super) mod v9;

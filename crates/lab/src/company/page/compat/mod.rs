@@ -1,3 +1,0 @@
-//! The pages of old releases, for `--program`.
-
-pub mod v11;
