@@ -5,6 +5,7 @@
 mod certificate;
 mod chores;
 mod moving;
+mod old_cluster;
 mod parts;
 mod readiness;
 mod restart;

@@ -2,8 +2,11 @@
 //!
 //! All machines may ask at one moment, as in an update of the package. So a machine claims its turn in the vault, and
 //! keeps it until it serves again. No promise of the protocol depends on a turn: an overlap only pauses the chat.
+//!
+//! A cluster whose version this program does not serve has no turns (`old_cluster.rs`).
 
 use super::TIMEOUT;
+use super::old_cluster::{is_old, unless_old};
 use super::welcome::wait_until_serving;
 use crate::cli::cluster::members::served;
 use crate::cli::cluster::status::Health;
@@ -15,7 +18,6 @@ use crate::settings::Settings;
 use clap::Args;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle};
 use lockstep_api::v1::cluster::state_json::ClusterJson;
-use lockstep_chat::{ReadVault, VaultName};
 use lockstep_console::output::{complain, say};
 use lockstep_console::typed_path;
 use lockstep_gateway::upkeep::chores::{self, Chores, RESTART};
@@ -79,16 +81,20 @@ pub fn run(Arguments { dir, patience, command }: &Arguments) -> Result<ExitCode,
     let patience = Duration::from_secs(*patience);
     let (program, arguments) = command.split_first().ok_or_else(|| CommandError::usage("name a command after --"))?;
 
-    block_on(async {
+    let serves = block_on(async {
         let operator = Operator::new(&file, 3 * TIMEOUT)?;
         let restart = Restart { operator: &operator, settings, process: super::process_name(settings), patience };
 
         let result = restart.in_turn(|| execute(program, arguments)).await;
-        restart.end_turn().await;
+        if !matches!(result, Ok(false)) {
+            restart.end_turn().await;
+        }
         result
     })?;
 
-    say("The server is restarted, and serves.");
+    if serves {
+        say("The server is restarted, and serves.");
+    }
     Ok(ExitCode::SUCCESS)
 }
 
@@ -100,7 +106,8 @@ struct Restart<'a> {
 }
 
 impl Restart<'_> {
-    async fn in_turn(&self, restart: impl FnOnce() -> Result<(), CommandError>) -> Result<(), CommandError> {
+    /// Returns false if the server serves only after the upgrade of other machines.
+    async fn in_turn(&self, restart: impl FnOnce() -> Result<(), CommandError>) -> Result<bool, CommandError> {
         let exit = self.wait_for_turn().await?;
         let node = NodeId(self.settings.node.id);
         if exit == Exit::Drain
@@ -115,9 +122,10 @@ impl Restart<'_> {
         }
         restarted?;
 
-        let returned = timeout(self.patience, wait_until_serving(self.operator, self.settings)).await;
+        let serving = unless_old(self.operator, self.settings, wait_until_serving(self.operator, self.settings));
+        let returned = timeout(self.patience, serving).await;
         let late = |_| CommandError::new("the server is restarted, but has not joined yet. See `lockstep status`");
-        returned.map_err(late)?.map(drop)
+        Ok(returned.map_err(late)??.is_some())
     }
 
     async fn wait_for_turn(&self) -> Result<Exit, CommandError> {
@@ -150,15 +158,15 @@ impl Restart<'_> {
     }
 
     async fn take_turn(&self, abandoned: Option<&str>) -> Result<Exit, Obstacle> {
-        let exit = judge(&self.operator.gateway.cluster().await, self.settings)?;
-        let unstored = |cause: CommandError| Obstacle::Unstored(cause.to_string());
-        // An unfinished upgrade from the first releases has no vault.
-        if self.operator.try_read(ReadVault { name: VaultName::Chores }).await.map_err(unstored)?.is_none() {
-            return Ok(exit);
+        let report = self.operator.gateway.cluster().await;
+        if is_old(&report) {
+            return Ok(Exit::Stop);
         }
+        judge(&report, self.settings)?;
 
         let claim = |chores: &mut Chores| chores.claim_restart(&self.process, abandoned);
         let claimed = self.operator.service().change_vault(claim).await;
+        let unstored = |cause: CommandError| Obstacle::Unstored(cause.to_string());
         claimed.map_err(|failure| unstored(failure.into()))?.map_err(Obstacle::TurnOf)?;
 
         // Another machine may have had its whole turn since the first report.

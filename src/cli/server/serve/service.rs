@@ -1,6 +1,7 @@
 //! `lockstep service`: runs a server as the systemd unit `lockstep.service`. `install` is safe to repeat.
 
 use super::TIMEOUT;
+use super::old_cluster::unless_old;
 use super::welcome::Welcome;
 use crate::cli::common::confirmation::announce;
 use crate::cli::common::operator::Operator;
@@ -134,7 +135,10 @@ fn install(plan: &Plan, program: &Path, admin: Option<UserName>) -> Result<ExitC
     }
     written?;
     say(format_args!("{UNIT} is started, and starts with this machine. Its log: journalctl -u lockstep"));
-    block_on(async { welcome.print(&Operator::new(&plan.folder.settings(), 3 * TIMEOUT)?, &settings).await })?;
+    block_on(async {
+        let operator = Operator::new(&plan.folder.settings(), 3 * TIMEOUT)?;
+        unless_old(&operator, &settings, welcome.print(&operator, &settings)).await
+    })?;
     Ok(ExitCode::SUCCESS)
 }
 
