@@ -413,19 +413,30 @@ fn an_undo_removes_only_the_messages_of_its_import() {
 /// It needs an old binary, so `upgrade` has the test that calls it.
 pub fn an_import_of_release_2_is_confirmed_once_and_then_corrected() {
     Release::Second.is_next();
-    let mut team = Team::new();
+    let mut team = Team { cluster: Cluster::ready(SMALL), tokens: BTreeMap::new() };
+    // Today's commands refuse the old cluster.
+    let config = team.cluster.path("node-1.toml");
+    let old = |arguments: &[&str]| {
+        Command::new(Release::Second.binary()).args(arguments).arg("--config").arg(&config).output().expect("it runs")
+    };
+    for arguments in [&["user", "add", "ada", "--admin"][..], &["user", "add", "bob"], &["auth", "on"]] {
+        assert!(old(arguments).status.success(), "{arguments:?}");
+    }
+
     let [first, second] = two_exports(&team);
     let broken = team.export(
         "broken",
         &[("channels.json", json!([channel("lost", &[])])), ("lost/2023-11-14.json", json!([said("ann", 1, "x")]))],
     );
     for path in [&first, &second, &broken] {
-        let mut old = Command::new(Release::Second.binary());
-        old.args(["import", "slack", path, "--config"])
-            .arg(team.cluster.path("node-1.toml"))
-            .output()
-            .expect("it runs");
+        old(&["import", "slack", path]);
     }
+    for user in ["ben", "bob"] {
+        let made: Value =
+            serde_json::from_slice(&old(&["token", "create", user, "old", "--json"]).stdout).expect("JSON");
+        team.tokens.insert(user.to_owned(), format!("Bearer {}", text(&made, "token")));
+    }
+
     assert_eq!(team.finds("ben", "secret").len(), 4, "release 2 shows everything");
     let extras = json!({ "text": "before the edit", "build": 7 });
     let posted = team.post("bob", "notes", &json!({ "text": "before the edit", "extras": extras }));
