@@ -1,4 +1,4 @@
-//! Compares today's OpenAPI document with those of old releases. A client that was generated from an old one must keep
+//! Compares today's OpenAPI document with that of the previous release. A client that was generated from it must keep
 //! working. `names.rs` has the commands, the settings and the metrics.
 //!
 //! The document may grow. It may lose nothing, require no new input, and give no old field of an answer a new type.
@@ -130,23 +130,20 @@ fn breaks(old: &Contract<'_>, new: &Contract<'_>) -> Vec<String> {
     gone.chain(added.map(|(place, demand)| format!("new: {place} {demand}"))).collect()
 }
 
-fn fixture(release: u8, name: &str) -> String {
-    format!("{}/tests/fixtures/release{release}/{name}", env!("CARGO_MANIFEST_DIR"))
+/// The path of a file that the previous release wrote.
+fn fixture(name: &str) -> String {
+    format!("{}/tests/fixtures/release6/{name}", env!("CARGO_MANIFEST_DIR"))
 }
 
-fn of_release(release: u8) -> Value {
-    std::fs::read_to_string(fixture(release, "openapi.json")).expect("the fixture is there").parse().expect("JSON")
+fn previous_document() -> Value {
+    std::fs::read_to_string(fixture("openapi.json")).expect("the fixture is there").parse().expect("JSON")
 }
 
 #[test]
-fn the_openapi_document_keeps_all_of_the_old_releases_and_requires_no_new_input() {
+fn the_openapi_document_keeps_all_of_the_previous_release_and_requires_no_new_input() {
     let today = serde_json::to_value(document(&lockstep::gateway::routes())).expect("JSON");
-    let today = Contract::of(&today);
-
-    for release in [3, 4, 5, 6] {
-        let found = breaks(&Contract::of(&of_release(release)), &today);
-        assert!(found.is_empty(), "these changes break a client of release {release}:\n{}", found.join("\n"));
-    }
+    let found = breaks(&Contract::of(&previous_document()), &Contract::of(&today));
+    assert!(found.is_empty(), "these changes break a client of the previous release:\n{}", found.join("\n"));
 }
 
 const POST: &str = "/paths/~1v1~1channels~1{channel}~1messages/post";
@@ -177,7 +174,7 @@ fn the_comparison_finds_each_kind_of_break() {
         (format!("{SCHEMAS}/Problem/required"), json!([]), r#"always has "code""#),
         (format!("{SCHEMAS}/Problem/properties/code/type"), json!(["string", "null"]), r#"may have the type "null""#),
     ];
-    let document = of_release(3);
+    let document = previous_document();
     let old = Contract::of(&document);
     for (pointer, value, expected) in changes {
         let found = breaks_with(&old, &pointer, value);
@@ -188,7 +185,7 @@ fn the_comparison_finds_each_kind_of_break() {
 #[test]
 fn an_optional_input_may_be_added_and_may_have_required_fields() {
     let pointer = format!("{SCHEMAS}/NewMessage/properties");
-    let document = of_release(3);
+    let document = previous_document();
     let mut fields = document.pointer(&pointer).expect("the fields").clone();
     fields["poll"] = json!({ "type": "object", "required": ["question"], "properties": { "question": {} } });
     assert_eq!(breaks_with(&Contract::of(&document), &pointer, fields), Vec::<String>::new());

@@ -5,11 +5,18 @@
 use super::finish::{copy, finish_the_upgrade};
 use super::pinned::{compare, path, read, record};
 use super::team::{BACKUPS, Team};
-use crate::support::accounts::{Person, lockstep, operate};
-use crate::support::files::Uploader;
+use crate::support::accounts::Person;
+use crate::support::files::{Uploader, stored};
+use crate::support::gate::eventually;
 use crate::support::process::Release::{self, Fifth, Fourth, Second, Sixth, Third, Today};
-use crate::support::samples::archive;
-use serde_json::json;
+use lockstep::backup::{self, BackupError, Summary, Writer};
+use lockstep_chat::{Action, ChannelName, Emoji, Post, React, Text};
+use lockstep_protocol::backup::{Head, Record};
+use lockstep_protocol::ids::Timestamp;
+use lockstep_protocol::log::{Batch, Entry};
+use lockstep_protocol::operation::{LoggedOperation, Operation, ScopedKey};
+use lockstep_protocol::version::OLDEST_SERVED;
+use serde_json::Value;
 use std::fs;
 use std::path::Path;
 
@@ -17,7 +24,8 @@ use std::path::Path;
 const REPOSITORY: &str = "repository";
 const KEY: &str = "recovery-key.txt";
 
-fn restores_and_upgrades(old: Release, arguments: &[&str]) {
+/// `arguments` are those of `lockstep restore`.
+fn restored(old: Release, arguments: &[&str]) -> Team {
     let mut team = Team::start(old, Today);
     team.use_token(read(team.story, "token.txt").trim().to_owned());
     if old >= Fourth {
@@ -25,9 +33,16 @@ fn restores_and_upgrades(old: Release, arguments: &[&str]) {
     }
 
     team.restore(arguments);
-    assert_eq!(team.cluster.status().expect("a status")["version"], old.version());
+    assert_eq!(team.cluster.status().expect("a status")["version"], OLDEST_SERVED);
+    team
+}
+
+fn restores_and_upgrades(old: Release, arguments: &[&str]) {
+    let team = restored(old, arguments);
     team.read(compare);
 
+    // Releases 2 and 3 kept the bytes of a file in the store, from where they move in the background.
+    eventually("a file lies beside the store", || (!stored(&team.cluster, 1).is_empty()).then_some(()));
     finish_the_upgrade(&team.cluster);
     team.read(compare);
 }
@@ -38,70 +53,82 @@ fn the_files_restore_and_upgrade(old: Release) {
 }
 
 #[test]
-fn the_backups_of_release_2_restore_with_version_9_and_upgrade() {
+fn the_backups_of_release_2_restore_and_upgrade() {
     the_files_restore_and_upgrade(Second);
 }
 
 #[test]
-fn the_backups_of_release_3_restore_with_version_10_and_upgrade() {
+fn the_backups_of_release_3_restore_and_upgrade() {
     the_files_restore_and_upgrade(Third);
 }
 
 #[test]
-fn the_backups_of_release_4_restore_with_version_11_and_upgrade() {
+fn the_backups_of_release_4_restore_and_upgrade() {
     the_files_restore_and_upgrade(Fourth);
 }
 
 #[test]
-fn the_backups_of_release_5_restore_with_version_12_and_upgrade() {
+fn the_backups_of_release_5_restore_and_upgrade() {
     the_files_restore_and_upgrade(Fifth);
 }
 
 #[test]
-fn the_backups_of_release_6_restore_with_version_13_and_upgrade() {
+fn the_backups_of_release_6_restore_and_upgrade() {
     the_files_restore_and_upgrade(Sixth);
 }
 
-fn team_of_version_12() -> Team {
-    let mut team = Team::start(Fifth, Today);
-    team.use_token(read(team.story, "token.txt").trim().to_owned());
-    let [whole, changes] = BACKUPS.map(|name| path(team.story, name));
-    team.restore(&[&whole, &changes]);
-    team
-}
+/// Writes the incremental backup that follows `earlier`, in which ada posts and gives her post `count` different
+/// reactions. Returns the id of the post.
+fn write_reactions(earlier: &Path, file: &Path, count: usize) -> Timestamp {
+    let mut keys_at = Timestamp(0);
+    let summary = backup::read(earlier, |record| {
+        if let Record::Entries(entries) = record {
+            keys_at = entries.iter().filter_map(|entry| entry.keys_at()).fold(keys_at, Timestamp::max);
+        }
+        Ok::<_, BackupError>(())
+    });
+    let Summary { head, end } = summary.expect("the fixture is whole");
 
-#[test]
-fn version_12_also_blocks_a_leaver_whom_scim_brings_back_as_somebody_else() {
-    let team = team_of_version_12();
-    let token = format!("Bearer {}", read(team.story, "scim-token.txt").trim());
-    let scim = Person(&team.cluster, &token);
-    let user = |name: &str, active: bool| json!({ "userName": "jsmith", "displayName": name, "active": active });
-    scim.does("POST", "/scim/v2/Users", &user("John Smith", true));
-    for active in [false, true] {
-        scim.does("PUT", "/scim/v2/Users/jsmith", &user("John Smith", active));
+    let id = Timestamp(head.made_at.0 + 1_000_000);
+    let channel = ChannelName::new("general").expect("a name");
+    let post = Post { channel: channel.clone(), text: Text::new("Vote").expect("a text"), create_channel: false };
+    let mut actions = vec![Action::from(post)];
+    for number in 0..count {
+        let name = Emoji::new(&format!("choice{number}")).expect("a name");
+        actions.push(React { id, name, on: true, refuse_if_unchanged: false }.into());
     }
 
-    assert_eq!(scim.asks("PUT", "/scim/v2/Users/jsmith", &user("Jane Smith", true)).status, 409);
-    operate(&team.cluster, "token create jsmith script").is(1, &["disabled"]);
+    let mut last = (end.index, end.hash);
+    let mut writer = Writer::create(file, &Head { since: Some(last), ..head }, None).expect("a file");
+    for (number, action) in (0..).zip(actions) {
+        let operation = Operation::new(ScopedKey::new("ada", &format!("vote-{number}")).expect("a key"), action);
+        let operations = vec![LoggedOperation { operation, channel: channel.clone(), at: Timestamp(id.0 + number) }];
+        let batch = Batch::Operations { operations, keys_at, expire_keys_before: Timestamp(0) };
+        let entry = Entry::new(last.0.next(), last.1, batch);
+        last = (entry.index, entry.hash);
+        writer.put(&Record::Entries(vec![entry.into()])).expect("written");
+    }
+    writer.finish(last, None).expect("written");
+    id
 }
 
+/// Since cluster version 12, a user can give one message only 40 different reactions.
 #[test]
-fn an_import_into_version_12_names_the_purposes_that_must_wait_for_the_upgrade() {
-    let team = team_of_version_12();
-    let files = [
-        ("users.json", json!([{ "id": "U9", "team_id": "T9", "name": "zora" }])),
-        ("channels.json", json!([{ "id": "C9", "name": "quay", "purpose": { "value": "Ships" } }])),
-        ("quay/2023-11-14.json", json!([{ "user": "U9", "ts": "1700000000.000100", "text": "hi" }])),
-    ];
-    let export = archive(&team.cluster.path("quay"), &files);
-    let import = || lockstep(&team.cluster, &["import", "slack", &export]);
+fn an_incremental_backup_restores_an_operation_that_is_refused_today() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let reactions = folder.path().join("reactions.backup");
+    let [whole, changes] = BACKUPS.map(|name| path(2, name));
+    let id = write_reactions(Path::new(&changes), &reactions, 41);
 
-    let (code, report) = import();
-    assert_eq!((code, &report["new"]), (Some(1), &json!(1)), "{report}");
-    assert!(report["losses"].to_string().contains("finish the upgrade"), "{report}");
+    let team = restored(Second, &[&whole, &changes, &reactions.to_string_lossy()]);
+    let token = format!("Bearer {}", team.token);
+    let ada = Person(&team.cluster, &token);
+    let found = ada.does("GET", &format!("/v1/messages/{id}"), &Value::Null);
+    assert_eq!(found["message"]["reactions"].as_array().map(Vec::len), Some(41), "{found}");
 
-    finish_the_upgrade(&team.cluster);
-    assert_eq!(import().0, Some(0));
+    let last_reaction = format!("/v1/messages/{id}/reactions?name=choice40");
+    ada.does("DELETE", &last_reaction, &Value::Null);
+    assert_eq!(ada.asks("PUT", &last_reaction, &Value::Null).code(), "too_many_reactions");
 }
 
 fn the_repository_restores_and_upgrades(old: Release) {
@@ -153,53 +180,22 @@ pub fn a_repository_restores_and_its_series_goes_on(old: Release) {
     }
 }
 
-fn record_the_answers_and_the_backups(old: Release) {
-    let team = Team::found(old, old);
+#[test]
+#[ignore = "writes the answers and the backups of release 6 into the fixtures"]
+fn record_release_6() {
+    let team = Team::found(Sixth, Sixth);
     let write = |name, bytes: &[u8]| fs::write(path(team.story, name), bytes).expect("written");
     let keep = |name| write(name, &fs::read(team.cluster.path(name)).expect("the cluster has made it"));
-    team.live(old, record);
+    team.live(Sixth, record);
     BACKUPS.into_iter().for_each(keep);
     write("token.txt", format!("{}\n", team.token).as_bytes());
-    if old < Fourth {
-        return;
-    }
 
     // The second backup takes its files over from the first one.
-    set_backups(&team, old);
-    team.operate(old, &["backup", "--now"]);
+    set_backups(&team, Sixth);
+    team.operate(Sixth, &["backup", "--now"]);
     let repository = path(team.story, REPOSITORY);
     let _ = fs::remove_dir_all(&repository); // The first recording has none.
     copy(&team.cluster.path(REPOSITORY), Path::new(&repository));
     keep(KEY);
     write("scim-token.txt", format!("{}\n", team.scim_token).as_bytes());
-}
-
-#[test]
-#[ignore = "writes the answers and the backups of release 2 into the fixtures"]
-fn record_release_2() {
-    record_the_answers_and_the_backups(Second);
-}
-
-#[test]
-#[ignore = "writes the answers and the backups of release 3 into the fixtures"]
-fn record_release_3() {
-    record_the_answers_and_the_backups(Third);
-}
-
-#[test]
-#[ignore = "writes the answers and the backups of release 4 into the fixtures"]
-fn record_release_4() {
-    record_the_answers_and_the_backups(Fourth);
-}
-
-#[test]
-#[ignore = "writes the answers and the backups of release 5 into the fixtures"]
-fn record_release_5() {
-    record_the_answers_and_the_backups(Fifth);
-}
-
-#[test]
-#[ignore = "writes the answers and the backups of release 6 into the fixtures"]
-fn record_release_6() {
-    record_the_answers_and_the_backups(Sixth);
 }

@@ -7,7 +7,6 @@ use crate::support::gate::WIDE;
 use crate::support::harness::Cluster;
 use crate::support::http::{Client, Reply, Request};
 use crate::support::load::Told;
-use crate::support::process::Release;
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
@@ -23,9 +22,6 @@ const PAUSE: Duration = Duration::from_millis(5);
 struct Shared {
     /// For each gateway, its client port and a counter that is odd while the gateway is being replaced.
     gateways: Vec<(SocketAddr, AtomicU64)>,
-    /// For each gateway, whether it may run release 1. Such a gateway answers `overloaded` while a joiner holds the
-    /// store's lock for over a second. Later releases repeat the request.
-    is_release_1: Vec<AtomicBool>,
     /// The user that the cluster takes the clients for.
     user: &'static str,
     authorization: Option<String>,
@@ -44,7 +40,6 @@ impl Clients {
     pub fn start(cluster: &Cluster, user: &'static str) -> Self {
         let shared = Arc::new(Shared {
             gateways: cluster.client_ports.iter().map(|address| (*address, AtomicU64::new(0))).collect(),
-            is_release_1: cluster.gateways.iter().map(|gateway| (gateway.release() == Release::First).into()).collect(),
             user,
             authorization: cluster.authorization.clone(),
             done: AtomicU64::new(0),
@@ -58,12 +53,10 @@ impl Clients {
         Self { threads: (0..CLIENTS).map(begin).collect(), shared }
     }
 
-    /// Runs `replace`, which ends a gateway and starts it again as `release`.
-    pub fn while_replaced(&self, gateway: usize, release: Release, replace: impl FnOnce()) {
-        self.shared.is_release_1[gateway].fetch_or(release == Release::First, Ordering::SeqCst);
+    /// Runs `replace`, which ends a gateway and starts it again.
+    pub fn while_replaced(&self, gateway: usize, replace: impl FnOnce()) {
         self.shared.gateways[gateway].1.fetch_add(1, Ordering::SeqCst);
         replace();
-        self.shared.is_release_1[gateway].store(release == Release::First, Ordering::SeqCst);
         self.shared.gateways[gateway].1.fetch_add(1, Ordering::SeqCst);
     }
 
@@ -153,14 +146,11 @@ impl One {
             self.next = (self.next + 1) % self.connections.len();
             let number = || self.shared.gateways[self.next].1.load(Ordering::SeqCst);
             let before = number();
-            let is_release_1 = || shared.is_release_1[self.next].load(Ordering::SeqCst);
-            let was_release_1 = is_release_1();
             let sent = self.connections[self.next].send(&request);
             let now = number();
             let was_replaced = std::mem::replace(&mut self.asked[self.next], before) != now;
             match sent {
                 Ok(reply) if reply.status < 300 => return reply,
-                Ok(reply) if reply.code() == "overloaded" && (was_release_1 || is_release_1()) => {}
                 Ok(reply) => self.fail(format!("{what}: {} {}", reply.status, reply.json)),
                 Err(_) if was_replaced || now % 2 == 1 => {}
                 Err(error) => self.fail(format!("{what}: gateway {} ended a connection: {error}", self.next + 1)),

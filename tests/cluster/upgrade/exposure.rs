@@ -11,7 +11,7 @@ use lockstep::settings::Settings;
 #[test]
 #[ignore = "needs the binary of release 6"]
 fn from_release_6_an_exposed_cluster_serves_until_the_upgrade_names_its_processes() {
-    Release::Fifth.is_next();
+    Release::Sixth.is_next();
     let mut cluster = Cluster::ready(SMALL);
     let port = Settings::load_any(&cluster.path("node-1.toml")).expect("settings").0.node.listen.port();
     let from_afar = Request::new("GET", "/v1/channels").with("X-Forwarded-For", "203.0.113.7");

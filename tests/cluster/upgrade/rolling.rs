@@ -4,7 +4,6 @@ use super::clients::{CHANNEL, Clients};
 use crate::support::check::all_is_there_once_on_every_replica;
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, DEMO, Plan, node_name};
-use crate::support::http::Request;
 use crate::support::process::{Process, Release};
 use serde_json::Value;
 use std::time::Duration;
@@ -34,7 +33,7 @@ pub struct Rolling {
 }
 
 impl Rolling {
-    /// All processes run this release, and serve. The cluster is closed if the release has accounts.
+    /// All processes run this release, and serve. Sign-in is required.
     pub fn start(release: Release) -> Self {
         Self::start_with(release, DEMO)
     }
@@ -42,12 +41,8 @@ impl Rolling {
     pub fn start_with(release: Release, plan: Plan) -> Self {
         release.is_next();
         let mut cluster = Cluster::ready(plan);
-        let mut user = "anonymous";
-        if release > Release::First {
-            cluster.authorization = Some(format!("Bearer {}", close(&cluster, release)));
-            user = "ada";
-        }
-        let clients = Clients::start(&cluster, user);
+        cluster.authorization = Some(format!("Bearer {}", close(&cluster, release)));
+        let clients = Clients::start(&cluster, "ada");
         clients.wait_for_more(SOME);
         Self { cluster, clients, slow: None }
     }
@@ -87,7 +82,7 @@ impl Rolling {
         for place in 0..DEMO.gateways {
             let mut client = self.cluster.client(place);
             let gateway = &mut self.cluster.gateways[place];
-            self.clients.while_replaced(place, release, || {
+            self.clients.while_replaced(place, || {
                 replace(gateway, release, end);
                 let ready = || client.get("/readyz").ok().filter(|reply| reply.status == 200);
                 eventually("the gateway is ready", ready);
@@ -111,24 +106,6 @@ impl Rolling {
         }
         self.clients.wait_for_more(SOME);
         println!("{what}");
-    }
-
-    /// A current gateway must not forward a request that release 1 cannot read. The other requests in the same batch would
-    /// fail too.
-    pub fn a_gateway_refuses_later_calls(&mut self) {
-        let mut client = self.cluster.client(0);
-        self.clients.while_replaced(0, Release::Today, || {
-            replace(&mut self.cluster.gateways[0], Release::Today, End::Stopped);
-            eventually("the gateway is ready", || client.get("/readyz").ok().filter(|reply| reply.status == 200));
-        });
-        self.clients.wait_for_more(SOME);
-        for request in [Request::new("GET", "/v1/stars"), Request::new("DELETE", "/v1/channels/none")] {
-            for _ in 0..20 {
-                let reply = client.send(&request).expect("an answer");
-                assert_eq!((reply.status, reply.code()), (503, "upgrade_unfinished"), "{}", reply.json);
-            }
-        }
-        self.clients.wait_for_more(SOME);
     }
 
     /// Upgrades only one data node, and then kills the current primary three times.

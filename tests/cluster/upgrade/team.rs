@@ -1,19 +1,17 @@
-//! Checks the current program against the client answers of a closed cluster of release 2 or later.
+//! Checks the current program against the API responses of an old release's cluster with accounts.
 //!
 //! The files `api-*.txt` of a release tell one story. The whole backup follows the first file, and the incremental one
-//! the second. The third file only reads. `pinned.rs` compares the answers, and `backups.rs` restores the backups.
+//! the second. The third file reads the stored data, and is the only one that releases before the previous one keep.
+//! `pinned.rs` compares the responses, and `backups.rs` restores the backups.
 
-use super::pinned::exchange::{Session, parse};
-use super::pinned::{Replay, compare, read, start_next_as};
+use super::pinned::exchange::Session;
+use super::pinned::{Replay, compare};
 use super::rolling::close;
 use crate::support::callers::CALL_SETTINGS;
 use crate::support::harness::{Cluster, Plan, SMALL};
-use crate::support::process::Release::{self, Fifth, Fourth, Second, Sixth, Third, Today};
+use crate::support::process::Release::{self, Fourth, Sixth, Third, Today};
 use crate::support::push_service::PushService;
-use crate::support::samples::GIF;
 use crate::support::site::Ended;
-use crate::support::times::in_seconds;
-use serde_json::Value;
 use std::process::Command;
 
 pub const BACKUPS: [&str; 2] = ["closed-whole.backup", "closed-changes.backup"];
@@ -28,13 +26,13 @@ pub struct Team {
     pub token: String,
     /// Empty before release 4.
     pub scim_token: String,
-    push_service: PushService,
+    _push_service: PushService,
 }
 
 impl Team {
     /// An open cluster of the program `release`, for the story of `old`.
     pub fn start(old: Release, release: Release) -> Self {
-        start_next_as(release);
+        release.is_next();
         let push_service = PushService::start();
         // A release refuses the settings of later features.
         let pushes = if old >= Third { push_service.settings() } else { "" };
@@ -42,7 +40,7 @@ impl Team {
         let cluster = Cluster::ready(Plan { settings: [pushes, calls].concat().leak(), ..SMALL });
 
         let story = old.number().expect("an old release");
-        Self { story, cluster, token: String::new(), scim_token: String::new(), push_service }
+        Self { story, cluster, token: String::new(), scim_token: String::new(), _push_service: push_service }
     }
 
     pub fn found(old: Release, release: Release) -> Self {
@@ -94,15 +92,7 @@ impl Team {
 
     fn session(&self) -> Session {
         let mut session = Session::new(self.cluster.client_ports[0]);
-        let subscription = PushService::subscription(&self.push_service.endpoint("phone")).to_string();
-        let tomorrow = in_seconds(86_400);
-        let values = [
-            ("ada", &*self.token),
-            ("scim", &self.scim_token),
-            ("gif", GIF),
-            ("subscription", &subscription),
-            ("tomorrow", &tomorrow),
-        ];
+        let values = [("ada", &*self.token), ("scim", &self.scim_token)];
         session.values.extend(values.map(|(name, value)| (name.to_owned(), value.to_owned())));
         session
     }
@@ -124,70 +114,8 @@ impl Team {
 }
 
 #[test]
-fn api_every_answer_of_release_2_is_given_still() {
-    Team::found(Second, Today).live(Today, compare);
-}
-
-#[test]
-fn api_every_answer_of_release_3_is_given_still() {
-    Team::found(Third, Today).live(Today, compare);
-}
-
-#[test]
-fn api_every_answer_of_release_4_is_given_still() {
-    Team::found(Fourth, Today).live(Today, compare);
-}
-
-#[test]
-fn api_every_answer_of_release_5_is_given_still() {
-    Team::found(Fifth, Today).live(Today, compare);
-}
-
-#[test]
 fn api_every_answer_of_release_6_is_given_still() {
     Team::found(Sixth, Today).live(Today, compare);
-}
-
-/// Whether the first line of a request calls this method and path of an OpenAPI document.
-fn is_call(request: &str, method: &str, path: &str) -> bool {
-    let Some(target) = request.strip_prefix(&format!("{} ", method.to_uppercase())) else { return false };
-    let parts: Vec<_> = target.split('?').next().unwrap_or_default().split('/').collect();
-    let fits = |(pattern, part): (&str, &&str)| pattern.starts_with('{') || pattern == *part;
-    path.split('/').count() == parts.len() && path.split('/').zip(&parts).all(fits)
-}
-
-#[test]
-fn api_every_call_of_release_6_has_a_recorded_answer() {
-    let stories = [2, 3, 4, 5, 6].into_iter().flat_map(|release| STORY.map(|name| read(release, name)));
-    let first = ["api-cluster.txt", "api-errors.txt"].map(|name| read(1, name));
-    let exchanges: Vec<_> = stories.chain(first).flat_map(|text| parse(&text)).collect();
-    let document: Value = read(6, "openapi.json").parse().expect("JSON");
-    let mut missing = Vec::new();
-    for (path, calls) in document["paths"].as_object().expect("the paths") {
-        for method in calls.as_object().expect("the methods").keys() {
-            if !exchanges.iter().any(|exchange| is_call(&exchange.request[0], method, path)) {
-                missing.push(format!("{method} {path}"));
-            }
-        }
-    }
-    // `tests/quick/releases.rs` compares the document. A socket carries the other calls, and the events of the stream.
-    assert_eq!(missing, ["get /v1/openapi.json", "get /v1/socket"]);
-}
-
-#[test]
-fn api_every_route_that_releases_5_and_6_added_outside_the_document_has_a_recorded_answer() {
-    let stories = [5, 6].into_iter().flat_map(|release| STORY.map(|name| read(release, name)));
-    let exchanges = Vec::from_iter(stories.flat_map(|text| parse(&text)));
-    let [earlier, names] = [4, 6].map(|release| read(release, "names.txt"));
-    let added = names.lines().filter(|line| !earlier.contains(line));
-    let mut routes = Vec::from_iter(added.filter_map(|line| line.strip_prefix("route ")?.strip_suffix(':')));
-    assert!(routes.len() > 10, "the routes are found");
-
-    routes.retain(|route| {
-        let (method, path) = route.split_once(' ').expect("a method and a path");
-        !exchanges.iter().any(|exchange| is_call(&exchange.request[0], method, path))
-    });
-    assert!(routes.is_empty(), "no recorded request has these routes: {routes:?}");
 }
 
 /// Nothing of a later version may be sent or stored, so the old release can take the cluster back.

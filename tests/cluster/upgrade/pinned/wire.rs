@@ -1,6 +1,7 @@
 //! Everything that crosses the peer port: read, and written again with the same bytes.
 //!
-//! Before an upgrade ends, old and new processes talk to each other: an old one must be able to read every byte of a new one.
+//! Until an upgrade is finished, processes of the previous release talk to today's, and must be able to read every
+//! byte. Older programs are refused, so their messages are not pinned.
 
 use super::read;
 use super::variants::{Seen, see};
@@ -18,7 +19,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-const RELEASES: [u8; 6] = [1, 2, 3, 4, 5, 6];
+const PREVIOUS: u8 = 6;
 
 fn bytes(hex: &str) -> Vec<u8> {
     let byte = |pair: &[u8]| u8::from_str_radix(std::str::from_utf8(pair).expect("ASCII"), 16).expect("hex digits");
@@ -33,7 +34,7 @@ fn same<T: Serialize + DeserializeOwned>(body: &[u8], seen: &mut Seen) -> Result
     if rest.is_empty() && written == body { Ok(()) } else { Err("is written with other bytes".to_owned()) }
 }
 
-/// Since release 3, a page of the feed ends with the users whom its events concern.
+/// A page of the feed ends with the users whom its events concern.
 fn same_events(body: &[u8], seen: &mut Seen) -> Result<(), String> {
     let feed = Feed::decode(body).ok_or("cannot be read")?;
     see(&feed, seen);
@@ -41,10 +42,10 @@ fn same_events(body: &[u8], seen: &mut Seen) -> Result<(), String> {
     if is_same { Ok(()) } else { Err("is written with other bytes".to_owned()) }
 }
 
-/// Every example of `wire.txt`, and the variants in all of them.
-fn checked(release: u8) -> Seen {
+/// Checks every example in this file, and returns the variants in all of them.
+fn checked(name: &str) -> Seen {
     let mut seen = Seen::default();
-    for (place, line) in read(release, "wire.txt").lines().enumerate() {
+    for (place, line) in read(PREVIOUS, name).lines().enumerate() {
         let (kind, body) = line.split_once(' ').expect("a kind and a body");
         let (body, seen) = (bytes(body), &mut seen);
         let checked = match kind {
@@ -56,7 +57,6 @@ fn checked(release: u8) -> Seen {
             "freeze" => same::<FreezeAnswer>(&body, seen),
             "scan" => same::<ScanAnswer>(&body, seen),
             "chain" => same::<Option<Hash>>(&body, seen),
-            "feed" => same::<Feed>(&body, seen),
             "events" => same_events(&body, seen),
             "consumer" => same::<Consumer>(&body, seen),
             "signals" => same::<SignalPage>(&body, seen),
@@ -68,17 +68,9 @@ fn checked(release: u8) -> Seen {
             "file-check" => same::<FileCheck>(&body, seen),
             other => Err(format!("is of a kind without a test: {other}")),
         };
-        checked.unwrap_or_else(|error| panic!("wire.txt, line {}: the {kind} of release {release} {error}", place + 1));
+        checked.unwrap_or_else(|error| panic!("{name}, line {}: the {kind} {error}", place + 1));
     }
     seen
-}
-
-/// The reports of `status.txt`.
-pub fn reports(release: u8) -> Vec<NodeReport> {
-    let parse = |(place, line): (usize, &str)| {
-        serde_json::from_str(line).unwrap_or_else(|error| panic!("status.txt, line {}: {error}", place + 1))
-    };
-    read(release, "status.txt").lines().enumerate().map(parse).collect()
 }
 
 /// Whether `new` is `old`, perhaps with more fields. Old programs ignore fields that they do not know.
@@ -94,26 +86,19 @@ fn extends(new: &Value, old: &Value) -> bool {
     }
 }
 
-/// Writes each report again, and returns the variants in all of them.
-fn checked_reports(release: u8) -> Seen {
-    let (mut seen, json) = (Seen::default(), |text: &str| text.parse::<Value>().expect("JSON"));
-    for (report, line) in reports(release).into_iter().zip(read(release, "status.txt").lines()) {
-        let written = serde_json::to_string(&report).expect("a report can be written");
-        assert!(extends(&json(&written), &json(line)), "release {release} wrote\n{line}\nand today it is\n{written}");
-        see(&report, &mut seen);
-    }
-    seen
-}
-
 #[test]
-fn section_11_every_message_of_an_old_release_is_written_with_the_same_bytes() {
-    assert!(RELEASES.into_iter().all(|release| checked(release).len() > 100), "the examples are found");
+fn section_11_every_message_of_the_previous_release_is_written_with_the_same_bytes() {
+    for name in ["wire.txt", "inherited/wire.txt"] {
+        assert!(checked(name).len() > 100, "the examples in {name} are found");
+    }
     assert_eq!(PROTOCOL_VERSION, 8, "old releases refuse every other version");
 }
 
 #[test]
-fn section_11_every_report_of_an_old_release_is_written_with_the_same_fields() {
-    assert!(RELEASES.into_iter().all(|release| !checked_reports(release).is_empty()), "the examples are found");
+fn section_11_the_report_of_the_previous_release_is_written_with_the_same_fields() {
+    let report = read(PREVIOUS, "status.txt");
+    let written = again::<NodeReport>(&report);
+    assert!(extends(&written, &report.parse().expect("JSON")), "the report was\n{report}and today it is\n{written}");
 }
 
 /// Reads a body in JSON, and writes it again.
@@ -135,34 +120,31 @@ pub fn keeps_its_fields(release: u8, name: &str, again: fn(&str, &str) -> Value)
 }
 
 #[test]
-fn section_11_the_upkeep_of_an_old_release_is_written_with_the_same_fields() {
-    for release in [3, 4, 5, 6] {
-        keeps_its_fields(release, "upkeep.txt", |kind, body| {
-            if kind == "notice" { again::<Notice>(body) } else { again::<Upkeep>(body) }
-        });
+fn section_11_the_upkeep_of_the_previous_release_is_written_with_the_same_fields() {
+    keeps_its_fields(PREVIOUS, "upkeep.txt", |_, body| again::<Upkeep>(body));
+    keeps_its_fields(PREVIOUS, "inherited/upkeep.txt", |_, body| again::<Notice>(body));
+}
+
+/// The variants that the encoded enumerations have in this release.
+fn variants(release: u8) -> Seen {
+    let mut variants = Seen::default();
+    for line in read(release, "variants.txt").lines() {
+        let (name, listed) = line.split_once(' ').expect("a name and variants");
+        let places = (0..).zip(listed.split(' '));
+        variants.extend(places.map(|(place, variant)| (name.to_owned(), place, variant.to_owned())));
     }
+    variants
 }
 
 #[test]
-fn section_11_every_variant_of_an_old_release_has_an_example_and_keeps_its_place() {
-    let mut missing = Vec::new();
-    // A release needs examples only of the variants that it has added.
-    let mut seen = Seen::default();
-    for release in RELEASES {
-        seen.extend(checked(release));
-        seen.extend(checked_reports(release));
-        for line in read(release, "variants.txt").lines() {
-            let (name, variants) = line.split_once(' ').expect("a name and variants");
-            // These never cross the port. `log.txt` and `meta.txt` cover their bytes.
-            if ["StoredOutcome", "Revision"].contains(&name) {
-                continue;
-            }
-            for (place, variant) in (0..).zip(variants.split(' ')) {
-                if !seen.contains(&(name.to_owned(), place, variant.to_owned())) {
-                    missing.push(format!("release {release}: {name}::{variant} at place {place}"));
-                }
-            }
-        }
-    }
-    assert!(missing.is_empty(), "no example in wire.txt or status.txt has these variants:\n{}", missing.join("\n"));
+fn section_11_every_variant_that_the_previous_release_added_has_an_example_and_keeps_its_place() {
+    let mut seen = checked("wire.txt");
+    seen.extend(checked("inherited/wire.txt"));
+    let added = &variants(PREVIOUS) - &variants(PREVIOUS - 1);
+    assert!(added.len() > 20, "the variants are found");
+
+    // These never cross the port. `log.txt` and `meta.txt` cover their bytes.
+    let is_sent = |name: &str| !["StoredOutcome", "Revision"].contains(&name);
+    let missing = Vec::from_iter(added.difference(&seen).filter(|(name, ..)| is_sent(name)));
+    assert!(missing.is_empty(), "no example in wire.txt has these variants: {missing:#?}");
 }
