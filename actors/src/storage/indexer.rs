@@ -2,7 +2,7 @@
 
 use crate::engine::threads::Background;
 use crate::engine::{Freezer, Frozen};
-use lockstep_chat::{Feature, ReadKv};
+use lockstep_chat::{OldRule, ReadKv};
 use lockstep_index::IndexUpdater;
 use lockstep_protocol::storage::is_half_installed;
 use lockstep_protocol::storage::kv::TableError;
@@ -15,7 +15,7 @@ use tokio::sync::watch;
 
 fn can_be_indexed(store: &Frozen) -> bool {
     is_half_installed(store) == Ok(false)
-        && store::version(store).is_ok_and(|version| Feature::SearchRevisions.is_in(version))
+        && store::version(store).is_ok_and(|version| !OldRule::NoSearchRevisions.holds_in(version))
 }
 
 /// A request to erase deleted messages from the index. It takes the result.

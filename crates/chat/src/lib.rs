@@ -50,7 +50,6 @@ pub mod emoji;
 pub mod erasure;
 pub mod events;
 pub mod export;
-mod fallbacks;
 pub mod files;
 pub mod groups;
 pub mod guests;

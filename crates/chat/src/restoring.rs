@@ -117,7 +117,7 @@ fn token_name(kind: &TokenKind) -> String {
 }
 
 impl<'a> Comparison<'a> {
-    pub fn new(restored: &'a dyn ReadKv, newer: &'a dyn ReadKv, _version: u16) -> Self {
+    pub fn new(restored: &'a dyn ReadKv, newer: &'a dyn ReadKv) -> Self {
         Self { restored: Overlay::new(restored), newer: Overlay::new(newer) }
     }
 

@@ -299,7 +299,7 @@ impl Coordinator {
             let mut operation = pending.operation.clone().with_proof(Proof::Claimed);
             // Ids only grow, so they can be ahead of the wall clock, for example after it was set back.
             let is_ahead = at.0 > now.wall.0.saturating_add(AHEAD_US_MAX);
-            operation.action.enrich_with(pending.mentions.clone(), self.upgrade.version, is_ahead.then_some(now.wall));
+            operation.action.enrich_with(pending.mentions.clone(), is_ahead.then_some(now.wall));
             logged.push(LoggedOperation { operation, channel: channel.clone(), at });
         }
         let keys_at = self.keys_clock(now);

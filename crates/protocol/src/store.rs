@@ -38,7 +38,7 @@ use lockstep_chat::table::kv::{Direction, KeyRange, Table, WriteBatch};
 use lockstep_chat::table::overlay::{decode, encode};
 use lockstep_chat::threads;
 use lockstep_chat::{
-    Applier, Authorizer, Failure, Feature, Found, Outcome, Overlay, Query, ReadKv, Result, StoredOutcome,
+    Applier, Authorizer, Failure, Feature, Found, OldRule, Outcome, Overlay, Query, ReadKv, Result, StoredOutcome,
 };
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
@@ -129,10 +129,10 @@ pub fn apply<K: ReadKv>(kv: &K, state: &State, entry: &Entry, marked: &[usize], 
             members::listed(&mut changes, view)?;
             views::begin(&mut changes, view)?;
             let is_recovery = view.cause.reasons.iter().any(|reason| matches!(reason, Reason::Recovered { .. }));
-            if is_recovery && Feature::RecoveryGaps.is_in(version) {
+            if is_recovery && !OldRule::NoRecoveryGaps.holds_in(version) {
                 recovery::record(&mut changes, state.last_timestamp, view.cause.at)?;
             }
-            if Feature::Events.is_in(version) {
+            if !OldRule::NoEvents.holds_in(version) {
                 events::begin_view(&mut changes, entry.index, view.number)?;
             }
             Vec::new()
@@ -156,16 +156,16 @@ fn upgrade<K: ReadKv>(kv: &K, changes: &mut Overlay<'_>, state: &State, to: u16)
     if to > version {
         changes.put(keys::VERSION.to_vec(), encode(&to));
     }
-    if Feature::Inbox.begins_between(version, to) {
+    if OldRule::NoInbox.ends_between(version, to) {
         changes.put(LAST_OF_VERSION_9.to_vec(), encode(&state.last_timestamp));
     }
-    if Feature::ReadRevisions.begins_between(version, to) {
+    if OldRule::NoReadRevisions.ends_between(version, to) {
         changes.put(LAST_OF_VERSION_11.to_vec(), encode(&state.last_timestamp));
     }
-    if Feature::DeletedReplies.begins_between(version, to) || Feature::ExpiredThreads.begins_between(version, to) {
+    if OldRule::NoDeletedReplyCounts.ends_between(version, to) || Feature::ExpiredThreads.begins_between(version, to) {
         threads::deleted::begin_count(changes)?;
     }
-    if Feature::Events.begins_between(version, to) {
+    if OldRule::NoEvents.ends_between(version, to) {
         let view = views::last(kv, 1)?.first().map_or(ViewNumber(0), |change| change.view);
         events::begin(changes, state.index.next(), view)?;
     }

@@ -91,7 +91,7 @@ impl Node {
         let Verdict::Valid(channel, mentions) = verdict else { panic!("{verdict:?} for {operation:?}") };
 
         let at = now().max(Timestamp(self.state.last_timestamp.0 + operation.action.id_count()));
-        operation.action.enrich_with(mentions, NEWEST, None);
+        operation.action.enrich_with(mentions, None);
         let operations = vec![LoggedOperation { operation: operation.with_proof(Proof::Claimed), channel, at }];
 
         let batch = Batch::Operations { operations, keys_at: Timestamp(0), expire_keys_before: Timestamp(0) };

@@ -27,11 +27,11 @@ impl Action {
 
     /// Both steps at once, for tests and models.
     pub fn enrich(&mut self, wall: Option<Timestamp>) {
-        self.enrich_with(self.mentions(), 0, wall);
+        self.enrich_with(self.mentions(), wall);
     }
 
     /// `wall` becomes the time of an operation that has none.
-    pub fn enrich_with(&mut self, mentions: Mentions, _version: u16, wall: Option<Timestamp>) {
+    pub fn enrich_with(&mut self, mentions: Mentions, wall: Option<Timestamp>) {
         if let Self::FinishMessage(FinishMessage { last, .. }) = self {
             last.mentions.clone_from(&mentions);
         } else if let Self::StorePositions(positions) = self {

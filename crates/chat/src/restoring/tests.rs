@@ -37,7 +37,7 @@ fn ends_after(later: Vec<Action>) -> (Cluster, Vec<AccessEnd>) {
     }
 
     let unknown = Unknown { password: password(9), link: token(99) };
-    let ends = Comparison::new(&backup().disk, &newer.disk, 13).access_ends(&unknown).expect("compared");
+    let ends = Comparison::new(&backup().disk, &newer.disk).access_ends(&unknown).expect("compared");
     (newer, ends)
 }
 
@@ -104,7 +104,7 @@ fn a_removed_passkey_is_removed_again() {
     newer.done("bob", Proof::Gateway, change(PasskeyChange::Remove(id)));
 
     let unknown = Unknown { password: password(9), link: token(99) };
-    let ends = Comparison::new(&restored.disk, &newer.disk, 13).access_ends(&unknown).expect("compared");
+    let ends = Comparison::new(&restored.disk, &newer.disk).access_ends(&unknown).expect("compared");
 
     let actions = Vec::from_iter(ends.into_iter().map(|end| end.action));
     assert_eq!(actions, [change(PasskeyChange::Remove(id)).into()]);
@@ -133,7 +133,7 @@ fn a_later_second_factor_and_a_later_secret_of_a_webhook_stay() {
     let (mut restored, _) = earlier();
     let unknown = Unknown { password: password(9), link: token(99) };
     let ends =
-        |restored: &Cluster| Comparison::new(&restored.disk, &newer.disk, 13).access_ends(&unknown).expect("compared");
+        |restored: &Cluster| Comparison::new(&restored.disk, &newer.disk).access_ends(&unknown).expect("compared");
     for end in ends(&restored) {
         restored.done(end.by.as_str(), Proof::Operator, end.action);
     }
@@ -175,7 +175,7 @@ fn the_ways_in_which_texts_leave_the_team_stay_as_they_are() {
     }
     newer.operate(ChangeTeam { change: TeamChange::Name(Label::new("A mistake").ok()).into() });
 
-    let kept = Comparison::new(&earlier().disk, &newer.disk, 13).later_settings().expect("compared");
+    let kept = Comparison::new(&earlier().disk, &newer.disk).later_settings().expect("compared");
     assert_eq!(Vec::from_iter(kept.into_iter().map(|(_, action)| action)), later);
 }
 
@@ -199,7 +199,7 @@ fn an_app_keeps_the_command_that_it_has_taken_from_a_removed_one() {
     newer.operate(app("alpha", AppChange::Set(manifest("beta"))));
 
     let mut restored = earlier();
-    for (_, action) in Comparison::new(&earlier().disk, &newer.disk, 13).later_settings().expect("compared") {
+    for (_, action) in Comparison::new(&earlier().disk, &newer.disk).later_settings().expect("compared") {
         restored.operate(action);
     }
 

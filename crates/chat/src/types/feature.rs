@@ -17,34 +17,6 @@ pub enum Feature {
     ExplicitChannels,
     /// A peer port without TLS listens only on a loopback address, unless a setting allows more.
     GuardedPeerPorts,
-
-    // Every served version has the following ones. The operations of this crate ask for none of them.
-    /// Operations emit events for clients.
-    Events,
-    /// The idempotency key `"k"` is the key `k`.
-    UnquotedKeys,
-    /// Mentions, direct messages and `@channel` reach the inbox.
-    Inbox,
-    /// The events of an entry say how many entries with shared events came before.
-    SharedEntryCount,
-    /// The store records which messages an entry changed, so that the search index can follow.
-    SearchRevisions,
-    /// The bytes of a file lie beside the store.
-    Manifests,
-    /// A read position has a revision, and the store knows the last mention of a group in each channel.
-    ReadRevisions,
-    /// A grant can cover all public channels.
-    PublicGrants,
-    /// The name of an emoji can have characters beyond ASCII.
-    WideEmoji,
-    /// People who share an id of the company's directory have an index.
-    SharedIds,
-    /// All data nodes obey the marks of `lockstep abort-write`.
-    AbortMarks,
-    /// The store records which files a recovery may have lost.
-    RecoveryGaps,
-    /// A thread counts its deleted replies.
-    DeletedReplies,
 }
 
 impl Feature {
@@ -52,11 +24,6 @@ impl Feature {
     pub const fn since(self) -> u16 {
         match self {
             Self::LogReports | Self::ExpiredThreads | Self::ExplicitChannels | Self::GuardedPeerPorts => 14,
-            Self::Events | Self::UnquotedKeys => 9,
-            Self::Inbox | Self::SharedEntryCount | Self::SearchRevisions => 10,
-            Self::Manifests => 11,
-            Self::ReadRevisions | Self::PublicGrants | Self::WideEmoji | Self::SharedIds | Self::AbortMarks => 12,
-            Self::RecoveryGaps | Self::DeletedReplies => 13,
         }
     }
 

@@ -33,6 +33,10 @@ pub enum OldRule {
     NoInbox,
     /// An edit of a message's text keeps the blocks that show the old text.
     EditKeepsBlocks,
+    /// The events of an entry do not say how many entries with shared events came before.
+    NoSharedEntryCount,
+    /// The store does not record which messages an entry changed, so the search index cannot follow.
+    NoSearchRevisions,
 
     /// The rule of `replay/v10.rs` takes the place of those in `ops/rules.rs`.
     NoAddedRules,
@@ -65,6 +69,8 @@ pub enum OldRule {
     NoSharedIds,
     /// A due reminder is not marked in the inbox, and one of a deleted message does not say so.
     NoDueReminders,
+    /// The old program ignores the marks of `lockstep abort-write`.
+    NoAbortMarks,
 
     /// An open alert does not ring again for news, at a handover, or after a ring that no device has taken.
     AlertsRingOnce,
@@ -82,6 +88,8 @@ pub enum OldRule {
     NoticeWaitsForDueTime,
     /// A thread does not count its deleted replies.
     NoDeletedReplyCounts,
+    /// The store does not record which files a recovery may have lost.
+    NoRecoveryGaps,
 }
 
 impl OldRule {
@@ -99,7 +107,9 @@ impl OldRule {
             | Self::NoChannelEdits
             | Self::NoUploadLimits
             | Self::NoInbox
-            | Self::EditKeepsBlocks => 9,
+            | Self::EditKeepsBlocks
+            | Self::NoSharedEntryCount
+            | Self::NoSearchRevisions => 9,
             Self::NoAddedRules
             | Self::RemovalKeepsRole
             | Self::NoGroups
@@ -114,7 +124,8 @@ impl OldRule {
             | Self::RefusalKeepsWrites
             | Self::NoReadRevisions
             | Self::NoSharedIds
-            | Self::NoDueReminders => 11,
+            | Self::NoDueReminders
+            | Self::NoAbortMarks => 11,
             Self::AlertsRingOnce
             | Self::NoPageQuotas
             | Self::TimelineDropsNewEntries
@@ -122,11 +133,17 @@ impl OldRule {
             | Self::NoWithheldAccess
             | Self::NoAccountNotices
             | Self::NoticeWaitsForDueTime
-            | Self::NoDeletedReplyCounts => 12,
+            | Self::NoDeletedReplyCounts
+            | Self::NoRecoveryGaps => 12,
         }
     }
 
     pub const fn holds_in(self, version: u16) -> bool {
         version <= self.last_version()
+    }
+
+    /// Whether an upgrade between these versions ends the rule.
+    pub const fn ends_between(self, from: u16, to: u16) -> bool {
+        self.holds_in(from) && !self.holds_in(to)
     }
 }

@@ -138,7 +138,7 @@ pub enum JoinedFilter {
 }
 
 impl JoinedFilter {
-    pub(crate) fn admits(&self, name: &ChannelName, details: &Details) -> bool {
+    fn admits(&self, name: &ChannelName, details: &Details) -> bool {
         match self {
             Self::All => true,
             Self::Private => name.is_private(),

@@ -37,12 +37,13 @@ use crate::service::pages::{Pages, QueryResult, ReadResult, Reading};
 use crate::service::positions::Positions;
 use crate::service::tokens::{SessionLimits, Tokens};
 use lockstep_actors::gateway::{ClientRequest, ClusterReport, GatewayHandle};
-use lockstep_chat::{Outcome, Proof, Query, ReadAccess, Refusal, TypedRead, TypedWrite};
+use lockstep_chat::{
+    Outcome, Proof, Query, ReadAccess, ReadChannel, ReadHistory, ReadStars, Refusal, TypedRead, TypedWrite,
+};
 use lockstep_outgoing::http::Policy;
 use lockstep_protocol::change::Change;
 use lockstep_protocol::ids::{ClusterId, ViewNumber};
 use lockstep_protocol::operation::{Answer, Operation, OperationError, Receipt, ScopedKey};
-use lockstep_protocol::version::FIRST;
 use lockstep_protocol::walls::lock_cache;
 use std::pin::pin;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -211,9 +212,7 @@ impl ClientService {
             Answer::Failed(error) => {
                 let failure = ServiceError::Operation(error);
                 let has_proof = query.split().0.is_some_and(|caller| caller.proof != Proof::Claimed);
-                // An open cluster refuses some reads with this error, too. It refuses none that the first release had.
-                let is_open_to_all = query.split().1.since() == FIRST || matches!(query.split().1, Query::Access(_));
-                if failure.is_unauthenticated() && !has_proof && is_open_to_all {
+                if failure.is_unauthenticated() && !has_proof && needs_no_account(query.split().1) {
                     self.is_closed.store(true, Ordering::Relaxed);
                 }
                 Err(failure)
@@ -300,4 +299,14 @@ impl ClientService {
 
 pub fn no_primary() -> ServiceError {
     ServiceError::Operation(OperationError::NotPrimary { view: ViewNumber::default(), primary: None })
+}
+
+/// Whether a cluster without accounts answers this read for everybody. It refuses some others as unauthenticated, too.
+fn needs_no_account(query: &Query) -> bool {
+    match query {
+        Query::History(ReadHistory { channel, .. })
+        | Query::Stars(ReadStars { channel, .. })
+        | Query::Channel(ReadChannel { channel }) => !channel.is_private(),
+        other => matches!(other, Query::Message(_) | Query::Channels(_) | Query::Access(_)),
+    }
 }

@@ -6,6 +6,7 @@ use crate::lock::LockOwner;
 use crate::log::{Batch, Entry};
 use crate::machine::{Effects, Note};
 use crate::operation::{Answer, OperationError};
+use crate::version::NEWEST;
 use crate::view::View;
 use std::sync::Arc;
 
@@ -122,8 +123,8 @@ impl Coordinator {
             return self.send_for_votes(now, Flight::new(entry.into(), None), out);
         }
         if std::mem::take(&mut self.upgrade.founding) {
-            self.upgrade.wanted = Some(self.upgrade.target); // No client may see the older version.
-            return self.form_upgrade(now, self.upgrade.target, out);
+            self.upgrade.wanted = Some(NEWEST); // No client may see the older version.
+            return self.form_upgrade(now, NEWEST, out);
         }
         self.phase = Phase::Serving;
         let took_ms = self.unlogged.serves(now.elapsed, view.number, self.timing.resend_ms);

@@ -18,8 +18,6 @@ use std::collections::BTreeMap;
 pub(super) struct Upgrade {
     /// The cluster version in the store.
     pub version: u16,
-    /// The version that an upgrade logs. Only the simulator lowers it, to act as an older release.
-    pub target: u16,
     /// The version that is to be logged, or is in flight.
     pub wanted: Option<u16>,
     /// If this node founds a cluster, it raises the version to `NEWEST` before it serves.
@@ -29,7 +27,7 @@ pub(super) struct Upgrade {
 
 impl Default for Upgrade {
     fn default() -> Self {
-        Self { version: FIRST, target: NEWEST, wanted: None, founding: false, waiting: Vec::new() }
+        Self { version: FIRST, wanted: None, founding: false, waiting: Vec::new() }
     }
 }
 
@@ -50,11 +48,6 @@ impl Upgrade {
 }
 
 impl Coordinator {
-    /// For the simulator, whose clusters also upgrade to versions below `NEWEST`.
-    pub fn upgrade_to(&mut self, version: u16) {
-        self.upgrade.target = version;
-    }
-
     /// The processes that do not know version `NEWEST`, each with its own version. `None` means not heard from
     /// recently.
     pub(super) fn behind(&self, versions: &KnownVersions) -> BTreeMap<String, Option<u16>> {
@@ -74,14 +67,14 @@ impl Coordinator {
         }
         let behind = self.behind(versions);
         let known = match self.upgrade.version {
-            version if version >= self.upgrade.target => Some(OperatorAnswer::Upgraded { version }),
+            version if version >= NEWEST => Some(OperatorAnswer::Upgraded { version }),
             _ if behind.is_empty() => None,
             _ => Some(OperatorAnswer::Refused(OperatorRefusal::Behind { needed: NEWEST, processes: behind })),
         };
         if let Some(answer) = known {
             return out.tell(Note::AnswerWhenConfirmed { request, answer: Answer::Operator(answer) });
         }
-        self.upgrade.wanted = Some(self.upgrade.target);
+        self.upgrade.wanted = Some(NEWEST);
         self.upgrade.waiting.push(request);
         self.advance(now, out);
     }

@@ -19,7 +19,7 @@ use crate::storage::{StorageEvent, StorageRequest, Writer};
 use crate::store::{self, Hints, State};
 use lockstep_chat::search::revisions;
 use lockstep_chat::table::kv::{Assisted, Kv, TableError, WriteBatch};
-use lockstep_chat::{Feature, Outcome};
+use lockstep_chat::{OldRule, Outcome};
 use std::sync::Arc;
 
 /// The answer to a request. `Unpin`, `DropTail`, `Salvage`, `InstallBegin` and ignored stale requests have none.
@@ -272,7 +272,7 @@ impl<K: Kv> Storage<K> {
         assert!(entry.index <= self.slots.end, "an entry is logged before it is applied");
         let applied = store::apply(&self.kv, &self.state, entry, self.marks.of(entry), &mut self.hints)?;
         batch.writes.extend(applied.changes.writes);
-        if K::KEEPS_REVISIONS && Feature::SearchRevisions.is_in(applied.version) {
+        if K::KEEPS_REVISIONS && !OldRule::NoSearchRevisions.holds_in(applied.version) {
             revisions::record(&self.kv, &mut batch, self.state.last_timestamp)?;
         }
         self.write_changes(batch)?;

@@ -14,7 +14,7 @@ use lockstep_chat::table::keys::number_of;
 use lockstep_chat::table::kv::{Direction, KeyRange, Table};
 use lockstep_chat::table::overlay::{damaged, encode};
 use lockstep_chat::table::scan::stop_if;
-use lockstep_chat::{Feature, Overlay, Result, StoredOutcome, recall};
+use lockstep_chat::{OldRule, Overlay, Result, StoredOutcome, recall};
 use serde::{Deserialize, Serialize};
 
 /// An entry stops dropping expired keys after this many, plus two for each of its operations. So keys can expire faster
@@ -43,14 +43,11 @@ pub(super) fn known(store: &Overlay<'_>, operation: &Operation) -> Result<Option
     Ok(Some(Verdict::Known(recall(store, &operation.owner.user, &record.first)?, record.index)))
 }
 
-/// Looks up the key as given, because older versions stored quotes. From `Feature::UnquotedKeys` on, also tries it unquoted.
+/// Looks up the key as given, because older versions stored quotes. Then tries it without them.
 fn record_of(store: &Overlay<'_>, owner: &ScopedKey) -> Result<Option<KeyRecord>> {
     let record = store.read(&keys::stored_key(owner))?;
-    let unquoted = if record.is_none() { owner.key.unquoted() } else { None };
-    match unquoted {
-        Some(key) if Feature::UnquotedKeys.is_in(super::version(store.kv())?) => {
-            store.read(&keys::stored_key(&ScopedKey { user: owner.user.clone(), key }))
-        }
+    match owner.key.unquoted() {
+        Some(key) if record.is_none() => store.read(&keys::stored_key(&ScopedKey { user: owner.user.clone(), key })),
         Some(_) | None => Ok(record),
     }
 }
@@ -120,7 +117,7 @@ pub(super) fn expire(
             changes.delete(stored_key.to_vec());
         }
         from = keys::expiry_time_of(&key)?;
-        if Feature::Events.is_in(version) {
+        if !OldRule::NoEvents.holds_in(version) {
             events::drop_of(changes, Index(number_of(&key)?))?;
         }
         changes.delete(key);

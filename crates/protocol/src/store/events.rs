@@ -14,7 +14,7 @@ use lockstep_chat::table::keys::number_of;
 use lockstep_chat::table::kv::{Direction, KeyRange, Table};
 use lockstep_chat::table::overlay::{decode, encode};
 use lockstep_chat::table::scan;
-use lockstep_chat::{Event, Feature, Overlay, ReadKv, Result};
+use lockstep_chat::{Event, OldRule, Overlay, ReadKv, Result};
 use std::ops::{ControlFlow, Range};
 
 /// From cluster version 10 on, a record ends with a running count of the *shared* entries: those with an event that is
@@ -24,7 +24,7 @@ pub(super) fn put(changes: &mut Overlay<'_>, entry: Index, events: &[Event], ver
         return Ok(());
     }
     let mut record = encode(&events);
-    if Feature::SharedEntryCount.is_in(version) {
+    if !OldRule::NoSharedEntryCount.holds_in(version) {
         let is_shared = events.iter().any(|event| event.change.only_for().is_none());
         let count = changes.read::<u64>(keys::SHARED_ENTRIES)?.unwrap_or_default() + u64::from(is_shared);
         if is_shared {

@@ -109,7 +109,7 @@ impl LaterEnds {
         let has_other_log = newer.chain_at(backup.end.index)?.is_some_and(|hash| hash != backup.end.hash);
         let tables = &with_tail(&*newer.kv_mut())?;
         let is_behind = store::state(tables)?.index < backup.end.index;
-        let comparison = Comparison::new(restored, tables, store::version(restored)?);
+        let comparison = Comparison::new(restored, tables);
         if has_other_log || is_behind || !comparison.shares_audit_trail()? {
             return Ok(None);
         }

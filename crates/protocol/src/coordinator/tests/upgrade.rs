@@ -144,18 +144,13 @@ fn r2_a_key_in_quotes_is_the_key_between_them_from_version_9_on() {
 #[test]
 fn r3_a_message_keeps_its_true_time_while_ids_are_ahead_of_the_clock() {
     let hour = 3_600 * 1_000_000;
-    for (version, is_dated) in [(FIRST, false), (9, true), (NEWEST, true)] {
-        let mut primary = primary();
-        let _ = primary.machine.step(at(10), Input::Note(Note::Version { version }));
-        primary.machine.last_timestamp = Timestamp(at(10).wall.0 + hour);
-        let _ = primary.submit(1, post("late"));
-        let Batch::Operations { operations, .. } = &primary.flight().1.batch else { panic!("a post is in flight") };
-        assert_eq!(operations[0].at.0, at(10).wall.0 + hour + 1, "ids grow all the same");
-        match &operations[0].operation.action {
-            Action::RichPost(dated) => assert!(is_dated && dated.with == [PostPart::PostedAt(at(10).wall)]),
-            other => assert!(!is_dated, "{other:?}"),
-        }
-    }
+    let mut primary = primary();
+    primary.machine.last_timestamp = Timestamp(at(10).wall.0 + hour);
+    let _ = primary.submit(1, post("late"));
+    let Batch::Operations { operations, .. } = &primary.flight().1.batch else { panic!("a post is in flight") };
+    assert_eq!(operations[0].at.0, at(10).wall.0 + hour + 1, "ids grow all the same");
+    let Action::RichPost(dated) = &operations[0].operation.action else { panic!("the post has no time") };
+    assert_eq!(dated.with, [PostPart::PostedAt(at(10).wall)]);
 }
 
 #[test]

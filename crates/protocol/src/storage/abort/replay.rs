@@ -8,7 +8,7 @@ use crate::storage::recover::{IDENTITY, VOTE, check_layout, is_half_installed, k
 use crate::storage::slots::{LogTable, checked_tail};
 use crate::storage::{Identity, PaxosState, StorageError};
 use crate::store::{self, Applied, Hints};
-use lockstep_chat::Feature;
+use lockstep_chat::OldRule;
 use lockstep_chat::table::kv::{Direction, KeyRange, ReadKv, Result, Table, Visit};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::ControlFlow;
@@ -95,7 +95,7 @@ impl Replay<'_> {
     /// Leaves out all operations, and takes them back in one by one. So it also finds one whose panic comes only at the
     /// end of the entry, and the entry is known to apply without those that it returns.
     fn culprits(&self, entry: &Entry) -> Result<(Vec<usize>, Vec<Operation>), AbortError> {
-        if !Feature::AbortMarks.is_in(store::version(self)?) {
+        if OldRule::NoAbortMarks.holds_in(store::version(self)?) {
             return Err(AbortError::OldVersion(entry.index));
         }
         let Batch::Operations { operations, .. } = &entry.batch else {
