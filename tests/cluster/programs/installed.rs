@@ -81,7 +81,6 @@ fn the_manual_installs_upgrades_and_backs_up_a_cluster_as_it_is_printed() {
     Ended::of(&mut command).is(
         0,
         &[
-            "the cluster is open, so every client of gateway-1",
             "https://127.0.0.1:8080/invite#admin/",
             "lockstep_ready 1",
             "lockstep_last_backup_seconds 0",

@@ -16,7 +16,8 @@ const PAGES: &[&str] = &[
 /// The answer to a command, which must be a success.
 fn curl(site: &Site, printed: &str) -> Value {
     let gateway = format!("{}:8080", site.host(1));
-    let line = printed.replace("localhost:8080", &gateway).replace("localhost:8081", &gateway);
+    let command = printed.split_once("    # ").map_or(printed, |(command, _)| command);
+    let line = command.replace("localhost:8080", &gateway).replace("localhost:8081", &gateway);
     let line = format!("{line} --silent --show-error --fail-with-body --noproxy '*'");
     println!("{line}");
     let ended = Ended::of(Command::new("sh").args(["-c", &line]).current_dir(site.path("")));

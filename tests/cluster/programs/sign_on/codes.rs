@@ -11,7 +11,7 @@ fn enrol(cluster: &Cluster) -> (String, Reply) {
     run(cluster, "auth second-factor required");
     let mut body = json!({ "secret": link_secret(cluster, "bob"), "password": PASSWORD });
     assert_eq!(post(cluster, (0, ""), "/v1/password", &body).code(), "second_factor_needed");
-    let proposed = post(cluster, (1, ""), "/v1/second-factor/secret", &body).json;
+    let proposed = post(cluster, (1, ""), "/v1/second-factor/secret", &json!({ "secret": body["secret"] })).json;
     let secret = proposed["factor_secret"].as_str().expect("a secret");
     (body["factor_secret"], body["one_time_code"]) = (json!(secret), json!("wrong"));
     assert_eq!(post(cluster, (0, ""), "/v1/password", &body).code(), "wrong_code");
