@@ -20,9 +20,6 @@ use std::future::ready;
 use std::sync::Arc;
 use std::time::Duration;
 
-#[doc(hidden)] // For the programs in `tests/fixtures`, which old releases compile too.
-pub type ClientCall = ClientRequest;
-
 /// A node's answer to a request, and the view when the caller seems to know an older one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeReply {

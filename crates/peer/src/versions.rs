@@ -19,7 +19,7 @@ pub const URL_HEADER: &str = "lockstep-url";
 pub const CLOCK_HEADER: &str = "lockstep-clock";
 
 /// Why a process that does not know `OLDEST_SERVED` is refused (R-38).
-pub(crate) const TOO_OLD: &str = "is older than 0.6.0, so the two cannot work together. Install the new program on all \
+pub const TOO_OLD: &str = "is older than 0.6.0, so the two cannot work together. Install the new program on all \
     machines. They serve again as soon as enough of them have it";
 
 pub(crate) fn header_text<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {

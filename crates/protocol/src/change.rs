@@ -34,9 +34,6 @@ pub enum Symptom {
     Restarted,
 }
 
-#[doc(hidden)] // For the programs in `tests/fixtures`, which old releases compile too.
-pub type Fault = LeaveCause;
-
 /// Why a voter is to be left out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename = "Fault")]

@@ -76,9 +76,4 @@ pub mod view;
 pub mod walls;
 pub mod wire;
 
-#[doc(hidden)] // For the programs in `tests/fixtures`, which old releases compile too.
-pub mod room {
-    pub use crate::disk_level::DiskLevel as Room;
-}
-
 pub use lockstep_chat::types::{packed, page};

@@ -7,9 +7,6 @@ use crate::ids::Voter;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-#[doc(hidden)] // For the programs in `tests/fixtures`, which old releases compile too.
-pub type OperatorCall = OperatorRequest;
-
 /// How long a node stays prepared for a shutdown. A forgotten preparation must not prevent failovers for ever.
 pub const SHUTDOWN_MS: u64 = 15 * 60_000;
 /// A prepared node reports this text in `NodeStatus::waiting_for`.

@@ -83,11 +83,6 @@ impl Route {
     pub fn endpoint(&self) -> Option<&Erased> {
         if let Handler::Endpoint(endpoint) = &self.handler { Some(endpoint) } else { None }
     }
-
-    #[doc(hidden)] // For the programs in `tests/fixtures`, which old releases compile too.
-    pub fn call(&self) -> Option<&Erased> {
-        self.endpoint()
-    }
 }
 
 fn run<'a, E: Endpoint>(

@@ -8,13 +8,12 @@ use crate::cli::common::operator::Operator;
 use crate::settings::Settings;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle, NodeReport};
 use lockstep_console::output::say;
+use lockstep_peer::versions::TOO_OLD;
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::version::OLDEST_SERVED;
 use std::time::Duration;
 
 const POLL: Duration = Duration::from_millis(500);
-/// Part of the reason why the response of an old program is not used.
-const TOO_OLD: &str = "is older than 0.6.0";
 
 fn data_nodes(report: &ClusterReport) -> impl Iterator<Item = &NodeReport> {
     report.reports().filter(|node| node.me.voter.node().is_some() && node.cluster.is_some())
