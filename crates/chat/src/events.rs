@@ -228,8 +228,8 @@ impl<'k> Subjects<'k> {
         Self { kv, ahead: BTreeMap::new(), read_bytes: 0, conversations: BTreeMap::new() }
     }
 
-    /// The event must come from this table. Returns `None` if its message has expired, or if a later piece of a
-    /// streamed message has replaced it.
+    /// The event must come from this table. Returns `None` if its message has expired, if its account was deleted,
+    /// or if a later piece of a streamed message has replaced it.
     pub fn read(&mut self, event: &Event) -> Result<Option<Subject>> {
         Ok(self.read_now(event)?.map(|subject| subject.as_of(event)))
     }
@@ -267,7 +267,7 @@ impl<'k> Subjects<'k> {
             | Change::ConversationClosed { channel, .. }
             | Change::ConversationRead { channel, .. } => self.conversation(channel)?,
             Change::UserChanged { user } => {
-                Profile::find(&store, user)?.ok_or_else(|| missing(&keys::account(user)))?.public().into()
+                return Ok(Profile::find(&store, user)?.map(|profile| profile.public().into()));
             }
             Change::Account(_)
             | Change::TeamChanged

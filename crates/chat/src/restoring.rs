@@ -173,7 +173,13 @@ impl<'a> Comparison<'a> {
         let stolen = self.stolen()?;
         for old in all_profiles(&self.restored)? {
             let user = &old.account.user;
-            let Some(new) = Profile::find(&self.newer, user)? else { continue };
+            let Some(new) = Profile::find(&self.newer, user)? else {
+                // Only this account can be deleted, and it was disabled before.
+                if *user == UserName::first_account() {
+                    ends.extend(self.leaving(&old.account)?);
+                }
+                continue;
+            };
             if new.account.is_disabled {
                 ends.extend(self.leaving(&old.account)?);
             }

@@ -244,6 +244,7 @@ draws! { d;
         traces: chat::Traces { user: d.leaver()?, ids: vec![d.message()?, d.message()?] }.into(),
     },
     EraseProfile { user: d.leaver()? },
+    DeleteFirstAccount = d.disabled_first_account().map(|_| chat::DeleteFirstAccount)?,
     MoveFile { id: earlier!(d, SealFile).0.manifest.id, generation: d.u32(1), chosen_at: d.bucket()? },
     // No client may send it. The primary makes it while its clock is behind.
     Timed { wall: d.time(), action: d.action(Kind::CreateChannel).into() },

@@ -145,13 +145,16 @@ fn a_founder_chooses_a_handle_and_needs_no_password_while_alone() {
     assert_eq!(accept(&founder, "eve").code(), "dead_link");
     let as_former = json!({ "handle": "admin", "password": PASSWORD });
     assert_eq!(cluster.insist(&Request::with_body("POST", "/v1/session", &as_former)).code(), "wrong_password");
+    let listed = operator(&cluster, &["user", "list"]);
+    let handles = Vec::from_iter(listed["users"].as_array().expect("a list").iter().map(|user| &user["handle"]));
+    assert_eq!(handles, ["ada", "gone"]);
 
     let cookie = signed_in.header("set-cookie").and_then(|cookie| cookie.split(';').next()).expect("a cookie");
     let new_link = Request::with_body("POST", LINK, &json!({ "days": 1, "max_uses": 1 }));
     let new_link = new_link.with("Cookie", cookie).with("Sec-Fetch-Site", "same-origin");
     assert_eq!(cluster.insist(&new_link).status, 200);
 
-    let colleague = secret_of(operator(&cluster, &["user", "add", "bob"]));
+    let colleague = secret_of(operator(&cluster, &["user", "add", "admin"]));
     assert_eq!(cluster.insist(&new_link).code(), "password_needed");
     assert_eq!(accept(&colleague, "robert").json["field"], "handle");
 }

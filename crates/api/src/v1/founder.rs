@@ -1,19 +1,20 @@
 //! Lets the founder choose a username at their first link.
 //!
 //! A new server makes the account `admin`, on which scripts rely, and a handle never changes. So the founder gets a
-//! second account, and the first one is disabled. After a failure between these steps, `admin` has the new password.
+//! second account, and the first one is disabled and then deleted. After a failure before it is disabled, `admin` has
+//! the new password.
 
-use lockstep_chat::{AddUser, DisableUser, Invalid, Password, Proof, TokenHash, UsePasswordLink, UserName};
+use lockstep_chat::{
+    AddUser, DeleteFirstAccount, DisableUser, Invalid, Password, Proof, TokenHash, UsePasswordLink, UserName,
+};
 use lockstep_gateway::auth::secrets;
 use lockstep_gateway::endpoint::Context;
 use lockstep_gateway::error::ApiError;
 use lockstep_gateway::service::admins::all_profiles;
 
-const PLACEHOLDER: &str = "admin";
-
 /// Nothing belongs to an account that was never used, and that has never had a colleague.
 pub(super) async fn may_choose_handle(context: &Context<'_>, user: &UserName) -> Result<bool, ApiError> {
-    if user.as_str() != PLACEHOLDER {
+    if *user != UserName::first_account() {
         return Ok(false);
     }
 
@@ -67,5 +68,10 @@ pub(super) async fn move_to(
     let set = UsePasswordLink { link: link.into(), password: password.clone() };
     context.write_as((user.clone(), Proof::Token(link)), None, set).await?;
     service.write_as_operator(DisableUser { user: former }).await?;
+
+    // The link is used up, so a disabled account that stays must not keep the founder from signing in.
+    if let Err(error) = service.write_as_operator(DeleteFirstAccount).await {
+        log::warn!("the first account `admin` stays as a removed person: {error:?}");
+    }
     Ok(())
 }

@@ -2,6 +2,7 @@
 //!
 //! Messages, files and memberships of conversations stay. A new password link enables the account again, without its role.
 
+pub mod first_account;
 pub mod loose_tokens;
 pub mod reads;
 pub mod stolen;

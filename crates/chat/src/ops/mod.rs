@@ -47,6 +47,7 @@ pub use crate::inbox::reminders::SetReminder;
 pub use crate::jobs::{SaveProgress, TakeLease};
 pub use crate::later::ops::*;
 pub use crate::leavers::DisableUser;
+pub use crate::leavers::first_account::DeleteFirstAccount;
 pub use crate::leavers::stolen::ResetStolen;
 pub use crate::mail::addresses::ChangeEmail;
 pub use crate::mail::links::{FinishLinkMail, MailInvitation, RequestReset};
@@ -382,6 +383,7 @@ operations! {
     ResetStolen rule own_password effect follow_stolen_reset,
     ImportDescription,
     GrowFile since 14,
+    DeleteFirstAccount since 14,
 }
 
 impl Action {

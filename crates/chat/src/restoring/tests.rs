@@ -88,6 +88,23 @@ fn a_revoked_token_does_not_hide_the_removal_that_older_data_know() {
 }
 
 #[test]
+fn a_deleted_first_account_is_disabled_again() {
+    let with_first_account = || {
+        let mut cluster = Cluster::team(DeleteFirstAccount::SINCE);
+        cluster.add("admin", true, 8);
+        cluster
+    };
+    let disable = DisableUser { user: user("admin") };
+    let mut newer = with_first_account();
+    newer.operate(disable.clone());
+    newer.operate(DeleteFirstAccount);
+
+    let unknown = Unknown { password: password(9), link: token(99) };
+    let ends = Comparison::new(&with_first_account().disk, &newer.disk, 14).access_ends(&unknown).expect("compared");
+    assert_eq!(Vec::from_iter(ends.into_iter().map(|end| end.action)), [Action::from(disable)]);
+}
+
+#[test]
 fn a_removed_passkey_is_removed_again() {
     let change = |change: PasskeyChange| ChangePasskeys { user: user("bob"), change: change.into() };
     let with_passkey = || {

@@ -309,6 +309,11 @@ impl UserName {
         Self("operator".into())
     }
 
+    /// The account that a new server makes for its founder, unless an operator names another one.
+    pub fn first_account() -> Self {
+        Self("admin".into())
+    }
+
     /// The account under which webhooks post, unless an operator names another one.
     pub fn webhook() -> Self {
         Self("webhook".into())

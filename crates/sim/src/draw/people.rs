@@ -2,11 +2,12 @@
 
 use super::dice::{Dice, Drawn, valid};
 use lockstep_chat::{
-    AccountAttribute, AccountKind, Action, Activity, AssistantPolicy, ChangeEmail, ChangeGroup, ChangePeople,
-    ChangeSignIn, ChangeUser, Concealed, Consent, EmailAddress, EmailChange, Factor, FactorChange, GrantTerms, Granted,
-    GroupChange, GroupOrigin, GroupRole, GuestAccess, JoinLink, LinkKind, LinkMail, NewGroup, Nonce,
-    OperationKind as Kind, PasswordUse, Person, PersonChange, Provider, QuietHours, Reach, ReachChange, ReadGroups,
-    Scope, Source, SubjectHash, TeamChange, TokenHash, TokenId, TokenKind, UserChange, UserName, Visitor,
+    AccountAttribute, AccountKind, Action, Activity, AddUser, AssistantPolicy, ChangeEmail, ChangeGroup, ChangePeople,
+    ChangeSignIn, ChangeUser, Concealed, Consent, DisableUser, EmailAddress, EmailChange, Factor, FactorChange,
+    GrantTerms, Granted, GroupChange, GroupOrigin, GroupRole, GuestAccess, JoinLink, LinkKind, LinkMail, NewGroup,
+    Nonce, OperationKind as Kind, PasswordUse, Person, PersonChange, Provider, QuietHours, Reach, ReachChange,
+    ReadGroups, Scope, Source, SubjectHash, TeamChange, Timestamp, TokenHash, TokenId, TokenKind, UserChange, UserName,
+    Visitor,
 };
 
 const ISSUER: &str = "https://id.example.org";
@@ -14,6 +15,13 @@ const ISSUER: &str = "https://id.example.org";
 impl Dice<'_> {
     pub(super) fn leaver(&self) -> Drawn<UserName> {
         Ok(self.handle(&[earlier!(self, DisableUser).0.user.as_str()]))
+    }
+
+    /// Returns when the account was disabled.
+    pub(super) fn disabled_first_account(&self) -> Drawn<Timestamp> {
+        let user = UserName::first_account();
+        self.after(AddUser { user: user.clone(), is_admin: false, link: TokenHash([0xad; 32]).into() }.into())?;
+        self.after(DisableUser { user }.into())
     }
 
     pub(super) fn token_kind(&self) -> TokenKind {

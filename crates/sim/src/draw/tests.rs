@@ -87,7 +87,7 @@ fn missing(all: &[Kind], seen: &BTreeSet<Kind>) -> Vec<Kind> {
 #[test]
 fn every_operation_takes_effect_and_gets_odd_arguments() {
     let mut seen = histories(Workload::Everything, NEWEST, 60);
-    seen.odd.extend([Kind::CloseCluster, Kind::PrepareOwnBot, Kind::SilenceAlerts]);
+    seen.odd.extend([Kind::CloseCluster, Kind::DeleteFirstAccount, Kind::PrepareOwnBot, Kind::SilenceAlerts]);
 
     // Some operations need a rare state. Each new draw changes the seeds that reach it.
     let mut seeds = 60..400;

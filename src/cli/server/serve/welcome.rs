@@ -119,7 +119,7 @@ impl Welcome {
             let again = |link| CreatePasswordLink { user: known.user.clone(), link };
             return Link::create(operator, &known.user, again).await.map(Some);
         }
-        let user = self.admin.clone().map_or_else(|| UserName::handle("admin"), Ok)?;
+        let user = self.admin.clone().unwrap_or_else(UserName::first_account);
         Link::create(operator, &user, |link| AddUser { user: user.clone(), is_admin: true, link }).await.map(Some)
     }
 }

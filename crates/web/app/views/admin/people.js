@@ -28,7 +28,7 @@ const FILTERS = {
   disabled: t("Removed|accounts"),
 };
 
-/** A new server's first account, which is removed when the founder chooses a username. @param {FoundUser} found */
+/** A server's first account. Before release 0.7.0, it stayed when the founder chose a username. @param {FoundUser} found */
 const isPlaceholder = ({ handle, disabled, seen_at }) => handle === "admin" && disabled && !seen_at;
 
 /** @param {string} q @param {string} show the server's filter, or "" for an empty list */
