@@ -28,27 +28,40 @@ impl Node {
         let writing = Arc::new(Mutex::new(()));
 
         while observer.leads_unserved_version().await {
+            let from = self.version();
             tokio::select! {
                 // The next primary may run 0.6.0 and take writes, so this backup is not used again.
                 () = observer.deposed(self.me()) => {}
-                raised = self.back_up_and_raise(&data_dir, save, &writing) => {
-                    return raised.unwrap_or_else(|why| self.executor.fail(&why));
+                result = self.back_up_and_raise(&data_dir, save, &writing) => match result {
+                    Ok(true) => {}
+                    Ok(false) => return,
+                    Err(why) => return self.executor.fail(&why),
                 }
+            }
+            if self.version() >= OLDEST_SERVED {
+                log::info!("raised the cluster from version {from} to {OLDEST_SERVED}. Finish with `lockstep upgrade`");
+                return;
             }
         }
     }
 
-    async fn back_up_and_raise(&self, data_dir: &Path, save: Salvager, writing: &Arc<Mutex<()>>) -> Result<(), String> {
+    /// Returns false if there was nothing to do.
+    async fn back_up_and_raise(
+        &self,
+        data_dir: &Path,
+        save: Salvager,
+        writing: &Arc<Mutex<()>>,
+    ) -> Result<bool, String> {
         let writing = writing.clone().lock_owned().await;
         let (files, data_dir) = (self.storage.files().clone(), data_dir.to_owned());
         let pin = files.pin();
         let Some(Freeze::Done(frozen, _)) = self.storage.freeze(None).await else {
-            return Ok(()); // The node is stopping.
+            return Ok(false); // The node is stopping.
         };
         // The store may be a step ahead of the version that the node has published.
         let from = store::version(&frozen).map_err(|error| error.to_string())?;
         if from >= OLDEST_SERVED {
-            return Ok(());
+            return Ok(false);
         }
 
         log::info!(
@@ -64,9 +77,6 @@ impl Node {
             self.executor.tell(Note::Raise);
             sleep(REPEAT_INTERVAL).await;
         }
-        log::info!(
-            "raised the cluster from version {from} to {OLDEST_SERVED}. `lockstep upgrade` finishes the upgrade"
-        );
-        Ok(())
+        Ok(true)
     }
 }
