@@ -2,7 +2,7 @@
 //!
 //! Release N wrote `tests/fixtures/releaseN/node-2`; `README.md` there explains it. The tests open a copy.
 
-#[path = "../../tests/fixtures/release6/make/variants.rs"]
+#[path = "releases/variants.rs"]
 mod variants;
 
 /// The types that the old releases had in one module.

@@ -187,6 +187,6 @@ fn an_optional_input_may_be_added_and_may_have_required_fields() {
     let pointer = format!("{SCHEMAS}/NewMessage/properties");
     let document = previous_document();
     let mut fields = document.pointer(&pointer).expect("the fields").clone();
-    fields["poll"] = json!({ "type": "object", "required": ["question"], "properties": { "question": {} } });
+    fields["quiz"] = json!({ "type": "object", "required": ["question"], "properties": { "question": {} } });
     assert_eq!(breaks_with(&Contract::of(&document), &pointer, fields), Vec::<String>::new());
 }

@@ -87,7 +87,7 @@ impl Observer {
     pub fn leading(&self, known: ViewNumber) -> Leading {
         let State { view, serving, .. } = &*self.state.borrow();
         let cluster = view.as_ref().map(|view| view.cluster);
-        let serving = serving.filter(|_| self.version() >= OLDEST_SERVED);
+        let serving = if self.version() >= OLDEST_SERVED { *serving } else { None };
         Leading { cluster, serving, view: view.clone().filter(|view| view.number > known) }
     }
 

@@ -3,7 +3,7 @@
 use crate::auth::origins::Origins;
 use crate::auth::passwords::Passwords;
 use crate::auth::proxies::Proxies;
-use crate::auth::seals::Seals;
+use crate::auth::seals::{Sealed, Seals};
 use crate::auth::tickets::Tickets;
 use crate::error::ApiError;
 use crate::events::Events;
@@ -181,6 +181,14 @@ impl ClientApi {
     /// Whether browsers reach this gateway with TLS, its own or a proxy's.
     pub fn is_https(&self) -> bool {
         self.url.starts_with("https:")
+    }
+
+    /// Also opens the seals that clients got before cluster version 13, which have the key of the cluster's secret.
+    pub async fn open_lasting<T: Sealed>(&self, seal: &str) -> Result<Option<T>, ApiError> {
+        if let Some(value) = self.seals.open(seal) {
+            return Ok(Some(value));
+        }
+        Ok(self.service.lasting_seals().await?.open(seal))
     }
 }
 

@@ -500,7 +500,7 @@ mod tests {
         if is_first {
             sleep(Duration::from_millis(30)).await;
         }
-        HttpResponse::NoContent().finish()
+        HttpResponse::NoContent().insert_header((crate::versions::SPEAKS_HEADER, "14")).finish()
     }
 
     async fn take_frames(got: web::Data<Got>, request: HttpRequest, body: web::Payload) -> HttpResponse {

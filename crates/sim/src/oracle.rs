@@ -545,11 +545,9 @@ impl Oracle {
         if !self.access.sees(channel, &logged.operation.owner.user, index) {
             return Some(Outcome::Aborted);
         }
-        if !create_channel && !self.has_channel(channel, index) {
-            // This is possible only if the channel was removed after the validation.
-            return Some(Outcome::Aborted);
-        }
-        if self.access.details(channel, index).is_archived {
+        // A channel can be missing only if it was removed after the validation.
+        let is_missing = !create_channel && !self.has_channel(channel, index);
+        if is_missing || self.access.details(channel, index).is_archived {
             return Some(Outcome::Aborted);
         }
         let (mut posted_at, mut thread, mut mentions, mut extras) = (None, None, Vec::new(), None);

@@ -35,7 +35,8 @@ fn calls(line: &str) -> Vec<Vec<String>> {
     let words = shlex::split(&line).unwrap_or_else(|| line.split_whitespace().map(str::to_owned).collect());
     let mut found = Vec::new();
     for words in words.split(|word| OPERATORS.contains(&word.as_str())) {
-        let is_cargo_run = words.windows(2).any(|pair| pair == ["cargo", "run"]);
+        let is_cargo_run =
+            words.windows(2).any(|pair| pair == ["cargo", "run"]) && !words.iter().any(|word| word == "-p");
         let is_program = |word: &str| is_the_program(word) || (is_cargo_run && word == "--");
         if let Some(at) = words.windows(2).position(|pair| is_program(&pair[0]) && is_name(&pair[1])) {
             found.push(words[at + 1..].to_vec());
@@ -132,7 +133,7 @@ fn a_wrong_command_is_found_however_it_is_printed() {
         ("    sudo lockstep WORD --config FILE  # on one machine", "upgrade", "upgrad"),
         ("    A=1 target/debug/lockstep history WORD | head", "general", ""),
         ("    true && lockstep bench \\\n      --clients WORD > report", "8", "many"),
-        ("    cargo run --locked -- sim WORD 1", "--seed", "--sed"),
+        ("    cargo run --locked -- bench WORD 1", "--clients", "--client"),
         ("    docker compose exec gateway-1 lockstep WORD", "status", "state"),
         ("    ExecStart=/bin/sh -c 'lockstep backup $(date +%F).backup WORD a.toml'", "--config", "--settings"),
         ("1. Run:\n\n   ```sh\n   lockstep drain WORD --config FILE\n   ```", "ID", "three"),

@@ -19,8 +19,6 @@ const BANNED_WORDS: &[(&str, &str)] = &[
 ];
 /// The names of libraries, and those that the fixtures of a release pin.
 const EXEMPT: &[&str] = &["UNIX_EPOCH", "NoRoom", "NoRoomForFiles", "NoRoomForTexts", "RoomIs"];
-/// This file has the old names of a module and a type, for the programs of the fixtures.
-const ALIASES: &str = "crates/protocol/src/lib.rs";
 
 /// Each word names only the types in these files.
 const TYPE_NAMES: &[(&str, &str, &[&str])] = &[
@@ -34,9 +32,7 @@ const TYPE_NAMES: &[(&str, &str, &[&str])] = &[
 #[test]
 fn one_word_has_one_meaning() {
     let mut findings = Vec::new();
-    for source in
-        all_sources().iter().filter(|source| source.path != ALIASES && !source.path.starts_with("tests/fixtures/"))
-    {
+    for source in all_sources() {
         for identifier in source.identifiers() {
             let words = words_of(&identifier);
             for (banned, instead) in BANNED_WORDS.iter().filter(|(banned, _)| words.iter().any(|w| w == banned)) {
@@ -65,8 +61,7 @@ fn a_common_word_names_one_type() {
 
 #[test]
 fn a_condition_is_an_if() {
-    let hides_one =
-        |source: &&Source| source.code.contains(".filter(|_|") && !source.path.starts_with("tests/fixtures/");
+    let hides_one = |source: &&Source| source.code.contains(".filter(|_|");
     let findings = Vec::from_iter(all_sources().iter().filter(hides_one).map(|source| source.path.clone()));
     nothing_found("These files have a `filter` that ignores its argument. Write `if`:", &findings);
 }

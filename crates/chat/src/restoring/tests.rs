@@ -100,7 +100,7 @@ fn a_deleted_first_account_is_disabled_again() {
     newer.operate(DeleteFirstAccount);
 
     let unknown = Unknown { password: password(9), link: token(99) };
-    let ends = Comparison::new(&with_first_account().disk, &newer.disk, 14).access_ends(&unknown).expect("compared");
+    let ends = Comparison::new(&with_first_account().disk, &newer.disk).access_ends(&unknown).expect("compared");
     assert_eq!(Vec::from_iter(ends.into_iter().map(|end| end.action)), [Action::from(disable)]);
 }
 

@@ -2,10 +2,9 @@
 
 use super::ClientService;
 use super::vault::Vaulted;
-use crate::auth::seals::{Sealed, Seals};
+use crate::auth::seals::Seals;
 use crate::auth::secrets::random;
-use crate::error::{ApiError, ServiceError};
-use crate::state::ClientApi;
+use crate::error::ServiceError;
 use data_encoding::BASE64;
 use lockstep_chat::VaultName;
 use serde::{Deserialize, Serialize};
@@ -26,15 +25,5 @@ impl ClientService {
         let drawn: [u8; 32] = random().map_err(|_| ServiceError::Internal("cannot draw a key"))?;
         let keep_first = |key: &mut SealKey| Seals::new(key.secret.get_or_insert_with(|| BASE64.encode(&drawn)));
         self.change_vault(keep_first).await
-    }
-}
-
-impl ClientApi {
-    /// Also opens the seals that clients got before cluster version 13, which have the key of the cluster's secret.
-    pub async fn open_lasting<T: Sealed>(&self, seal: &str) -> Result<Option<T>, ApiError> {
-        if let Some(value) = self.seals.open(seal) {
-            return Ok(Some(value));
-        }
-        Ok(self.service.lasting_seals().await?.open(seal))
     }
 }

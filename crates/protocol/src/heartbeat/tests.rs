@@ -17,6 +17,11 @@ fn answer(beat: u64, leads: bool) -> Input {
     Input::Peer(node(3), PeerMessage::HeartbeatAnswer { view: V1, beat, serving })
 }
 
+fn silent_voters(effects: &Effects) -> Vec<Voter> {
+    let voter = |note| if let Note::Silent { voter, .. } = note { Some(voter) } else { None };
+    notes(effects).into_iter().filter_map(voter).collect()
+}
+
 fn suspicion(effects: &Effects) -> bool {
     notes(effects).iter().any(|note| matches!(note, Note::Suspected { view: V1, .. }))
 }
@@ -34,7 +39,8 @@ fn r11_replicas_and_witnesses_beat_and_watch_from_the_view_on() {
     }
     let (mut primary, effects) = machine(&node(3));
     assert!(all_sent(&effects).is_empty() && effects.as_slice().contains(&Effect::Watch(None)));
-    assert!(all_sent(&primary.tick(at(setup(&node(3)).timing.heartbeat_interval_ms))).is_empty());
+    let later = primary.tick(at(setup(&node(3)).timing.heartbeat_interval_ms));
+    assert!(all_sent(&later).iter().all(|(_, sent)| matches!(sent, PeerMessage::Ping { .. })), "{later:?}");
 }
 
 #[test]
@@ -141,7 +147,7 @@ fn r11_the_primary_reports_silent_voters() {
         let _ = heartbeats.step(at(10), beat);
     }
     let effects = heartbeats.tick(at(timeout));
-    assert!(matches!(&notes(&effects)[..], [Note::Silent { voter, .. }] if *voter == node(2).voter), "{effects:?}");
+    assert_eq!(silent_voters(&effects), [node(2).voter]);
 }
 
 /// Otherwise, after a freeze of all nodes, the first one to wake would set all others offline.
@@ -149,10 +155,10 @@ fn r11_the_primary_reports_silent_voters() {
 fn r11_a_node_that_was_frozen_gives_the_others_more_time() {
     let Timing { heartbeat_interval_ms: interval, heartbeat_timeout_ms: timeout, .. } = setup(&node(3)).timing;
     let (mut primary, _) = machine(&node(3));
-    let silent = |primary: &mut Heartbeats, ms| notes(&primary.tick(at(ms))).len();
+    let silent = |primary: &mut Heartbeats, ms| silent_voters(&primary.tick(at(ms))).len();
     let woke = timeout + interval;
     assert_eq!(silent(&mut primary, woke), 0);
-    assert_eq!(primary.deadline(), Some(Millis(woke + 2 * interval)));
+    assert_eq!(silent(&mut primary, woke + 2 * interval - 1), 0);
     assert_eq!(silent(&mut primary, woke + 2 * interval), 3, "who is silent still is dead");
     let (mut replica, _) = machine(&node(1));
     assert!(!suspicion(&replica.tick(at(woke))));

@@ -108,9 +108,12 @@ impl Play {
         let query = Query::History(ReadHistory { channel, page });
         let events = self.stage.ask_disk(place, vec![StorageRequest::Query { request: RequestId(0), query }])?;
         let texts: Vec<String> = match events.into_iter().next() {
-            Some(StorageEvent::Queried { found: Ok(Found::Messages { messages, .. }), .. }) => {
-                messages.iter().map(|message| message.text.to_owned()).collect()
-            }
+            Some(StorageEvent::Queried { found: Ok(found), .. }) => match found.split() {
+                (Found::Messages { messages, .. }, _) => {
+                    messages.iter().map(|message| message.text.to_owned()).collect()
+                }
+                (other, _) => return Err(format!("a history is answered with {other:?}")),
+            },
             _ => Vec::new(), // No such channel yet.
         };
         let wanted = if wanted == "nothing" { Vec::new() } else { split(wanted) };

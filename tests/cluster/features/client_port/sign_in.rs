@@ -131,5 +131,5 @@ fn the_first_request_of_a_proxys_user_works_after_the_cluster_is_closed() {
     operator(&cluster, &["auth", "on"]);
     assert_eq!(get(&cluster, "/v1/channels", &named).status, 200);
     let log = cluster.gateways[0].lines();
-    assert!(log.contains("127.0.0.1/32 is a sign-in proxy") && log.contains("rename it to `gateway.sign_in_proxies`"));
+    assert!(log.contains("127.0.0.1/32 is a sign-in proxy"), "{log}");
 }

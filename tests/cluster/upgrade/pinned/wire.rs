@@ -104,7 +104,8 @@ fn section_11_the_report_of_the_previous_release_is_written_with_the_same_fields
 /// Reads a body in JSON, and writes it again.
 pub fn again<T: Serialize + DeserializeOwned>(body: &str) -> Value {
     let value: T = serde_json::from_str(body).unwrap_or_else(|error| panic!("{error}: {body}"));
-    serde_json::to_value(value).expect("it can be written")
+    // A `Value` takes the 128 bits of a cluster's id only from text.
+    serde_json::to_string(&value).expect("it can be written").parse().expect("JSON")
 }
 
 /// Checks a file with a kind and a body in JSON on each line. `again` gets both.

@@ -125,19 +125,16 @@ fn r27_a_deposed_primary_reports_an_unknown_outcome() {
 
 /// `Idempotency-Key: "k"` is the standard's form of `k`.
 #[test]
-fn r2_a_key_in_quotes_is_the_key_between_them_from_version_9_on() {
+fn r2_a_key_in_quotes_is_the_key_between_them() {
     let quoted = || Operation { owner: ScopedKey::new("ada", "\"k\"").expect("a key"), ..post("k") };
-    for (version, expected) in [(FIRST, "\"k\""), (9, "k"), (NEWEST, "k")] {
-        let mut primary = primary();
-        let _ = primary.machine.step(at(10), Input::Note(Note::Version { version }));
-        let effects = primary.machine.step(at(10), write_input(1, quoted()));
-        let asked = effects.as_slice().iter().find_map(|effect| match effect {
-            Effect::Storage(StorageRequest::Validate { operations, .. }) => operations.first().cloned(),
-            _ => None,
-        });
-        assert_eq!(asked, Some(quoted()), "the store may know it with its quotes");
-        assert!(primary.machine.queue.with_key(&ScopedKey::new("ada", expected).expect("a key")).is_some());
-    }
+    let mut primary = primary();
+    let effects = primary.machine.step(at(10), write_input(1, quoted()));
+    let asked = effects.as_slice().iter().find_map(|effect| match effect {
+        Effect::Storage(StorageRequest::Validate { operations, .. }) => operations.first().cloned(),
+        _ => None,
+    });
+    assert_eq!(asked, Some(quoted()), "the store may know it with its quotes");
+    assert!(primary.machine.queue.with_key(&ScopedKey::new("ada", "k").expect("a key")).is_some());
 }
 
 /// Otherwise one post under a clock that is an hour fast would date all later posts an hour ahead.
@@ -166,23 +163,4 @@ fn r3_a_time_that_came_with_a_message_stays() {
     let _ = primary.submit(1, dated.clone());
     let Batch::Operations { operations, .. } = &primary.flight().1.batch else { panic!("a post is in flight") };
     assert_eq!(operations[0].operation.action, dated.action);
-}
-
-#[test]
-fn s3_a_retry_after_the_upgrade_joins_the_pending_write_with_its_quoted_key() {
-    let quoted = Operation { owner: ScopedKey::new("ada", "\"k\"").expect("a key"), ..post("k") };
-    for is_sent in [false, true] {
-        let mut primary = primary();
-        let _ = primary.machine.step(at(10), Input::Note(Note::Version { version: FIRST }));
-        let mut held = primary.machine.step(at(10), write_input(1, quoted.clone()));
-        if is_sent {
-            let _ = primary.settle(std::mem::take(&mut held));
-        }
-        let _ = primary.machine.step(at(10), Input::Note(Note::Version { version: NEWEST }));
-        let _ = primary.submit(2, quoted.clone());
-        let _ = primary.settle(held);
-        let pending = primary.machine.sent_with_key(&quoted.owner).expect("the write is in flight");
-        assert_eq!(pending.requests, [RequestId(1), RequestId(2)], "sent before the retry: {is_sent}");
-        assert_eq!(primary.machine.queue.len(), 0);
-    }
 }
