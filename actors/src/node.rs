@@ -439,6 +439,10 @@ impl Node {
         for actor in self.actors.iter() {
             status = timeout_at(deadline, actor.send(Observe(status))).await.ok()?.ok()?;
         }
+
+        if self.version() < OLDEST_SERVED && status.serving.take().is_some() {
+            status.waiting_for = format!("its backup, before it raises the cluster version to {OLDEST_SERVED}");
+        }
         Some(status)
     }
 
@@ -485,15 +489,10 @@ impl Node {
         let changes = timeout(REPORT_TIMEOUT, self.view_changes(REPORT_CHANGES));
         let (status, changes) = tokio::join!(status, changes);
         let cluster = self.executor.known().cluster;
-        let mut status = status.ok().flatten().unwrap_or_else(silent);
-        if self.version() < OLDEST_SERVED && status.serving.take().is_some() {
-            status.waiting_for = format!("its backup, before it raises the cluster version to {OLDEST_SERVED}");
-        }
-
         NodeReport {
             me: self.me().clone(),
             cluster,
-            status,
+            status: status.ok().flatten().unwrap_or_else(silent),
             changes: changes.unwrap_or_default(),
             disk: None,
             gateways: self.executor.heard.gateways(),

@@ -14,7 +14,6 @@ pub const SALVAGE_LIFE: Duration = Duration::from_secs(30 * 86_400);
 
 /// In a data directory.
 pub const UPGRADE_FOLDER: &str = "before-upgrade";
-const UPGRADE_PREFIX: &str = "version-";
 const SALVAGE_PREFIX: &str = "salvage-";
 const REPLACED_PREFIX: &str = "before-";
 
@@ -60,7 +59,8 @@ pub fn list(data_dir: &Path) -> Vec<OldData> {
     let data_dir = std::path::absolute(data_dir).unwrap_or_else(|_| data_dir.to_owned());
     let salvages = entries(&data_dir, SALVAGE_PREFIX).filter_map(|entry| describe(OldKind::Salvage, &entry.path()));
     let replaced = replaced_folders(&data_dir).into_iter().filter_map(|path| describe(OldKind::Replaced, &path));
-    let upgrades = entries(&data_dir.join(UPGRADE_FOLDER), UPGRADE_PREFIX);
+    // An interrupted backup leaves its draft there.
+    let upgrades = entries(&data_dir.join(UPGRADE_FOLDER), "").filter(|entry| entry.path().is_file());
     let upgrades = upgrades.filter_map(|entry| describe(OldKind::BeforeUpgrade, &entry.path()));
 
     let mut all = Vec::from_iter(salvages.chain(replaced).chain(upgrades));
@@ -90,7 +90,7 @@ mod tests {
             fs::create_dir(folder).expect("a folder");
         }
         fs::write(salvage_path(&data, Hash::default()), "").expect("a file");
-        fs::write(data.join(UPGRADE_FOLDER).join("version-12.backup"), "").expect("a file");
+        fs::write(data.join(UPGRADE_FOLDER).join("lockstep-unfinished-a1B2c3"), "").expect("a file");
         let made_at = list(&data).iter().map(|old| old.since.0).max().expect("both");
         let left_after = |days: u64| {
             delete_expired(&data, Timestamp(made_at + days * 86_400_000_000)).expect("deleted");

@@ -11,8 +11,9 @@ use lockstep_protocol::feed::{Consumer, Feed, Position};
 use lockstep_protocol::ids::{Address, ClusterId, Peer, Timestamp, ViewNumber, Voter, WitnessName};
 use lockstep_protocol::member::Members;
 use lockstep_protocol::operation::Answer;
-use lockstep_protocol::status::NodeStatus;
+use lockstep_protocol::status::{NodeStatus, Role};
 use lockstep_protocol::storage::BacklogSummary;
+use lockstep_protocol::version::OLDEST_SERVED;
 use lockstep_protocol::view::View;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -79,6 +80,13 @@ pub struct NodeReport {
     /// Fetched with a separate request. `None` if that request failed.
     #[serde(skip)]
     pub upkeep: Option<Upkeep>,
+}
+
+impl NodeReport {
+    /// Whether the node leads, but must still raise the cluster version before it serves.
+    pub fn is_raising(&self) -> bool {
+        self.status.role == Role::Primary && self.cluster_version < OLDEST_SERVED
+    }
 }
 
 /// Facts for operators that a node keeps beside the protocol.

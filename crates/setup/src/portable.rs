@@ -4,6 +4,7 @@ use crate::SetupError;
 use crate::folder;
 use lockstep_settings::Changes;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -66,11 +67,20 @@ impl Portable {
     pub fn restored(mut self, is_rehearsal: bool) -> Self {
         self.drop_keys(&OWN);
         self.drop_keys(&["cluster.seeds"]);
+        self.rename_trusted_proxies();
         if is_rehearsal {
             self.drop_keys(&PUBLIC);
             self.settings.set("outgoing.rehearsal", true);
         }
         self
+    }
+
+    /// Backups up to 0.6.0 may hold this former name of `gateway.sign_in_proxies`, and nobody can edit a backup.
+    fn rename_trusted_proxies(&mut self) {
+        let Some(former) = self.settings.0.remove("gateway.trusted_proxies") else { return };
+        let lists = [self.settings.0.remove("gateway.sign_in_proxies"), Some(former)].into_iter().flatten();
+        let proxies = lists.flat_map(|list| if let Value::Array(proxies) = list { proxies } else { vec![list] });
+        self.settings.set("gateway.sign_in_proxies", Vec::from_iter(proxies));
     }
 
     /// The keys that `other` lacks, or has with another value.
@@ -80,5 +90,23 @@ impl Portable {
             None => other.settings.0.get(*key) != self.settings.0.get(*key),
         };
         self.settings.0.keys().filter(differs).map(String::as_str).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn the_former_name_of_the_sign_in_proxies_in_a_backup_gets_todays_name() {
+        let mut portable = Portable::default();
+        portable.settings.set("gateway.sign_in_proxies", json!(["10.0.0.1"]));
+        portable.settings.set("gateway.trusted_proxies", json!(["10.0.0.2"]));
+
+        let restored = |is_rehearsal| json!(portable.clone().restored(is_rehearsal).settings.0);
+
+        assert_eq!(restored(false), json!({ "gateway.sign_in_proxies": ["10.0.0.1", "10.0.0.2"] }));
+        assert_eq!(restored(true), json!({ "outgoing.rehearsal": true }));
     }
 }

@@ -17,6 +17,8 @@ use lockstep_gateway::upkeep::settings::TeamSettings;
 use lockstep_outgoing::http::Policy;
 use lockstep_peer::requests::RequestClient;
 use lockstep_peer::upkeep::Notice;
+use lockstep_peer::versions::TOO_OLD;
+use lockstep_protocol::ids::Address;
 use lockstep_protocol::operation::{Answer, OperationError};
 use lockstep_protocol::outlook::FaultTolerance;
 use lockstep_setup::known_nodes::nodes_to_ask;
@@ -170,12 +172,20 @@ impl Operator {
     }
 }
 
+/// The nodes whose program is too old for its answer to be used.
+pub fn old_programs(report: &ClusterReport) -> impl Iterator<Item = Address> {
+    let old = report.nodes.iter().filter(|node| node.report.as_ref().is_err_and(|reason| reason.contains(TOO_OLD)));
+    old.map(|node| node.address.clone())
+}
+
 impl CommandError {
     /// Explains why a cluster with this report does not serve.
     pub fn unavailable(report: &ClusterReport) -> Self {
         let states = report.nodes.iter().filter_map(|node| match &node.report {
             Err(reason) => Some(format!("{}: {reason}", node.address)),
-            Ok(own) if report.view.is_none() => Some(format!("{}: {}", node.address, own.status.waiting_for)),
+            Ok(own) if report.view.is_none() || own.is_raising() => {
+                Some(format!("{}: {}", node.address, own.status.waiting_for))
+            }
             Ok(_) => None,
         });
         let states = states.collect::<Vec<_>>().join("; ");

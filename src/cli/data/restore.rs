@@ -97,7 +97,6 @@ pub struct Restore {
 
 struct Founded {
     cluster: ClusterId,
-    is_signed_out: bool,
     former_folder: Option<String>,
     /// `None` without newer data.
     compared: Option<Compared>,
@@ -226,10 +225,10 @@ impl Restore {
         };
         let held_messages = scheduled::hold(&mut installer, settings.gateway_url().trim_end_matches('/'), &outdated)?;
 
-        let (cluster, is_signed_out) = bootstrap(installer, settings, last, self.sign_out)?;
+        let cluster = bootstrap(installer, settings, last, self.sign_out)?;
         // After a rehearsal, the real cluster still needs its folder.
         let former_folder = if settings.outgoing.rehearsal { None } else { former_folder };
-        Ok(Founded { cluster, is_signed_out, former_folder, compared, held_messages, changes })
+        Ok(Founded { cluster, former_folder, compared, held_messages, changes })
     }
 
     /// On a machine without settings, first makes the folder of a server.
@@ -259,17 +258,13 @@ impl Restore {
         settings: &Settings,
         config: &Path,
         last: &Summary,
-        Founded { cluster, is_signed_out, former_folder, compared, held_messages, .. }: Founded,
+        Founded { cluster, former_folder, compared, held_messages, .. }: Founded,
         differing: Option<String>,
     ) {
-        let sessions = match (self.sign_out, is_signed_out) {
-            (_, true) => "All browser sessions and password links are ended.",
-            (true, false) => {
-                "Browser sessions and password links of the backup work again: it is too old for --sign-out. `lockstep user disable` ends those of one user."
-            }
-            (false, false) => {
-                "Browser sessions and password links of the backup work again. --sign-out would end them."
-            }
+        let sessions = if self.sign_out {
+            "All browser sessions and password links are ended."
+        } else {
+            "Browser sessions and password links of the backup work again. --sign-out would end them."
         };
         let server = Folder::of(config);
         let first = match server {
@@ -314,7 +309,7 @@ impl Restore {
             "cluster": cluster.to_string(),
             "index": index,
             "warning": warning,
-            "signed_out": is_signed_out,
+            "signed_out": self.sign_out,
             "former_folder": former_folder,
             "repeated": compared.as_ref().map(|compared| &compared.repeated),
             "kept_settings": compared.as_ref().map(|compared| &compared.settings),
@@ -440,19 +435,21 @@ fn silence_alerts(installer: &mut Installer) -> Result<(), CommandError> {
     Ok(())
 }
 
-/// Returns the new cluster, and whether everybody was signed out.
+/// Returns the new cluster.
 fn bootstrap(
     mut installer: Installer,
     settings: &Settings,
     last: &Summary,
     sign_out: bool,
-) -> Result<(ClusterId, bool), CommandError> {
+) -> Result<ClusterId, CommandError> {
     // The entry is in the log from the start, so that no session works even for a moment.
-    let is_signed_out = sign_out && installer.operate(RecordAct { act: Act::Restore.into() }.into())?;
+    if sign_out {
+        installer.operate(RecordAct { act: Act::Restore.into() }.into())?;
+    }
     let view = first_view(settings, installer.incarnation, last)?;
     let cluster = view.cluster;
     write_vote(&mut installer.storage, PaxosState { view, promised: None, accepted: None })?;
-    Ok((cluster, is_signed_out))
+    Ok(cluster)
 }
 
 fn first_view(settings: &Settings, incarnation: Incarnation, last: &Summary) -> Result<View, CommandError> {

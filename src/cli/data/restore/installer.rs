@@ -126,13 +126,9 @@ impl Installer {
         self.put(Record::Entries(vec![Entry::new(state.index.next(), state.hash, batch).into()]))
     }
 
-    /// Appends an operator's write. Returns false if the cluster version of the backup does not know it.
-    pub(super) fn operate(&mut self, action: Action) -> Result<bool, CommandError> {
-        let is_known = store::version(self.storage.kv_mut()).map_err(StorageError::from)? >= action.since();
-        if is_known {
-            self.operate_all([action])?;
-        }
-        Ok(is_known)
+    /// Appends an operator's write.
+    pub(super) fn operate(&mut self, action: Action) -> Result<(), CommandError> {
+        self.operate_all([action])
     }
 
     /// Appends a user's write, after the checks of a primary. The inner error says why it is refused.
@@ -173,10 +169,9 @@ impl Installer {
         self.write_vault(&change(old), Some(written_at))
     }
 
-    /// Does nothing if the cluster version of the backup does not know the record.
     pub(super) fn write_vault<T: Vaulted>(&mut self, new: &T, replaces: Option<Timestamp>) -> Result<(), CommandError> {
         let content = Packed(serde_json::json!(new).to_string().into_bytes());
-        self.operate(WriteVault { name: T::NAME, replaces, content }.into()).map(drop)
+        self.operate(WriteVault { name: T::NAME, replaces, content }.into())
     }
 
     /// The objects in the bucket belong to the former cluster, which may delete them. So the files move there anew.

@@ -4,11 +4,10 @@
 //! wait for another one: an operator who upgrades them one by one would wait in vain at the first.
 
 use crate::cli::common::CommandError;
-use crate::cli::common::operator::Operator;
+use crate::cli::common::operator::{Operator, old_programs};
 use crate::settings::Settings;
 use lockstep_actors::gateway::{ClusterReport, GatewayHandle, NodeReport};
 use lockstep_console::output::say;
-use lockstep_peer::versions::TOO_OLD;
 use lockstep_protocol::ids::Address;
 use lockstep_protocol::version::OLDEST_SERVED;
 use std::time::Duration;
@@ -17,11 +16,6 @@ const POLL: Duration = Duration::from_millis(500);
 
 fn data_nodes(report: &ClusterReport) -> impl Iterator<Item = &NodeReport> {
     report.reports().filter(|node| node.me.voter.node().is_some() && node.cluster.is_some())
-}
-
-fn old_programs(report: &ClusterReport) -> impl Iterator<Item = Address> {
-    let old = report.nodes.iter().filter(|node| node.report.as_ref().is_err_and(|reason| reason.contains(TOO_OLD)));
-    old.map(|node| node.address.clone())
 }
 
 /// A node that was away may still be old when the others have raised the version, so the highest version decides.
@@ -50,21 +44,29 @@ pub(super) async fn unless_old<T>(
         }
     };
 
-    tokio::select! {
-        result = wait => result.map(Some),
+    let result = tokio::select! {
+        result = wait => result,
         () = is_in_vain => {
-            say(format_args!(
-                "The cluster is older than version {OLDEST_SERVED}. It serves again when most of its machines run this release."
-            ));
-            Ok(None)
+            say(format_args!("The cluster is older than version {OLDEST_SERVED}. It serves again when its machines run this release."));
+            return Ok(None);
         }
+    };
+
+    // The backup of a large store takes longer than any command waits, and another restart would begin it again.
+    if result.is_err() && operator.gateway.cluster().await.reports().any(NodeReport::is_raising) {
+        say(
+            "The server saves a backup before it raises the cluster version, and serves after that. See `lockstep status`.",
+        );
+        return Ok(None);
     }
+    result.map(Some)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use lockstep_actors::gateway::NodeAnswer;
+    use lockstep_peer::versions::TOO_OLD;
     use lockstep_protocol::ids::{ClusterId, Incarnation, NodeId, Peer, Voter};
     use lockstep_protocol::member::{Member, Members};
     use lockstep_protocol::status::NodeStatus;
