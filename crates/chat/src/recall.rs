@@ -17,7 +17,7 @@ use crate::types::model::Message;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::time::Timestamp;
 use crate::unread::ops::StoredMoves;
-use crate::{channels, messages, stars};
+use crate::{channels, imports, messages, stars};
 use serde::{Deserialize, Serialize};
 
 const FINGERPRINT_BYTES: usize = 16;
@@ -108,14 +108,15 @@ impl StoredOutcome {
 }
 
 /// Rebuilds the first answer. Returns only the id if the user has lost access to the conversation, or if the message
-/// has expired.
+/// has expired or was emptied by the undo of an import. Both delete the list of users to which the stored stars refer.
 pub fn recall(store: &Overlay<'_>, user: &UserName, stored: &StoredOutcome) -> Result<Outcome> {
     if let StoredOutcome::Posted { channel, id, .. }
     | StoredOutcome::PostedFirst { channel, id, .. }
     | StoredOutcome::MessageChanged { channel, id, .. } = stored
         && (!conversations::may_see(store, channel, user)?
             || blocks::find_block(store, *id)?.is_none()
-            || expired::is_placeholder(store, (channel, *id))?)
+            || expired::is_placeholder(store, (channel, *id))?
+            || store.has(&imports::records::undone(channel, *id))?)
     {
         return Ok(Outcome::Done(*id));
     }

@@ -216,6 +216,19 @@ fn an_undo_keeps_a_post_that_shares_its_block() {
 }
 
 #[test]
+fn s3_the_retry_of_a_star_is_answered_after_an_undo_has_emptied_its_message() {
+    let mut cluster = begun_import();
+    cluster.imported("general", vec![message(5, vec![])]);
+    let id = cluster.general()[0];
+    reply_here(&mut cluster, id);
+    let star = starring("ada", id, true);
+    cluster.run(cluster.at + 1, vec![star.clone()]);
+    cluster.try_it("operator", Proof::Operator, undo(&[5])).expect("undone");
+
+    assert_eq!(cluster.repeated(&star), Outcome::Done(Timestamp(id)));
+}
+
+#[test]
 fn a_placeholder_of_an_undo_goes_with_its_last_reply() {
     let mut cluster = begun_import();
     cluster.imported("general", vec![message(5, vec![])]);
