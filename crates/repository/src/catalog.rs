@@ -137,6 +137,11 @@ impl Catalog {
         }
         self.backups.retain(|made| kept.contains(&made.number));
     }
+
+    /// How many calendar months have a backup.
+    pub fn month_count(&self) -> usize {
+        BTreeSet::from_iter(self.backups.iter().map(|made| made.day().first_of_month())).len()
+    }
 }
 
 #[cfg(test)]

@@ -133,6 +133,9 @@ fn each_other_step_that_cannot_be_undone_names_its_loss_and_changes_nothing_with
         assert!(!on_terminal(&cluster, command).answer(""), "{command}");
     }
     assert_eq!(trail(), before);
+
+    operate(&cluster, "set backups --off").is(0, &[]);
+    operate(&cluster, "set backups vault --months 0").is(2, &["deletes the older backups", "Add --yes"]);
 }
 
 #[test]

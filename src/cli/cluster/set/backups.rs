@@ -72,7 +72,8 @@ impl Arguments {
 
         let backups: Backups = service.read_vault().await?;
         announce(self.key_to_keep(stored.backups.as_ref(), backups.last_place()).as_slice());
-        let mut effects = Vec::from_iter(stored.backups.as_ref().and_then(|plan| self.lost_months(plan)));
+        let months = self.months.or(stored.backups.as_ref().map(|plan| plan.months)).unwrap_or(MONTHS);
+        let mut effects = Vec::from_iter(lost_months(stored.backups.as_ref(), &backups, &place, months));
         effects.extend(other_team_at(&place, &policy, &backups).await);
         self.confirmation.require(&effects).await?;
 
@@ -93,7 +94,7 @@ impl Arguments {
         let plan = BackupPlan {
             key: known_key.map_or_else(print_new_key, Ok)?,
             hour: self.hour.or(before.as_ref().map(|plan| plan.hour)).unwrap_or(HOUR),
-            months: self.months.or(before.as_ref().map(|plan| plan.months)).unwrap_or(MONTHS),
+            months,
             place,
         };
         let key = if before.as_ref().is_some_and(|before| before.key == plan.key) { "the same" } else { "a new" };
@@ -129,14 +130,6 @@ impl Arguments {
         is_new.then(|| "only the present recovery key opens the earlier backups, so keep it until they expire".into())
     }
 
-    fn lost_months(&self, present: &BackupPlan) -> Option<String> {
-        let months = self.months.filter(|months| *months < present.months)?;
-        Some(format!(
-            "this deletes the older backups at {} for good: it keeps {months} instead of {} months",
-            present.place, present.months
-        ))
-    }
-
     /// Whether the team has chosen another folder at this path before. Only the flag replaces the one in use.
     async fn replaces_folder(&self, stored: &TeamSettings, place: &Place, policy: &Policy) -> Result<bool, Error> {
         let id = stored.folder_id(place);
@@ -150,6 +143,15 @@ impl Arguments {
             checked => checked.map(|()| false),
         }
     }
+}
+
+/// The next backup thins out the earlier ones at its place, also if backups were turned off in between.
+fn lost_months(plan: Option<&BackupPlan>, backups: &Backups, place: &Place, months: u16) -> Option<String> {
+    let kept = plan.map_or_else(|| backups.catalog.month_count(), |plan| plan.months.into());
+    let is_lost = backups.last_place() == Some(&place.to_string()) && usize::from(months) < kept;
+    is_lost.then(|| {
+        format!("this deletes the older backups at {place} for good: it keeps {months} instead of {kept} months")
+    })
 }
 
 /// `None` also for a place that cannot be listed. Its preparation names the cause.
