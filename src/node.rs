@@ -170,14 +170,19 @@ pub async fn start(plan: NodePlan) -> Result<Running, String> {
     Ok(Running { node: started, source, server, stop, removed, arbiters: vec![vital, bulk] })
 }
 
+const SAVE_RETRY_INTERVAL: Duration = Duration::from_secs(60);
+
 /// Keeps the list of known data nodes current. The node runs on after a failure, because it knows its view by itself.
 async fn remember_nodes(node: Node, known_nodes: KnownNodes) {
     let mut last = None;
     loop {
         let membership = node.membership_other_than(last.as_ref()).await;
-        let (view, members) = last.insert(membership);
-        if let Err(error) = known_nodes.update(view, members) {
-            log::warn!("cannot save the addresses of the data nodes: {error}");
+        match known_nodes.update(&membership.0, &membership.1) {
+            Ok(()) => last = Some(membership),
+            Err(error) => {
+                log::warn!("cannot save the addresses of the data nodes: {error}");
+                tokio::time::sleep(SAVE_RETRY_INTERVAL).await;
+            }
         }
     }
 }
