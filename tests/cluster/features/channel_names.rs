@@ -90,6 +90,7 @@ fn a_post_to_a_name_that_also_fits_an_older_private_channel_is_refused() {
         script.asks("POST", "/v1/channels/hiring/messages", &offer),
         bob.asks("POST", "/v1/channels/hiring/scheduled", &later),
         bob.asks("POST", "/v1/reminders", &reminder),
+        ada.asks("POST", "/v1/webhooks", &json!({ "channel": "hiring" })),
     ] {
         let detail = refused.json["detail"].as_str().unwrap_or_default();
         assert!(refused.status == 400 && detail.contains(&private) && detail.contains("#hiring"), "{refused:?}");

@@ -14,6 +14,7 @@ use lockstep_gateway::endpoint::values::{Cursor, Limit};
 use lockstep_gateway::endpoint::{Answered, Context, Endpoint, JsonBody, Reply, Rights, Spec, parameters};
 use lockstep_gateway::error::Code;
 use lockstep_gateway::json::{Id, Instant};
+use lockstep_gateway::service::namesakes::TypedChannel;
 use lockstep_parse::names;
 use lockstep_protocol::ids::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -161,10 +162,11 @@ impl Endpoint for Create {
     type Answer<'a> = CreatedWebhook<'a>;
 
     async fn handle(self, context: &Context<'_>, new: NewWebhook) -> Answered<Self> {
-        let channel = names::channel(new.channel.trim())?;
+        let typed = TypedChannel::new(&new.channel, names::channel(new.channel.trim())?);
         let user = UserName::webhook();
         // Refuses a caller who is no admin, before any step has an effect.
         context.read(ReadWebhooks { limit: 1, before: None }).await?;
+        let channel = context.unambiguous(typed).await?;
         let channel = context.read(ReadChannel { channel }).await?.channel.name;
         confirm(context, new.password).await?;
         let admin = Caller { user: context.me()?, proof: context.caller.proof };

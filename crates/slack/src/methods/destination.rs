@@ -97,7 +97,7 @@ impl SlackRequest<'_> {
         if titled.is_empty() || (public.is_none() && !may_read) {
             return named;
         }
-        let chosen = self.choose(&titled, public.as_ref()).await?;
+        let chosen = self.choose(&titled, public.as_ref(), to.starts_with('#')).await?;
         if chosen.name.is_private() && !may_read { Err(ambiguous()) } else { Ok(chosen.name.clone()) }
     }
 
@@ -112,8 +112,13 @@ impl SlackRequest<'_> {
 
     /// Chooses among channels of one name. A private channel counts only if it has had the name longer than the public
     /// one. The caller's own one wins. Otherwise all must have one creator, because anybody can make a bot write in
-    /// theirs. The post then goes where the caller has written before, or else to the public channel.
-    async fn choose<'c>(&self, titled: &'c [Named], public: Option<&'c Named>) -> Result<&'c Channel, SlackError> {
+    /// theirs. The post then goes where the caller has written before, or else to the public channel if it says `#name`.
+    async fn choose<'c>(
+        &self,
+        titled: &'c [Named],
+        public: Option<&'c Named>,
+        has_hash: bool,
+    ) -> Result<&'c Channel, SlackError> {
         let is_older = |private: &&Named| public.is_none_or(|public| private.since < public.since);
         let own: Vec<_> = titled.iter().filter(|private| private.channel.created_by == self.me).collect();
         match (titled, &own[..]) {
@@ -129,12 +134,16 @@ impl SlackRequest<'_> {
         if creators.len() > 1 || older.len() > SEARCHED_MAX {
             return Err(ambiguous());
         }
+        let may_be_public = has_hash || older.is_empty();
         for private in older {
             if self.has_written_in(&private.name).await? {
                 return Ok(private);
             }
         }
-        public.map(|public| &public.channel).ok_or_else(ambiguous)
+        match public {
+            Some(public) if may_be_public => Ok(&public.channel),
+            Some(_) | None => Err(ambiguous()),
+        }
     }
 
     /// Fails if one page of the search does not tell.

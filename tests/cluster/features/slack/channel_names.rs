@@ -34,6 +34,7 @@ fn a_channel_of_another_user_neither_silences_a_bot_nor_takes_over_its_posts() {
     let later = private(&cluster, ada, "Alerts", &["bob"]);
     // A bot that answers commands can be made to write anywhere.
     assert_eq!(post_to(&cluster, bot, later.as_str().expect("an id")), later);
+    assert_eq!(post_to(&cluster, bot, "alerts"), "invalid_arguments", "it may mean the older private channel");
     for bearer in [bot, poster] {
         assert_eq!(post_to(&cluster, bearer, "#alerts"), alerts);
     }

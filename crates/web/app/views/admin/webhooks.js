@@ -25,7 +25,7 @@ function NewWebhook({ close, onCreated }) {
   const [channel, setChannel] = useState("");
   const send = async () => {
     if (!channel) throw new Error(t("Choose a channel from the list first."));
-    const answer = await askAsAdmin("POST", "/v1/webhooks", { channel });
+    const answer = await askAsAdmin("POST", "/v1/webhooks", { channel: `#${channel}` });
     if (answer.status === 201) {
       close();
       onCreated();
