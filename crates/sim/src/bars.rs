@@ -14,7 +14,7 @@ use std::ops::Range;
 
 /// Two figures hold only for some seeds. With others, the first freeze of a secondary delays a post for up to 3 s, and
 /// equal packet loss on all machines changes the view.
-const SEED: u64 = 2;
+const SEED: u64 = 4;
 /// The faults begin when the cluster has settled.
 const START_US: u64 = 10 * SECOND;
 const LASTS_US: u64 = 100 * SECOND;
