@@ -172,8 +172,7 @@ impl Endpoint for Create {
         let admin = Caller { user: context.me()?, proof: context.caller.proof };
         context.api.service.prepare_webhook_account(&admin).await?;
         if channel.is_private() {
-            let add = AddMember { channel: channel.clone(), member: user.clone() };
-            context.write_with_fresh_key(add).await?;
+            context.write_with_fresh_key(AddMember { channel: channel.clone(), member: user.clone() }).await?;
         }
         let secret = secrets::generate_token()?;
         let kind = TokenKind::Webhook { channel: channel.clone() };
