@@ -12,7 +12,7 @@
 # The builder's Debian must not be newer than the base's: the binary takes the C library from there.
 ARG BASE=debian:bookworm-slim
 # As rust-version in Cargo.toml.
-ARG BUILDER=rust:1.95-bookworm
+ARG BUILDER=rust:1.100-bookworm
 
 FROM ${BUILDER} AS build
 # The path of a prebuilt binary in the context, if any.

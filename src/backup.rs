@@ -12,7 +12,7 @@ use crate::drafts;
 use flushing::FlushingFile;
 use lockstep_protocol::backup::{End, Head, Record};
 use lockstep_protocol::ids::{Hash, Index};
-use postcard::experimental::serialized_size;
+use postcard::serialized_size;
 use std::fs::File;
 use std::io::{self, BufReader, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
@@ -49,7 +49,7 @@ pub enum BackupError {
 
 /// The digest of all records, including the fields of the last one.
 fn digest(mut records: blake3::Hasher, end: (Index, Hash), content: Option<Hash>) -> Hash {
-    records.update(&postcard::to_stdvec(&(end, content)).unwrap_or_default());
+    records.update(&postcard::to_vec(&(end, content)).unwrap_or_default());
     Hash(*records.finalize().as_bytes())
 }
 
@@ -96,9 +96,9 @@ impl<W: Write> Encoder<W> {
         self.out.write_all(&u32::try_from(length).map_err(io::Error::other)?.to_le_bytes())?;
         let (start, rest) = match record {
             // Avoids copying the pairs. They follow the variant and their length, as in postcard's own encoding.
-            Record::Pairs(pairs) => (postcard::to_stdvec(&(PAIRS_VARIANT, pairs.bytes().len())), pairs.bytes()),
+            Record::Pairs(pairs) => (postcard::to_vec(&(PAIRS_VARIANT, pairs.bytes().len())), pairs.bytes()),
             Record::Head(_) | Record::Entries(_) | Record::End(_) | Record::Piece(..) => {
-                (postcard::to_stdvec(record), &[][..])
+                (postcard::to_vec(record), &[][..])
             }
         };
         for bytes in [&start.map_err(io::Error::other)?[..], rest] {

@@ -319,7 +319,7 @@ mod tests {
             view: ViewNumber(1),
             message: PeerMessage::AskView,
         };
-        let body = Bytes::from(postcard::to_stdvec(&vec![envelope]).expect("encodes"));
+        let body = Bytes::from(postcard::to_vec(&vec![envelope]).expect("encodes"));
         let post = |secret: &'static str| {
             let (url, body) = (peer_http::url(&address, "letters"), body.clone());
             async move {

@@ -55,7 +55,7 @@ impl Subscription<'_> {
 
     fn keys(&self) -> Option<(PublicKey, Auth)> {
         let secret: [u8; 16] = self.secret.try_into().ok()?;
-        Some((PublicKey::from_sec1_bytes(self.public_key).ok()?, secret.into()))
+        Some((PublicKey::from_sec1_bytes(self.public_key).ok()?, secret))
     }
 
     fn encrypted(&self, payload: &[u8]) -> Option<Vec<u8>> {
@@ -151,7 +151,7 @@ mod tests {
         for payload in [vec![1; PAYLOAD_BYTES_MAX], vec![2]] {
             let body = to.encrypted(&payload).expect("a body");
             assert!(body.len() < 2_700);
-            assert_eq!(web_push_native::decrypt(body, &key, &secret.into()).ok(), Some(payload));
+            assert_eq!(web_push_native::decrypt(body, &key, &secret).ok(), Some(payload));
         }
         assert!(!Subscription { secret: &[9; 15], ..to }.has_valid_keys());
     }

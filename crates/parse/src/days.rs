@@ -19,7 +19,7 @@ fn date(typed: &str) -> Option<Date> {
 /// Both days are included.
 fn instants(first: Date, last: Date, zone: &TimeZone) -> Option<Range<Timestamp>> {
     let start = |day: Date| {
-        let micros = day.to_zoned(zone.clone()).ok()?.timestamp().as_microsecond();
+        let micros = day.to_zoned_datetime(zone.clone()).ok()?.timestamp().as_microsecond();
         Some(Timestamp(micros.try_into().unwrap_or(0)))
     };
     Some(start(first)?..start(last.tomorrow().ok()?)?)

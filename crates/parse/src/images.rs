@@ -96,7 +96,8 @@ fn orientation(exif: &[u8]) -> Option<usize> {
     let is_little = exif.starts_with(b"II");
     let number = |bytes: &[u8]| if is_little { big_endian(bytes.iter().rev()) } else { big_endian(bytes.iter()) };
     let (count, entries) = exif.get(number(exif.get(4..8)?)..)?.split_at_checked(2)?;
-    let entry = entries.chunks_exact(12).take(number(count)).find(|entry| number(&entry[..2]) == ORIENTATION_TAG)?;
+    let (entries, _) = entries.as_chunks::<12>();
+    let entry = entries.iter().take(number(count)).find(|entry| number(&entry[..2]) == ORIENTATION_TAG)?;
     Some(number(&entry[8..10]))
 }
 

@@ -96,7 +96,6 @@ fn connecting_within(
         .connector(connector)
         .disable_timeout()
         .disable_redirects()
-        .no_default_headers()
         .add_default_header((SECRET_HEADER, &*secret))
         .add_default_header((FROM_HEADER, own_name))
         .add_default_header((VERSION_HEADER, PROTOCOL_VERSION.to_string()))

@@ -11,7 +11,6 @@ use lockstep_actors::Node;
 use lockstep_actors::gateway::NodePort;
 use lockstep_protocol::outlook::FaultTolerance;
 use std::collections::BTreeSet;
-use std::convert::Infallible;
 use std::time::{Duration, Instant};
 
 /// Longer than a usual failover, which needs no line.
@@ -20,7 +19,7 @@ const INTERVAL: Duration = Duration::from_secs(2);
 const QUIET: Duration = Duration::from_secs(60);
 
 /// Runs until it is dropped.
-pub async fn log_missing_voters(node: Node, key: PeerKey) -> Infallible {
+pub async fn log_missing_voters(node: Node, key: PeerKey) -> ! {
     let port = RequestClient::new(key, &node.me().voter.process_name(), None);
     let mut logged: Option<(String, Instant)> = None;
     loop {

@@ -608,7 +608,7 @@ fn decode<T: DeserializeOwned>(body: &[u8]) -> Option<T> {
 
 /// Encodes a value for a query string.
 fn to_hex(value: &impl Serialize) -> String {
-    HEXLOWER.encode(&postcard::to_stdvec(value).unwrap_or_default())
+    HEXLOWER.encode(&postcard::to_vec(value).unwrap_or_default())
 }
 
 fn unreadable_answer() -> Unanswered {

@@ -62,8 +62,8 @@ use lockstep_protocol::ids::{Index, ViewNumber};
 use lockstep_protocol::message::{Envelope, PROTOCOL_VERSION};
 use lockstep_protocol::route::EnvelopeRefused;
 use lockstep_protocol::version::OLDEST_SERVED;
-use lockstep_protocol::wire::Wire;
-use postcard::experimental::serialized_size;
+use lockstep_protocol::wire::{DecodeError, EncodeError, Wire};
+use postcard::serialized_size;
 use serde::{Deserialize, Serialize};
 use std::cell::OnceCell;
 use std::net::TcpListener;
@@ -121,7 +121,9 @@ pub enum PeerRefused {
     #[error("this node runs a newer release, and the program of this process {TOO_OLD}")]
     TooOld,
     #[error("malformed body: {0}")]
-    Malformed(postcard::Error),
+    Malformed(#[from] DecodeError),
+    #[error("cannot encode the response: {0}")]
+    Unencodable(#[from] EncodeError),
     #[error(transparent)]
     Position(#[from] ParsePositionError),
     /// A peer message is invalid, or has another cluster or protocol version. Or one side knows no cluster yet.
@@ -142,6 +144,7 @@ impl ResponseError for PeerRefused {
                 StatusCode::BAD_REQUEST
             }
             Self::Envelope(EnvelopeRefused::Version { .. } | EnvelopeRefused::Malformed) => StatusCode::BAD_REQUEST,
+            Self::Unencodable(_) => StatusCode::INTERNAL_SERVER_ERROR,
             Self::BodyTimeout => StatusCode::REQUEST_TIMEOUT,
             Self::Envelope(EnvelopeRefused::Cluster { .. } | EnvelopeRefused::OwnIdentity) => StatusCode::CONFLICT,
             Self::Envelope(EnvelopeRefused::NoCluster) | Self::NotRunning => StatusCode::SERVICE_UNAVAILABLE,
@@ -250,7 +253,7 @@ fn encoded<T: Serialize>(value: &T) -> Result<HttpResponse, PeerRefused> {
 
 /// Like `encoded`, with a preallocated buffer.
 fn encoded_in<T: Serialize>(mut body: Vec<u8>, value: &T) -> Result<HttpResponse, PeerRefused> {
-    postcard::to_io(value, &mut body).map_err(PeerRefused::Malformed)?;
+    postcard::to_extend(value, &mut body)?;
     Ok(binary(body))
 }
 
@@ -331,7 +334,7 @@ async fn calls(api: web::Data<PeerApi>, request: HttpRequest, body: web::Payload
     let replies = api.node()?.calls(known, calls).await;
 
     let mut body = Vec::with_capacity(replies.size_hint());
-    replies.append_to(&mut body).map_err(PeerRefused::Malformed)?;
+    replies.append_to(&mut body).map_err(PeerRefused::Unencodable)?;
     Ok(binary(body))
 }
 
@@ -659,7 +662,7 @@ mod tests {
 
     #[actix_rt::test]
     async fn a_node_that_does_not_run_yet_says_so() {
-        let none = postcard::to_stdvec(&Vec::<Envelope>::new()).expect("encodes");
+        let none = postcard::to_vec(&Vec::<Envelope>::new()).expect("encodes");
         assert_eq!(answer(trusted(post(none))).await.0, StatusCode::SERVICE_UNAVAILABLE);
         let status = test::TestRequest::get().uri("/peer/v1/status");
         assert_eq!(answer(trusted(status)).await.0, StatusCode::SERVICE_UNAVAILABLE);

@@ -128,7 +128,7 @@ fn chain_hash(index: Index, prev_hash: Hash, batch: &Batch) -> Hash {
 
     // Postcard's encoding is deterministic and stable, so any later release computes the same hash.
     let mut encoded = Vec::with_capacity(batch.size_hint());
-    postcard::to_io(batch, &mut encoded).expect("a batch always encodes");
+    postcard::to_extend(batch, &mut encoded).expect("a batch always encodes");
     hasher.update(&encoded);
     Hash(*hasher.finalize().as_bytes())
 }
@@ -179,7 +179,7 @@ pub(crate) fn seal_record(record: &LogRecord) -> Vec<u8> {
 
 fn seal_in<T: Serialize>(mut bytes: Vec<u8>, value: &T) -> Vec<u8> {
     bytes.extend_from_slice(&[0; CHECKSUM_BYTES]);
-    postcard::to_io(value, &mut bytes).expect("a stored value always encodes");
+    postcard::to_extend(value, &mut bytes).expect("a stored value always encodes");
     let (sum, body) = bytes.split_at_mut(CHECKSUM_BYTES);
     sum.copy_from_slice(&checksum(body));
     bytes

@@ -124,7 +124,7 @@ mod tests {
             peers: [(node(1).voter, heard(7)), (witness(1).voter, heard(2))].into(),
             ..NodeStatus::default()
         };
-        let bytes = postcard::to_stdvec(&status).expect("encodes");
+        let bytes = postcard::to_vec(&status).expect("encodes");
         assert_eq!(postcard::from_bytes::<NodeStatus>(&bytes).expect("decodes"), status);
     }
 }

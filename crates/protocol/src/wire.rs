@@ -5,25 +5,28 @@
 
 use crate::client_request::{BatchReplies, RequestBatch};
 use crate::message::Envelope;
+use postcard::{DeserializerError, SerializerError, UnexpectedEnd};
+
+pub type EncodeError = SerializerError<!, !>;
+pub type DecodeError = DeserializerError<UnexpectedEnd, !>;
 
 pub trait Wire: Sized {
     /// After an error, the buffer may end with a part of the value.
-    fn append_to(&self, buffer: &mut Vec<u8>) -> postcard::Result<()>;
+    fn append_to(&self, buffer: &mut Vec<u8>) -> Result<(), EncodeError>;
 
     /// Refuses trailing bytes, because this version does not understand them.
-    fn decode(bytes: &[u8]) -> postcard::Result<Self>;
+    fn decode(bytes: &[u8]) -> Result<Self, DecodeError>;
 }
 
 macro_rules! wire {
     ($($type:ty),*) => {$(
         impl Wire for $type {
-            fn append_to(&self, buffer: &mut Vec<u8>) -> postcard::Result<()> {
-                postcard::to_io(self, buffer).map(drop)
+            fn append_to(&self, buffer: &mut Vec<u8>) -> Result<(), EncodeError> {
+                postcard::to_extend(self, buffer)
             }
 
-            fn decode(bytes: &[u8]) -> postcard::Result<Self> {
-                let (value, rest) = postcard::take_from_bytes(bytes)?;
-                if rest.is_empty() { Ok(value) } else { Err(postcard::Error::DeserializeBadEncoding) }
+            fn decode(bytes: &[u8]) -> Result<Self, DecodeError> {
+                postcard::from_bytes_exact(bytes)
             }
         }
     )*};

@@ -81,7 +81,7 @@ fn s5_each_entry_of_an_old_release_leaves_the_store_that_this_release_had() {
 
 /// The encoding of an enumeration begins with the number of its variant.
 fn number_of(variant: &impl Serialize) -> u8 {
-    postcard::to_stdvec(variant).expect("encodes")[0]
+    postcard::to_vec(variant).expect("encodes")[0]
 }
 
 /// The numbers of all variants that the enumeration had in this release.
@@ -155,7 +155,7 @@ fn examined(storage: &mut Storage<SimDisk>, question: &[u8], proof: Proof) -> Ve
         Verdict::Known(outcome, index) => Said::LocalView(outcome, index),
         Verdict::Failed(error) => Said::Failed(error),
     };
-    postcard::to_stdvec(&said).expect("encodes")
+    postcard::to_vec(&said).expect("encodes")
 }
 
 fn queried(storage: &mut Storage<SimDisk>, question: &[u8]) -> Vec<u8> {
@@ -163,7 +163,7 @@ fn queried(storage: &mut Storage<SimDisk>, question: &[u8]) -> Vec<u8> {
     let ask = StorageRequest::Query { request: RequestId(1), query };
     let mut events = storage.perform(vec![ask]).expect("reads");
     let Some(StorageEvent::Queried { found, .. }) = events.pop() else { panic!("not answered: {events:?}") };
-    postcard::to_stdvec(&found).expect("encodes")
+    postcard::to_vec(&found).expect("encodes")
 }
 
 #[test]

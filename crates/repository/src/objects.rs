@@ -83,7 +83,7 @@ impl Objects<'_> {
 
     /// Returns the names of the list's own objects.
     pub async fn put_list(self, list: &List) -> Result<Vec<String>, Error> {
-        let bytes = postcard::to_stdvec(list).map_err(|_| Error::Damaged(self.folder()))?;
+        let bytes = postcard::to_vec(list).map_err(|_| Error::Damaged(self.folder()))?;
         let mut names = Vec::new();
         for part in bytes.chunks(PART_BYTES_MAX) {
             names.push(self.put(part.to_vec()).await?.name());

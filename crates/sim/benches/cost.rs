@@ -215,13 +215,13 @@ fn found() -> Vec<(&'static str, Cost)> {
 
 /// An entry of 100 posts, as a `Prepare` and as a log record.
 fn entry(prepares: &[PeerMessage]) -> [(&'static str, Cost); 4] {
-    let size = |packet: &&PeerMessage| postcard::to_stdvec(packet).map_or(0, |bytes| bytes.len());
+    let size = |packet: &&PeerMessage| postcard::to_vec(packet).map_or(0, |bytes| bytes.len());
     let packet = prepares.iter().max_by_key(size).expect("entries were sent");
     let PeerMessage::Prepare { view, attempt, entry, .. } = packet else { panic!("only such are kept") };
     let record = LogRecord { entry: entry.clone(), view: *view, attempt: *attempt, commit_index: entry.index.before() };
-    let (bytes, sealed) = (postcard::to_stdvec(packet).expect("encodes"), seal(&record));
+    let (bytes, sealed) = (postcard::to_vec(packet).expect("encodes"), seal(&record));
     [
-        ("a Prepare of 100 posts: encoded", Cost::of(|| drop(black_box(postcard::to_stdvec(packet))))),
+        ("a Prepare of 100 posts: encoded", Cost::of(|| drop(black_box(postcard::to_vec(packet))))),
         ("a Prepare of 100 posts: decoded", Cost::of(|| drop(black_box(postcard::from_bytes::<PeerMessage>(&bytes))))),
         ("its record in the log: encoded", Cost::of(|| drop(black_box(seal(&record))))),
         ("its record in the log: decoded", Cost::of(|| drop(black_box(unseal::<LogRecord>(&sealed))))),
@@ -239,9 +239,9 @@ fn page() -> [(&'static str, Cost); 3] {
         starred_by: Vec::new(),
     };
     let page = Messages::of(channel(), &(1..=MANY).map(message).collect::<Vec<_>>());
-    let bytes = postcard::to_stdvec(&page).expect("encodes");
+    let bytes = postcard::to_vec(&page).expect("encodes");
     [
-        ("a page of 100 messages: encoded", Cost::of(|| drop(black_box(postcard::to_stdvec(&page))))),
+        ("a page of 100 messages: encoded", Cost::of(|| drop(black_box(postcard::to_vec(&page))))),
         ("a page of 100 messages: decoded", Cost::of(|| drop(black_box(postcard::from_bytes::<Messages>(&bytes))))),
         ("a page of 100 messages: looked through", Cost::of(|| assert_eq!(black_box(page.iter().count()), MANY))),
     ]

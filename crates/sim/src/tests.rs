@@ -314,9 +314,9 @@ fn two_newcomers_that_lose_their_disks_cost_the_next_view_no_quorum() {
             cause: cause.clone().into(),
         };
         world.checker.view(&view, &Timing::default()).expect("lawful");
-        for seed in 0..2 {
+        for seed in &mut world.nodes[..2] {
             let vote = PaxosState { view: view.clone(), promised: None, accepted: None };
-            world.nodes[seed].mirror.vote = Some(vote);
+            seed.mirror.vote = Some(vote);
         }
         world.fault(Fault::Wipe { node, away_us: 0 }).expect("lawful");
         lost.push(world.coverage.count(Case::LostDisks));

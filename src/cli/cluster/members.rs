@@ -26,7 +26,6 @@ use lockstep_protocol::operation::Answer;
 use lockstep_protocol::operator::{OperatorAnswer, OperatorRefusal, OperatorRequest};
 use lockstep_protocol::version::NEWEST;
 use lockstep_protocol::view::View;
-use std::convert::Infallible;
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -127,7 +126,7 @@ fn removal_effects(report: &ClusterReport, voters: &[Voter]) -> Vec<String> {
 }
 
 /// A number is a data node's id, with or without `node-`. Other text names a gateway, with or without `gateway:`.
-fn voter(text: &str) -> Result<Voter, Infallible> {
+fn voter(text: &str) -> Result<Voter, !> {
     let name = text.strip_prefix("gateway:").unwrap_or(text);
     Ok(data_node(text).map_or_else(|_| Voter::Witness(WitnessName::new(name)), Voter::Replica))
 }

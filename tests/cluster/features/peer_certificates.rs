@@ -102,7 +102,7 @@ fn a_node_refuses_and_logs_a_peer_message_with_its_own_identity() {
         let view = report.status.view.expect("a view").number;
         let (version, message) = (PROTOCOL_VERSION, PeerMessage::AskView);
         let envelope = Envelope { version, cluster: report.cluster, from: report.me, view, message };
-        let body = postcard::to_stdvec(&vec![envelope]).expect("encodes").into();
+        let body = postcard::to_vec(&vec![envelope]).expect("encodes").into();
         peer_http::post(&peer_http::client(secret, "node-1", 1), &peer_http::url(&address, "letters"), body, WIDE).await
     });
     assert!(matches!(&answer, Err(RequestFailed::Denied(reason)) if reason.starts_with("409")), "{answer:?}");

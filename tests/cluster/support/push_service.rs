@@ -94,8 +94,7 @@ fn serve(request: Received, state: &Mutex<State>) -> Option<String> {
     let at = Instant::now();
     let device = request.line.split([' ', '/']).nth(2)?.to_owned();
     let topic = request.header("topic")?.to_owned();
-    let payload: Value =
-        serde_json::from_slice(&web_push_native::decrypt(request.body, &key(), &SECRET.into()).ok()?).ok()?;
+    let payload: Value = serde_json::from_slice(&web_push_native::decrypt(request.body, &key(), &SECRET).ok()?).ok()?;
 
     let mut state = state.lock().ok()?;
     let status = state.statuses.get(&device).copied().unwrap_or(201);

@@ -84,7 +84,7 @@ fn check_text(text: &str) {
     let key = IdempotencyKey::new(text);
     assert_eq!(key.is_ok(), is_key, "{text:?}");
     if let Ok(key) = key {
-        let encoded = postcard::to_stdvec(&key).expect("it encodes");
+        let encoded = postcard::to_vec(&key).expect("it encodes");
         assert_eq!(postcard::from_bytes::<IdempotencyKey>(&encoded), Ok(key));
     }
 }

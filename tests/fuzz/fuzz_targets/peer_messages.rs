@@ -35,7 +35,7 @@ fn check(peer_message: &Envelope, known: &LocalView) {
 
 fuzz_target!(|data: &[u8]| {
     let Ok(peer_messages) = postcard::from_bytes::<Vec<Envelope>>(data) else { return };
-    let bytes = postcard::to_stdvec(&peer_messages).expect("peer messages encode");
+    let bytes = postcard::to_vec(&peer_messages).expect("peer messages encode");
     assert!(bytes.len() <= data.len(), "{} bytes became {}", data.len(), bytes.len());
     assert_eq!(postcard::from_bytes::<Vec<Envelope>>(&bytes).as_ref(), Ok(&peer_messages));
     for peer_message in &peer_messages {

@@ -41,7 +41,7 @@ pub fn checked_writes(export: Box<dyn Export>) -> Vec<Import> {
         match step {
             Step::People(new) => people.extend(new.into_iter().map(|person| person.user)),
             Step::Messages(write) => {
-                let sent = postcard::to_stdvec(&write).expect("a write encodes");
+                let sent = postcard::to_vec(&write).expect("a write encodes");
                 assert_eq!(postcard::from_bytes(&sent).as_ref(), Ok(&write));
                 for message in &write.messages {
                     assert!(people.contains(&message.user), "the author of {message:?} has no account");

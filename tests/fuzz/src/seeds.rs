@@ -79,12 +79,12 @@ fn peer_messages() -> BTreeMap<String, Envelope> {
 
 pub fn write() {
     for (name, peer_message) in peer_messages() {
-        put("peer_messages", &name, &postcard::to_stdvec(&vec![peer_message]).expect("it encodes"));
+        put("peer_messages", &name, &postcard::to_vec(&vec![peer_message]).expect("it encodes"));
     }
     for entry in store::entries() {
         let index = entry.index;
         let record = LogRecord { entry, view: ViewNumber(1), attempt: Attempt(2), commit_index: index.before() };
-        put("log_record", &format!("entry-{index}"), &postcard::to_stdvec(&record).expect("it encodes"));
+        put("log_record", &format!("entry-{index}"), &postcard::to_vec(&record).expect("it encodes"));
     }
     let config = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../config");
     for name in ["node-1.toml", "gateway-1.toml"] {

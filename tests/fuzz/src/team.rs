@@ -66,7 +66,7 @@ impl State {
     fn commit(&mut self, batch: Batch) -> Vec<Outcome> {
         let (index, hash) = self.storage.applied();
         let entry = Entry::new(index.next(), hash, batch);
-        let sent = postcard::to_stdvec(&entry).expect("an entry encodes");
+        let sent = postcard::to_vec(&entry).expect("an entry encodes");
         assert_eq!(postcard::from_bytes(&sent).as_ref(), Ok(&entry), "a replica can read what the primary logs");
         match self.ask(StorageRequest::Apply { entry: entry.into() }) {
             StorageEvent::Applied { outcomes, .. } => outcomes,

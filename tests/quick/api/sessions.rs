@@ -1,7 +1,6 @@
 //! The end of sessions and links, pauses after wrong passwords, and stored hashes. These tests set the times themselves.
 
 use super::fake::{READ_RECEIPT, Server};
-use argon2::password_hash::SaltString;
 use argon2::{Argon2, PasswordHasher};
 use awc::ws::{Frame, Message};
 use futures_util::{SinkExt, StreamExt};
@@ -242,8 +241,7 @@ async fn hashes_of_passwords_as_they_were_typed_still_work() {
     let decomposed = "e\u{301}te\u{301} 123456";
     let mixed = "\u{e9}te\u{301} 123456";
     for (set, typed) in [(decomposed, composed), (mixed, mixed), ("1234567890", "1234567890")] {
-        let salt = SaltString::encode_b64(&[1; 16]).expect("a salt");
-        let hash = Argon2::default().hash_password(set.as_bytes(), &salt).expect("a hash").to_string();
+        let hash = Argon2::default().hash_password_with_salt(set.as_bytes(), &[1; 16]).expect("a hash").to_string();
         let verdict = Passwords::default().check(attempt(typed, Password::new(&hash).ok())).await;
         assert_eq!(verdict, Ok(Verdict::Right), "{set:?}");
     }

@@ -27,7 +27,6 @@ use lockstep_gateway::http::websocket::{self, Incoming, Reader, Writer};
 use lockstep_net::acceptor;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::convert::Infallible;
 use std::future::ready;
 use topic::Topic;
 use url::form_urlencoded;
@@ -131,7 +130,7 @@ async fn lines(call: ForeignRequest<'_>) -> Result<HttpResponse, ApiError> {
         return Ok(response.finish());
     }
 
-    let body = messages(&call).await?.map(|message| Ok::<_, Infallible>(web::Bytes::from(format!("{message}\n"))));
+    let body = messages(&call).await?.map(|message| Ok::<_, !>(web::Bytes::from(format!("{message}\n"))));
     Ok(response.body(acceptor::keep_alive(BodyStream::new(body))))
 }
 

@@ -29,7 +29,7 @@ struct Earlier(Option<Since>);
 
 impl Earlier {
     fn encode(since: &Since) -> String {
-        BASE64.encode(&postcard::to_stdvec(since).unwrap_or_default())
+        BASE64.encode(&postcard::to_vec(since).unwrap_or_default())
     }
 
     fn decode(text: &str) -> Option<Since> {

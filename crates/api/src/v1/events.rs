@@ -24,7 +24,6 @@ use lockstep_gateway::signals::ClientId;
 use lockstep_net::acceptor;
 use lockstep_protocol::feed::Position;
 use std::collections::BTreeSet;
-use std::convert::Infallible;
 use std::pin::pin;
 use utoipa::openapi::Content;
 
@@ -138,7 +137,7 @@ impl Endpoint for Follow {
     }
 }
 
-fn body(subscription: Subscription, share: CpuShare) -> impl Stream<Item = Result<Bytes, Infallible>> {
+fn body(subscription: Subscription, share: CpuShare) -> impl Stream<Item = Result<Bytes, !>> {
     // The first item gives the client its position, and shows proxies that the answer has begun.
     let hello = vec![StreamItem::Position(subscription.position())];
     unfold((Some(subscription), hello, share), |(subscription, mut items, share)| async move {

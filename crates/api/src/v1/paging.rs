@@ -138,7 +138,7 @@ pub enum List {
 
 impl Place {
     pub fn encode(&self) -> Option<String> {
-        postcard::to_stdvec(self).ok().map(|bytes| HEX.encode(&bytes))
+        postcard::to_vec(self).ok().map(|bytes| HEX.encode(&bytes))
     }
 
     pub fn decode(text: &str) -> Option<Self> {

@@ -178,6 +178,6 @@ fn a_public_grant_reaches_later_channels_and_nothing_private() {
 #[test]
 fn the_grants_of_version_11_keep_their_encoding() {
     let names = vec![channel("general")];
-    assert_eq!(postcard::to_stdvec(&Granted::All), postcard::to_stdvec(&None::<Vec<ChannelName>>));
-    assert_eq!(postcard::to_stdvec(&Granted::Only(names.clone())), postcard::to_stdvec(&Some(names)));
+    assert_eq!(postcard::to_vec(&Granted::All), postcard::to_vec(&None::<Vec<ChannelName>>));
+    assert_eq!(postcard::to_vec(&Granted::Only(names.clone())), postcard::to_vec(&Some(names)));
 }

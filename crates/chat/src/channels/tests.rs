@@ -307,7 +307,7 @@ fn api_channels_are_listed_by_name() {
 #[test]
 fn a_list_of_channels_has_no_removed_ones_to_skip() {
     let mut cluster = Cluster::team(10);
-    let records = |cluster: &Cluster| [b'c', b'l'].map(|letter| cluster.count(letter));
+    let records = |cluster: &Cluster| b"cl".map(|letter| cluster.count(letter));
     let before = records(&cluster);
     let created = cluster.by("eve", create("brief")).expect("created");
     cluster.by("eve", RemoveChannel { channel: channel("brief") }).expect("removed");

@@ -113,7 +113,7 @@ fn a_cancelled_upload_takes_only_the_space_of_its_bytes_and_only_for_minutes() {
     );
     assert_eq!(cluster.by("eve", begin_file(101, 1_000)), refused(Refusal::FilesFull));
     cluster.by("bob", rich_post("general", "a file", vec![PostPart::Files(vec![FileId(whole)])])).expect("posted");
-    assert_eq!([b'U', b'X', b'Y'].map(|letter| cluster.count(letter)), [0, 0, 0]);
+    assert_eq!(b"UXY".map(|letter| cluster.count(letter)), [0, 0, 0]);
     cluster.by("eve", begin_file(100, 1_000)).expect("the room is free again");
 }
 

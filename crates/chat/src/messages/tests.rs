@@ -253,7 +253,7 @@ fn the_options_of_an_edit_keep_their_bytes() {
         ((KnownEdit::Never, ExtrasEdit::Remove), b"\x01\0\x01\0"),
         ((KnownEdit::At(Timestamp(5)), extras), b"\x01\x01\x05\x01\x01\x02{}"),
     ] {
-        assert_eq!(postcard::to_stdvec(&options).as_deref(), Ok(bytes));
+        assert_eq!(postcard::to_vec(&options).as_deref(), Ok(bytes));
         assert_eq!(postcard::from_bytes(bytes), Ok(options));
     }
 }

@@ -443,7 +443,7 @@ mod tests {
             (CreateChannel { channel: channel() }.into(), b"\x03\x07general"),
         ];
         for (action, bytes) in encodings {
-            assert_eq!(postcard::to_stdvec(&action).as_deref(), Ok(bytes), "{action:?}");
+            assert_eq!(postcard::to_vec(&action).as_deref(), Ok(bytes), "{action:?}");
             assert_eq!(postcard::from_bytes(bytes), Ok(action));
         }
         assert!(postcard::from_bytes::<Action>(b"\x7f\x05").is_err(), "no such operation");

@@ -110,7 +110,7 @@ mod tests {
         assert!(timed != plain && timed.is_same_request(&plain));
         assert!(Cluster::of_version(13).try_it("ada", Proof::Claimed, timed.clone()).is_err());
 
-        let [once, bare] = [timed, plain].map(|action| postcard::to_stdvec(&action).expect("encodes"));
+        let [once, bare] = [timed, plain].map(|action| postcard::to_vec(&action).expect("encodes"));
         let endless = [once[..once.len() - bare.len()].repeat(1_000_000), bare].concat();
         assert!(postcard::from_bytes::<Action>(&endless).is_err());
     }

@@ -84,7 +84,7 @@ impl Cluster {
     }
 
     fn assert_no_message_is_left(&self) {
-        assert_eq!([b'm', b'i', b'o', b'A', b'H', b's', b'R'].map(|letter| self.count(letter)), [0; 7]);
+        assert_eq!(b"mioAHsR".map(|letter| self.count(letter)), [0; 7]);
         assert!(!self.disk.0.keys().any(|key| key.starts_with(b"Gplaceholder")));
     }
 }
@@ -112,7 +112,7 @@ fn a_thread_stays_open_behind_an_empty_placeholder_until_its_last_reply_expires(
     assert_eq!(cluster.outline(), outline([("", 1)]));
     assert_eq!(cluster.thread_texts(first), Ok(vec![String::new(), "young".to_owned()]));
     assert!(!cluster.stores("secret"));
-    assert_eq!([b's', b'u', b'R'].map(|letter| cluster.count(letter)), [0; 3], "stars and reactions are gone");
+    assert_eq!(b"suR".map(|letter| cluster.count(letter)), [0; 3], "stars and reactions are gone");
     assert_eq!(cluster.repeated(&star), Outcome::Done(Timestamp(first)));
 
     cluster.posts_on(41, reply(first, "later"));

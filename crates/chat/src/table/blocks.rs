@@ -21,10 +21,13 @@ use crate::types::model::{Message, Page, Period};
 use crate::types::names::{ChannelName, Text, UserName};
 use crate::types::page::{self, MessageRef, Record};
 use crate::types::time::Timestamp;
+use postcard::{DeserializerError, UnexpectedEnd};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
+
+type DecodeError = DeserializerError<UnexpectedEnd, !>;
 
 /// A block ends once its texts reach this size. It is about one engine block, which is always read whole.
 const BLOCK_BYTES_MAX: usize = 4096;
@@ -357,7 +360,7 @@ pub(crate) fn blocks_within(
 /// the oldest message in its block.
 ///
 /// Decodes number by number without allocating, because an entry can have hundreds of messages.
-fn find_in_index(age: u64, index: &[u8]) -> postcard::Result<Option<(Timestamp, &str, u64)>> {
+fn find_in_index(age: u64, index: &[u8]) -> Result<Option<(Timestamp, &str, u64)>, DecodeError> {
     let mut index = postcard::Deserializer::from_bytes(index);
     let segment = Timestamp::deserialize(&mut index)?;
     for _ in 0..u64::deserialize(&mut index)? {

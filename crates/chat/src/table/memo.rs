@@ -198,7 +198,7 @@ impl Memo {
 }
 
 fn encoded(value: &impl Serialize) -> Box<[u8]> {
-    postcard::to_stdvec(value).unwrap_or_default().into()
+    postcard::to_vec(value).unwrap_or_default().into()
 }
 
 /// The result of `read`, which must use only the keys of this fact's part.

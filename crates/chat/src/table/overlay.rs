@@ -30,7 +30,7 @@ const RECORD_BYTES: usize = 64;
 
 /// Postcard's encoding is deterministic, so equal stores have equal bytes.
 pub fn encode<T: Serialize>(value: &T) -> Vec<u8> {
-    let bytes = postcard::to_io(value, Vec::with_capacity(RECORD_BYTES)).unwrap_or_default();
+    let bytes = postcard::serialize_with_flavor(value, Vec::with_capacity(RECORD_BYTES)).unwrap_or_default();
     debug_assert!(!bytes.is_empty(), "a stored record must encode to at least one byte");
     bytes
 }

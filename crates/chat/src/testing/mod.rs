@@ -127,7 +127,7 @@ impl Cluster {
 
     /// Reads as a user for whom a gateway vouches, or as the operator. The answer crosses the wire.
     pub(crate) fn read<R: TypedRead>(&self, by: &str, read: R) -> Result<R::Answer, Refusal> {
-        let sent = postcard::to_stdvec(&self.read_by(by, read.into())?).expect("encodes");
+        let sent = postcard::to_vec(&self.read_by(by, read.into())?).expect("encodes");
         Ok(R::decode(postcard::from_bytes(&sent).expect("decodes")).expect("the answer fits the read"))
     }
 }

@@ -144,7 +144,7 @@ const RECORD_BYTES: usize = 16;
 pub(crate) fn pack<'a>(records: impl Iterator<Item = Record<'a>> + Clone) -> Vec<u8> {
     let bytes = records.clone().map(|(_, user, text)| RECORD_BYTES + user.len() + text.len()).sum();
     records.fold(Vec::with_capacity(bytes), |packed, record| {
-        postcard::to_io(&record, packed).unwrap_or_default() // Writing to memory cannot fail.
+        postcard::serialize_with_flavor(&record, packed).unwrap_or_default() // Writing to memory cannot fail.
     })
 }
 
@@ -199,7 +199,7 @@ mod tests {
     fn a_page_survives_encoding_and_decoding() {
         let posted = [message(7, "ada", "hello", &[]), message(5, "bob", "\u{1f600} \"quoted\"\n", &["ada", "bob"])];
         let page = Messages::of(channel(), &posted);
-        let bytes = postcard::to_stdvec(&page).expect("encodes");
+        let bytes = postcard::to_vec(&page).expect("encodes");
         let arrived: Messages = postcard::from_bytes(&bytes).expect("decodes");
         assert_eq!(arrived, page);
         assert_eq!((arrived.len(), arrived.last(), arrived.is_empty()), (2, Some(Timestamp(5)), false));
@@ -209,7 +209,7 @@ mod tests {
         }
         assert_eq!(arrived.iter().count(), 2);
         let empty = Messages::new(channel());
-        let arrived: Messages = postcard::from_bytes(&postcard::to_stdvec(&empty).expect("encodes")).expect("decodes");
+        let arrived: Messages = postcard::from_bytes(&postcard::to_vec(&empty).expect("encodes")).expect("decodes");
         assert_eq!((arrived.len(), arrived.last(), arrived.is_empty()), (0, None, true));
     }
 
@@ -225,9 +225,9 @@ mod tests {
 
     #[test]
     fn a_malformed_page_is_refused_when_it_is_decoded() {
-        let sent = |packed: &[u8]| postcard::to_stdvec(&(channel(), Packed(packed.to_vec()), Vec::<u8>::new()));
+        let sent = |packed: &[u8]| postcard::to_vec(&(channel(), Packed(packed.to_vec()), Vec::<u8>::new()));
         let refused = |packed: &[u8]| postcard::from_bytes::<Messages>(&sent(packed).expect("encodes")).is_err();
-        let one = |user: &str, text: &str| postcard::to_stdvec(&(Timestamp(1), user, text)).expect("encodes");
+        let one = |user: &str, text: &str| postcard::to_vec(&(Timestamp(1), user, text)).expect("encodes");
         assert!(!refused(&one("ada", "hello")));
         assert!(refused(&one("a b", "hello")), "no user's name");
         assert!(!refused(&one("ada", "")), "a deleted message has no text");
@@ -249,7 +249,7 @@ mod tests {
     fn a_page_takes_the_longest_name_beside_the_shortest_text() {
         let long = "x".repeat(crate::types::names::USER_BYTES_MAX);
         let page = Messages::of(channel(), &[message(7, &long, "h", &[])]);
-        let arrived: Messages = postcard::from_bytes(&postcard::to_stdvec(&page).expect("encodes")).expect("decodes");
+        let arrived: Messages = postcard::from_bytes(&postcard::to_vec(&page).expect("encodes")).expect("decodes");
         assert_eq!(arrived.iter().map(|read| (read.user, read.text)).collect::<Vec<_>>(), [(long.as_str(), "h")]);
     }
 }

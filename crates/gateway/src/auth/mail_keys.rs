@@ -56,7 +56,7 @@ impl MailKeys {
 
     /// Signs the content, which stays readable.
     pub fn seal(&self, purpose: &str, content: impl Serialize) -> String {
-        let content = postcard::to_stdvec(&content).unwrap_or_default();
+        let content = postcard::to_vec(&content).unwrap_or_default();
         BASE64.encode(&[self.signature(purpose, &content).as_bytes(), &content[..]].concat())
     }
 

@@ -9,8 +9,7 @@ use crate::error::ApiError;
 use crate::limits::key::subscriber;
 use crate::limits::logins::{LoginKey, LoginThrottle};
 use crate::limits::table::PASSWORD_HASHES_MAX;
-use argon2::Argon2;
-use argon2::password_hash::{PasswordHash, PasswordHasher, PasswordVerifier, SaltString};
+use argon2::{Argon2, PasswordHash, PasswordHasher, PasswordVerifier};
 use icu_normalizer::{ComposingNormalizerBorrowed, DecomposingNormalizerBorrowed};
 use lockstep_chat::{Invalid, Password, UserName};
 use lockstep_protocol::walls::{Wall, lock};
@@ -193,8 +192,7 @@ fn spellings(typed: &str) -> BTreeSet<Cow<'_, str>> {
 }
 
 fn hashed(password: &str, salt: &[u8]) -> Option<String> {
-    let salt = SaltString::encode_b64(salt).ok()?;
-    Argon2::default().hash_password(password.as_bytes(), &salt).ok().map(|hash| hash.to_string())
+    Argon2::default().hash_password_with_salt(password.as_bytes(), salt).ok().map(|hash| hash.to_string())
 }
 
 fn is_right(password: &str, stored: Option<&Password>) -> bool {

@@ -36,14 +36,14 @@ impl Seals {
 
     /// Equal values get equal seals. The nonce is a keyed hash of the value, so different values share none.
     pub fn seal_stable<T: Sealed>(&self, value: &T) -> Result<String, ApiError> {
-        let bytes = postcard::to_stdvec(&(T::PURPOSE, value)).or(Err(FAILED))?;
+        let bytes = postcard::to_vec(&(T::PURPOSE, value)).or(Err(FAILED))?;
         let mut nonce = [0; NONCE_LEN];
         blake3::Hasher::new_keyed(&self.nonce_key).update(&bytes).finalize_xof().fill(&mut nonce);
         self.seal_with(nonce, value)
     }
 
     fn seal_with<T: Sealed>(&self, nonce: [u8; NONCE_LEN], value: &T) -> Result<String, ApiError> {
-        let mut bytes = postcard::to_stdvec(value).or(Err(FAILED))?;
+        let mut bytes = postcard::to_vec(value).or(Err(FAILED))?;
         let sealed =
             self.key.seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::from(T::PURPOSE), &mut bytes);
         sealed.map(|()| BASE64.encode(&[&nonce[..], &bytes].concat())).or(Err(FAILED))

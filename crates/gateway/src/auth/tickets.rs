@@ -41,7 +41,7 @@ impl Tickets {
 
     /// None if the caller cannot be serialized.
     pub fn issue(&self, caller: Caller, kind: impl Serialize, now: Timestamp) -> Option<String> {
-        let ticket = postcard::to_stdvec(&Ticket { caller, kind, ends_at: Timestamp(now.0 + LIFE_US) }).ok()?;
+        let ticket = postcard::to_vec(&Ticket { caller, kind, ends_at: Timestamp(now.0 + LIFE_US) }).ok()?;
         Some(HEX.encode(&[&ticket[..], keyed_hash(&self.key, &ticket).as_bytes()].concat()))
     }
 

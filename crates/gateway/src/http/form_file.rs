@@ -10,7 +10,6 @@ use futures_util::{FutureExt, stream};
 use lockstep_chat::Invalid;
 use lockstep_protocol::walls::lock;
 use multer::{Field, Multipart};
-use std::convert::Infallible;
 use std::pin::pin;
 use std::sync::{Arc, Mutex};
 use std::task::Poll;
@@ -87,7 +86,7 @@ impl FormFile {
         let next = Arc::new(Mutex::new(Poll::Pending));
         let feeder = Feeder { next: next.clone(), overhead_bytes: 0 };
         let take = move || std::mem::replace(&mut *lock(&next), Poll::Pending);
-        let chunks = stream::poll_fn(move |_| take().map(|chunk: Option<Bytes>| chunk.map(Ok::<_, Infallible>)));
+        let chunks = stream::poll_fn(move |_| take().map(|chunk: Option<Bytes>| chunk.map(Ok::<_, !>)));
         let mut file = Self {
             feeder,
             form: Multipart::new(chunks, boundary),

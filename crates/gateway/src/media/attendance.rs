@@ -21,7 +21,7 @@ pub(super) fn unavailable(cause: &str) -> ApiError {
 }
 
 pub(super) fn ask_all(api: &ClientApi, request: &Request) -> mpsc::Receiver<Vec<u8>> {
-    api.signals.ask_all(postcard::to_stdvec(request).unwrap_or_default())
+    api.signals.ask_all(postcard::to_vec(request).unwrap_or_default())
 }
 
 pub(super) async fn next_reply(answers: &mut mpsc::Receiver<Vec<u8>>) -> Option<Reply> {

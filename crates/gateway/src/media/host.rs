@@ -95,7 +95,7 @@ impl Shared<'_> {
         let answer = async |(number, bytes): (u64, Vec<u8>)| {
             let reply =
                 OptionFuture::from(postcard::from_bytes(&bytes).ok().map(|request| self.api.media.ask(request)));
-            if let Some(bytes) = reply.await.flatten().and_then(|reply| postcard::to_stdvec(&reply).ok()) {
+            if let Some(bytes) = reply.await.flatten().and_then(|reply| postcard::to_vec(&reply).ok()) {
                 self.api.signals.answer(number, bytes);
             }
         };

@@ -155,7 +155,7 @@ impl Signals {
     }
 
     pub(super) fn send_at_once(&self, signal: Signal) {
-        let bytes = postcard::experimental::serialized_size(&signal).unwrap_or(UNSENT_BYTES_MAX);
+        let bytes = postcard::serialized_size(&signal).unwrap_or(UNSENT_BYTES_MAX);
         let apps = &mut self.state().apps;
         if apps.unsent_bytes + bytes < UNSENT_BYTES_MAX {
             apps.unsent_bytes += bytes;

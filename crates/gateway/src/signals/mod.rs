@@ -239,7 +239,7 @@ impl Signals {
             self.0.has_unsent.notified().await;
             let signals = Vec::from_iter(std::mem::take(&mut self.state().unsent).into_values());
             if !signals.is_empty()
-                && let Ok(packet) = postcard::to_stdvec(&(self.0.id, &signals))
+                && let Ok(packet) = postcard::to_vec(&(self.0.id, &signals))
             {
                 self.hear_all(self.0.id, signals);
                 gateway.send_signals(packet).await;

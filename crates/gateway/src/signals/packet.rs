@@ -14,7 +14,7 @@ fn user_of_use(signal: &mut Signal) -> Option<&mut Option<UserName>> {
 
 pub(super) fn encode(sender: u64, mut signals: Vec<Signal>) -> Option<Vec<u8>> {
     let users = Vec::from_iter(signals.iter_mut().filter_map(user_of_use).map(Option::take));
-    postcard::to_stdvec(&(sender, signals, users)).ok()
+    postcard::to_vec(&(sender, signals, users)).ok()
 }
 
 pub(super) fn decode(packet: &[u8]) -> Option<(u64, Vec<Signal>)> {

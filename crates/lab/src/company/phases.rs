@@ -9,7 +9,6 @@ use super::report::Sample;
 use super::servers::{Servers, Session};
 use lockstep_console::output::complain;
 use std::cell::RefCell;
-use std::convert::Infallible;
 use std::ops::Range;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
@@ -75,7 +74,7 @@ pub async fn until(limit: Duration, is_done: impl Fn() -> bool) -> bool {
 }
 
 /// Runs `background` for as long as `work` runs.
-pub async fn beside<T>(background: impl Future<Output = Infallible>, work: impl Future<Output = T>) -> T {
+pub async fn beside<T>(background: impl Future<Output = !>, work: impl Future<Output = T>) -> T {
     tokio::select! {
         biased;
         done = work => done,
@@ -193,7 +192,7 @@ impl<'d> Day<'d> {
     }
 
     /// One timer serves all pages.
-    pub async fn tick(&self) -> Infallible {
+    pub async fn tick(&self) -> ! {
         let mut timer = interval(TICK / TICK_GROUPS);
         let size = self.plan.people.div_ceil(TICK_GROUPS as usize);
         loop {
@@ -208,7 +207,7 @@ impl<'d> Day<'d> {
     }
 
     /// The first `writers` people type, post and search at fixed times. A person who is not in loses their turn.
-    pub async fn talk(&self, writers: usize, rate: f64) -> Infallible {
+    pub async fn talk(&self, writers: usize, rate: f64) -> ! {
         let begun = Instant::now();
         let mut number = 0;
         loop {

@@ -70,7 +70,7 @@ impl Tool for SearchMessages {
         let resume = cursor.map(|text| decode(text).ok_or_else(wrong_cursor)).transpose()?.unwrap_or_default();
         let read = FindMessages { terms, period, ids: Period::default(), limit: limit(self.limit), resume };
         let Hits { page, next } = context.read(read).await?;
-        let next_cursor = next.and_then(|resume| postcard::to_stdvec(&resume).ok()).map(|bytes| BASE64.encode(&bytes));
+        let next_cursor = next.and_then(|resume| postcard::to_vec(&resume).ok()).map(|bytes| BASE64.encode(&bytes));
         let messages = Brief::all(&context.api.url, &page, Form::Hit);
         Ok(Outcome { words: names::status(&self.query), ..Listed { messages, next_cursor }.outcome() })
     }

@@ -32,7 +32,6 @@ use connection::{Connection, Open, begin_request};
 use futures_util::FutureExt;
 use pipelining::GatedStream;
 use std::cell::Cell;
-use std::convert::Infallible;
 use std::future::poll_fn;
 use std::io;
 use std::net::SocketAddr;
@@ -178,7 +177,7 @@ async fn serve_here(port: Port, configure: Configure, stop_requested: oneshot::R
         let answer = answer.clone();
         let respond = async move |request| answer(request).await.map_or_else(Response::<BoxBody>::from, Response::from);
         // An error concerns only the client.
-        upgraded::serve(request, framed, respond).map(|_| Ok::<(), Infallible>(()))
+        upgraded::serve(request, framed, respond).map(|_| Ok::<(), !>(()))
     };
     let service = HttpService::build()
         .keep_alive(limits.idle_timeout)
@@ -239,7 +238,7 @@ impl<S: Service<(GatedStream<Io>, Option<SocketAddr>)> + 'static> Acceptor<S> {
         }
     }
 
-    async fn accept_all(&self, listener: &TcpListener) -> Infallible {
+    async fn accept_all(&self, listener: &TcpListener) -> ! {
         let connections_max = self.limits.connections_max;
         let shed_count = if connections_max < SHEDS_FROM { 0 } else { connections_max.div_ceil(100) };
         let accepts_per_turn = shed_count.clamp(ACCEPTS_PER_TURN_MIN, ACCEPTS_PER_TURN_MAX);

@@ -50,7 +50,7 @@ pub(super) struct Pipe {
 
 impl Pipe {
     pub fn send(&mut self, number: u32, value: &impl Serialize, bytes: Bytes) {
-        let encoded = Bytes::from(postcard::to_stdvec(value).unwrap_or_default());
+        let encoded = Bytes::from(postcard::to_vec(value).unwrap_or_default());
         self.outgoing.push((number, encoded.chain(bytes)));
     }
 

@@ -11,7 +11,6 @@ use lockstep_jobs::certificate::given::Given;
 use lockstep_net::tls::{Certified, TlsFiles};
 use lockstep_setup::certificate::can_replace;
 use lockstep_setup::folder::Folder;
-use std::convert::Infallible;
 use std::fs::File;
 use std::io::Read;
 use std::path::Path;
@@ -21,9 +20,9 @@ const POLL: Duration = Duration::from_secs(5);
 /// A larger file stays on its machine.
 const FILE_BYTES_MAX: u64 = 64 << 10;
 
-pub(super) async fn share(folder: &Folder, settings: &Settings, operator: &Operator) -> Infallible {
+pub(super) async fn share(folder: &Folder, settings: &Settings, operator: &Operator) -> ! {
     let files = if settings.gateway.name.is_empty() { None } else { settings.gateway_tls() };
-    let Some(files) = files else { return std::future::pending().await };
+    let Some(files) = files else { std::future::pending::<!>().await };
 
     let mut logged = None;
     loop {

@@ -17,7 +17,6 @@ use lockstep_outgoing::mail::Mailer;
 use lockstep_protocol::ids::ClusterId;
 use lockstep_setup::folder::Folder;
 use lockstep_setup::nightly;
-use std::convert::Infallible;
 use std::path::Path;
 use std::time::{Duration, SystemTime};
 use tokio::sync::oneshot::error::TryRecvError;
@@ -51,7 +50,7 @@ pub(super) async fn tell_of_long_wait(
 }
 
 /// Starts a thread, because a backup waits for the disk. Tells the cluster each new result.
-pub(super) async fn back_up_nightly(folder: &Folder, settings: &Settings, operator: &Operator) -> Infallible {
+pub(super) async fn back_up_nightly(folder: &Folder, settings: &Settings, operator: &Operator) -> ! {
     let (tell, mut results) = watch::channel(None);
     if settings.backup.dir.as_os_str().is_empty() {
         results.mark_changed(); // Ends a failure from earlier settings.

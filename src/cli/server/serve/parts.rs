@@ -25,7 +25,6 @@ use lockstep_net::acceptor::Server;
 use lockstep_peer::certificates::Certificates;
 use lockstep_peer::quorum::log_missing_voters;
 use lockstep_setup::folder::Folder;
-use std::convert::Infallible;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
@@ -191,7 +190,7 @@ async fn close(operator: &Operator) -> Result<(), CommandError> {
 }
 
 /// The server runs on after a failure.
-async fn greet(welcome: &Welcome, operator: &Operator, settings: &Settings) -> Infallible {
+async fn greet(welcome: &Welcome, operator: &Operator, settings: &Settings) -> ! {
     if let Err(failure) = welcome.print(operator, settings).await {
         complain(format_args!("lockstep: {failure}"));
     }

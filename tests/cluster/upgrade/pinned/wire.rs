@@ -29,7 +29,7 @@ fn bytes(hex: &str) -> Vec<u8> {
 /// Reads a body, writes it again, and notes the variants in it.
 fn same<T: Serialize + DeserializeOwned>(body: &[u8], seen: &mut Seen) -> Result<(), String> {
     let (value, rest): (T, _) = postcard::take_from_bytes(body).map_err(|error| format!("cannot be read: {error}"))?;
-    let written = postcard::to_stdvec(&value).map_err(|error| format!("cannot be written: {error}"))?;
+    let written = postcard::to_vec(&value).map_err(|error| format!("cannot be written: {error}"))?;
     see(&value, seen);
     if rest.is_empty() && written == body { Ok(()) } else { Err("is written with other bytes".to_owned()) }
 }
@@ -38,7 +38,7 @@ fn same<T: Serialize + DeserializeOwned>(body: &[u8], seen: &mut Seen) -> Result
 fn same_events(body: &[u8], seen: &mut Seen) -> Result<(), String> {
     let feed = Feed::decode(body).ok_or("cannot be read")?;
     see(&feed, seen);
-    let is_same = postcard::to_stdvec(&feed.sendable()).is_ok_and(|written| written == body);
+    let is_same = postcard::to_vec(&feed.sendable()).is_ok_and(|written| written == body);
     if is_same { Ok(()) } else { Err("is written with other bytes".to_owned()) }
 }
 

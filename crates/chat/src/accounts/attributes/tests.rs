@@ -49,6 +49,6 @@ fn answers_without_attributes_have_no_wrapper() {
 
 #[test]
 fn attributes_are_stored_as_a_list_of_tags() {
-    let encoded = |kind| postcard::to_stdvec(&AccountAttributes::from_iter([AccountAttribute::Kind(kind)]));
+    let encoded = |kind| postcard::to_vec(&AccountAttributes::from_iter([AccountAttribute::Kind(kind)]));
     assert_eq!([None, Some(AccountKind::Bot)].map(encoded), [Ok(vec![0]), Ok(vec![1, 0, 1, 1])]);
 }

@@ -12,7 +12,6 @@ use bytestring::ByteString;
 use futures_util::Stream;
 use lockstep_net::acceptor::Shortcut;
 use std::cell::RefCell;
-use std::convert::Infallible;
 use std::future::poll_fn;
 use std::pin::Pin;
 use std::rc::Rc;
@@ -163,7 +162,7 @@ impl Drop for Writer {
 }
 
 impl Stream for Parts {
-    type Item = Result<Bytes, Infallible>;
+    type Item = Result<Bytes, !>;
 
     fn poll_next(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Self::Item>> {
         let mut outbox = self.0.outbox.borrow_mut();

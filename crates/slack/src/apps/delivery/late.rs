@@ -48,7 +48,7 @@ fn next_changes(queue: &mut Queue) -> LateChanges {
     let mut added = Vec::new();
     let mut bytes = 0;
     for (id, change) in queue.unsaved().take(WRITE_EVENTS) {
-        let Ok(change) = postcard::to_stdvec(change) else { continue };
+        let Ok(change) = postcard::to_vec(change) else { continue };
         bytes += change.len();
         added.push(LateEvent { id, change });
         if bytes >= WRITE_BYTES {
