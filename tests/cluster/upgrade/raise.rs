@@ -216,9 +216,14 @@ with_old_binaries! {
 fn from_release_6_a_machine_of_an_unfinished_upgrade_joins_after_the_raise() {
     Sixth.binary(); // A build must precede the cluster, to have the machine alone.
     let mut machines = Machines::recorded(Fifth);
-    start_mixed(&mut machines, Sixth);
-    machines.cluster.wait_for_members();
+    for id in 1..MACHINES {
+        machines.start_machine(id, Today);
+    }
+    machines.cluster.wait_for_view_of(&[1, 2].into());
     is_raised_and_serves(&mut machines);
+
+    machines.start_machine(MACHINES, Sixth);
+    machines.cluster.wait_for_members();
     upgrade_the_last_machine_and_check(machines);
 }
 
