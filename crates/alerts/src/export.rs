@@ -152,6 +152,7 @@ fn reason(cause: RestartCause) -> &'static str {
         RestartCause::End(SilenceKind::Paused) => "the pause of the source ended",
         RestartCause::Source => "the source took the acknowledgement back",
         RestartCause::Settings => "the source now rings for low severities",
+        RestartCause::StillFiring => "the source reported that the alert still fires",
     }
 }
 

@@ -36,10 +36,10 @@ use lockstep_chat::files::recovery;
 use lockstep_chat::table::keys::{LAST_OF_VERSION_9, LAST_OF_VERSION_11};
 use lockstep_chat::table::kv::{Direction, KeyRange, Table, WriteBatch};
 use lockstep_chat::table::overlay::{decode, encode};
-use lockstep_chat::threads;
 use lockstep_chat::{
     Applier, Authorizer, Failure, Feature, Found, OldRule, Outcome, Overlay, Query, ReadKv, Result, StoredOutcome,
 };
+use lockstep_chat::{on_call, threads};
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
@@ -164,6 +164,9 @@ fn upgrade<K: ReadKv>(kv: &K, changes: &mut Overlay<'_>, state: &State, to: u16)
     }
     if OldRule::NoDeletedReplyCounts.ends_between(version, to) || Feature::ExpiredThreads.begins_between(version, to) {
         threads::deleted::begin_count(changes)?;
+    }
+    if Feature::AcknowledgementTimeouts.begins_between(version, to) {
+        on_call::set_default_timeouts(changes)?;
     }
     if OldRule::NoEvents.ends_between(version, to) {
         let view = views::last(kv, 1)?.first().map_or(ViewNumber(0), |change| change.view);

@@ -17,8 +17,8 @@ mod steps;
 use crate::team::Team;
 use lockstep_chat::{
     ActOnAlert, Action, AlertAct, AlertActor, AlertId, AlertTask, AlertsAnswer, AnswerKind, ChannelName, DeviceNews,
-    DueTimer, EscalationPolicy, OnCallChange, OnCallNote, Outcome, RingDeviceId, ShiftOverride, SourceId, StepTarget,
-    TeamId, Timestamp, UserName,
+    DueTimer, EscalationPolicy, Feature, OnCallChange, OnCallNote, Outcome, RingDeviceId, ShiftOverride, SourceId,
+    StepTarget, TeamId, Timestamp, UserName,
 };
 use lockstep_protocol::invariant::{Checked, Invariant, require};
 use lockstep_protocol::operation::LoggedOperation;
@@ -27,6 +27,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use steps::{Cause, Incident};
 
 pub(crate) use gateways::Proposers;
+
+const FOUR_HOURS_S: u32 = 14_400;
 
 /// The cases that decide S9. A test demands that the draws reach each one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -117,6 +119,16 @@ impl Alerts {
         require(agrees, Invariant::Escalation, || format!("against the model, {logged:?} gets {outcome:?}"))
     }
 
+    pub(crate) fn upgrade(&mut self, from: u16, to: u16) {
+        if !Feature::AcknowledgementTimeouts.begins_between(from, to) {
+            return;
+        }
+        for team in self.teams.values_mut().filter(|team| team.acknowledged_s.is_none()) {
+            team.acknowledged_s = Some(FOUR_HOURS_S);
+            team.review.get_or_insert_default().1 = Some(Timestamp(0));
+        }
+    }
+
     fn follow(&mut self, action: &Action, id: Timestamp) {
         match action {
             Action::AddOnCallTeam(added) => {
@@ -127,7 +139,9 @@ impl Alerts {
                     policy: new.policy,
                     rotation: new.rotation.people,
                     overrides: Vec::new(),
-                    acknowledged_s: None,
+                    acknowledged_s: Feature::AcknowledgementTimeouts
+                        .is_in(self.accounts.version)
+                        .then_some(FOUR_HOURS_S),
                     revision: id,
                     review: None,
                     changed_at: None,

@@ -84,7 +84,11 @@ impl Reference {
         let applied = store::apply(&next, &self.state, entry, &[], &mut Hints::default()).map_err(damaged)?;
         next.write(applied.changes).and_then(|()| next.flush()).map_err(damaged)?;
         self.state = applied.state;
-        self.version = store::version(&next).map_err(damaged)?;
+        let version = store::version(&next).map_err(damaged)?;
+        if let Some(model) = &mut self.alerts {
+            model.upgrade(self.version, version);
+        }
+        self.version = version;
         self.stores.push(next);
         if let Some(team) = &mut self.team {
             team.version = self.version;

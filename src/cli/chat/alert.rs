@@ -28,7 +28,7 @@ enum AlertCommand {
     Page(New),
     /// Acknowledge an alert, which stops its steps and its rings
     ///
-    /// It also succeeds if somebody else was first. The output names that person
+    /// It also succeeds if somebody else was first. The output names that person, and the members that it covers
     Ack(Answer),
     /// Acknowledge an alert for a time, after which it rings again
     Snooze(Snooze),
@@ -148,7 +148,7 @@ impl Writer {
     /// Prints and returns the alert as it is after the write.
     async fn send(self, call: Call<Value>) -> Result<Value, CommandError> {
         let alert = self.target.writer()?.ask(&call.with_key(self.key)).await?;
-        terminal::print(self.target.json, &alert, [lines::alert(&alert)]);
+        terminal::print(self.target.json, &alert, lines::answered(&alert));
         Ok(alert)
     }
 }

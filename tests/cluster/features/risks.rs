@@ -3,12 +3,11 @@
 use crate::support::accounts::{Person, closed, operate};
 use crate::support::gate::eventually;
 use crate::support::harness::{Cluster, SMALL, TWO_GATEWAYS};
-use crate::support::on_call::{OnCall, TEAM};
 use crate::support::peer_port::as_operator;
 use crate::support::risks::{ids, run_job};
 use lockstep_gateway::upkeep::risks::RiskRecord;
 use lockstep_protocol::ids::Timestamp;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 #[test]
 fn a_risk_ends_with_its_cause_or_is_accepted_and_changes_no_exit_code() {
@@ -86,15 +85,4 @@ fn an_open_cluster_and_backups_only_in_files_are_risks() {
         operate(&cluster, "status").text.contains("Risk: The cluster is open").then_some(())
     });
     operate(&cluster, "status").is(0, &["Risk: Lockstep sends no backup to another place"]);
-}
-
-#[test]
-fn an_on_call_team_is_a_risk_until_its_acknowledgements_end() {
-    let mut team = OnCall::start(SMALL);
-    run_job(&mut team.cluster);
-    let is_listed = || team.get("/v1/risks").to_string().contains("In the on-call team ops");
-    eventually("the risk", || is_listed().then_some(()));
-
-    team.ada().does("PATCH", TEAM, &json!({ "acknowledged_s": 14_400 }));
-    assert!(!is_listed());
 }

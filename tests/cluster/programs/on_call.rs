@@ -64,6 +64,34 @@ fn two_unlinked_alertmanagers_cause_one_message_and_one_ring_in_each_format() {
 }
 
 #[test]
+#[ignore = "needs Debian's prometheus-alertmanager"]
+fn an_alert_ends_with_alertmanagers_last_member_after_an_inhibition_and_with_a_start_in_the_future() {
+    let team = OnCall::start(SMALL);
+    for kind in ["alertmanager", "pagerduty"] {
+        let sender = alertmanager(&team.add_source(kind), team.cluster.client_ports[0]);
+        let report = |name: &str, severity: &str, mut alert: Value| {
+            alert["labels"] = json!({ "alertname": name, "severity": severity });
+            sender.report(&alert);
+        };
+        let during = |end_s: i64| json!({ "startsAt": in_seconds(-60), "endsAt": in_seconds(end_s) });
+
+        report("DiskFull", "warning", during(3_600));
+        let id = team.wait_for_alert("DiskFull");
+        report("DiskFull", "critical", during(3_600));
+        eventually("the rise", || (team.alert(&id)["severity"] == "critical").then_some(()));
+        report("DiskFull", "warning", during(-1));
+        report("DiskFull", "critical", during(-1));
+        team.wait_for_state(&id, "resolved");
+
+        // Without `startsAt`, Alertmanager takes the end as the start.
+        report("JobLate", "error", json!({ "endsAt": in_seconds(3_600) }));
+        let id = team.wait_for_alert("JobLate");
+        report("JobLate", "error", json!({ "endsAt": in_seconds(-1) }));
+        team.wait_for_state(&id, "resolved");
+    }
+}
+
+#[test]
 #[ignore = "needs Python's pagerduty and opsgenie-sdk"]
 fn the_python_clients_of_pagerduty_and_opsgenie_open_acknowledge_and_resolve() {
     let mut team = OnCall::start(TWO_GATEWAYS);

@@ -15,10 +15,13 @@ pub struct Alertmanager {
 }
 
 impl Alertmanager {
-    /// All alerts form one group, and go to one receiver. `integration` is a word such as `webhook`.
+    /// All alerts form one group, and go to one receiver. A critical alert inhibits warnings. `integration` is a word such as `webhook`.
     pub fn start(integration: &str, settings: &Value) -> Self {
         let route = json!({ "receiver": "chat", "group_wait": "0s", "group_interval": "1s", "repeat_interval": "1h" });
-        let config = format!("route: {route}\nreceivers:\n- name: chat\n  {integration}_configs: [{settings}]\n");
+        let rule = json!({ "source_matchers": ["severity=critical"], "target_matchers": ["severity=warning"] });
+        let config = format!(
+            "route: {route}\ninhibit_rules: [{rule}]\nreceivers:\n- name: chat\n  {integration}_configs: [{settings}]\n"
+        );
         let folder = TempDir::new().expect("a folder");
         std::fs::write(folder.path().join("config.yml"), config).expect("written");
 

@@ -41,7 +41,7 @@ pub(super) struct NewPassword {
     one_time_code: Option<String>,
     /// After `second_factor_needed`: the new secret that `one_time_code` belongs to.
     factor_secret: Option<String>,
-    /// With `old`: keeps the devices that ring the caller for alerts, and the link of their shifts. By default they end.
+    /// With `old`: false removes the devices that ring the caller for alerts, and the link of their shifts. By default they stay.
     keep_ring_devices: Option<bool>,
 }
 
@@ -70,7 +70,7 @@ impl Endpoint for ChangePassword {
             (Some(secret), _) => use_link(context, &secret, &body.password, body.handle.as_deref(), offered).await?,
             (None, Some(old)) => {
                 let user = headers::user(caller::of(context.api, &request).await?.user.as_deref())?;
-                let keeps_devices = body.keep_ring_devices == Some(true);
+                let keeps_devices = body.keep_ring_devices.unwrap_or(true);
                 (user.clone(), replace(context, user, (old, &body.password), offered, keeps_devices).await?)
             }
             (None, None) => {

@@ -12,8 +12,9 @@ use crate::request::context::Context;
 use crate::table::blocks;
 use crate::table::kv::Result;
 use crate::table::overlay::{Overlay, encode};
-use crate::types::alerts::{Alert, AlertActor, AlertCard, Happening, Severity};
+use crate::types::alerts::{Alert, AlertActor, AlertCard, Happening, RestartCause, Severity};
 use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::ids::AlertId;
 use crate::types::names::Text;
 
@@ -64,7 +65,7 @@ impl<'s> Incident<'s> {
         roster: &Roster,
         firing: Option<Firing<'e>>,
     ) -> Result<Option<AlertId>> {
-        let ended = self.end(context.store, roster, firing.is_none())?;
+        let ended = self.end(context, roster, firing.is_none())?;
         let id = self.alert.as_ref().map(|alert| alert.id);
 
         if let Some(firing) = firing {
@@ -121,8 +122,9 @@ impl<'s> Incident<'s> {
     }
 
     /// Returns the names of the members that have ended.
-    fn end(&mut self, store: &mut Overlay<'_>, roster: &Roster, is_last: bool) -> Result<Vec<String>> {
-        let ended = self.members.end(roster, is_last);
+    fn end(&mut self, context: &mut Context<'_, '_, '_>, roster: &Roster, is_last: bool) -> Result<Vec<String>> {
+        let ended = self.members.end(roster, is_last, context.has(Feature::OwnEnds));
+        let store = &mut *context.store;
         self.ended = ended.len() as u32;
         let when = (roster.sender, self.duty.now);
         for member in &ended {
@@ -194,6 +196,8 @@ impl<'s> Incident<'s> {
 
         if news != News::default() {
             silences::bring(context, &mut alert, &news, self.duty)?;
+        } else if alert.is_unanswered && fired.is_some() && context.has(Feature::RestartedPolicies) {
+            steps::restart(context, &mut alert, self.duty, RestartCause::StillFiring)?;
         }
         save(context, alert)
     }

@@ -1,7 +1,7 @@
 //! The members that an open alert has had. They decide what is news, and when the alert ends. No I/O.
 //!
-//! Members that have come in one request form a *cohort*. They are one sender's group, so its end is theirs. Two sites can
-//! share a key, and their cohorts stay apart.
+//! A sender's end holds for all members that it has listed last. Members that have come in one request form a *cohort*, which
+//! the sender's twin can end, too. Two sites can share a key, because their senders and cohorts stay apart.
 
 use super::records::{GroupMember, Roster};
 use crate::types::alerts::{Alert, Severity, ShownMember};
@@ -72,19 +72,24 @@ impl Members {
         self.firing().next().is_some()
     }
 
-    /// Returns the members that have ended. `is_last` says that the request has no firing one.
-    pub(super) fn end(&mut self, roster: &Roster, is_last: bool) -> Vec<GroupMember> {
+    /// Returns the members that have ended. `is_last` says that the request has no firing one. `has_own_ends` is false for old
+    /// log entries.
+    pub(super) fn end(&mut self, roster: &Roster, is_last: bool, has_own_ends: bool) -> Vec<GroupMember> {
+        // A sender keeps its own order, so its end is never a late copy, even if the member's start lies in the future.
+        let is_own = |known: &Known| has_own_ends && known.is_firing && known.sender == roster.sender;
+
         let listed = BTreeMap::from_iter(roster.resolved.iter().map(|one| (one.fingerprint, one.ends_at)));
         let mut ends = listed.clone();
-        ends.retain(|one, end| self.known.get(one).is_some_and(|known| known.is_ended_at(*end, roster.sender)));
+        ends.retain(|one, end| {
+            self.known.get(one).is_some_and(|known| is_own(known) || known.is_ended_at(*end, roster.sender))
+        });
 
         if is_last && !roster.is_cut {
             let cohorts = BTreeSet::from_iter(ends.keys().map(|one| self.known[one].cohort));
             let end = ends.values().copied().max().flatten();
-            for (fingerprint, known) in &self.known {
-                let is_meant =
-                    listed.is_empty() || (cohorts.contains(&known.cohort) && !listed.contains_key(fingerprint));
-                if is_meant && known.is_ended_at(end, roster.sender) {
+            for (fingerprint, known) in self.known.iter().filter(|(one, _)| !listed.contains_key(one)) {
+                let is_meant = listed.is_empty() || cohorts.contains(&known.cohort);
+                if is_own(known) || (is_meant && known.is_ended_at(end, roster.sender)) {
                     ends.insert(*fingerprint, end);
                 }
             }

@@ -1,6 +1,7 @@
 //! The fixture of all tests of alerts: one on-call team in a private channel, with one source.
 
 mod access;
+mod defaults;
 mod news;
 mod policies;
 mod silences;

@@ -30,6 +30,7 @@ pub mod records;
 mod reviews;
 mod sources;
 mod teams;
+mod timeouts;
 mod timers;
 
 pub use limits::*;
@@ -38,6 +39,7 @@ pub use records::*;
 pub(crate) use reviews::*;
 pub(crate) use sources::*;
 pub(crate) use teams::*;
+pub use timeouts::set_default_timeouts;
 pub use timers::*;
 
 use crate::table::keys::{compose, under};

@@ -102,8 +102,8 @@ fn the_answer_to_another_read_does_not_decode() {
 fn a_query_with_endless_wrappers_is_refused() {
     let caller = crate::types::caller::Caller { user: super::UserName::operator(), proof: super::Proof::Gateway };
     let inner = super::Query::from(super::ReadAccess);
-    let [once, bare] = [super::Query::By(caller, inner.clone().into()), inner]
-        .map(|query| postcard::to_vec(&query).expect("a query"));
+    let [once, bare] =
+        [super::Query::By(caller, inner.clone().into()), inner].map(|query| postcard::to_vec(&query).expect("a query"));
     let nested = |depth| [once[..once.len() - bare.len()].repeat(depth), bare.clone()].concat();
     let decodes = |depth| postcard::from_bytes::<super::Query>(&nested(depth)).is_ok();
     assert_eq!([1_000_000, 2].map(decodes), [false, true]);

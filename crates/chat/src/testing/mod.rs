@@ -68,6 +68,15 @@ impl Cluster {
         self.version = version;
     }
 
+    /// Raises the version, and runs a step of that upgrade.
+    pub(crate) fn migrate(&mut self, version: u16, step: fn(&mut Overlay<'_>) -> crate::table::kv::Result<()>) {
+        self.upgrade(version);
+        let mut store = Overlay::new(&self.disk);
+        step(&mut store).expect("migrates");
+        let batch = store.into_batch();
+        self.disk.write(batch);
+    }
+
     /// Checks each request against the applied state. Returns the channels to lock.
     pub(crate) fn validate(&self, requests: &[Request]) -> Vec<Result<ChannelName, Refusal>> {
         let store = Overlay::new(&self.disk);

@@ -279,6 +279,8 @@ pub enum RestartCause {
     Source,
     /// The source now rings for low severities, too.
     Settings,
+    /// The policy had ended without an answer, and the source reports that the alert still fires.
+    StillFiring,
 }
 
 /// Stored: add new variants at the end.

@@ -17,6 +17,12 @@ pub enum Feature {
     ExplicitChannels,
     /// A peer port without TLS listens only on a loopback address, unless a setting allows more.
     GuardedPeerPorts,
+    /// Each on-call team has an acknowledgement timeout, unless it turns that off.
+    AcknowledgementTimeouts,
+    /// A report that an alert still fires starts its ended policy again.
+    RestartedPolicies,
+    /// A sender's end holds for the members that it has listed last, whatever their times and cohorts are.
+    OwnEnds,
 }
 
 impl Feature {
@@ -24,6 +30,7 @@ impl Feature {
     pub const fn since(self) -> u16 {
         match self {
             Self::LogReports | Self::ExpiredThreads | Self::ExplicitChannels | Self::GuardedPeerPorts => 14,
+            Self::AcknowledgementTimeouts | Self::RestartedPolicies | Self::OwnEnds => 14,
         }
     }
 

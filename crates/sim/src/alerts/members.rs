@@ -2,7 +2,7 @@
 //!
 //! Not here: lists that are not whole. The store's own tests cover them.
 
-use lockstep_chat::{GroupMember, Roster, Severity, Timestamp};
+use lockstep_chat::{Feature, GroupMember, Roster, Severity, Timestamp};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A start or an end, if the sender tells it.
@@ -62,8 +62,12 @@ impl Roll {
     }
 
     /// Returns the start and the end of each member that ends.
-    pub(super) fn end(&mut self, roster: &Roster, is_last: bool) -> BTreeMap<u64, (Time, Time)> {
-        let ends = |one: &u64, end| self.seen.get(one).is_some_and(|seen| seen.ends_at(end, roster.sender));
+    pub(super) fn end(&mut self, roster: &Roster, is_last: bool, version: u16) -> BTreeMap<u64, (Time, Time)> {
+        let is_own = |seen: &Seen| Feature::OwnEnds.is_in(version) && seen.fires && seen.sender == roster.sender;
+        let own = BTreeSet::from_iter(self.seen.iter().filter(|(_, seen)| is_own(seen)).map(|(one, _)| *one));
+        let ends = |one: &u64, end| {
+            own.contains(one) || self.seen.get(one).is_some_and(|seen| seen.ends_at(end, roster.sender))
+        };
         let listed = BTreeMap::from_iter(roster.resolved.iter().map(|one| (one.fingerprint, one.ends_at)));
         let mut ended = listed.clone();
         ended.retain(|one, end| ends(one, *end));
@@ -72,8 +76,8 @@ impl Roll {
             let end = ended.values().copied().max().flatten();
             let named =
                 if listed.is_empty() { self.seen.keys().copied().collect() } else { ended.keys().copied().collect() };
-            let others =
-                self.with_companions(named).into_iter().filter(|one| !listed.contains_key(one) && ends(one, end));
+            let meant = &self.with_companions(named) | &own;
+            let others = meant.into_iter().filter(|one| !listed.contains_key(one) && ends(one, end));
             ended.extend(Vec::from_iter(others.map(|one| (one, end))));
         }
 

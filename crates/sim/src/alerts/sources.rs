@@ -6,8 +6,8 @@ use super::steps::Key;
 use super::{Alerts, Corner, after};
 use crate::plan::SECOND;
 use lockstep_chat::{
-    AlertActor, AlertId, AlertSignal, AlertTask, AlertTimer, Duty, GroupMember, OnCallChange, Roster, Severity,
-    SourceId, SourceReport, TeamId, Timestamp,
+    AlertActor, AlertId, AlertSignal, AlertTask, AlertTimer, Duty, Feature, GroupMember, OnCallChange, Roster,
+    Severity, SourceId, SourceReport, TeamId, Timestamp,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -216,7 +216,7 @@ impl Alerts {
         let open = self.open_with(&key);
         let fires = report.signal != AlertSignal::Resolve;
         let mut roll = self.roll_of(open);
-        let ended = roll.end(roster, !fires);
+        let ended = roll.end(roster, !fires, self.accounts.version);
 
         let source = self.sources.get_mut(&report.source)?;
         source.follow_ends(report, roster, &ended);
@@ -262,6 +262,13 @@ impl Alerts {
         incident.roll = Some(roll);
         if open.is_some() {
             self.hear(id, news, duty)?;
+        }
+
+        let incident = self.incidents.get(&id)?;
+        let is_quiet = incident.silence.is_some() || incident.is_low;
+        let is_unanswered = incident.is_firing() && incident.due_at.is_none() && !is_quiet;
+        if is_unanswered && Feature::RestartedPolicies.is_in(self.accounts.version) {
+            self.start(id, duty, false)?;
         }
         Some(id)
     }

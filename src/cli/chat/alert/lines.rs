@@ -46,6 +46,19 @@ pub fn alert(alert: &Value) -> String {
     format!("{id}  {}  {team}  [{state}]  {title}", time(alert, "opened_at"))
 }
 
+/// The alert after an answer. An acknowledgement also covers the members that began to fire after the caller last looked.
+pub fn answered(after: &Value) -> Vec<String> {
+    let mut lines = vec![alert(after)];
+    let members = items(&after["members"]);
+    if after["state"] == "acknowledged" && !members.is_empty() {
+        let names = join_non_empty(members.iter().map(|member| field(member, "name")), ", ");
+        let unlisted = after["member_count"].as_u64().unwrap_or_default().saturating_sub(members.len() as u64);
+        let rest = if unlisted > 0 { format!(", and {unlisted} more") } else { String::new() };
+        lines.push(format!("    This covers {names}{rest}."));
+    }
+    lines
+}
+
 pub fn details(details: &Value) -> Vec<String> {
     let card = &details["alert"];
     let mut body = text_lines(&card["text"]);

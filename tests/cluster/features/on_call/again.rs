@@ -171,7 +171,7 @@ fn a_removal_rings_the_successor_and_steps_ring_the_next_person_and_another_team
 }
 
 #[test]
-fn a_new_password_keeps_the_devices_if_asked_and_otherwise_tells_of_their_loss() {
+fn a_new_password_keeps_the_devices_unless_asked_and_then_tells_of_their_loss() {
     const PASSWORDS: [&str; 3] = ["the first long password", "the second long password", "the third long password"];
     let team = OnCall::start(SMALL);
     let set = |body: Value, cookie: &str| {
@@ -185,10 +185,10 @@ fn a_new_password_keeps_the_devices_if_asked_and_otherwise_tells_of_their_loss()
         client_port::send(&team.cluster, ("GET", path), &Value::Null, &[("Cookie", cookie)]).json
     };
 
-    let cookie = set(json!({ "old": PASSWORDS[0], "password": PASSWORDS[1], "keep_ring_devices": true }), &cookie);
+    let cookie = set(json!({ "old": PASSWORDS[0], "password": PASSWORDS[1] }), &cookie);
     assert_eq!(list(&read("/v1/me/ring-setup", &cookie)["devices"]).len(), 1);
 
-    let cookie = set(json!({ "old": PASSWORDS[1], "password": PASSWORDS[2] }), &cookie);
+    let cookie = set(json!({ "old": PASSWORDS[1], "password": PASSWORDS[2], "keep_ring_devices": false }), &cookie);
     eventually("the message", || {
         read("/v1/inbox", &cookie).to_string().contains("No device rings for you").then_some(())
     });
@@ -228,4 +228,24 @@ fn a_ping_with_a_long_log_counts() {
 
     assert_eq!(team.cluster.insist(&Request::text(path_of(&source["url"]), &"log\n".repeat(1 << 19))).status, 200);
     assert!(team.get(&format!("{TEAM}/sources"))["sources"][0]["received_at"].is_string());
+}
+
+#[test]
+fn a_new_team_rings_until_somebody_answers_and_its_acknowledgements_end() {
+    let team = OnCall::start(SMALL);
+    let shown = &team.get("/v1/on-call")["teams"][0];
+    assert_eq!((&shown["acknowledged_s"], &shown["policy"]["until_answered"]), (&json!(14_400), &json!(true)));
+}
+
+#[test]
+fn the_command_names_the_members_that_an_acknowledgement_covers() {
+    let team = OnCall::start(SMALL);
+    let hosts = ["db1", "db2"].map(|host| json!({ "labels": { "alertname": "DiskFull", "instance": host } }));
+    let body = json!({ "status": "firing", "groupKey": "disks", "alerts": hosts });
+    assert_eq!(team.send(&team.add_source("alertmanager")["url"], &body).status, 200);
+
+    let id = team.wait_for_alert("DiskFull");
+    let (is_done, printed) =
+        crate::support::accounts::command(&team.cluster, Some(team.bob().1), &["alert", "ack", &id]);
+    assert!(is_done && printed.contains("This covers db1, db2."), "{printed}");
 }

@@ -127,7 +127,7 @@ fn a_leaver_is_no_longer_rung_and_an_erasure_leaves_no_trace() {
 }
 
 #[test]
-fn a_device_outlives_a_new_sign_in_but_no_sign_out_and_no_new_password() {
+fn a_device_outlives_a_new_sign_in_but_no_sign_out_and_no_new_password_that_asks_to_remove_it() {
     let push = PushService::start();
     let team = OnCall::start(Plan { settings: push.settings(), ..SMALL });
     let ask = |session: &str, route: (&str, &str), body: &Value| {
@@ -156,7 +156,8 @@ fn a_device_outlives_a_new_sign_in_but_no_sign_out_and_no_new_password() {
     assert_eq!(kinds(&third), "");
 
     let phone = Phone::listen(team.cluster.client_ports[0], path_of(&add_phone(&third).json["url"]), "");
-    let changed = ask(&third, ("POST", "/v1/password"), &json!({ "old": PASSWORD, "password": "plum kettle orbit" }));
+    let body = json!({ "old": PASSWORD, "password": "plum kettle orbit", "keep_ring_devices": false });
+    let changed = ask(&third, ("POST", "/v1/password"), &body);
     phone.ends();
     assert_eq!(kinds(&cookie(&changed)), "");
 }

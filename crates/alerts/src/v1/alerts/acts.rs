@@ -35,6 +35,7 @@ parameters! {
     struct Open {}
 
     /// Acknowledges an alert, which stops its steps and its rings. If somebody else was first, `acknowledged` names them.
+    /// `members` and `member_count` show what the acknowledgement covers.
     struct Acknowledge {
         /// The alert's id.
         id: AlertId,

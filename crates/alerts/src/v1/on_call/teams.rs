@@ -98,7 +98,7 @@ struct NewTeamJson {
     time_zone: Option<String>,
     /// By default, the members who can be rung take turns, with a handover on Monday at 09:00.
     rotation: Option<RotationJson>,
-    /// By default, three rounds of 15 minutes ring the person on call, and everybody 5 minutes later.
+    /// By default, a round of 15 minutes rings the person on call, and everybody 5 minutes later. It repeats until somebody answers.
     policy: Option<PolicyJson>,
 }
 
@@ -125,7 +125,7 @@ impl NewTeamJson {
 fn default_policy() -> EscalationPolicy {
     let first = PolicyStep { after_s: 0, target: StepTarget::OnCall };
     let second = PolicyStep { after_s: 300, target: StepTarget::Everybody };
-    EscalationPolicy { steps: vec![first, second], round_s: 900, repeats: 2, until_answered: false }
+    EscalationPolicy { steps: vec![first, second], round_s: 900, repeats: 2, until_answered: true }
 }
 
 /// Gives each step for another team that team's id. A step of the `former` policy may name one that the caller cannot see.
@@ -203,7 +203,7 @@ struct OnCallTeamChange {
     channel: Option<String>,
     rotation: Option<RotationJson>,
     policy: Option<PolicyJson>,
-    /// The seconds after which an acknowledged alert rings again, up to 7 days. With 0, only news ends an acknowledgement.
+    /// The seconds after which an acknowledged alert rings again, up to 7 days. A new team has 4 hours. With 0, only news ends an acknowledgement.
     acknowledged_s: Option<u32>,
 }
 

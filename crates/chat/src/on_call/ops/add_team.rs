@@ -6,6 +6,7 @@ use crate::channels::conversations;
 use crate::groups::{self, Group};
 use crate::jobs::{self, JobName};
 use crate::on_call::ops::audit;
+use crate::on_call::timeouts::ACKNOWLEDGED_DEFAULT_S;
 use crate::on_call::{self, ON_CALL_TEAMS_MAX, OnCallTeam, Rotation, id_key, key, limits};
 use crate::request::context::Context;
 use crate::request::operation::{Done, Operation, Validated, whole_request};
@@ -14,6 +15,7 @@ use crate::request::right::Right;
 use crate::table::failure::{Failure, require};
 use crate::table::overlay::{Overlay, encode};
 use crate::types::events::Change;
+use crate::types::feature::Feature;
 use crate::types::ids::TeamId;
 use crate::types::names::{ChannelName, UserName};
 use crate::types::on_call::{EscalationPolicy, OnCallAct, OnCallRefusal, PolicyStep, StepTarget};
@@ -108,7 +110,7 @@ impl Operation for AddOnCallTeam {
             overrides: Vec::new(),
             policy: self.team.policy.clone(),
             left: Vec::new(),
-            acknowledged_s: None,
+            acknowledged_s: context.has(Feature::AcknowledgementTimeouts).then_some(ACKNOWLEDGED_DEFAULT_S),
         };
         on_call::put_team(context.store, &team);
         context.store.put(id_key("group", team.id), encode(&group.created_at));

@@ -60,7 +60,7 @@ struct AlertMoment {
     /// For news: the severity to which the alert has risen.
     #[serde(skip_serializing_if = "Option::is_none")]
     severity: Option<&'static str>,
-    /// For a restart: `news`, `timeout`, `snooze`, `pause`, `source` or `settings`.
+    /// For a restart: `news`, `timeout`, `snooze`, `pause`, `source`, `settings` or `still_firing`.
     #[serde(skip_serializing_if = "Option::is_none")]
     cause: Option<&'static str>,
     /// The end of a snooze or a pause.
@@ -76,6 +76,7 @@ fn cause_name(cause: RestartCause) -> &'static str {
         RestartCause::End(SilenceKind::Paused) => "pause",
         RestartCause::Source => "source",
         RestartCause::Settings => "settings",
+        RestartCause::StillFiring => "still_firing",
     }
 }
 

@@ -25,7 +25,6 @@ pub(super) fn all(facts: &Facts<'_>) -> Vec<Risk> {
     let mut all = Vec::from_iter(access(facts));
     all.extend(of_people::all(facts));
     all.extend([backup_place, recovery_key, mail, ping, files].into_iter().filter_map(|find| find(facts)));
-    all.extend(on_call(facts));
     all.extend(of_old_data::all(facts));
     all
 }
@@ -91,15 +90,6 @@ fn files(facts: &Facts<'_>) -> Option<Risk> {
     let percent = (u128::from(facts.survey.file_bytes) * 100).checked_div(facts.survey.limits.max_bytes.into())?;
     let cause = format!("The files take {percent} % of their limit, at which uploads stop");
     (percent >= FILES_PERCENT).then(|| risk("file_limit", &cause, "Raise it with `lockstep set files --max-bytes`"))
-}
-
-fn on_call<'a>(facts: &Facts<'a>) -> impl Iterator<Item = Risk> + use<'a> {
-    facts.stored.on_call.iter().filter(|view| view.team.acknowledged_s.is_none()).map(|view| {
-        let cause =
-            format!("In the on-call team {}, an acknowledged and forgotten alert never rings again", view.handle);
-        let remedy = "Choose how long an acknowledgement lasts, in the team's escalation policy";
-        risk(&format!("no_time_out-{}", view.team.group), &cause, remedy)
-    })
 }
 
 #[cfg(test)]

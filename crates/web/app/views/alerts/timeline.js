@@ -51,6 +51,7 @@ const CAUSES = {
   pause: t("The pause has ended"),
   source: t("The source took the acknowledgement back"),
   settings: t("The source now rings for low severities"),
+  still_firing: t("The source reports that the alert still fires"),
 };
 
 /** @param {AlertMoment} moment */

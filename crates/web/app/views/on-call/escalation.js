@@ -8,15 +8,14 @@ import { nameOf } from "../../store/people.js";
 import { lasted } from "../alerts/words.js";
 import { chosenMark, openMenu } from "../ui/menu.js";
 import { choice, choiceButton, openSearch, personSearch, personValue } from "./choose.js";
-import { addButton, button, said, teamSection } from "./parts.js";
+import { addButton, said, teamSection } from "./parts.js";
 import { canAddStep, delaysFor, timesOf, withDelay, withoutStep, withRepeats, withStep } from "./policy.js";
 import { saveTeam } from "./saving.js";
 /** @import { EscalationPolicy, EscalationStep, OnCallTeam } from "../../api/types.js" */
 
 const REPEATS = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, Infinity];
-const PROPOSED_S = 14_400;
 /** With 0, only news ends an acknowledgement. */
-const ACKNOWLEDGED_S = [1_800, 3_600, 7_200, PROPOSED_S, 28_800, 86_400, 0];
+const ACKNOWLEDGED_S = [1_800, 3_600, 7_200, 14_400, 28_800, 86_400, 0];
 
 /** @param {OnCallTeam} team @param {(latest: EscalationPolicy) => EscalationPolicy} change */
 const save = (team, change) => saveTeam(team, ({ policy }) => ({ policy: change(policy) }));
@@ -111,7 +110,6 @@ function timeOutLine(team) {
     { class: "on-call-sentence", "data-testid": "time-out" },
     h("span", { class: "on-call-number" }, icon("clock")),
     rich("An acknowledged alert rings again {when}", { when }),
-    !value && team.may_edit && button(t("Set 4 hours"), () => set(PROPOSED_S), { class: "button s" }),
   );
 }
 
