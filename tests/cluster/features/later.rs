@@ -145,6 +145,18 @@ fn a_reminder_repeats_in_a_channel_and_the_bot_tells_of_its_end_in_the_readers_l
 }
 
 #[test]
+fn a_keyword_in_a_thread_reaches_the_inbox() {
+    let (cluster, tokens) = closed(SMALL);
+    let (ada, bob) = (Person(&cluster, &tokens["admin"]), Person(&cluster, &tokens["member"]));
+    let thread = ada.posts("general", &json!({ "text": "first" }));
+    bob.does("POST", "/v1/channels/general/members", &json!({ "handle": "bob" }));
+    bob.does("PATCH", "/v1/me/notifications", &json!({ "keywords": ["deploy"] }));
+
+    ada.posts("general", &json!({ "text": "the deploy is done", "thread": thread }));
+    eventually("the item", || (bob.inbox("") == ["keyword the deploy is done"]).then_some(()));
+}
+
+#[test]
 fn a_burst_of_posts_with_keywords_loses_no_item() {
     const POSTS: usize = 60;
     let (cluster, tokens) = closed(SMALL);

@@ -4,7 +4,7 @@
 //! costs no more, and its item comes a moment later.
 
 use super::choices::{self, Level};
-use super::mentions;
+use super::{follows, mentions};
 use crate::accounts::{self, attributes};
 use crate::channels::memberships;
 use crate::jobs::{self, JobName};
@@ -19,6 +19,8 @@ use crate::table::kv::{Direction, Result};
 use crate::table::overlay::{Overlay, encode};
 use crate::table::{blocks, notes, scan};
 use crate::types::events::Change;
+use crate::types::feature::Feature;
+use crate::types::model::MessageKey;
 use crate::types::names::{ChannelName, Label, UserName};
 use crate::types::refusal::Refusal;
 use crate::types::time::Timestamp;
@@ -78,6 +80,16 @@ impl NoteKeywords {
     }
 }
 
+/// The inbox finds a reply behind the channel's read position only in a followed thread.
+fn follow(store: &mut Overlay<'_>, user: &UserName, thread: MessageKey<'_>, reply: Timestamp) -> Result<()> {
+    let follow = follows::of(store, user, thread.1)?;
+    if follow.covers(reply) {
+        return Ok(());
+    }
+    follows::wake(store, user, thread, reply.max(follow.active_at))?;
+    follows::settle(store, user, thread)
+}
+
 impl Operation for NoteKeywords {
     type Output = Done;
 
@@ -107,7 +119,13 @@ impl Operation for NoteKeywords {
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
         let (channel, users) = self.reached(context.store)?;
         let mut named = mentions::named_by(context.store, (&channel, self.id))?.unwrap_or_default();
+        let thread = notes::thread(&notes::of(context.store, &channel, self.id)?);
         for user in users {
+            if let Some((thread, _)) = thread
+                && context.has(Feature::KeywordsInReplies)
+            {
+                follow(context.store, &user, (&channel, thread), self.id)?;
+            }
             context.store.put(keys::mention(&user, &channel, self.id), mentions::KEYWORD.to_vec());
             context.emit(Change::ItemArrived { user: user.clone(), channel: channel.clone(), arrived_at: self.id });
             named.push(user);

@@ -61,6 +61,22 @@ fn a_keyword_reaches_members_outlasts_an_edit_and_follows_no_thread() {
 }
 
 #[test]
+fn a_keyword_in_a_reply_stays_new_until_its_thread_is_read() {
+    let mut cluster = Cluster::team(14);
+    cluster.by("bob", AddMember { channel: channel("general"), member: user("bob") }).expect("joined");
+    let thread = post(&mut cluster, Vec::new());
+    let reply = post(&mut cluster, vec![PostPart::Reply { to: thread, is_shown: false }]);
+    let later = post(&mut cluster, Vec::new());
+
+    cluster.operate(NoteKeywords { id: reply, users: vec![user("bob")] });
+    cluster.by("bob", MarkRead { channel: channel("general"), id: later }).expect("read");
+    assert_eq!(inbox(&cluster), [(reply, Reason::Keyword)]);
+
+    cluster.by("bob", MarkThreadRead { thread, id: reply }).expect("read");
+    assert_eq!(inbox(&cluster), []);
+}
+
+#[test]
 fn past_mentions_come_in_pages_also_after_they_were_read() {
     let mut cluster = Cluster::team(11);
     let mention = |name| {

@@ -23,6 +23,8 @@ pub enum Feature {
     RestartedPolicies,
     /// A sender's end holds for the members that it has listed last, whatever their times and cohorts are.
     OwnEnds,
+    /// A keyword in a reply lets its user follow the thread, as a mention does.
+    KeywordsInReplies,
 }
 
 impl Feature {
@@ -30,7 +32,7 @@ impl Feature {
     pub const fn since(self) -> u16 {
         match self {
             Self::LogReports | Self::ExpiredThreads | Self::ExplicitChannels | Self::GuardedPeerPorts => 14,
-            Self::AcknowledgementTimeouts | Self::RestartedPolicies | Self::OwnEnds => 14,
+            Self::AcknowledgementTimeouts | Self::RestartedPolicies | Self::OwnEnds | Self::KeywordsInReplies => 14,
         }
     }
 

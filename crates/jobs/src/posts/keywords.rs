@@ -1,7 +1,7 @@
 //! Finds the users whose keywords a post has: as whole words, without regard to case and accents.
 
 use aho_corasick::AhoCorasick;
-use lockstep_chat::{KEYWORD_USERS_MAX, Label, NoteKeywords, ReadKeywords, UserName, fold, thread_of};
+use lockstep_chat::{KEYWORD_USERS_MAX, Label, NoteKeywords, ReadKeywords, UserName, fold};
 use lockstep_gateway::job::lease::Lease;
 use lockstep_protocol::feed::{FeedEvent, Subject};
 use lockstep_protocol::ids::{Index, Timestamp};
@@ -64,11 +64,10 @@ impl Keywords {
         patterns.into_iter().flat_map(|pattern| &self.users[pattern]).collect()
     }
 
-    /// A direct message notifies its readers anyway. A reply counts only if its channel shows it.
+    /// A direct message notifies its readers anyway.
     pub(super) fn found_in(&self, FeedEvent { event, subject, .. }: &FeedEvent) -> Vec<NoteKeywords> {
-        let Subject::Message(message, notes) = subject else { return Vec::new() };
-        let is_hidden = thread_of(notes).is_some_and(|(_, is_shown)| !is_shown);
-        if !subject.arrives_with(event) || message.channel.is_direct() || is_hidden {
+        let Subject::Message(message, _) = subject else { return Vec::new() };
+        if !subject.arrives_with(event) || message.channel.is_direct() {
             return Vec::new();
         }
         let users = Vec::from_iter(
