@@ -48,3 +48,15 @@ fn a_ping_that_fails_twice_is_a_problem() {
     operate(&cluster, "set ping --off").is(0, &[]);
     eventually("its end", || (!is_listed()).then_some(()));
 }
+
+#[test]
+fn a_second_list_of_allowed_hosts_drops_a_host_only_after_a_confirmation() {
+    let (cluster, _) = closed(SMALL);
+    operate(&cluster, "set allowed-hosts sms.test:80").is(0, &[]);
+    operate(&cluster, "set allowed-hosts sms.test:80,ntfy.test:80").is(0, &[]);
+
+    operate(&cluster, "set allowed-hosts ntfy.test:80").is(2, &["no longer reach sms.test:80"]);
+    operate(&cluster, "set").is(0, &["allowed-hosts: sms.test:80, ntfy.test:80"]);
+    operate(&cluster, "set allowed-hosts ntfy.test:80 --yes").is(0, &[]);
+    operate(&cluster, "set").is(0, &["allowed-hosts: ntfy.test:80"]);
+}

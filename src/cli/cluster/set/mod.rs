@@ -78,6 +78,8 @@ enum SetCommand {
         /// Allow none
         #[arg(long, conflicts_with = "hosts")]
         off: bool,
+        #[command(flatten)]
+        confirmation: Confirmation,
     },
 }
 
@@ -106,13 +108,7 @@ pub async fn run(Arguments { what, config, json }: Arguments) -> Result<ExitCode
         Some(SetCommand::Ldap(arguments)) => arguments.run(&team).await?,
         Some(SetCommand::Scim { off, confirmation }) => directory::set_scim(&team, !off, &confirmation).await?,
         Some(SetCommand::Ping { url, .. }) => team.set_ping(url).await?,
-        Some(SetCommand::AllowedHosts { hosts, .. }) => {
-            let sentence = match hosts.join(", ").as_str() {
-                "" => "Pushes, apps and link previews may reach only public hosts now".to_owned(),
-                all => format!("Pushes, apps and link previews may now reach {all}"),
-            };
-            team.change(ALLOWED_HOSTS, sentence, |settings| settings.allowed_hosts.clone_from(&hosts)).await?;
-        }
+        Some(SetCommand::AllowedHosts { hosts, confirmation, .. }) => team.allow_hosts(&hosts, &confirmation).await?,
     }
     Ok(ExitCode::SUCCESS)
 }
@@ -142,6 +138,20 @@ impl Team {
             ));
         }
         Ok(())
+    }
+
+    /// People expect a second list to add to the first one, so the command asks before it drops a host. `--off` says so itself.
+    async fn allow_hosts(&self, hosts: &[String], confirmation: &Confirmation) -> Result<(), CommandError> {
+        let sentence = if hosts.is_empty() {
+            "Pushes, apps and link previews may reach only public hosts now".to_owned()
+        } else {
+            let former = Stored::read(&self.operator.service()).await?.settings.allowed_hosts;
+            let dropped = former.iter().filter(|host| !hosts.contains(host));
+            let effect = |host| format!("this list replaces the present one, so Lockstep will no longer reach {host}");
+            confirmation.require(&Vec::from_iter(dropped.map(effect))).await?;
+            format!("Pushes, apps and link previews may now reach {}", hosts.join(", "))
+        };
+        self.change(ALLOWED_HOSTS, sentence, |settings| settings.allowed_hosts = hosts.to_vec()).await
     }
 
     async fn set_ping(&self, typed: Option<String>) -> Result<(), CommandError> {
