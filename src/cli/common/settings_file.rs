@@ -36,9 +36,10 @@ impl SettingsFile {
         find(self.config.as_deref(), Wanted::Cluster)
     }
 
-    /// Whether the flag or the variable names a file.
-    pub fn is_named(&self) -> bool {
-        self.config.is_some() || is_variable_set()
+    /// Whether nothing suggests a cluster: no flag, no variable, and no settings or unreadable folder in the usual places.
+    pub fn is_absent(&self) -> bool {
+        let (found, is_denied) = with_usual_places(|places| places.candidates(Wanted::Cluster));
+        self.config.is_none() && !is_variable_set() && found.is_empty() && !is_denied
     }
 }
 
@@ -80,8 +81,11 @@ fn tell_choice(file: &Path, origin: &str) {
 }
 
 fn in_usual_places(wanted: Wanted) -> Result<PathBuf, CommandError> {
-    SearchPaths { server: Folder::usual(), installed: INSTALLED.as_ref(), demos: &DEMOS.map(PathBuf::from) }
-        .find(wanted)
+    with_usual_places(|places| places.find(wanted))
+}
+
+fn with_usual_places<T>(search: impl FnOnce(&SearchPaths<'_>) -> T) -> T {
+    search(&SearchPaths { server: Folder::usual(), installed: INSTALLED.as_ref(), demos: &DEMOS.map(PathBuf::from) })
 }
 
 /// The settings for `status` and `why` without a flag, or `None` if they should ask a gateway. They take the variable,
@@ -140,7 +144,8 @@ struct SearchPaths<'a> {
 }
 
 impl SearchPaths<'_> {
-    fn find(&self, wanted: Wanted) -> Result<PathBuf, CommandError> {
+    /// Also returns whether a folder could not be read.
+    fn candidates(&self, wanted: Wanted) -> (Vec<PathBuf>, bool) {
         let (mut found, is_denied) = self.installed();
         match wanted {
             Wanted::Cluster => found = found.into_iter().take(1).chain(demo_settings(self.demos)).collect(),
@@ -149,6 +154,11 @@ impl SearchPaths<'_> {
             Wanted::Gateway => found.retain(|file| !is_of_data_node(file)),
         }
         found.extend(self.server.has_server().then(|| self.server.settings()));
+        (found, is_denied)
+    }
+
+    fn find(&self, wanted: Wanted) -> Result<PathBuf, CommandError> {
+        let (found, is_denied) = self.candidates(wanted);
         let next = format!("Name the file with --config FILE, or in {VARIABLE}");
         match &found[..] {
             [file] => Ok(file.clone()),

@@ -83,10 +83,10 @@ pub fn run(Import { command }: &Import) -> Result<ExitCode, CommandError> {
 }
 
 fn show(arguments: &Common, report: &Report) -> ExitCode {
-    let mode = match (arguments.dry_run, arguments.config.is_named()) {
+    let mode = match (arguments.dry_run, arguments.config.is_absent()) {
         (false, _) => Mode::Import,
-        (true, true) => Mode::Preview,
-        (true, false) => Mode::PreviewWithoutCluster,
+        (true, false) => Mode::Preview,
+        (true, true) => Mode::PreviewWithoutCluster,
     };
     print(arguments.json, &serde_json::to_value(report).unwrap_or_default(), report.lines(mode));
     if report.needs_confirmation() {

@@ -98,7 +98,9 @@ fn without_the_variable_a_command_finds_the_demo_or_names_the_places() {
             "{command}: {code:?}: {error}"
         );
     }
-    assert_eq!(run(&demo, "import slack archive --dry-run", &[]).0, Some(0), "a preview needs no cluster");
+    let preview = "import slack archive --dry-run";
+    assert_eq!(run(&empty, preview, &[]).0, Some(0), "a preview needs no cluster");
+    assert!(run(&demo, preview, &[]).1.contains("using the settings lockstep-data/lockstep.toml"));
     // Only root can give the folder to another user.
     if std::os::unix::fs::chown(demo.path().join("lockstep-data"), Some(65_533), None).is_ok() {
         assert!(run(&demo, "verify", &[]).1.contains("found no settings"), "a stranger's demo is ignored");

@@ -15,7 +15,7 @@ pub struct Common {
     pub archive: PathBuf,
     #[command(flatten)]
     pub config: SettingsFile,
-    /// Show a preview, and write nothing. With --config or LOCKSTEP_CONFIG, it compares the archive with the cluster
+    /// Show a preview, and write nothing. It compares the archive with the cluster, or with an empty one if it finds no settings
     #[arg(long)]
     pub dry_run: bool,
     /// Give a person, named by the handle or id in the archive, this new or existing account. May be repeated

@@ -20,7 +20,7 @@ fn open<E>(common: &Common, read: impl FnOnce(&Phase) -> Result<E, Unreadable>) 
 
     let export = read(&Phase::open("reading the archive", "lines"));
     let export = export.map_err(|error| CommandError::new(format!("{} {error}", common.archive.display())))?;
-    let config = (!common.dry_run || common.config.is_named()).then(|| common.config.find()).transpose()?;
+    let config = if common.dry_run && common.config.is_absent() { None } else { Some(common.config.find()?) };
     Ok((export, Cluster::new(config.as_deref(), common.dry_run)?))
 }
 

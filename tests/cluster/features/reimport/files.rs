@@ -19,8 +19,10 @@ fn small_archive(folder: &Path) -> String {
 
 /// The exit code, the report and the errors of a preview without a cluster.
 fn preview(path: &Path) -> (Option<i32>, Value, String) {
-    let output =
-        Command::new(BINARY).args(["import", "slack", "--dry-run", "--json"]).arg(path).output().expect("it runs");
+    let empty = tempfile::tempdir().expect("a folder");
+    let mut command = Command::new(BINARY);
+    command.args(["import", "slack", "--dry-run", "--json"]).arg(path).current_dir(&empty).env("HOME", empty.path());
+    let output = command.output().expect("it runs");
     let report = serde_json::from_slice(&output.stdout).unwrap_or_default();
     (output.status.code(), report, String::from_utf8_lossy(&output.stderr).into_owned())
 }
