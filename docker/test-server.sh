@@ -46,6 +46,7 @@ serve() {
   command="$(own '## One server' 'docker run')"
   [[ "$command" == *"--publish 127.0.0.1:$port:8080 "* ]]
 
+  : >"$scratch/log" # The job in the background may empty it only after the first look at it.
   bash -c "exec ${command/docker run/docker run $*}" >"$scratch/log" 2>&1 &
   client=$!
   eventually grep "Lockstep serves at $url" "$scratch/log"
@@ -111,15 +112,14 @@ host_name() {
   chmod 644 "$scratch/tls/key.pem"
   command="$(own '### With a host name' 'docker run' | sed -E 's/--publish [0-9]+:/--publish 127.0.0.1::/g')"
 
-  # The session outlasts the change of the name.
-  sed --in-place "s/127.0.0.1/$host/" "$scratch/cookies"
-
   for network in "$name-1" "$name-2"; do
     eval "${command/docker run/docker run --network $network --volume $scratch/tls:/tls:ro}" \
       --certificate /tls/chain.pem --key /tls/key.pem
     url="https://$host"
     over_tls=(--cacert "$scratch/tls/chain.pem" --connect-to "::$(docker port "$name" 443/tcp)")
-    eventually has_the_message
+    # A session of plain HTTP does not count under HTTPS.
+    eventually browser /v1/session --data '{"handle": "admin", "password": "seven quiet harbours"}'
+    has_the_message
     eval "$(own '### Upgrade the server' 'docker stop' | sed "s/ chat$/ $name/")"
   done
 }
