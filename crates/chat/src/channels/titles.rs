@@ -1,7 +1,7 @@
 //! Keeps a message that is meant for a person or a private channel out of a public channel.
 //!
 //! A private channel has a random name, so people write its title in its place. That text may fit no public channel,
-//! which [`require_creatable`] handles, or it may also fit one, which [`ReadNamesakes`] finds. A post is never
+//! which `require_creatable` handles, or it may also fit one, which [`ReadNamesakes`] finds. A post is never
 //! redirected, because any user can add the caller to a private channel with any title.
 
 use super::memberships::JOINED_MAX;
