@@ -26,34 +26,19 @@ if [[ "${2:-}" == --commit ]]; then
 fi
 binary="$(realpath --canonicalize-missing "${LOCKSTEP_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/lockstep}")/releases/$commit/lockstep"
 
-# Starts a new target directory with a copy of our compiled dependencies. Cargo then compiles only those that differ.
-copy_dependencies() {
-  local ours="${CARGO_TARGET_DIR:-target}"
-  [[ -d "$ours/debug/deps" ]] || return 0
-  mkdir "$1"
-  # The format posix keeps the fractions of times, which cargo compares.
-  (cd "$ours" && find debug/{.fingerprint,build,deps} -mindepth 1 -maxdepth 1 ! -name '*lockstep*' \
-    \( -type d -o -name '*.rlib' -o -name '*.rmeta' -o -name '*.so' \) | tar --create --format=posix --files-from=-) |
-    tar --extract --directory "$1"
-}
-
-# Gives a manifest today's profile for the dependencies, so that their copies fit. The old release's own crates get level 0.
+# Gives a manifest today's profile for the dependencies. The old release's own crates get level 0.
 copy_profile() {
   sed --in-place '/^\[profile\./,$d' "$1"
   awk '/^\[/ { is_dev = /^\[profile\.dev/ } is_dev && !/^lockstep/' Cargo.toml >>"$1"
 }
 
 build() {
-  local options
+  local options=()
   if ((release == 1)); then
     # Optimised dependencies would double the time of this build.
     options=(--config 'profile.dev.package."*".opt-level=0')
   else
-    # Later releases have nearly our dependencies. A shared directory would be unsafe: the old crates have our names.
-    copy_dependencies "$folder/target"
     copy_profile "$folder/Cargo.toml"
-    # An example turns on the features that the tests need of the dependencies, so that the copies fit.
-    options=(--workspace --example seeds)
   fi
   # Today's lints do not apply to an old release.
   unset RUSTC_WORKSPACE_WRAPPER
