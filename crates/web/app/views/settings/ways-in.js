@@ -44,7 +44,7 @@ async function turnOff() {
 
 const connect = () => askWithPassword("POST", "/v1/sso", { connect: true, next: "/settings" }).then(leaveForProvider);
 
-/** The box is also shown while the list is loading, because the form removes the devices without it. */
+/** The box is also shown while the list is loading, so that a lost device can always be removed. */
 function KeptDevices() {
   const { value } = useLoad("", () => /** @type {Promise<RingSetup>} */ (get("/v1/me/ring-setup")));
   const names = value?.devices.map(({ name }) => name);
@@ -65,7 +65,8 @@ const passwordForm = (close) =>
       action: t("Change password"),
       cancel: close,
       blame: { wrong_password: "old" },
-      send: ({ old, password, keep }) => setPassword({ old, password, keep_ring_devices: Boolean(keep) }),
+      send: ({ old, password, keep }, form) =>
+        setPassword({ old, password, keep_ring_devices: Boolean(keep) || !form.elements.namedItem("keep") }),
     },
     username(me()),
     passwordField(t("Current password"), "current-password", { name: "old" }),
