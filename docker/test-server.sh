@@ -117,9 +117,11 @@ host_name() {
       --certificate /tls/chain.pem --key /tls/key.pem
     url="https://$host"
     over_tls=(--cacert "$scratch/tls/chain.pem" --connect-to "::$(docker port "$name" 443/tcp)")
-    # A session of plain HTTP does not count under HTTPS.
-    eventually browser /v1/session --data '{"handle": "admin", "password": "seven quiet harbours"}'
-    has_the_message
+    # A session of plain HTTP does not count under HTTPS. The new session must outlast the first container.
+    if [[ "$network" == "$name-1" ]]; then
+      eventually browser /v1/session --data '{"handle": "admin", "password": "seven quiet harbours"}'
+    fi
+    eventually has_the_message
     eval "$(own '### Upgrade the server' 'docker stop' | sed "s/ chat$/ $name/")"
   done
 }
