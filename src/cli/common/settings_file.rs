@@ -38,8 +38,11 @@ impl SettingsFile {
 
     /// Whether nothing suggests a cluster: no flag, no variable, and no settings or unreadable folder in the usual places.
     pub fn is_absent(&self) -> bool {
+        if self.config.is_some() || is_variable_set() {
+            return false;
+        }
         let (found, is_denied) = with_usual_places(|places| places.candidates(Wanted::Cluster));
-        self.config.is_none() && !is_variable_set() && found.is_empty() && !is_denied
+        found.is_empty() && !is_denied
     }
 }
 

@@ -67,12 +67,8 @@ enum ImportCommand {
 /// The exit code is 0 if everything came, 1 with losses, and 2 if the command stopped.
 pub fn run(Import { command }: &Import) -> Result<ExitCode, CommandError> {
     let ended = match command {
-        ImportCommand::Slack(arguments) => {
-            block_on(sources::slack(arguments)).map(|report| show(&arguments.common, &report))
-        }
-        ImportCommand::Mattermost(arguments) => {
-            block_on(sources::mattermost(arguments)).map(|report| show(&arguments.common, &report))
-        }
+        ImportCommand::Slack(arguments) => block_on(sources::slack(arguments)),
+        ImportCommand::Mattermost(arguments) => block_on(sources::mattermost(arguments)),
         ImportCommand::List(arguments) => undo::list(arguments).map(|()| ExitCode::SUCCESS),
         ImportCommand::Undo(arguments) => undo::undo(arguments).map(|()| ExitCode::SUCCESS),
     };
@@ -82,12 +78,7 @@ pub fn run(Import { command }: &Import) -> Result<ExitCode, CommandError> {
     }))
 }
 
-fn show(arguments: &Common, report: &Report) -> ExitCode {
-    let mode = match (arguments.dry_run, arguments.config.is_absent()) {
-        (false, _) => Mode::Import,
-        (true, false) => Mode::Preview,
-        (true, true) => Mode::PreviewWithoutCluster,
-    };
+fn show(arguments: &Common, report: &Report, mode: Mode) -> ExitCode {
     print(arguments.json, &serde_json::to_value(report).unwrap_or_default(), report.lines(mode));
     if report.needs_confirmation() {
         complain("lockstep: some handles have accounts here. Confirm or change them with --user or --match-handles");

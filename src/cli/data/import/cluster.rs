@@ -14,6 +14,7 @@ use lockstep_chat::{
 use lockstep_gateway::service::admins::all_profiles;
 use lockstep_gateway::service::{ClientService, operator as as_operator};
 use lockstep_gateway::upkeep::file_limits::FileLimits;
+use lockstep_import::report::Mode;
 use lockstep_protocol::ids::Timestamp;
 use lockstep_protocol::operation::{Answer, OperationError};
 use std::collections::BTreeMap;
@@ -88,6 +89,14 @@ macro_rules! all {
 }
 
 impl Cluster {
+    pub fn mode(&self) -> Mode {
+        match (self.is_dry_run, &self.operator) {
+            (false, _) => Mode::Import,
+            (true, Some(_)) => Mode::Preview,
+            (true, None) => Mode::PreviewWithoutCluster,
+        }
+    }
+
     pub fn new(config: Option<&Path>, is_dry_run: bool) -> Result<Self, CommandError> {
         Ok(Self {
             operator: config.map(|config| Operator::new(config, TIMEOUT)).transpose()?,

@@ -3,15 +3,15 @@
 use super::arguments::{Common, Mattermost, Slack};
 use super::cluster::Cluster;
 use super::prepare::prepare;
-use super::{fetch, import};
+use super::{fetch, import, show};
 use crate::cli::common::CommandError;
 use crate::cli::common::progress::{self, Phase};
 use lockstep_chat::UserName;
 use lockstep_import::mattermost::{BulkExport, Choices};
-use lockstep_import::report::Report;
 use lockstep_import::slack::walk::Walk;
 use lockstep_import::state::State;
 use lockstep_import::unreadable::Unreadable;
+use std::process::ExitCode;
 
 fn open<E>(common: &Common, read: impl FnOnce(&Phase) -> Result<E, Unreadable>) -> Result<(E, Cluster), CommandError> {
     if !common.dry_run {
@@ -24,7 +24,7 @@ fn open<E>(common: &Common, read: impl FnOnce(&Phase) -> Result<E, Unreadable>) 
     Ok((export, Cluster::new(config.as_deref(), common.dry_run)?))
 }
 
-pub async fn slack(Slack { common, fetch_files, file_host, stars_of }: &Slack) -> Result<Report, CommandError> {
+pub async fn slack(Slack { common, fetch_files, file_host, stars_of }: &Slack) -> Result<ExitCode, CommandError> {
     let (mut walk, cluster) = open(common, |_| Walk::open(&common.archive))?;
     let prepared = prepare(&cluster, &mut walk, common).await?;
     walk.stars_of = stars_of.as_deref().map(|handle| listed_user(&walk.state, handle)).transpose()?;
@@ -34,7 +34,8 @@ pub async fn slack(Slack { common, fetch_files, file_host, stars_of }: &Slack) -
     } else if *fetch_files && !walk.state.report.needs_confirmation() {
         fetch::all(&mut walk, &common.archive, file_host, &common.config.find()?).await?;
     }
-    import(&cluster, Box::new(walk), prepared, common).await
+    let report = import(&cluster, Box::new(walk), prepared, common).await?;
+    Ok(show(common, &report, cluster.mode()))
 }
 
 /// Takes the handle at Slack, or else the one here.
@@ -49,7 +50,7 @@ fn listed_user(state: &State, handle: &str) -> Result<UserName, CommandError> {
 
 pub async fn mattermost(
     Mattermost { common, open_team, close_team, server }: &Mattermost,
-) -> Result<Report, CommandError> {
+) -> Result<ExitCode, CommandError> {
     let choices = Choices {
         server: server.clone(),
         accounts: common.user.clone(),
@@ -60,5 +61,6 @@ pub async fn mattermost(
     let (mut export, cluster) = open(common, |phase| BulkExport::open(&common.archive, choices, &phase.done))?;
 
     let prepared = prepare(&cluster, &mut export, common).await?;
-    import(&cluster, Box::new(export), prepared, common).await
+    let report = import(&cluster, Box::new(export), prepared, common).await?;
+    Ok(show(common, &report, cluster.mode()))
 }
