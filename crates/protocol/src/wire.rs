@@ -5,10 +5,11 @@
 
 use crate::client_request::{BatchReplies, RequestBatch};
 use crate::message::Envelope;
-use postcard::{DeserializerError, SerializerError, UnexpectedEnd};
+use postcard::SerializerError;
+
+pub use lockstep_chat::table::overlay::DecodeError;
 
 pub type EncodeError = SerializerError<!, !>;
-pub type DecodeError = DeserializerError<UnexpectedEnd, !>;
 
 pub trait Wire: Sized {
     /// After an error, the buffer may end with a part of the value.

@@ -61,12 +61,22 @@ pub struct NoteKeywords {
     pub users: Vec<UserName>,
 }
 
+struct Reached {
+    channel: ChannelName,
+    thread: Option<Timestamp>,
+    /// The users who have an item for the message already.
+    named: Vec<UserName>,
+    /// The users who get a new item.
+    users: Vec<UserName>,
+}
+
 impl NoteKeywords {
-    /// The channel, and the users who get a new item.
-    fn reached(&self, store: &Overlay<'_>) -> Result<(ChannelName, Vec<UserName>), Failure> {
+    fn reached(&self, store: &Overlay<'_>) -> Result<Reached, Failure> {
         let id = self.id;
         let channel = blocks::find_block(store, id)?.ok_or(Refusal::MessageNotFound(id))?.channel;
-        require(!notes::is_deleted(&notes::of(store, &channel, id)?), Refusal::MessageDeleted(id))?;
+        let notes = notes::of(store, &channel, id)?;
+        require(!notes::is_deleted(&notes), Refusal::MessageDeleted(id))?;
+
         let named = mentions::named_by(store, (&channel, id))?.unwrap_or_default();
         let mut users = Vec::new();
         for user in self.users.iter().take(KEYWORD_USERS_MAX).filter(|user| !named.contains(user)) {
@@ -76,7 +86,9 @@ impl NoteKeywords {
             users.extend(is_reached.then(|| user.clone()));
         }
         users.truncate(REACHED_MAX.saturating_sub(named.len()));
-        require(!users.is_empty(), Refusal::NothingToChange(id)).map(|()| (channel, users))
+        require(!users.is_empty(), Refusal::NothingToChange(id))?;
+
+        Ok(Reached { channel, thread: notes::thread(&notes).map(|(thread, _)| thread), named, users })
     }
 }
 
@@ -117,11 +129,9 @@ impl Operation for NoteKeywords {
     }
 
     fn apply<'e>(&'e self, context: &mut Context<'_, '_, 'e>) -> Result<Done, Failure> {
-        let (channel, users) = self.reached(context.store)?;
-        let mut named = mentions::named_by(context.store, (&channel, self.id))?.unwrap_or_default();
-        let thread = notes::thread(&notes::of(context.store, &channel, self.id)?);
+        let Reached { channel, thread, mut named, users } = self.reached(context.store)?;
         for user in users {
-            if let Some((thread, _)) = thread
+            if let Some(thread) = thread
                 && context.has(Feature::KeywordsInReplies)
             {
                 follow(context.store, &user, (&channel, thread), self.id)?;

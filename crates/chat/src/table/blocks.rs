@@ -15,19 +15,16 @@
 use crate::table::hints::Hints;
 use crate::table::keys;
 use crate::table::kv::{Direction, KeyRange, ReadKv, Result, Table, TableError};
-use crate::table::overlay::{Overlay, damaged, decode, encode};
+use crate::table::overlay::{DecodeError, Overlay, damaged, decode, encode};
 use crate::table::scan::{self, stop_if};
 use crate::types::model::{Message, Page, Period};
 use crate::types::names::{ChannelName, Text, UserName};
 use crate::types::page::{self, MessageRef, Record};
 use crate::types::time::Timestamp;
-use postcard::{DeserializerError, UnexpectedEnd};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
-
-type DecodeError = DeserializerError<UnexpectedEnd, !>;
 
 /// A block ends once its texts reach this size. It is about one engine block, which is always read whole.
 const BLOCK_BYTES_MAX: usize = 4096;

@@ -17,6 +17,8 @@ pub struct Overlay<'a> {
     undo: Option<Vec<(Vec<u8>, Option<Written>)>>,
 }
 
+pub type DecodeError = postcard::DeserializerError<postcard::UnexpectedEnd, !>;
+
 /// `None` is a deletion.
 type Written = Option<Vec<u8>>;
 

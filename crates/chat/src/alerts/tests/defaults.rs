@@ -18,11 +18,7 @@ fn the_upgrade_gives_a_timeout_to_an_acknowledgement_that_had_none() {
     night.acknowledge("bob", id, None);
 
     night.cluster.migrate(14, set_default_timeouts);
-    let end_s = id.0 / 1_000_000 + 14_400;
-    night.pass(end_s - 1);
-    assert!(!night.is_rung("bob"));
-    night.pass(end_s + 1);
-    assert!(night.is_rung("bob"));
+    night.assert_rings_again_after("bob", id, 14_400);
 }
 
 #[test]

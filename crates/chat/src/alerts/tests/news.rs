@@ -61,6 +61,15 @@ impl Night {
         !self.rings(name).ringing.is_empty()
     }
 
+    /// The seconds count from the first firing of the alert.
+    pub(super) fn assert_rings_again_after(&mut self, name: &str, id: Timestamp, seconds: u64) {
+        let end_s = id.0 / 1_000_000 + seconds;
+        self.pass(end_s - 1);
+        assert!(!self.is_rung(name), "{name} is rung too early");
+        self.pass(end_s + 1);
+        assert!(self.is_rung(name), "{name} is not rung again");
+    }
+
     pub(super) fn state(&self, id: Timestamp) -> AlertState {
         self.story(id).alert.state()
     }

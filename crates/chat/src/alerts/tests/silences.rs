@@ -52,11 +52,7 @@ fn an_acknowledgement_ends_after_the_teams_time_also_if_that_is_set_later() {
     night.change(OnCallChange::AcknowledgedS(Some(14_400)));
     night.pass(0);
 
-    let end_s = id.0 / 1_000_000 + 14_400;
-    night.pass(end_s - 1);
-    assert!(!night.is_rung("bob"));
-    night.pass(end_s + 1);
-    assert!(night.is_rung("bob"));
+    night.assert_rings_again_after("bob", id, 14_400);
 }
 
 #[test]
